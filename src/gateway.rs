@@ -8,17 +8,17 @@ use crate::node::{self, NodePlan, Running, Signals, Stopped};
 use crate::settings::Settings;
 use crate::system::unix_seconds;
 use lockstep_actors::gateway::{Gateway, GatewayActor, GatewayConfig, GatewayHandle, GatewayMetrics};
+use lockstep_api::call::site::Page;
+use lockstep_api::call::{Route, Site};
 use lockstep_api::guards::limits::ClientLimits;
-use lockstep_api::guards::origins::Origins;
+use lockstep_api::guards::origins::{Origins, public_name};
 use lockstep_api::guards::proxies::Proxies;
-use lockstep_api::http::hosts;
 use lockstep_api::jobs::retention;
 use lockstep_api::parse::names::fresh_key;
-use lockstep_api::server::dispatch::{ClientApi, Options};
 use lockstep_api::server::listener as client_server;
 use lockstep_api::service::ClientService;
 use lockstep_api::service::tokens::SessionLimits;
-use lockstep_api::v1::calls::ChannelPolicy;
+use lockstep_api::state::{ChannelPolicy, ClientApi, Options};
 use lockstep_net::acceptor::tls::{Plain, Tls};
 use lockstep_net::tls::TlsFiles;
 use lockstep_peer::calls::CallClient;
@@ -47,9 +47,9 @@ pub struct GatewayPlan {
     pub metrics: Option<SocketAddr>,
 }
 
-/// Runs a gateway until a signal arrives or its witness is removed. Needs an actix system. `api` builds the client API
+/// Runs a gateway until a signal arrives or its witness is removed. Needs an actix system. `site` builds the client port
 /// from the gateway's handle. An error tells the operator why the start failed.
-pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> ClientApi) -> Result<Stopped, String> {
+pub async fn run(plan: GatewayPlan, site: impl FnOnce(Arc<dyn GatewayHandle>) -> Site) -> Result<Stopped, String> {
     let started_at = unix_seconds();
     let GatewayPlan { mut config, name, url, listen, key, witness, tls, metrics } = plan;
     let tls = tls.map(|files| Tls::read(&files, Plain::LocalOnly)).transpose()?.map(Arc::new);
@@ -68,18 +68,18 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
     let certificates = Certificates::new(tls.clone(), &key);
     let reported_certificates = certificates.clone();
     let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
-    let is_exposed = !listen.ip().is_loopback() || hosts::public_name(&url).is_some();
+    let is_exposed = !listen.ip().is_loopback() || public_name(&url).is_some();
     let on_thread = move || {
         let port = Box::new(CallClient::new(&key, &name, Some(&url)).with_certificates(reported_certificates));
         gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
     };
     let node = witness.as_ref().map(|witness| witness.source.clone());
     let others = Sources { node, gateway: None, certificates, started_at };
-    let (api, sources) = with_metrics(api(handle), gateway_metrics, others);
+    let (site, sources) = with_metrics(site(handle), gateway_metrics, others);
     node::serve_metrics(metrics, sources)?;
-    let service = api.service.clone();
-    api.proxies.log();
-    let server = client_server::serve(listener, api, tls, on_thread).map_err(|error| format!("{listen}: {error}"))?;
+    let service = site.api.service.clone();
+    site.api.proxies.log();
+    let server = client_server::serve(listener, site, tls, on_thread).map_err(|error| format!("{listen}: {error}"))?;
     actix_rt::spawn(retention::run(service.clone()));
     actix_rt::spawn(warn_if_open(service, is_exposed));
     log::info!("the client port is {listen}");
@@ -102,6 +102,20 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
         why = signals.next() => log::warn!("{why} again: stopping at once"),
     }
     Ok(stopped)
+}
+
+/// The routes of our own API, and of Slack's.
+pub fn routes() -> Vec<Route> {
+    lockstep_api::v1::routes().into_iter().chain(lockstep_slack::methods::routes()).collect()
+}
+
+/// Mounts the APIs and the web page.
+pub fn site(handle: Arc<dyn GatewayHandle>, settings: &Settings) -> Site {
+    mount(client_api(handle, settings))
+}
+
+pub fn mount(api: ClientApi) -> Site {
+    Site::new(api, routes(), Page { version: lockstep_web::version(), answer: lockstep_web::answer })
 }
 
 pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings) -> ClientApi {
@@ -135,16 +149,16 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings) -> Client
 }
 
 /// Makes the client port show `metrics`, `others` and its own counts at `/metrics`. Also returns all these sources.
-pub fn with_metrics(mut api: ClientApi, metrics: Arc<GatewayMetrics>, others: Sources) -> (ClientApi, Sources) {
-    let (calls, clients) = (api.calls.clone(), api.clients.clone());
+pub fn with_metrics(mut site: Site, metrics: Arc<GatewayMetrics>, others: Sources) -> (Site, Sources) {
+    let (api, calls, clients) = (&site.api, site.calls.clone(), site.api.clients.clone());
     let gateway = GatewaySource { handle: api.gateway.clone(), metrics, calls, clients, events: api.events.clone() };
     let sources = Sources { gateway: Some(gateway), ..others };
     let shown = sources.clone();
-    api.metrics = Some(Arc::new(move || {
+    site.metrics = Some(Box::new(move || {
         let sources = shown.clone();
         Box::pin(async move { metrics_server::answer(&sources).await })
     }));
-    (api, sources)
+    (site, sources)
 }
 
 /// Learns whether the cluster is closed. `is_exposed` says that other machines may reach the client port.

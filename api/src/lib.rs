@@ -1,8 +1,25 @@
-//! The client port: the HTTP API, version 1.
+//! The client port of a gateway: the API, version 1, over HTTP and over web sockets.
 //!
 //! An open cluster believes the name that a caller claims. A closed cluster requires a proof, such as a token.
 //! `Proof::Claimed` means no proof. With `Proof::Gateway`, the gateway vouches for the user, for example after a
 //! password check. `Proof::Operator` stands for a caller who knows the cluster's secret.
+//!
+//! Each module imports only modules below it:
+//!
+//! | module | job |
+//! | --- | --- |
+//! | [`server`] | the port, and the way of an HTTP request |
+//! | [`v1`] | the calls, one file for each feature, and their list |
+//! | [`jobs`] | work without a request |
+//! | [`call`] | the trait of a call, routes, and the OpenAPI document |
+//! | [`http`] | the caller, cookies and body of a request |
+//! | [`state`] | the state that all requests share |
+//! | [`events`] | the feed, and its subscribers |
+//! | [`service`] | typed reads and writes |
+//! | [`guards`] | limits, origins, proxies, passwords and secrets |
+//! | [`json`] | the JSON that answers and events share |
+//! | [`parse`] | texts and bytes as values |
+//! | [`error`] | errors and their codes |
 
 pub mod call;
 pub mod error;
@@ -14,5 +31,5 @@ pub mod json;
 pub mod parse;
 pub mod server;
 pub mod service;
-pub mod slack;
+pub mod state;
 pub mod v1;

@@ -10,7 +10,7 @@ use actix_web::{App, web};
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, LocalBoxFuture, ready};
 use lockstep_api::error::PROBLEM_JSON;
-use lockstep::gateway::client_api;
+use lockstep::gateway::site;
 use lockstep_api::server::dispatch::configure;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
@@ -194,7 +194,7 @@ impl Api {
         let variables = variables.map(|(name, value)| (format!("LOCKSTEP__{name}"), value.to_owned()));
         let settings = Settings::from_layers(None, Role::Gateway, variables).expect("settings");
         let cluster = Arc::<Cluster>::default();
-        let api = client_api(cluster.clone(), &settings);
+        let api = site(cluster.clone(), &settings);
         let system = actix_rt::System::new();
         let app = App::new().app_data(web::Data::new(api)).configure(configure);
         let service = Rc::new(system.block_on(init_service(app)));

@@ -12,7 +12,7 @@ use actix_web::web::{Bytes, BytesMut, Data};
 use futures_util::FutureExt;
 use futures_util::future::{LocalBoxFuture, poll_fn};
 use futures_util::stream::poll_fn as stream_of;
-use lockstep::gateway::client_api;
+use lockstep::gateway::site;
 use lockstep_api::server::dispatch::configure;
 use lockstep::settings::{Role, Settings};
 use serde_json::Value;
@@ -38,7 +38,7 @@ pub struct Port {
 impl Default for Port {
     fn default() -> Self {
         let (team, system) = (Arc::<Team>::default(), actix_rt::System::new());
-        let app = App::new().app_data(Data::new(client_api(team.clone(), &SETTINGS))).configure(configure);
+        let app = App::new().app_data(Data::new(site(team.clone(), &SETTINGS))).configure(configure);
         let service = Rc::new(system.block_on(init_service(app)));
         let serve = move |request| {
             let service = service.clone();

@@ -5,7 +5,7 @@
 use crate::store;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, pending, ready};
-use lockstep_api::http::caller::hash;
+use lockstep_api::guards::secrets::hash;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};

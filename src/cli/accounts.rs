@@ -9,17 +9,19 @@ use super::terminal::{field, moment, print};
 use super::{Failure, block_on, private_channels};
 use clap::{Args, Subcommand, ValueEnum};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
-use lockstep_api::http::caller;
-use lockstep_api::jobs::retention::DAY_US;
+use lockstep_api::guards::secrets;
+use lockstep_api::parse::instants::DAY_US;
 use lockstep_api::parse::names::fresh_key;
-use lockstep_api::v1::accounts::json_of;
+use lockstep_api::v1::audit::AuditList;
+use lockstep_api::v1::tokens::TokenList;
+use lockstep_api::v1::users::UserList;
 use lockstep_console::output::complain;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Act, Action, AddMemberAsOperator, AddUser, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange,
-    CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label, Operation, OperationError,
-    Outcome, PAGE_MAX, Proof, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens, RecordAct, Refusal, RevokeToken,
-    Scope, ScopedKey, TokenHash, TokenKind, UserChange, UserName,
+    Account, AccountPage, Act, Action, AddMemberAsOperator, AddUser, Answer, Caller, ChangeChannel, ChangeUser,
+    ChannelChange, CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label, Operation,
+    OperationError, Outcome, PAGE_MAX, Profile, Proof, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens,
+    RecordAct, Refusal, RevokeToken, Scope, ScopedKey, TokenHash, TokenKind, TypedRead, UserChange, UserName,
 };
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -245,8 +247,8 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
                 Ok((answer, all.iter().map(private_channels::line).collect()))
             }
             UserCommand::List => {
-                let accounts = all_accounts(operator).await?;
-                let page = json_of(&Found::Accounts { accounts, has_more: false }).unwrap_or_default();
+                let profiles = all_profiles(operator).await?;
+                let page = json!(UserList::from(&AccountPage { profiles, has_more: false }));
                 let lines = rows(&page["users"], user_line);
                 Ok((page, lines))
             }
@@ -336,17 +338,17 @@ pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
                 ScopeName::Read => Scope::Read,
                 ScopeName::Post => Scope::Post,
             };
-            let secret = caller::generate_token().map_err(|error| Failure::new(error.to_string()))?;
+            let secret = secrets::generate_token().map_err(|error| Failure::new(error.to_string()))?;
             let kind = TokenKind::Program { name: Label::new(name)?, scope };
             let id = target.write(CreateToken {
                 user: block_on(async { active(&target.operator()?, handle).await })?,
-                token: caller::hash(&secret).into(),
+                token: secrets::hash(&secret).into(),
                 kind: kind.into(),
             })?;
             print(target.json, &json!({ "id": id.to_string(), "token": secret }), [secret.clone()]);
         }
         TokenCommand::List { handle } => {
-            let page = target.read(Query::Tokens(ReadTokens { user: target.user(handle)? }))?;
+            let page = json!(target.read(ReadTokens { user: target.user(handle)? })?.iter().collect::<TokenList<'_>>());
             print(target.json, &page, rows(&page["tokens"], token_line));
         }
         TokenCommand::Revoke { handle, id } => {
@@ -381,7 +383,7 @@ pub fn retain(arguments: &Retain) -> Result<ExitCode, Failure> {
 /// Shows the audit trail, the newest entry last.
 pub fn audit(arguments: &Audit) -> Result<ExitCode, Failure> {
     let Audit { limit, target } = arguments;
-    let page = target.read(Query::Audit(ReadAudit { limit: *limit, before: None }))?;
+    let page = json!(AuditList::from(&target.read(ReadAudit { limit: *limit, before: None })?));
     let mut lines = rows(&page["entries"], entry_line);
     lines.reverse();
     print(target.json, &page, lines);
@@ -443,11 +445,8 @@ impl Target {
         block_on(async { write(&self.operator()?, action).await })
     }
 
-    fn read(&self, query: Query) -> Result<Value, Failure> {
-        let found = block_on(async { read(&self.operator()?, query).await })?;
-        json_of(&found).ok_or_else(|| {
-            Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
-        })
+    fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, Failure> {
+        block_on(async { read_typed(&self.operator()?, read).await })
     }
 
     fn user(&self, handle: &str) -> Result<UserName, Failure> {
@@ -464,15 +463,25 @@ pub async fn close_with_first_admin(operator: &Operator, admin: &str) -> Result<
     Ok(link)
 }
 
-async fn all_accounts(operator: &Operator) -> Result<Vec<Account>, Failure> {
-    let mut all: Vec<Account> = Vec::new();
+async fn read_typed<R: TypedRead>(operator: &Operator, asked: R) -> Result<R::Answer, Failure> {
+    let unfit = || Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`");
+    R::decode(read(operator, asked.into()).await?).ok_or_else(unfit)
+}
+
+async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, Failure> {
+    let mut all: Vec<Profile> = Vec::new();
     loop {
-        let after = all.last().map(|last| last.user.clone());
-        match read(operator, Query::Accounts(ReadAccounts { limit: PAGE_MAX, after })).await? {
-            Found::Accounts { accounts, .. } if !accounts.is_empty() => all.extend(accounts),
-            _ => return Ok(all),
+        let after = all.last().map(|last| last.account.user.clone());
+        let page = read_typed(operator, ReadAccounts { limit: PAGE_MAX, after }).await?;
+        all.extend(page.profiles);
+        if !page.has_more {
+            return Ok(all);
         }
     }
+}
+
+async fn all_accounts(operator: &Operator) -> Result<Vec<Account>, Failure> {
+    Ok(all_profiles(operator).await?.into_iter().map(|profile| profile.account).collect())
 }
 
 pub(super) async fn is_known(operator: &Operator, user: &UserName) -> Result<bool, Failure> {
@@ -521,9 +530,9 @@ async fn link(
     user: &UserName,
     action: impl FnOnce(TokenHash) -> Action,
 ) -> Result<String, Failure> {
-    let secret = caller::generate_link_secret().map_err(|error| Failure::new(error.to_string()))?;
-    write(operator, action(caller::hash(&secret))).await?;
-    Ok(caller::link(&gateway_url(operator).await, user, &secret))
+    let secret = secrets::generate_link_secret().map_err(|error| Failure::new(error.to_string()))?;
+    write(operator, action(secrets::hash(&secret))).await?;
+    Ok(secrets::link(&gateway_url(operator).await, user, &secret))
 }
 
 /// The URL of a gateway that runs, or else a placeholder.

@@ -13,7 +13,7 @@ use super::{Failure, block_on};
 use crate::backup::{BackupError, Summary, Writer, read};
 use clap::{Args, Subcommand};
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
-use lockstep_api::json::messages::instant;
+use lockstep_api::json::instant;
 use lockstep_api::parse::instants::now;
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;

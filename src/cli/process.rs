@@ -49,7 +49,7 @@ pub fn node(arguments: &Arguments) -> Result<ExitCode, Failure> {
 pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let (settings, _pid_file) = begin(arguments, Role::Gateway)?;
     let plan = gateway_plan(&settings)?;
-    let stopped = block_on(crate::gateway::run(plan, |handle| crate::gateway::client_api(handle, &settings)));
+    let stopped = block_on(crate::gateway::run(plan, |handle| crate::gateway::site(handle, &settings)));
     Ok(exit_code(stopped.map_err(Failure::new)?))
 }
 

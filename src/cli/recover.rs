@@ -12,7 +12,7 @@ use super::settings_file::{self, Wanted};
 use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
-use lockstep_api::json::messages::instant;
+use lockstep_api::json::instant;
 use lockstep_console::typed_path;
 use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Timestamp, ViewNumber, Voter, WriteId};

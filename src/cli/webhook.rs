@@ -7,12 +7,12 @@ use super::operator::Operator;
 use super::terminal::print;
 use super::{Failure, block_on, private_channels};
 use clap::{Args, Subcommand};
-use lockstep_api::http::caller::{self, TOKEN_PREFIX};
-use lockstep_api::slack::TEAM;
+use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
 use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
     AddUser, ChannelName, CreateChannel, CreateToken, Found, Query, ReadJoined, TokenKind, UserName, slack,
 };
+use lockstep_slack::methods::TEAM;
 use serde_json::json;
 use std::process::ExitCode;
 
@@ -41,7 +41,7 @@ enum WebhookCommand {
 
 pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
     let Webhook { what: WebhookCommand::Create { channel, user }, target } = arguments;
-    let draw = || caller::generate_token().map_err(|error| Failure::new(error.to_string()));
+    let draw = || secrets::generate_token().map_err(|error| Failure::new(error.to_string()));
     let token = draw()?;
     let (id, url, channel, user) = block_on(async {
         let operator = target.operator()?;
@@ -58,11 +58,11 @@ pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
             return Err(not_in());
         }
         if is_missing {
-            let link = caller::hash(&draw()?).into();
+            let link = secrets::hash(&draw()?).into();
             write(&operator, AddUser { user: user.clone(), is_admin: false, link }).await?;
         }
         let kind = TokenKind::Webhook { channel: channel.clone() }.into();
-        let create = CreateToken { user: user.clone(), token: caller::hash(&token).into(), kind };
+        let create = CreateToken { user: user.clone(), token: secrets::hash(&token).into(), kind };
         Ok((write(&operator, create).await?, gateway_url(&operator).await, channel, user))
     })?;
     let secret = token.trim_start_matches(TOKEN_PREFIX);

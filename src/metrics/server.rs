@@ -3,12 +3,13 @@
 //!
 //! The port has no authentication. It shows numbers and ids, but no user text and no address.
 //!
-//! Not here: the values (`sources.rs`). A gateway also serves them at its client port (`api/v1.rs`).
+//! Not here: the values (`sources.rs`). A gateway also serves them at its client port.
 
 use crate::metrics::page::TEXT_FORMAT;
 use crate::metrics::sources::Sources;
+use actix_web::http::Method;
 use actix_web::{App, HttpRequest, HttpResponse, web};
-use lockstep_api::call::routes::{self, Call};
+use lockstep_api::call::path::Variables;
 use lockstep_net::Connections;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server, Serving};
 use std::net::TcpListener;
@@ -36,8 +37,7 @@ fn serve_within(limits: PortLimits, listener: TcpListener, sources: Sources) -> 
 
 async fn metrics(sources: web::Data<Sources>, request: HttpRequest) -> HttpResponse {
     let _serving = Serving::begins();
-    let found = routes::find(request.method(), request.path());
-    if found.is_some_and(|found| found.route.call == Call::Metrics) {
+    if matches!(*request.method(), Method::GET | Method::HEAD) && Variables::of("/metrics", request.path()).is_some() {
         return answer(&sources).await;
     }
     HttpResponse::NotFound().body("only GET /metrics is answered at this port")

@@ -8,7 +8,9 @@ use actix_web::http::{Method, StatusCode};
 use awc::error::WsClientError;
 use awc::ws::{Frame, Message};
 use futures_util::{SinkExt as _, StreamExt as _};
-use lockstep_api::call::routes::{Call, ROUTES, Route};
+use lockstep::gateway::routes;
+use lockstep_api::call::document::{Schemas, common_errors};
+use lockstep_api::call::{Rights, Route};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write as _};
@@ -16,68 +18,18 @@ use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
 const EVERYBODY: &[&str] = &["nobody", "read", "post", "member", "admin"];
-const READERS: &[&str] = &["read", "member", "admin"];
-const POSTERS: &[&str] = &["post", "member", "admin"];
-const MEMBERS: &[&str] = &["member", "admin"];
-const ADMINS: &[&str] = &["admin"];
 
-/// The roles that may call each route in a closed cluster. A new route needs a row.
-const TABLE: &[(&str, &[&str])] = &[
-    ("GET /v1/channels/{channel}/messages", READERS),
-    ("GET /v1/channels/{channel}/stars", READERS),
-    ("POST /v1/channels/{channel}/messages", POSTERS),
-    ("PUT /v1/messages/{id}/star", MEMBERS),
-    ("DELETE /v1/messages/{id}/star", MEMBERS),
-    ("GET /v1/messages/{id}", READERS),
-    ("GET /v1/messages/{id}/replies", READERS),
-    ("PATCH /v1/messages/{id}", MEMBERS),
-    ("DELETE /v1/messages/{id}", MEMBERS),
-    ("PUT /v1/messages/{id}/reactions", MEMBERS),
-    ("DELETE /v1/messages/{id}/reactions", MEMBERS),
-    ("PUT /v1/channels/{channel}", MEMBERS),
-    ("DELETE /v1/channels/{channel}", MEMBERS),
-    ("PUT /v1/channels/{channel}/read", MEMBERS),
-    ("GET /v1/channels/{channel}", READERS),
-    ("GET /v1/channels", READERS),
-    ("POST /v1/channels/{channel}/files", POSTERS),
-    ("GET /v1/files/{id}", READERS),
-    ("GET /v1/stars", READERS),
-    ("GET /v1/search", READERS),
-    ("GET /v1/events", READERS),
-    ("GET /v1/socket", READERS),
-    ("GET /v1/session", EVERYBODY),
-    ("POST /v1/session", EVERYBODY),
-    ("DELETE /v1/session", EVERYBODY),
-    ("POST /v1/password", EVERYBODY),
-    ("GET /v1/users", READERS),
-    ("POST /v1/users", ADMINS),
-    ("POST /v1/users/{handle}/link", ADMINS),
-    ("DELETE /v1/users/{handle}", ADMINS),
-    ("PATCH /v1/users/{handle}", ADMINS),
-    ("PATCH /v1/me", MEMBERS),
-    ("GET /v1/tokens", MEMBERS),
-    ("POST /v1/tokens", MEMBERS),
-    ("DELETE /v1/tokens/{id}", MEMBERS),
-    ("GET /v1/audit", ADMINS),
-    ("GET /v1/me", READERS),
-    ("POST /v1/conversations", MEMBERS),
-    ("GET /v1/channels/{channel}/members", READERS),
-    ("POST /v1/channels/{channel}/members", MEMBERS),
-    ("DELETE /v1/channels/{channel}/members", MEMBERS),
-    ("PATCH /v1/channels/{channel}", ADMINS),
-    ("GET /v1/cluster", READERS),
-    ("GET /v1/cluster/changes", READERS),
-    ("GET /healthz", EVERYBODY),
-    ("GET /readyz", EVERYBODY),
-    ("GET /metrics", EVERYBODY),
-    ("POST /api/{method}", POSTERS),
-    ("GET /api/{method}", READERS),
-    // Only a ticket opens it.
-    ("GET /rtm/{ticket}", &[]),
-    // The secret in the path is the proof.
-    ("POST /services/{team}/{bot}/{secret}", EVERYBODY),
-    ("POST /hooks/{secret}", EVERYBODY),
-];
+/// The roles that a closed cluster lets in.
+fn roles(rights: Rights) -> &'static [&'static str] {
+    match rights {
+        Rights::Everybody => EVERYBODY,
+        Rights::Read => &["read", "member", "admin"],
+        Rights::Post => &["post", "member", "admin"],
+        Rights::All => &["member", "admin"],
+        Rights::Admin => &["admin"],
+        Rights::Ticket => &[],
+    }
+}
 
 /// The status and the error code of an answer. The body of a stream has no end, so it is not read.
 fn code(address: SocketAddr, request: &str) -> (u16, String) {
@@ -100,30 +52,31 @@ fn code(address: SocketAddr, request: &str) -> (u16, String) {
     (status, json["code"].as_str().or(json["error"].as_str()).unwrap_or_default().to_owned())
 }
 
-/// The path and the body of a call.
-fn asked(route: &Route) -> (String, &'static str) {
-    let path = route.path.replace("{channel}", "general").replace("{id}", "1700000000.000002");
-    let path = path.replace("{handle}", "nobody-known");
-    let method = if route.method == Method::POST { "chat.postMessage" } else { "conversations.list" };
-    let path = path.replace("{method}", method);
-    let path = match route.call {
-        Call::Search => path + "?q=hi",
-        Call::Upload => path + "?name=plan.pdf",
-        Call::MarkRead => path + "?id=1700000000.000002",
-        Call::RemoveMember => path + "?user=bob",
-        Call::React | Call::Unreact => path + "?name=tada",
-        _ => path,
+/// The path and the body of a call, from the examples of its parameters and its body.
+fn asked(route: &Route) -> (String, String) {
+    let Some(call) = route.call() else {
+        let (method, body) = match route.spec.method {
+            Method::POST => ("chat.postMessage", r#"{"channel": "general", "text": "hi"}"#),
+            _ => ("conversations.list", ""),
+        };
+        return (route.spec.path.replace("{method}", method), body.to_owned());
     };
-    let body = match route.call {
-        Call::ChangeChannel => r#"{"topic": "plans"}"#,
-        Call::ChangeUser | Call::ChangeMe => r#"{"display_name": "Ada"}"#,
-        Call::Slack => r#"{"channel": "general", "text": "hi"}"#,
-        call if call.takes_body() => {
-            r#"{"text": "hi", "handle": "eve", "name": "a bot", "password": "a long one", "members": []}"#
-        }
-        _ => "",
-    };
-    (path, body)
+    let mut path = route.spec.path.to_owned();
+    for parameter in call.parameters.iter().filter(|parameter| parameter.is_required) {
+        let (name, schema) = (parameter.name, json!(parameter.schema));
+        let example = schema["examples"][0].as_str().unwrap_or_else(|| panic!("{name} needs an example"));
+        path = match route.spec.has_variable(name) {
+            true => path.replace(&format!("{{{name}}}"), example),
+            false => format!("{path}{}{name}={example}", if path.contains('?') { '&' } else { '?' }),
+        };
+    }
+    let body = json!((call.describe_body)(&mut Schemas::default()));
+    // An upload takes any bytes.
+    (path, if call.takes_body { body["content"]["application/json"]["example"].to_string() } else { String::new() })
+}
+
+fn name(route: &Route) -> String {
+    format!("{} {}", route.spec.method, route.spec.path)
 }
 
 /// The header that proves a role. A name alone proves nothing.
@@ -152,26 +105,27 @@ fn rights_a_failure_of_the_server_is_neither_allowed_nor_refused() {
     assert_eq!([lets_in(404, "message_not_found"), lets_in(403, "admin_needed")], [Some(true), Some(false)]);
 }
 
-/// Compares the outcome of a call with the table.
+/// Compares the outcome of a call with the rights and the errors that it declares.
 fn judge(wrong: &mut Vec<String>, route: &Route, role: &str, (place, status, code): (&str, u64, &str)) {
-    let name = format!("{} {}", route.method, route.path);
-    let row = TABLE.iter().find(|(known, _)| *known == name).unwrap_or_else(|| panic!("{name} needs a row"));
-    if lets_in(status, code) != Some(row.1.contains(&role)) {
-        wrong.push(format!("{place}: {name} for {role}: {status} {code}"));
+    let is_declared = route.call().filter(|_| status >= 400).is_none_or(|call| {
+        common_errors(&route.spec, call).chain(route.spec.errors.iter().copied()).any(|known| known.name() == code)
+    });
+    if lets_in(status, code) != Some(roles(route.spec.rights).contains(&role)) || !is_declared {
+        wrong.push(format!("{place}: {} for {role}: {status} {code}", name(route)));
     }
 }
 
 // The settings of the gateways have only keys that the first release knows.
 #[test]
-fn rights_every_route_of_a_closed_cluster_lets_in_whom_the_table_names() {
+fn rights_every_route_of_a_closed_cluster_lets_in_whom_it_declares() {
     let (cluster, tokens) = closed(Plan { nodes: 1, witnesses: 0, ..DEMO });
     let mut wrong = Vec::new();
     for (gateway, address) in cluster.client_ports.iter().enumerate() {
-        for (route, role) in ROUTES.iter().flat_map(|route| EVERYBODY.iter().map(move |role| (route, role))) {
+        for (route, role) in routes().iter().flat_map(|route| EVERYBODY.iter().map(move |role| (route, role))) {
             let ((path, body), (header, value)) = (asked(route), proof(&tokens, role));
             let request = format!(
                 "{} {path} HTTP/1.1\r\nHost: test\r\n{header}: {value}\r\nContent-Type: application/json\r\nContent-Length: {}\r\n\r\n{body}",
-                route.method,
+                route.spec.method,
                 body.len()
             );
             let (status, code) = code(*address, &request);
@@ -205,14 +159,15 @@ async fn answers(address: SocketAddr, (header, value): (&str, String), frames: V
 }
 
 #[test]
-fn rights_every_call_on_a_socket_follows_the_same_table() {
+fn rights_every_call_on_a_socket_has_the_same_rights() {
     let (cluster, tokens) = closed(Plan { nodes: 1, witnesses: 0, ..DEMO });
-    let on_socket: Vec<_> = ROUTES.iter().filter(|route| !route.call.is_http_only()).collect();
-    assert!(on_socket.iter().any(|route| route.call == Call::Post), "posts travel over sockets");
+    let routes = routes();
+    let on_socket: Vec<_> = routes.iter().filter(|route| route.call().is_some_and(|call| !call.needs_http)).collect();
+    assert!(on_socket.iter().any(|route| route.spec.label == "post"), "posts travel over sockets");
     let frame = |(n, route): (usize, &&Route)| {
         let (path, body) = asked(route);
-        let body: Value = serde_json::from_str(body).unwrap_or_default();
-        json!({ "n": n, "method": route.method.as_str(), "path": path, "body": body })
+        let body: Value = serde_json::from_str(&body).unwrap_or_default();
+        json!({ "n": n, "method": route.spec.method.as_str(), "path": path, "body": body })
     };
     let mut wrong = Vec::new();
     for (gateway, address) in cluster.client_ports.iter().enumerate() {
@@ -249,25 +204,25 @@ fn rights_no_route_shows_a_third_user_that_a_private_conversation_exists() {
         let ask = |route: &Route, channel: &str, id: &str| {
             let (path, body) = asked(route);
             let path = path.replace("general", channel).replace(NO_ID, id);
-            let body: Value = serde_json::from_str(body).unwrap_or_default();
-            let request = match route.call.takes_body() {
-                true => Request::with_body(route.method.as_str(), &path, &body),
-                false => Request::new(route.method.as_str(), &path),
+            let body: Value = serde_json::from_str(&body).unwrap_or_default();
+            let request = match !body.is_null() || route.spec.label == "upload" {
+                true => Request::with_body(route.spec.method.as_str(), &path, &body),
+                false => Request::new(route.spec.method.as_str(), &path),
             };
             let reply = cluster.client(gateway).send(&request.with("Authorization", &tokens["member"]));
             let reply = reply.expect("an answer");
-            assert!(reply.status < 500, "{} {}: {}", route.method, route.path, reply.json);
+            assert!(reply.status < 500, "{}: {}", name(route), reply.json);
             format!("{} {}", reply.status, reply.json)
         };
-        let is_stream = |route: &&Route| matches!(route.call, Call::Events | Call::Socket | Call::Metrics);
-        for route in ROUTES.iter().filter(|route| !is_stream(route)) {
+        let is_stream = |route: &&Route| ["events", "socket", "metrics"].contains(&route.spec.label);
+        for route in routes().iter().filter(|route| !is_stream(route)) {
             let shown = ask(route, &channel, &id);
-            assert!(!shown.contains("hush"), "{} {}: {shown}", route.method, route.path);
-            if route.path.contains("{channel}") || route.path.contains("{id}") {
+            assert!(!shown.contains("hush"), "{}: {shown}", name(route));
+            if route.spec.has_variable("channel") || route.spec.has_variable("id") {
                 let shown = shown.replace(&channel, NOWHERE).replace(&id, NO_ID);
-                assert_eq!(shown, ask(route, NOWHERE, NO_ID), "{} {}", route.method, route.path);
+                assert_eq!(shown, ask(route, NOWHERE, NO_ID), "{}", name(route));
             } else {
-                assert!(!shown.contains(&channel), "{} {}: {shown}", route.method, route.path);
+                assert!(!shown.contains(&channel), "{}: {shown}", name(route));
             }
         }
     }

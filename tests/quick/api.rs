@@ -8,11 +8,12 @@ pub mod fake;
 pub mod habits;
 pub mod port;
 pub mod proxies;
+pub mod reference;
+pub mod routes;
 pub mod sessions;
 
 use fake::{ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, page, stored, stored_channel, written};
 use lockstep_actors::gateway::ClientCall;
-use lockstep_api::call::routes::ROUTES;
 use lockstep_protocol::ids::{Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
     Action, Answer, EXTRAS_BYTES_MAX, EditMessage, Emoji, Extras, Found, Note, Notes, Operation, OperationError,
@@ -565,22 +566,4 @@ async fn health_is_the_process_and_readiness_the_cluster() {
     assert_eq!(reply.is_problem(503, "no_primary").header("retry-after"), "1");
     *server.fake.ready.lock().expect("ready") = true;
     assert_eq!(server.get("/readyz").await.status, 200);
-}
-
-/// The first cell of each row in the table names one or two calls, such as `GET /healthz`.
-#[test]
-fn the_documentation_lists_every_route() {
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/api.md");
-    let page = std::fs::read_to_string(path).expect("the page");
-    let cells = page.lines().filter_map(|line| line.strip_prefix("| `")?.split(" | ").next());
-    let calls = cells.flat_map(|cell| cell.split('`')).filter(|text| text.contains(" /"));
-    let mut documented: Vec<_> = calls.map(str::to_owned).collect();
-    let mut routes: Vec<_> = ROUTES.iter().map(|route| format!("{} {}", route.method, route.path)).collect();
-    documented.sort();
-    routes.sort();
-    assert_eq!(documented, routes);
-    for parameter in ROUTES.iter().flat_map(|route| route.parameters) {
-        let forms = [format!("`{parameter}`"), format!("`?{parameter}=`")];
-        assert!(forms.iter().any(|form| page.contains(form)), "the page does not explain {parameter}");
-    }
 }

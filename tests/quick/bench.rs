@@ -4,7 +4,7 @@
 
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
-use lockstep::gateway::client_api;
+use lockstep::gateway::site;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_api::server::listener::serve;
@@ -192,7 +192,7 @@ fn gateway(liar: Liar) -> Gateway {
     let settings = Settings::from_layers(None, Role::Gateway, variables).expect("settings");
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = listener.local_addr().expect("its address");
-    drop(serve(listener, client_api(Arc::new(liar), &settings), None, || {}).expect("it serves"));
+    drop(serve(listener, site(Arc::new(liar), &settings), None, || {}).expect("it serves"));
     Gateway::parse(&address.to_string()).expect("an address")
 }
 

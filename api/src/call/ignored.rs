@@ -1,7 +1,8 @@
 //! The header `Lockstep-Ignored` lists the query parameters and fields that had no effect. It helps to notice misspelt
 //! names.
 
-use crate::call::routes::Route;
+use super::Spec;
+use super::route::Erased;
 use actix_web::http::header::{HeaderName, HeaderValue};
 use lockstep_protocol::operation::Invalid;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
@@ -16,17 +17,20 @@ const BYTES_MAX: usize = 1_024;
 /// The characters that are escaped in a name: control and non-ASCII characters, the list's separators, and `%` itself.
 const SPECIAL: &AsciiSet = &CONTROLS.add(b' ').add(b',').add(b'%');
 
-/// The query parameters that the route does not read, plus `body` for an unexpected body. A strict route fails instead.
-pub fn unused_parameters(route: &Route, query: &str, has_body: bool) -> Result<BTreeSet<String>, Invalid> {
+/// The query parameters that the route does not read, plus `body` for an unexpected body. Fails instead,
+/// unless the route is lenient.
+pub fn unused_parameters(spec: &Spec, call: &Erased, query: &str, has_body: bool) -> Result<BTreeSet<String>, Invalid> {
     let mut ignored = BTreeSet::new();
     if !query.is_empty() {
         let names = form_urlencoded::parse(query.as_bytes()).map(|(name, _)| name.into_owned());
-        ignored.extend(names.filter(|name| !route.parameters.contains(&name.as_str())));
+        ignored.extend(
+            names.filter(|name| spec.has_variable(name) || !call.parameters.iter().any(|known| known.name == name)),
+        );
     }
-    if has_body && !route.call.takes_body() {
+    if has_body && !call.takes_body {
         ignored.insert("body".to_owned());
     }
-    match ignored.first().filter(|_| route.is_strict) {
+    match ignored.first().filter(|_| !spec.is_lenient) {
         Some(name) => Err(Invalid::new(name, "is unknown to this call; leave it out")),
         None => Ok(ignored),
     }

@@ -3,10 +3,8 @@
 //! The time runs from when the request's header is read until the answer's header is ready. A request costs two atomic
 //! additions.
 //!
-//! Not here: the names of the calls (`api/routes.rs`), and calls inside the gateway
-//! (`lockstep_actors::gateway::metrics`).
+//! Not here: calls inside the gateway (`lockstep_actors::gateway::metrics`).
 
-use crate::call::routes::ROUTES;
 use actix_web::http::StatusCode;
 use lockstep_actors::metrics::SharedHistogram;
 use lockstep_protocol::tally::Histogram;
@@ -29,29 +27,27 @@ type Classes = [SharedHistogram; CLASSES.len()];
 /// How long requests took, by call and class.
 #[derive(Debug)]
 pub struct CallMetrics {
-    /// In the order of [`ROUTES`].
-    calls: Vec<Classes>,
+    /// By label, in the order of the routes.
+    calls: Vec<(&'static str, Classes)>,
     others: Classes,
 }
 
-impl Default for CallMetrics {
-    fn default() -> Self {
-        let classes = || std::array::from_fn(|_| SharedHistogram::new(BOUNDS_US));
-        Self { calls: ROUTES.iter().map(|_| classes()).collect(), others: classes() }
-    }
-}
-
 impl CallMetrics {
-    /// Records an answer. `route` is the request's index in [`ROUTES`], if it has a route.
+    pub fn new(labels: impl Iterator<Item = &'static str>) -> Self {
+        let classes = || std::array::from_fn(|_| SharedHistogram::new(BOUNDS_US));
+        Self { calls: labels.map(|label| (label, classes())).collect(), others: classes() }
+    }
+
+    /// Records an answer. `route` is the request's place in the table of routes, if it has a route.
     pub fn answered(&self, route: Option<usize>, status: StatusCode, begun: Instant) {
         let class = usize::from(status.as_u16() / 100).saturating_sub(2).min(CLASSES.len() - 1);
-        let classes = route.and_then(|index| self.calls.get(index)).unwrap_or(&self.others);
+        let classes = route.and_then(|index| self.calls.get(index)).map_or(&self.others, |(_, classes)| classes);
         classes[class].add_duration(begun.elapsed());
     }
 
     /// The durations in microseconds, by call and class. Empty histograms are left out.
     pub fn read(&self) -> Vec<(Vec<(&'static str, &'static str)>, Histogram)> {
-        let calls = ROUTES.iter().map(|route| route.label).zip(&self.calls).chain([(OTHER, &self.others)]);
+        let calls = self.calls.iter().map(|(label, classes)| (*label, classes)).chain([(OTHER, &self.others)]);
         let each = calls.flat_map(|(call, classes)| CLASSES.into_iter().zip(classes).map(move |at| (call, at)));
         let read = each.map(|(call, (class, times))| (vec![("call", call), ("class", class)], times.read()));
         read.filter(|(_, times)| times.count() > 0).collect()
@@ -62,70 +58,9 @@ impl CallMetrics {
 mod tests {
     use super::*;
 
-    /// Dashboards and alerts of users rely on these names.
-    #[test]
-    fn each_call_keeps_its_label() {
-        let metrics = CallMetrics::default();
-        (0..ROUTES.len()).map(Some).chain([None]).for_each(|route| {
-            metrics.answered(route, StatusCode::OK, Instant::now());
-        });
-        let labels: Vec<_> = metrics.read().into_iter().map(|(labels, _)| labels[0].1).collect();
-        let first = ["history", "stars", "post", "star", "unstar", "message"];
-        let last = [
-            "replies",
-            "edit_message",
-            "delete_message",
-            "react",
-            "unreact",
-            "create_channel",
-            "mark_read",
-            "remove_channel",
-            "channel",
-            "channels",
-            "upload",
-            "file",
-            "own_stars",
-            "search",
-            "events",
-            "socket",
-            "session",
-            "sign_in",
-            "sign_out",
-            "set_password",
-            "users",
-            "add_user",
-            "link_user",
-            "disable_user",
-            "change_user",
-            "change_me",
-            "tokens",
-            "create_token",
-            "revoke_token",
-            "audit",
-            "me",
-            "open_conversation",
-            "members",
-            "add_member",
-            "remove_member",
-            "change_channel",
-            "cluster",
-            "cluster_changes",
-            "healthz",
-            "readyz",
-            "metrics",
-            "slack",
-            "slack_get",
-            "slack_socket",
-            "webhook",
-            "webhook_by_secret",
-            "other",
-        ];
-        assert_eq!(labels, [&first[..], &last[..]].concat());
-    }
-
     #[test]
     fn every_status_has_a_class() {
-        let metrics = CallMetrics::default();
+        let metrics = CallMetrics::new(["history"].into_iter());
         for status in [100, 200, 204, 302, 404, 503, 999] {
             metrics.answered(Some(0), StatusCode::from_u16(status).expect("a status"), Instant::now());
         }

@@ -1,17 +1,20 @@
 //! An event as clients receive it. A buffered event is serialized once for all `/v1` clients, on first use.
 
 use super::StreamItem;
-use crate::json::messages::{ChannelJson, Id, Instant, MessageJson};
+use crate::json::channels::ChannelJson;
+use crate::json::messages::MessageJson;
 use crate::json::plain_json::{self, PlainStr};
+use crate::json::{Id, Instant};
 use bytes::Bytes;
 use bytestring::ByteString;
 use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, Label, Note};
+use lockstep_protocol::operation::{ChannelName, Label, Note, Profile};
 use serde::Serialize;
 use serde_json::json;
 use std::ops::Not;
 use std::sync::{Arc, OnceLock};
+use utoipa::ToSchema;
 
 /// Most events fit into a buffer of this size.
 const EVENT_BYTES: usize = 512;
@@ -28,11 +31,16 @@ struct Encoded {
 }
 
 /// Every event has the first four fields. The others depend on its type.
-#[derive(Serialize)]
-struct EventJson<'a> {
+#[derive(Serialize, ToSchema)]
+#[schema(as = Event)]
+pub struct EventJson<'a> {
+    /// The position of the event, such as `3-1207-0`.
     id: &'a str,
+    /// Such as `message_posted`. Ignore the types that you do not know.
     r#type: &'a str,
     at: Instant,
+    /// The user who caused the event.
+    #[schema(value_type = String)]
     user: PlainStr<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     message: Option<MessageJson<'a>>,
@@ -54,7 +62,8 @@ struct EventJson<'a> {
     account: Option<NameJson<'a>>,
 }
 
-#[derive(Serialize)]
+#[derive(Serialize, ToSchema)]
+#[schema(as = ChangedAccount)]
 struct NameJson<'a> {
     handle: &'a str,
     display_name: Option<&'a str>,
@@ -117,11 +126,12 @@ impl Encoded {
     fn of(feed_event: &FeedEvent) -> Self {
         let (message, channel) = match &feed_event.subject {
             Subject::Message(message, notes) => (Some(MessageJson::in_event(message, notes)), None),
-            Subject::Channel(channel) => (None, Some(channel.into())),
+            Subject::Channel(channel) => (None, Some(ChannelJson::of(channel, None))),
             Subject::WithDetails(channel, details) => (None, Some(ChannelJson::of(channel, Some(details)))),
             Subject::DescribedChannel(one) => (None, Some(ChannelJson::of(&one.channel, one.details.as_ref()))),
             Subject::Account | Subject::User(_) | Subject::Profile(_) => (None, None),
         };
+        let profile = feed_event.subject.profile();
         let (id, change) = (feed_event.id.to_string(), &feed_event.event.change);
         let event = EventJson {
             id: &id,
@@ -143,13 +153,10 @@ impl Encoded {
                 Change::ConversationRead { id, .. } => Some(Id(*id)),
                 _ => None,
             },
-            account: match &feed_event.subject {
-                Subject::User(account) => Some(NameJson {
-                    handle: account.user.as_str(),
-                    display_name: account.display_name.as_ref().map(Label::as_str),
-                }),
-                _ => None,
-            },
+            account: profile.as_ref().map(|Profile { account, .. }| NameJson {
+                handle: account.user.as_str(),
+                display_name: account.display_name.as_ref().map(Label::as_str),
+            }),
         };
         let json = plain_json::write(&event, EVENT_BYTES).unwrap_or_default();
         debug_assert!(!json.is_empty(), "every event has JSON");

@@ -8,23 +8,25 @@
 //! - A client is only a position in the buffer, so a slow client costs no memory. A client that falls behind the buffer
 //!   reads from a data node.
 //!
-//! Not here: which events come next (`lockstep_protocol::feed`), how they are sent (`stream.rs`, `api/socket.rs`).
+//! Not here: which events come next (`lockstep_protocol::feed`), how they are sent (`v1/events.rs`, `v1/socket.rs`).
 
 mod frame;
-pub mod stream;
+mod slots;
 mod subscription;
 
-pub use frame::Frame;
+pub use frame::{EventJson, Frame};
+pub use slots::Slot;
 pub use subscription::{StreamItem, Subscription};
 
 use crate::error::ApiError;
-use crate::http::caller::Caller;
 use crate::parse::names;
-use crate::service::ClientService;
+use crate::service::Caller;
+use crate::service::{BROKEN_PEER, ClientService};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_protocol::feed::{ACCOUNTS, Buffer, BufferLimits, Change, Feed, Follower, Heard, Memberships, Position};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
-use lockstep_protocol::operation::{Answer, ChannelName, Found, OperationError, Proof, Query, ReadAccess, ReadJoined};
+use lockstep_protocol::operation::{Answer, ChannelName, OperationError, Proof, ReadAccess, ReadJoined, TypedRead};
+use slots::Slots;
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -56,7 +58,7 @@ struct Shared {
     state: Mutex<State>,
     news: watch::Sender<Wakeup>,
     begun: Instant,
-    streams_max: usize,
+    slots: Slots,
 }
 
 struct State {
@@ -71,8 +73,6 @@ struct State {
     groups: HashMap<BTreeSet<ChannelName>, watch::Sender<Wakeup>>,
     is_followed: bool,
     streams: usize,
-    /// The web sockets without events. They share `streams_max` with `streams`, but need no feed.
-    sockets: usize,
     /// When a client last left. It matters only while `streams` is 0.
     idle_since: Instant,
 }
@@ -96,11 +96,16 @@ impl Events {
             has_events: None,
             is_followed: false,
             streams: 0,
-            sockets: 0,
             idle_since: begun,
         };
-        let shared =
-            Shared { gateway, service, state: Mutex::new(state), news: watch::Sender::default(), begun, streams_max };
+        let shared = Shared {
+            gateway,
+            service,
+            state: Mutex::new(state),
+            news: watch::Sender::default(),
+            begun,
+            slots: Slots::new(streams_max),
+        };
         Self(Arc::new(shared))
     }
 
@@ -120,7 +125,7 @@ impl Events {
         after: Option<Position>,
         channels: BTreeSet<ChannelName>,
     ) -> Result<Subscription, ApiError> {
-        let slot = StreamSlot::take(&self.0)?;
+        let slot = StreamSlot::take(&self.0, &caller)?;
         let mut news = self.0.news.subscribe();
         let deadline = (Instant::now() + START_TIMEOUT).into();
         loop {
@@ -144,9 +149,8 @@ impl Events {
     }
 
     /// Takes a slot for a web socket without events.
-    pub fn socket_slot(&self) -> Result<SocketSlot, ApiError> {
-        self.0.state_with_free_slot()?.sockets += 1;
-        Ok(SocketSlot(self.0.clone()))
+    pub fn socket_slot(&self, caller: &Caller<'_>) -> Result<Slot, ApiError> {
+        self.0.slots.take(caller.proven())
     }
 
     /// Tells all clients to connect elsewhere. The notices are spread over a few seconds.
@@ -170,15 +174,6 @@ impl Shared {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn state_with_free_slot(&self) -> Result<MutexGuard<'_, State>, ApiError> {
-        let (state, streams_max) = (self.state(), self.streams_max);
-        if state.streams + state.sockets < streams_max {
-            Ok(state)
-        } else {
-            Err(ApiError::TooManyStreams { streams_max })
-        }
-    }
-
     fn now(&self) -> Millis {
         Millis(u64::try_from(self.begun.elapsed().as_millis()).unwrap_or(u64::MAX))
     }
@@ -197,28 +192,26 @@ impl Shared {
     /// Checks that the caller may still read after `entry`, and returns the caller's private conversations.
     async fn authorize(&self, caller: &Caller<'_>, entry: Index) -> Result<Memberships, ApiError> {
         if caller.proof == Proof::Claimed {
-            self.ask(caller.attach_or_anonymous(Query::Access(ReadAccess))?, entry).await?;
+            self.ask(caller.attach_or_anonymous(ReadAccess)?, entry).await?;
             return Ok(Memberships::default());
         }
         let user = names::user(caller.user.as_deref())?;
-        let (found, as_of) =
-            self.ask(caller.attach_or_anonymous(Query::Joined(ReadJoined { user: user.clone() }))?, entry).await?;
-        let Found::Conversations(all) = found else {
-            return Err(ApiError::Internal("unexpected answer type for a query"));
-        };
-        Ok(Memberships::new(user, all.into_iter().map(|one| one.channel.name), as_of))
+        let (all, as_of) = self.ask(caller.attach_or_anonymous(ReadJoined { user: user.clone() })?, entry).await?;
+        Ok(Memberships::new(user, all.into_iter().map(|one| one.conversation.channel.name), as_of))
     }
 
     /// Queries the primary until its answer includes `entry`. A replica may report an entry just before the primary
     /// applies it.
-    async fn ask(&self, query: Query, entry: Index) -> Result<(Found, Index), ApiError> {
+    async fn ask<R: TypedRead>(&self, read: R, entry: Index) -> Result<(R::Answer, Index), ApiError> {
         loop {
-            match self.gateway.call(ClientCall::Read(query.clone())).await {
-                Answer::Read(found, receipt) if receipt.index >= entry => return Ok((found, receipt.index)),
+            match self.gateway.call(ClientCall::Read(read.clone().into())).await {
+                Answer::Read(found, receipt) if receipt.index >= entry => {
+                    return Ok((R::decode(found).ok_or(BROKEN_PEER)?, receipt.index));
+                }
                 Answer::Read(..) => sleep(RETRY).await,
                 Answer::Failed(error) => return Err(operation_error(error)),
                 Answer::Written(..) | Answer::Operator(_) => {
-                    return Err(ApiError::Internal("unexpected answer type for a query"));
+                    return Err(BROKEN_PEER.into());
                 }
             }
         }
@@ -326,18 +319,19 @@ async fn sleep_and_adapt(pause: Duration) -> Duration {
     (PAUSE_MIN + 2 * late).min(PAUSE_MAX)
 }
 
-/// One of the gateway's `streams_max` slots for subscriptions.
-struct StreamSlot(Arc<Shared>);
+/// The slot of a subscription. The feed is followed while there is one.
+struct StreamSlot(Arc<Shared>, #[expect(dead_code, reason = "dropping it frees the slot")] Slot);
 
 impl StreamSlot {
-    fn take(shared: &Arc<Shared>) -> Result<Self, ApiError> {
-        let mut state = shared.state_with_free_slot()?;
+    fn take(shared: &Arc<Shared>, caller: &Caller<'_>) -> Result<Self, ApiError> {
+        let slot = shared.slots.take(caller.proven())?;
+        let mut state = shared.state();
         state.streams += 1;
         if !std::mem::replace(&mut state.is_followed, true) {
             actix_rt::spawn(shared.clone().run());
         }
         drop(state);
-        Ok(Self(shared.clone()))
+        Ok(Self(shared.clone(), slot))
     }
 }
 
@@ -346,14 +340,5 @@ impl Drop for StreamSlot {
         let mut state = self.0.state();
         state.streams -= 1;
         state.idle_since = Instant::now();
-    }
-}
-
-/// One of the gateway's `streams_max` slots, for a web socket without events.
-pub struct SocketSlot(Arc<Shared>);
-
-impl Drop for SocketSlot {
-    fn drop(&mut self) {
-        self.0.state().sockets -= 1;
     }
 }

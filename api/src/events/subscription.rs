@@ -2,7 +2,7 @@
 
 use super::{StreamSlot, Wakeup};
 use crate::events::Frame;
-use crate::http::caller::Caller;
+use crate::service::Caller;
 use futures_util::future::{BoxFuture, FutureExt, LocalBoxFuture, Shared};
 use lockstep_protocol::feed::{ACCOUNTS, Feed, Follower, Memberships, Position, Step};
 use lockstep_protocol::ids::Index;

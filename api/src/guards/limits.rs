@@ -1,10 +1,8 @@
 //! Limits on the size and duration of requests, and on connections.
 
-use crate::call::routes::Call;
 use crate::error::ApiError;
 use actix_web::HttpRequest;
 use actix_web::http::header::CONTENT_LENGTH;
-use lockstep_protocol::operation::FILE_BYTES_MAX;
 
 /// Beyond `connections_max`, new clients wait. Beyond any other limit, the connection is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,9 +18,9 @@ pub struct ClientLimits {
 
 impl ClientLimits {
     /// Refuses a request whose header or announced body is too large, before any other work. The HTTP library's own
-    /// header limit of 128 KiB is not configurable.
-    pub fn check(&self, request: &HttpRequest, call: Option<Call>) -> Result<(), ApiError> {
-        let bytes_max = if call == Some(Call::Upload) { FILE_BYTES_MAX as usize } else { self.body_bytes_max };
+    /// header limit of 128 KiB is not configurable. `own_bytes_max` replaces the limit of the body.
+    pub fn check(&self, request: &HttpRequest, own_bytes_max: Option<usize>) -> Result<(), ApiError> {
+        let bytes_max = own_bytes_max.unwrap_or(self.body_bytes_max);
         let fields = request.headers().iter().map(|(name, value)| name.as_str().len() + value.len() + 4);
         let bytes = fields.sum::<usize>() + request.uri().path().len() + request.query_string().len();
         if bytes > self.header_bytes_max {

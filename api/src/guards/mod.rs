@@ -5,4 +5,6 @@ pub mod origins;
 pub mod passwords;
 pub mod proxies;
 pub mod rates;
+pub mod secrets;
+pub mod tickets;
 pub mod tries;

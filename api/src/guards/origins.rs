@@ -8,7 +8,6 @@
 //! it. A listed website never acts as the browser's user: `caller.rs` ignores the cookies of its requests.
 
 use crate::error::ApiError;
-use crate::http::hosts::public_name;
 use crate::parse::media_type::MediaType;
 use crate::parse::names::{KEY_HEADER, USER_HEADER};
 use actix_web::HttpResponse;
@@ -18,7 +17,7 @@ use actix_web::http::header::{
     VARY,
 };
 use std::sync::Arc;
-use url::Url;
+use url::{Host, Url};
 
 /// Set by browsers alone; no page can change it.
 pub(crate) const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
@@ -47,6 +46,14 @@ pub fn origin(text: &str) -> Option<String> {
     let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"))?;
     let is_bare = url.path() == "/" && url.query().is_none() && url.fragment().is_none();
     (is_bare && url.username().is_empty() && url.password().is_none()).then(|| url.origin().ascii_serialization())
+}
+
+/// The host of a URL, unless it is an IP address or a name of this machine. Nobody can point those elsewhere.
+pub fn public_name(url: &str) -> Option<String> {
+    let url = Url::parse(url).ok()?;
+    let Host::Domain(name) = url.host()? else { return None };
+    let name = name.trim_end_matches('.');
+    (name != "localhost" && !name.ends_with(".localhost")).then(|| name.to_owned())
 }
 
 impl Origins {

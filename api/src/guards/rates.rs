@@ -4,11 +4,6 @@
 //! only closed clusters have a limit. Clients behind a proxy look like one, unless it is a forwarding proxy.
 
 use crate::error::ApiError;
-use crate::guards::proxies::subscriber;
-use crate::http::caller;
-use crate::parse::names::USER_HEADER;
-use crate::server::dispatch::ClientApi;
-use actix_web::HttpRequest;
 use ipnet::IpNet;
 use lockstep_protocol::operation::TokenHash;
 use std::collections::HashMap;
@@ -29,21 +24,6 @@ pub enum Sender {
     /// A user whom a proxy has signed in. All users behind the proxy have its address.
     User(String),
     Address(Option<IpNet>),
-}
-
-impl Sender {
-    pub fn of(api: &ClientApi, request: &HttpRequest) -> Self {
-        // An unknown token counts for its address. Else each made-up token would have a limit of its own.
-        if let Some((token, _)) = caller::token(api, request.headers()).filter(|(token, _)| api.service.has_seen(token))
-        {
-            return Self::Token(token);
-        }
-        let named = request.headers().get(USER_HEADER).filter(|_| api.proxies.signs_in(request));
-        match named.and_then(|name| name.to_str().ok()) {
-            Some(name) => Self::User(name.to_owned()),
-            None => Self::Address(api.proxies.client(request).map(subscriber)),
-        }
-    }
 }
 
 /// A leaky bucket: it held `requests` at the time `last`, and drains at the allowed rate.

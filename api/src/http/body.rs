@@ -4,13 +4,17 @@
 
 use crate::error::ApiError;
 use crate::guards::limits::ClientLimits;
+use crate::parse::media_type::MediaType;
 use actix_web::error::PayloadError;
-use actix_web::web;
+use actix_web::http::header::CONTENT_TYPE;
+use actix_web::{HttpRequest, web};
 use bytes::{Bytes, BytesMut};
 use futures_util::StreamExt;
 use std::time::Duration;
 
-pub use crate::parse::names::fresh_key;
+pub fn media_type(request: &HttpRequest) -> MediaType<'_> {
+    MediaType(request.headers().get(CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).unwrap_or_default())
+}
 
 pub async fn read(body: web::Payload, limits: &ClientLimits) -> Result<Bytes, ApiError> {
     let limit = Duration::from_millis(limits.body_timeout_ms);

@@ -5,9 +5,8 @@
 //!
 //! Not here: which websites may use a cookie (`origins.rs`).
 
-use crate::server::dispatch::ClientApi;
-use actix_web::HttpResponseBuilder;
-use actix_web::http::header::{COOKIE, HeaderMap, SET_COOKIE};
+use crate::state::ClientApi;
+use actix_web::http::header::{COOKIE, HeaderMap};
 use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
 const USER: &str = "lockstep_user";
@@ -44,24 +43,20 @@ fn value(headers: &HeaderMap, name: &str) -> Option<String> {
     Some(value.into_owned()).filter(|value| !value.is_empty())
 }
 
-/// Sets the cookies of this identity, and removes the others.
-pub fn set(api: &ClientApi, response: &mut HttpResponseBuilder, identity: Identity<'_>) {
+/// The values of `Set-Cookie` that set the cookies of this identity, and remove the others.
+pub fn set(api: &ClientApi, identity: Identity<'_>) -> Vec<String> {
     let (token, user) = match identity {
         Identity::Nobody => ("", String::new()),
         Identity::User(user) => ("", utf8_percent_encode(user, NON_ALPHANUMERIC).to_string()),
         Identity::Token(token) => (token, String::new()),
     };
     let secure = if api.is_https() { "; Secure" } else { "" };
-    let mut add = |name: &str, value: &str, path: &str| {
+    let cookie = |name: &str, value: &str, path: &str| {
         let max_age_s = if value.is_empty() { 0 } else { api.service.tokens.lifetime_s() };
-        let cookie = format!("{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Strict{secure}");
-        response.append_header((SET_COOKIE, cookie));
+        format!("{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Strict{secure}")
     };
-    if api.is_https() {
-        add(HOST_TOKEN, token, "/");
-    }
-    add(TOKEN, token, "/v1");
-    add(USER, &user, "/v1");
+    let of_host = api.is_https().then(|| cookie(HOST_TOKEN, token, "/"));
+    of_host.into_iter().chain([cookie(TOKEN, token, "/v1"), cookie(USER, &user, "/v1")]).collect()
 }
 
 #[cfg(test)]

@@ -4,21 +4,11 @@
 //! takes the gateway for a part of that website. The header `Host` still has the website's name, so the gateway refuses
 //! it. A closed cluster needs no such check, because the website has no token.
 
-use crate::call::routes::Call;
 use crate::error::ApiError;
-use crate::guards::origins::FETCH_SITE;
-use crate::server::dispatch::ClientApi;
+use crate::guards::origins::{FETCH_SITE, public_name};
+use crate::state::ClientApi;
 use actix_web::HttpRequest;
 use actix_web::http::header::{HOST, HeaderMap, ORIGIN, USER_AGENT};
-use url::{Host, Url};
-
-/// The host of a URL, unless it is an IP address or a name of this machine. Nobody can point those elsewhere.
-pub fn public_name(url: &str) -> Option<String> {
-    let url = Url::parse(url).ok()?;
-    let Host::Domain(name) = url.host()? else { return None };
-    let name = name.trim_end_matches('.');
-    (name != "localhost" && !name.ends_with(".localhost")).then(|| name.to_owned())
-}
 
 /// The public name in the header `Host`.
 pub fn asked_name(headers: &HeaderMap) -> Option<String> {
@@ -26,11 +16,9 @@ pub fn asked_name(headers: &HeaderMap) -> Option<String> {
 }
 
 /// Refuses a browser's request to an open cluster, if the settings do not know its host.
-pub async fn check(api: &ClientApi, request: &HttpRequest, call: Call) -> Result<(), ApiError> {
+pub async fn check(api: &ClientApi, request: &HttpRequest, is_socket: bool) -> Result<(), ApiError> {
     let headers = request.headers();
-    // These calls show nothing, or have a secret in their path.
-    let is_harmless = matches!(call, Call::Healthz | Call::Readyz | Call::SlackSocket | Call::Webhook);
-    if api.service.is_closed() || is_harmless || !is_from_browser(headers, call) {
+    if api.service.is_closed() || !is_from_browser(headers, is_socket) {
         return Ok(());
     }
     let is_foreign = asked_name(headers).is_some_and(|name| !api.origins.has_host(&name));
@@ -39,8 +27,8 @@ pub async fn check(api: &ClientApi, request: &HttpRequest, call: Call) -> Result
 
 /// Over plain HTTP, only `User-Agent` marks a page's read of its own origin. The web socket libraries of some programs
 /// send `Origin`. So `User-Agent` decides for a socket, where a script cannot change it.
-fn is_from_browser(headers: &HeaderMap, call: Call) -> bool {
+fn is_from_browser(headers: &HeaderMap, is_socket: bool) -> bool {
     let agent = headers.get(USER_AGENT).and_then(|agent| agent.to_str().ok()).unwrap_or_default();
     let has_engine = agent.contains("AppleWebKit/") || agent.contains("Gecko/");
-    has_engine || headers.contains_key(FETCH_SITE) || (call != Call::Socket && headers.contains_key(ORIGIN))
+    has_engine || headers.contains_key(FETCH_SITE) || (!is_socket && headers.contains_key(ORIGIN))
 }

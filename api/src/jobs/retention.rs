@@ -3,19 +3,18 @@
 //!
 //! Not here: which messages have expired. Each data node decides that from the log (`lockstep_chat::retention`).
 
-use crate::parse::instants::now;
-use crate::service::{ClientService, Failure};
+use crate::error::Failure;
+use crate::parse::instants::{DAY_US, now};
+use crate::service::ClientService;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Caller, ChannelName, Details, Expire, ExpireAt, Found, OperationError, Outcome, Proof, Query, ReadDue, ReadExpired,
-    UserName,
+    By, Caller, ChannelName, Expire, ExpireAt, OperationError, Proof, ReadDue, ReadExpired, TypedRead, UserName,
 };
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 static FAILURES: AtomicU64 = AtomicU64::new(0);
 
-pub const DAY_US: u64 = 24 * 3_600 * 1_000_000;
 /// The pause between two checks.
 const PAUSE: Duration = Duration::from_secs(600);
 /// The most rounds of removals in one check. The next check removes the rest.
@@ -23,11 +22,6 @@ const ROUNDS_MAX: u32 = 100;
 
 /// Two clocks that differ by more than this are not both right.
 const JUMP_US: u64 = 3_600 * 1_000_000;
-
-/// How many days a channel keeps its messages. None means forever.
-pub fn days(details: &Details) -> Option<u64> {
-    details.retention_us.map(|us| us / DAY_US)
-}
 
 /// How many checks have failed since the start of this process.
 pub fn failures() -> u64 {
@@ -76,7 +70,7 @@ pub async fn run(service: ClientService) {
 /// One check: removes what has expired at `now`.
 pub async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
     for _ in 0..ROUNDS_MAX {
-        let channels = match due(service, Query::Due(ReadDue { now })).await {
+        let channels = match due(service, ReadDue { now }).await {
             Err(Failure::Operation(OperationError::UpgradeUnfinished)) => {
                 return remove_old_in_version_9(service, now).await;
             }
@@ -95,13 +89,12 @@ pub async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), F
 /// `Expire` trusts the clock of ids. So it is first sent for no channel, which shows whether that clock is ahead.
 async fn remove_old_in_version_9(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
     for _ in 0..ROUNDS_MAX {
-        let channels = due(service, Query::Expired(ReadExpired { now })).await?;
+        let channels = due(service, ReadExpired { now }).await?;
         if channels.is_empty() {
             break;
         }
         for channel in std::iter::once(ChannelName::accounts()).chain(channels) {
-            if matches!(service.write_as_operator(Expire { channel }).await?, Outcome::Done(at) if at.0 > now.0 + JUMP_US)
-            {
+            if service.write_as_operator(Expire { channel }).await?.at.0 > now.0 + JUMP_US {
                 return Err(Failure::Internal("message ids are ahead of the clock; run `lockstep upgrade`"));
             }
         }
@@ -109,12 +102,8 @@ async fn remove_old_in_version_9(service: &ClientService, now: Timestamp) -> Res
     Ok(())
 }
 
-async fn due(service: &ClientService, query: Query) -> Result<Vec<ChannelName>, Failure> {
-    let caller = Caller { user: UserName::operator(), proof: Proof::Operator };
-    match &service.read(Query::By(caller, query.into())).await?.found {
-        Found::ChannelsToExpire(channels) => Ok(channels.clone()),
-        _ => Err(Failure::Internal("unexpected answer type for a query")),
-    }
+async fn due<R: TypedRead>(service: &ClientService, read: R) -> Result<R::Answer, Failure> {
+    service.read(By { caller: Caller { user: UserName::operator(), proof: Proof::Operator }, read }).await
 }
 
 #[cfg(test)]

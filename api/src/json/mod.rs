@@ -1,6 +1,8 @@
-//! The JSON that answers and events share.
+//! The JSON that answers and events share. The JSON of a single call stands beside that call.
 
-pub mod change_json;
-pub mod cluster_json;
+pub mod channels;
 pub mod messages;
 pub mod plain_json;
+mod times;
+
+pub use times::{Id, Instant, instant};

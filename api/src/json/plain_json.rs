@@ -1,6 +1,4 @@
 //! Writes texts as JSON. Most need no escapes, and are copied at once instead of byte by byte.
-//!
-//! Not here: the structure of answers (`json.rs`).
 
 use serde::{Serialize, Serializer};
 use serde_json::ser::{Formatter, Serializer as JsonSerializer};

@@ -4,6 +4,8 @@
 
 use lockstep_protocol::ids::{TIMESTAMP_MAX, Timestamp};
 
+pub const DAY_US: u64 = 24 * 3_600 * 1_000_000;
+
 /// Describes the forms that [`parse`] accepts.
 pub const EXPECTED: &str =
     "must be a message id (1700000000.000123), an instant (2023-11-14T22:13:20Z), or seconds since 1970";

@@ -1,6 +1,6 @@
 //! Turns the texts and bytes of a request into values. No module here needs the state of a gateway.
 
-pub mod hex;
+pub mod file_type;
 pub mod images;
 pub mod instants;
 pub mod json_size;
@@ -9,5 +9,4 @@ pub mod names;
 pub mod plain_bytes;
 pub mod post_options;
 pub mod posted;
-pub mod query;
 pub mod search_terms;

@@ -54,8 +54,7 @@ pub fn line<T>(field: &str, text: Option<&str>, new: fn(&str) -> Result<T, Inval
 }
 
 /// The caller of a write and its idempotency key. A write without a key gets a unique one.
-pub fn scoped_key(user: Option<&str>, key: Option<&str>) -> Result<ScopedKey, ApiError> {
-    let user = self::user(user)?;
+pub fn scoped_key(user: UserName, key: Option<&str>) -> Result<ScopedKey, ApiError> {
     let key = match key {
         Some(text) => IdempotencyKey::new(text)?,
         None => IdempotencyKey::new(&fresh_key())?,

@@ -2,7 +2,6 @@
 //!
 //! Not here: how bodies are read (`posted.rs`).
 
-use crate::call::routes::Call;
 use crate::error::ApiError;
 use crate::parse::instants;
 use lockstep_protocol::ids::Timestamp;
@@ -20,15 +19,8 @@ const FILES: &str = "files";
 /// Extras for programs. The value is kept as JSON text, even if the body is JSON.
 pub(crate) const EXTRAS: &str = "extras";
 
-/// Which call reads which field.
-const FIELDS: &[(&str, Call)] = &[
-    (EDITED_AT, Call::EditMessage),
-    (THREAD, Call::Post),
-    (BROADCAST, Call::Post),
-    (FILES, Call::Post),
-    (EXTRAS, Call::Post),
-    (EXTRAS, Call::EditMessage),
-];
+pub const OF_POST: &[&str] = &[THREAD, BROADCAST, FILES, EXTRAS];
+pub const OF_EDIT: &[&str] = &[EDITED_AT, EXTRAS];
 
 /// The fields that some call reads, and their values. In forms, all values are strings.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -37,13 +29,7 @@ pub struct PostOptions(pub(crate) BTreeMap<&'static str, Value>);
 impl PostOptions {
     /// The field of this name, if some call reads it.
     pub(crate) fn field(name: &str) -> Option<&'static str> {
-        FIELDS.iter().map(|(field, _)| *field).find(|field| *field == name)
-    }
-
-    /// Keeps the fields that `call` reads, and adds the names of the others to `ignored`.
-    pub(crate) fn keep_for(&mut self, call: Call, ignored: &mut BTreeSet<String>) {
-        let is_read = |field: &str| FIELDS.contains(&(field, call));
-        ignored.extend(self.0.extract_if(.., |field, _| !is_read(field)).map(|(field, _)| field.to_owned()));
+        OF_POST.iter().chain(OF_EDIT).copied().find(|field| *field == name)
     }
 
     /// The time of the last edit that the author has seen. `Some(None)` means that the message had no edit.

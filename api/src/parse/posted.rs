@@ -6,7 +6,6 @@
 //!
 //! Not here: the encoding of the body (`plain_bytes.rs`), and cross-site requests (`origins.rs`).
 
-use crate::call::routes::Call;
 use crate::error::ApiError;
 use crate::parse::json_size;
 use crate::parse::media_type::MediaType;
@@ -38,19 +37,11 @@ pub struct Posted {
     pub ignored: BTreeSet<String>,
 }
 
-/// The parts of a body that one call uses.
-#[derive(Debug)]
-pub struct PostBody {
-    pub text: Text,
-    pub options: PostOptions,
-}
-
 impl Posted {
-    /// Keeps the fields that `call` reads, and adds the names of the others to `ignored`.
-    pub fn read_by(mut self, call: Call, ignored: &mut BTreeSet<String>) -> PostBody {
-        ignored.append(&mut self.ignored);
-        self.options.keep_for(call, ignored);
-        PostBody { text: self.text, options: self.options }
+    /// Keeps these optional fields. The others count as ignored.
+    pub fn keep(&mut self, fields: &[&str]) {
+        let others = self.options.0.extract_if(.., |field, _| !fields.contains(field));
+        self.ignored.extend(others.map(|(field, _)| field.to_owned()));
     }
 }
 

@@ -1,175 +1,69 @@
-//! The client API over HTTP, version 1. `docs/build/api.md` describes it.
+//! Answers an HTTP request: finds its route, checks the limits, identifies the caller, and runs the call.
 //!
-//! One handler serves all requests: it finds the route, has the call carried out, and turns the result into a response.
-//!
-//! Not here: the port (`listener.rs`), the calls (`calls.rs`, `accounts.rs`), events (`events`, `socket.rs`), the web
-//! page (`web.rs`).
+//! Not here: the port (`listener.rs`), and requests on a web socket (`v1/socket.rs`).
 
+use crate::call::bodies::Source;
 use crate::call::ignored::{self, IGNORED};
-use crate::call::metrics::CallMetrics;
-use crate::call::routes::{self, Call, Match};
+use crate::call::parameters::Sent;
+use crate::call::reply::Output;
+use crate::call::route::{Erased, ForeignRequest, Handler};
+use crate::call::site::Match;
+use crate::call::{Context, Rights, Route, Site, Spec};
 use crate::error::ApiError;
-use crate::events::{Events, stream};
-use crate::guards::limits::{ClientLimits, announced_bytes};
-use crate::guards::origins::Origins;
-use crate::guards::passwords::Passwords;
-use crate::guards::proxies::Proxies;
-use crate::guards::rates::{Rates, Sender};
-use crate::http::body;
-use crate::http::caller::{self, Caller};
-use crate::http::hosts;
-use crate::parse::media_type::MediaType;
+use crate::guards::limits::announced_bytes;
+use crate::http::{caller, hosts};
 use crate::parse::names::{KEY_HEADER, single};
-use crate::parse::posted;
-use crate::parse::posted::PostBody;
-use crate::service::ClientService;
-use crate::service::tokens::SessionLimits;
-use crate::slack::refused::SlackError;
-use crate::slack::tickets::Tickets;
-use crate::slack::{self, webhook};
-use crate::v1::accounts;
-use crate::v1::calls::{self, ChannelPolicy, Reply, Request};
-use crate::v1::files;
-use crate::v1::session;
-use crate::v1::socket;
+use crate::service::Caller;
+use crate::state::ClientApi;
 use actix_web::body::{BodySize, MessageBody};
 use actix_web::http::header::{
-    CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, ContentType, HeaderMap, HeaderName, HeaderValue,
-    STRICT_TRANSPORT_SECURITY, X_CONTENT_TYPE_OPTIONS,
+    CACHE_CONTROL, ContentType, HeaderName, HeaderValue, SET_COOKIE, STRICT_TRANSPORT_SECURITY, X_CONTENT_TYPE_OPTIONS,
 };
 use actix_web::http::{ConnectionType, Method, Version};
 use actix_web::{HttpRequest, HttpResponse, ResponseError, web};
-use futures_util::future::LocalBoxFuture;
-use lockstep_actors::gateway::GatewayHandle;
-use lockstep_net::Connections;
 use lockstep_net::acceptor::Serving;
 use lockstep_protocol::operation::Receipt;
-use lockstep_web as page;
-use std::cell::RefCell;
-use std::collections::BTreeSet;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::sync::atomic::Ordering;
+use std::time::Instant;
 
-/// The shared state of the handler.
-#[derive(Clone)]
-pub struct ClientApi {
-    pub service: ClientService,
-    pub limits: ClientLimits,
-    pub stop_delay: Duration,
-    /// Whether the client port has closed for a stop. This is unrelated to a closed cluster.
-    pub(crate) is_port_closed: Arc<AtomicBool>,
-    pub clients: Connections,
-    pub gateway: Arc<dyn GatewayHandle>,
-    pub(crate) rules: ChannelPolicy,
-    /// The limit on the total size of all files.
-    pub(crate) files_bytes_max: u64,
-    pub(crate) origins: Origins,
-    pub events: Events,
-    pub(crate) passwords: Passwords,
-    pub(crate) rates: Rates,
-    pub proxies: Proxies,
-    pub(crate) tickets: Tickets,
-    /// The URL at which browsers reach this gateway. Links begin with it. With `https`, cookies are `Secure`.
-    pub(crate) url: Arc<str>,
-    pub calls: Arc<CallMetrics>,
-    /// Answers `/metrics`. Without it, the path is unknown.
-    pub metrics: Option<MetricsPage>,
-}
-
-pub type MetricsPage = Arc<dyn Fn() -> LocalBoxFuture<'static, HttpResponse> + Send + Sync>;
-
-/// The settings of a client port.
-pub struct Options {
-    pub limits: ClientLimits,
-    pub stop_delay: Duration,
-    pub sessions: SessionLimits,
-    /// 0 selects the default.
-    pub requests_per_second_max: u32,
-    /// Signs tickets. All gateways of a cluster need the same one.
-    pub secret: String,
-    pub proxies: Proxies,
-    pub origins: Origins,
-    pub url: String,
-    pub files_bytes_max: u64,
-    pub rules: ChannelPolicy,
-}
-
-impl ClientApi {
-    pub fn new(gateway: Arc<dyn GatewayHandle>, options: Options) -> Self {
-        // Event subscriptions leave a quarter of the connections to other requests, above all to health checks.
-        let streams_max = (options.limits.connections_max / 4 * 3).max(1);
-        let service = ClientService::new(gateway.clone(), options.sessions);
-        Self {
-            limits: options.limits,
-            stop_delay: options.stop_delay,
-            is_port_closed: Arc::default(),
-            clients: Connections::default(),
-            events: Events::new(gateway.clone(), service.clone(), streams_max),
-            service,
-            passwords: Passwords::default(),
-            rates: Rates::new(options.requests_per_second_max),
-            tickets: Tickets::new(&options.secret),
-            proxies: options.proxies,
-            url: options.url.trim_end_matches('/').into(),
-            gateway,
-            files_bytes_max: options.files_bytes_max,
-            rules: options.rules,
-            origins: options.origins,
-            calls: Arc::default(),
-            metrics: None,
-        }
-    }
-
-    /// Whether browsers reach this gateway with TLS, its own or a proxy's.
-    pub(crate) fn is_https(&self) -> bool {
-        self.url.starts_with("https:")
-    }
-}
-
-/// Serves all paths of the client API.
+/// Serves all paths of a [`Site`], which must be in the app's data.
 pub fn configure(config: &mut web::ServiceConfig) {
     config.default_service(web::to(serve));
 }
 
-type Api = web::Data<ClientApi>;
-
 /// Answers a request, and counts it.
-async fn serve(api: Api, request: HttpRequest, body: web::Payload) -> HttpResponse {
+async fn serve(site: web::Data<Site>, request: HttpRequest, body: web::Payload) -> HttpResponse {
     let (_serving, begun) = (Serving::begins(), Instant::now());
-    let found = routes::find(request.method(), request.path());
-    let index = found.as_ref().map(|found| found.index);
-    let call = found.as_ref().map(|found| found.route.call);
-    // The route's own path, because a request can spell it in several ways.
-    let path = found.as_ref().map_or(request.path(), |found| found.route.path);
-    let answered = match admit(&api, &request, call, path).await {
-        Ok(()) => answer(&api, &request, found, body).await,
-        Err(error) => Err(error),
+    let found = site.routes.find(request.method(), request.path());
+    let route = found.map(|found| found.route);
+    let answered = match (admit(&site.api, &request, route).await, found) {
+        (Ok(()), Some(found)) => answer(&site, &request, found, body).await,
+        (Ok(()), None) => no_route(&site, &request),
+        (Err(error), _) => Err(error),
     };
-    let mut response = answered.unwrap_or_else(|error| refusal(call, error));
-    api.calls.answered(index, response.status(), begun);
-    add_headers(&api, &request, &mut response);
+    let mut response = answered.unwrap_or_else(|error| refusal(route, error));
+    site.calls.answered(found.map(|found| found.index), response.status(), begun);
+    add_headers(&site.api, &request, &mut response);
     response
 }
 
 /// The checks that come before any work for a request.
-async fn admit(api: &ClientApi, request: &HttpRequest, call: Option<Call>, path: &str) -> Result<(), ApiError> {
-    api.limits.check(request, call)?;
-    check_rate_limit(api, request, path)?;
-    // The page's files are the same for everybody.
-    let Some(call) = call else { return Ok(()) };
-    hosts::check(api, request, call).await
+async fn admit(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Result<(), ApiError> {
+    api.limits.check(request, route.and_then(|route| route.call()?.body_bytes_max))?;
+    // The route's own path, because a request can spell it in several ways.
+    check_rate_limit(api, request, route.map_or(request.path(), |route| route.spec.path))?;
+    match route {
+        Some(Route { spec, .. }) if !spec.is_for_any_host => hosts::check(api, request, spec.opens_socket()).await,
+        // The page's files are the same for everybody.
+        _ => Ok(()),
+    }
 }
 
-/// An error in the form that the client of this call knows.
-fn refusal(call: Option<Call>, error: ApiError) -> HttpResponse {
-    match call {
-        Some(Call::Slack) if error == ApiError::ForeignHost => {
-            SlackError::because("access_denied", error.detail()).response()
-        }
-        Some(Call::Slack) => SlackError::from(error).response(),
-        Some(Call::Webhook) => webhook::refusal(&error.into()),
-        _ => error.error_response(),
+/// An error in the form that the clients of this route know.
+fn refusal(route: Option<&Route>, error: ApiError) -> HttpResponse {
+    match route.map(|route| &route.handler) {
+        Some(Handler::Foreign(foreign)) => (foreign.refuse)(error),
+        Some(Handler::Call(_)) | None => error.error_response(),
     }
 }
 
@@ -181,7 +75,7 @@ fn check_rate_limit(api: &ClientApi, request: &HttpRequest, path: &str) -> Resul
     if !api.rates.is_on(api.service.is_closed()) || !is_counted {
         return Ok(());
     }
-    api.rates.count(Sender::of(api, request), Instant::now())
+    api.rates.count(caller::sender(api, request), Instant::now())
 }
 
 /// Browsers use only HTTPS for this host for a year. Subdomains are not included: they may belong to others.
@@ -208,127 +102,95 @@ fn add_headers(api: &ClientApi, request: &HttpRequest, response: &mut HttpRespon
     }
 }
 
-async fn answer(
-    api: &Api,
-    request: &HttpRequest,
-    found: Option<Match<'_>>,
-    body: web::Payload,
-) -> Result<HttpResponse, ApiError> {
-    let Some(found) = found else { return no_route(api, request) };
-    let has_body = announced_bytes(request) > 0;
-    let ignored = RefCell::new(ignored::unused_parameters(found.route, request.query_string(), has_body)?);
-    if found.route.call.is_http_only() {
-        return Box::pin(answer_http_only(api, request, &found, body)).await;
-    }
-    let caller = caller(api, request, &found).await?;
-    let text = text(api, request, (found.route.call, body), &ignored);
-    let request = without_body(api, request, &found, &caller)?;
-    let answered = calls::answer(&api.service, found.route.call, request, text).await;
-    let mut response = answered.map_or_else(|error| error.error_response(), response);
-    add_ignored_header(&mut response, &ignored.into_inner());
-    Ok(response)
-}
-
-fn add_ignored_header(response: &mut HttpResponse, names: &BTreeSet<String>) {
-    if let Some(names) = ignored::header(names) {
-        response.headers_mut().insert(IGNORED, names);
-    }
-}
-
-/// Executes a call that works over HTTP only. Such calls are rare, so the caller boxes this future to keep its own
-/// small.
-async fn answer_http_only(
-    api: &Api,
-    request: &HttpRequest,
-    found: &Match<'_>,
-    body: web::Payload,
-) -> Result<HttpResponse, ApiError> {
-    match found.route.call {
-        Call::Metrics => Ok(api.metrics.as_ref().ok_or(ApiError::NotFound)?().await),
-        Call::Events => stream::answer(api, request).await,
-        Call::Socket => socket::open(api, request, body).await,
-        Call::Session | Call::SignIn | Call::SignOut | Call::SetPassword => {
-            session::answer(api, found.route.call, request, body).await
-        }
-        Call::Upload | Call::File => files::answer(api, found, request, body).await,
-        Call::Slack => Ok(slack::answer(api, found, request, body).await),
-        Call::SlackSocket => slack::socket::open(api, &found.subject, request, body).await,
-        Call::Webhook => Ok(webhook::answer(api, found, request, body).await),
-        _ => accounts::answer(api, found, request, body).await,
-    }
-}
-
-fn no_route(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
-    if let Some(page) = page::answer(request) {
+fn no_route(site: &Site, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
+    if let Some(page) = (site.page.answer)(request) {
         return Ok(page);
     }
-    let allow = routes::allowed(request.path()).ok_or(ApiError::NotFound)?;
+    let allow = site.routes.allowed(request.path()).ok_or(ApiError::NotFound)?;
     if *request.method() == Method::OPTIONS {
-        return Ok(api.origins.options(request.headers(), &allow));
+        return Ok(site.api.origins.options(request.headers(), &allow));
     }
     Err(ApiError::MethodNotAllowed { allow })
 }
 
-/// The caller of a request. A read without a token is anonymous, except for `/v1/stars` and requests from a sign-in
-/// proxy.
-async fn caller<'a>(api: &ClientApi, request: &'a HttpRequest, found: &Match<'_>) -> Result<Caller<'a>, ApiError> {
-    let (headers, is_read) = (request.headers(), found.route.method == Method::GET);
-    let is_named = found.route.call == Call::OwnStars || api.proxies.signs_in(request);
-    if is_read && !is_named && caller::token(api, headers).is_none() {
-        return Ok(Caller::default());
+async fn answer(
+    site: &web::Data<Site>,
+    request: &HttpRequest,
+    found: Match<'_>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ApiError> {
+    match &found.route.handler {
+        Handler::Call(call) => run(site, request, found, call, payload).await,
+        Handler::Foreign(foreign) => {
+            Ok((foreign.serve)(ForeignRequest { api: &site.api, variables: found.variables, request, payload }).await)
+        }
     }
-    let caller = caller::of(api, request).await?;
-    if !is_read && caller.needs_origin_check {
-        api.origins.refuse_cross_site(headers)?;
-    }
-    Ok(caller)
 }
 
-fn without_body<'a>(
+async fn run(
+    site: &web::Data<Site>,
+    request: &HttpRequest,
+    Match { route: Route { spec, .. }, variables, .. }: Match<'_>,
+    call: &Erased,
+    payload: web::Payload,
+) -> Result<HttpResponse, ApiError> {
+    let query = request.query_string();
+    let unused = ignored::unused_parameters(spec, call, query, announced_bytes(request) > 0)?;
+    let (caller, caller_error) = identify(&site.api, request, spec).await?;
+    let has_key = !spec.is_read() && spec.rights != Rights::Everybody;
+    let key = if has_key { single(request.headers(), KEY_HEADER)? } else { None };
+    let mut context = Context::new(site, &caller, key, site.api.proxies.client(request));
+    (context.caller_error, context.ignored) = (caller_error, unused.into());
+    let output = (call.run)(&context, Sent { variables, query }, Source::Http(request, payload)).await;
+    let mut response = output.map_or_else(|error| error.error_response(), |output| response(output, context.receipt()));
+    if let Some(names) = ignored::header(&context.ignored.borrow()) {
+        response.headers_mut().insert(IGNORED, names);
+    }
+    Ok(response)
+}
+
+/// The caller of a request. A read that does not depend on its caller goes on anonymously after an error.
+async fn identify<'a>(
     api: &ClientApi,
     request: &'a HttpRequest,
-    found: &'a Match<'_>,
-    caller: &'a Caller<'a>,
-) -> Result<Request<'a>, ApiError> {
-    let key = if found.route.method == Method::GET { None } else { single(request.headers(), KEY_HEADER)? };
-    let (subject, query) = (&*found.subject, request.query_string());
-    Ok(Request { subject, query, caller, key, rules: api.rules })
-}
-
-/// Reads the text and the other fields of a post or an edit, after the cross-site check.
-async fn text(
-    api: &ClientApi,
-    request: &HttpRequest,
-    (call, body): (Call, web::Payload),
-    ignored: &RefCell<BTreeSet<String>>,
-) -> Result<PostBody, ApiError> {
-    let kind = request.headers().get(CONTENT_TYPE).and_then(|kind| kind.to_str().ok());
-    let kind = MediaType(kind.unwrap_or_default());
-    api.origins.check(request.headers(), kind)?;
-    let body = body::read(body, &api.limits).await?;
-    let posted = posted::parse(body, kind, api.limits.body_bytes_max).await;
-    let posted = posted.map_err(|error| encoding_error(request.headers()).unwrap_or(error))?;
-    Ok(posted.read_by(call, &mut ignored.borrow_mut()))
-}
-
-/// The error for a `Content-Encoding` other than gzip or identity. It is used only if the body cannot be parsed.
-fn encoding_error(headers: &HeaderMap) -> Option<ApiError> {
-    let encoding = headers.get(CONTENT_ENCODING)?.to_str().ok()?;
-    let is_read = ["gzip", "x-gzip", "identity"].iter().any(|known| encoding.eq_ignore_ascii_case(known));
-    (!is_read).then_some(ApiError::UnsupportedMediaType("the only Content-Encoding that is read is gzip"))
+    spec: &Spec,
+) -> Result<(Caller<'a>, Option<ApiError>), ApiError> {
+    let (headers, is_public) = (request.headers(), spec.rights == Rights::Everybody);
+    let caller = if is_public && !spec.is_read() { Ok(Caller::default()) } else { caller::of(api, request).await };
+    let has_proof = || api.proxies.signs_in(request) || caller::token(api, headers).is_some();
+    let caller = match caller {
+        Err(error) if spec.is_read() && (is_public || !has_proof()) => return Ok((Caller::default(), Some(error))),
+        caller => caller?,
+    };
+    // Even without a cookie: an open cluster takes anonymous uploads, and a browser sends them without a preflight.
+    if !spec.is_read() && (caller.needs_origin_check || !spec.is_for_any_site) {
+        api.origins.refuse_cross_site(headers)?;
+    }
+    Ok((caller, None))
 }
 
 const VIEW: HeaderName = HeaderName::from_static("lockstep-view");
 const INDEX: HeaderName = HeaderName::from_static("lockstep-index");
 const COPIES: HeaderName = HeaderName::from_static("lockstep-copies");
 
-fn response(reply: Reply) -> HttpResponse {
-    let mut response = HttpResponse::build(reply.status);
-    if let Some(Receipt { view, index, copies }) = reply.receipt {
-        response.insert_header((VIEW, view.0)).insert_header((INDEX, index.0));
+fn response(output: Output, receipt: Option<Receipt>) -> HttpResponse {
+    let mut response = match output {
+        Output::Raw(response) => response,
+        Output::Json { status, json, cookies } => {
+            let mut response = HttpResponse::build(status);
+            for cookie in cookies {
+                response.append_header((SET_COOKIE, cookie));
+            }
+            response.content_type(ContentType::json()).body(json)
+        }
+    };
+    if let Some(Receipt { view, index, copies }) = receipt {
+        let headers = response.headers_mut();
+        headers.insert(VIEW, view.0.into());
+        headers.insert(INDEX, index.0.into());
         if copies > 0 {
-            response.insert_header((COPIES, copies));
+            headers.insert(COPIES, copies.into());
         }
     }
-    response.content_type(ContentType::json()).body(reply.json)
+    response
 }

@@ -1,10 +1,11 @@
 //! The client port: serves the client API, and shuts down without failing a request.
 //!
-//! Not here: accepting and closing connections (`acceptor`), and the answers (`v1.rs`).
+//! Not here: accepting and closing connections (`lockstep_net::acceptor`), and the answers (`dispatch.rs`).
 
+use crate::call::Site;
 use crate::events::Events;
 use crate::guards::limits::ClientLimits;
-use crate::server::dispatch::{ClientApi, configure};
+use crate::server::dispatch::configure;
 use crate::service::ClientService;
 use actix_web::{App, web};
 use lockstep_net::acceptor::tls::Tls;
@@ -54,13 +55,14 @@ impl From<ClientLimits> for PortLimits {
 /// Serves the API on a new thread, which calls `on_thread` first. Needs an actix system. The caller handles signals.
 pub fn serve(
     listener: TcpListener,
-    api: ClientApi,
+    site: Site,
     tls: Option<Arc<Tls>>,
     on_thread: impl FnOnce() + Send + 'static,
 ) -> io::Result<ClientServer> {
+    let api = &site.api;
     let (service, events, stop_delay) = (api.service.clone(), api.events.clone(), api.stop_delay);
     let (limits, connections, is_closed) = (api.limits.into(), api.clients.clone(), api.is_port_closed.clone());
     let port = Port { listener, limits, connections, tls, is_closed };
-    let app = || App::new().app_data(web::Data::new(api)).configure(configure);
+    let app = || App::new().app_data(web::Data::new(site)).configure(configure);
     Ok(ClientServer { server: acceptor::serve(port, on_thread, app)?, service, events, stop_delay })
 }

@@ -1,41 +1,29 @@
 //! A gateway's typed reads and writes, independent of the client's protocol.
 //!
-//! Not here: HTTP (`v1.rs`), parsing and answers (`calls.rs`), tokens (`tokens.rs`), and retries while there is no
-//! primary (`lockstep_actors::gateway`).
+//! Not here: HTTP (`server`), the calls (`v1`), and retries while there is no primary
+//! (`lockstep_actors::gateway`).
 
 pub mod audit;
+mod caller;
 pub mod pages;
 pub mod positions;
 pub mod tokens;
 
-use crate::service::pages::{Pages, QueryResult, ReadResult};
+pub use caller::{Asked, Caller};
+
+use crate::error::Failure;
+use crate::service::pages::{Pages, QueryResult, ReadResult, Reading};
 use crate::service::positions::Positions;
 use crate::service::tokens::{SessionLimits, Tokens};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::ViewNumber;
 use lockstep_protocol::operation::{
-    Answer, Found, Operation, OperationError, Outcome, Proof, Query, ReadAccess, Receipt, Refusal,
+    Answer, Operation, OperationError, Outcome, Proof, Query, ReadAccess, Receipt, ScopedKey, TypedRead, TypedWrite,
 };
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-
-/// Why a read or a write has no result.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Failure {
-    /// The cluster did not execute the call, or the outcome is unknown.
-    Operation(OperationError),
-    /// The gateway itself failed.
-    Internal(&'static str),
-}
-
-impl Failure {
-    /// Whether the caller must sign in, or send another token.
-    pub fn is_unauthenticated(&self) -> bool {
-        matches!(self, Self::Operation(OperationError::Refused(Refusal::Unauthenticated)))
-    }
-}
 
 /// The common base of all client APIs.
 #[derive(Clone)]
@@ -48,6 +36,9 @@ pub struct ClientService {
     pub(crate) tokens: Tokens,
     pub(crate) positions: Positions,
 }
+
+/// A data node of a fitting version never causes this.
+pub(crate) const BROKEN_PEER: Failure = Failure::Internal("the answer of a data node does not fit the request");
 
 /// The pause between retries in `learn_access`.
 const LEARN_PAUSE: Duration = Duration::from_secs(5);
@@ -67,7 +58,17 @@ impl ClientService {
     }
 
     /// Executes a write. An error means that the write had no effect, or that its outcome is unknown.
-    pub async fn write(&self, operation: Operation) -> Result<(Outcome, Receipt), Failure> {
+    pub async fn write<W: TypedWrite>(
+        &self,
+        owner: ScopedKey,
+        proof: Proof,
+        write: W,
+    ) -> Result<(W::Answer, Receipt), Failure> {
+        let (outcome, receipt) = self.execute(Operation::new(owner, write).with_proof(proof)).await?;
+        Ok((W::decode(outcome).ok_or(BROKEN_PEER)?, receipt))
+    }
+
+    async fn execute(&self, operation: Operation) -> Result<(Outcome, Receipt), Failure> {
         match self.gateway.call(ClientCall::write(operation)).await {
             Answer::Written(Outcome::Aborted, _) => Err(Failure::Operation(OperationError::Aborted)),
             Answer::Written(outcome, receipt) => Ok((outcome, receipt)),
@@ -79,12 +80,21 @@ impl ClientService {
                 }
                 Err(failure)
             }
-            Answer::Read(..) | Answer::Operator(_) => Err(Failure::Internal("a write was answered like a query")),
+            Answer::Read(..) | Answer::Operator(_) => Err(BROKEN_PEER),
         }
     }
 
-    /// Answers a query. Concurrent requests for the same page share one read. Needs an actix thread.
-    pub async fn read(&self, query: Query) -> ReadResult {
+    /// Concurrent requests for the same page share one read. Needs an actix thread.
+    pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, Failure> {
+        self.fetch(read).await?.answer()
+    }
+
+    /// Like `read`, with the receipt.
+    pub async fn fetch<R: TypedRead>(&self, read: R) -> Result<Reading<R>, Failure> {
+        self.share(read.into()).await.map(Reading::new)
+    }
+
+    async fn share(&self, query: Query) -> ReadResult {
         if !query.is_page() {
             return self.ask(query).await;
         }
@@ -95,32 +105,29 @@ impl ClientService {
     async fn ask(&self, query: Query) -> ReadResult {
         match self.gateway.call(ClientCall::Read(query.clone())).await {
             Answer::Read(found, receipt) => {
-                if let Found::Access { is_closed, .. } = &found {
-                    self.is_closed.fetch_or(*is_closed, Ordering::Relaxed);
+                if matches!(query.split().1, Query::Access(_)) {
+                    let is_closed = ReadAccess::decode(found.clone()).is_some_and(|access| access.is_closed);
+                    self.is_closed.fetch_or(is_closed, Ordering::Relaxed);
                 }
-                Ok(Arc::new(QueryResult::new(query, found, receipt)))
+                Ok(Arc::new(QueryResult::new(found, receipt)))
             }
             Answer::Failed(error) => {
                 let failure = Failure::Operation(error);
                 let has_proof = query.split().0.is_some_and(|caller| caller.proof != Proof::Claimed);
-                // `Unauthenticated` for a query without a proof shows that the cluster is closed. The queries below are
-                // exceptions, because an open cluster can refuse them with this error, too.
-                let needs_proof = matches!(
-                    query.split().1,
-                    Query::Token(_) | Query::Tokens(_) | Query::Joined(_) | Query::Audit(_) | Query::Expired(_)
-                );
-                if failure.is_unauthenticated() && !has_proof && !needs_proof {
+                // An open cluster refuses some reads with this error, too. It refuses none that the first release had.
+                let is_open_to_all = query.split().1.since() < 9 || matches!(query.split().1, Query::Access(_));
+                if failure.is_unauthenticated() && !has_proof && is_open_to_all {
                     self.is_closed.store(true, Ordering::Relaxed);
                 }
                 Err(failure)
             }
-            Answer::Written(..) | Answer::Operator(_) => Err(Failure::Internal("unexpected answer type for a query")),
+            Answer::Written(..) | Answer::Operator(_) => Err(BROKEN_PEER),
         }
     }
 
     /// Asks whether the cluster is closed, and retries until it answers.
     pub async fn learn_access(&self) {
-        while self.ask(Query::Access(ReadAccess)).await.is_err() {
+        while self.ask(ReadAccess.into()).await.is_err() {
             tokio::time::sleep(LEARN_PAUSE).await;
         }
     }
@@ -133,7 +140,7 @@ impl ClientService {
     /// Whether the cluster is closed now. An open one may have been closed since it was asked last.
     pub async fn refresh_is_closed(&self) -> bool {
         if !self.is_closed() {
-            let _ = self.ask(Query::Access(ReadAccess)).await; // Without an answer, the cached state applies.
+            let _ = self.ask(ReadAccess.into()).await; // Without an answer, the cached state applies.
         }
         self.is_closed()
     }

@@ -6,14 +6,13 @@
 //! usual "single flight" pattern would give the late requests stale data.
 //!
 //! A slow read delays later requests by 50 ms at most.
-//!
-//! Not here: how a page is read (`service.rs`) and its JSON (`json.rs`).
 
-use crate::json::messages::Body;
-use crate::service::Failure;
+use super::BROKEN_PEER;
+use crate::error::{ApiError, Failure};
 use bytes::Bytes;
-use lockstep_protocol::operation::{Found, Query, Receipt};
+use lockstep_protocol::operation::{Found, Query, Receipt, TypedRead};
 use std::collections::HashMap;
+use std::marker::PhantomData;
 use std::mem::take;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -25,38 +24,62 @@ use tokio::time::timeout;
 const TIMEOUT: Duration = Duration::from_millis(50);
 
 #[derive(Debug, PartialEq, Eq)]
-pub struct QueryResult {
-    pub query: Query,
-    pub found: Found,
-    /// The state of the store that the result shows.
-    pub receipt: Receipt,
-    json: OnceLock<Option<Bytes>>,
+pub(super) struct QueryResult {
+    found: Found,
+    receipt: Receipt,
+    json: OnceLock<Result<Bytes, ApiError>>,
 }
 
 impl QueryResult {
-    pub fn new(query: Query, found: Found, receipt: Receipt) -> Self {
-        Self { query, found, receipt, json: OnceLock::new() }
-    }
-
-    /// The JSON, serialized once for all requests that share the result. None unless it holds messages or channels.
-    pub fn json(&self) -> Option<Bytes> {
-        let write = || Body::found(&self.query, &self.found)?.json().ok().map(Bytes::from);
-        self.json.get_or_init(write).clone()
+    pub(super) fn new(found: Found, receipt: Receipt) -> Self {
+        Self { found, receipt, json: OnceLock::new() }
     }
 }
 
-pub type ReadResult = Result<Arc<QueryResult>, Failure>;
+/// The result of a read, which other requests may share.
+pub struct Reading<R>(Arc<QueryResult>, PhantomData<R>);
+
+impl<R: TypedRead> Reading<R> {
+    pub(super) fn new(result: Arc<QueryResult>) -> Self {
+        Self(result, PhantomData)
+    }
+
+    /// The state of the store that the result shows.
+    pub fn receipt(&self) -> Receipt {
+        self.0.receipt
+    }
+
+    pub fn answer(self) -> Result<R::Answer, Failure> {
+        R::decode(Arc::try_unwrap(self.0).map_or_else(|shared| shared.found.clone(), |own| own.found))
+            .ok_or(BROKEN_PEER)
+    }
+
+    /// The JSON of the answer. Only the first of the requests that share the result calls `write`.
+    pub fn json(self, write: impl FnOnce(&R::Answer) -> Result<Bytes, ApiError>) -> Result<Bytes, ApiError> {
+        let write = |found| write(&R::decode(found).ok_or(BROKEN_PEER)?);
+        match Arc::try_unwrap(self.0) {
+            Ok(own) => own.json.into_inner().unwrap_or_else(|| write(own.found)),
+            Err(shared) => shared.json.get_or_init(|| write(shared.found.clone())).clone(),
+        }
+    }
+}
+
+pub(super) type ReadResult = Result<Arc<QueryResult>, Failure>;
 
 /// The requests that wait for the next read of a page.
 type Waiters = Vec<oneshot::Sender<ReadResult>>;
 
 /// The pages that are being read now. A page is a list or a part of a file (`Query::is_page`).
 #[derive(Debug, Default)]
-pub struct Pages(Mutex<HashMap<Query, Waiters>>);
+pub(super) struct Pages(Mutex<HashMap<Query, Waiters>>);
 
 impl Pages {
     /// The result of a `read` of this query that begins after this call. Needs an actix thread.
-    pub async fn get(self: &Arc<Self>, query: Query, read: impl AsyncFn(Query) -> ReadResult + 'static) -> ReadResult {
+    pub(super) async fn get(
+        self: &Arc<Self>,
+        query: Query,
+        read: impl AsyncFn(Query) -> ReadResult + 'static,
+    ) -> ReadResult {
         let (sender, result) = oneshot::channel();
         if self.ask(&query, sender) {
             actix_rt::spawn(self.clone().read_for_all(query, read));
@@ -109,8 +132,7 @@ mod tests {
     use super::*;
     use futures_util::FutureExt;
     use lockstep_protocol::ids::{Index, ViewNumber};
-    use lockstep_protocol::operation::ReadHistory;
-    use lockstep_protocol::operation::{ChannelName, OperationError, Page};
+    use lockstep_protocol::operation::{ChannelName, OperationError, Page, ReadHistory};
     use lockstep_protocol::page::Messages;
     use std::cell::{Cell, RefCell};
     use std::collections::VecDeque;
@@ -141,13 +163,13 @@ mod tests {
 
     fn newest(channel: &str) -> Query {
         let page = Page { limit: 100, before: None, after: None, ascending: false };
-        Query::History(ReadHistory { channel: ChannelName::new(channel).expect("a name"), page })
+        ReadHistory { channel: ChannelName::new(channel).expect("a name"), page }.into()
     }
 
     fn reading(index: u64) -> Arc<QueryResult> {
         let receipt = Receipt { view: ViewNumber(1), index: Index(index), copies: 0 };
         let messages = Messages::of(ChannelName::new("general").expect("a name"), &[]);
-        Arc::new(QueryResult::new(newest("general"), Found::Messages { messages, has_more: false }, receipt))
+        Arc::new(QueryResult::new(Found::Messages { messages, has_more: false }, receipt))
     }
 
     fn nobody_leads() -> Failure {

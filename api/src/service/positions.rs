@@ -1,12 +1,11 @@
 //! Read positions: how far users have read their conversations. Web pages report them often, so the gateway writes a
 //! caller's positions at most every 10 s. Unwritten positions are lost if the gateway dies or stops.
 
+use crate::error::Failure;
 use crate::parse::names;
-use crate::service::{ClientService, Failure};
+use crate::service::ClientService;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    Caller, ChannelName, MarkRead, Operation, OperationError, Proof, Query, ReadAccess, UserName,
-};
+use lockstep_protocol::operation::{By, Caller, ChannelName, MarkRead, OperationError, Proof, ReadAccess, UserName};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -67,7 +66,7 @@ impl ClientService {
             // The caller's token may have been revoked since the last write.
             Some(_) => {
                 let caller = Caller { user: reader.0.clone(), proof: reader.1 };
-                self.read(Query::By(caller, Query::Access(ReadAccess).into())).await?;
+                self.read(By { caller, read: ReadAccess }).await?;
             }
             None => {}
         }
@@ -95,9 +94,9 @@ impl ClientService {
 
     async fn store_position(&self, reader: &Reader, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {
         let (user, proof) = reader;
-        let owner = names::scoped_key(Some(user.as_str()), None);
+        let owner = names::scoped_key(user.clone(), None);
         let owner = owner.map_err(|_| Failure::Operation(OperationError::Aborted))?;
-        self.write(Operation::new(owner, MarkRead { channel, id }).with_proof(*proof)).await.map(|_| ())
+        self.write(owner, *proof, MarkRead { channel, id }).await.map(|_| ())
     }
 }
 

@@ -5,13 +5,12 @@
 //!
 //! Not here: whether a token is revoked. The primary decides that for each call.
 
+use crate::error::Failure;
 use crate::parse::instants::now;
 use crate::parse::names;
-use crate::service::{ClientService, Failure};
+use crate::service::ClientService;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    Found, Operation, Proof, Query, ReadToken, RecordTokenUse, Refusal, Token, TokenHash, TokenKind,
-};
+use lockstep_protocol::operation::{Proof, ReadToken, RecordTokenUse, Refusal, Token, TokenHash, TokenKind};
 use std::collections::HashMap;
 use std::future::pending;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -145,12 +144,9 @@ impl ClientService {
 
     /// Reads a token from the cluster. This does not count as a use.
     pub(crate) async fn stored_token(&self, hash: TokenHash) -> Result<Token, Failure> {
-        let reading = self.read(Query::Token(ReadToken { hash })).await?;
-        let Found::Token(token) = &reading.found else {
-            return Err(Failure::Internal("unexpected answer type for a token query"));
-        };
+        let token = self.read(ReadToken { hash }).await?;
         self.refresh_is_closed().await; // Refreshes `is_closed`, which turns on the default rate limit.
-        Ok(token.clone())
+        Ok(token)
     }
 
     /// Returns when the session of this proof has ended, and never for other proofs. Waiting does not count as a use.
@@ -176,10 +172,9 @@ impl ClientService {
         if is_noted || known.kind == TokenKind::Link {
             return;
         }
-        if let Ok(owner) = names::scoped_key(Some(known.user.as_str()), None) {
-            let operation =
-                Operation::new(owner, RecordTokenUse { token: token.into() }).with_proof(Proof::Token(token));
-            let _ = self.write(operation).await; // The gateway checks again soon.
+        if let Ok(owner) = names::scoped_key(known.user.clone(), None) {
+            // After a failure, the gateway checks again soon.
+            let _ = self.write(owner, Proof::Token(token), RecordTokenUse { token: token.into() }).await;
         }
     }
 }

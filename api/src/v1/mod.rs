@@ -1,8 +1,81 @@
-//! The calls of the API, version 1.
+//! The calls of the API, version 1: one file for each feature, and the list of all calls.
 
-pub mod accounts;
-pub mod calls;
+pub mod audit;
+mod channels;
+pub mod cluster;
 pub mod conversations;
-pub mod files;
-pub mod session;
-pub mod socket;
+mod downloads;
+mod events;
+mod health;
+mod members;
+pub mod messages;
+mod openapi;
+mod paging;
+mod passwords;
+mod reactions;
+mod search;
+mod session;
+mod socket;
+mod stars;
+mod threads;
+pub mod tokens;
+mod unread;
+mod uploads;
+pub mod users;
+
+use crate::call::Route;
+
+/// All calls. The most used come first, because the table is searched from the top. The header `Allow` has this order,
+/// too. A call that is missing here is reported as dead code.
+pub fn routes() -> Vec<Route> {
+    vec![
+        Route::of::<messages::History>(),
+        Route::of::<stars::ChannelStars>(),
+        Route::of::<messages::PostMessage>(),
+        Route::of::<stars::AddStar>(),
+        Route::of::<stars::RemoveStar>(),
+        Route::of::<messages::GetMessage>(),
+        Route::of::<threads::Replies>(),
+        Route::of::<messages::Edit>(),
+        Route::of::<messages::Delete>(),
+        Route::of::<reactions::AddReaction>(),
+        Route::of::<reactions::RemoveReaction>(),
+        Route::of::<channels::Create>(),
+        Route::of::<unread::SetRead>(),
+        Route::of::<channels::Remove>(),
+        Route::of::<channels::GetChannel>(),
+        Route::of::<channels::ListChannels>(),
+        Route::of::<uploads::Upload>(),
+        Route::of::<downloads::Download>(),
+        Route::of::<stars::OwnStars>(),
+        Route::of::<search::Search>(),
+        Route::of::<events::Follow>(),
+        Route::of::<socket::Open>(),
+        Route::of::<session::GetSession>(),
+        Route::of::<session::SignIn>(),
+        Route::of::<session::SignOut>(),
+        Route::of::<passwords::ChangePassword>(),
+        Route::of::<users::ListUsers>(),
+        Route::of::<users::Add>(),
+        Route::of::<users::Link>(),
+        Route::of::<users::Disable>(),
+        Route::of::<users::Change>(),
+        Route::of::<users::ChangeMe>(),
+        Route::of::<tokens::ListTokens>(),
+        Route::of::<tokens::Create>(),
+        Route::of::<tokens::Revoke>(),
+        Route::of::<audit::ListAudit>(),
+        Route::of::<conversations::ListOwn>(),
+        Route::of::<conversations::Open>(),
+        Route::of::<members::ListMembers>(),
+        Route::of::<members::Add>(),
+        Route::of::<members::Remove>(),
+        Route::of::<channels::Change>(),
+        Route::of::<cluster::GetCluster>(),
+        Route::of::<cluster::ListChanges>(),
+        Route::of::<health::Healthz>(),
+        Route::of::<health::Readyz>(),
+        Route::of::<health::Metrics>(),
+        Route::of::<openapi::GetDocument>(),
+    ]
+}

@@ -57,6 +57,14 @@ impl MessageList {
         })
     }
 
+    /// About the size of the texts and names.
+    pub fn bytes(&self) -> usize {
+        match self {
+            Self::OfChannel(messages) => messages.bytes(),
+            Self::AcrossChannels(messages) => messages.iter().map(|message| message.text.as_str().len()).sum(),
+        }
+    }
+
     pub fn len(&self) -> usize {
         match self {
             Self::OfChannel(messages) => messages.len(),

@@ -4,9 +4,9 @@ use super::markup::without_tokens;
 use super::people::bot_name;
 use super::walk::Walk;
 use super::{OURS, UPLOADS, strings, text};
+use crate::methods::content::Content;
+use crate::methods::parameters::Parameters;
 use lockstep_api::parse::post_options;
-use lockstep_api::slack::content::Content;
-use lockstep_api::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile,

@@ -5,7 +5,7 @@
 use super::names::Names;
 use super::walk::Walk;
 use super::{OURS, text};
-use lockstep_api::slack::TEAM;
+use crate::methods::TEAM;
 use lockstep_protocol::operation::{Account, ImportedPerson, LABEL_CHARS_MAX, Label, UserName};
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};

@@ -1,6 +1,6 @@
 //! The report of an import: the counts, and every loss with its reason.
 
-use lockstep_api::json::messages::instant;
+use lockstep_api::json::instant;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Difference, ImportedDetail, ImportedMessage};
 use serde::{Serialize, Serializer};
@@ -207,7 +207,7 @@ impl Report {
         lines.extend(handles("Guests at Slack. An enabled account reads every public channel:", &self.guests));
         lines.extend(handles("Admins and owners at Slack. The import makes nobody an admin:", &self.admins));
         lines.extend(section("Please check:", self.notes.iter().cloned()));
-        if self.workspace != lockstep_api::slack::TEAM {
+        if self.workspace != crate::methods::TEAM {
             lines.extend(ABOUT_SLACK.map(str::to_owned));
         }
         lines

@@ -7,14 +7,13 @@
 use super::channels::LISTS;
 use super::markup::escaped;
 use super::{OURS, UPLOADS};
-use lockstep_api::json::messages::notes_about;
-use lockstep_api::slack::content::current;
-use lockstep_api::slack::json::{Renderer, unwrap_found, user};
+use crate::methods::content::current;
+use crate::methods::json::{Renderer, user};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::export::{self, ExportedConversation};
 use lockstep_protocol::operation::{
     ChannelName, File as Attached, Found, Note, PAGE_MAX, Page, Query, ReadFilePart, ReadHistory, ReadReplies,
-    UserName, slack,
+    TypedRead, UserName, slack,
 };
 use lockstep_protocol::page::MessageRef;
 use lockstep_protocol::storage::kv::{ReadKv, TableError};
@@ -75,15 +74,15 @@ fn walk<K: ReadKv>(
     let mut page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
     loop {
         let Ok(found) = export::query(kv, &query(page))? else { return Ok(()) };
-        let (Found::Messages { messages, has_more }, notes, looked) = unwrap_found(&found) else { return Ok(()) };
-        for message in messages.iter() {
-            let mut notes = notes_about(message.id, notes).to_vec();
+        let Some(found) = ReadHistory::decode(found) else { return Ok(()) };
+        for message in found.messages.iter() {
+            let mut notes = found.notes_of(message.id).to_vec();
             if let Some(note) = notes.iter_mut().find(|note| matches!(note, Note::Reactions(_))) {
                 *note = Note::Reactions(export::reactions(kv, (message.channel, message.id))?);
             }
             visit(message, &notes)?;
         }
-        match looked.or(messages.last()).filter(|_| *has_more) {
+        match found.next() {
             Some(last) => page = page.beyond(last),
             None => return Ok(()),
         }
@@ -161,7 +160,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         if channel.messages.is_empty() {
             return Ok(());
         }
-        let day = lockstep_api::json::messages::instant(Timestamp(channel.day * DAY_US));
+        let day = lockstep_api::json::instant(Timestamp(channel.day * DAY_US));
         self.zip.start_file(format!("{}/{day:.10}.json", channel.name), SimpleFileOptions::default())?;
         channel.messages.extend(b"\n]\n");
         Ok(self.zip.write_all(&std::mem::take(&mut channel.messages))?)

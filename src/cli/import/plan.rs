@@ -7,7 +7,7 @@
 
 use super::cluster::Cluster;
 use crate::cli::Failure;
-use lockstep_api::http::caller;
+use lockstep_api::guards::secrets;
 use lockstep_api::v1::conversations::direct_name;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChannelName, ImportLink, Label, Origin, Refusal, UserName};
@@ -60,7 +60,7 @@ pub fn split(source: &Label) -> (&str, &str) {
 
 /// A random name for a private channel.
 fn private_name() -> Result<ChannelName, Failure> {
-    Ok(ChannelName::of_private(caller::random().map_err(|error| Failure::new(error.to_string()))?))
+    Ok(ChannelName::of_private(secrets::random().map_err(|error| Failure::new(error.to_string()))?))
 }
 
 /// The users of the first sorted list that the second one lacks.

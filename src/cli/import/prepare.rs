@@ -5,13 +5,13 @@ use super::plan::{Planner, Target, split};
 use super::progress::Phase;
 use super::{Slack, reassign};
 use crate::cli::Failure;
-use lockstep_api::slack::TEAM;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChannelName, ImportLink, ImportedArchive, UserName};
 use lockstep_slack::archive::channels::{self, Kind, Source};
 use lockstep_slack::archive::files::Files;
 use lockstep_slack::archive::people::{Directory, label};
 use lockstep_slack::archive::walk::Walk;
+use lockstep_slack::methods::TEAM;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub struct Prepared {

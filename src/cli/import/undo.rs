@@ -10,7 +10,7 @@ use crate::cli::settings_file::SettingsFile;
 use crate::cli::terminal::{moment, print, safe};
 use crate::cli::{Failure, block_on};
 use clap::Args;
-use lockstep_api::json::messages::instant;
+use lockstep_api::json::instant;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Act, ChannelName, IMPORT_ITEMS_MAX, ImportLink, ImportedArchive, Outcome, ReleaseImport, UndoImport,

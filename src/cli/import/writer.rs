@@ -5,8 +5,8 @@ use super::plan::Target;
 use super::progress::Phase;
 use super::undo;
 use crate::cli::Failure;
+use lockstep_api::parse::file_type::kind_of;
 use lockstep_api::parse::media_type::MediaType;
-use lockstep_api::v1::files::kind_of;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     ChangeChannel, ChannelChange, ChannelName, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import, ImportAnswer,

@@ -4,7 +4,7 @@ use actix_web::test::{TestRequest, call_service, init_service, read_body};
 use actix_web::{App, web};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use lockstep::gateway::client_api;
+use lockstep::gateway::site;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_api::server::dispatch::configure;
@@ -55,7 +55,7 @@ async fn each_part_of_a_download_counts_as_activity() {
     let variables = [("GATEWAY__NAME", "test"), ("CLUSTER__SEEDS", "127.0.0.1:1"), ("CLUSTER__SECRET_FILE", "none")];
     let variables = variables.map(|(name, value)| (format!("LOCKSTEP__{name}"), value.to_owned()));
     let settings = Settings::from_layers(None, Role::Gateway, variables).expect("settings");
-    let api = web::Data::new(client_api(Arc::new(OneFile), &settings));
+    let api = web::Data::new(site(Arc::new(OneFile), &settings));
     let app = init_service(App::new().app_data(api).configure(configure)).await;
     let response = call_service(&app, TestRequest::with_uri("/v1/files/1700000000.000123").to_request()).await;
     let (body, activity) = count_activity(read_body(response)).await;

@@ -6,7 +6,7 @@ use lockstep_api::service::ClientService;
 use lockstep_api::service::tokens::SessionLimits;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Answer, Channel, ChannelName, Conversation, Details, Found, Label, MarkRead, OperationError, Outcome, Proof, Query,
+    Answer, Channel, ChannelName, Conversation, Details, Found, Label, MarkRead, OperationError, Outcome, Proof,
     ReadMessage, ReadTokens, Refusal, Token, TokenKind, UserName,
 };
 use std::sync::Arc;
@@ -88,12 +88,8 @@ async fn a_read_position_is_written_although_the_one_before_it_failed() {
 async fn a_query_that_always_needs_a_token_does_not_make_the_cluster_count_as_closed() {
     let fake = Arc::new(Fake::default());
     let service = ClientService::new(fake.clone(), SESSIONS);
-    for (query, is_closed) in
-        [(Query::Tokens(ReadTokens { user: ada() }), false), (Query::Message(ReadMessage { id: ID }), true)]
-    {
-        let refused = Answer::Failed(OperationError::Refused(Refusal::Unauthenticated));
-        fake.answers.lock().expect("answers").push_back(refused);
-        assert!(service.read(query).await.is_err());
-        assert_eq!(service.is_closed(), is_closed);
-    }
+    let refused = Answer::Failed(OperationError::Refused(Refusal::Unauthenticated));
+    fake.answers.lock().expect("answers").extend([refused.clone(), refused]);
+    assert!(service.read(ReadTokens { user: ada() }).await.is_err() && !service.is_closed());
+    assert!(service.read(ReadMessage { id: ID }).await.is_err() && service.is_closed());
 }

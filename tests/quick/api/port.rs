@@ -3,12 +3,12 @@
 use actix_web::rt::net::TcpStream;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
-use lockstep::gateway::{client_api, with_metrics};
+use lockstep::gateway::{client_api, mount, with_metrics};
 use lockstep::metrics::sources::Sources;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
-use lockstep_api::server::dispatch::ClientApi;
 use lockstep_api::server::listener::serve;
+use lockstep_api::state::ClientApi;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
 use lockstep_protocol::operation::{Answer, OperationError};
@@ -74,9 +74,9 @@ async fn ask_once(address: SocketAddr, path: &str) -> String {
 async fn requests_and_connections_appear_in_the_metrics() {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address: SocketAddr = listener.local_addr().expect("bound");
-    let api = with_metrics(api(), Arc::default(), Sources::default()).0;
-    let clients = api.clients.clone();
-    let server = serve(listener, api, None, || {}).expect("serves");
+    let (site, _) = with_metrics(mount(api()), Arc::default(), Sources::default());
+    let clients = site.api.clients.clone();
+    let server = serve(listener, site, None, || {}).expect("serves");
     let mut kept = TcpStream::connect(address).await.expect("taken");
     assert!(ask(&mut kept, "/healthz").await.starts_with("http/1.1 200"));
     for path in ["/nowhere", "/v1/channels/general/messages", "/healthz"] {
@@ -108,7 +108,7 @@ async fn requests_and_connections_appear_in_the_metrics() {
 async fn a_stopping_server_answers_on_open_connections_and_takes_no_new_ones() {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address: SocketAddr = listener.local_addr().expect("bound");
-    let server = serve(listener, api(), None, || {}).expect("serves");
+    let server = serve(listener, mount(api()), None, || {}).expect("serves");
     let (mut one, mut other) =
         (TcpStream::connect(address).await.expect("taken"), TcpStream::connect(address).await.expect("taken"));
     for stream in [&mut one, &mut other] {
@@ -135,7 +135,7 @@ async fn a_stopping_server_takes_new_clients_until_load_balancers_know() {
     let address: SocketAddr = listener.local_addr().expect("bound");
     let mut api = api();
     api.stop_delay = Duration::from_secs(3_600);
-    let server = serve(listener, api, None, || {}).expect("serves");
+    let server = serve(listener, mount(api), None, || {}).expect("serves");
     assert!(ask_once(address, "/readyz").await.starts_with("HTTP/1.1 200"));
     let mut stopped = Box::pin(server.stop());
     assert!(stopped.as_mut().now_or_never().is_none(), "it waits");
@@ -152,7 +152,7 @@ async fn a_stopping_server_takes_new_clients_until_load_balancers_know() {
 async fn a_client_that_was_connected_when_the_server_stopped_is_answered() {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address: SocketAddr = listener.local_addr().expect("bound");
-    let server = serve(listener, api(), None, || {}).expect("serves");
+    let server = serve(listener, mount(api()), None, || {}).expect("serves");
     let mut connected = Vec::new();
     for _ in 0..100 {
         connected.push(TcpStream::connect(address).await.expect("taken"));
@@ -172,7 +172,7 @@ async fn a_request_that_is_held_when_the_server_stops_is_answered() {
     let address: SocketAddr = listener.local_addr().expect("bound");
     let mut api = answering_after(Duration::from_secs(6));
     (api.limits.header_timeout_ms, api.limits.body_timeout_ms) = (300, 300);
-    let server = serve(listener, api, None, || {}).expect("serves");
+    let server = serve(listener, mount(api), None, || {}).expect("serves");
     let held = actix_rt::spawn(async move { ask_once(address, "/v1/channels").await });
     actix_rt::time::sleep(Duration::from_millis(500)).await; // So the request is held when the port closes.
     server.stop().await;
@@ -186,7 +186,7 @@ async fn a_connection_with_an_incomplete_request_is_closed() {
     let address: SocketAddr = listener.local_addr().expect("bound");
     let mut api = api();
     (api.limits.header_timeout_ms, api.limits.body_timeout_ms) = (300, 300);
-    let server = serve(listener, api, None, || {}).expect("serves");
+    let server = serve(listener, mount(api), None, || {}).expect("serves");
     let endless = "POST /v1/channels/BAD!/messages HTTP/1.1\r\nHost: test\r\nContent-Type: application/json\r\n\
         Transfer-Encoding: chunked\r\n\r\n1\r\n{\r\n";
     for (begins, goes_on) in [("GET /healthz HTTP/1.1\r\nHost: test\r\n\r\n", "G"), (endless, "")] {
@@ -206,7 +206,7 @@ async fn a_connection_with_an_incomplete_request_is_closed() {
 async fn an_idle_connection_stays_as_long_as_is_promised() {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address: SocketAddr = listener.local_addr().expect("bound");
-    let server = serve(listener, api(), None, || {}).expect("serves");
+    let server = serve(listener, mount(api()), None, || {}).expect("serves");
     let mut stream = TcpStream::connect(address).await.expect("taken");
     for idle in [Duration::from_secs(8), Duration::ZERO] {
         assert!(ask(&mut stream, "/healthz").await.starts_with("http/1.1 200"));
@@ -221,7 +221,7 @@ async fn clients_beyond_the_connection_limit_wait() {
     let address: SocketAddr = listener.local_addr().expect("bound");
     let mut api = api();
     api.limits.connections_max = 1;
-    let server = serve(listener, api, None, || {}).expect("serves");
+    let server = serve(listener, mount(api), None, || {}).expect("serves");
     let mut first = TcpStream::connect(address).await.expect("taken");
     assert!(ask(&mut first, "/healthz").await.starts_with("http/1.1 200"));
     let waiting = actix_rt::spawn(async move { ask_once(address, "/healthz").await });

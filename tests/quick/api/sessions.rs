@@ -5,8 +5,8 @@ use argon2::password_hash::SaltString;
 use argon2::{Argon2, PasswordHasher};
 use futures_util::StreamExt;
 use lockstep_api::guards::passwords::{Attempt, Passwords, Verdict};
+use lockstep_api::guards::secrets;
 use lockstep_api::guards::tries::{Guesser, Tries};
-use lockstep_api::http::caller;
 use lockstep_api::parse::instants::now;
 use lockstep_protocol::feed::{Feed, Page, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
@@ -104,10 +104,10 @@ async fn streams_and_sockets_end_with_their_session() {
 
 #[actix_rt::test]
 async fn a_link_ends_after_a_week_although_ids_are_ahead() {
-    let (server, secret) = (Server::start(), caller::generate_link_secret().expect("a secret"));
-    assert!(caller::link_created_at(&secret).is_some_and(|at| at <= now() && now().0 - at.0 < HOUR_US));
+    let (server, secret) = (Server::start(), secrets::generate_link_secret().expect("a secret"));
+    assert!(secrets::link_created_at(&secret).is_some_and(|at| at <= now() && now().0 - at.0 < HOUR_US));
     store(&server, Token::new(ada(), Timestamp(now().0 + 60 * DAY_US), TokenKind::Link));
-    let without_time = caller::generate_token().expect("a secret");
+    let without_time = secrets::generate_token().expect("a secret");
     let old = format!("{without_time}{:016x}", now().0 - 8 * DAY_US);
     // A usable link gets as far as the check of the password.
     for (secret, code) in [(old, "dead_link"), (secret, "invalid_argument"), (without_time, "invalid_argument")] {

@@ -121,7 +121,8 @@ impl Page {
 
 #[test]
 fn anchors_and_paths_are_those_of_github() {
-    let page = Page::new("manual/run/a.md", "# Import, Slack's API\n## `GET /v1/me`\n## Steps\n## Steps\n\n    # Code\n");
+    let page =
+        Page::new("manual/run/a.md", "# Import, Slack's API\n## `GET /v1/me`\n## Steps\n## Steps\n\n    # Code\n");
     assert_eq!(Vec::from_iter(&page.anchors), ["get-v1me", "import-slacks-api", "steps", "steps-1"]);
     assert_eq!(page.resolve("../build/b.md").as_deref(), Some("manual/build/b.md"));
     assert_eq!(page.resolve("../../../b.md"), None);

@@ -1,0 +1,111 @@
+//! The surroundings of a handler: its caller, and reads and writes in the caller's name.
+//!
+//! The context keeps the receipt of these reads and writes, so that every answer about stored data has one.
+
+use super::{Answered, Call, Reply, Site};
+use crate::error::ApiError;
+use crate::parse::names;
+use crate::service::Caller;
+use crate::state::ClientApi;
+use actix_web::web;
+use lockstep_protocol::operation::{By, Proof, Receipt, TypedRead, TypedWrite, UserName};
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+pub struct Context<'a> {
+    pub site: &'a web::Data<Site>,
+    pub api: &'a ClientApi,
+    pub caller: &'a Caller<'a>,
+    /// Why `caller` is anonymous although the request names somebody. Only calls that need the name fail with it.
+    pub caller_error: Option<ApiError>,
+    /// The caller's idempotency key.
+    pub key: Option<&'a str>,
+    /// The client's address.
+    pub address: Option<IpAddr>,
+    /// The parameters and fields that had no effect.
+    pub ignored: RefCell<BTreeSet<String>>,
+    receipt: Cell<Option<Receipt>>,
+}
+
+impl<'a> Context<'a> {
+    pub fn new(
+        site: &'a web::Data<Site>,
+        caller: &'a Caller<'a>,
+        key: Option<&'a str>,
+        address: Option<IpAddr>,
+    ) -> Self {
+        let (ignored, receipt) = Default::default();
+        Self { site, api: &site.api, caller, caller_error: None, key, address, ignored, receipt }
+    }
+
+    /// The caller, unless the request names one wrongly.
+    pub fn named(&self) -> Result<&'a Caller<'a>, ApiError> {
+        self.caller_error.clone().map_or(Ok(self.caller), Err)
+    }
+
+    /// The caller's name, or `anonymous`.
+    pub fn me(&self) -> Result<UserName, ApiError> {
+        names::user(self.named()?.user.as_deref())
+    }
+
+    /// The receipt of the last write, or else of the last read.
+    pub fn receipt(&self) -> Option<Receipt> {
+        self.receipt.get()
+    }
+
+    fn keep(&self, receipt: Receipt) {
+        if receipt.copies > 0 || self.receipt().is_none_or(|kept| kept.copies == 0) {
+            self.receipt.set(Some(receipt));
+        }
+    }
+
+    /// Reads with the caller's rights.
+    pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
+        self.read_as_it_is(self.caller.attach_if_authenticated(read)?).await
+    }
+
+    /// Like `read`, for the caller's own data. An open cluster then believes a claimed name.
+    pub async fn read_own<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
+        let read: By<R> = self.caller.asks_as(&self.me()?, read);
+        self.read_as_it_is(read).await
+    }
+
+    async fn read_as_it_is<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
+        let reading = self.api.service.fetch(read).await?;
+        self.keep(reading.receipt());
+        Ok(reading.answer()?)
+    }
+
+    /// Like `read`, but equal requests at the same time also share their JSON. So `reply` may depend on nothing but the
+    /// read and its answer.
+    pub async fn read_shared<R: TypedRead, C: Call>(
+        &self,
+        read: R,
+        reply: impl FnOnce(&R::Answer) -> Answered<C>,
+    ) -> Answered<C> {
+        let reading = self.api.service.fetch(self.caller.attach_if_authenticated(read)?).await?;
+        self.keep(reading.receipt());
+        reading.json(|answer| reply(answer)?.into_json()).map(Reply::of_json)
+    }
+
+    /// Writes as the caller, with the request's idempotency key.
+    pub async fn write<W: TypedWrite>(&self, write: W) -> Result<W::Answer, ApiError> {
+        self.write_as((self.me()?, self.caller.proof), self.key, write).await
+    }
+
+    /// Without a key, the write gets a unique one.
+    pub async fn write_as<W: TypedWrite>(
+        &self,
+        (user, proof): (UserName, Proof),
+        key: Option<&str>,
+        write: W,
+    ) -> Result<W::Answer, ApiError> {
+        let owner = names::scoped_key(user, key)?;
+        let key = owner.key.clone();
+        let written = self.api.service.write(owner, proof, write).await;
+        let (answer, receipt) = written.map_err(|failure| ApiError::of_write(failure, key))?;
+        self.keep(receipt);
+        Ok(answer)
+    }
+}

@@ -1,0 +1,140 @@
+//! The parameters of a call: the variables of its path, and its query.
+//!
+//! serde cannot do this job. A parameter may be repeated or part of a group, and each error must name its parameter.
+
+use super::path::Variables;
+use crate::error::ApiError;
+use lockstep_protocol::operation::Invalid;
+use std::borrow::Cow;
+use url::form_urlencoded;
+use utoipa::openapi::schema::{ArrayBuilder, ObjectBuilder, Schema};
+
+/// Declares a struct whose fields are parameters. The comments become descriptions in OpenAPI. Fields are parsed in
+/// their order. A field whose type is such a struct stands for all its fields.
+macro_rules! parameters {
+    ($(
+        $(#[doc = $doc:literal])+
+        $visibility:vis struct $name:ident { $($(#[doc = $field_doc:literal])* $field:ident: $type:ty),* $(,)? }
+    )*) => {$(
+        $(#[doc = $doc])+
+        $visibility struct $name { $($(#[doc = $field_doc])* $field: $type),* }
+
+        impl $crate::call::parameters::Parameters for $name {
+            const DOC: &'static str = concat!($($doc),+);
+            const MODULE: &'static str = module_path!();
+
+            fn parse(_sent: &$crate::call::parameters::Sent<'_>) -> Result<Self, $crate::error::ApiError> {
+                Ok(Self {
+                    $($field: $crate::call::parameters::Field::parse(stringify!($field), concat!($($field_doc),*), _sent)?),*
+                })
+            }
+
+            fn describe() -> Vec<$crate::call::parameters::Described> {
+                let fields: Vec<Vec<_>> = vec![
+                    $(<$type as $crate::call::parameters::Field>::describe(stringify!($field), concat!($($field_doc),*))),*
+                ];
+                fields.into_iter().flatten().collect()
+            }
+        }
+
+        impl $crate::call::parameters::Field for $name {
+            fn parse(_: &str, _: &str, sent: &$crate::call::parameters::Sent<'_>) -> Result<Self, $crate::error::ApiError> {
+                $crate::call::parameters::Parameters::parse(sent)
+            }
+
+            fn describe(_: &'static str, _: &'static str) -> Vec<$crate::call::parameters::Described> {
+                <Self as $crate::call::parameters::Parameters>::describe()
+            }
+        }
+    )*};
+}
+pub(crate) use parameters;
+
+/// Only `parameters!` implements this.
+pub trait Parameters: Sized {
+    const DOC: &'static str;
+    /// Its last part groups the calls in OpenAPI.
+    const MODULE: &'static str;
+
+    fn parse(sent: &Sent<'_>) -> Result<Self, ApiError>;
+    fn describe() -> Vec<Described>;
+}
+
+/// The type of a field: a required [`Value`], an `Option` or a `Vec` of one, or a group of parameters.
+pub trait Field: Sized {
+    fn parse(name: &str, doc: &str, sent: &Sent<'_>) -> Result<Self, ApiError>;
+    fn describe(name: &'static str, doc: &'static str) -> Vec<Described>;
+}
+
+/// The content of one parameter.
+pub trait Value: Sized {
+    /// The value of a parameter that the request leaves out.
+    const DEFAULT: Option<Self> = None;
+
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError>;
+    /// A value without a default needs an example, which the tests of rights send.
+    fn schema() -> ObjectBuilder;
+}
+
+pub struct Described {
+    pub name: &'static str,
+    pub doc: &'static str,
+    pub is_required: bool,
+    pub schema: Schema,
+}
+
+/// The texts of a request's parameters. `ignored.rs` handles unknown ones.
+#[derive(Clone, Copy)]
+pub struct Sent<'a> {
+    pub variables: Variables<'a>,
+    pub query: &'a str,
+}
+
+impl<'a> Sent<'a> {
+    fn all(&self, name: &str) -> impl Iterator<Item = Cow<'a, str>> {
+        form_urlencoded::parse(self.query.as_bytes()).filter(move |(known, _)| known == name).map(|(_, value)| value)
+    }
+
+    fn one<T: Value>(&self, name: &str) -> Result<Option<T>, ApiError> {
+        if let Some(text) = self.variables.get(name) {
+            return T::parse(name, &text).map(Some);
+        }
+        let mut texts = self.all(name);
+        match (texts.next(), texts.next()) {
+            (None, _) => Ok(None),
+            (Some(text), None) => T::parse(name, &text).map(Some),
+            (Some(_), Some(_)) => Err(Invalid::new(name, "is given twice").into()),
+        }
+    }
+}
+
+impl<T: Value> Field for T {
+    fn parse(name: &str, doc: &str, sent: &Sent<'_>) -> Result<Self, ApiError> {
+        sent.one(name)?.or(T::DEFAULT).ok_or_else(|| Invalid::new(name, format!("is missing.{doc}")).into())
+    }
+
+    fn describe(name: &'static str, doc: &'static str) -> Vec<Described> {
+        vec![Described { name, doc, is_required: T::DEFAULT.is_none(), schema: T::schema().build().into() }]
+    }
+}
+
+impl<T: Value> Field for Option<T> {
+    fn parse(name: &str, _: &str, sent: &Sent<'_>) -> Result<Self, ApiError> {
+        sent.one(name)
+    }
+
+    fn describe(name: &'static str, doc: &'static str) -> Vec<Described> {
+        vec![Described { name, doc, is_required: false, schema: T::schema().build().into() }]
+    }
+}
+
+impl<T: Value> Field for Vec<T> {
+    fn parse(name: &str, _: &str, sent: &Sent<'_>) -> Result<Self, ApiError> {
+        sent.all(name).map(|text| T::parse(name, &text)).collect()
+    }
+
+    fn describe(name: &'static str, doc: &'static str) -> Vec<Described> {
+        let schema = ArrayBuilder::new().items(T::schema()).build().into();
+        vec![Described { name, doc, is_required: false, schema }]
+    }
+}

@@ -1,0 +1,62 @@
+//! Matches a request's path against the pattern of a route.
+//!
+//! Repeated and trailing slashes are ignored. An empty variable is never skipped: `/v1/channels//messages` must not read
+//! the channel `messages`.
+
+use percent_encoding::percent_decode_str;
+use std::borrow::Cow;
+
+/// A path that fits a pattern.
+#[derive(Clone, Copy, Debug)]
+pub struct Variables<'a> {
+    pattern: &'static str,
+    path: &'a str,
+}
+
+impl<'a> Variables<'a> {
+    pub fn of(pattern: &'static str, path: &'a str) -> Option<Self> {
+        walk(pattern, path, |_, _| {}).map(|()| Self { pattern, path })
+    }
+
+    /// The decoded value. None if the pattern has no such variable.
+    pub fn get(&self, name: &str) -> Option<Cow<'a, str>> {
+        let mut found = None;
+        walk(self.pattern, self.path, |known, value| found = found.or((known == name).then_some(value)))?;
+        found.map(decoded)
+    }
+}
+
+pub(super) fn variable_name(part: &str) -> Option<&str> {
+    part.strip_prefix('{')?.strip_suffix('}')
+}
+
+/// Shows each variable to `visit`. None if the path does not fit.
+fn walk<'a>(pattern: &str, path: &'a str, mut visit: impl FnMut(&str, &'a str)) -> Option<()> {
+    // An array as the separator is faster than a `char` for such short parts.
+    let mut parts = path.trim_matches('/').split(['/']);
+    for expected in pattern.split(['/']).skip(1) {
+        if let Some(name) = variable_name(expected) {
+            visit(name, parts.next().filter(|part| !part.is_empty())?);
+        } else if decoded(parts.find(|part| !part.is_empty())?) != expected {
+            return None;
+        }
+    }
+    parts.next().is_none().then_some(())
+}
+
+/// Invalid UTF-8 becomes U+FFFD, which no name or id contains.
+fn decoded(part: &str) -> Cow<'_, str> {
+    if part.contains('%') { percent_decode_str(part).decode_utf8_lossy() } else { Cow::Borrowed(part) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_variable_has_its_own_decoded_value() {
+        let found = Variables::of("/v1/channels/{channel}/pins/{id}", "//%76%31/channels/%23a%2Fb/pins/%ff/");
+        let values = ["channel", "id", "other"].map(|name| found.expect("it fits").get(name));
+        assert_eq!(values, [Some("#a/b".into()), Some("\u{fffd}".into()), None]);
+    }
+}

@@ -1,0 +1,109 @@
+//! The facts about a call that its types do not show. The defaults are the safe ones.
+
+use crate::error::Code;
+use actix_web::http::{Method, StatusCode};
+
+/// About the largest page, and the largest message with its stars and reactions.
+const PAGE_BYTES: u32 = 1 << 20;
+pub const MESSAGE_BYTES: u32 = 256 << 10;
+
+/// The callers that a closed cluster lets in. The primary enforces this, and `tests/cluster/rights.rs` compares the two.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Rights {
+    /// No token is needed. A call that writes gets no caller, and checks a password or a secret itself.
+    Everybody,
+    /// The scopes `read` and `all`.
+    Read,
+    /// The scopes `post` and `all`.
+    Post,
+    /// The scope `all`.
+    All,
+    /// The scope `all`, of an admin.
+    Admin,
+    /// Only a ticket in the path.
+    Ticket,
+}
+
+#[derive(Debug)]
+pub struct Spec {
+    /// A `GET` route also serves `HEAD`.
+    pub method: Method,
+    /// Each variable, such as `{channel}`, fills the parameter of its name.
+    pub path: &'static str,
+    /// The value of the metrics' label `call`, and the operation's id in OpenAPI. It never changes.
+    pub label: &'static str,
+    pub rights: Rights,
+    /// The statuses of success, the usual one first.
+    pub statuses: &'static [StatusCode],
+    /// The errors beyond those that the method, the rights and the body imply.
+    pub errors: &'static [Code],
+    /// How much larger than its request an answer can be. A web socket reserves this room.
+    pub answer_bytes: u32,
+    pub is_lenient: bool,
+    pub is_for_any_site: bool,
+    pub is_for_any_host: bool,
+}
+
+impl Spec {
+    pub const fn new(label: &'static str, method: Method, path: &'static str, rights: Rights) -> Self {
+        Self {
+            method,
+            path,
+            label,
+            rights,
+            statuses: &[StatusCode::OK],
+            errors: &[],
+            answer_bytes: PAGE_BYTES,
+            is_lenient: false,
+            is_for_any_site: false,
+            is_for_any_host: false,
+        }
+    }
+
+    pub const fn statuses(mut self, statuses: &'static [StatusCode]) -> Self {
+        self.statuses = statuses;
+        self
+    }
+
+    pub const fn errors(mut self, errors: &'static [Code]) -> Self {
+        self.errors = errors;
+        self
+    }
+
+    pub const fn answer_bytes(mut self, bytes: u32) -> Self {
+        self.answer_bytes = bytes;
+        self
+    }
+
+    /// Ignores unknown parameters and unexpected bodies, and reports them in `Lockstep-Ignored`. Only the calls of the
+    /// first release do so. All others refuse them.
+    pub const fn lenient(mut self) -> Self {
+        self.is_lenient = true;
+        self
+    }
+
+    /// Lets another website send this write, unless a cookie or a sign-in proxy identifies the caller. The call must
+    /// need a preflight, or its body must check the website.
+    pub const fn for_any_site(mut self) -> Self {
+        self.is_for_any_site = true;
+        self
+    }
+
+    /// Skips the check against DNS rebinding. The call must show nothing, or have a secret in its path.
+    pub const fn for_any_host(mut self) -> Self {
+        self.is_for_any_host = true;
+        self
+    }
+
+    pub fn is_read(&self) -> bool {
+        self.method == Method::GET
+    }
+
+    pub fn opens_socket(&self) -> bool {
+        self.statuses == [StatusCode::SWITCHING_PROTOCOLS]
+    }
+
+    pub fn has_variable(&self, name: &str) -> bool {
+        self.path.split('/').any(|part| super::path::variable_name(part) == Some(name))
+    }
+}

@@ -1,0 +1,97 @@
+//! The types of parameters that several features use.
+
+use super::parameters::Value;
+use crate::error::ApiError;
+use crate::parse::names;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{ChannelName, Invalid, PAGE_MAX, UserName};
+use utoipa::openapi::schema::{ObjectBuilder, Type};
+
+/// The schema of a text that is not empty.
+pub fn text(example: &str) -> ObjectBuilder {
+    ObjectBuilder::new().schema_type(Type::String).min_length(Some(1)).examples([example])
+}
+
+impl Value for ChannelName {
+    fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
+        names::channel(text)
+    }
+
+    fn schema() -> ObjectBuilder {
+        text("general").pattern(Some("^#?[A-Za-z0-9][A-Za-z0-9_-]{0,79}$"))
+    }
+}
+
+/// The id of a message, a file or a token.
+impl Value for Timestamp {
+    fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
+        names::id(text)
+    }
+
+    fn schema() -> ObjectBuilder {
+        text("1700000000.000002").pattern(Some(r"^[0-9A-Za-z][0-9]{9}\.[0-9]{6}$"))
+    }
+}
+
+impl Value for UserName {
+    fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
+        Ok(Self::new(text)?)
+    }
+
+    fn schema() -> ObjectBuilder {
+        text("grace").pattern(Some("^[!-~]{1,80}$"))
+    }
+}
+
+impl Value for bool {
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        text.parse().map_err(|_| Invalid::new(name, "must be true or false").into())
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::Boolean)
+    }
+}
+
+/// The most items of a page.
+#[derive(Clone, Copy)]
+pub struct Limit(pub u32);
+
+const LIMIT_DEFAULT: u32 = 100;
+
+impl Value for Limit {
+    const DEFAULT: Option<Self> = Some(Self(LIMIT_DEFAULT));
+
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        let limit = text.parse().ok().filter(|limit| (1..=PAGE_MAX).contains(limit));
+        limit.map(Self).ok_or_else(|| Invalid::new(name, format!("must be a whole number from 1 to {PAGE_MAX}")).into())
+    }
+
+    fn schema() -> ObjectBuilder {
+        let number = ObjectBuilder::new().schema_type(Type::Integer).minimum(Some(1)).maximum(Some(PAGE_MAX));
+        number.default(Some(LIMIT_DEFAULT.into()))
+    }
+}
+
+/// The `next` of the previous page, if there was one. Each list decodes its own cursors.
+pub struct Cursor(Option<String>);
+
+impl Cursor {
+    /// Fails if `decode` does not know the text.
+    pub fn decode<T>(&self, decode: impl FnOnce(&str) -> Option<T>) -> Result<Option<T>, Invalid> {
+        let reason = "is no cursor of this list; take `next` of the page before, or leave it out";
+        self.0.as_deref().map(|text| decode(text).ok_or_else(|| Invalid::new("cursor", reason))).transpose()
+    }
+}
+
+impl Value for Cursor {
+    const DEFAULT: Option<Self> = Some(Self(None));
+
+    fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
+        Ok(Self(Some(text.to_owned())))
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String)
+    }
+}

@@ -1,0 +1,98 @@
+//! The codes of errors. Programs act on a code, so it never changes.
+
+use actix_web::http::StatusCode;
+
+macro_rules! codes {
+    ($($code:ident: $status:ident, $name:literal, $meaning:literal;)*) => {
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Code {
+            $(#[doc = $meaning] $code,)*
+        }
+
+        impl Code {
+            pub const ALL: &[Self] = &[$(Self::$code),*];
+
+            pub fn status(self) -> StatusCode {
+                match self { $(Self::$code => StatusCode::$status,)* }
+            }
+
+            pub fn name(self) -> &'static str {
+                match self { $(Self::$code => $name,)* }
+            }
+
+            /// The cause and the next step, for the OpenAPI document.
+            pub fn meaning(self) -> &'static str {
+                match self { $(Self::$code => $meaning,)* }
+            }
+        }
+    };
+}
+
+codes! {
+    Malformed: BAD_REQUEST, "malformed", "The request cannot be read. Correct it before you send it again.";
+    InvalidArgument: BAD_REQUEST, "invalid_argument", "A part of the request breaks a rule. `field` names the part.";
+    Unauthenticated: UNAUTHORIZED, "unauthenticated", "Sign in, or send a valid token.";
+    WrongPassword: UNAUTHORIZED, "wrong_password", "The handle or the password is wrong.";
+    AdminNeeded: FORBIDDEN, "admin_needed", "Only an admin may do this.";
+    TokenTooWeak: FORBIDDEN, "token_too_weak", "The scope of the token does not allow this.";
+    NotAuthor: FORBIDDEN, "not_author", "Only its author can edit a message. Its author or an admin can delete it.";
+    EditsOff: FORBIDDEN, "edits_off", "This gateway of an open cluster allows no edits or deletions without a token.";
+    ForeignOrigin: FORBIDDEN, "foreign_origin", "A page of another website may not do this.";
+    ForeignHost: FORBIDDEN, "foreign_host", "An open cluster does not answer browsers under this host name.";
+    PasswordNeeded: FORBIDDEN, "password_needed", "A browser's session must send the user's `password` with this call.";
+    NotFound: NOT_FOUND, "not_found", "No call has this path.";
+    ChannelNotFound: NOT_FOUND, "channel_not_found", "The channel does not exist, or the caller may not see it.";
+    MessageNotFound: NOT_FOUND, "message_not_found", "The message does not exist, or the caller may not see it.";
+    FileNotFound: NOT_FOUND, "file_not_found", "The file does not exist, or the caller may not use it.";
+    UserNotFound: NOT_FOUND, "user_not_found", "No active account has this handle.";
+    TokenNotFound: NOT_FOUND, "token_not_found", "The caller has no such token. It may be revoked already.";
+    MethodNotAllowed: METHOD_NOT_ALLOWED, "method_not_allowed", "The header `Allow` lists the methods of this path.";
+    RequestTimeout: REQUEST_TIMEOUT, "request_timeout", "The body did not come in time.";
+    Aborted: CONFLICT, "aborted",
+        "The write never took effect and never will. Send it again with a new key: the old key keeps this answer for 24 \
+         hours. Some clients repeat a request after 409 with the old key; turn that off.";
+    UserExists: CONFLICT, "user_exists", "Choose another handle, or make a new link for this user.";
+    HandleReserved: CONFLICT, "handle_reserved", "`operator` stands for the command line. Choose another handle.";
+    BodyTooLarge: PAYLOAD_TOO_LARGE, "too_large", "The body is larger than the limit.";
+    UnsupportedMediaType: UNSUPPORTED_MEDIA_TYPE, "unsupported_media_type",
+        "The call cannot read a body of this type, or a page of another website sent it.";
+    KeyReused: UNPROCESSABLE_ENTITY, "idempotency_key_reused", "The key belongs to another request. Send a new key.";
+    TooManyStars: UNPROCESSABLE_ENTITY, "too_many_stars", "1,000 other users have starred this message.";
+    TooManyReactions: UNPROCESSABLE_ENTITY, "too_many_reactions", "The message has reactions of 50 names, or of 1,000 users.";
+    ChannelNotEmpty: UNPROCESSABLE_ENTITY, "channel_not_empty", "Only a channel that never had a message can be removed.";
+    ChannelArchived: UNPROCESSABLE_ENTITY, "channel_archived", "The channel is archived. An admin can change that.";
+    ChannelTaken: UNPROCESSABLE_ENTITY, "channel_taken", "An import found other messages in its channel.";
+    EditedMeanwhile: UNPROCESSABLE_ENTITY, "edited_meanwhile", "Read the message again before you edit it.";
+    MessageDeleted: UNPROCESSABLE_ENTITY, "message_deleted", "The message was deleted.";
+    NothingToChange: UNPROCESSABLE_ENTITY, "nothing_to_change", "The message has the requested state already.";
+    ThreadElsewhere: UNPROCESSABLE_ENTITY, "thread_elsewhere", "The message that a reply answers is in another channel.";
+    FileIncomplete: UNPROCESSABLE_ENTITY, "file_incomplete", "Repeat the upload with its idempotency key.";
+    FileTaken: UNPROCESSABLE_ENTITY, "file_taken", "The file belongs to another message. Upload it again.";
+    PartMisplaced: UNPROCESSABLE_ENTITY, "part_misplaced", "Two tries of one upload ran at once. Repeat it with its key.";
+    FilesFull: UNPROCESSABLE_ENTITY, "files_full", "The files have reached `files.max_bytes`.";
+    TooManyConversations: UNPROCESSABLE_ENTITY, "too_many_conversations", "The user must leave some conversations first.";
+    MembersFixed: UNPROCESSABLE_ENTITY, "members_fixed", "The members of a direct conversation never change.";
+    ClusterOpen: UNPROCESSABLE_ENTITY, "cluster_open", "Private conversations need a closed cluster.";
+    DeadLink: UNPROCESSABLE_ENTITY, "dead_link",
+        "The link for a password was used, replaced, or is older than a week. An admin can make a new one.";
+    LastAdmin: UNPROCESSABLE_ENTITY, "last_admin", "Add another admin first.";
+    TooManyTokens: UNPROCESSABLE_ENTITY, "too_many_tokens", "Revoke a token first.";
+    TooManyRequests: TOO_MANY_REQUESTS, "too_many_requests",
+        "This client sends too many requests. Try again after `Retry-After` seconds.";
+    TooManyTries: TOO_MANY_REQUESTS, "too_many_tries",
+        "Too many wrong passwords came for this user or from this address. Try again after `Retry-After` seconds.";
+    HeaderTooLarge: REQUEST_HEADER_FIELDS_TOO_LARGE, "too_large", "The header is larger than the limit.";
+    Internal: INTERNAL_SERVER_ERROR, "internal", "The gateway failed. A write may have taken effect.";
+    NoPrimary: SERVICE_UNAVAILABLE, "no_primary",
+        "No data node leads. This request had no effect, but an earlier one with the same key may have. Try again after \
+         `Retry-After` seconds.";
+    TooFewReplicas: SERVICE_UNAVAILABLE, "too_few_replicas", "Too few data nodes hold the data. Act as for `no_primary`.";
+    Overloaded: SERVICE_UNAVAILABLE, "overloaded", "Too many requests wait already. Act as for `no_primary`.";
+    TooManyStreams: SERVICE_UNAVAILABLE, "too_many_streams",
+        "This gateway has too many streams and web sockets, in all or of this user. Try another gateway.";
+    UpgradeUnfinished: SERVICE_UNAVAILABLE, "upgrade_unfinished",
+        "This call needs a newer cluster version. An operator finishes the upgrade with `lockstep upgrade`.";
+    OutcomeUnknown: GATEWAY_TIMEOUT, "outcome_unknown",
+        "The write may have taken effect. Repeat it with the key in `idempotency_key`: you get its result, and it takes \
+         effect only once.";
+}

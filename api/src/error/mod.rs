@@ -1,0 +1,367 @@
+//! Maps each error to its status and code, and formats it as `application/problem+json` (RFC 9457).
+//!
+//! Programs act on the code, so it never changes. Title and detail are for people and may change. Text from a caller
+//! appears only inside JSON strings, and never in a log line.
+
+mod codes;
+
+pub use codes::Code;
+
+use actix_web::http::StatusCode;
+use actix_web::http::header::{ALLOW, RETRY_AFTER, WWW_AUTHENTICATE};
+use actix_web::{HttpResponse, ResponseError};
+use lockstep_protocol::operation::{IdempotencyKey, Invalid, OperationError, Refusal};
+use serde::Serialize;
+use std::fmt;
+use utoipa::ToSchema;
+
+/// The media type of errors, except those of Slack's methods and of webhooks.
+pub const PROBLEM_JSON: &str = "application/problem+json";
+
+/// The `Retry-After` of a 503 and of `TooManyRequests`. A failover takes about this long.
+const RETRY_AFTER_S: u64 = 1;
+
+/// Why a read or a write has no result.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Failure {
+    /// The cluster did not execute the call, or the outcome is unknown.
+    Operation(OperationError),
+    /// The gateway itself failed.
+    Internal(&'static str),
+}
+
+impl Failure {
+    /// Whether the caller must sign in, or send another token.
+    pub fn is_unauthenticated(&self) -> bool {
+        matches!(self, Self::Operation(OperationError::Refused(Refusal::Unauthenticated)))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ApiError {
+    /// The request cannot be read. Examples: invalid JSON, a truncated body, a failed web socket handshake.
+    Malformed(String),
+    InvalidArgument(Invalid),
+    /// No such path.
+    NotFound,
+    /// `allow` is the value of the header `Allow`.
+    MethodNotAllowed {
+        allow: String,
+    },
+    BodyTooLarge {
+        bytes_max: usize,
+    },
+    HeaderTooLarge {
+        bytes_max: usize,
+    },
+    BodyTimeout,
+    /// The body's type is unsupported, or not allowed from another website. The text says which type to send.
+    UnsupportedMediaType(&'static str),
+    /// A page of another website sent the request.
+    ForeignOrigin,
+    /// A browser reached an open cluster under a host name that the settings do not know.
+    ForeignHost,
+    /// The gateway has reached its limit of event streams.
+    TooManyStreams {
+        streams_max: usize,
+    },
+    /// The gateway is busy, and the caller has `streams` of its slots already.
+    TooManyOwnStreams {
+        streams: usize,
+    },
+    /// The password is wrong, or the user is unknown or has no password.
+    WrongPassword,
+    /// A browser's session asked for a token or a link without the password.
+    PasswordNeeded,
+    /// There were too many wrong passwords recently. The caller must wait for `seconds`.
+    TooManyTries {
+        seconds: u64,
+    },
+    /// The client sends more than `max` requests a second.
+    TooManyRequests {
+        max: u32,
+    },
+    /// The link for a new password is unknown, too old, used or replaced.
+    DeadLink,
+    /// The author's name is not verified, and the gateway does not allow edits or deletions in that case.
+    EditsOff,
+    /// The caller tried to add another user to a public channel.
+    JoinForOther,
+    /// An error of the cluster, or an equivalent one that the gateway found itself. Only a write has a `key`.
+    Operation {
+        error: OperationError,
+        key: Option<IdempotencyKey>,
+    },
+    /// The gateway itself failed: a bug, or no randomness.
+    Internal(&'static str),
+}
+
+impl ApiError {
+    /// The code and the title.
+    fn row(&self) -> (Code, &'static str) {
+        match self {
+            Self::Malformed(_) => (Code::Malformed, "The request cannot be read"),
+            Self::InvalidArgument(_) => (Code::InvalidArgument, "A part of the request is not what it must be"),
+            Self::NotFound => (Code::NotFound, "There is nothing at this path"),
+            Self::MethodNotAllowed { .. } => (Code::MethodNotAllowed, "This path does not know this method"),
+            Self::BodyTooLarge { .. } => (Code::BodyTooLarge, "The body is too large"),
+            Self::HeaderTooLarge { .. } => (Code::HeaderTooLarge, "The header is too large"),
+            Self::BodyTimeout => (Code::RequestTimeout, "The body did not come in time"),
+            Self::UnsupportedMediaType(_) => (Code::UnsupportedMediaType, "The body's media type is not supported"),
+            Self::ForeignOrigin => (Code::ForeignOrigin, "A page of another website may not do this"),
+            Self::ForeignHost => (Code::ForeignHost, "This gateway has another name"),
+            Self::PasswordNeeded => (Code::PasswordNeeded, "This needs your password"),
+            Self::TooManyStreams { .. } => (Code::TooManyStreams, "Too many clients follow events here"),
+            Self::TooManyOwnStreams { .. } => (Code::TooManyStreams, "This user has too many streams here"),
+            Self::WrongPassword => (Code::WrongPassword, "The handle or the password is wrong"),
+            Self::TooManyTries { .. } => (Code::TooManyTries, "Too many wrong passwords"),
+            Self::TooManyRequests { .. } => (Code::TooManyRequests, "This client sends too many requests"),
+            Self::DeadLink => (Code::DeadLink, "This link cannot be used any more"),
+            Self::EditsOff => (Code::EditsOff, "Messages cannot be edited or deleted at this gateway"),
+            Self::JoinForOther => (Code::UserNotFound, "This user cannot be added"),
+            Self::Operation { error, .. } => operation_row(error),
+            Self::Internal(_) => (Code::Internal, "The gateway failed"),
+        }
+    }
+
+    pub fn detail(&self) -> String {
+        match self {
+            Self::Malformed(reason) => reason.clone(),
+            Self::InvalidArgument(invalid) => invalid.reason.clone(),
+            Self::NotFound => "no call of the API has this path".to_owned(),
+            Self::MethodNotAllowed { allow } => format!("allowed here: {allow}"),
+            Self::BodyTooLarge { bytes_max } => format!("a body has at most {bytes_max} bytes"),
+            Self::HeaderTooLarge { bytes_max } => format!("a header has at most {bytes_max} bytes"),
+            Self::JoinForOther => "users join a public channel themselves; ask this user to join".to_owned(),
+            Self::BodyTimeout => "the connection is closed; send the request again".to_owned(),
+            Self::ForeignOrigin => {
+                "to allow it, add the website's origin to the setting gateway.allowed_origins".to_owned()
+            }
+            Self::ForeignHost => "an open cluster answers browsers only at an IP address, at localhost, and at the host of the \
+                                  setting gateway.url; use one of them, or set gateway.url to this address"
+                .to_owned(),
+            Self::PasswordNeeded => "a browser's session creates tokens and links only with the field `password`".to_owned(),
+            Self::TooManyStreams { streams_max } => {
+                format!("this gateway follows events for {streams_max} clients at most; try another gateway")
+            }
+            Self::TooManyOwnStreams { streams } => {
+                format!("you have {streams} streams and web sockets at this busy gateway; close some, or try another gateway")
+            }
+            Self::WrongPassword => "the handle or the password is wrong; an admin can make a link for a new password".to_owned(),
+            Self::TooManyTries { seconds } => format!("try again in {seconds} s"),
+            Self::TooManyRequests { max } => {
+                format!("at most {max} a second are answered; the setting gateway.requests_per_second_max changes that")
+            }
+            Self::DeadLink => "the link was used, replaced, or is older than a week; ask an admin for a new one".to_owned(),
+            Self::EditsOff => "this cluster is open, so nobody checks the names of authors; the setting `channels.edit = true` of the \
+                               gateway allows it all the same"
+                .to_owned(),
+            Self::Operation { error, .. } => operation_detail(error),
+            Self::UnsupportedMediaType(reason) | Self::Internal(reason) => (*reason).to_owned(),
+        }
+    }
+
+    /// The invalid field, by the name that the caller knows.
+    fn field(&self) -> Option<&str> {
+        if let Self::InvalidArgument(invalid) = self { Some(&invalid.field) } else { None }
+    }
+
+    /// The key with which the caller can ask whether the write took effect.
+    fn key_to_retry_with(&self) -> Option<&str> {
+        let Self::Operation { error: OperationError::OutcomeUnknown, key } = self else { return None };
+        key.as_ref().map(IdempotencyKey::as_str)
+    }
+
+    pub fn status(&self) -> StatusCode {
+        self.row().0.status()
+    }
+
+    pub fn retry_after_s(&self) -> Option<u64> {
+        match self {
+            Self::TooManyTries { seconds } => Some(*seconds),
+            Self::TooManyRequests { .. } => Some(RETRY_AFTER_S),
+            _ => (self.status() == StatusCode::SERVICE_UNAVAILABLE).then_some(RETRY_AFTER_S),
+        }
+    }
+
+    pub fn json(&self) -> String {
+        let (code, title) = self.row();
+        let (status, code) = (code.status(), code.name());
+        let problem = Problem {
+            r#type: format!("urn:lockstep:error:{code}"),
+            title,
+            status: status.as_u16(),
+            detail: self.detail(),
+            code,
+            field: self.field(),
+            idempotency_key: self.key_to_retry_with(),
+        };
+        serde_json::to_string(&problem).unwrap_or_default()
+    }
+
+    /// Whether the connection is closed, because the rest of the request is not read.
+    fn closes(&self) -> bool {
+        matches!(self, Self::BodyTooLarge { .. } | Self::HeaderTooLarge { .. } | Self::BodyTimeout)
+    }
+}
+
+fn operation_row(error: &OperationError) -> (Code, &'static str) {
+    match error {
+        OperationError::NotPrimary { .. } => (Code::NoPrimary, "No data node leads"),
+        OperationError::TooFewReplicas { .. } => (Code::TooFewReplicas, "Too few data nodes hold the data"),
+        OperationError::Overloaded => (Code::Overloaded, "Too much waits already"),
+        OperationError::Aborted => (Code::Aborted, "It never took effect and never will"),
+        OperationError::OutcomeUnknown => (Code::OutcomeUnknown, "It may have taken effect"),
+        OperationError::KeyReused => (Code::KeyReused, "This idempotency key stands for another request"),
+        OperationError::ChannelNotFound { .. } => (Code::ChannelNotFound, "There is no such channel"),
+        OperationError::MessageNotFound { .. } => (Code::MessageNotFound, "There is no such message"),
+        OperationError::TooManyStars { .. } => (Code::TooManyStars, "Too many others have starred this message"),
+        OperationError::UpgradeUnfinished => (Code::UpgradeUnfinished, "The cluster is being upgraded"),
+        OperationError::Refused(refusal) => {
+            let code = refusal_code(refusal);
+            let title = match code.status() {
+                StatusCode::UNAUTHORIZED => "This needs a user who has signed in",
+                StatusCode::FORBIDDEN => "This user may not do this",
+                StatusCode::NOT_FOUND => "There is nothing of this name",
+                StatusCode::CONFLICT => "This name is taken",
+                _ => "The present state does not allow this",
+            };
+            (code, title)
+        }
+    }
+}
+
+fn refusal_code(refusal: &Refusal) -> Code {
+    match refusal {
+        Refusal::ChannelNotFound(_) => Code::ChannelNotFound,
+        Refusal::MessageNotFound(_) => Code::MessageNotFound,
+        Refusal::TooManyStars(_) => Code::TooManyStars,
+        Refusal::ChannelNotEmpty(_) => Code::ChannelNotEmpty,
+        Refusal::Unauthenticated => Code::Unauthenticated,
+        Refusal::AdminNeeded => Code::AdminNeeded,
+        Refusal::TokenTooWeak => Code::TokenTooWeak,
+        Refusal::UserNotFound(_) => Code::UserNotFound,
+        Refusal::UserExists(_) => Code::UserExists,
+        Refusal::LastAdmin(_) => Code::LastAdmin,
+        Refusal::TooManyTokens => Code::TooManyTokens,
+        Refusal::ChannelArchived(_) => Code::ChannelArchived,
+        Refusal::ClusterOpen => Code::ClusterOpen,
+        Refusal::MembersFixed => Code::MembersFixed,
+        Refusal::TokenNotFound(_) => Code::TokenNotFound,
+        Refusal::NotAuthor(_) => Code::NotAuthor,
+        Refusal::MessageDeleted(_) => Code::MessageDeleted,
+        Refusal::EditedMeanwhile(_) => Code::EditedMeanwhile,
+        Refusal::TooManyReactions(_) => Code::TooManyReactions,
+        Refusal::ThreadElsewhere(_) => Code::ThreadElsewhere,
+        Refusal::FileNotFound(_) => Code::FileNotFound,
+        Refusal::FileIncomplete(_) => Code::FileIncomplete,
+        Refusal::FileTaken(_) => Code::FileTaken,
+        Refusal::PartMisplaced(..) => Code::PartMisplaced,
+        Refusal::FilesFull => Code::FilesFull,
+        Refusal::ChannelTaken(_) => Code::ChannelTaken,
+        Refusal::NothingToChange(_) => Code::NothingToChange,
+        Refusal::TooManyConversations(_) => Code::TooManyConversations,
+        Refusal::HandleReserved(_) => Code::HandleReserved,
+    }
+}
+
+fn operation_detail(error: &OperationError) -> String {
+    match error {
+        OperationError::NotPrimary { .. } => {
+            "no data node leads at the moment; this request did nothing, ask again".to_owned()
+        }
+        OperationError::Aborted => {
+            "it never took effect and never will. To try again, send it with a new Idempotency-Key: the old key is answered with this \
+             error for as long as it is kept"
+                .to_owned()
+        },
+        OperationError::OutcomeUnknown => {
+            "it may have taken effect; the same request with the same Idempotency-Key tells which".to_owned()
+        }
+        OperationError::TooFewReplicas { .. }
+        | OperationError::Overloaded
+        | OperationError::KeyReused
+        | OperationError::ChannelNotFound { .. }
+        | OperationError::MessageNotFound { .. }
+        | OperationError::TooManyStars { .. }
+        | OperationError::UpgradeUnfinished
+        | OperationError::Refused(_) => error.to_string(),
+    }
+}
+
+impl fmt::Display for ApiError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.row().0.name())
+    }
+}
+
+impl ApiError {
+    /// Whether the caller must sign in, or send another token.
+    pub fn is_unauthenticated(&self) -> bool {
+        matches!(self, Self::Operation { error: OperationError::Refused(Refusal::Unauthenticated), .. })
+    }
+
+    pub fn of_write(failure: Failure, key: IdempotencyKey) -> Self {
+        match failure {
+            Failure::Operation(error) => Self::Operation { error, key: Some(key) },
+            Failure::Internal(reason) => Self::Internal(reason),
+        }
+    }
+}
+
+impl From<Failure> for ApiError {
+    fn from(failure: Failure) -> Self {
+        match failure {
+            Failure::Operation(error) => Self::Operation { error, key: None },
+            Failure::Internal(reason) => Self::Internal(reason),
+        }
+    }
+}
+
+impl From<Invalid> for ApiError {
+    fn from(invalid: Invalid) -> Self {
+        Self::InvalidArgument(invalid)
+    }
+}
+
+/// An error, as RFC 9457 defines it.
+#[derive(Serialize, ToSchema)]
+pub struct Problem<'a> {
+    /// `urn:lockstep:error:` and the code.
+    r#type: String,
+    title: &'a str,
+    status: u16,
+    /// The cause and the next step, for people. The text may change.
+    detail: String,
+    /// The name of the error, for programs. It never changes.
+    code: &'a str,
+    /// With `invalid_argument`: the invalid part of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    field: Option<&'a str>,
+    /// With `outcome_unknown`: the key for a retry.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    idempotency_key: Option<&'a str>,
+}
+
+impl ResponseError for ApiError {
+    fn status_code(&self) -> StatusCode {
+        self.status()
+    }
+
+    fn error_response(&self) -> HttpResponse {
+        let mut response = HttpResponse::build(self.status());
+        if let Some(seconds) = self.retry_after_s() {
+            response.insert_header((RETRY_AFTER, seconds));
+        }
+        if self.status() == StatusCode::UNAUTHORIZED {
+            response.insert_header((WWW_AUTHENTICATE, "Bearer"));
+        }
+        if let Self::MethodNotAllowed { allow } = self {
+            response.insert_header((ALLOW, allow.as_str()));
+        }
+        if self.closes() {
+            response.force_close();
+        }
+        response.content_type(PROBLEM_JSON).body(self.json())
+    }
+}

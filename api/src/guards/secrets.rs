@@ -1,0 +1,45 @@
+//! The secrets of tokens and of password links.
+
+use crate::error::ApiError;
+use crate::parse::instants::now;
+use data_encoding::HEXLOWER;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{TokenHash, UserName};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+
+/// Every token begins with this prefix. `/v1` ignores other text in `Authorization`, which may be meant for a proxy.
+pub const TOKEN_PREFIX: &str = "lst_";
+const TOKEN_BYTES: usize = 32;
+
+pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], ApiError> {
+    let mut bytes = [0; BYTES];
+    getrandom::fill(&mut bytes).map_err(|_| ApiError::Internal("the system's random number generator failed"))?;
+    Ok(bytes)
+}
+
+pub fn generate_token() -> Result<String, ApiError> {
+    Ok(format!("{TOKEN_PREFIX}{}", HEXLOWER.encode(&random::<TOKEN_BYTES>()?)))
+}
+
+/// The secret of a password link ends with the time of its creation. The link's id cannot tell its age, because ids
+/// stay ahead after a wrong clock. The stored hash covers the time, so nobody can change it.
+pub fn generate_link_secret() -> Result<String, ApiError> {
+    Ok(format!("{}{:016x}", generate_token()?, now().0))
+}
+
+/// The time in the secret of a link. None for a link of version 0.2.0.
+pub fn link_created_at(secret: &str) -> Option<Timestamp> {
+    let time = secret.trim().get(TOKEN_PREFIX.len() + 2 * TOKEN_BYTES..)?;
+    u64::from_str_radix(time, 16).ok().map(Timestamp)
+}
+
+/// The page on which a user sets a password. No server or proxy sees the part after `#`.
+pub fn link(gateway_url: &str, user: &UserName, secret: &str) -> String {
+    let handle = utf8_percent_encode(user.as_str(), NON_ALPHANUMERIC);
+    format!("{}/invite#{handle}/{secret}", gateway_url.trim_end_matches('/'))
+}
+
+/// The cluster stores only this hash of a token.
+pub fn hash(token: &str) -> TokenHash {
+    TokenHash(*blake3::hash(token.trim().as_bytes()).as_bytes())
+}

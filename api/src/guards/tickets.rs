@@ -1,0 +1,83 @@
+//! A ticket authenticates a web socket through its URL, because Slack's clients send no token there.
+//!
+//! A ticket names its caller and lasts 30 s. All gateways sign with the same key, which they derive from the cluster's
+//! secret. So any gateway accepts a ticket. Gateways do not share the used tickets, so a ticket works once at each
+//! gateway.
+
+use blake3::{Hash, OUT_LEN, derive_key, keyed_hash};
+use data_encoding::HEXLOWER_PERMISSIVE as HEX;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::Caller;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use std::sync::{Arc, Mutex, PoisonError};
+
+const LIFE_US: u64 = 30_000_000;
+
+#[derive(Serialize, Deserialize)]
+struct Ticket<K> {
+    caller: Caller,
+    /// The purpose, as the issuer defines it.
+    kind: K,
+    ends_at: Timestamp,
+}
+
+/// The tickets of one gateway. Clones share the state.
+#[derive(Clone)]
+pub struct Tickets {
+    key: [u8; 32],
+    /// The signature and expiry of each used ticket.
+    taken: Arc<Mutex<Vec<(Hash, Timestamp)>>>,
+}
+
+impl Tickets {
+    pub fn new(secret: &str) -> Self {
+        Self { key: derive_key("lockstep 2026-12 tickets of web sockets", secret.as_bytes()), taken: Arc::default() }
+    }
+
+    /// None if the caller cannot be serialized.
+    pub fn issue(&self, caller: Caller, kind: impl Serialize, now: Timestamp) -> Option<String> {
+        let ticket = postcard::to_stdvec(&Ticket { caller, kind, ends_at: Timestamp(now.0 + LIFE_US) }).ok()?;
+        Some(HEX.encode(&[&ticket[..], keyed_hash(&self.key, &ticket).as_bytes()].concat()))
+    }
+
+    /// Redeems a ticket. None if it is invalid, expired or used.
+    pub fn take<K: DeserializeOwned>(&self, ticket: &str, now: Timestamp) -> Option<(Caller, K)> {
+        let bytes = HEX.decode(ticket.as_bytes()).ok()?;
+        let (ticket, signature) = bytes.split_at_checked(bytes.len().checked_sub(OUT_LEN)?)?;
+        let signature = Hash::from_slice(signature).ok()?;
+        if keyed_hash(&self.key, ticket) != signature {
+            return None;
+        }
+        let Ticket { caller, kind, ends_at } = postcard::from_bytes(ticket).ok()?;
+        let mut taken = self.taken.lock().unwrap_or_else(PoisonError::into_inner);
+        taken.retain(|(_, ends_at)| *ends_at > now);
+        if ends_at <= now || taken.iter().any(|(known, _)| *known == signature) {
+            return None;
+        }
+        taken.push((signature, ends_at));
+        Some((caller, kind))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_protocol::operation::{Proof, UserName};
+
+    #[test]
+    fn a_ticket_is_taken_once_and_in_time_and_at_any_gateway() {
+        let (here, there, now) = (Tickets::new("secret"), Tickets::new("secret"), Timestamp(1_000));
+        let caller = Caller { user: UserName::new("ada").expect("a name"), proof: Proof::Claimed };
+        let issue = || here.issue(caller.clone(), 7_u8, now).expect("a ticket");
+        let ticket = issue();
+        assert_eq!(there.take::<u8>(&ticket, now), Some((caller.clone(), 7_u8)));
+        assert_eq!(there.take::<u8>(&ticket, now), None, "taken");
+        let late = Timestamp(now.0 + LIFE_US);
+        assert_eq!(here.take::<u8>(&issue(), late), None, "too old");
+        assert_eq!(Tickets::new("other").take::<u8>(&issue(), now), None, "of another cluster");
+        for bad in ["", "00", "xyz", &issue()[2..], &format!("{}00", issue())] {
+            assert_eq!(here.take::<u8>(bad, now), None, "{bad}");
+        }
+    }
+}

@@ -1,0 +1,50 @@
+//! The JSON of a channel.
+
+use super::Instant;
+use crate::parse::instants::DAY_US;
+use lockstep_protocol::operation::{Channel, DescribedChannel, Details, Label, Topic};
+use serde::Serialize;
+use std::ops::Not;
+use utoipa::ToSchema;
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Channel)]
+pub struct ChannelJson<'a> {
+    name: &'a str,
+    created_at: Instant,
+    created_by: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    title: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    topic: Option<&'a str>,
+    #[serde(skip_serializing_if = "Not::not")]
+    archived: bool,
+    /// How long messages are kept, if not for ever.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    retention_days: Option<u64>,
+}
+
+impl<'a> From<&'a DescribedChannel> for ChannelJson<'a> {
+    fn from(described: &'a DescribedChannel) -> Self {
+        Self::of(&described.channel, described.details.as_ref())
+    }
+}
+
+impl<'a> ChannelJson<'a> {
+    pub fn of(channel: &'a Channel, details: Option<&'a Details>) -> Self {
+        Self {
+            name: channel.name.as_str(),
+            created_at: Instant(channel.created_at),
+            created_by: channel.created_by.as_str(),
+            title: details.and_then(|details| details.title.as_ref()).map(Label::as_str),
+            topic: details.and_then(|details| details.topic.as_ref()).map(Topic::as_str),
+            archived: details.is_some_and(|details| details.is_archived),
+            retention_days: details.and_then(retention_days),
+        }
+    }
+}
+
+/// How many days a channel keeps its messages. None means for ever.
+pub fn retention_days(details: &Details) -> Option<u64> {
+    details.retention_us.map(|us| us / DAY_US)
+}

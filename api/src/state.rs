@@ -1,0 +1,92 @@
+//! The state that all requests of a client port share, and the options that it is built from.
+
+use crate::events::Events;
+use crate::guards::limits::ClientLimits;
+use crate::guards::origins::Origins;
+use crate::guards::passwords::Passwords;
+use crate::guards::proxies::Proxies;
+use crate::guards::rates::Rates;
+use crate::guards::tickets::Tickets;
+use crate::service::ClientService;
+use crate::service::tokens::SessionLimits;
+use lockstep_actors::gateway::GatewayHandle;
+use lockstep_net::Connections;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::time::Duration;
+
+pub struct ClientApi {
+    pub service: ClientService,
+    pub limits: ClientLimits,
+    pub stop_delay: Duration,
+    /// Whether the client port has closed for a stop. This is unrelated to a closed cluster.
+    pub is_port_closed: Arc<AtomicBool>,
+    pub clients: Connections,
+    pub gateway: Arc<dyn GatewayHandle>,
+    pub rules: ChannelPolicy,
+    /// The limit on the total size of all files.
+    pub files_bytes_max: u64,
+    pub origins: Origins,
+    pub events: Events,
+    pub passwords: Passwords,
+    pub rates: Rates,
+    pub proxies: Proxies,
+    pub tickets: Tickets,
+    /// The URL at which browsers reach this gateway. Links begin with it. With `https`, cookies are `Secure`.
+    pub url: Arc<str>,
+}
+
+/// The settings of a client port.
+pub struct Options {
+    pub limits: ClientLimits,
+    pub stop_delay: Duration,
+    pub sessions: SessionLimits,
+    /// 0 selects the default.
+    pub requests_per_second_max: u32,
+    /// Signs tickets. All gateways of a cluster need the same one.
+    pub secret: String,
+    pub proxies: Proxies,
+    pub origins: Origins,
+    pub url: String,
+    pub files_bytes_max: u64,
+    pub rules: ChannelPolicy,
+}
+
+impl ClientApi {
+    pub fn new(gateway: Arc<dyn GatewayHandle>, options: Options) -> Self {
+        // Event subscriptions leave a quarter of the connections to other requests, above all to health checks.
+        let streams_max = (options.limits.connections_max / 4 * 3).max(1);
+        let service = ClientService::new(gateway.clone(), options.sessions);
+        Self {
+            limits: options.limits,
+            stop_delay: options.stop_delay,
+            is_port_closed: Arc::default(),
+            clients: Connections::default(),
+            events: Events::new(gateway.clone(), service.clone(), streams_max),
+            service,
+            passwords: Passwords::default(),
+            rates: Rates::new(options.requests_per_second_max),
+            tickets: Tickets::new(&options.secret),
+            proxies: options.proxies,
+            url: options.url.trim_end_matches('/').into(),
+            gateway,
+            files_bytes_max: options.files_bytes_max,
+            rules: options.rules,
+            origins: options.origins,
+        }
+    }
+
+    /// Whether browsers reach this gateway with TLS, its own or a proxy's.
+    pub fn is_https(&self) -> bool {
+        self.url.starts_with("https:")
+    }
+}
+
+/// The settings `[channels]` of a gateway.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ChannelPolicy {
+    /// Whether a post or an upload creates an unknown public channel. Slack's API and webhooks ignore this.
+    pub creates: bool,
+    /// Whether authors may edit and delete messages even if their names are not verified.
+    pub edits: bool,
+}

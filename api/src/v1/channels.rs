@@ -1,0 +1,182 @@
+//! Creates, reads, changes and removes channels.
+
+use super::paging::Place;
+use crate::call::bodies::{malformed, present};
+use crate::call::values::{Cursor, Limit};
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::Code;
+use crate::json::channels::ChannelJson;
+use crate::parse::names;
+use actix_web::http::{Method, StatusCode};
+use lockstep_protocol::operation::{
+    ChangeChannel, ChannelChange, ChannelName, CreateChannel, Label, ReadChannel, ReadChannels, RemoveChannel, Topic,
+};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct OneChannel<'a> {
+    channel: ChannelJson<'a>,
+}
+
+parameters! {
+    /// Creates a public channel. Repeating this is no error. The answer leaves out the channel's title and topic.
+    pub(super) struct Create {
+        /// The channel's name.
+        channel: ChannelName,
+    }
+}
+
+impl Call for Create {
+    const SPEC: Spec = Spec::new("create_channel", Method::PUT, "/v1/channels/{channel}", Rights::All)
+        .statuses(&[StatusCode::CREATED, StatusCode::OK])
+        .errors(&[Code::ChannelNotFound])
+        .answer_bytes(0)
+        .lenient()
+        .for_any_site();
+    type Body = ();
+    type Answer<'a> = OneChannel<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let written = context.write(CreateChannel { channel: self.channel }).await?;
+        Ok(Reply::of(&OneChannel { channel: ChannelJson::of(&written.channel, None) })?.created_if(written.created))
+    }
+}
+
+parameters! {
+    /// Removes a channel that never had a message. It can be created again.
+    pub(super) struct Remove {
+        /// The channel's name.
+        channel: ChannelName,
+    }
+}
+
+impl Call for Remove {
+    const SPEC: Spec = Spec::new("remove_channel", Method::DELETE, "/v1/channels/{channel}", Rights::All)
+        .errors(&[Code::ChannelNotFound, Code::ChannelNotEmpty, Code::AdminNeeded])
+        .answer_bytes(0)
+        .for_any_site();
+    type Body = ();
+    type Answer<'a> = OneChannel<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let written = context.write(RemoveChannel { channel: self.channel }).await?;
+        Reply::of(&OneChannel { channel: ChannelJson::of(&written.channel, None) })
+    }
+}
+
+parameters! {
+    /// Reads one channel.
+    pub(super) struct GetChannel {
+        /// The channel's name.
+        channel: ChannelName,
+    }
+}
+
+impl Call for GetChannel {
+    const SPEC: Spec = Spec::new("channel", Method::GET, "/v1/channels/{channel}", Rights::Read)
+        .errors(&[Code::ChannelNotFound])
+        .answer_bytes(0)
+        .lenient();
+    type Body = ();
+    type Answer<'a> = OneChannel<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let found = context.read(ReadChannel { channel: self.channel }).await?;
+        Reply::of(&OneChannel { channel: (&found).into() })
+    }
+}
+
+parameters! {
+    /// Lists the public channels by name.
+    pub(super) struct ListChannels {
+        /// The most channels on the page.
+        limit: Limit,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ChannelList<'a> {
+    channels: Vec<ChannelJson<'a>>,
+    /// The `cursor` of the next page, if there is one.
+    next: Option<String>,
+    has_more: bool,
+}
+
+impl Call for ListChannels {
+    const SPEC: Spec = Spec::new("channels", Method::GET, "/v1/channels", Rights::Read).lenient();
+    type Body = ();
+    type Answer<'a> = ChannelList<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let after = self.cursor.decode(|text| match Place::decode(text)? {
+            Place::Channels { after } => Some(after),
+            Place::Messages { .. } | Place::Dated { .. } => None,
+        })?;
+        context
+            .read_shared(ReadChannels { limit: self.limit.0, after }, |page| {
+                let last = page.channels.last().filter(|_| page.has_more);
+                let next = last.and_then(|last| Place::Channels { after: last.channel.name.clone() }.encode());
+                Reply::of(&ChannelList {
+                    channels: page.channels.iter().map(ChannelJson::from).collect(),
+                    next,
+                    has_more: page.has_more,
+                })
+            })
+            .await
+    }
+}
+
+parameters! {
+    /// Changes one property of a channel. An open cluster lets everybody do this.
+    pub(super) struct Change {
+        /// The channel's name.
+        channel: ChannelName,
+    }
+}
+
+/// Send exactly one field.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct ChannelPatch {
+    /// Null or an empty text removes it.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>, max_length = 80)]
+    title: Option<Option<String>>,
+    /// Null or an empty text removes it.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>, max_length = 250)]
+    topic: Option<Option<String>>,
+    /// An archived channel takes no posts.
+    archived: Option<bool>,
+}
+
+impl JsonBody for ChannelPatch {
+    const EXAMPLE: &str = r#"{"topic": "releases"}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ChangedChannel<'a> {
+    channel: &'a str,
+}
+
+impl Call for Change {
+    const SPEC: Spec = Spec::new("change_channel", Method::PATCH, "/v1/channels/{channel}", Rights::Admin)
+        .errors(&[Code::ChannelNotFound, Code::MembersFixed])
+        .answer_bytes(0);
+    type Body = ChannelPatch;
+    type Answer<'a> = ChangedChannel<'a>;
+
+    async fn handle(self, context: &Context<'_>, patch: ChannelPatch) -> Answered<Self> {
+        let change = match (patch.title, patch.topic, patch.archived) {
+            (Some(title), None, None) => ChannelChange::Title(names::line("title", title.as_deref(), Label::new)?),
+            (None, Some(topic), None) => ChannelChange::Topic(names::line("topic", topic.as_deref(), Topic::new)?),
+            (None, None, Some(is_archived)) => ChannelChange::Archived(is_archived),
+            _ => return Err(malformed::<ChannelPatch>("one field at a time")),
+        };
+        context.write(ChangeChannel { channel: self.channel.clone(), change: change.into() }).await?;
+        Reply::of(&ChangedChannel { channel: self.channel.as_str() })
+    }
+}

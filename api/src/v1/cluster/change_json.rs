@@ -1,0 +1,192 @@
+//! The JSON of view changes. Each change appears as a sentence, and as separate fields.
+//!
+//! Not here: the sentence itself (`lockstep_protocol::change`).
+
+use crate::json::instant;
+use lockstep_protocol::change::{Change, Decision, Fault, Reason, Symptom};
+use lockstep_protocol::ids::Voter;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = ViewChangeList)]
+pub struct ChangesJson {
+    changes: Vec<ChangeJson>,
+}
+
+impl From<&[Change]> for ChangesJson {
+    /// The newest first.
+    fn from(changes: &[Change]) -> Self {
+        Self { changes: changes.iter().rev().map(ChangeJson::from).collect() }
+    }
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = ViewChange)]
+struct ChangeJson {
+    view: u64,
+    at: String,
+    text: String,
+    cause: CauseJson,
+    primary: u32,
+    replicas: Vec<u32>,
+    witnesses: Vec<String>,
+    decision: Option<DecisionJson>,
+    phases: Option<PhasesJson>,
+    stall_ms: Option<u64>,
+}
+
+impl From<&Change> for ChangeJson {
+    fn from(change: &Change) -> Self {
+        let stats = change.stats.as_ref();
+        let decision = stats.and_then(|stats| stats.decision.as_ref());
+        Self {
+            view: change.view.0,
+            at: instant(change.cause.at),
+            text: change.to_string(),
+            cause: CauseJson::from(change),
+            primary: change.primary.0,
+            replicas: change.replicas.iter().map(|id| id.0).collect(),
+            witnesses: change.witnesses.iter().map(ToString::to_string).collect(),
+            decision: decision.map(DecisionJson::from),
+            phases: stats.map(|stats| PhasesJson {
+                suspect_ms: decision.map(|decision| decision.suspect_ms),
+                trial_ms: decision.map(|decision| decision.trial_ms),
+                promise_ms: decision.map(|decision| decision.promise_ms),
+                accept_ms: decision.map(|decision| decision.accept_ms),
+                finish_ms: stats.finish_ms,
+                serve_ms: stats.serve_ms,
+            }),
+            stall_ms: change.stall_ms(),
+        }
+    }
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Cause)]
+struct CauseJson {
+    text: String,
+    asked_by: u32,
+    reasons: Vec<ReasonJson>,
+    seen_by: Vec<SignJson>,
+    /// Other voters that the view leaves out, because they did not promise in time.
+    unheard: Vec<String>,
+}
+
+impl From<&Change> for CauseJson {
+    fn from(change: &Change) -> Self {
+        let cause = &change.cause;
+        Self {
+            text: cause.to_string(),
+            asked_by: cause.asked_by.0,
+            reasons: cause.reasons.iter().map(ReasonJson::from).collect(),
+            seen_by: cause.seen.iter().map(|(voter, sign)| SignJson::new(voter, *sign)).collect(),
+            unheard: cause.unheard.iter().map(name).collect(),
+        }
+    }
+}
+
+fn name(voter: &Voter) -> String {
+    match voter {
+        Voter::Replica(id) => id.to_string(),
+        Voter::Witness(name) => name.to_string(),
+    }
+}
+
+/// The kind of a reason, and the node that it is about.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Reason)]
+struct ReasonJson {
+    kind: &'static str,
+    who: Option<String>,
+    fault: Option<&'static str>,
+    ms: Option<u64>,
+}
+
+impl From<&Reason> for ReasonJson {
+    fn from(reason: &Reason) -> Self {
+        let (who, fault, ms) = match reason {
+            Reason::Founded | Reason::Recovered { .. } | Reason::Restored { .. } => (None, None, None),
+            Reason::PrimaryLost { primary } => (Some(primary.to_string()), None, None),
+            Reason::SetOffline { voter, fault } => {
+                let (fault, ms) = fault_json(fault);
+                (Some(name(voter)), Some(fault), ms)
+            }
+            Reason::NodeJoined { node } => (Some(node.to_string()), None, None),
+            Reason::WitnessJoined { name } => (Some(name.to_string()), None, None),
+            Reason::HandedOver { from, leaves: Some(_), .. } => (Some(from.to_string()), None, None),
+            Reason::HandedOver { to, leaves: None, .. } => (Some(to.to_string()), None, None),
+            Reason::Left { voter, .. } | Reason::Unfinished { voter } => (Some(name(voter)), None, None),
+        };
+        Self { kind: reason.kind(), who, fault, ms }
+    }
+}
+
+fn fault_json(fault: &Fault) -> (&'static str, Option<u64>) {
+    match fault {
+        Fault::Reset => ("reset", None),
+        Fault::Silent { ms } => ("silent", Some(*ms)),
+        Fault::Slow { ms } => ("slow", Some(*ms)),
+        Fault::Late { ms, .. } => ("late", Some(*ms)),
+        Fault::Storage => ("storage", None),
+        Fault::Malformed => ("malformed", None),
+        Fault::Gap => ("gap", None),
+    }
+}
+
+/// How one voter noticed the loss of the primary.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Sign)]
+struct SignJson {
+    voter: String,
+    sign: &'static str,
+    ms: Option<u64>,
+}
+
+impl SignJson {
+    fn new(voter: &Voter, sign: Symptom) -> Self {
+        let (sign, ms) = match sign {
+            Symptom::Reset => ("reset", None),
+            Symptom::Silent { ms } => ("silent", Some(ms)),
+            Symptom::SteppedDown => ("stepped_down", None),
+            Symptom::Restarted => ("restarted", None),
+        };
+        Self { voter: name(voter), sign, ms }
+    }
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Decision)]
+struct DecisionJson {
+    ballot: String,
+    /// The number of voters in the previous view, including those that did not answer.
+    votes: u32,
+    promised: Vec<String>,
+    accepted: Vec<String>,
+}
+
+impl From<&Decision> for DecisionJson {
+    fn from(decision: &Decision) -> Self {
+        Self {
+            ballot: decision.ballot.to_string(),
+            votes: decision.votes,
+            promised: decision.promised.iter().map(name).collect(),
+            accepted: decision.accepted.iter().map(name).collect(),
+        }
+    }
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Phases)]
+struct PhasesJson {
+    /// The time from when a primary was last known to serve until the suspicion. It is 0 without a suspicion.
+    suspect_ms: Option<u64>,
+    /// The duration of the election and the trial (a pre-vote).
+    trial_ms: Option<u64>,
+    promise_ms: Option<u64>,
+    accept_ms: Option<u64>,
+    /// The time to commit the entries left by the previous view.
+    finish_ms: u64,
+    /// The time from the end of `finish_ms` until the primary began to serve.
+    serve_ms: u64,
+}

@@ -1,0 +1,49 @@
+//! Shows the cluster's state, and explains its view changes. Both calls also work without a primary.
+
+pub mod change_json;
+pub mod state_json;
+
+use crate::call::values::Limit;
+use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use actix_web::http::Method;
+use change_json::ChangesJson;
+use futures_util::future::join;
+use state_json::ClusterJson;
+
+parameters! {
+    /// Shows the cluster: its view, its processes, and the failures that it would survive.
+    pub(super) struct GetCluster {}
+}
+
+impl Call for GetCluster {
+    const SPEC: Spec = Spec::new("cluster", Method::GET, "/v1/cluster", Rights::Read).lenient();
+    type Body = ();
+    type Answer<'a> = ClusterJson<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let service = &context.api.service;
+        let (report, allowed) = join(service.cluster(), service.may_see_cluster(context.caller)).await;
+        allowed?;
+        Reply::of(&ClusterJson::from(&report))
+    }
+}
+
+parameters! {
+    /// Explains the last view changes, the newest first.
+    pub(super) struct ListChanges {
+        /// The most changes in the answer.
+        limit: Limit,
+    }
+}
+
+impl Call for ListChanges {
+    const SPEC: Spec = Spec::new("cluster_changes", Method::GET, "/v1/cluster/changes", Rights::Read).lenient();
+    type Body = ();
+    type Answer<'a> = ChangesJson;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.api.service.may_see_cluster(context.caller).await?;
+        let changes = context.api.service.view_changes(self.limit.0 as usize).await?;
+        Reply::of(&ChangesJson::from(&changes[..]))
+    }
+}

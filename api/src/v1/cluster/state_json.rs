@@ -1,0 +1,417 @@
+//! The JSON of the cluster's state: the view, its nodes and witnesses, and the failures that it would survive.
+//!
+//! Not here: why views changed, in detail (`change_json.rs`).
+
+use crate::json::instant;
+use lockstep_actors::gateway::{
+    CertificateSeen, ClusterReport, DiskReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport,
+};
+use lockstep_protocol::change::Change;
+use lockstep_protocol::ids::{Timestamp, Voter};
+use lockstep_protocol::member::{Member, Members};
+use lockstep_protocol::outlook::{FaultTolerance, MachineTolerance};
+use lockstep_protocol::status::{NodeStatus, Role};
+use lockstep_protocol::view::View;
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+use utoipa::ToSchema;
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Cluster)]
+pub struct ClusterJson<'a> {
+    cluster_id: Option<String>,
+    /// The cluster version; none while no data node answers.
+    version: Option<u16>,
+    view: Option<ViewJson>,
+    nodes: Vec<NodeJson<'a>>,
+    witnesses: Vec<WitnessJson<'a>>,
+    /// The gateways that a data node heard from in the last hour, sorted by name.
+    gateways: BTreeSet<GatewayJson<'a>>,
+    /// The gateways that no data node hears any more.
+    missing_gateways: Vec<MissingGatewayJson>,
+    certificates: Vec<CertificateJson<'a>>,
+    /// The processes that have a peer certificate, but not `cluster.tls_required`.
+    tls_optional: BTreeSet<String>,
+    last_backup_at: Option<String>,
+    sync: Option<SyncJson<'a>>,
+    outlook: Option<OutlookJson>,
+    changes: Vec<ChangeJson>,
+}
+
+impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
+    fn from(report: &'a ClusterReport) -> Self {
+        let view = report.view.as_deref();
+        let primary = report.primary();
+        let reports = || report.reports();
+        let cluster_id = view.map(|view| view.cluster).or_else(|| reports().find_map(|node| node.cluster));
+        // Without a primary, the list comes from the node that knows the latest change.
+        let reporter = primary.or_else(|| reports().max_by_key(|node| node.changes.last().map(|change| change.view)));
+        let members = KnownMembers::of(report);
+        let is_witness = |node: &&NodeAnswer| matches!(node.voter, Some(Voter::Witness(_)));
+        let there = || report.nodes.iter().filter(|node| !members.has_left(node, view));
+        let nodes = there().filter(|node| !is_witness(node)).map(|node| NodeJson::new(node, view, primary));
+        let mut nodes: Vec<_> = nodes.collect();
+        members.add_missing(&mut nodes);
+        Self {
+            cluster_id: cluster_id.map(|id| id.to_string()),
+            version: reports()
+                .filter(|report| report.me.voter.node().is_some())
+                .map(|report| report.cluster_version)
+                .max(),
+            view: view.map(ViewJson::from),
+            nodes,
+            witnesses: there().filter(is_witness).map(|node| WitnessJson::new(node, view)).collect(),
+            gateways: reports().flat_map(|report| &report.gateways).map(GatewayJson::from).collect(),
+            missing_gateways: report.missing_gateways().into_iter().map(MissingGatewayJson::from).collect(),
+            certificates: certificates(report),
+            tls_optional: tls_optional(report),
+            last_backup_at: reports().filter_map(|report| report.upkeep.as_ref()?.backup_at).max().map(instant),
+            sync: primary.and_then(|primary| SyncJson::new(&primary.status)),
+            outlook: view.map(|view| OutlookJson::new(report, view)),
+            changes: reporter
+                .map(|reporter| reporter.changes.iter().map(ChangeJson::from).collect())
+                .unwrap_or_default(),
+        }
+    }
+}
+
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, ToSchema)]
+#[schema(as = Gateway)]
+struct GatewayJson<'a> {
+    name: &'a str,
+    /// The address for browsers.
+    url: &'a str,
+}
+
+impl<'a> From<&'a GatewaySeen> for GatewayJson<'a> {
+    fn from(GatewaySeen { name, url }: &'a GatewaySeen) -> Self {
+        Self { name, url }
+    }
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = MissingGateway)]
+struct MissingGatewayJson {
+    name: String,
+    url: Option<String>,
+    silent_ms: Option<u64>,
+}
+
+impl From<MissingGateway> for MissingGatewayJson {
+    fn from(MissingGateway { name, url, silent_ms }: MissingGateway) -> Self {
+        Self { name, url, silent_ms }
+    }
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Disk)]
+struct DiskJson {
+    /// The size of the data directory.
+    used_bytes: u64,
+    free_bytes: u64,
+}
+
+impl From<DiskReport> for DiskJson {
+    fn from(DiskReport { used_bytes, free_bytes }: DiskReport) -> Self {
+        Self { used_bytes, free_bytes }
+    }
+}
+
+/// The members, as the node that has applied most entries knows them.
+struct KnownMembers<'a>(Option<&'a Members>);
+
+impl<'a> KnownMembers<'a> {
+    fn of(report: &'a ClusterReport) -> Self {
+        let statuses = report.nodes.iter().filter_map(|node| Some(&node.report.as_ref().ok()?.status));
+        Self(statuses.max_by_key(|status| status.applied).map(|status| &status.members))
+    }
+
+    fn iter(&self) -> impl Iterator<Item = &'a Member> {
+        self.0.into_iter().flat_map(Members::iter)
+    }
+
+    /// Whether to hide the node: it was removed, or its unreachable address belongs to no current member.
+    /// The old address of a member may stay in `cluster.seeds`.
+    fn has_left(&self, node: &NodeAnswer, view: Option<&View>) -> bool {
+        let (Some(members), Some(view)) = (self.0, view) else { return false };
+        match &node.report {
+            Ok(report) => members.is_removed(&report.me),
+            Err(_) if view.voter_at(&node.address).is_some() || members.is_empty() => false,
+            Err(_) => members
+                .iter()
+                .filter(|member| member.peer.address == node.address)
+                .all(|member| member.removed || view.seat(&member.peer.voter).is_some()),
+        }
+    }
+
+    /// Adds data nodes that the gateway never heard of, and the ids of nodes that do not answer.
+    fn add_missing(&self, nodes: &mut Vec<NodeJson<'a>>) {
+        for member in self.iter().filter(|member| !member.removed) {
+            let (Some(id), address) = (member.peer.voter.node(), member.peer.address.as_str()) else { continue };
+            if nodes.iter().any(|node| node.id == Some(id.0)) {
+                continue;
+            }
+            match nodes.iter_mut().find(|node| node.address == address && node.id.is_none()) {
+                Some(node) => node.id = Some(id.0),
+                None => nodes.push(NodeJson::missing(id.0, address)),
+            }
+        }
+    }
+}
+
+/// A certificate of a process. `ends_at` is its expiry, or the expiry of its authority if that is earlier.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Certificate)]
+struct CertificateJson<'a> {
+    process: &'a str,
+    /// `clients` or `peers`.
+    port: &'a str,
+    ends_at: String,
+}
+
+/// One certificate for each process and port. Some nodes may know a gateway's certificate from before its renewal, so
+/// the latest expiry counts.
+fn certificates(report: &ClusterReport) -> Vec<CertificateJson<'_>> {
+    let reported =
+        report.nodes.iter().filter_map(|node| node.report.as_ref().ok()).flat_map(|report| &report.certificates);
+    let mut ends: BTreeMap<(&str, &str), u64> = BTreeMap::new();
+    for CertificateSeen { process, port, ends_at } in reported.chain(&report.certificates) {
+        let end = ends.entry((process, port)).or_default();
+        *end = (*end).max(*ends_at);
+    }
+    let json = |((process, port), end)| CertificateJson { process, port, ends_at: instant(seconds(end)) };
+    ends.into_iter().map(json).collect()
+}
+
+fn tls_optional(report: &ClusterReport) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for (me, upkeep) in report.reports().filter_map(|report| Some((&report.me, report.upkeep.as_ref()?))) {
+        names.extend(upkeep.is_tls_optional.then(|| me.voter.process_name()));
+        let gateways = upkeep.gateways.iter().filter(|gateway| gateway.is_tls_optional && !gateway.is_overdue);
+        names.extend(gateways.map(|gateway| gateway.name.clone()));
+    }
+    names
+}
+
+/// A certificate that never expires names the last second of the year 9999, which is out of range for `jiff`.
+fn seconds(since_1970: u64) -> Timestamp {
+    let last = u64::try_from(jiff::Timestamp::MAX.as_second()).unwrap_or_default();
+    Timestamp(since_1970.min(last) * 1_000_000)
+}
+
+/// The failures that the cluster would survive, as a sentence and in numbers.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Outlook)]
+struct OutlookJson {
+    text: String,
+    can_serve: bool,
+    too_few_copies: bool,
+    /// How many data nodes may fail at the same moment.
+    at_once: usize,
+    /// How many data nodes may fail in sequence, with a view change after each.
+    one_by_one: usize,
+    /// The voters whose single failure would stop the cluster.
+    needed: Vec<String>,
+    /// Up to three alternative sets of missing voters. The return of any one set lets the cluster serve.
+    waits_for: Vec<Vec<String>>,
+    /// None if the cluster cannot serve.
+    machines: Option<MachinesJson>,
+}
+
+/// The failures of whole machines that the cluster would survive.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Machines)]
+struct MachinesJson {
+    text: String,
+    count: usize,
+    at_once: usize,
+    /// The hosts whose single failure would stop the cluster.
+    needed: Vec<String>,
+}
+
+impl From<MachineTolerance> for MachinesJson {
+    fn from(machines: MachineTolerance) -> Self {
+        Self { text: machines.text(), count: machines.count, at_once: machines.at_once, needed: machines.needed }
+    }
+}
+
+impl OutlookJson {
+    fn new(report: &ClusterReport, view: &View) -> Self {
+        let (live, copies_min) = report.live_voters(view);
+        let outlook = FaultTolerance::new(view, &live, copies_min);
+        let names = |voters: &BTreeSet<Voter>| voters.iter().map(voter_name).collect();
+        Self {
+            text: outlook.text(),
+            can_serve: outlook.can_serve,
+            too_few_copies: outlook.too_few_copies.is_some(),
+            at_once: outlook.at_once,
+            one_by_one: outlook.one_by_one,
+            needed: names(&outlook.needed),
+            waits_for: outlook.waits_for.iter().map(names).collect(),
+            machines: MachineTolerance::new(view, &live, copies_min).map(MachinesJson::from),
+        }
+    }
+}
+
+fn voter_name(voter: &Voter) -> String {
+    match voter {
+        Voter::Replica(id) => id.to_string(),
+        Voter::Witness(name) => name.to_string(),
+    }
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = View)]
+struct ViewJson {
+    number: u64,
+    primary: u32,
+    replicas: Vec<u32>,
+    witnesses: Vec<String>,
+}
+
+impl From<&View> for ViewJson {
+    fn from(view: &View) -> Self {
+        Self {
+            number: view.number.0,
+            primary: view.primary.0,
+            replicas: view.replicas.keys().map(|id| id.0).collect(),
+            witnesses: view.witnesses.keys().map(ToString::to_string).collect(),
+        }
+    }
+}
+
+/// A data node. `lag` counts the entries that the primary has applied and this node has not.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Node)]
+struct NodeJson<'a> {
+    id: Option<u32>,
+    address: &'a str,
+    state: &'static str,
+    log_end: Option<u64>,
+    applied: Option<u64>,
+    lag: Option<u64>,
+    disk: Option<DiskJson>,
+    /// The highest cluster version that its program knows.
+    speaks: Option<u16>,
+    detail: Option<&'a str>,
+}
+
+impl<'a> NodeJson<'a> {
+    fn missing(id: u32, address: &'a str) -> Self {
+        let (log_end, applied, lag, disk, speaks) = (None, None, None, None, None);
+        let (state, detail) = ("offline", Some("no answer"));
+        Self { id: Some(id), address, state, log_end, applied, lag, disk, speaks, detail }
+    }
+
+    fn new(node: &'a NodeAnswer, view: Option<&View>, primary: Option<&NodeReport>) -> Self {
+        let status = node.report.as_ref().ok().map(|report| &report.status);
+        let behind = |(primary, status): (&NodeReport, &lockstep_protocol::status::NodeStatus)| {
+            primary.status.applied.0.saturating_sub(status.applied.0)
+        };
+        Self {
+            id: node.voter.as_ref().and_then(Voter::node).map(|id| id.0),
+            address: node.address.as_str(),
+            state: node_state(node, view),
+            log_end: status.map(|status| status.log_end.0),
+            applied: status.map(|status| status.applied.0),
+            lag: primary.zip(status).map(behind),
+            disk: node.report.as_ref().ok().and_then(|report| report.disk).map(DiskJson::from),
+            speaks: node.report.as_ref().ok().map(|report| report.speaks),
+            detail: detail(node),
+        }
+    }
+}
+
+fn node_state(node: &NodeAnswer, view: Option<&View>) -> &'static str {
+    let (Ok(report), Some(view)) = (&node.report, view) else { return "offline" };
+    match report.status.role {
+        Role::Primary if view.is_primary(&report.me) && report.status.serving == Some(view.number) => "primary",
+        Role::Primary | Role::Replica if view.lists_replica(&report.me) => "replica",
+        Role::Syncing => "syncing",
+        Role::Drained => "drained",
+        Role::Primary | Role::Replica | Role::Waiting | Role::Witness => "offline",
+    }
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Witness)]
+struct WitnessJson<'a> {
+    name: Option<String>,
+    address: &'a str,
+    state: &'static str,
+    speaks: Option<u16>,
+    detail: Option<&'a str>,
+}
+
+impl<'a> WitnessJson<'a> {
+    /// A witness votes, waits to be listed in the view, or does not answer.
+    fn new(node: &'a NodeAnswer, view: Option<&View>) -> Self {
+        let name = match &node.voter {
+            Some(Voter::Witness(name)) => Some(name.to_string()),
+            Some(Voter::Replica(_)) | None => None,
+        };
+        let state = match &node.report {
+            Ok(report) if view.is_some_and(|view| view.lists(&report.me)) => "voting",
+            Ok(_) => "waiting",
+            Err(_) => "offline",
+        };
+        let speaks = node.report.as_ref().ok().map(|report| report.speaks);
+        Self { name, address: node.address.as_str(), state, speaks, detail: detail(node) }
+    }
+}
+
+/// Why the node does not answer, or what it waits for.
+fn detail(node: &NodeAnswer) -> Option<&str> {
+    match &node.report {
+        Ok(report) => Some(report.status.waiting_for.as_str()).filter(|text| !text.is_empty()),
+        Err(reason) => Some(reason),
+    }
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Sync)]
+struct SyncJson<'a> {
+    session: String,
+    node: u32,
+    phase: &'a str,
+    bytes: u64,
+    bytes_total: u64,
+    index: u64,
+    percent: Option<u64>,
+}
+
+impl<'a> SyncJson<'a> {
+    /// The sync as its source sees it. The percentage is of the snapshot first, and then of the log.
+    fn new(source: &'a NodeStatus) -> Option<Self> {
+        let sync = source.sync.as_ref()?;
+        let (part, whole) = match sync.phase.as_str() {
+            "snapshot" => (sync.bytes, sync.bytes_total),
+            _ => (sync.index.0, source.applied.0),
+        };
+        Some(Self {
+            session: format!("{:016x}", sync.session.0),
+            node: sync.node.0,
+            phase: &sync.phase,
+            bytes: sync.bytes,
+            bytes_total: sync.bytes_total,
+            index: sync.index.0,
+            percent: (part.min(whole) * 100).checked_div(whole),
+        })
+    }
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = ViewChangeSummary)]
+struct ChangeJson {
+    view: u64,
+    at: String,
+    cause: String,
+    stall_ms: Option<u64>,
+}
+
+impl From<&Change> for ChangeJson {
+    fn from(change: &Change) -> Self {
+        let (at, cause) = (instant(change.cause.at), change.cause.to_string());
+        Self { view: change.view.0, at, cause, stall_ms: change.stall_ms() }
+    }
+}

@@ -1,0 +1,122 @@
+//! `GET /v1/events`: events over plain HTTP, as browsers' `EventSource` and `curl -N` read them.
+//!
+//! Source: the HTML standard, section "Server-sent events".
+
+use crate::call::document::Schemas;
+use crate::call::parameters::Value;
+use crate::call::reply::{Answer, RawAnswer};
+use crate::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::events::{EventJson, StreamItem, Subscription};
+use actix_web::HttpResponse;
+use actix_web::body::{self, BodyStream};
+use actix_web::http::Method;
+use actix_web::http::header::{CONTENT_TYPE, HeaderName};
+use bytes::{Bytes, BytesMut};
+use futures_util::Stream;
+use futures_util::stream::unfold;
+use lockstep_net::acceptor;
+use lockstep_protocol::feed::{ParsePositionError, Position};
+use lockstep_protocol::operation::{ChannelName, Invalid};
+use std::convert::Infallible;
+use utoipa::openapi::Content;
+use utoipa::openapi::schema::ObjectBuilder;
+use utoipa::openapi::schema::Type;
+
+/// Tells nginx to pass each event on at once.
+const X_ACCEL_BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
+
+/// A browser sends its last position in this header when it reconnects.
+const LAST_EVENT_ID: HeaderName = HeaderName::from_static("last-event-id");
+
+const EVENT_STREAM: &str = "text/event-stream";
+
+impl Value for Position {
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        text.parse().map_err(|error: ParsePositionError| Invalid::new(name, error.to_string()).into())
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String).pattern(Some("^[0-9]+-[0-9]+(-[0-9]+)?$"))
+    }
+}
+
+parameters! {
+    /// The events that a client subscribes to.
+    pub(super) struct Filter {
+        /// Only events after this position. Without it, the events begin now.
+        after: Option<Position>,
+        /// Only events of this channel. It may be repeated.
+        channel: Vec<ChannelName>,
+    }
+}
+
+impl Filter {
+    /// `last` overrides `after`, which keeps its old value in the URL of a browser that reconnects.
+    pub(super) async fn follow(self, context: &Context<'_>, last: Option<Position>) -> Result<Subscription, ApiError> {
+        let caller = context.named()?.clone().into_owned();
+        context.api.events.follow(caller, last.or(self.after), self.channel.into_iter().collect()).await
+    }
+}
+
+parameters! {
+    /// Sends each event as it happens, as server-sent events. The header `Last-Event-ID` overrides `after`.
+    pub(super) struct Follow {
+        filter: Filter,
+    }
+}
+
+/// It lasts until the client leaves or is signed out, or until the gateway stops.
+pub(super) struct EventStream;
+
+impl RawAnswer for EventStream {}
+
+impl Answer for EventStream {
+    fn describe(schemas: &mut Schemas) -> Vec<(&'static str, Content)> {
+        vec![(EVENT_STREAM, Content::new(Some(schemas.add::<EventJson<'_>>())))]
+    }
+}
+
+impl Call for Follow {
+    const SPEC: Spec = Spec::new("events", Method::GET, "/v1/events", Rights::Read).errors(&[Code::TooManyStreams]);
+    type Body = Http<()>;
+    type Answer<'a> = EventStream;
+
+    async fn handle(self, context: &Context<'_>, Http { request, .. }: Self::Body) -> Answered<Self> {
+        let last = request.headers().get(LAST_EVENT_ID).and_then(|id| id.to_str().ok()).filter(|id| !id.is_empty());
+        let last = last.map(|id| Value::parse("Last-Event-ID", id)).transpose()?;
+        let subscription = self.filter.follow(context, last).await?;
+        let mut response = HttpResponse::Ok();
+        response.insert_header((CONTENT_TYPE, EVENT_STREAM)).insert_header((X_ACCEL_BUFFERING, "no"));
+        Ok(Reply::raw(match *request.method() {
+            Method::HEAD => response.body(body::None::new()),
+            _ => response.body(acceptor::keep_alive(BodyStream::new(body(subscription)))),
+        }))
+    }
+}
+
+fn body(subscription: Subscription) -> impl Stream<Item = Result<Bytes, Infallible>> {
+    // The first item gives the client its position, and shows proxies that the answer has begun.
+    let hello = vec![StreamItem::Position(subscription.position())];
+    unfold((Some(subscription), hello), |(subscription, mut items)| async move {
+        let mut subscription = subscription?;
+        if items.is_empty() {
+            subscription.next(&mut items).await;
+        }
+        let is_last = matches!(items.last(), Some(StreamItem::Stopping | StreamItem::SignedOut));
+        let bytes = joined(&items);
+        items.clear();
+        Some((Ok(bytes), ((!is_last).then_some(subscription), items)))
+    })
+}
+
+fn joined(items: &[StreamItem]) -> Bytes {
+    match items {
+        [item] => item.server_sent(),
+        items => {
+            let mut all = BytesMut::new();
+            items.iter().for_each(|item| all.extend_from_slice(&item.server_sent()));
+            all.freeze()
+        }
+    }
+}

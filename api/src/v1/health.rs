@@ -1,0 +1,76 @@
+//! The calls for load balancers and monitoring. They need no token.
+
+use crate::call::document::Schemas;
+use crate::call::reply::{Answer, RawAnswer};
+use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use crate::error::ApiError;
+use actix_web::http::Method;
+use serde::Serialize;
+use utoipa::PartialSchema;
+use utoipa::ToSchema;
+use utoipa::openapi::Content;
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Health {
+    /// `ok` or `ready`.
+    status: &'static str,
+}
+
+parameters! {
+    /// Shows that the gateway runs.
+    pub(super) struct Healthz {}
+}
+
+impl Call for Healthz {
+    const SPEC: Spec =
+        Spec::new("healthz", Method::GET, "/healthz", Rights::Everybody).answer_bytes(0).lenient().for_any_host();
+    type Body = ();
+    type Answer<'a> = Health;
+
+    async fn handle(self, _: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&Health { status: "ok" })
+    }
+}
+
+parameters! {
+    /// Shows that the gateway can serve requests. It answers 503 without a primary, and while it stops.
+    pub(super) struct Readyz {}
+}
+
+impl Call for Readyz {
+    const SPEC: Spec =
+        Spec::new("readyz", Method::GET, "/readyz", Rights::Everybody).answer_bytes(0).lenient().for_any_host();
+    type Body = ();
+    type Answer<'a> = Health;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.api.service.ready().await?;
+        Reply::of(&Health { status: "ready" })
+    }
+}
+
+parameters! {
+    /// Shows the gateway's metrics, for Prometheus.
+    pub(super) struct Metrics {}
+}
+
+/// Prometheus's text format.
+pub(super) struct MetricsText;
+
+impl RawAnswer for MetricsText {}
+
+impl Answer for MetricsText {
+    fn describe(_: &mut Schemas) -> Vec<(&'static str, Content)> {
+        vec![("text/plain", Content::new(Some(String::schema())))]
+    }
+}
+
+impl Call for Metrics {
+    const SPEC: Spec = Spec::new("metrics", Method::GET, "/metrics", Rights::Everybody).lenient();
+    type Body = ();
+    type Answer<'a> = MetricsText;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Ok(Reply::raw(context.site.metrics.as_ref().ok_or(ApiError::NotFound)?().await))
+    }
+}

@@ -1,0 +1,123 @@
+//! The members of a channel.
+
+use crate::call::values::{Cursor, Limit};
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::parse::names;
+use actix_web::http::{Method, StatusCode};
+use lockstep_protocol::operation::{
+    AddMember, ChannelName, OperationError, ReadMembers, Refusal, RemoveMember, UserName,
+};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+parameters! {
+    /// Lists the members of a channel by name.
+    pub(super) struct ListMembers {
+        /// The channel's name.
+        channel: ChannelName,
+        /// The most members on the page.
+        limit: Limit,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct MemberList<'a> {
+    members: Vec<&'a str>,
+    /// The `cursor` of the next page, if there is one.
+    next: Option<&'a str>,
+    has_more: bool,
+}
+
+impl Call for ListMembers {
+    const SPEC: Spec = Spec::new("members", Method::GET, "/v1/channels/{channel}/members", Rights::Read)
+        .errors(&[Code::ChannelNotFound]);
+    type Body = ();
+    type Answer<'a> = MemberList<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let after = self.cursor.decode(|text| UserName::new(text).ok())?;
+        let page = context.read(ReadMembers { channel: self.channel, limit: self.limit.0, after }).await?;
+        let members: Vec<_> = page.members.iter().map(UserName::as_str).collect();
+        Reply::of(&MemberList {
+            next: members.last().copied().filter(|_| page.has_more),
+            members,
+            has_more: page.has_more,
+        })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Membership<'a> {
+    channel: &'a str,
+    member: &'a str,
+}
+
+parameters! {
+    /// Adds a member to a channel. To a public channel, callers add only themselves.
+    pub(super) struct Add {
+        /// The channel's name.
+        channel: ChannelName,
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct NewMember {
+    handle: String,
+}
+
+impl JsonBody for NewMember {
+    const EXAMPLE: &str = r#"{"handle": "grace"}"#;
+}
+
+impl Call for Add {
+    const SPEC: Spec = Spec::new("add_member", Method::POST, "/v1/channels/{channel}/members", Rights::All)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[
+            Code::ChannelNotFound,
+            Code::UserNotFound,
+            Code::MembersFixed,
+            Code::ChannelArchived,
+            Code::TooManyConversations,
+        ])
+        .answer_bytes(0);
+    type Body = NewMember;
+    type Answer<'a> = Membership<'a>;
+
+    async fn handle(self, context: &Context<'_>, new: NewMember) -> Answered<Self> {
+        let (channel, member) = (self.channel, names::handle(&new.handle)?);
+        match context.write(AddMember { channel: channel.clone(), member: member.clone() }).await {
+            Err(ApiError::Operation { error: OperationError::Refused(Refusal::UserNotFound(_)), .. })
+                if !channel.is_private() =>
+            {
+                Err(ApiError::JoinForOther)
+            }
+            added => added.and_then(|_| Reply::of(&Membership { channel: channel.as_str(), member: member.as_str() })),
+        }
+    }
+}
+
+parameters! {
+    /// Removes a member from a channel. Everybody may leave. A private channel's creator and admins also remove others.
+    pub(super) struct Remove {
+        /// The channel's name.
+        channel: ChannelName,
+        /// The member to remove.
+        user: UserName,
+    }
+}
+
+impl Call for Remove {
+    const SPEC: Spec = Spec::new("remove_member", Method::DELETE, "/v1/channels/{channel}/members", Rights::All)
+        .errors(&[Code::ChannelNotFound, Code::UserNotFound, Code::AdminNeeded, Code::MembersFixed])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = Membership<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(RemoveMember { channel: self.channel.clone(), member: self.user.clone() }).await?;
+        Reply::of(&Membership { channel: self.channel.as_str(), member: self.user.as_str() })
+    }
+}

@@ -1,0 +1,201 @@
+//! Reads, posts, edits and deletes messages.
+
+mod bodies;
+
+use super::paging::{List, PageJson, Paging};
+use crate::call::spec::MESSAGE_BYTES;
+use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::json::Id;
+use crate::json::messages::MessageJson;
+use crate::state::ClientApi;
+use actix_web::http::{Method, StatusCode};
+use bodies::{MessageEdit, NewMessage};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    ChannelName, DeleteMessage, EditMessage, Post, Proof, ReadHistory, ReadMessage, ReadWithoutHiddenReplies, RichPost,
+    WrittenMessage,
+};
+use serde::Serialize;
+use std::ops::Not;
+use utoipa::ToSchema;
+
+parameters! {
+    /// Reads the messages of a channel, in pages.
+    pub(super) struct History {
+        /// The channel's name.
+        channel: ChannelName,
+        /// `false` leaves out the replies that were posted without `broadcast`.
+        replies: Option<bool>,
+        paging: Paging,
+    }
+}
+
+impl Call for History {
+    const SPEC: Spec = Spec::new("history", Method::GET, "/v1/channels/{channel}/messages", Rights::Read)
+        .errors(&[Code::ChannelNotFound])
+        .lenient();
+    type Body = ();
+    type Answer<'a> = PageJson<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let channel = || self.channel.clone();
+        if self.replies == Some(false) {
+            let list = List::WithoutHiddenReplies { channel: channel() };
+            return self
+                .paging
+                .answer(context, list, |page| ReadWithoutHiddenReplies { channel: channel(), page })
+                .await;
+        }
+        self.paging
+            .answer(context, List::History { channel: channel() }, |page| ReadHistory { channel: channel(), page })
+            .await
+    }
+}
+
+parameters! {
+    /// Reads one message.
+    pub(super) struct GetMessage {
+        /// The message's id.
+        id: Timestamp,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct OneMessage<'a> {
+    message: MessageJson<'a>,
+}
+
+impl Call for GetMessage {
+    const SPEC: Spec = Spec::new("message", Method::GET, "/v1/messages/{id}", Rights::Read)
+        .errors(&[Code::MessageNotFound])
+        .answer_bytes(MESSAGE_BYTES)
+        .lenient();
+    type Body = ();
+    type Answer<'a> = OneMessage<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let found = context.read(ReadMessage { id: self.id }).await?;
+        Reply::of(&OneMessage { message: MessageJson::of(&found.message, &found.notes) })
+    }
+}
+
+/// A message after a write.
+#[derive(Serialize, ToSchema)]
+#[schema(as = WrittenMessage)]
+pub(super) struct WrittenJson<'a> {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<MessageJson<'a>>,
+    /// True if a post created the channel.
+    #[serde(skip_serializing_if = "Not::not")]
+    channel_created: bool,
+    /// Replaces `message` if a repeated request finds the message expired, or no longer visible.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    id: Option<Id>,
+}
+
+impl<'a> From<&'a WrittenMessage> for WrittenJson<'a> {
+    fn from(written: &'a WrittenMessage) -> Self {
+        let message = written.message.as_ref().map(|noted| MessageJson::of(&noted.message, &noted.notes));
+        Self { id: message.is_none().then_some(Id(written.id)), message, channel_created: written.created_channel }
+    }
+}
+
+parameters! {
+    /// Posts a message. An unknown channel is created, unless `channels.create_on_post` is false. The body may also be a
+    /// form, or plain text.
+    pub(super) struct PostMessage {
+        /// The channel's name.
+        channel: ChannelName,
+    }
+}
+
+impl Call for PostMessage {
+    const SPEC: Spec = Spec::new("post", Method::POST, "/v1/channels/{channel}/messages", Rights::Post)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[
+            Code::ChannelNotFound,
+            Code::ChannelArchived,
+            Code::MessageNotFound,
+            Code::ThreadElsewhere,
+            Code::FileNotFound,
+            Code::FileIncomplete,
+            Code::FileTaken,
+        ])
+        .answer_bytes(0)
+        .lenient()
+        .for_any_site();
+    type Body = NewMessage;
+    type Answer<'a> = WrittenJson<'a>;
+
+    async fn handle(self, context: &Context<'_>, NewMessage { text, parts }: NewMessage) -> Answered<Self> {
+        let post = Post { channel: self.channel, text, create_channel: context.api.rules.creates };
+        // The first release does not know `RichPost`.
+        let written = match parts.is_empty() {
+            true => context.write(post).await?,
+            false => context.write(RichPost { post: post.into(), with: parts }).await?,
+        };
+        Reply::of(&WrittenJson::from(&written))
+    }
+}
+
+parameters! {
+    /// Changes the text of one of the caller's messages. The body may also be a form, or plain text.
+    pub(super) struct Edit {
+        /// The message's id.
+        id: Timestamp,
+    }
+}
+
+impl Call for Edit {
+    const SPEC: Spec = Spec::new("edit_message", Method::PATCH, "/v1/messages/{id}", Rights::All)
+        .errors(&[
+            Code::MessageNotFound,
+            Code::NotAuthor,
+            Code::EditsOff,
+            Code::EditedMeanwhile,
+            Code::MessageDeleted,
+            Code::ChannelArchived,
+        ])
+        .answer_bytes(MESSAGE_BYTES)
+        .for_any_site();
+    type Body = MessageEdit;
+    type Answer<'a> = WrittenJson<'a>;
+
+    async fn handle(self, context: &Context<'_>, edit: MessageEdit) -> Answered<Self> {
+        may_edit(context.api, context.caller.proof).await?;
+        let MessageEdit { text, known_edit, extras } = edit;
+        let edit = EditMessage { id: self.id, text: text.into(), known_edit, extras: extras.map(Box::new) };
+        Reply::of(&WrittenJson::from(&context.write(edit).await?))
+    }
+}
+
+parameters! {
+    /// Deletes a message. Authors delete their own messages, and admins any that they may read. Repeating this is no error.
+    pub(super) struct Delete {
+        /// The message's id.
+        id: Timestamp,
+    }
+}
+
+impl Call for Delete {
+    const SPEC: Spec = Spec::new("delete_message", Method::DELETE, "/v1/messages/{id}", Rights::All)
+        .errors(&[Code::MessageNotFound, Code::NotAuthor, Code::EditsOff, Code::ChannelArchived])
+        .answer_bytes(MESSAGE_BYTES)
+        .for_any_site();
+    type Body = ();
+    type Answer<'a> = WrittenJson<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        may_edit(context.api, context.caller.proof).await?;
+        Reply::of(&WrittenJson::from(&context.write(DeleteMessage { id: self.id }).await?))
+    }
+}
+
+/// In an open cluster anybody can claim to be the author, so edits and deletions without a proof need the setting
+/// `channels.edit`.
+pub async fn may_edit(api: &ClientApi, proof: Proof) -> Result<(), ApiError> {
+    let is_allowed = proof != Proof::Claimed || api.rules.edits;
+    // In a closed cluster, the primary refuses a caller without a proof. That error tells the caller to sign in.
+    if is_allowed || api.service.refresh_is_closed().await { Ok(()) } else { Err(ApiError::EditsOff) }
+}

@@ -1,0 +1,104 @@
+//! The bodies of a post and of an edit. They may be JSON, a form or plain text, so `parse::posted` reads them, and not
+//! serde. Their schemas show the JSON.
+
+use crate::call::bodies::{Source, json_body};
+use crate::call::document::Schemas;
+use crate::call::{Body, Context};
+use crate::error::ApiError;
+use crate::parse::post_options::{OF_EDIT, OF_POST};
+use crate::parse::posted::{self, Posted};
+use actix_web::http::header::{CONTENT_ENCODING, HeaderMap};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{Extras, PostPart, Text};
+use utoipa::ToSchema;
+use utoipa::openapi::Required;
+use utoipa::openapi::request_body::RequestBody;
+
+const EXAMPLE: &str = r#"{"text": "hello"}"#;
+
+pub struct NewMessage {
+    pub text: Text,
+    pub parts: Vec<PostPart>,
+}
+
+#[derive(ToSchema)]
+#[schema(as = NewMessage)]
+#[expect(dead_code, reason = "only the schema is used")]
+struct NewMessageJson {
+    /// Lockstep never changes it.
+    #[schema(min_length = 1, max_length = 40_000)]
+    text: String,
+    /// The id of the message that this one answers.
+    thread: Option<String>,
+    /// For a reply: whether the channel shows it, too.
+    broadcast: Option<bool>,
+    /// The ids of files that the caller has uploaded to this channel.
+    #[schema(max_items = 10)]
+    files: Option<Vec<String>>,
+    /// For programs: any JSON object of up to 32 KiB.
+    #[schema(value_type = Option<Object>)]
+    extras: (),
+}
+
+impl Body for NewMessage {
+    async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
+        let Posted { text, options, .. } = read(context, source, OF_POST).await?;
+        Ok(Self { text, parts: options.parts()? })
+    }
+
+    fn describe(schemas: &mut Schemas) -> Option<RequestBody> {
+        Some(json_body::<NewMessageJson>(schemas, EXAMPLE).required(Some(Required::True)).build())
+    }
+}
+
+/// The outer `None` of a field keeps what the message has.
+pub struct MessageEdit {
+    pub text: Text,
+    pub known_edit: Option<Option<Timestamp>>,
+    pub extras: Option<Option<Extras>>,
+}
+
+#[derive(ToSchema)]
+#[schema(as = MessageEdit)]
+#[expect(dead_code, reason = "only the schema is used")]
+struct MessageEditJson {
+    #[schema(min_length = 1, max_length = 40_000)]
+    text: String,
+    /// The message's `edited_at` as you read it, or null if it had none. The edit is refused if another one came since.
+    edited_at: Option<String>,
+    /// Replaces the extras. Null removes them.
+    #[schema(value_type = Option<Object>)]
+    extras: (),
+}
+
+impl Body for MessageEdit {
+    async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
+        let Posted { text, options, .. } = read(context, source, OF_EDIT).await?;
+        Ok(Self { text, known_edit: options.known_edit()?, extras: options.extras()? })
+    }
+
+    fn describe(schemas: &mut Schemas) -> Option<RequestBody> {
+        Some(json_body::<MessageEditJson>(schemas, EXAMPLE).required(Some(Required::True)).build())
+    }
+}
+
+/// Reads the text and these `fields`, after the cross-site check.
+async fn read(context: &Context<'_>, source: Source<'_>, fields: &[&str]) -> Result<Posted, ApiError> {
+    let kind = source.media_type();
+    let headers = if let Source::Http(request, _) = &source { Some(request.headers()) } else { None };
+    if let Some(headers) = headers {
+        context.api.origins.check(headers, kind)?;
+    }
+    let posted = posted::parse(source.bytes(context).await?, kind, context.api.limits.body_bytes_max).await;
+    let mut posted = posted.map_err(|error| headers.and_then(encoding_error).unwrap_or(error))?;
+    posted.keep(fields);
+    context.ignored.borrow_mut().append(&mut posted.ignored);
+    Ok(posted)
+}
+
+/// The error for a `Content-Encoding` other than gzip or identity. It is used only if the body cannot be parsed.
+fn encoding_error(headers: &HeaderMap) -> Option<ApiError> {
+    let encoding = headers.get(CONTENT_ENCODING)?.to_str().ok()?;
+    let is_read = ["gzip", "x-gzip", "identity"].iter().any(|known| encoding.eq_ignore_ascii_case(known));
+    (!is_read).then_some(ApiError::UnsupportedMediaType("the only Content-Encoding that is read is gzip"))
+}

@@ -1,0 +1,32 @@
+//! Serves the OpenAPI document. `openapi.json` in this crate is a copy, which a test compares.
+
+use crate::call::document::document;
+use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use crate::error::ApiError;
+use actix_web::http::Method;
+use serde::Serialize;
+use serde_json::value::{RawValue, to_raw_value};
+use std::sync::LazyLock;
+use utoipa::ToSchema;
+
+parameters! {
+    /// Describes all calls, in OpenAPI 3.1.
+    pub(super) struct GetDocument {}
+}
+
+/// An OpenAPI document.
+#[derive(Serialize, ToSchema)]
+#[schema(value_type = Object)]
+pub(super) struct Document<'a>(&'a RawValue);
+
+impl Call for GetDocument {
+    const SPEC: Spec = Spec::new("openapi", Method::GET, "/v1/openapi.json", Rights::Everybody);
+    type Body = ();
+    type Answer<'a> = Document<'a>;
+
+    async fn handle(self, _: &Context<'_>, (): ()) -> Answered<Self> {
+        static JSON: LazyLock<Option<Box<RawValue>>> = LazyLock::new(|| to_raw_value(&document(&super::routes())).ok());
+        let json = JSON.as_deref().ok_or(ApiError::Internal("cannot serialize the document"))?;
+        Reply::sized(&Document(json), json.get().len())
+    }
+}

@@ -1,0 +1,210 @@
+//! Pages of messages: their parameters, cursors and JSON.
+//!
+//! A cursor names a list and the place where a page ended. So the next page neither repeats nor skips messages while
+//! others post. A cursor of another list is refused. A cursor replaces `before` and `after`. It also holds the order, and
+//! a different `order` is refused.
+
+use crate::call::parameters::Value;
+use crate::call::reply::ANSWER_BYTES;
+use crate::call::values::{Cursor, Limit};
+use crate::call::{Answered, Call, Context, Reply, parameters};
+use crate::error::ApiError;
+use crate::json::messages;
+use crate::json::messages::MessageJson;
+use crate::parse::instants;
+use data_encoding::HEXLOWER_PERMISSIVE as HEX;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    ChannelName, During, Invalid, MessagePage, OperationError, Page, Period, Term, TypedRead, UserName,
+};
+use serde::Serializer;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use utoipa::openapi::schema::ObjectBuilder;
+use utoipa::openapi::schema::Type;
+
+parameters! {
+    /// The bounds and the order of a page.
+    pub struct Paging {
+        /// The most messages on the page. A page of long messages has fewer.
+        limit: Limit,
+        /// `desc` is the newest first.
+        order: Option<Order>,
+        /// Only older messages: a message id, a time in RFC 3339, or seconds or milliseconds since 1970.
+        before: Bound,
+        /// Only newer messages, in the forms of `before`.
+        after: Bound,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Order {
+    Ascending,
+    Descending,
+}
+
+impl Value for Order {
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        match text {
+            "asc" => Ok(Self::Ascending),
+            "desc" => Ok(Self::Descending),
+            _ => Err(Invalid::new(name, "must be asc or desc").into()),
+        }
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(["desc", "asc"]))
+    }
+}
+
+/// A date selects by the time of posting. Every other form selects by id.
+struct Bound {
+    id: Option<Timestamp>,
+    date: Option<Timestamp>,
+}
+
+impl Value for Bound {
+    const DEFAULT: Option<Self> = Some(Self { id: None, date: None });
+
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        if let Some(date) = instants::rfc_3339(text) {
+            return Ok(Self { id: None, date: Some(date) });
+        }
+        let id = instants::parse(text).ok_or_else(|| Invalid::new(name, instants::EXPECTED))?;
+        Ok(Self { id: Some(id), date: None })
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String)
+    }
+}
+
+/// The content of a cursor. Clients keep cursors across upgrades, so add variants at the end.
+#[derive(Serialize, Deserialize)]
+pub enum Place {
+    Messages {
+        list: List,
+        ascending: bool,
+        before: Option<Timestamp>,
+        after: Option<Timestamp>,
+    },
+    Channels {
+        after: ChannelName,
+    },
+    /// Like `Messages`, for a list that dates limit.
+    Dated {
+        list: List,
+        ascending: bool,
+        before: Option<Timestamp>,
+        after: Option<Timestamp>,
+        period: Period,
+    },
+}
+
+/// The list that a cursor belongs to. Add variants at the end.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum List {
+    History { channel: ChannelName },
+    Stars { channel: ChannelName, user: Option<UserName> },
+    StarsOf { user: UserName },
+    WithoutHiddenReplies { channel: ChannelName },
+    Replies { id: Timestamp },
+    Search { terms: Vec<Term> },
+}
+
+impl Place {
+    pub fn encode(&self) -> Option<String> {
+        postcard::to_stdvec(self).ok().map(|bytes| HEX.encode(&bytes))
+    }
+
+    pub fn decode(text: &str) -> Option<Self> {
+        let bytes = HEX.decode(text.as_bytes()).ok()?;
+        let (place, rest) = postcard::take_from_bytes(&bytes).ok()?;
+        rest.is_empty().then_some(place)
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = MessagePage)]
+pub struct PageJson<'a> {
+    /// In the requested order.
+    #[schema(value_type = Vec<MessageJson>)]
+    messages: Listed<'a>,
+    /// The `cursor` of the next page, if there is one.
+    next: Option<String>,
+    /// It can be true although the page is short or empty.
+    has_more: bool,
+}
+
+struct Listed<'a>(&'a MessagePage);
+
+impl Serialize for Listed<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self(page) = self;
+        serializer.collect_seq(page.messages.iter().map(|message| MessageJson::new(message, page.notes_of(message.id))))
+    }
+}
+
+impl Paging {
+    /// The page that the cursor names, or else the other parameters.
+    pub fn bounds(&self, list: &List) -> Result<(Page, Period), ApiError> {
+        let (Limit(limit), ascending) = (self.limit, self.order.map(|order| order == Order::Ascending));
+        let at_cursor = self.cursor.decode(|text| match Place::decode(text)? {
+            Place::Messages { list: of, ascending, before, after } if of == *list => {
+                Some((Page { limit, before, after, ascending }, Period::default()))
+            }
+            Place::Dated { list: of, ascending, before, after, period } if of == *list => {
+                Some((Page { limit, before, after, ascending }, period))
+            }
+            Place::Messages { .. } | Place::Dated { .. } | Place::Channels { .. } => None,
+        })?;
+        let (page, period) = at_cursor.unwrap_or((
+            Page { limit, before: self.before.id, after: self.after.id, ascending: ascending.unwrap_or(false) },
+            Period { before: self.before.date, after: self.after.date },
+        ));
+        if ascending.is_some_and(|ascending| ascending != page.ascending) {
+            return Err(Invalid::new("order", "is not the order of the cursor").into());
+        }
+        Ok((page, period))
+    }
+
+    /// Answers with a page of `list`. `read` makes the read of that list.
+    pub async fn answer<C, R>(&self, context: &Context<'_>, list: List, read: impl Fn(Page) -> R) -> Answered<C>
+    where
+        C: for<'a> Call<Answer<'a> = PageJson<'a>>,
+        R: TypedRead<Answer = MessagePage>,
+    {
+        let (page, period) = self.bounds(&list)?;
+        let ask = async |page, period| {
+            context.read_shared(During { period, read: read(page) }, |found| reply(found, &list, page, period)).await
+        };
+        match ask(page, period).await {
+            // Cluster versions below 10 can select only by ids.
+            Err(ApiError::Operation { error: OperationError::UpgradeUnfinished, .. })
+                if period != Period::default() =>
+            {
+                let (before, after) =
+                    (page.before.into_iter().chain(period.before).min(), page.after.max(period.after));
+                Box::pin(ask(Page { before, after, ..page }, Period::default())).await
+            }
+            answered => answered,
+        }
+    }
+}
+
+fn reply<C>(found: &MessagePage, list: &List, page: Page, period: Period) -> Answered<C>
+where
+    C: for<'a> Call<Answer<'a> = PageJson<'a>>,
+{
+    let next = found.next().and_then(|last| {
+        let (Page { before, after, ascending, .. }, list) = (page.beyond(last), list.clone());
+        match period == Period::default() {
+            true => Place::Messages { list, ascending, before, after }.encode(),
+            false => Place::Dated { list, ascending, before, after, period }.encode(),
+        }
+    });
+    let bytes = ANSWER_BYTES + found.messages.bytes() + found.messages.len() * messages::MESSAGE_BYTES;
+    Reply::sized(&PageJson { messages: Listed(found), next, has_more: found.has_more }, bytes)
+}

@@ -1,0 +1,143 @@
+//! Checks and sets passwords.
+//!
+//! Not here: their rules, hashes and pauses (`guards/passwords.rs`).
+
+use super::session::{SignedIn, begin};
+use crate::call::{Answered, Call, Context, Http, JsonBody, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::guards::passwords::{Attempt, Verdict};
+use crate::guards::secrets;
+use crate::http::caller;
+use crate::parse::instants::now;
+use crate::parse::names;
+use actix_web::http::Method;
+use lockstep_protocol::operation::{
+    Invalid, OperationError, Password, Proof, ReadAudit, ReadPassword, SetPassword, TokenKind, UsePasswordLink,
+    UserName,
+};
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+parameters! {
+    /// Sets a password, and signs the browser in. This ends the user's other sessions.
+    pub(super) struct ChangePassword {}
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct NewPassword {
+    /// 10 to 200 characters.
+    password: String,
+    /// The secret of a link. If it is given, `old` is ignored.
+    secret: Option<String>,
+    /// The caller's current password.
+    old: Option<String>,
+}
+
+impl JsonBody for NewPassword {
+    const EXAMPLE: &str = r#"{"secret": "lst_...", "password": "..."}"#;
+}
+
+impl Call for ChangePassword {
+    const SPEC: Spec = Spec::new("set_password", Method::POST, "/v1/password", Rights::Everybody).errors(&[
+        Code::DeadLink,
+        Code::WrongPassword,
+        Code::TooManyTries,
+    ]);
+    type Body = Http<NewPassword>;
+    type Answer<'a> = SignedIn<'a>;
+
+    async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
+        let (user, password) = match (body.secret, body.old) {
+            (Some(secret), _) => use_link(context, &secret, &body.password).await?,
+            (None, Some(old)) => {
+                let user = names::user(caller::of(context.api, &request).await?.user.as_deref())?;
+                (user.clone(), replace(context, user, old, &body.password).await?)
+            }
+            (None, None) => {
+                return Err(Invalid::new("old", "is missing: the current password, or a link's secret").into());
+            }
+        };
+        begin(context, &request, user, password).await
+    }
+}
+
+async fn replace(context: &Context<'_>, user: UserName, old: String, new: &str) -> Result<Password, ApiError> {
+    let old = check(context, &user, old).await?;
+    let password = context.api.passwords.hash(&user, new).await?;
+    let set = SetPassword { old: old.clone(), password: password.clone() };
+    if let Err(error) = context.write_as((user.clone(), Proof::Gateway), None, set).await {
+        let is_replaced = may_have_lost_race(&error) && stored(context, &user).await? != Some(old);
+        return Err(if is_replaced { ApiError::WrongPassword } else { error });
+    }
+    Ok(password)
+}
+
+async fn use_link(context: &Context<'_>, secret: &str, new: &str) -> Result<(UserName, Password), ApiError> {
+    let (link, user) = (secrets::hash(secret), user_of_link(context, secret).await?);
+    let password = context.api.passwords.hash(&user, new).await?;
+    let set = UsePasswordLink { link: link.into(), password: password.clone() };
+    if let Err(error) = context.write_as((user.clone(), Proof::Token(link)), None, set).await {
+        if may_have_lost_race(&error) {
+            user_of_link(context, secret).await?;
+        }
+        return Err(error);
+    }
+    Ok((user, password))
+}
+
+/// Whether another request may have used the link, or replaced the old password. A failed vote aborts a write too, so
+/// the caller must check.
+fn may_have_lost_race(error: &ApiError) -> bool {
+    error.is_unauthenticated() || matches!(error, ApiError::Operation { error: OperationError::Aborted, .. })
+}
+
+async fn user_of_link(context: &Context<'_>, secret: &str) -> Result<UserName, ApiError> {
+    let mut token =
+        context.api.service.token(secrets::hash(secret)).await.map_err(|failure| match ApiError::from(failure) {
+            error if error.is_unauthenticated() => ApiError::DeadLink,
+            error => error,
+        })?;
+    token.id = secrets::link_created_at(secret).unwrap_or(token.id);
+    let is_usable = token.kind == TokenKind::Link && !token.is_expired(now());
+    if is_usable { Ok(token.user) } else { Err(ApiError::DeadLink) }
+}
+
+/// Requires the password if the caller is a browser's session. Otherwise a minute at somebody's browser would be enough
+/// for lasting access. Programs and the users of a sign-in proxy have no password to give.
+pub(super) async fn confirm(context: &Context<'_>, password: Option<String>) -> Result<(), ApiError> {
+    let (Proof::Token(hash), service) = (context.caller.proof, &context.api.service) else { return Ok(()) };
+    if service.resolve_token(hash).await?.kind != TokenKind::Browser {
+        return Ok(());
+    }
+    // The cache may have a revoked session, which must not test passwords.
+    let user = service.valid_token(hash).await?.user;
+    check(context, &user, password.ok_or(ApiError::PasswordNeeded)?).await.map(drop)
+}
+
+/// Like `confirm`, but does not ask for a password that would not help. Only admins may read the audit trail.
+pub(super) async fn confirm_admin(context: &Context<'_>, password: Option<String>) -> Result<(), ApiError> {
+    let confirmed = confirm(context, password).await;
+    if confirmed == Err(ApiError::PasswordNeeded) {
+        context.read(ReadAudit { limit: 1, before: None }).await?;
+    }
+    confirmed
+}
+
+pub(super) async fn stored(context: &Context<'_>, user: &UserName) -> Result<Option<Password>, ApiError> {
+    Ok(context.api.service.read(ReadPassword { user: user.clone() }).await?)
+}
+
+/// Checks a password, and returns its stored hash.
+pub(super) async fn check(context: &Context<'_>, user: &UserName, typed: String) -> Result<Password, ApiError> {
+    let stored = stored(context, user).await?;
+    let attempt = Attempt { user: user.clone(), address: context.address, typed, stored: stored.clone() };
+    match context.api.passwords.check(attempt).await? {
+        Verdict::Right => stored.ok_or(ApiError::WrongPassword),
+        Verdict::Wrong { begins_pauses } => {
+            if begins_pauses {
+                context.api.service.report_pause(user, context.address);
+            }
+            Err(ApiError::WrongPassword)
+        }
+    }
+}

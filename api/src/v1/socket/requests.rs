@@ -1,0 +1,198 @@
+//! Answers one request of a web socket, with the same call as over HTTP.
+
+use crate::call::bodies::{Source, http_only};
+use crate::call::parameters::Sent;
+use crate::call::reply::Output;
+use crate::call::site::Match;
+use crate::call::spec::MESSAGE_BYTES;
+use crate::call::{Context, Rights, Site, ignored};
+use crate::error::ApiError;
+use crate::guards::rates::Sender;
+use crate::service::Caller;
+use actix_web::http::StatusCode;
+use actix_web::web;
+use bytes::Bytes;
+use bytestring::ByteString;
+use lockstep_protocol::operation::Receipt;
+use serde::Deserialize;
+use serde_json::json;
+use serde_json::value::RawValue;
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Instant;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// The room for the answers that the cluster prepares for one socket. Further requests wait for their turn.
+const ANSWERS_BYTES_MAX: usize = 8 << 20;
+/// An answer needs no room if it exceeds its request's body by less.
+const FREE_BYTES: usize = 4_096;
+
+/// A request as the client sends it.
+#[derive(Deserialize)]
+struct SocketRequest<'a> {
+    n: u64,
+    #[serde(borrow, default)]
+    method: Option<Cow<'a, str>>,
+    #[serde(borrow)]
+    path: Cow<'a, str>,
+    #[serde(borrow, default)]
+    key: Option<Cow<'a, str>>,
+    #[serde(borrow, default)]
+    body: Option<&'a RawValue>,
+}
+
+/// The state that the requests of one socket share.
+pub struct Client {
+    pub site: web::Data<Site>,
+    pub caller: Caller<'static>,
+    sender: Sender,
+    address: Option<IpAddr>,
+    /// The free bytes of `ANSWERS_BYTES_MAX`.
+    room: Arc<Semaphore>,
+}
+
+/// An answer that waits for the client.
+pub struct Ready {
+    pub answer: ByteString,
+    pub request_bytes: usize,
+    pub room: Option<OwnedSemaphorePermit>,
+}
+
+/// The traces of a request, also of one that failed.
+#[derive(Default)]
+struct Traces {
+    /// The place in the table of routes.
+    route: Option<usize>,
+    ignored: BTreeSet<String>,
+    room: Option<OwnedSemaphorePermit>,
+}
+
+struct Success {
+    status: StatusCode,
+    receipt: Option<Receipt>,
+    json: Bytes,
+}
+
+impl Client {
+    pub fn new(context: &Context<'_>, caller: Caller<'static>, sender: Sender) -> Self {
+        let room = Arc::new(Semaphore::new(ANSWERS_BYTES_MAX));
+        Self { site: context.site.clone(), caller, sender, address: context.address, room }
+    }
+
+    pub async fn answer(&self, text: &str) -> Ready {
+        let (begun, mut traces) = (Instant::now(), Traces::default());
+        let answer = match serde_json::from_str::<SocketRequest<'_>>(text) {
+            Ok(asked) => {
+                let answered = self.execute(&asked, begun, &mut traces).await;
+                let status = answered.as_ref().map_or_else(ApiError::status, |success| success.status);
+                self.site.calls.answered(traces.route, status, begun);
+                message(Some(asked.n), &answered, &traces.ignored)
+            }
+            Err(error) => {
+                let example = r#"{"n": 1, "method": "GET", "path": "/v1/channels"}"#;
+                let error = ApiError::Malformed(format!("a request is JSON such as {example}: {error}"));
+                message(None, &Err(error), &traces.ignored)
+            }
+        };
+        Ready { answer, request_bytes: text.len(), room: traces.room }
+    }
+
+    async fn execute(
+        &self,
+        asked: &SocketRequest<'_>,
+        begun: Instant,
+        traces: &mut Traces,
+    ) -> Result<Success, ApiError> {
+        let api = &self.site.api;
+        if api.rates.is_on(api.service.is_closed()) {
+            api.rates.count(self.sender.clone(), begun)?;
+        }
+        if asked.path.len() > api.limits.header_bytes_max {
+            return Err(ApiError::HeaderTooLarge { bytes_max: api.limits.header_bytes_max });
+        }
+        let (path, query) = asked.path.split_once('?').unwrap_or((&asked.path, ""));
+        let Match { index, route, variables } = self.find(asked.method.as_deref().unwrap_or("GET"), path)?;
+        traces.route = Some(index);
+        let call = route.call().filter(|call| !call.needs_http).ok_or_else(http_only)?;
+        traces.ignored = ignored::unused_parameters(&route.spec, call, query, asked.body.is_some())?;
+        if route.spec.answer_bytes > 0 {
+            traces.room = self.room.clone().acquire_many_owned(route.spec.answer_bytes).await.ok();
+        }
+        match api.service.note_use(self.caller.proof).await {
+            Err(failure) if route.spec.rights != Rights::Everybody => return Err(failure.into()),
+            Ok(()) | Err(_) => {}
+        }
+        let body = asked.body.map_or("", RawValue::get);
+        loop {
+            let context = Context::new(&self.site, &self.caller, asked.key.as_deref(), self.address);
+            let output = (call.run)(&context, Sent { variables, query }, Source::Socket(body)).await;
+            traces.ignored.append(&mut context.ignored.take());
+            let Output::Json { status, json, .. } = output? else { return Err(http_only()) };
+            // A repeated post gets its message as it is now, which may be far larger. Its key makes it safe to ask again.
+            if traces.room.is_none() && asked.key.is_some() && json.len() > body.len() + FREE_BYTES {
+                traces.room = self.room.clone().try_acquire_many_owned(MESSAGE_BYTES).ok();
+                if traces.room.is_none() {
+                    drop(json);
+                    traces.room = self.room.clone().acquire_many_owned(MESSAGE_BYTES).await.ok();
+                    continue;
+                }
+            }
+            return Ok(Success { status, receipt: context.receipt(), json });
+        }
+    }
+
+    fn find<'a>(&'a self, method: &str, path: &'a str) -> Result<Match<'a>, ApiError> {
+        let mut method = Cow::Borrowed(method);
+        if method.bytes().any(|byte| byte.is_ascii_lowercase()) {
+            method.to_mut().make_ascii_uppercase();
+        }
+        let routes = &self.site.routes;
+        let found = method.parse().ok().and_then(|method| routes.find(&method, path));
+        found.ok_or_else(|| {
+            routes.allowed(path).map_or(ApiError::NotFound, |allow| ApiError::MethodNotAllowed { allow })
+        })
+    }
+}
+
+/// An answer with the same body as over HTTP. The status and the headers become fields.
+fn message(n: Option<u64>, answered: &Result<Success, ApiError>, ignored: &BTreeSet<String>) -> ByteString {
+    let mut text = String::with_capacity(answered.as_ref().map_or(512, |reply| reply.json.len() + 128));
+    text.push_str(r#"{"type":"answer""#);
+    let mut field = |name: &str, value: u64| {
+        let _ = write!(text, r#","{name}":{value}"#); // Writing to a string cannot fail.
+    };
+    if let Some(n) = n {
+        field("n", n);
+    }
+    let body = match answered {
+        Ok(reply) => {
+            field("status", reply.status.as_u16().into());
+            if let Some(Receipt { view, index, copies }) = reply.receipt {
+                field("view", view.0);
+                field("index", index.0);
+                if copies > 0 {
+                    field("copies", copies.into());
+                }
+            }
+            // The strict check is several times faster than the lossy one.
+            str::from_utf8(&reply.json).map_or_else(|_| String::from_utf8_lossy(&reply.json), Cow::Borrowed)
+        }
+        Err(error) => {
+            field("status", error.status().as_u16().into());
+            if let Some(seconds) = error.retry_after_s() {
+                field("retry_after", seconds);
+            }
+            Cow::Owned(error.json())
+        }
+    };
+    if !ignored.is_empty() {
+        let _ = write!(text, r#","ignored":{}"#, json!(ignored));
+    }
+    text.push_str(r#","body":"#);
+    text.push_str(&body);
+    text.push('}');
+    text.into()
+}

@@ -1,0 +1,29 @@
+//! Reads threads. A reply is an ordinary post (`messages.rs`).
+
+use super::paging::{List, PageJson, Paging};
+use crate::call::{Answered, Call, Context, Rights, Spec, parameters};
+use crate::error::Code;
+use actix_web::http::Method;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::ReadReplies;
+
+parameters! {
+    /// Reads the replies to a message, in pages.
+    pub(super) struct Replies {
+        /// The message's id.
+        id: Timestamp,
+        paging: Paging,
+    }
+}
+
+impl Call for Replies {
+    const SPEC: Spec =
+        Spec::new("replies", Method::GET, "/v1/messages/{id}/replies", Rights::Read).errors(&[Code::MessageNotFound]);
+    type Body = ();
+    type Answer<'a> = PageJson<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let id = self.id;
+        self.paging.answer(context, List::Replies { id }, |page| ReadReplies { id, page }).await
+    }
+}

@@ -1,0 +1,159 @@
+//! The caller's tokens.
+
+use super::passwords::confirm;
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::Code;
+use crate::guards::secrets;
+use crate::json::{Id, Instant};
+use actix_web::http::{Method, StatusCode};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    CreateToken, Invalid, Label, ReadTokens, RevokeToken, Scope, Token, TokenHash, TokenKind,
+};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+const SCOPES: [(&str, Scope); 3] = [("all", Scope::All), ("read", Scope::Read), ("post", Scope::Post)];
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = Token)]
+struct TokenJson<'a> {
+    id: Id,
+    /// `program`, `browser`, `webhook` or `link`.
+    kind: &'a str,
+    /// The name of a program, or the channel of a webhook.
+    name: Option<&'a str>,
+    /// For a program: `all`, `read` or `post`.
+    scope: Option<&'a str>,
+    created_at: Instant,
+    /// The last use, to about an hour.
+    used_at: Option<Instant>,
+}
+
+impl<'a> From<&'a Token> for TokenJson<'a> {
+    fn from(token: &'a Token) -> Self {
+        let (kind, name, scope) = match &token.kind {
+            TokenKind::Link => ("link", None, None),
+            TokenKind::Browser => ("browser", None, None),
+            TokenKind::Webhook { channel } => ("webhook", Some(channel.as_str()), None),
+            TokenKind::Program { name, scope } => {
+                ("program", Some(name.as_str()), SCOPES.iter().find(|(_, known)| known == scope).map(|(text, _)| *text))
+            }
+        };
+        Self { id: Id(token.id), kind, name, scope, created_at: Instant(token.id), used_at: token.used_at.map(Instant) }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub struct TokenList<'a> {
+    tokens: Vec<TokenJson<'a>>,
+}
+
+impl<'a> FromIterator<&'a Token> for TokenList<'a> {
+    fn from_iter<T: IntoIterator<Item = &'a Token>>(tokens: T) -> Self {
+        Self { tokens: tokens.into_iter().map(TokenJson::from).collect() }
+    }
+}
+
+parameters! {
+    /// Lists the caller's tokens and sessions, without their secrets.
+    pub(super) struct ListTokens {}
+}
+
+impl Call for ListTokens {
+    const SPEC: Spec = Spec::new("tokens", Method::GET, "/v1/tokens", Rights::All);
+    type Body = ();
+    type Answer<'a> = TokenList<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let tokens = context.read(ReadTokens { user: context.me()? }).await?;
+        Reply::of(
+            &tokens.iter().filter(|token| !context.api.service.tokens.has_ended(token)).collect::<TokenList<'_>>(),
+        )
+    }
+}
+
+parameters! {
+    /// Creates a token for a program.
+    pub(super) struct Create {}
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct NewToken {
+    /// Tells the caller's tokens apart.
+    #[schema(min_length = 1, max_length = 80)]
+    name: String,
+    /// `all` (the default), `read` or `post`.
+    scope: Option<String>,
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for NewToken {
+    const EXAMPLE: &str = r#"{"name": "backup", "scope": "read"}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct CreatedToken {
+    id: Id,
+    /// The secret. It is null in the answer to a repeated request: revoke this token, and create another one.
+    token: Option<String>,
+}
+
+impl Call for Create {
+    const SPEC: Spec = Spec::new("create_token", Method::POST, "/v1/tokens", Rights::All)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[
+            Code::UserNotFound,
+            Code::TooManyTokens,
+            Code::PasswordNeeded,
+            Code::WrongPassword,
+            Code::TooManyTries,
+        ])
+        .answer_bytes(0);
+    type Body = NewToken;
+    type Answer<'a> = CreatedToken;
+
+    async fn handle(self, context: &Context<'_>, new: NewToken) -> Answered<Self> {
+        let name = Label::new(new.name.trim())?;
+        let scope = SCOPES.into_iter().find(|(text, _)| *text == new.scope.as_deref().unwrap_or("all"));
+        let (_, scope) = scope.ok_or_else(|| Invalid::new("scope", "is one of all, read and post"))?;
+        confirm(context, new.password).await?;
+        let (secret, kind) = (secrets::generate_token()?, TokenKind::Program { name, scope });
+        let hash = secrets::hash(&secret);
+        let done = context.write(CreateToken { user: context.me()?, token: hash.into(), kind: kind.into() }).await?;
+        Reply::of(&CreatedToken { id: Id(done.at), token: is_stored(context, hash).await.then_some(secret) })
+    }
+}
+
+/// Whether the cluster has this token. False after a repeated request, and also if the lookup fails.
+pub(super) async fn is_stored(context: &Context<'_>, hash: TokenHash) -> bool {
+    context.api.service.token(hash).await.is_ok()
+}
+
+parameters! {
+    /// Revokes one of the caller's tokens.
+    pub(super) struct Revoke {
+        /// The token's id.
+        id: Timestamp,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct RevokedToken {
+    id: Id,
+    revoked: bool,
+}
+
+impl Call for Revoke {
+    const SPEC: Spec = Spec::new("revoke_token", Method::DELETE, "/v1/tokens/{id}", Rights::All)
+        .errors(&[Code::TokenNotFound])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = RevokedToken;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(RevokeToken { user: context.me()?, id: self.id }).await?;
+        Reply::of(&RevokedToken { id: Id(self.id), revoked: true })
+    }
+}

@@ -1,0 +1,217 @@
+//! Uploads, which the gateway stores part by part.
+//!
+//! A client retries an upload at any gateway, by sending the whole file again with the same idempotency key. The
+//! gateway compares the parts that are stored already, and stores only the rest.
+
+use super::downloads::{BYTES, bytes_content};
+use crate::call::bodies::{Source, http_only};
+use crate::call::document::Schemas;
+use crate::call::parameters::Value;
+use crate::call::values::text;
+use crate::call::{Answered, Body, Call, Context, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::guards::limits::announced_bytes;
+use crate::http::body::{Parts, media_type};
+use crate::json::messages::FileJson;
+use crate::parse::file_type::kind_of;
+use crate::parse::names::{self, KEY_HEADER, fresh_key};
+use actix_web::http::{Method, StatusCode};
+use bytes::Bytes;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, FILE_BYTES_MAX, File, FileInfo, FileName,
+    IdempotencyKey, Invalid, MimeType, OperationError, PART_BYTES_MAX, Proof, ReadFile, ReadFilePart, Refusal,
+    TypedRead, UserName,
+};
+use lockstep_protocol::packed::Packed;
+use serde::Serialize;
+use utoipa::ToSchema;
+use utoipa::openapi::Required;
+use utoipa::openapi::request_body::{RequestBody, RequestBodyBuilder};
+use utoipa::openapi::schema::ObjectBuilder;
+
+/// The most attempts to store a part while its outcome is unknown.
+const TRIES_MAX: u32 = 5;
+/// How often an upload begins again under one idempotency key.
+const RESTARTS_MAX: u32 = 20;
+
+/// Without the directory that some programs send.
+impl Value for FileName {
+    fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
+        Ok(Self::without_direction_marks(text.rsplit(['/', '\\']).next().unwrap_or_default())?)
+    }
+
+    fn schema() -> ObjectBuilder {
+        text("plan.pdf")
+    }
+}
+
+/// A file whose first part has arrived.
+pub(super) struct Arriving {
+    first: Bytes,
+    rest: Parts,
+    bytes: u32,
+    kind: MimeType,
+    pixels: Option<(u32, u32)>,
+}
+
+impl Body for Arriving {
+    const NEEDS_HTTP: bool = true;
+    const BYTES_MAX: Option<usize> = Some(FILE_BYTES_MAX as usize);
+
+    async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
+        let Source::Http(request, payload) = source else { return Err(http_only()) };
+        let bytes = u32::try_from(announced_bytes(request)).unwrap_or(u32::MAX);
+        let mut rest = Parts::new(payload, PART_BYTES_MAX as usize, &context.api.limits);
+        let missing = "is missing: send the file as the body, with its length in Content-Length";
+        let first = rest.next().await?.filter(|_| bytes > 0).ok_or_else(|| Invalid::new("body", missing))?;
+        let (kind, pixels) = kind_of(&first, media_type(request))?;
+        Ok(Self { first, rest, bytes, kind, pixels })
+    }
+
+    fn describe(_: &mut Schemas) -> Option<RequestBody> {
+        Some(RequestBodyBuilder::new().content(BYTES, bytes_content()).required(Some(Required::True)).build())
+    }
+}
+
+parameters! {
+    /// Uploads a file of up to 10 MiB for a later message. `Content-Type` gives the file's type.
+    pub(super) struct Upload {
+        /// The channel's name.
+        channel: ChannelName,
+        /// The file's name, of up to 255 characters.
+        name: FileName,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct UploadedFile<'a> {
+    file: FileJson<'a>,
+}
+
+impl Call for Upload {
+    const SPEC: Spec = Spec::new("upload", Method::POST, "/v1/channels/{channel}/files", Rights::Post)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[
+            Code::ChannelNotFound,
+            Code::ChannelArchived,
+            Code::FilesFull,
+            Code::FileNotFound,
+            Code::PartMisplaced,
+        ]);
+    type Body = Arriving;
+    type Answer<'a> = UploadedFile<'a>;
+
+    async fn handle(self, context: &Context<'_>, file: Arriving) -> Answered<Self> {
+        let Arriving { first, rest, bytes, kind, pixels } = file;
+        let (info, uploader) =
+            (FileInfo { name: self.name, kind, bytes, pixels }, Uploader { context, me: context.me()? });
+        let begun =
+            BeginFile { channel: self.channel, info: info.clone().into(), bytes_max: context.api.files_bytes_max };
+        let key = names::scoped_key(context.me()?, context.key)?.key;
+        let (id, known) = uploader.begin_or_resume(&begun, key.as_str()).await?;
+        uploader.add(id, known, first, rest).await.map_err(|error| with_upload_key(error, key))?;
+        Reply::of(&UploadedFile { file: FileJson::from(&File { id, info }) })
+    }
+}
+
+struct Uploader<'a> {
+    context: &'a Context<'a>,
+    me: UserName,
+}
+
+impl Uploader<'_> {
+    /// Returns the file of this key, and how many of its bytes are stored. If an earlier try was abandoned and removed,
+    /// the upload begins again, under a key that follows from the removed file.
+    async fn begin_or_resume(&self, begun: &BeginFile, key: &str) -> Result<(Timestamp, u32), ApiError> {
+        let mut id = self.begin(begun, key).await?;
+        if self.context.key.is_none() {
+            return Ok((id, 0));
+        }
+        for _ in 0..RESTARTS_MAX {
+            match self.read(ReadFile { id }).await {
+                Err(ApiError::Operation { error: OperationError::Refused(Refusal::FileNotFound(_)), .. }) => {
+                    id = self.begin(begun, &format!("upload-after-{id}")).await?;
+                }
+                found => return Ok((id, found?.received)),
+            }
+        }
+        Err(Invalid::new(KEY_HEADER, "belongs to an upload that was abandoned too often; send a new key").into())
+    }
+
+    /// The proof for the steps that belong to an upload. The cluster has accepted the caller's token for the upload
+    /// itself, and a token that may only post could not take these steps.
+    fn vouched_proof(&self) -> Proof {
+        if matches!(self.context.caller.proof, Proof::Token(_)) { Proof::Gateway } else { self.context.caller.proof }
+    }
+
+    fn caller(&self) -> (UserName, Proof) {
+        (self.me.clone(), self.context.caller.proof)
+    }
+
+    async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
+        let service = &self.context.api.service;
+        Ok(match self.vouched_proof() {
+            Proof::Claimed => service.read(read).await?,
+            proof => service.read(By { caller: Caller { user: self.me.clone(), proof }, read }).await?,
+        })
+    }
+
+    /// Begins a file, and creates its channel as a post would.
+    async fn begin(&self, begun: &BeginFile, key: &str) -> Result<Timestamp, ApiError> {
+        let reserve = || self.context.write_as(self.caller(), Some(key), begun.clone());
+        match reserve().await {
+            Err(ApiError::Operation { error: OperationError::ChannelNotFound { channel }, .. })
+                if self.context.api.rules.creates && !channel.is_private() =>
+            {
+                self.context.write_as((self.me.clone(), self.vouched_proof()), None, CreateChannel { channel }).await?;
+                Ok(reserve().await?.at)
+            }
+            written => Ok(written?.at),
+        }
+    }
+
+    /// Stores the parts after the first `known` bytes. Parts that are stored already are compared instead.
+    async fn add(&self, id: Timestamp, known: u32, first: Bytes, mut parts: Parts) -> Result<(), ApiError> {
+        let (mut next, mut end) = (Some(first), 0);
+        while let Some(part) = next {
+            let begin = end;
+            end += u32::try_from(part.len()).unwrap_or(u32::MAX);
+            if end <= known {
+                self.compare(id, begin, &part).await?;
+            } else {
+                let offset = begin.max(known);
+                let part = Packed(part[(offset - begin) as usize..].to_vec());
+                self.add_part(AddPart { id, offset, part: part.into() }).await?;
+            }
+            next = parts.next().await?;
+        }
+        Ok(())
+    }
+
+    /// The idempotency key does not cover the content. Without this check, a retry with other bytes would mix two
+    /// files.
+    async fn compare(&self, id: Timestamp, offset: u32, part: &[u8]) -> Result<(), ApiError> {
+        let is_same = self.read(ReadFilePart { id, offset }).await?.0 == part;
+        if is_same { Ok(()) } else { Err(ApiError::Operation { error: OperationError::KeyReused, key: None }) }
+    }
+
+    async fn add_part(&self, part: AddPart) -> Result<(), ApiError> {
+        let key = fresh_key();
+        for _ in 1..TRIES_MAX {
+            match self.context.write_as(self.caller(), Some(&key), part.clone()).await {
+                Err(ApiError::Operation { error: OperationError::OutcomeUnknown, .. }) => {}
+                written => return written.map(drop),
+            }
+        }
+        self.context.write_as(self.caller(), Some(&key), part).await.map(drop)
+    }
+}
+
+/// A retry needs the key of the upload, not the key of one part.
+fn with_upload_key(error: ApiError, key: IdempotencyKey) -> ApiError {
+    match error {
+        ApiError::Operation { error, key: Some(_) } => ApiError::Operation { error, key: Some(key) },
+        error => error,
+    }
+}

@@ -1,0 +1,290 @@
+//! Accounts: lists, adds, changes and disables them.
+//!
+//! Not here: who may do what. The primary decides that.
+
+use super::passwords::confirm_admin;
+use super::tokens::is_stored;
+use crate::call::bodies::{malformed, present};
+use crate::call::values::{Cursor, Limit};
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::guards::secrets;
+use crate::json::Instant;
+use crate::parse::names;
+use actix_web::http::{Method, StatusCode};
+use lockstep_protocol::operation::{
+    Account, AccountPage, AddUser, ChangeUser, CreatePasswordLink, DisableUser, Label, Profile, ReadAccounts,
+    TokenHash, TypedWrite, UserChange, UserName,
+};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = User)]
+struct UserJson<'a> {
+    handle: &'a str,
+    display_name: Option<&'a str>,
+    added_at: Instant,
+    admin: bool,
+    disabled: bool,
+    has_password: bool,
+    /// The last use of a token, to about an hour.
+    seen_at: Option<Instant>,
+}
+
+impl<'a> From<&'a Profile> for UserJson<'a> {
+    fn from(profile: &'a Profile) -> Self {
+        let Account { user, added_at, is_admin, is_disabled, has_password, display_name, seen_at } = &profile.account;
+        Self {
+            handle: user.as_str(),
+            display_name: display_name.as_ref().map(Label::as_str),
+            added_at: Instant(*added_at),
+            admin: *is_admin,
+            disabled: *is_disabled,
+            has_password: *has_password,
+            seen_at: seen_at.map(Instant),
+        }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub struct UserList<'a> {
+    users: Vec<UserJson<'a>>,
+    /// The `cursor` of the next page, if there is one.
+    next: Option<&'a str>,
+    has_more: bool,
+}
+
+impl<'a> From<&'a AccountPage> for UserList<'a> {
+    fn from(page: &'a AccountPage) -> Self {
+        let users: Vec<_> = page.profiles.iter().map(UserJson::from).collect();
+        Self { next: users.last().filter(|_| page.has_more).map(|last| last.handle), users, has_more: page.has_more }
+    }
+}
+
+parameters! {
+    /// Lists the accounts by handle.
+    pub(super) struct ListUsers {
+        /// The most accounts on the page.
+        limit: Limit,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+}
+
+impl Call for ListUsers {
+    const SPEC: Spec = Spec::new("users", Method::GET, "/v1/users", Rights::Read);
+    type Body = ();
+    type Answer<'a> = UserList<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let after = self.cursor.decode(|text| UserName::new(text).ok())?;
+        Reply::of(&UserList::from(&context.read(ReadAccounts { limit: self.limit.0, after }).await?))
+    }
+}
+
+parameters! {
+    /// Adds an account. The answer has the link at which the user sets a password.
+    pub(super) struct Add {}
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct NewUser {
+    /// 1 to 40 of a-z, 0-9, dot, _ and -.
+    handle: String,
+    #[serde(default)]
+    admin: bool,
+    /// Accepts 1 to 80 visible ASCII characters as the handle, for a user who posted before the cluster had accounts.
+    #[serde(default)]
+    earlier: bool,
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for NewUser {
+    const EXAMPLE: &str = r#"{"handle": "alan"}"#;
+}
+
+impl Call for Add {
+    const SPEC: Spec = Spec::new("add_user", Method::POST, "/v1/users", Rights::Admin)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[
+            Code::UserExists,
+            Code::HandleReserved,
+            Code::PasswordNeeded,
+            Code::WrongPassword,
+            Code::TooManyTries,
+        ])
+        .answer_bytes(0);
+    type Body = NewUser;
+    type Answer<'a> = Invitation;
+
+    async fn handle(self, context: &Context<'_>, new: NewUser) -> Answered<Self> {
+        let handle = new.handle.trim().trim_start_matches('@');
+        let user = if new.earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
+        confirm_admin(context, new.password).await?;
+        Reply::of(
+            &invite(context, &user, |link| AddUser { user: user.clone(), is_admin: new.admin, link: link.into() })
+                .await?,
+        )
+    }
+}
+
+parameters! {
+    /// Makes a new link at which a user sets a password. This also enables a disabled account.
+    pub(super) struct Link {
+        /// The user's handle.
+        handle: UserName,
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct Confirmation {
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for Confirmation {
+    const EXAMPLE: &str = r#"{"password": "your own"}"#;
+}
+
+impl Call for Link {
+    const SPEC: Spec = Spec::new("link_user", Method::POST, "/v1/users/{handle}/link", Rights::Admin)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[Code::UserNotFound, Code::PasswordNeeded, Code::WrongPassword, Code::TooManyTries])
+        .answer_bytes(0);
+    type Body = Option<Confirmation>;
+    type Answer<'a> = Invitation;
+
+    async fn handle(self, context: &Context<'_>, sent: Option<Confirmation>) -> Answered<Self> {
+        confirm_admin(context, sent.and_then(|sent| sent.password)).await?;
+        let user = self.handle;
+        Reply::of(&invite(context, &user, |link| CreatePasswordLink { user: user.clone(), link: link.into() }).await?)
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Invitation {
+    handle: String,
+    /// Null in the answer to a repeated request, because only the first answer has the secret.
+    link: Option<String>,
+}
+
+async fn invite<W: TypedWrite>(
+    context: &Context<'_>,
+    user: &UserName,
+    write: impl FnOnce(TokenHash) -> W,
+) -> Result<Invitation, ApiError> {
+    let secret = secrets::generate_link_secret()?;
+    context.write(write(secrets::hash(&secret))).await?;
+    let link = is_stored(context, secrets::hash(&secret)).await.then(|| secrets::link(&context.api.url, user, &secret));
+    Ok(Invitation { handle: user.as_str().to_owned(), link })
+}
+
+parameters! {
+    /// Signs a user out everywhere, until there is a new link.
+    pub(super) struct Disable {
+        /// The user's handle.
+        handle: UserName,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct DisabledUser<'a> {
+    handle: &'a str,
+    disabled: bool,
+}
+
+impl Call for Disable {
+    const SPEC: Spec = Spec::new("disable_user", Method::DELETE, "/v1/users/{handle}", Rights::Admin)
+        .errors(&[Code::UserNotFound, Code::LastAdmin])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = DisabledUser<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(DisableUser { user: self.handle.clone() }).await?;
+        Reply::of(&DisabledUser { handle: self.handle.as_str(), disabled: true })
+    }
+}
+
+/// Send exactly one field, beside `password`.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct UserPatch {
+    /// Null or an empty text removes it.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>, max_length = 80)]
+    display_name: Option<Option<String>>,
+    /// Only an admin may change this.
+    admin: Option<bool>,
+    /// The caller's own password. A browser's session needs it to make an admin.
+    password: Option<String>,
+}
+
+impl JsonBody for UserPatch {
+    const EXAMPLE: &str = r#"{"display_name": "Ada Lovelace"}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ChangedUser {
+    handle: String,
+}
+
+async fn change(context: &Context<'_>, user: UserName, patch: UserPatch) -> Result<ChangedUser, ApiError> {
+    let change = match (patch.display_name, patch.admin) {
+        (Some(name), None) => UserChange::DisplayName(names::line("display_name", name.as_deref(), Label::new)?),
+        (None, Some(is_admin)) => UserChange::Admin(is_admin),
+        _ => return Err(malformed::<UserPatch>("one field at a time")),
+    };
+    // A new admin could make the links that this session may not make.
+    if patch.admin == Some(true) {
+        confirm_admin(context, patch.password).await?;
+    }
+    context.write(ChangeUser { user: user.clone(), change: change.into() }).await?;
+    Ok(ChangedUser { handle: user.as_str().to_owned() })
+}
+
+parameters! {
+    /// Changes one property of an account.
+    pub(super) struct Change {
+        /// The user's handle.
+        handle: UserName,
+    }
+}
+
+impl Call for Change {
+    const SPEC: Spec = Spec::new("change_user", Method::PATCH, "/v1/users/{handle}", Rights::Admin)
+        .errors(&[Code::UserNotFound, Code::LastAdmin, Code::PasswordNeeded, Code::WrongPassword, Code::TooManyTries])
+        .answer_bytes(0);
+    type Body = UserPatch;
+    type Answer<'a> = ChangedUser;
+
+    async fn handle(self, context: &Context<'_>, patch: UserPatch) -> Answered<Self> {
+        Reply::of(&change(context, self.handle, patch).await?)
+    }
+}
+
+parameters! {
+    /// Changes one property of the caller's account.
+    pub(super) struct ChangeMe {}
+}
+
+impl Call for ChangeMe {
+    const SPEC: Spec = Spec::new("change_me", Method::PATCH, "/v1/me", Rights::All)
+        .errors(&[
+            Code::UserNotFound,
+            Code::AdminNeeded,
+            Code::LastAdmin,
+            Code::PasswordNeeded,
+            Code::WrongPassword,
+            Code::TooManyTries,
+        ])
+        .answer_bytes(0);
+    type Body = UserPatch;
+    type Answer<'a> = ChangedUser;
+
+    async fn handle(self, context: &Context<'_>, patch: UserPatch) -> Answered<Self> {
+        Reply::of(&change(context, context.me()?, patch).await?)
+    }
+}

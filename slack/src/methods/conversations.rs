@@ -1,0 +1,262 @@
+//! `conversations.*`: channels, private conversations, and their members.
+//!
+//! Every user can read and post in public channels. So this API shows every user as a member.
+//! `conversations.join` writes nothing, unlike a join through `/v1`.
+
+use super::history::paged;
+use super::methods::Answer;
+use super::refused::SlackError;
+use super::request::SlackRequest;
+use lockstep_api::parse::names;
+use lockstep_api::v1::conversations::open_operation;
+use lockstep_protocol::operation::{
+    CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, CreateChannel,
+    DIRECT_MEMBERS_MAX, DescribedChannel, Details, Label, Opening, PAGE_MAX, ReadAccounts, ReadChannel, ReadChannels,
+    ReadJoined, ReadMembers, Topic, UserName, slack,
+};
+use serde_json::{Value, json};
+
+/// Slack's conversation types, each with the JSON field that marks it.
+const TYPES: [(&str, &str); 4] =
+    [("public_channel", "is_channel"), ("private_channel", "is_group"), ("mpim", "is_mpim"), ("im", "is_im")];
+
+fn check_name(name: &str) -> Result<(), SlackError> {
+    let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
+    let code = if name.is_empty() {
+        "invalid_name_required"
+    } else if name.len() > CHANNEL_BYTES_MAX {
+        "invalid_name_maxlength"
+    } else if name.bytes().all(|byte| byte.is_ascii_punctuation()) {
+        "invalid_name_punctuation"
+    } else if !name.bytes().all(|byte| is_plain(byte) || b"_-".contains(&byte)) || !is_plain(name.as_bytes()[0]) {
+        "invalid_name_specials"
+    } else {
+        return Ok(());
+    };
+    Err(SlackError::because(
+        code,
+        "a channel's name is 1 to 80 of a-z, 0-9, _ and -, and begins with a letter or digit",
+    ))
+}
+
+fn users_of(list: &str) -> Result<Vec<UserName>, SlackError> {
+    let user = |id: &str| slack::user_of(id).or_else(|| UserName::new(id.trim_start_matches('@')).ok());
+    let users: Option<Vec<_>> = list.split(',').map(|id| user(id.trim())).collect();
+    users.ok_or_else(|| SlackError::because("user_not_found", "users: must be ids of users, with commas between them"))
+}
+
+impl SlackRequest<'_> {
+    async fn described(&self, channel: ChannelName) -> Result<(Channel, Details), SlackError> {
+        let found = self.read(ReadChannel { channel }).await?;
+        Ok((found.channel, found.details.unwrap_or_default()))
+    }
+
+    async fn members_of(&self, channel: &ChannelName, limit: u32) -> Result<Vec<UserName>, SlackError> {
+        Ok(self.read(ReadMembers { channel: channel.clone(), limit, after: None }).await?.members)
+    }
+
+    async fn channel_json(&self, channel: &Channel, details: &Details) -> Answer {
+        let is_direct = channel.name.is_direct();
+        let members = if is_direct { self.members_of(&channel.name, PAGE_MAX).await? } else { Vec::new() };
+        Ok(self.renderer().channel(channel, details, &members))
+    }
+
+    pub async fn info(&self) -> Answer {
+        let (channel, details) = self.described(self.channel()?).await?;
+        let mut json = self.channel_json(&channel, &details).await?;
+        if self.parameters.is_true("include_num_members") {
+            json["num_members"] = json!(self.count_members(&channel.name).await?);
+        }
+        Ok(json!({ "channel": json }))
+    }
+
+    pub async fn create(&self) -> Answer {
+        let name = self.parameters.text("name").unwrap_or_default().trim().trim_start_matches('#');
+        check_name(name)?;
+        let written = if self.parameters.is_true("is_private") {
+            if !self.titled(self.caller.proof, name).await?.is_empty() {
+                return Err(SlackError::because("name_taken", "you are in a private channel of this name"));
+            }
+            let opening = Opening { title: Some(Label::new(name)?), members: vec![self.me.clone()] };
+            self.write(open_operation(opening)?).await?
+        } else {
+            self.write(CreateChannel { channel: names::channel(name)? }).await?
+        };
+        if !written.created {
+            return Err(SlackError::because("name_taken", "there is a channel of this name"));
+        }
+        let (channel, details) = self.described(written.channel.name).await?;
+        Ok(json!({ "channel": self.channel_json(&channel, &details).await? }))
+    }
+
+    pub async fn join(&self) -> Answer {
+        let (channel, details) = self.described(self.channel()?).await?;
+        if details.is_archived {
+            return Err(SlackError::new("is_archived"));
+        }
+        let warning = "already_in_channel";
+        Ok(json!({
+            "channel": self.channel_json(&channel, &details).await?,
+            "warning": warning,
+            "response_metadata": { "warnings": [warning] },
+        }))
+    }
+
+    /// Members, and the cursor of the next page.
+    async fn page_of_members(
+        &self,
+        channel: &ChannelName,
+        (limit, after): (u32, Option<UserName>),
+    ) -> Result<(Vec<UserName>, Option<UserName>), SlackError> {
+        let is_first = after.is_none();
+        let (members, last) = if channel.is_private() {
+            let page = self.read(ReadMembers { channel: channel.clone(), limit, after }).await?;
+            let last = page.members.last().filter(|_| page.has_more).cloned();
+            (page.members, last)
+        } else {
+            let page = self.read(ReadAccounts { limit, after }).await?;
+            let last = page.profiles.last().filter(|_| page.has_more).map(|last| last.account.user.clone());
+            let active =
+                page.profiles.into_iter().map(|profile| profile.account).filter(|account| !account.is_disabled);
+            (active.map(|account| account.user).collect(), last)
+        };
+        // An open cluster may have no accounts. The caller is then listed as the only member.
+        let is_open = members.is_empty() && last.is_none() && is_first;
+        Ok((if is_open { vec![self.me.clone()] } else { members }, last))
+    }
+
+    async fn count_members(&self, channel: &ChannelName) -> Result<usize, SlackError> {
+        let (mut count, mut after) = (0, None);
+        loop {
+            let (members, last) = self.page_of_members(channel, (PAGE_MAX, after)).await?;
+            count += members.len();
+            if last.is_none() {
+                return Ok(count);
+            }
+            after = last;
+        }
+    }
+
+    pub async fn members(&self) -> Answer {
+        let (channel, _) = self.described(self.channel()?).await?;
+        let page = (self.parameters.limit()?, self.user_before()?);
+        let (members, last) = self.page_of_members(&channel.name, page).await?;
+        let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
+        Ok(paged(json!({ "members": ids }), last.map(|last| slack::user_id(last.as_str()))))
+    }
+
+    /// The direct conversation of the caller and these users.
+    pub async fn open_with(&self, mut members: Vec<UserName>) -> Result<Channel, SlackError> {
+        members.push(self.me.clone());
+        Ok(self.write_with_key(None, open_operation(Opening { title: None, members })?).await?.channel)
+    }
+
+    pub async fn open(&self) -> Answer {
+        if self.parameters.text("channel").is_some() {
+            return self.info().await;
+        }
+        let users = users_of(self.parameters.needed("users")?)?;
+        if users.len() >= DIRECT_MEMBERS_MAX {
+            return Err(SlackError::because(
+                "too_many_users",
+                format!("at most {DIRECT_MEMBERS_MAX} users, with yourself"),
+            ));
+        }
+        let channel = self.open_with(users).await?;
+        Ok(json!({ "channel": self.channel_json(&channel, &Details::default()).await? }))
+    }
+
+    pub async fn archive(&self, on: bool) -> Answer {
+        let (channel, details) = self.described(self.channel()?).await?;
+        if details.is_archived == on {
+            return Err(SlackError::new(if on { "already_archived" } else { "not_archived" }));
+        }
+        self.write(ChangeChannel { channel: channel.name, change: ChannelChange::Archived(on).into() }).await?;
+        Ok(json!({}))
+    }
+
+    pub async fn set_topic(&self) -> Answer {
+        let (channel, mut details) = self.described(self.channel()?).await?;
+        let topic = names::line("topic", self.parameters.text("topic"), Topic::new);
+        details.topic = topic
+            .map_err(|_| SlackError::because("too_long", "a topic has at most 250 characters, and no line breaks"))?;
+        let change = ChannelChange::Topic(details.topic.clone()).into();
+        self.write(ChangeChannel { channel: channel.name.clone(), change }).await?;
+        Ok(json!({ "channel": self.channel_json(&channel, &details).await? }))
+    }
+
+    /// Lists the caller's private conversations, and then the public channels. A cursor is the last id of the previous
+    /// page.
+    pub async fn channels(&self) -> Answer {
+        let types = self.parameters.text("types").unwrap_or(TYPES[0].0);
+        let types: Vec<_> = types.split(',').map(str::trim).collect();
+        if !types.iter().all(|wanted| TYPES.iter().any(|(name, _)| name == wanted)) {
+            return Err(SlackError::because("invalid_types", "types: public_channel, private_channel, mpim and im"));
+        }
+        let leaves_archived_out = self.parameters.is_true("exclude_archived");
+        let is_wanted = |json: &Value| {
+            let is_of_type = TYPES.iter().any(|(name, field)| types.contains(name) && json[field] == true);
+            is_of_type && !(leaves_archived_out && json["is_archived"] == true)
+        };
+        let after = self.parameters.text("cursor").map(|cursor| {
+            slack::channel_of(cursor)
+                .ok_or_else(|| SlackError::because("invalid_cursor", "use `next_cursor` of the previous page"))
+        });
+        let (after, limit) = (after.transpose()?, self.parameters.limit()? as usize);
+        let mut all = Vec::new();
+        if after.as_ref().is_none_or(ChannelName::is_private) && types != [TYPES[0].0] {
+            all = self.private_channels(after.as_ref()).await?;
+            all.retain(&is_wanted);
+        }
+        let mut next = Some(after.filter(|after| !after.is_private())).filter(|_| types.contains(&TYPES[0].0));
+        while let Some(after) = next.take().filter(|_| all.len() <= limit) {
+            let (channels, last) = self.public_channels(after).await?;
+            all.extend(channels.into_iter().filter(&is_wanted));
+            next = last.map(Some);
+        }
+        let has_more = all.len() > limit;
+        all.truncate(limit);
+        let cursor = all.last().filter(|_| has_more).and_then(|last| last["id"].as_str().map(str::to_owned));
+        Ok(paged(json!({ "channels": all }), cursor))
+    }
+
+    async fn private_channels(&self, after: Option<&ChannelName>) -> Result<Vec<Value>, SlackError> {
+        let all = self.read_own(ReadJoined { user: self.me.clone() }).await?;
+        let is_next = |name: &ChannelName| name.is_private() && after.is_none_or(|after| name > after);
+        let next = all.iter().map(|one| &one.conversation).filter(|one| is_next(&one.channel.name));
+        let json = |one: &Conversation| self.renderer().channel(&one.channel, &one.details, &one.members);
+        Ok(next.map(json).collect())
+    }
+
+    /// A page of public channels, and the last one if there are more.
+    async fn public_channels(
+        &self,
+        after: Option<ChannelName>,
+    ) -> Result<(Vec<Value>, Option<ChannelName>), SlackError> {
+        let (page, none) = (self.read(ReadChannels { limit: PAGE_MAX, after }).await?, Details::default());
+        let json =
+            |one: &DescribedChannel| self.renderer().channel(&one.channel, one.details.as_ref().unwrap_or(&none), &[]);
+        let last = page.channels.last().filter(|_| page.has_more).map(|last| last.channel.name.clone());
+        Ok((page.channels.iter().filter(|one| !one.channel.name.is_private()).map(json).collect(), last))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_name_of_a_new_channel_is_refused_with_slacks_codes() {
+        for (name, code) in [
+            ("", "invalid_name_required"),
+            ("Ops", "invalid_name_specials"),
+            ("a b", "invalid_name_specials"),
+            ("_ops", "invalid_name_specials"),
+            ("-_-", "invalid_name_punctuation"),
+        ] {
+            assert_eq!(check_name(name).expect_err("refused").code, code, "{name}");
+        }
+        assert_eq!(check_name(&"x".repeat(81)).expect_err("refused").code, "invalid_name_maxlength");
+        assert_eq!(check_name("ops-2_x"), Ok(()));
+    }
+}

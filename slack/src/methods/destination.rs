@@ -1,0 +1,102 @@
+//! Finds the channel of a post that names it by id, name or title.
+//!
+//! Any user can create a public channel, or a private one with any title, and add a bot's user to it. So a new channel
+//! of another user must never change where a bot's posts go. Where the choice would be a guess, the post is refused.
+
+use super::refused::SlackError;
+use super::request::{SlackRequest, channel};
+use lockstep_protocol::operation::{
+    By, Caller, Channel, ChannelName, Label, Page, Proof, ReadChannel, ReadJoined, ReadSearch, Term, TypedRead, slack,
+};
+
+/// How many channels of one title are searched for a message of the caller. Other users control their number.
+const SEARCHED_MAX: usize = 4;
+
+fn ambiguous() -> SlackError {
+    SlackError::because("invalid_arguments", "several of your channels have this name; send the id of the channel")
+}
+
+impl SlackRequest<'_> {
+    async fn read_with<R: TypedRead>(&self, proof: Proof, read: R) -> Result<R::Answer, SlackError> {
+        Ok(self.api.service.read(By { caller: Caller { user: self.me.clone(), proof }, read }).await?)
+    }
+
+    /// The caller's private channels with this title, in upper or lower case, oldest first.
+    pub async fn titled(&self, proof: Proof, title: &str) -> Result<Vec<Channel>, SlackError> {
+        if proof == Proof::Claimed {
+            return Ok(Vec::new());
+        }
+        let all = self.read_with(proof, ReadJoined { user: self.me.clone() }).await?;
+        let title = title.to_lowercase();
+        let is_title = |own: &Label| own.as_str().to_lowercase() == title;
+        let titled =
+            all.iter().map(|one| &one.conversation).filter(|one| one.details.title.as_ref().is_some_and(is_title));
+        let mut titled: Vec<_> = titled.map(|one| one.channel.clone()).filter(|one| one.name.is_private()).collect();
+        titled.sort_by_key(|one| one.created_at);
+        Ok(titled)
+    }
+
+    /// The channel for a post. `to` is an id, a name, or the title of one of the caller's private channels.
+    pub async fn destination(&self, to: &str) -> Result<ChannelName, SlackError> {
+        let (named, to) = (channel(to), to.trim());
+        if slack::channel_of(to).is_some() {
+            return named;
+        }
+        // The first read checks the token. Only a valid token that may not read gets the help of `Proof::Gateway`.
+        let title = to.strip_prefix('#').unwrap_or(to);
+        let (titled, may_read) = match self.titled(self.caller.proof, title).await {
+            Err(refused) if refused.code == "missing_scope" => (self.titled(Proof::Gateway, title).await?, false),
+            titled => (titled?, true),
+        };
+        let public = match &named {
+            Ok(name) if !titled.is_empty() => self.find_channel(name.clone()).await?,
+            Ok(_) | Err(_) => None,
+        };
+        if titled.is_empty() || (public.is_none() && !may_read) {
+            return named;
+        }
+        let chosen = self.choose(&titled, public.as_ref()).await?;
+        if chosen.name.is_private() && !may_read { Err(ambiguous()) } else { Ok(chosen.name.clone()) }
+    }
+
+    async fn find_channel(&self, channel: ChannelName) -> Result<Option<Channel>, SlackError> {
+        match self.read_with(Proof::Gateway, ReadChannel { channel }).await {
+            Err(refused) if refused.code == "channel_not_found" => Ok(None),
+            found => Ok(Some(found?.channel)),
+        }
+    }
+
+    /// Chooses among channels of one name. A private channel wins if it is older than the public one, and if the
+    /// caller has created it or has written in it.
+    async fn choose<'c>(&self, titled: &'c [Channel], public: Option<&'c Channel>) -> Result<&'c Channel, SlackError> {
+        let is_older = |private: &Channel| public.is_none_or(|public| private.created_at < public.created_at);
+        let own: Vec<_> = titled.iter().filter(|private| private.created_by == self.me).collect();
+        match (titled, &own[..]) {
+            ([only], _) if public.is_none() => return Ok(only),
+            (_, &[own]) if is_older(own) => return Ok(own),
+            (_, [_, ..]) => return Err(ambiguous()),
+            (_, []) => {}
+        }
+        for (searched, private) in titled.iter().filter(|private| is_older(private)).enumerate() {
+            if searched == SEARCHED_MAX {
+                return Err(ambiguous());
+            }
+            if self.has_written_in(&private.name).await? {
+                return Ok(private);
+            }
+        }
+        // A stranger's public channel must not get the posts that are meant for an older private one.
+        let is_safe = |public: &&Channel| {
+            titled.iter().all(|private| !is_older(private) || private.created_by == public.created_by)
+        };
+        public.filter(is_safe).ok_or_else(ambiguous)
+    }
+
+    /// Fails if one page of the search does not tell.
+    async fn has_written_in(&self, channel: &ChannelName) -> Result<bool, SlackError> {
+        let terms = vec![Term::From(self.me.clone()), Term::In(channel.clone())];
+        let page = Page { limit: 1, before: None, after: None, ascending: false };
+        let found = self.read_with(Proof::Gateway, ReadSearch { terms, page }).await?;
+        if found.messages.is_empty() && found.has_more { Err(ambiguous()) } else { Ok(!found.messages.is_empty()) }
+    }
+}

@@ -1,0 +1,164 @@
+//! Pages of messages: `conversations.history` and `conversations.replies`.
+//!
+//! A cursor is the id of the last message that was scanned. So pages neither repeat nor skip while others post.
+
+use super::methods::Answer;
+use super::refused::SlackError;
+use super::request::SlackRequest;
+use lockstep_api::parse::json_size;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    MessagePage, Note, NotedMessage, Page, ReadMessage, ReadReplies, ReadWithoutHiddenReplies, TypedRead,
+};
+use serde_json::{Value, json};
+
+const SECOND_US: u64 = 1_000_000;
+
+/// An instant as Slack's clients write it: seconds since 1970. Decimals after the sixth are cut off.
+fn instant(text: &str) -> Option<Timestamp> {
+    if let Ok(id) = Timestamp::parse(text) {
+        return Some(id);
+    }
+    let (seconds, decimals) = text.split_once('.').unwrap_or((text, ""));
+    let is_number = !seconds.is_empty() && seconds.bytes().chain(decimals.bytes()).all(|byte| byte.is_ascii_digit());
+    let us =
+        decimals.bytes().chain(std::iter::repeat(b'0')).take(6).fold(0, |us, digit| us * 10 + u64::from(digit & 15));
+    let seconds = seconds.parse::<u64>().ok().filter(|_| is_number)?;
+    Some(Timestamp(seconds.saturating_mul(SECOND_US).saturating_add(us)))
+}
+
+/// A page with the cursor of the next one.
+pub fn paged(mut json: Value, next: Option<String>) -> Value {
+    json["has_more"] = json!(next.is_some());
+    json["response_metadata"] = json!({ "next_cursor": next.unwrap_or_default() });
+    json
+}
+
+/// A page ends early once its messages take this much of the gateway's memory.
+const PAGE_BYTES_MAX: usize = 16 << 20;
+
+fn rendered_bytes(note: &Note) -> usize {
+    note.bytes() + if let Note::Extras(extras) = note { json_size::tree_bytes(extras.as_str()) } else { 0 }
+}
+
+impl SlackRequest<'_> {
+    fn bound(&self, name: &str, wrong: &'static str) -> Result<Option<Timestamp>, SlackError> {
+        let Some(text) = self.parameters.text(name) else { return Ok(None) };
+        let reason =
+            || SlackError::because(wrong, format!("{name}: must be seconds since 1970, such as 1700000000.000123"));
+        instant(text).map(Some).ok_or_else(reason)
+    }
+
+    /// The requested page. `oldest` and `latest` are exclusive, unless `inclusive` is set.
+    fn page(&self, ascending: bool) -> Result<Page, SlackError> {
+        let limit = self.parameters.limit()?;
+        let (oldest, latest) = (self.bound("oldest", "invalid_ts_oldest")?, self.bound("latest", "invalid_ts_latest")?);
+        let more = u64::from(self.parameters.is_true("inclusive"));
+        let page = Page {
+            limit,
+            before: latest.filter(|latest| latest.0 > 0).map(|latest| Timestamp(latest.0.saturating_add(more))),
+            after: oldest.and_then(|oldest| oldest.0.checked_sub(more)).map(Timestamp),
+            ascending,
+        };
+        Ok(match self.cursor()? {
+            Some(last) => page.beyond(last),
+            None => page,
+        })
+    }
+
+    /// The last message of the previous page.
+    pub fn cursor(&self) -> Result<Option<Timestamp>, SlackError> {
+        let Some(cursor) = self.parameters.text("cursor") else { return Ok(None) };
+        let wrong = |_| SlackError::because("invalid_cursor", "use `next_cursor` of the previous page");
+        Timestamp::parse(cursor).map(Some).map_err(wrong)
+    }
+
+    /// Reads on until the page is full. Deleted messages without replies are left out, and a scan may stop early. So
+    /// one read may not be enough. Returns the cursor of the next page, too.
+    async fn messages<R: TypedRead<Answer = MessagePage>>(
+        &self,
+        mut page: Page,
+        query: impl Fn(Page) -> R,
+    ) -> Result<(Vec<Value>, Option<String>), SlackError> {
+        let (mut shown, limit, mut bytes) = (Vec::new(), page.limit as usize, 0);
+        loop {
+            let found = self.read(query(page)).await?;
+            for one in found.messages.iter() {
+                let notes = found.notes_of(one.id);
+                shown.extend(self.renderer().message(one, notes));
+                bytes += one.text.len() + notes.iter().map(rendered_bytes).sum::<usize>();
+                if bytes >= PAGE_BYTES_MAX && (found.has_more || found.messages.last() != Some(one.id)) {
+                    return Ok((shown, Some(one.id.to_string())));
+                }
+            }
+            let Some(last) = found.next() else { return Ok((shown, None)) };
+            if shown.len() >= limit {
+                return Ok((shown, Some(last.to_string())));
+            }
+            page = Page { limit: u32::try_from(limit - shown.len()).unwrap_or(1), ..page.beyond(last) };
+        }
+    }
+
+    pub async fn history(&self) -> Answer {
+        let channel = self.channel()?;
+        let query = |page| ReadWithoutHiddenReplies { channel: channel.clone(), page };
+        let (messages, next) = self.messages(self.page(false)?, query).await?;
+        Ok(paged(json!({ "messages": messages, "pin_count": 0 }), next))
+    }
+
+    /// The first message of the thread that the caller names by any of its messages.
+    async fn thread(&self) -> Result<NotedMessage, SlackError> {
+        let found = self.find_message("ts").await;
+        let found = found.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?;
+        let first = found.notes.iter().find_map(|note| match note {
+            Note::Thread { first, .. } => Some(*first),
+            _ => None,
+        });
+        match first {
+            Some(id) => self.read(ReadMessage { id }).await,
+            None => Ok(found),
+        }
+    }
+
+    /// A thread: its first message, and then the replies, the oldest one first.
+    pub async fn replies(&self) -> Answer {
+        let NotedMessage { message: first, notes } = &self.thread().await?;
+        let id = first.id;
+        let (mut page, mut messages) = (self.page(true)?, Vec::new());
+        if self.cursor()?.is_none() {
+            messages.extend(self.renderer().message(first.into(), notes));
+            page.limit -= 1;
+        }
+        if !notes.iter().any(|note| matches!(note, Note::Replies { .. })) {
+            return Ok(paged(json!({ "messages": messages }), None));
+        }
+        if page.limit == 0 {
+            return Ok(paged(json!({ "messages": messages }), Some(id.to_string())));
+        }
+        let (replies, next) = self.messages(page, |page| ReadReplies { id, page }).await?;
+        messages.extend(replies);
+        Ok(paged(json!({ "messages": messages }), next))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_instant_is_read_in_every_form_that_clients_send() {
+        for (text, us) in [
+            ("0", Some(0)),
+            ("123", Some(123_000_000)),
+            ("123.4", Some(123_400_000)),
+            ("1700000000.000123", Some(1_700_000_000_000_123)),
+            ("1700000000.0001239", Some(1_700_000_000_000_123)),
+            ("", None),
+            (".5", None),
+            ("-1", None),
+            ("now", None),
+        ] {
+            assert_eq!(instant(text), us.map(Timestamp), "{text}");
+        }
+    }
+}

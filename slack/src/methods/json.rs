@@ -1,0 +1,153 @@
+//! Messages, channels and users in Slack's JSON. Each field has the type in Slack's documentation, because some clients
+//! reject a whole page for one wrong type.
+
+use super::TEAM;
+use super::content::current;
+use lockstep_protocol::operation::{Account, Channel, Details, File, Label, Note, Reaction, Topic, UserName, slack};
+use lockstep_protocol::page::MessageRef;
+use serde_json::{Map, Value, json};
+
+const SECOND_US: u64 = 1_000_000;
+
+/// Renders JSON for the caller `me`.
+#[derive(Clone, Copy, Debug)]
+pub struct Renderer<'a> {
+    pub me: &'a UserName,
+    /// The URL of this gateway.
+    pub url: &'a str,
+}
+
+impl Renderer<'_> {
+    /// None for a deleted message without replies, which Slack's clients do not see.
+    pub fn message(self, message: MessageRef<'_>, notes: &[Note]) -> Option<Value> {
+        let MessageRef { id, user, text, starred_by, .. } = message;
+        let mut json = json!({
+            "type": "message",
+            "ts": id.to_string(),
+            "user": slack::user_id(user),
+            "team": TEAM,
+            "text": text,
+        });
+        let mut is_deleted = false;
+        for note in notes {
+            match note {
+                Note::EditedAt(at) => json["edited"] = json!({ "user": slack::user_id(user), "ts": at.to_string() }),
+                Note::DeletedAt(_) => is_deleted = true,
+                Note::Thread { first, .. } => json["thread_ts"] = json!(first.to_string()),
+                Note::Replies { count, last_at } => {
+                    json["thread_ts"] = json!(id.to_string());
+                    json["reply_count"] = json!(count);
+                    json["latest_reply"] = json!(last_at.to_string());
+                }
+                Note::Reactions(all) => json["reactions"] = all.iter().map(reaction).collect(),
+                Note::Files(files) => json["files"] = files.iter().map(|one| self.file(one)).collect(),
+                Note::Extras(extras) => add_extras(&mut json, current(extras, text)),
+                Note::PostedAt(_) | Note::HasReactions | Note::HasExtras => {}
+            }
+        }
+        if is_deleted {
+            json.get("reply_count")?;
+            json["subtype"] = json!("tombstone");
+            json["text"] = json!("This message was deleted.");
+        }
+        if starred_by.contains(self.me) {
+            json["is_starred"] = json!(true);
+        }
+        // Clients recognize their own messages by `bot_id`.
+        if user == self.me.as_str() || json.get("username").is_some() {
+            json["bot_id"] = json!(slack::bot_id(user));
+        }
+        Some(json)
+    }
+
+    fn file(self, File { id, info }: &File) -> Value {
+        let address = format!("{}/v1/files/{id}", self.url);
+        json!({
+            "id": format!("F{}", id.to_string().replace('.', "").to_ascii_uppercase()),
+            "created": id.0 / SECOND_US,
+            "name": info.name.as_str(),
+            "title": info.name.as_str(),
+            "mimetype": info.kind.as_str(),
+            "size": info.bytes,
+            "url_private": address,
+            "url_private_download": address,
+        })
+    }
+
+    /// `members` is needed only for a direct conversation.
+    pub fn channel(self, channel: &Channel, details: &Details, members: &[UserName]) -> Value {
+        let (name, is_private, is_direct) =
+            (channel.name.as_str(), channel.name.is_private(), channel.name.is_direct());
+        let is_im = is_direct && members.len() <= 2;
+        let title = details.title.as_ref().map(Label::as_str);
+        let shown = match is_direct {
+            true => format!("mpdm-{}-1", members.iter().map(UserName::as_str).collect::<Vec<_>>().join("--")),
+            false => title.filter(|_| is_private).unwrap_or(name).to_owned(),
+        };
+        let creator = slack::user_id(channel.created_by.as_str());
+        let label = |value: &str| json!({ "value": value, "creator": "", "last_set": 0 });
+        let mut json = json!({
+            "id": slack::channel_id(&channel.name),
+            "name": shown,
+            "name_normalized": shown,
+            "created": channel.created_at.0 / SECOND_US,
+            "creator": creator,
+            "is_channel": !is_private,
+            "is_group": is_private && !is_direct,
+            "is_im": is_im,
+            "is_mpim": is_direct && !is_im,
+            "is_private": is_private,
+            "is_archived": details.is_archived,
+            "is_general": name == "general",
+            // Everybody reads and posts in public channels.
+            "is_member": true,
+            "topic": label(details.topic.as_ref().map_or("", Topic::as_str)),
+            "purpose": label(""),
+        });
+        if is_im {
+            let other = members.iter().find(|member| *member != self.me).unwrap_or(self.me);
+            json["user"] = json!(slack::user_id(other.as_str()));
+        }
+        json
+    }
+}
+
+fn reaction(Reaction { name, count, users }: &Reaction) -> Value {
+    let users: Vec<_> = users.iter().map(|user| slack::user_id(user.as_str())).collect();
+    json!({ "name": name.as_str(), "count": count, "users": users })
+}
+
+type HasType = fn(&Value) -> bool;
+
+/// Copies the extras that have Slack's names and types. Other programs may store other extras.
+fn add_extras(json: &mut Value, mut extras: Map<String, Value>) {
+    let known: [(&str, HasType); 7] = [
+        ("text", Value::is_string),
+        ("blocks", Value::is_array),
+        ("attachments", Value::is_array),
+        ("metadata", Value::is_object),
+        ("username", Value::is_string),
+        ("icons", |icons| icons.as_object().is_some_and(|all| all.values().all(Value::is_string))),
+        ("client_msg_id", Value::is_string),
+    ];
+    for (name, is_right) in known {
+        if let Some(value) = extras.remove(name).filter(is_right) {
+            json[name] = value;
+        }
+    }
+}
+
+/// A user. In an open cluster, a name needs no account.
+pub fn user(name: &UserName, account: Option<&Account>) -> Value {
+    let shown = account.and_then(|account| account.display_name.as_ref()).map_or(name.as_str(), Label::as_str);
+    json!({
+        "id": slack::user_id(name.as_str()),
+        "team_id": TEAM,
+        "name": name.as_str(),
+        "real_name": shown,
+        "deleted": account.is_some_and(|account| account.is_disabled),
+        "is_admin": account.is_some_and(|account| account.is_admin),
+        "is_bot": false,
+        "profile": { "display_name": shown, "real_name": shown },
+    })
+}

@@ -1,0 +1,92 @@
+//! `stars.*` and `reactions.*`.
+//!
+//! Slack reports whether a star or a reaction changed anything. So these methods use operations that are refused if
+//! they would change nothing.
+
+use super::history::paged;
+use super::methods::Answer;
+use super::refused::SlackError;
+use super::request::{SlackRequest, channel};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    ChangeStar, ChannelName, Emoji, NotedMessage, Page, React, ReadStars, ReadStarsOf, slack,
+};
+use lockstep_protocol::page::MessageRef;
+use serde_json::{Value, json};
+
+const SECOND_US: u64 = 1_000_000;
+/// The highest `page` number. Cursors reach the later pages.
+const PAGES_MAX: u32 = 1_000;
+
+impl SlackRequest<'_> {
+    /// The message that the star or the reaction is for.
+    async fn item(&self) -> Result<Timestamp, SlackError> {
+        if self.parameters.text("channel").or(self.parameters.text("timestamp")).is_none() {
+            return Err(SlackError::because("no_item_specified", "name the message with `channel` and `timestamp`"));
+        }
+        Ok(self.message("timestamp").await?.message.id)
+    }
+
+    pub async fn star(&self, on: bool) -> Answer {
+        let starred = self.write(ChangeStar { id: self.item().await?, on }).await;
+        let code = if on { "already_starred" } else { "not_starred" };
+        starred.map_err(|refused| refused.replace_code("nothing_to_change", code))?;
+        Ok(json!({}))
+    }
+
+    pub async fn react(&self, on: bool) -> Answer {
+        let name = self.parameters.needed("name")?.trim_matches(':').to_ascii_lowercase();
+        let name = Emoji::new(&name).map_err(|invalid| SlackError::because("invalid_name", invalid.reason))?;
+        let reacted = self.write(React { id: self.item().await?, name, on, refuse_if_unchanged: true }).await;
+        let code = if on { "already_reacted" } else { "no_reaction" };
+        reacted.map_err(|refused| refused.replace_code("nothing_to_change", code))?;
+        Ok(json!({}))
+    }
+
+    pub async fn reactions(&self) -> Answer {
+        let NotedMessage { message, notes } = &self.message("timestamp").await?;
+        let json = self.renderer().message(message.into(), notes);
+        Ok(json!({ "type": "message", "channel": slack::channel_id(&message.channel), "message": json }))
+    }
+
+    /// A page of the caller's stars, and the last message of it if there are more.
+    async fn starred(
+        &self,
+        channel: Option<&ChannelName>,
+        page: Page,
+    ) -> Result<(Vec<Value>, Option<Timestamp>), SlackError> {
+        let user = self.me.clone();
+        let found = match channel {
+            Some(channel) => self.read(ReadStars { channel: channel.clone(), user: Some(user), page }).await?,
+            None => self.read(ReadStarsOf { user, page }).await?,
+        };
+        let item = |message: MessageRef<'_>| {
+            let json = self.renderer().message(message, found.notes_of(message.id))?;
+            let (channel, date) = (slack::channel_id(message.channel), message.id.0 / SECOND_US);
+            Some(json!({ "type": "message", "channel": channel, "message": json, "date_create": date }))
+        };
+        Ok((found.messages.iter().filter_map(item).collect(), found.next()))
+    }
+
+    /// Older clients count pages, and newer ones follow cursors.
+    pub async fn stars(&self) -> Answer {
+        let limit = self.parameters.limit()?;
+        let number = self.parameters.text("page").and_then(|page| page.parse().ok()).unwrap_or(1).clamp(1, PAGES_MAX);
+        let channel = self.parameters.text("channel").map(channel).transpose()?;
+        let mut page = Page { limit, before: self.cursor()?, after: None, ascending: false };
+        let (mut items, mut next) = self.starred(channel.as_ref(), page).await?;
+        for _ in 1..number {
+            let Some(last) = next else {
+                items.clear();
+                break;
+            };
+            page = page.beyond(last);
+            (items, next) = self.starred(channel.as_ref(), page).await?;
+        }
+        // The total is unknown, but a next page means at least one more item.
+        let more = u32::from(next.is_some());
+        let total = (number - 1) * limit + u32::try_from(items.len()).unwrap_or(limit) + more;
+        let paging = json!({ "per_page": limit, "page": number, "pages": number + more, "total": total, "spill": 0 });
+        Ok(paged(json!({ "items": items, "paging": paging }), next.map(|next| next.to_string())))
+    }
+}

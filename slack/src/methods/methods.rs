@@ -1,0 +1,118 @@
+//! The table of methods, and the methods `api.test`, `auth.test`, `team.info` and those that open a socket.
+
+use super::parameters::Parameters;
+use super::refused::SlackError;
+use super::request::SlackRequest;
+use super::socket::Kind;
+use super::{TEAM, TEAM_NAME};
+use actix_web::{HttpRequest, web};
+use lockstep_api::error::ApiError;
+use lockstep_api::parse::instants::now;
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::operation::{Caller, ReadAccess, slack};
+use serde_json::{Map, Value, json};
+
+pub type Answer = Result<Value, SlackError>;
+
+pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload: web::Payload) -> Answer {
+    let parameters = Parameters::of(api, request, payload).await?;
+    if method == "api.test" {
+        return Ok(test(&parameters));
+    }
+    let asked = SlackRequest::of(api, request, parameters).await?;
+    let mut json = asked.answer(method).await?;
+    json["ok"] = json!(true);
+    Ok(json)
+}
+
+/// `api.test` echoes the parameters except `token`, and the error that the caller asks for.
+fn test(parameters: &Parameters) -> Value {
+    let plain = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+    let given = parameters.0.iter().filter(|(name, _)| *name != "token");
+    let args: Map<String, Value> = given.map(|(name, value)| (name.clone(), plain(value).into())).collect();
+    match parameters.text("error") {
+        Some(error) => json!({ "ok": false, "error": error, "args": args }),
+        None => json!({ "ok": true, "args": args }),
+    }
+}
+
+impl SlackRequest<'_> {
+    async fn answer(&self, method: &str) -> Answer {
+        match method {
+            "auth.test" => self.who_am_i().await,
+            "chat.postMessage" => self.post().await,
+            "chat.update" => self.update().await,
+            "chat.delete" => self.delete().await,
+            "conversations.history" | "channels.history" => self.history().await,
+            "conversations.replies" => self.replies().await,
+            "conversations.list" | "users.conversations" => self.channels().await,
+            "conversations.info" => self.info().await,
+            "conversations.create" => self.create().await,
+            "conversations.join" => self.join().await,
+            "conversations.members" => self.members().await,
+            "conversations.open" => self.open().await,
+            "conversations.archive" => self.archive(true).await,
+            "conversations.unarchive" => self.archive(false).await,
+            "conversations.setTopic" => self.set_topic().await,
+            "stars.add" => self.star(true).await,
+            "stars.remove" => self.star(false).await,
+            "stars.list" => self.stars().await,
+            "reactions.add" => self.react(true).await,
+            "reactions.remove" => self.react(false).await,
+            "reactions.get" => self.reactions().await,
+            "users.list" => self.users().await,
+            "users.info" => self.user().await,
+            "team.info" => self.team().await,
+            "rtm.connect" | "rtm.start" => self.connect(Kind::Rtm).await,
+            "apps.connections.open" => self.connect(Kind::App).await,
+            "emoji.list" => self.check_token().await.map(|()| json!({ "emoji": {} })),
+            _ => Err(SlackError::because(
+                "unknown_method",
+                "docs/build/slack-apps.md lists the methods of Slack that this server has",
+            )),
+        }
+    }
+
+    /// Asks the primary, because a token may be revoked.
+    async fn check_token(&self) -> Result<(), SlackError> {
+        match self.read_own(ReadAccess).await {
+            Err(refused) if refused.code != "missing_scope" => Err(refused),
+            _ => Ok(()), // A token that may only post is valid, too.
+        }
+    }
+
+    async fn who_am_i(&self) -> Answer {
+        self.check_token().await?;
+        Ok(json!({
+            "url": format!("{}/", self.api.url),
+            "team": TEAM_NAME,
+            "team_id": TEAM,
+            "user": self.me.as_str(),
+            "user_id": slack::user_id(self.me.as_str()),
+            "bot_id": slack::bot_id(self.me.as_str()),
+        }))
+    }
+
+    /// Returns the URL of a web socket, with the host that the client used. Any gateway behind this host can serve the
+    /// socket.
+    async fn connect(&self, kind: Kind) -> Answer {
+        self.read_own(ReadAccess).await?;
+        let caller = Caller { user: self.me.clone(), proof: self.caller.proof };
+        let ticket =
+            self.api.tickets.issue(caller, kind, now()).ok_or(ApiError::Internal("cannot serialize a ticket"))?;
+        let (scheme, own) = self.api.url.split_once("://").unwrap_or(("http", &self.api.url));
+        let (scheme, host) = (if scheme == "https" { "wss" } else { "ws" }, self.host.as_deref().unwrap_or(own));
+        Ok(json!({
+            "url": format!("{scheme}://{host}/rtm/{ticket}"),
+            "self": { "id": slack::user_id(self.me.as_str()), "name": self.me.as_str() },
+            "team": { "id": TEAM, "name": TEAM_NAME, "domain": "lockstep" },
+        }))
+    }
+
+    async fn team(&self) -> Answer {
+        self.read_own(ReadAccess).await?;
+        Ok(
+            json!({ "team": { "id": TEAM, "name": TEAM_NAME, "domain": "lockstep", "url": format!("{}/", self.api.url) } }),
+        )
+    }
+}

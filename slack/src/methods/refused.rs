@@ -1,0 +1,103 @@
+//! Errors in Slack's format, with Slack's codes. The status is HTTP 200, except for a rate-limited client.
+
+use actix_web::HttpResponse;
+use actix_web::http::header::RETRY_AFTER;
+use lockstep_api::error::ApiError;
+use lockstep_api::error::Failure;
+use lockstep_protocol::operation::{Invalid, OperationError, Refusal};
+use serde_json::json;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SlackError {
+    /// Slack's code, or else the code of Lockstep's own refusal.
+    pub code: &'static str,
+    /// The reason, for people.
+    pub detail: Option<String>,
+    retry_after_s: Option<u64>,
+}
+
+impl SlackError {
+    pub fn new(code: &'static str) -> Self {
+        Self { code, detail: None, retry_after_s: None }
+    }
+
+    pub fn because(code: &'static str, detail: impl Into<String>) -> Self {
+        Self { detail: Some(detail.into()), ..Self::new(code) }
+    }
+
+    /// Replaces the code `code` with `replacement`. Some of Slack's codes depend on the method.
+    #[must_use]
+    pub fn replace_code(self, code: &str, replacement: &'static str) -> Self {
+        if self.code == code { Self { code: replacement, ..self } } else { self }
+    }
+
+    pub fn response(&self) -> HttpResponse {
+        let mut body = json!({ "ok": false, "error": self.code });
+        if let Some(detail) = &self.detail {
+            body["response_metadata"] = json!({ "messages": [format!("[ERROR] {detail}")] });
+        }
+        if self.code == "missing_scope" {
+            (body["needed"], body["provided"]) = (json!("all"), json!("read or post"));
+        }
+        match self.retry_after_s {
+            Some(seconds) => HttpResponse::TooManyRequests().insert_header((RETRY_AFTER, seconds)).json(body),
+            None => HttpResponse::Ok().json(body),
+        }
+    }
+}
+
+fn code_of_operation(error: &OperationError) -> &'static str {
+    match error {
+        OperationError::NotPrimary { .. }
+        | OperationError::TooFewReplicas { .. }
+        | OperationError::Overloaded
+        | OperationError::Aborted
+        | OperationError::UpgradeUnfinished => "service_unavailable",
+        OperationError::OutcomeUnknown => "fatal_error",
+        OperationError::KeyReused => "duplicate_message_not_found",
+        OperationError::ChannelNotFound { .. } => "channel_not_found",
+        OperationError::MessageNotFound { .. } => "message_not_found",
+        OperationError::TooManyStars { .. } => "too_many_stars",
+        OperationError::Refused(refusal) => match refusal {
+            Refusal::Unauthenticated => "invalid_auth",
+            Refusal::AdminNeeded | Refusal::ClusterOpen => "restricted_action",
+            Refusal::TokenTooWeak => "missing_scope",
+            Refusal::ChannelArchived(_) => "is_archived",
+            Refusal::MessageDeleted(_) => "message_not_found",
+            Refusal::ThreadElsewhere(_) => "thread_not_found",
+            refusal => refusal.code(),
+        },
+    }
+}
+
+impl From<ApiError> for SlackError {
+    fn from(error: ApiError) -> Self {
+        let code = match &error {
+            ApiError::Operation { error, .. } => code_of_operation(error),
+            ApiError::InvalidArgument(_) => "invalid_arguments",
+            ApiError::Malformed(_) => "invalid_form_data",
+            ApiError::BodyTooLarge { .. } | ApiError::HeaderTooLarge { .. } => "msg_too_long",
+            ApiError::BodyTimeout => "request_timeout",
+            ApiError::UnsupportedMediaType(_) => "invalid_post_type",
+            ApiError::ForeignOrigin => "access_denied",
+            ApiError::TooManyRequests { .. } => "ratelimited",
+            ApiError::TooManyStreams { .. } => "service_unavailable",
+            ApiError::EditsOff => "restricted_action",
+            _ => "internal_error",
+        };
+        let retry_after_s = error.retry_after_s().filter(|_| code == "ratelimited");
+        Self { code, detail: Some(error.detail()), retry_after_s }
+    }
+}
+
+impl From<Failure> for SlackError {
+    fn from(failure: Failure) -> Self {
+        ApiError::from(failure).into()
+    }
+}
+
+impl From<Invalid> for SlackError {
+    fn from(invalid: Invalid) -> Self {
+        ApiError::from(invalid).into()
+    }
+}

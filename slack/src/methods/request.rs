@@ -1,0 +1,158 @@
+//! One request of a Slack client: its parameters, its caller, and how it reads and writes.
+
+use super::json::Renderer;
+use super::parameters::Parameters;
+use super::refused::SlackError;
+use actix_web::HttpRequest;
+use lockstep_api::error::Failure;
+use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
+use lockstep_api::http::caller;
+use lockstep_api::parse::names::{self, KEY_HEADER, fresh_key, single};
+use lockstep_api::service::Caller;
+use lockstep_api::service::ClientService;
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    ChannelName, IdempotencyKey, Note, NotedMessage, OperationError, Proof, ReadMessage, Refusal, ScopedKey, TypedRead,
+    TypedWrite, UserName, slack,
+};
+use std::borrow::Cow;
+
+/// Limits the tries of an aborted write. Aborts follow a failed vote or a conflict with an earlier write.
+const TRIES_MAX: u32 = 5;
+
+/// The prefix of pseudo-tokens in an open cluster. `open-ada` claims to be ada, without a proof.
+const OPEN: &str = "open";
+
+pub struct SlackRequest<'a> {
+    pub api: &'a ClientApi,
+    pub parameters: Parameters,
+    pub caller: Caller<'static>,
+    pub me: UserName,
+    /// The idempotency key of the header.
+    pub key: Option<String>,
+    /// The header `Host`, for the URL of a web socket. None for a post over a socket.
+    pub host: Option<String>,
+}
+
+/// The key for the retry of an aborted write, because the old key stays aborted. A repeated request derives the same
+/// sequence of keys.
+fn next(key: &str) -> String {
+    blake3::hash(key.as_bytes()).to_hex().to_string()
+}
+
+/// The idempotency key for a `client_msg_id`, or for the key of a webhook's request. It differs for each channel.
+pub fn key_of(channel: &ChannelName, client_id: &str) -> String {
+    next(&format!("{channel}\0{client_id}"))
+}
+
+/// Executes a write, with the idempotency key if there is one. Retries after an abort.
+pub async fn write<W: TypedWrite + Clone>(
+    service: &ClientService,
+    (user, proof): (&UserName, Proof),
+    key: Option<&str>,
+    write: W,
+) -> Result<W::Answer, SlackError> {
+    let mut key = key.map_or_else(fresh_key, str::to_owned);
+    for _ in 0..TRIES_MAX {
+        let owner = ScopedKey { user: user.clone(), key: IdempotencyKey::new(&key)? };
+        match service.write(owner, proof, write.clone()).await {
+            Err(Failure::Operation(OperationError::Aborted)) => key = next(&key),
+            written => return Ok(written?.0),
+        }
+    }
+    Err(Failure::Operation(OperationError::Aborted).into())
+}
+
+async fn caller_of(
+    api: &ClientApi,
+    request: &HttpRequest,
+    parameters: &Parameters,
+) -> Result<Caller<'static>, SlackError> {
+    let token = caller::bearers(request.headers()).next().or(parameters.text("token"));
+    let token =
+        token.ok_or_else(|| SlackError::because("not_authed", "send a token as `Authorization: Bearer TOKEN`"))?;
+    if token.starts_with(TOKEN_PREFIX) {
+        let hash = secrets::hash(token);
+        let user = api.service.user_of_token(hash).await?;
+        let user = Some(Cow::Owned(user.as_str().to_owned()));
+        return Ok(Caller { user, proof: Proof::Token(hash), needs_origin_check: false });
+    }
+    // An `open` token is not secret, so pages of other websites could send it.
+    api.origins.refuse_cross_site(request.headers())?;
+    let user = match token.strip_prefix(OPEN) {
+        Some("") => None,
+        Some(name) if name.starts_with('-') => Some(Cow::Owned(names::user(Some(&name[1..]))?.as_str().to_owned())),
+        Some(_) | None => {
+            let reason = "no token of this cluster; create one with `lockstep token create`. In an open cluster, `open-ada` stands for ada";
+            return Err(SlackError::because("invalid_auth", reason));
+        }
+    };
+    Ok(Caller { user, proof: Proof::Claimed, needs_origin_check: false })
+}
+
+impl<'a> SlackRequest<'a> {
+    pub async fn of(api: &'a ClientApi, request: &HttpRequest, parameters: Parameters) -> Result<Self, SlackError> {
+        let caller = caller_of(api, request, &parameters).await?;
+        let (me, key) = (names::user(caller.user.as_deref())?, single(request.headers(), KEY_HEADER)?);
+        let host = single(request.headers(), "Host")?.map(str::to_owned);
+        Ok(Self { api, parameters, caller, me, key: key.map(str::to_owned), host })
+    }
+
+    pub fn renderer(&self) -> Renderer<'_> {
+        Renderer { me: &self.me, url: &self.api.url }
+    }
+
+    pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, SlackError> {
+        Ok(self.api.service.read(self.caller.attach_if_authenticated(read)?).await?)
+    }
+
+    /// Like `read`, but always sends the caller's name, even without a proof.
+    pub async fn read_own<R: TypedRead>(&self, read: R) -> Result<R::Answer, SlackError> {
+        Ok(self.api.service.read(self.caller.asks_as(&self.me, read)).await?)
+    }
+
+    pub async fn write<W: TypedWrite + Clone>(&self, write: W) -> Result<W::Answer, SlackError> {
+        self.write_with_key(self.key.as_deref(), write).await
+    }
+
+    pub async fn write_with_key<W: TypedWrite + Clone>(
+        &self,
+        key: Option<&str>,
+        write: W,
+    ) -> Result<W::Answer, SlackError> {
+        self::write(&self.api.service, (&self.me, self.caller.proof), key, write).await
+    }
+
+    /// The channel that the parameter `channel` names: by its id, or by its name.
+    pub fn channel(&self) -> Result<ChannelName, SlackError> {
+        channel(self.parameters.needed("channel")?)
+    }
+
+    /// The message that `field` names, if it is in the channel.
+    pub async fn find_message(&self, field: &str) -> Result<NotedMessage, SlackError> {
+        let (channel, text) = (self.channel()?, self.parameters.needed(field)?);
+        let id = Timestamp::parse(text).map_err(|reason| SlackError::because("bad_timestamp", reason))?;
+        let found = self.read(ReadMessage { id }).await?;
+        if found.message.channel == channel {
+            Ok(found)
+        } else {
+            Err(Failure::Operation(Refusal::MessageNotFound(id).into()).into())
+        }
+    }
+
+    /// Like `find_message`, but fails for a deleted message.
+    pub async fn message(&self, field: &str) -> Result<NotedMessage, SlackError> {
+        let found = self.find_message(field).await?;
+        if found.notes.iter().any(|note| matches!(note, Note::DeletedAt(_))) {
+            return Err(Failure::Operation(Refusal::MessageDeleted(found.message.id).into()).into());
+        }
+        Ok(found)
+    }
+}
+
+/// The channel with this id or name.
+pub fn channel(text: &str) -> Result<ChannelName, SlackError> {
+    let known = slack::channel_of(text.trim()).map_or_else(|| names::channel(text.trim()), Ok);
+    known.map_err(|_| SlackError::because("channel_not_found", "no channel can have this name"))
+}

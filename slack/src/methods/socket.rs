@@ -1,0 +1,240 @@
+//! `GET /rtm/{ticket}`: the web socket of Slack's Real Time Messaging and of Slack's Socket Mode.
+//!
+//! Python's client does not reassemble frames, so each event is one frame. That client also disconnects unless a pong
+//! echoes the payload of its ping. A client that reconnects gets no missed events. It reads the history after its last
+//! message instead.
+
+use super::envelopes::Envelopes;
+use super::events;
+use super::json::Renderer;
+use super::methods::Answer;
+use super::parameters::Parameters;
+use super::request::SlackRequest;
+use actix_http::ws::CloseCode;
+use actix_web::{HttpRequest, HttpResponse, web};
+use lockstep_api::error::ApiError;
+use lockstep_api::events::{StreamItem, Subscription};
+use lockstep_api::guards::rates::Sender;
+use lockstep_api::http::queue::{self, Closed};
+use lockstep_api::http::websocket::{self, Incoming, Reader, Writer};
+use lockstep_api::parse::instants::now;
+use lockstep_api::service::Caller;
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::operation::{
+    By, Caller as QueryCaller, ChannelName, OperationError, Proof, ReadMembers, Refusal, UserName, slack,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::value::RawValue;
+use serde_json::{Value, json};
+use std::borrow::Cow;
+use std::collections::{BTreeSet, HashMap};
+use std::time::{Duration, Instant};
+use tokio::time::{interval, interval_at};
+
+/// How many bytes of one client's posts may be queued.
+const POSTS_BYTES_MAX: u32 = 256 * 1_024;
+/// A longer ping is ignored. Its pong repeats it, and parsed JSON takes many times the memory of its text.
+const PING_BYTES_MAX: usize = 16 * 1_024;
+/// The interval of the check for unacknowledged events.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// The client port closes a silent connection. Slack's Node.js clients expect the next ping within 30 s.
+const PING: Duration = Duration::from_secs(10);
+
+type Api = web::Data<ClientApi>;
+
+/// How a socket carries events.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Kind {
+    /// Without envelopes: Slack's Real Time Messaging.
+    Rtm,
+    /// In envelopes that the client acknowledges: Slack's Socket Mode.
+    App,
+}
+
+/// The fields that tell the messages of a client apart.
+#[derive(Deserialize)]
+struct Head {
+    r#type: Option<String>,
+    envelope_id: Option<String>,
+}
+
+struct Socket {
+    api: Api,
+    me: UserName,
+    writer: Writer,
+    events: Subscription,
+    /// The envelopes of Socket Mode. None marks a socket of Real Time Messaging.
+    envelopes: Option<Envelopes>,
+    posts: queue::Sender<String>,
+    /// Caches `is_group`. The members of a direct conversation never change.
+    groups: HashMap<ChannelName, bool>,
+}
+
+pub async fn open(
+    api: &Api,
+    ticket: &str,
+    request: &HttpRequest,
+    body: web::Payload,
+) -> Result<HttpResponse, ApiError> {
+    let (me, caller, kind) = caller_of(api, ticket)?;
+    let events = api.events.follow(caller.clone(), None, BTreeSet::new()).await?;
+    let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max)?;
+    let sender = if let Proof::Token(hash) = caller.proof {
+        Sender::Token(hash)
+    } else {
+        lockstep_api::http::caller::sender(api, request)
+    };
+    let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
+    actix_rt::spawn(post_all(api.clone(), (caller, me.clone(), sender), queue, writer.clone()));
+    let envelopes = (kind == Kind::App).then(Envelopes::default);
+    let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, groups: HashMap::new() };
+    actix_rt::spawn(socket.serve(reader));
+    Ok(response)
+}
+
+fn caller_of(api: &ClientApi, ticket: &str) -> Result<(UserName, Caller<'static>, Kind), ApiError> {
+    let refused = || ApiError::Operation { error: OperationError::Refused(Refusal::Unauthenticated), key: None };
+    let (QueryCaller { user: me, proof }, kind) = api.tickets.take(ticket, now()).ok_or_else(refused)?;
+    let caller = Caller { user: Some(Cow::Owned(me.as_str().to_owned())), proof, needs_origin_check: false };
+    Ok((me, caller, kind))
+}
+
+/// The id of a client's message, which the answer repeats. Clients count their messages with it.
+#[derive(Deserialize)]
+struct Numbered<'a> {
+    #[serde(borrow)]
+    id: Option<&'a RawValue>,
+}
+
+const ID_BYTES_MAX: usize = 1 << 10;
+
+/// Posts the messages of one client, one after the other, so that they keep their order.
+async fn post_all(
+    api: Api,
+    (caller, me, sender): (Caller<'static>, UserName, Sender),
+    mut queue: queue::Receiver<String>,
+    writer: Writer,
+) {
+    while let Some(text) = queue.recv().await {
+        let Ok(Numbered { id }) = serde_json::from_str(&text) else { continue };
+        let id: Value =
+            id.filter(|id| id.get().len() <= ID_BYTES_MAX).and_then(|id| id.get().parse().ok()).unwrap_or_default();
+        let posted = post(&api, (&caller, &me, &sender), &text).await;
+        let answer = match posted {
+            Ok(json) => {
+                json!({ "ok": true, "reply_to": id, "ts": json["ts"], "text": json["message"]["text"] })
+            }
+            Err(refused) => json!({ "ok": false, "reply_to": id, "error": { "code": 2, "msg": refused.code } }),
+        };
+        if writer.text(answer.to_string()).await.is_err() {
+            return;
+        }
+    }
+}
+
+async fn post(api: &Api, (caller, me, sender): (&Caller<'static>, &UserName, &Sender), text: &str) -> Answer {
+    if api.rates.is_on(api.service.is_closed()) {
+        api.rates.count(sender.clone(), Instant::now())?;
+    }
+    api.service.note_use(caller.proof).await?;
+    let parameters = Parameters::of_json(text)?;
+    SlackRequest { api, parameters, caller: caller.clone(), me: me.clone(), key: None, host: None }.post().await
+}
+
+impl Socket {
+    async fn serve(mut self, reader: Reader) {
+        let code = self.serve_until_closed(reader).await.unwrap_or_default();
+        self.writer.close(code).await;
+    }
+
+    /// Returns the close code, or an error if the client has disconnected.
+    async fn serve_until_closed(&mut self, mut reader: Reader) -> Result<Option<CloseCode>, Closed> {
+        let (mut items, mut look) = (Vec::new(), interval(POLL_INTERVAL));
+        let mut ping = interval_at((Instant::now() + PING).into(), PING);
+        let info = json!({ "app_id": "ALOCKSTEP" });
+        self.writer.text(json!({ "type": "hello", "num_connections": 1, "connection_info": info }).to_string()).await?;
+        loop {
+            tokio::select! {
+                incoming = reader.next() => match incoming {
+                    Ok(Incoming::Text(text)) => self.hear(text).await?,
+                    Ok(Incoming::Ping(asked)) => self.writer.pong(asked).await?,
+                    Ok(Incoming::Binary(_)) => {}
+                    Ok(Incoming::Close) => return Ok(None),
+                    Err(code) => return Ok(Some(code)),
+                },
+                () = self.events.next(&mut items) => for item in items.drain(..) {
+                    if let Some(code) = self.tell(item).await? {
+                        return Ok(Some(code));
+                    }
+                },
+                _ = ping.tick() => self.writer.ping().await?,
+                _ = look.tick() => for again in self.overdue() {
+                    self.writer.text(again).await?;
+                },
+            }
+        }
+    }
+
+    fn overdue(&mut self) -> Vec<String> {
+        self.envelopes.as_mut().map_or_else(Vec::new, |envelopes| envelopes.overdue(Instant::now()))
+    }
+
+    /// Handles a ping, a message or an acknowledgement. Ignores the rest, such as typing notices.
+    async fn hear(&mut self, text: String) -> Result<(), Closed> {
+        let Ok(head) = serde_json::from_str::<Head>(&text) else { return Ok(()) };
+        let (kind, bytes) = (head.r#type.as_deref(), text.len());
+        if let (Some(id), Some(envelopes)) = (&head.envelope_id, &mut self.envelopes) {
+            envelopes.acknowledge(id);
+        } else if kind == Some("message") {
+            self.posts.send(text, bytes).await?;
+        } else if kind == Some("ping")
+            && bytes <= PING_BYTES_MAX
+            && let Ok(mut sent @ Value::Object(_)) = serde_json::from_str(&text)
+        {
+            sent["type"] = json!("pong");
+            sent["reply_to"] = sent["id"].take();
+            self.writer.text(sent.to_string()).await?;
+        }
+        Ok(())
+    }
+
+    /// Whether a channel is a direct conversation with more than two members. False if the cluster does not answer.
+    async fn is_group(&mut self, channel: &ChannelName) -> bool {
+        if channel.is_direct() && !self.groups.contains_key(channel) {
+            let caller = QueryCaller { user: self.me.clone(), proof: Proof::Gateway };
+            let read = ReadMembers { channel: channel.clone(), limit: 2, after: None };
+            if let Ok(page) = self.api.service.read(By { caller, read }).await {
+                self.groups.insert(channel.clone(), page.has_more);
+            }
+        }
+        self.groups.get(channel) == Some(&true)
+    }
+
+    /// Sends one item of the event stream. Returns a close code if the stream ends. The client then reconnects at any
+    /// gateway.
+    async fn tell(&mut self, item: StreamItem) -> Result<Option<CloseCode>, Closed> {
+        match item {
+            StreamItem::Position(_) => {}
+            StreamItem::SignedOut => return Ok(Some(CloseCode::Policy)),
+            StreamItem::Stopping | StreamItem::Reset(_) => {
+                let is_app = self.envelopes.is_some();
+                let last =
+                    json!({ "type": if is_app { "disconnect" } else { "goodbye" }, "reason": "refresh_requested" });
+                self.writer.text(last.to_string()).await?;
+                return Ok(Some(CloseCode::Away));
+            }
+            StreamItem::Event(frame) => {
+                let is_group = self.is_group(frame.feed_event().event.change.channel()).await;
+                let renderer = Renderer { me: &self.me, url: &self.api.url };
+                for event in events::of(renderer, frame.feed_event(), is_group) {
+                    let text = match &mut self.envelopes {
+                        Some(envelopes) => envelopes.wrap(&event, &slack::user_id(self.me.as_str()), Instant::now()),
+                        None => event.to_string(),
+                    };
+                    self.writer.text(text).await?;
+                }
+            }
+        }
+        Ok(None)
+    }
+}

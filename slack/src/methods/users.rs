@@ -1,0 +1,69 @@
+//! `users.*`: accounts. In an open cluster every name is a user, and needs no account.
+
+use super::history::paged;
+use super::json::user;
+use super::methods::Answer;
+use super::refused::SlackError;
+use super::request::SlackRequest;
+use lockstep_protocol::operation::{Account, ReadAccounts, USER_BYTES_MAX, UserName, slack};
+use serde_json::json;
+
+/// The greatest possible name that sorts before `user`. The page after this name begins with the user's account.
+fn before(user: &UserName) -> Option<UserName> {
+    let name = user.as_str();
+    let (rest, last) = name.split_at(name.len() - 1);
+    let last = last.as_bytes()[0];
+    if last == b'!' {
+        return UserName::new(rest).ok();
+    }
+    let name = format!("{rest}{}", char::from(last - 1));
+    UserName::new(&format!("{name:~<USER_BYTES_MAX$}")).ok()
+}
+
+impl SlackRequest<'_> {
+    /// The last user of the previous page.
+    pub fn user_before(&self) -> Result<Option<UserName>, SlackError> {
+        let Some(cursor) = self.parameters.text("cursor") else { return Ok(None) };
+        let wrong = || SlackError::because("invalid_cursor", "use `next_cursor` of the previous page");
+        slack::user_of(cursor).map(Some).ok_or_else(wrong)
+    }
+
+    pub async fn users(&self) -> Answer {
+        let query = ReadAccounts { limit: self.parameters.limit()?, after: self.user_before()? };
+        let page = self.read(query).await?;
+        let accounts = || page.profiles.iter().map(|profile| &profile.account);
+        let members: Vec<_> = accounts().map(|account| user(&account.user, Some(account))).collect();
+        let next = accounts().next_back().filter(|_| page.has_more).map(|last| slack::user_id(last.user.as_str()));
+        Ok(paged(json!({ "members": members }), next))
+    }
+
+    async fn account(&self, name: &UserName) -> Result<Option<Account>, SlackError> {
+        let page = self.read(ReadAccounts { limit: 1, after: before(name) }).await?;
+        Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *name))
+    }
+
+    pub async fn user(&self) -> Answer {
+        let unknown = || SlackError::because("user_not_found", "there is no user with this id");
+        let name = slack::user_of(self.parameters.needed("user")?).ok_or_else(unknown)?;
+        let account = self.account(&name).await?;
+        if account.is_none() && self.api.service.refresh_is_closed().await {
+            return Err(unknown());
+        }
+        Ok(json!({ "user": user(&name, account.as_ref()) }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_name_lies_between_a_user_and_the_name_before() {
+        let name = |text: &str| UserName::new(text).expect("a name");
+        let before = |text: &str| before(&name(text));
+        assert_eq!(before("a!"), Some(name("a")));
+        assert_eq!(before("!"), None);
+        let last = before("ada").expect("a name");
+        assert!(last < name("ada") && last > name("ad`~~~") && last.as_str().len() == USER_BYTES_MAX);
+    }
+}

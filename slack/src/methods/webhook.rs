@@ -1,0 +1,84 @@
+//! Incoming webhooks: `POST /services/T/B/SECRET` as in Slack, and `POST /hooks/SECRET` as in Mattermost.
+//!
+//! A webhook is a token that can only post. The answers use the short texts and the statuses that alerting tools
+//! expect. Some tools give up on 429 but retry on 503, so a rate-limited request gets 503.
+//!
+//! Source: Slack's change log of 2016-05-17, "Changes to errors for incoming webhooks".
+
+use super::chat::posted;
+use super::content::Content;
+use super::discord;
+use super::parameters::Parameters;
+use super::refused::SlackError;
+use super::request::{channel, key_of, write};
+use actix_web::http::StatusCode;
+use actix_web::http::header::RETRY_AFTER;
+use actix_web::{HttpRequest, HttpResponse, web};
+use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
+use lockstep_api::parse::names::{KEY_HEADER, single};
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::operation::{Proof, TokenKind};
+
+const PLAIN: &str = "text/plain; charset=utf-8";
+/// The header with the cause of a refusal. The body cannot hold it, because senders compare the whole body.
+const DETAIL_HEADER: &str = "Lockstep-Detail";
+/// A cause may quote the request, and proxies limit the size of headers.
+const DETAIL_CHARS_MAX: usize = 300;
+
+pub async fn answer(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web::Payload) -> HttpResponse {
+    match post(api, secret, request, payload).await {
+        Ok(()) => HttpResponse::Ok().content_type(PLAIN).body("ok"),
+        Err(refused) => refusal(&refused),
+    }
+}
+
+async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web::Payload) -> Result<(), SlackError> {
+    let hash = secrets::hash(&format!("{TOKEN_PREFIX}{secret}"));
+    let token = api.service.resolve_token(hash).await?;
+    let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
+    let mut sent = Parameters::of(api, request, payload).await?;
+    if let Some(json) = sent.text("payload") {
+        sent = Parameters::of_json(json)?;
+    }
+    let mut sent = Parameters(discord::read(sent.0));
+    // A name marks the message as a program's, so that bots do not answer it.
+    sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
+    // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
+    let to = sent.text("channel").filter(|_| !own.is_private()).map_or_else(|| Ok(own.clone()), channel)?;
+    let post = posted((to, sent.text("thread_ts")), sent.is_true("reply_broadcast"), Content::of_webhook(&sent)?)?;
+    // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.
+    let key = single(request.headers(), KEY_HEADER)?.map(|key| key_of(own, &format!("{} {key}", token.id)));
+    write(&api.service, (&token.user, Proof::Token(hash)), key.as_deref(), post).await.map(drop)
+}
+
+pub fn refusal(refused: &SlackError) -> HttpResponse {
+    let (status, text) = match refused.code {
+        "invalid_json" | "json_not_object" | "invalid_form_data" | "invalid_post_type" | "request_timeout" => {
+            (StatusCode::BAD_REQUEST, "invalid_payload")
+        }
+        "invalid_auth" => (StatusCode::NOT_FOUND, "no_service"),
+        "channel_not_found" => (StatusCode::NOT_FOUND, "channel_not_found"),
+        "missing_scope" | "restricted_action" => (StatusCode::FORBIDDEN, "action_prohibited"),
+        "is_archived" => (StatusCode::GONE, "channel_is_archived"),
+        "service_unavailable" | "ratelimited" | "fatal_error" => {
+            (StatusCode::SERVICE_UNAVAILABLE, "service_unavailable")
+        }
+        "internal_error" => (StatusCode::INTERNAL_SERVER_ERROR, "rollup_error"),
+        code => (StatusCode::BAD_REQUEST, code),
+    };
+    let mut response = HttpResponse::build(status);
+    if status == StatusCode::SERVICE_UNAVAILABLE {
+        response.insert_header((RETRY_AFTER, 1));
+    }
+    response.insert_header((DETAIL_HEADER, cause(refused))).content_type(PLAIN).body(text)
+}
+
+/// The cause of a refusal, in the characters that a header allows.
+fn cause(refused: &SlackError) -> String {
+    let detail = match refused.code {
+        "invalid_auth" => "no webhook has this address; create one with `lockstep webhook create`",
+        code => refused.detail.as_deref().unwrap_or(code),
+    };
+    let visible = |character: char| if character.is_ascii_graphic() || character == ' ' { character } else { '?' };
+    detail.chars().take(DETAIL_CHARS_MAX).map(visible).collect()
+}

@@ -1,0 +1,169 @@
+//! `api/openapi.json` and the reference of calls come from the types of the calls.
+
+use super::fake::Server;
+use crate::reference::{compare, compare_file};
+use lockstep_api::call::document::document;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+fn derived() -> Value {
+    serde_json::to_value(document(&lockstep_api::v1::routes())).expect("JSON")
+}
+
+#[test]
+fn the_copy_of_the_openapi_document_is_current() {
+    compare_file("api/openapi.json", &(document(&lockstep_api::v1::routes()).to_pretty_json().expect("JSON") + "\n"));
+}
+
+#[actix_rt::test]
+async fn a_gateway_serves_the_document_without_its_cluster() {
+    let server = Server::start();
+    let reply = server.send("GET", "/v1/openapi.json", &[], b"").await;
+    assert!(reply.status == 200 && reply.body == derived() && server.calls().is_empty());
+}
+
+#[test]
+fn the_reference_of_calls_is_current() {
+    let document = derived();
+    let mut page = HEAD.to_owned();
+    for (tag, calls) in by_tag(&document) {
+        write!(page, "\n## {}{}\n", tag[..1].to_uppercase(), &tag[1..]).expect("text");
+        calls.into_iter().for_each(|(route, call)| page += &describe(&route, call));
+    }
+    page += "\n## Types\n\nA field that is not marked as always present can be absent or null.\n";
+    for (name, schema) in entries(&document["components"]["schemas"]) {
+        write!(page, "\n### {name} type\n{}{}", paragraph(text(&schema["description"])), fields(schema)).expect("text");
+    }
+    page += ERRORS;
+    for error in items(&document["x-errors"]) {
+        writeln!(page, "| {} | `{}` | {} |", error["status"], text(&error["code"]), text(&error["meaning"]))
+            .expect("text");
+    }
+    compare("docs/reference/calls.md", &page);
+}
+
+const HEAD: &str = "# Calls
+
+This page is generated from the [OpenAPI document](../../api/openapi.json), which every gateway serves at
+`/v1/openapi.json`. Do not edit it. [The API](../build/api.md) explains callers, retries and pages.
+[Slack's methods](../build/slack-apps.md) and [webhooks](../build/webhooks.md) have pages of their own.
+
+The rights are those of a closed cluster. A [web socket](../build/socket.md) carries every call that is not marked
+\"HTTP only\". A write takes the header `Idempotency-Key`. Each call lists only its own [errors](#errors). Errors about
+the request's form, the token, the limits and the cluster's state can come from any call.
+";
+
+const ERRORS: &str = "
+## Errors
+
+An error has the media type `application/problem+json`, and the [type `Problem`](#problem-type).
+
+| status | code | meaning |
+| --- | --- | --- |
+";
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+fn items(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().into_iter().flatten()
+}
+
+fn entries(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
+    value.as_object().into_iter().flatten()
+}
+
+fn paragraph(text: &str) -> String {
+    if text.is_empty() { String::new() } else { format!("\n{text}\n") }
+}
+
+fn by_tag(document: &Value) -> BTreeMap<&str, Vec<(String, &Value)>> {
+    let mut tags = BTreeMap::<_, Vec<_>>::new();
+    for (path, methods) in entries(&document["paths"]) {
+        for (method, call) in entries(methods) {
+            tags.entry(text(&call["tags"][0])).or_default().push((format!("{} {path}", method.to_uppercase()), call));
+        }
+    }
+    tags
+}
+
+fn describe(route: &str, call: &Value) -> String {
+    let about = format!("{}. {}", text(&call["summary"]), text(&call["description"]));
+    let rights = match text(&call["x-rights"]) {
+        "everybody" => "no token needed".to_owned(),
+        "admin" => "an admin, with the scope `all`".to_owned(),
+        "all" => "the scope `all`".to_owned(),
+        scope => format!("the scope `{scope}` or `all`"),
+    };
+    let transport = if call["x-socket"] == true { "" } else { "; HTTP only" };
+    let mut lines = vec![format!("Rights: {rights}{transport}")];
+    lines.extend(content(&call["requestBody"]).map(|body| format!("Body: {body}")));
+    let successes: Vec<_> = entries(&call["responses"]).filter(|(status, _)| status.as_str() < "400").collect();
+    let statuses: Vec<_> = successes.iter().map(|(status, _)| status.as_str()).collect();
+    let answer = content(successes[0].1).map(|answer| format!(" with {answer}")).unwrap_or_default();
+    lines.push(format!("Answer: {}{answer}", statuses.join(" or ")));
+    let errors: Vec<_> = items(&call["x-errors"]).map(|code| format!("`{}`", text(code))).collect();
+    lines.extend((!errors.is_empty()).then(|| format!("Errors: {}", errors.join(", "))));
+    let rows = items(&call["parameters"]).filter(|parameter| parameter["in"] != "header").map(|parameter| {
+        let need = if parameter["required"] == true { "required" } else { "optional" };
+        let (name, about) = (text(&parameter["name"]), text(&parameter["description"]));
+        format!("| `{name}` | {} | {}, {need} | {about} |\n", kind(&parameter["schema"]), text(&parameter["in"]))
+    });
+    format!(
+        "\n### {route}\n\n{}\n\n- {}\n{}",
+        about.trim(),
+        lines.join("\n- "),
+        table("parameter | type | place", rows)
+    )
+}
+
+fn table(head: &str, rows: impl Iterator<Item = String>) -> String {
+    let rows: String = rows.collect();
+    if rows.is_empty() { rows } else { format!("\n| {head} | meaning |\n| --- | --- | --- | --- |\n{rows}") }
+}
+
+fn content(owner: &Value) -> Option<String> {
+    let (media, content) = entries(&owner["content"]).next()?;
+    let is_named = content["schema"]["$ref"].is_string();
+    Some(match media.as_str() {
+        "application/json" => kind(&content["schema"]),
+        _ if is_named => format!("`{media}` of {}", kind(&content["schema"])),
+        _ => format!("`{media}`"),
+    })
+}
+
+fn kind(schema: &Value) -> String {
+    if let Some(name) = text(&schema["$ref"]).strip_prefix("#/components/schemas/") {
+        return format!("[{name}](#{}-type)", name.to_lowercase());
+    }
+    if let Some(inner) = items(&schema["oneOf"]).find(|inner| inner["type"] != "null") {
+        return kind(inner);
+    }
+    let mut kind_of_value = match schema["type"].as_str().unwrap_or_else(|| text(&schema["type"][0])) {
+        "array" => format!("list of {}", kind(&schema["items"])),
+        _ if schema["enum"].is_array() => {
+            items(&schema["enum"]).map(|name| format!("`{}`", text(name))).collect::<Vec<_>>().join(" or ")
+        }
+        name => name.to_owned(),
+    };
+    if !schema["default"].is_null() {
+        write!(kind_of_value, " from {} to {}, default {}", schema["minimum"], schema["maximum"], schema["default"])
+            .expect("text");
+    }
+    kind_of_value
+}
+
+fn fields(schema: &Value) -> String {
+    if schema["$ref"].is_string() {
+        return paragraph(&format!("It has all fields of {}.", kind(schema)));
+    }
+    let rows = entries(&schema["properties"]).map(|(name, field)| {
+        let always = if items(&schema["required"]).any(|required| required == name) { "yes" } else { "" };
+        let about =
+            items(&field["oneOf"]).chain([field]).find_map(|form| form["description"].as_str()).unwrap_or_default();
+        format!("| `{name}` | {} | {always} | {} |\n", kind(field), about.replace('\n', " "))
+    });
+    table("field | type | always", rows) + &items(&schema["allOf"]).map(fields).collect::<String>()
+}

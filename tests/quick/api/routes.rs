@@ -1,0 +1,71 @@
+//! The table of all routes of a gateway.
+
+use actix_web::http::Method;
+use lockstep_api::call::site::Routes;
+use std::collections::BTreeSet;
+
+fn routes() -> Routes {
+    Routes(lockstep::gateway::routes())
+}
+
+fn label(method: &Method, path: &str) -> Option<&'static str> {
+    routes().find(method, path).map(|found| found.route.spec.label)
+}
+
+#[test]
+fn every_route_is_found_by_its_own_path() {
+    for route in routes().0 {
+        let path = route.spec.path.replace(['{', '}'], "");
+        for path in [path.clone(), format!("/{path}"), format!("{path}/"), path.replacen("/v1/", "/v1//", 1)] {
+            assert_eq!(label(&route.spec.method, &path), Some(route.spec.label), "{path}");
+        }
+    }
+}
+
+#[test]
+fn every_variable_of_a_path_is_a_required_parameter() {
+    for route in routes().0 {
+        let Some(call) = route.call() else { continue };
+        for name in route.spec.path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}')) {
+            let is_field = call.parameters.iter().any(|field| field.name == name && field.is_required);
+            assert!(is_field, "{} needs the field {name}", route.spec.label);
+        }
+    }
+}
+
+#[test]
+fn a_path_that_lacks_its_channel_or_id_is_no_other_path() {
+    for path in ["/v1/channels//messages", "/v1/channels///stars", "/v1/messages//star", "/v1/messages", "/", ""] {
+        assert_eq!(label(&Method::GET, path), None, "{path}");
+        assert_eq!(routes().allowed(path), None, "{path}");
+    }
+}
+
+#[test]
+fn a_path_names_the_methods_that_it_allows() {
+    assert_eq!(routes().allowed("/v1/channels/general").as_deref(), Some("PUT, DELETE, GET, HEAD, PATCH"));
+    assert_eq!(routes().allowed("/v1/messages/1.2/star/").as_deref(), Some("PUT, DELETE"));
+    assert_eq!([label(&Method::HEAD, "/healthz"), label(&Method::POST, "/healthz")], [Some("healthz"), None]);
+}
+
+#[test]
+fn only_calls_with_bytes_a_stream_or_cookies_need_http() {
+    let needing = routes().0.into_iter().filter(|route| route.call().is_some_and(|call| call.needs_http));
+    let labels: Vec<_> = needing.map(|route| route.spec.label).collect();
+    assert_eq!(labels, ["upload", "file", "events", "socket", "sign_in", "sign_out", "set_password", "metrics"]);
+}
+
+/// Dashboards and alerts of users rely on these names.
+#[test]
+fn each_call_keeps_its_own_label() {
+    const RELEASED: &str = "history stars post star unstar message replies edit_message delete_message react unreact \
+        create_channel mark_read remove_channel channel channels upload file own_stars search \
+        events socket session sign_in sign_out set_password users add_user link_user disable_user \
+        change_user change_me tokens create_token revoke_token audit me open_conversation members \
+        add_member remove_member change_channel cluster cluster_changes healthz readyz metrics \
+        slack slack_get slack_socket webhook webhook_by_secret";
+    let labels: BTreeSet<_> = routes().0.iter().map(|route| route.spec.label).collect();
+    assert_eq!(labels.len(), routes().0.len(), "two routes have one label");
+    let gone: Vec<_> = RELEASED.split(' ').filter(|label| !labels.contains(label)).collect();
+    assert_eq!(gone, [""; 0]);
+}
