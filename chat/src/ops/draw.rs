@@ -1,7 +1,8 @@
 //! Random operations, for the simulator's clients.
 
+use crate::channels::attributes::ChannelAttribute;
 use crate::channels::conversations::ChannelChange;
-use crate::channels::ops::{ChangeChannel, CreateChannel, RemoveChannel};
+use crate::channels::ops::{ChangeChannel, CreateChannel, RemoveChannel, SetChannelAttribute};
 use crate::files::ops::{AddPart, BeginFile};
 use crate::messages::ops::Post;
 use crate::messages::ops::{DeleteMessage, EditMessage};
@@ -10,7 +11,7 @@ use crate::ops::Action;
 use crate::reactions::ops::React;
 use crate::retention::ops::{Expire, ExpireAt};
 use crate::stars::ops::{ChangeStar, Star, Unstar};
-use crate::types::names::{ChannelName, Emoji, Extras, FileName, MimeType, Text};
+use crate::types::names::{ChannelName, Emoji, Extras, FileName, MimeType, Purpose, Text};
 use crate::types::notes::FileInfo;
 use crate::types::packed::Packed;
 use crate::types::time::{TIMESTAMP_MAX, Timestamp};
@@ -40,31 +41,56 @@ pub struct DrawnFile {
 
 type Draw = fn(&mut Rng, &Targets<'_>) -> Option<Action>;
 
-/// The relative frequency, the first cluster version and the generator of each operation that the simulator sends.
-/// A change here, even of the order, changes the run of every seed.
-const DRAWS: &[(u8, u16, Draw)] = &[
-    (6, Post::SINCE, |rng, targets| post(rng, targets).map(Action::Post)),
-    (2, Star::SINCE, |rng, targets| Some(Star { id: (targets.message)(rng) }.into())),
-    (1, Unstar::SINCE, |rng, targets| Some(Unstar { id: (targets.message)(rng) }.into())),
-    (1, CreateChannel::SINCE, |_, targets| Some(CreateChannel { channel: targets.channel.clone() }.into())),
-    (1, RemoveChannel::SINCE, |_, targets| Some(RemoveChannel { channel: targets.channel.clone() }.into())),
-    (3, RichPost::SINCE, rich_post),
-    (1, ChangeChannel::SINCE, change_channel),
-    (2, EditMessage::SINCE, edit_message),
-    (1, DeleteMessage::SINCE, |rng, targets| Some(DeleteMessage { id: (targets.message)(rng) }.into())),
-    (2, React::SINCE, react),
-    (1, MarkRead::SINCE, |rng, targets| {
-        Some(MarkRead { channel: targets.channel.clone(), id: (targets.message)(rng) }.into())
-    }),
-    (1, BeginFile::SINCE, begin_file),
-    (2, AddPart::SINCE, add_part),
-    (1, Expire::SINCE, |_, targets| Some(Expire { channel: targets.channel.clone() }.into())),
-    (1, ChangeStar::SINCE, |rng, targets| Some(ChangeStar { id: (targets.message)(rng), on: rng.bool() }.into())),
-    (1, ExpireAt::SINCE, |rng, targets| {
-        let now = if rng.bool() { (targets.message)(rng) } else { TIMESTAMP_MAX };
-        Some(ExpireAt { channel: targets.channel.clone(), now }.into())
-    }),
-];
+/// Defines `DRAWS`. An operation that neither list names does not compile.
+macro_rules! draws {
+    (drawn { $($operation:ident: $frequency:literal => $draw:expr,)* } not_drawn { $($other:ident),* $(,)? }) => {
+        /// The relative frequency, the first cluster version and the generator of each operation.
+        const DRAWS: &[(u8, u16, Draw)] = &[$(($frequency, $operation::SINCE, $draw)),*];
+
+        const _: fn(&Action) = |action| match action {
+            $(Action::$operation(_) => {})*
+            $(Action::$other(_) => {})*
+        };
+    };
+}
+
+// A change of the first list, even of its order, changes the run of every seed.
+draws! {
+    drawn {
+        Post: 6 => |rng, targets| post(rng, targets).map(Action::Post),
+        Star: 2 => |rng, targets| Some(Star { id: (targets.message)(rng) }.into()),
+        Unstar: 1 => |rng, targets| Some(Unstar { id: (targets.message)(rng) }.into()),
+        CreateChannel: 1 => |_, targets| Some(CreateChannel { channel: targets.channel.clone() }.into()),
+        RemoveChannel: 1 => |_, targets| Some(RemoveChannel { channel: targets.channel.clone() }.into()),
+        RichPost: 3 => rich_post,
+        ChangeChannel: 1 => change_channel,
+        EditMessage: 2 => edit_message,
+        DeleteMessage: 1 => |rng, targets| Some(DeleteMessage { id: (targets.message)(rng) }.into()),
+        React: 2 => react,
+        MarkRead: 1 => |rng, targets| {
+            Some(MarkRead { channel: targets.channel.clone(), id: (targets.message)(rng) }.into())
+        },
+        BeginFile: 1 => begin_file,
+        AddPart: 2 => add_part,
+        Expire: 1 => |_, targets| Some(Expire { channel: targets.channel.clone() }.into()),
+        ChangeStar: 1 => |rng, targets| Some(ChangeStar { id: (targets.message)(rng), on: rng.bool() }.into()),
+        ExpireAt: 1 => |rng, targets| {
+            let now = if rng.bool() { (targets.message)(rng) } else { TIMESTAMP_MAX };
+            Some(ExpireAt { channel: targets.channel.clone(), now }.into())
+        },
+        SetChannelAttribute: 1 => set_purpose,
+    }
+    not_drawn {
+        // These need accounts, so `protocol/src/sim/access.rs` draws them.
+        CloseCluster, AddUser, ChangeUser, SetAccountAttribute, OpenConversation, AddMember, AddMemberAsOperator,
+        RemoveMember,
+        // The simulator has no passwords and no tokens.
+        CreatePasswordLink, UsePasswordLink, SetPassword, DisableUser, CreateToken, RevokeToken, RecordTokenUse,
+        // Only operators' commands send these.
+        RecordAct, BeginImport, Import, ImportFile, RecordImport, ImportPeople, ImportConversation, UpdateImported,
+        MarkImportRead, UndoImport, ReleaseImport,
+    }
+}
 
 impl Action {
     /// Draws an operation that this cluster version knows.
@@ -107,6 +133,12 @@ fn change_channel(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
         ChangeChannel { channel: targets.channel.clone(), change: ChannelChange::Retention(retention_us).into() }
             .into(),
     )
+}
+
+fn set_purpose(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let purpose = ["plans", "lunch", ""][rng.usize(0..3)];
+    let attribute = ChannelAttribute::Purpose(Purpose::new(purpose).ok()).into();
+    Some(SetChannelAttribute { channel: targets.channel.clone(), attribute }.into())
 }
 
 fn edit_message(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {

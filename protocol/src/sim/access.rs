@@ -6,10 +6,10 @@
 
 use crate::ids::Index;
 use crate::operation::{
-    AccountAttribute, AccountAttributes, Action, AddMember, AddMemberAsOperator, AddUser, Caller, ChangeChannel,
-    ChangeUser, Channel, ChannelAttribute, ChannelAttributes, ChannelChange, ChannelName, CloseCluster,
-    DescribedChannel, Details, Label, OpenConversation, Opening, Post, Proof, Refusal, RemoveMember, Text, TokenHash,
-    UserChange, UserName,
+    AccountAttribute, AccountAttributes, AccountKind, Action, AddMember, AddMemberAsOperator, AddUser, Caller,
+    ChangeChannel, ChangeUser, Channel, ChannelAttribute, ChannelAttributes, ChannelChange, ChannelName, CloseCluster,
+    DescribedChannel, Details, Label, OpenConversation, Opening, Post, Proof, Purpose, Refusal, RemoveMember,
+    SetAccountAttribute, SetChannelAttribute, Text, TokenHash, UserChange, UserName,
 };
 use fastrand::Rng;
 use std::collections::BTreeMap;
@@ -214,11 +214,11 @@ pub fn draw_channel(rng: &mut Rng) -> ChannelName {
 }
 
 /// Draws a caller, a proof and an action. While a setup step is missing, half of the draws pick that step.
-pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access) -> Option<(UserName, Proof, Action)> {
+pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access, version: u16) -> Option<(UserName, Proof, Action)> {
     let operator = UserName::operator();
     let (caller, other) = (users[rng.usize(0..users.len())].clone(), users[rng.usize(0..users.len())].clone());
     let channel = draw_channel(rng);
-    Some(match access.next_setup_step(users).filter(|_| rng.bool()).unwrap_or_else(|| rng.usize(0..28)) {
+    Some(match access.next_setup_step(users).filter(|_| rng.bool()).unwrap_or_else(|| rng.usize(0..30)) {
         0 => (operator, Proof::Operator, CloseCluster {}.into()),
         number @ 1..=3 => {
             let (user, is_admin) = (users.get(number - 1)?.clone(), number == 1);
@@ -250,6 +250,14 @@ pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access) -> Option<(UserN
         18 => {
             let change = UserChange::DisplayName(Label::new(&format!("Ада {}", rng.u8(..))).ok());
             (caller, Proof::Gateway, ChangeUser { user: other, change: change.into() }.into())
+        }
+        28 if version >= SetChannelAttribute::SINCE => {
+            let attribute = ChannelAttribute::Purpose(Purpose::new("Geheim").ok().filter(|_| rng.bool())).into();
+            (caller, Proof::Gateway, SetChannelAttribute { channel, attribute }.into())
+        }
+        29 if version >= SetAccountAttribute::SINCE => {
+            let attribute = AccountAttribute::Kind(rng.bool().then_some(AccountKind::Bot)).into();
+            (caller, Proof::Gateway, SetAccountAttribute { user: other, attribute }.into())
         }
         19 => (operator, Proof::Operator, AddMemberAsOperator { channel, member: other }.into()),
         8..=10 => (caller, Proof::Gateway, RemoveMember { channel, member: other }.into()),

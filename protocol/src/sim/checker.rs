@@ -337,7 +337,8 @@ impl Checker {
                 Refusal::ChannelNotEmpty(channel) => justified(oracle.has_messages(channel))?,
                 // Accounts need a proof in open clusters, too.
                 Refusal::Unauthenticated
-                    if matches!(action, Action::ChangeUser(_)) && !oracle.access.has_account(&caller.user, floor) => {}
+                    if matches!(action, Action::ChangeUser(_) | Action::SetAccountAttribute(_))
+                        && !oracle.access.has_account(&caller.user, floor) => {}
                 Refusal::MembersFixed => justified(changed_members(action).is_some_and(ChannelName::is_direct))?,
                 Refusal::NotAuthor(_)
                 | Refusal::MessageDeleted(_)

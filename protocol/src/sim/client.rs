@@ -125,7 +125,7 @@ impl Clients {
             return Some(CallKind::Read(if has_accounts { self.draw_reader(&mut rng, query) } else { query }));
         }
         let (user, proof, action) = if has_accounts && rng.u8(0..4) > 0 {
-            access::draw(&mut rng, &self.users, access)?
+            access::draw(&mut rng, &self.users, access, version)?
         } else {
             let user = self.users.get(rng.usize(0..self.users.len()))?.clone();
             let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };

@@ -221,6 +221,7 @@ impl Oracle {
             Action::ChangeChannel(change) => Some(self.change_channel(index, logged, change)),
             Action::SetChannelAttribute(set) => done_if(self.set_channel_attribute(index, user, set)),
             Action::SetAccountAttribute(set) => done_if(self.set_account_attribute(index, set)),
+            // No client draws these (`chat/src/ops/draw.rs`).
             Action::CreatePasswordLink(_)
             | Action::DisableUser(_)
             | Action::SetPassword(_)

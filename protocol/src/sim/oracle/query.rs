@@ -4,8 +4,8 @@ use super::{Oracle, Posted};
 use crate::ids::Index;
 use crate::operation::{
     Channel, ChannelName, ChannelPage, Conversation, Found, ListedConversation, Message, Notes, OperationError, Page,
-    Proof, Query, ReadAccess, ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadJoined, ReadMembers,
-    ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, Refusal, Term, UserName,
+    Proof, Query, ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadJoined, ReadMembers, ReadMessage,
+    ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, Refusal, Term, UserName,
 };
 use crate::page::Messages;
 use crate::sim::access::value_at;
@@ -100,17 +100,18 @@ impl Oracle {
                 let joined = self.access.joined(user, at).filter(|channel| self.has_channel(channel, at));
                 Ok(Vec::from_iter(joined.filter_map(|channel| self.conversation(user, channel, at))).into())
             }
-            // The simulator's clients do not ask these.
-            Query::Access(ReadAccess) => Ok(Found::Access { is_closed: false, account: None }),
-            Query::Token(_) => Err(Refusal::Unauthenticated.into()),
-            Query::Password(_) => Ok(Found::Password(None)),
-            Query::Accounts(_) => Ok(Found::Accounts { accounts: Vec::new(), has_more: false }),
-            Query::Tokens(_) => Ok(Found::Tokens(Vec::new())),
-            Query::Audit(_) => Ok(Found::Audit { entries: Vec::new(), has_more: false }),
-            Query::Expired(_) | Query::Due(_) => Ok(Found::ChannelsToExpire(Vec::new())),
-            Query::PrivateChannels(_) => Ok(Found::Conversations(Vec::new())),
-            Query::During(_, query) => self.answer(query, sees, at),
-            Query::Imports(_) => Err(Refusal::AdminNeeded.into()),
+            // No client draws these (`draw_query` in `sim/client.rs`). If one did, its answer would be a violation.
+            Query::Access(_)
+            | Query::Token(_)
+            | Query::Password(_)
+            | Query::Accounts(_)
+            | Query::Tokens(_)
+            | Query::Audit(_)
+            | Query::Expired(_)
+            | Query::Due(_)
+            | Query::PrivateChannels(_)
+            | Query::During(..)
+            | Query::Imports(_) => Err(OperationError::UpgradeUnfinished),
         }
     }
 
