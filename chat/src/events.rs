@@ -199,7 +199,7 @@ impl<'k> Subjects<'k> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::types::names::{Extras, UserName};
+    use crate::testing::prelude::*;
 
     #[test]
     fn a_private_event_shows_no_extras_of_a_later_edit() {
@@ -212,5 +212,30 @@ mod tests {
         let message = Message { id, channel, user, text: Text::new("secret").expect("a text"), starred_by: Vec::new() };
         let notes = vec![Note::EditedAt(Timestamp(3)), Note::Extras(Extras::new(r#"{"secret":1}"#).expect("JSON"))];
         assert!(!format!("{:?}", Subject::Message(message, notes).as_of(&event)).contains("secret"));
+    }
+
+    /// A former member may still get the events from before the removal.
+    #[test]
+    fn edits_an_event_of_a_private_conversation_shows_nothing_later() {
+        let shown = |channel: &str, at: u64| {
+            let channel = ChannelName::new(channel).expect("a name");
+            let event = Event {
+                at: Timestamp(at),
+                user: user("ada"),
+                change: Change::MessageEdited { channel: channel.clone(), id: Timestamp(1) },
+            };
+            let starred_by = vec![user("bob")];
+            let message = Message { id: Timestamp(1), channel, user: user("ada"), text: text("new"), starred_by };
+            let reaction = Reaction { name: Emoji::new("tada").expect("a name"), count: 1, users: vec![user("bob")] };
+            let notes = vec![Note::EditedAt(Timestamp(30)), Note::Reactions(vec![reaction])];
+            match Subject::Message(message, notes).as_of(&event) {
+                Subject::Message(message, notes) => (message.text.to_string(), message.starred_by.len(), notes.len()),
+                other => panic!("{other:?}"),
+            }
+        };
+        let private = "GABCDEFGHIJKLMNOPQRST";
+        assert_eq!(shown(private, 10), (String::new(), 0, 1));
+        assert_eq!(shown(private, 30), ("new".into(), 0, 1));
+        assert_eq!(shown("general", 10), ("new".into(), 1, 2));
     }
 }

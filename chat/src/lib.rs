@@ -39,6 +39,7 @@ pub mod files;
 pub mod imports;
 pub mod messages;
 pub mod ops;
+pub mod prelude;
 pub mod reactions;
 pub mod reads;
 pub mod recall;
@@ -47,6 +48,8 @@ pub mod retention;
 pub mod search;
 pub mod stars;
 pub mod table;
+#[cfg(test)]
+mod testing;
 pub mod threads;
 pub mod types;
 pub mod unread;

@@ -10,7 +10,7 @@ use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_actors::gateway::ClientCall;
 use lockstep_fuzz::client::{NEWEST, OLDEST, Reply, call};
-use lockstep_protocol::operation::{ReadChannels, ReadHistory, ReadStars, ReadStarsOf, PAGE_MAX, Page, Query};
+use lockstep_protocol::operation::{PAGE_MAX, Page, Query, ReadChannels, ReadHistory, ReadStars, ReadStarsOf};
 
 const LISTS: [&str; 5] =
     ["/v1/channels/general/messages", "/v1/channels/general/stars", "/v1/channels", "/v1/cluster/changes", "/v1/stars"];
@@ -30,7 +30,9 @@ fn query(reply: &Reply) -> Option<Query> {
 
 fn page(query: &Query) -> Option<Page> {
     match query {
-        Query::History(ReadHistory { page, .. }) | Query::Stars(ReadStars { page, .. }) | Query::StarsOf(ReadStarsOf { page, .. }) => Some(*page),
+        Query::History(ReadHistory { page, .. })
+        | Query::Stars(ReadStars { page, .. })
+        | Query::StarsOf(ReadStarsOf { page, .. }) => Some(*page),
         _ => None,
     }
 }
@@ -39,7 +41,9 @@ fn page(query: &Query) -> Option<Page> {
 fn follows(query: &Query) -> Query {
     let mut next = query.clone();
     match &mut next {
-        Query::History(ReadHistory { page, .. }) | Query::Stars(ReadStars { page, .. }) | Query::StarsOf(ReadStarsOf { page, .. }) => {
+        Query::History(ReadHistory { page, .. })
+        | Query::Stars(ReadStars { page, .. })
+        | Query::StarsOf(ReadStarsOf { page, .. }) => {
             page.limit = 100;
             if page.ascending {
                 page.after = Some(NEWEST);

@@ -12,7 +12,7 @@ use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Address, Incarnation, Peer, Voter, WitnessName};
 use lockstep_protocol::invariant::{Checked, Invariant};
 use lockstep_protocol::machine::{Limits, Timing};
-use lockstep_protocol::operation::{ReadHistory, Answer, ChannelName, Page, Query};
+use lockstep_protocol::operation::{Answer, ChannelName, Page, Query, ReadHistory};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::route::MachineName;
 use lockstep_protocol::sim::stage::{Observation, Packet, Stage};

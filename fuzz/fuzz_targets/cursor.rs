@@ -9,7 +9,7 @@ use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_actors::gateway::ClientCall;
 use lockstep_fuzz::client::{Reply, call, percent_encoded};
-use lockstep_protocol::operation::{ReadChannels, ReadHistory, ReadStars, ReadStarsOf, PAGE_MAX, Query};
+use lockstep_protocol::operation::{PAGE_MAX, Query, ReadChannels, ReadHistory, ReadStars, ReadStarsOf};
 
 const LISTS: [&str; 6] = [
     "/v1/channels/general/messages?cursor=",
@@ -35,7 +35,9 @@ fn check(cursor: &str) {
         taken += 1;
         let [ClientCall::Read(query)] = &reply.calls[..] else { panic!("{reply:?}") };
         let limit = match query {
-            Query::History(ReadHistory { page, .. }) | Query::Stars(ReadStars { page, .. }) | Query::StarsOf(ReadStarsOf { page, .. }) => page.limit,
+            Query::History(ReadHistory { page, .. })
+            | Query::Stars(ReadStars { page, .. })
+            | Query::StarsOf(ReadStarsOf { page, .. }) => page.limit,
             Query::Channels(ReadChannels { limit, .. }) => *limit,
             other => panic!("{other:?}"),
         };

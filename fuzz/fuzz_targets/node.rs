@@ -11,10 +11,12 @@ use lockstep_fuzz::messages::{node, peer};
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{NodeId, Timestamp, WriteId};
 use lockstep_protocol::machine::{Limits, Note};
-use lockstep_protocol::operation::{ReadChannels, ReadHistory, ReadMessage, ReadStars, ChannelName, ScopedKey, Operation, Page, Query, Star, Unstar};
+use lockstep_protocol::operation::{
+    ChannelName, Operation, Page, Query, ReadChannels, ReadHistory, ReadMessage, ReadStars, ScopedKey, Star, Unstar,
+};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::route;
-use lockstep_protocol::storage::{Storage, StorageRequest, PaxosState};
+use lockstep_protocol::storage::{PaxosState, Storage, StorageRequest};
 
 const EVENTS_MAX: usize = 64;
 

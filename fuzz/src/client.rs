@@ -9,20 +9,22 @@ use actix_web::test::{TestRequest, init_service};
 use actix_web::{App, web};
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, LocalBoxFuture, ready};
-use lockstep_api::error::PROBLEM_JSON;
 use lockstep::gateway::site;
-use lockstep_api::server::dispatch::configure;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
+use lockstep_api::error::PROBLEM_JSON;
+use lockstep_api::server::dispatch::configure;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
-use lockstep_protocol::operation::{ReadAccess, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, 
+use lockstep_protocol::operation::{
     Action, Answer, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType,
-    OpenConversation, Outcome, Query, Receipt, RemoveChannel, Text, Token, TokenKind, UserName,
+    OpenConversation, OperationError, Outcome, Query, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch,
+    ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, Receipt, RemoveChannel, Text, Token, TokenKind, UserName,
 };
 use lockstep_protocol::packed::Packed;
 use lockstep_protocol::page::Messages;
+use lockstep_protocol::store::query_empty;
 use serde_json::Value;
 use std::mem::ManuallyDrop;
 use std::rc::Rc;
@@ -51,10 +53,11 @@ fn info() -> FileInfo {
     FileInfo { name, kind, bytes: 3, pixels: None }
 }
 
-fn found(query: &Query) -> Found {
+/// Reads that are not named here get the answer of an empty store.
+fn found(query: &Query) -> Result<Found, OperationError> {
     let name = ChannelName::new("zebra").expect("a name");
     let channel = Channel { name, created_at: OLDEST, created_by: UserName::new("ada").expect("a name") };
-    match query {
+    Ok(match query {
         Query::History(ReadHistory { page, .. })
         | Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { page, .. })
         | Query::Replies(ReadReplies { page, .. })
@@ -75,22 +78,36 @@ fn found(query: &Query) -> Found {
         Query::Channels(_) => Found::Channels { channels: vec![channel], has_more: true },
         Query::Message(ReadMessage { id }) => Found::Message(message(*id)),
         Query::Channel(_) => Found::Channel(channel),
-        Query::By(_, query) | Query::During(_, query) => found(query),
-        Query::Access(ReadAccess) => Found::Access { is_closed: false, account: None },
-        Query::Password(_) => Found::Password(None),
-        Query::Accounts(_) => Found::Accounts { accounts: Vec::new(), has_more: false },
-        Query::Tokens(_) => Found::Tokens(Vec::new()),
-        Query::Joined(_) | Query::PrivateChannels(_) => Found::Conversations(Vec::new()),
+        Query::By(_, query) | Query::During(_, query) => found(query)?,
         Query::Members(_) => Found::Members { members: Vec::new(), has_more: false },
-        Query::Audit(_) => Found::Audit { entries: Vec::new(), has_more: false },
         Query::File(ReadFile { id }) => Found::File { file: File { id: *id, info: info() }, received: 3 },
         Query::FilePart(_) => Found::FilePart(Packed(b"abc".to_vec())),
-        Query::Expired(_) | Query::Due(_) => Found::ChannelsToExpire(Vec::new()),
-        // No route sends this query.
-        Query::Imports(_) => Found::ChannelsToExpire(Vec::new()),
         Query::Token(_) => {
             let user = UserName::new("ada").expect("a name");
             Found::Token(Token::new(user, OLDEST, TokenKind::Browser))
+        }
+        other => query_empty(other)?,
+    })
+}
+
+fn outcome(user: &UserName, action: &Action) -> Outcome {
+    let channel = |name: &ChannelName, created| {
+        let channel = Channel { name: name.clone(), created_at: OLDEST, created_by: user.clone() };
+        Outcome::Channel { channel, created }
+    };
+    match action {
+        Action::OpenConversation(OpenConversation { channel: name, .. })
+        | Action::CreateChannel(CreateChannel { channel: name }) => channel(name, true),
+        Action::RemoveChannel(RemoveChannel { channel: name }) => channel(name, false),
+        _ => {
+            let message = message(NEWEST);
+            let all = [
+                channel(&message.channel, true),
+                Outcome::Message(message),
+                Outcome::Done(NEWEST),
+                Outcome::Imported(1),
+            ];
+            all.into_iter().find(|outcome| action.accepts(outcome)).expect("every operation has one of these outcomes")
         }
     }
 }
@@ -98,58 +115,10 @@ fn found(query: &Query) -> Found {
 fn done(call: &ClientCall) -> Answer {
     let receipt = Receipt { view: ViewNumber(1), index: Index(1), copies: 3 };
     match call {
-        ClientCall::Read(query) => Answer::Read(found(query), receipt),
-        ClientCall::Write(operation) | ClientCall::ProvenWrite(_, operation) => match &operation.action {
-            Action::OpenConversation(OpenConversation { channel, .. })
-            | Action::CreateChannel(CreateChannel { channel }) => {
-                let user = operation.owner.user.clone();
-                let channel = Channel { name: channel.clone(), created_at: OLDEST, created_by: user };
-                Answer::Written(Outcome::Channel { channel, created: true }, receipt)
-            }
-            Action::RemoveChannel(RemoveChannel { channel }) => {
-                let user = operation.owner.user.clone();
-                let channel = Channel { name: channel.clone(), created_at: OLDEST, created_by: user };
-                Answer::Written(Outcome::Channel { channel, created: false }, receipt)
-            }
-            Action::CloseCluster(_)
-            | Action::AddUser(_)
-            | Action::CreatePasswordLink(_)
-            | Action::DisableUser(_)
-            | Action::SetPassword(_)
-            | Action::UsePasswordLink(_)
-            | Action::CreateToken(_)
-            | Action::RevokeToken(_)
-            | Action::AddMember(_)
-            | Action::RemoveMember(_)
-            | Action::ChangeChannel(_)
-            | Action::ChangeUser(_)
-            | Action::RecordTokenUse(_)
-            | Action::MarkRead(_)
-            | Action::BeginFile(_)
-            | Action::AddPart(_)
-            | Action::Expire(_)
-            | Action::ExpireAt(_)
-            | Action::RecordAct(_)
-            | Action::BeginImport(_)
-            | Action::Import(_)
-            | Action::ImportFile(_)
-            | Action::RecordImport(_)
-            | Action::ImportPeople(_)
-            | Action::ImportConversation(_)
-            | Action::UpdateImported(_)
-            | Action::MarkImportRead(_)
-            | Action::UndoImport(_)
-            | Action::ReleaseImport(_)
-            | Action::AddMemberAsOperator(_) => Answer::Written(Outcome::Done(NEWEST), receipt),
-            Action::Post(_)
-            | Action::RichPost(_)
-            | Action::EditMessage(_)
-            | Action::DeleteMessage(_)
-            | Action::React(_)
-            | Action::ChangeStar(_)
-            | Action::Star(_)
-            | Action::Unstar(_) => Answer::Written(Outcome::Message(message(NEWEST)), receipt),
-        },
+        ClientCall::Read(query) => found(query).map_or_else(Answer::Failed, |found| Answer::Read(found, receipt)),
+        ClientCall::Write(operation) | ClientCall::ProvenWrite(_, operation) => {
+            Answer::Written(outcome(&operation.owner.user, &operation.action), receipt)
+        }
         ClientCall::Operator(_) => panic!("the client API asks for nothing of an operator's"),
     }
 }

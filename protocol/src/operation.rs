@@ -4,29 +4,7 @@
 
 use crate::ids::{Index, NodeId, Timestamp, ViewNumber};
 use crate::operator::OperatorAnswer;
-pub use lockstep_chat::accounts::attributes::*;
-pub use lockstep_chat::accounts::audit::AuditEntry;
-pub use lockstep_chat::accounts::{Account, Token, UserChange};
-pub use lockstep_chat::channels::attributes::*;
-pub use lockstep_chat::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
-pub use lockstep_chat::export;
-pub use lockstep_chat::files::{FILE_BYTES_MAX, FILES_MAX, PART_BYTES_MAX};
-pub use lockstep_chat::imports::listed_files::{LISTED_FILES_MAX, ListedFile};
-pub use lockstep_chat::imports::records::{EMPTIED, ImportProgress, ImportedArchive, ImportedPerson};
-pub use lockstep_chat::imports::update::Difference;
-pub use lockstep_chat::ops::*;
-pub use lockstep_chat::reactions::{NAMES_BYTES_MAX, USERS_BYTES_MAX};
-pub use lockstep_chat::reads::*;
-pub use lockstep_chat::search::{Term, fold};
-pub use lockstep_chat::types::audit::{AccountChange, Act};
-pub use lockstep_chat::types::caller::{Caller, Proof, Scope, TokenHash, TokenKind};
-pub use lockstep_chat::types::model::*;
-pub use lockstep_chat::types::names::*;
-// Optional facts about a chat message, such as its edit time. Unrelated to `machine::Note`.
-pub use lockstep_chat::types::notes::{File, FileInfo, Note, Notes, Reaction};
-pub use lockstep_chat::types::refusal::Refusal;
-pub use lockstep_chat::types::slack;
-pub use lockstep_chat::unread::mentions::mentioned;
+pub use lockstep_chat::prelude::*;
 use serde::{Deserialize, Serialize};
 
 pub const KEY_BYTES_MAX: usize = 255;

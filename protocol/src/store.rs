@@ -167,13 +167,7 @@ fn validate_one(
     if let Some(channel) = action.known_valid(hints) {
         return Ok(Verdict::Valid(channel.clone()));
     }
-    let validated = action.validate(store, &owner.user).and_then(|channel| {
-        if version >= lockstep_chat::GUARDS_SINCE {
-            action.check_limits(store, &owner.user)?;
-        }
-        Ok(channel)
-    });
-    Ok(match Failure::separate_fatal(validated)? {
+    Ok(match Failure::separate_fatal(action.validate(store, &owner.user, version))? {
         Ok(channel) => Verdict::Valid(channel),
         Err(refusal) => Verdict::Failed(refusal.into()),
     })
@@ -184,7 +178,7 @@ pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, Operation
 }
 
 /// The answer to a query when nothing at all is stored.
-pub(crate) fn query_empty(query: &Query) -> Result<Found, OperationError> {
+pub fn query_empty(query: &Query) -> Result<Found, OperationError> {
     lockstep_chat::query_empty(query).map_err(Into::into)
 }
 

@@ -84,3 +84,6 @@ pub(crate) fn check_role(store: &Overlay<'_>, user: &UserName, right: Right<'_>)
     let needs_admin = right == Right::Admin || matches!(right, Right::OwnerOrAdmin(owner) if owner != user);
     require(!needs_admin || *user == UserName::operator() || accounts::is_admin(store, user)?, Refusal::AdminNeeded)
 }
+
+#[cfg(test)]
+mod tests;

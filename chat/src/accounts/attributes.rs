@@ -60,3 +60,6 @@ impl Profile {
         Self { attributes: attributes.collect(), ..self }
     }
 }
+
+#[cfg(test)]
+mod tests;

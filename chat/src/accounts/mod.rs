@@ -186,3 +186,6 @@ pub(crate) fn tokens(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Token>>
 pub(crate) fn find_account(store: &Overlay<'_>, user: &UserName) -> Result<Option<Account>> {
     Ok(find(store, user)?.map(|record| record.named(user.clone())))
 }
+
+#[cfg(test)]
+mod tests;

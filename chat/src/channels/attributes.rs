@@ -11,3 +11,6 @@ crate::types::attributes::attributes! {
     /// The lasting reason for the conversation, beside its changing topic.
     Purpose(purpose: Purpose) since 10,
 }
+
+#[cfg(test)]
+mod tests;

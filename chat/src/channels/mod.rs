@@ -61,3 +61,6 @@ pub(crate) fn require_visible(store: &Overlay<'_>, reader: Reader<'_>, name: &Ch
     require(reader.may_see(store, name)?, Refusal::ChannelNotFound(name.clone()))?;
     require_known(store, name)
 }
+
+#[cfg(test)]
+mod tests;

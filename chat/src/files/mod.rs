@@ -147,3 +147,6 @@ pub(crate) fn attach(store: &mut Overlay<'_>, message: Timestamp, files: &[File]
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests;

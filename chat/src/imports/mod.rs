@@ -119,3 +119,6 @@ pub fn source_id(kv: &dyn ReadKv, (channel, id): MessageKey<'_>, notes: &[Note])
     let known = id_of(&Overlay::new(kv), channel, posted_at)?;
     Ok(known.filter(|known| *known == id).map(|_| posted_at))
 }
+
+#[cfg(test)]
+mod tests;

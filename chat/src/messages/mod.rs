@@ -128,3 +128,6 @@ pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests;

@@ -4,7 +4,7 @@
 use crate::access;
 use crate::ops::Action;
 use crate::ops::outcome::Outcome;
-use crate::request::context::{Context, GUARDS_SINCE};
+use crate::request::context::Context;
 use crate::table::blocks::{NewMessages, Segment};
 use crate::table::failure::Failure;
 use crate::table::hints::Hints;
@@ -42,7 +42,7 @@ impl<'e> Applier<'e> {
         self.last = self.last.max(at);
         let (messages, events) = (&mut self.messages, &mut self.events);
         let applied = access::check_role(store, user, action.right())
-            .and_then(|()| if version >= GUARDS_SINCE { action.check_limits(store, user) } else { Ok(()) })
+            .and_then(|()| action.check_limits(store, user, version))
             .and_then(|()| action.apply(&mut Context { store, messages, hints, events, user, at, version, is_newest }));
         Ok(Failure::separate_fatal(applied)?.unwrap_or(Outcome::Aborted))
     }

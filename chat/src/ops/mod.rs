@@ -22,7 +22,7 @@ pub use crate::unread::ops::*;
 pub use outcome::{Outcome, WrittenMessage};
 
 use crate::ops::outcome::Output;
-use crate::request::context::Context;
+use crate::request::context::{Context, GUARDS_SINCE};
 use crate::request::operation::{Operation, Validated};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -69,6 +69,11 @@ macro_rules! operations {
                 match self { $(Self::$operation(_) => $operation::MAY_REVOKE_OWN_TOKEN),* }
             }
 
+            /// Whether the outcome has the type that this operation returns. For mocks of a cluster.
+            pub fn accepts(&self, outcome: &Outcome) -> bool {
+                match self { $(Self::$operation(_) => $operation::decode(outcome.clone()).is_some()),* }
+            }
+
             pub fn id_count(&self) -> u64 {
                 match self { $(Self::$operation(operation) => operation.id_count()),* }
             }
@@ -81,11 +86,16 @@ macro_rules! operations {
                 match self { $(Self::$operation(operation) => operation.right()),* }
             }
 
-            pub fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-                match self { $(Self::$operation(operation) => operation.validate(store, user)),* }
+            /// Validates the operation before it is logged, and returns the channel to lock.
+            pub fn validate(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
+                let channel = match self { $(Self::$operation(operation) => operation.validate(store, user)),* }?;
+                self.check_limits(store, user, version).map(|()| channel)
             }
 
-            pub fn check_limits(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+            pub(crate) fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
+                if version < GUARDS_SINCE {
+                    return Ok(());
+                }
                 match self { $(Self::$operation(operation) => operation.check_limits(store, user)),* }
             }
 

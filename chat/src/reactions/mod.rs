@@ -137,3 +137,6 @@ pub(crate) fn all(store: &Overlay<'_>, message: MessageKey<'_>) -> Result<Vec<Re
     let mut unlimited = usize::MAX;
     shown(store, message, usize::MAX, &mut unlimited)
 }
+
+#[cfg(test)]
+mod tests;

@@ -283,3 +283,6 @@ impl ReadKv for Empty {
         Ok(())
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -64,3 +64,6 @@ pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp, age: Age) -> Result<Vec<C
     }
     Ok(names)
 }
+
+#[cfg(test)]
+mod tests;

@@ -252,40 +252,4 @@ fn stopped_at(found: Vec<(Timestamp, ChannelName)>, last: Timestamp) -> Selectio
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_word_is_found_at_the_beginning_of_a_word_in_any_form() {
-        let finds = |words: &str, text: &str| contains_at_word_start(&fold(text), &fold(words));
-        for (words, text) in [
-            ("deploy", "We DEPLOYED it"),
-            ("cafe", "at the Café?"),
-            ("CAFÉ", "cafe"),
-            ("ﬁn", "the final one"),
-            ("istanbul", "İstanbul"),
-            ("京都", "東京都"),
-            ("deploy", "请deploy一下"),
-            ("@ada", "(@ada)"),
-            ("out of memory", "it ran Out of memory."),
-            ("c++", "in C++"),
-            ("한", "한국어"),
-        ] {
-            assert!(finds(words, text), "{words} in {text}");
-        }
-        for (words, text) in [("ploy", "we deployed it"), ("x", "a text"), ("of out", "out of")] {
-            assert!(!finds(words, text), "{words} in {text}");
-        }
-    }
-
-    #[test]
-    fn a_phrase_is_found_where_it_overlaps_a_match_inside_a_word() {
-        assert!(contains_at_word_start("piano no no", "no no"));
-        assert!(!contains_at_word_start("piano no", "no no"));
-    }
-
-    #[test]
-    fn a_final_sigma_matches_its_capital() {
-        assert_eq!(fold("οδός"), fold("ΟΔΟΣ"));
-    }
-}
+mod tests;

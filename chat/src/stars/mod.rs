@@ -77,3 +77,6 @@ pub(crate) fn clear(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> R
     store.delete(keys::stars(channel, id));
     user_list((channel, id)).clear(store)
 }
+
+#[cfg(test)]
+mod tests;

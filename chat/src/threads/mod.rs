@@ -170,3 +170,6 @@ impl HiddenReplies {
         Some(if page.ascending { run.newest } else { run.oldest })
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -2,7 +2,6 @@
 //!
 //! Limits that end in `_CHARS_MAX` count Unicode scalar values.
 
-use crate::table::kv::Result;
 use serde::de::Visitor;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;

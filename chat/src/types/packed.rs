@@ -1,6 +1,5 @@
 //! A byte buffer that serde copies as a whole instead of byte by byte.
 
-use crate::table::kv::Result;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 

@@ -4,7 +4,6 @@
 //!
 //! The store uses the same encoding (`blocks.rs`). `messages/history.rs` selects the messages of a page.
 
-use crate::table::kv::Result;
 use crate::types::model::Message;
 use crate::types::names::{ChannelName, Invalid, Text, UserName};
 use crate::types::packed::Packed;

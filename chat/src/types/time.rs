@@ -1,6 +1,5 @@
 //! Timestamps, which are also the ids of messages.
 
-use crate::table::kv::Result;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 

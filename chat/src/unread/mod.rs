@@ -3,3 +3,6 @@
 pub mod mentions;
 pub mod ops;
 pub mod reads;
+
+#[cfg(test)]
+mod tests;

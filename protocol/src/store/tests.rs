@@ -4,8 +4,8 @@ use crate::ids::{Index, Timestamp};
 use crate::log::Batch;
 use crate::operation::{
     Action, Channel, ChannelName, CreateChannel, Found, LoggedOperation, Message, Note, Operation, OperationError,
-    Outcome, PAGE_BYTES_MAX, Page, Post, PostPart, Query, ReadChannel, ReadChannels, ReadHistory, ReadMessage,
-    ReadStars, ReadStarsOf, Refusal, RemoveChannel, RichPost, Star, Text, Unstar, UserName,
+    Outcome, Page, Post, PostPart, Query, ReadChannel, ReadChannels, ReadHistory, ReadMessage, ReadStars, ReadStarsOf,
+    Refusal, RemoveChannel, RichPost, Star, Text, Unstar, UserName,
 };
 use crate::sim::disk::SimDisk;
 use crate::storage::Verdict;
@@ -16,18 +16,7 @@ use lockstep_chat::table::keys::compose;
 use lockstep_chat::table::kv::TableError;
 use lockstep_chat::table::overlay::encode;
 
-mod accounts;
-mod conversations;
-mod edits;
-mod files;
-mod guards;
-mod imports;
-mod periods;
-mod reimports;
-mod retention;
-mod search;
-mod threads;
-mod unread;
+mod repeats;
 
 /// The key of a message's stars, as documented in `lockstep_chat::table::keys`.
 fn stars_key(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
@@ -162,24 +151,6 @@ fn r3_a_post_is_a_message_under_its_instant_and_creates_its_channel() {
     assert_eq!(locate(&bench.disk, Timestamp(12)), Ok(None));
 }
 
-#[test]
-fn api_a_star_twice_is_one_and_names_are_sorted() {
-    let mut bench = Bench::new();
-    bench.run(10, vec![posting("ada", "k", "general", "hi")]);
-    let stars = [("eve", true), ("bob", true), ("eve", true), ("ada", true), ("bob", false), ("bob", false)];
-    let expected: [&[&str]; 6] =
-        [&["eve"], &["bob", "eve"], &["bob", "eve"], &["ada", "bob", "eve"], &["ada", "eve"], &["ada", "eve"]];
-    for (n, ((by, starred), expected)) in stars.into_iter().zip(expected).enumerate() {
-        let outcomes = bench.run(20 + n as u64, vec![starring(by, &format!("s{n}"), 10, starred)]);
-        assert_eq!(outcomes, vec![Outcome::Message(posted(10, "ada", "general", "hi", expected))]);
-    }
-    assert_eq!(bench.message(10), posted(10, "ada", "general", "hi", &["ada", "eve"]));
-    let both = vec![starring("ada", "u1", 10, false), starring("eve", "u2", 10, false)];
-    bench.run(30, both);
-    let all = Query::Stars(ReadStars { channel: channel("general"), user: None, page: page(9) });
-    assert_eq!(bench.ids(all), (vec![], false));
-}
-
 /// Posts 1..=n to `general` at 10, 20, ..., and as many to `other` in between.
 fn filled(n: u64) -> Bench {
     let mut bench = Bench::new();
@@ -193,34 +164,6 @@ fn filled(n: u64) -> Bench {
         );
     }
     bench
-}
-
-#[test]
-fn api_history_pages_neither_repeat_nor_skip() {
-    let bench = filled(7);
-    for limit in 1..=8 {
-        for ascending in [false, true] {
-            let mut seen: Vec<u64> = Vec::new();
-            let mut next = Page { ascending, ..page(limit) };
-            loop {
-                let (ids, has_more) = bench.ids(history("general", next));
-                assert!(ids.len() <= limit as usize);
-                seen.extend(&ids);
-                let last = ids.last().copied().map(Timestamp);
-                match ascending {
-                    true => next.after = last,
-                    false => next.before = last,
-                }
-                if !has_more {
-                    break;
-                }
-            }
-            if !ascending {
-                seen.reverse();
-            }
-            assert_eq!(seen, vec![10, 20, 30, 40, 50, 60, 70], "limit {limit}, ascending {ascending}");
-        }
-    }
 }
 
 /// Entries with several posts to three channels. Some texts are long, so that an entry needs several blocks.
@@ -303,187 +246,6 @@ fn section_4_a_busy_channel_has_far_fewer_pairs_than_messages() {
 }
 
 #[test]
-fn section_4_pages_continue_across_segments_without_messages_of_the_channel() {
-    let mut bench = Bench::new();
-    let mut rng = fastrand::Rng::with_seed(3);
-    let mut posted = std::collections::BTreeMap::<&str, Vec<u64>>::new();
-    let mut at = 10;
-    while at < 2_000 {
-        let quiet = if at % 450 < 9 { "quiet" } else { "busy" };
-        let names: Vec<&str> = (0..rng.usize(1..9)).map(|n| if n == 3 { quiet } else { "busy" }).collect();
-        let posts = names.iter().enumerate().map(|(n, name)| posting("ada", &format!("{at}-{n}"), name, "hi"));
-        bench.run(at, posts.collect());
-        for name in names {
-            posted.entry(name).or_default().push(at);
-            at += 1;
-        }
-    }
-    let mut begins = std::collections::BTreeSet::new();
-    let mut chapters = |key: &[u8], _: &[u8]| {
-        begins.insert(key[1..9].to_vec());
-        Ok(std::ops::ControlFlow::Continue(()))
-    };
-    let range = KeyRange { from: b"m".to_vec(), to: Some(b"n".to_vec()) };
-    bench.disk.scan(Table::Store, &range, Direction::Forward, &mut chapters).expect("reads");
-    assert_eq!(begins.len(), 5, "of 64, 128, 256, 512 messages, and the rest");
-    assert!(posted["quiet"].len() > 2 && posted["quiet"].len() < 12, "{:?}", posted["quiet"]);
-    for _ in 0..3_000 {
-        let (name, ids) = posted.iter().nth(rng.usize(0..2)).expect("two channels");
-        let bound = |rng: &mut fastrand::Rng| rng.bool().then(|| Timestamp(rng.u64(0..2_020)));
-        let (before, after, ascending) = (bound(&mut rng), bound(&mut rng), rng.bool());
-        let limit = rng.u32(1..80);
-        let is_on = |id: &&u64| before.is_none_or(|b| **id < b.0) && after.is_none_or(|a| **id > a.0);
-        let mut expected: Vec<u64> = ids.iter().filter(is_on).copied().collect();
-        if !ascending {
-            expected.reverse();
-        }
-        let has_more = expected.len() > limit as usize;
-        expected.truncate(limit as usize);
-        let page = Page { limit, before, after, ascending };
-        assert_eq!(bench.ids(history(name, page)), (expected, has_more), "{name} {page:?}");
-        let id = ids[rng.usize(0..ids.len())];
-        assert_eq!((bench.message(id).id.0, bench.message(id).channel.as_str()), (id, *name));
-    }
-}
-
-#[test]
-fn api_a_page_is_bounded_in_bytes_and_the_next_goes_on() {
-    let mut bench = Bench::new();
-    let text = "\u{1f600}".repeat(40_000);
-    for n in 0..20 {
-        bench.run(10 + n, vec![posting("ada", &format!("k{n}"), "general", &text)]);
-        bench.run(10 + n, vec![starring("ada", &format!("s{n}"), 10 + n, true)]);
-    }
-    let all: Vec<u64> = (10..30).collect();
-    for ascending in [true, false] {
-        let first = Page { limit: 100, before: None, after: None, ascending };
-        let stars = Query::Stars(ReadStars { channel: channel("general"), user: None, page: first });
-        let (shown, has_more) = bench.ids(history("general", first));
-        assert_eq!((shown.len(), has_more), (7, true), "of 160,000 bytes each");
-        assert_eq!(bench.ids(stars), (shown.clone(), true), "of starred ones likewise");
-        assert_eq!(shown[0], if ascending { 10 } else { 29 });
-        let mut left = all.clone();
-        left.retain(|id| !shown.contains(id));
-        let last = Some(Timestamp(shown[6]));
-        let (before, after) = if ascending { (None, last) } else { (last, None) };
-        let (next, _) = bench.ids(history("general", Page { limit: 100, before, after, ascending }));
-        assert_eq!(next[0], if ascending { left[0] } else { left[12] }, "and none is left out");
-    }
-}
-
-#[test]
-fn api_the_user_names_of_stars_count_towards_the_page_limit() {
-    let mut bench = Bench::new();
-    bench.run(10, (0..15).map(|n| posting("ada", &format!("k{n}"), "general", "hi")).collect());
-    (10..25).for_each(|id| starred_by(&mut bench, id, &crowd(1_000, 80)));
-    let newest = Page { limit: 100, before: None, after: None, ascending: false };
-    assert_eq!(bench.ids(history("general", newest)), ((15..25).rev().collect(), true), "96,000 bytes of names each");
-    let oldest = Page { limit: 100, before: None, after: None, ascending: true };
-    assert_eq!(bench.ids(history("general", oldest)), ((10..20).collect(), true));
-}
-
-/// If only the shown names counted, a page of 1,000 such messages would block the storage for half a second.
-#[test]
-fn api_the_user_names_of_removed_stars_count_towards_the_page_limit() {
-    let mut bench = Bench::new();
-    bench.run(10, (0..15).map(|n| posting("ada", &format!("k{n}"), "general", "hi")).collect());
-    for id in 10..25 {
-        starred_by(&mut bench, id, &crowd(1_000, 80));
-        let mut batch = WriteBatch::default();
-        batch.put(Table::Store, stars_key(&channel("general"), Timestamp(id)), encode(&vec![1_u8]));
-        bench.disk.write(batch).expect("writes");
-    }
-    assert_eq!(bench.message(10).starred_by.len(), 1);
-    let stars = Query::Stars(ReadStars { channel: channel("general"), user: None, page: page(100) });
-    for (asked, shown) in [(history("general", page(100)), 10), (stars, 11)] {
-        let (ids, has_more) = bench.ids(asked);
-        assert_eq!((ids.len(), has_more), (shown, true));
-    }
-}
-
-#[test]
-fn s1_a_star_whose_name_is_gone_is_damage() {
-    let mut bench = Bench::new();
-    bench.run(10, vec![posting("ada", "k", "general", "hi")]);
-    bench.run(20, vec![starring("ada", "s", 10, true)]);
-    let mut batch = WriteBatch::default();
-    batch.delete(Table::Store, starrers_key(&channel("general"), Timestamp(10), 0));
-    bench.disk.write(batch).expect("writes");
-    let found = query(&bench.disk, &Query::Message(ReadMessage { id: Timestamp(10) }));
-    assert!(matches!(found, Err(TableError::Damaged { .. })), "{found:?}");
-}
-
-#[test]
-fn api_before_and_after_are_exclusive_and_meet() {
-    let bench = filled(5);
-    let between = |before: u64, after: u64, ascending| {
-        let page = Page { limit: 100, before: Some(Timestamp(before)), after: Some(Timestamp(after)), ascending };
-        bench.ids(history("general", page))
-    };
-    assert_eq!(between(50, 10, false), (vec![40, 30, 20], false));
-    assert_eq!(between(50, 10, true), (vec![20, 30, 40], false));
-    assert_eq!(between(20, 10, true), (vec![], false));
-    assert_eq!(between(10, 50, true), (vec![], false));
-    assert!(!bench.ids(history("general", page(5))).1);
-    assert_eq!(bench.ids(history("general", page(4))), (vec![50, 40, 30, 20], true));
-}
-
-#[test]
-fn api_stars_are_found_by_channel_and_by_user() {
-    let mut bench = filled(9);
-    for (n, (by, id)) in [("ada", 20), ("bob", 20), ("ada", 50), ("bob", 80), ("ada", 21)].into_iter().enumerate() {
-        bench.run(200 + n as u64, vec![starring(by, &format!("s{n}"), id, true)]);
-    }
-    let stars =
-        |by: Option<&str>, page| Query::Stars(ReadStars { channel: channel("general"), user: by.map(user), page });
-    assert_eq!(bench.ids(stars(None, page(9))), (vec![80, 50, 20], false));
-    assert_eq!(bench.ids(stars(None, page(2))), (vec![80, 50], true));
-    assert_eq!(bench.ids(stars(Some("ada"), page(9))), (vec![50, 20], false));
-    assert_eq!(bench.ids(stars(Some("bob"), Page { ascending: true, ..page(1) })), (vec![20], true));
-    assert_eq!(bench.ids(stars(Some("eve"), page(9))), (vec![], false));
-    let Ok(Found::Messages { messages, .. }) = bench.ask(history("general", page(9))) else { panic!("messages") };
-    let starred = messages.iter().map(|m| (m.id.0, m.starred_by.len())).filter(|(_, n)| *n > 0).collect::<Vec<_>>();
-    assert_eq!(starred, vec![(80, 1), (50, 1), (20, 2)]);
-    bench.run(300, vec![starring("ada", "u", 50, false)]);
-    assert_eq!(bench.ids(stars(Some("ada"), page(9))), (vec![20], false));
-}
-
-#[test]
-fn api_a_users_stars_are_found_in_all_channels() {
-    let mut bench = Bench::new();
-    // One name begins with another, and one user's name with another's.
-    let channels = ["a", "a-b", "ab", "c"];
-    let posts = (0..40).map(|n| posting("ada", &format!("k{n}"), channels[n % 4], "hi")).collect();
-    bench.run(100, posts);
-    let own = [100, 101, 105, 106, 119, 138, 139];
-    bench.run(200, own.iter().map(|id| starring("bo", &format!("s{id}"), *id, true)).collect());
-    bench.run(300, [102, 103, 139].iter().map(|id| starring("bob", &format!("s{id}"), *id, true)).collect());
-    let stars = |page| Query::StarsOf(ReadStarsOf { user: user("bo"), page });
-    let find = |page: Page| {
-        let within = |id: &u64| page.before.is_none_or(|b| *id < b.0) && page.after.is_none_or(|a| *id > a.0);
-        let mut all: Vec<u64> = own.into_iter().filter(within).collect();
-        if !page.ascending {
-            all.reverse();
-        }
-        let has_more = all.len() > page.limit as usize;
-        all.truncate(page.limit as usize);
-        (all, has_more)
-    };
-    let bounds = [None, Some(Timestamp(100)), Some(Timestamp(106)), Some(Timestamp(139))];
-    for (before, after) in bounds.into_iter().flat_map(|before| bounds.map(|after| (before, after))) {
-        for (limit, ascending) in (1..9).flat_map(|limit| [(limit, false), (limit, true)]) {
-            let page = Page { limit, before, after, ascending };
-            assert_eq!(bench.ids(stars(page)), find(page), "{page:?}");
-        }
-    }
-    let Ok(Found::MessagesAcrossChannels { messages, .. }) = bench.ask(stars(page(1))) else { panic!("messages") };
-    assert_eq!(messages, [posted(139, "ada", "c", "hi", &["bo", "bob"])]);
-    bench.run(400, vec![starring("bo", "u", 139, false)]);
-    assert_eq!(bench.ids(stars(page(1))), (vec![138], true));
-    assert_eq!(bench.ids(Query::StarsOf(ReadStarsOf { user: user("b"), page: page(9) })), (vec![], false));
-}
-
-#[test]
 fn api_unknown_channels_and_messages_are_not_found() {
     let bench = filled(1);
     let missing = || OperationError::ChannelNotFound { channel: channel("nowhere") };
@@ -493,24 +255,6 @@ fn api_unknown_channels_and_messages_are_not_found() {
     assert_eq!(bench.ask(Query::Channel(ReadChannel { channel: channel("nowhere") })), Err(missing()));
     let id = Timestamp(5);
     assert_eq!(bench.ask(Query::Message(ReadMessage { id })), Err(OperationError::MessageNotFound { id }));
-}
-
-#[test]
-fn api_channels_are_listed_by_name() {
-    let mut bench = Bench::new();
-    bench.run(10, ["b", "a", "a-b", "c"].map(|name| creating("ada", &format!("k-{name}"), name)).to_vec());
-    let list = |limit, after: Option<&str>| match bench
-        .ask(Query::Channels(ReadChannels { limit, after: after.map(channel) }))
-    {
-        Ok(Found::Channels { channels, has_more }) => {
-            (channels.iter().map(|c| c.name.to_string()).collect::<Vec<_>>().join(" "), has_more)
-        }
-        other => panic!("{other:?}"),
-    };
-    assert_eq!(list(9, None), ("a a-b b c".into(), false));
-    assert_eq!(list(2, None), ("a a-b".into(), true));
-    assert_eq!(list(2, Some("a-b")), ("b c".into(), false));
-    assert_eq!(list(1, Some("a")), ("a-b".into(), true));
 }
 
 #[test]
@@ -726,42 +470,6 @@ fn starred_by(bench: &mut Bench, id: u64, users: &[UserName]) {
     bench.disk.write(batch).expect("writes");
 }
 
-#[test]
-fn api_names_that_just_fill_a_page_are_shown_and_a_byte_more_goes_to_the_next() {
-    let rest = PAGE_BYTES_MAX - 10 * 96_000;
-    for (last_name, shown) in [(rest % 96 - 16, 11), (rest % 96 - 15, 10)] {
-        let mut bench = Bench::new();
-        bench.run(10, (0..11).map(|n| posting("ada", &format!("k{n}"), "general", "hi")).collect());
-        (11..21).for_each(|id| starred_by(&mut bench, id, &crowd(1_000, 80)));
-        let oldest = [crowd(rest / 96, 80), crowd(1, last_name)].concat();
-        starred_by(&mut bench, 10, &oldest);
-        let (ids, has_more) = bench.ids(history("general", page(99)));
-        assert_eq!((ids.len(), has_more), (shown, shown < 11), "{last_name}");
-        assert_eq!(bench.message(10).starred_by.len(), oldest.len());
-    }
-}
-
-#[test]
-fn api_a_thousand_users_may_ever_star_a_message_and_each_again_and_again() {
-    let mut bench = Bench::new();
-    bench.run(10, vec![posting("ada", "k", "general", "hi")]);
-    let users = crowd(1_000, 80);
-    starred_by(&mut bench, 10, &users[..999]);
-    let star = |by: &str, key: &str| starring(by, key, 10, true);
-    let [known, last, late] = [users[0].as_str(), users[999].as_str(), "late"];
-    assert_eq!(bench.validate(&[star(last, "a")]), [Verdict::Valid(channel("general"))]);
-    let outcome = &bench.run(20, vec![star(last, "a"), star(late, "b")])[..];
-    let [Outcome::Message(Message { starred_by, .. }), Outcome::Aborted] = outcome else { panic!("{outcome:?}") };
-    assert_eq!(*starred_by, users);
-    bench.run(30, vec![starring(known, "c", 10, false)]);
-    let full = Verdict::Failed(OperationError::TooManyStars { id: Timestamp(10) });
-    let valid = || Verdict::Valid(channel("general"));
-    let asked = [star(late, "d"), star(known, "e"), starring(late, "f", 10, false)];
-    assert_eq!(bench.validate(&asked), [full, valid(), valid()], "a place is for good");
-    bench.run(40, vec![star(known, "e")]);
-    assert_eq!(bench.message(10).starred_by, users);
-}
-
 /// If each star rewrote all user names, one person with many names could fill the disks.
 #[test]
 fn section_4_a_star_writes_little_however_many_there_are() {
@@ -779,27 +487,6 @@ fn section_4_a_star_writes_little_however_many_there_are() {
         assert!(bytes < if n == 0 { 2_500 } else { 1_000 }, "{n}: {bytes}");
         bench.apply_last();
     }
-}
-
-#[test]
-fn r3_a_timestamp_is_never_reused_as_a_message_id() {
-    let mut bench = Bench::new();
-    bench.run(10, vec![posting("ada", "a", "general", "first")]);
-    assert_eq!(bench.run(10, vec![posting("eve", "b", "general", "second")]), vec![Outcome::Aborted]);
-    assert_eq!(bench.message(10).text.as_str(), "first");
-    assert!(matches!(bench.run(11, vec![posting("eve", "c", "general", "third")])[..], [Outcome::Message(_)]));
-}
-
-#[test]
-fn api_other_users_stars_count_towards_the_limit_of_a_users_star_page() {
-    let mut bench = Bench::new();
-    bench.run(10, (0..16).map(|n| posting("ada", &format!("k{n}"), "general", "hi")).collect());
-    let users = crowd(1_000, 80);
-    (10..26).for_each(|id| starred_by(&mut bench, id, &users));
-    let starred = |page| Query::Stars(ReadStars { channel: channel("general"), user: Some(users[0].clone()), page });
-    let (ids, has_more) = bench.ids(starred(page(99)));
-    assert_eq!((ids.len(), has_more), (11, true), "96,000 bytes of names each");
-    assert_eq!(bench.ids(starred(Page { before: Some(Timestamp(12)), ..page(99) })), (vec![11, 10], false));
 }
 
 /// Keys that were stored with their quotes still count, and a key is found whether it comes with or without them.

@@ -1,13 +1,6 @@
-//! Read positions and mentions in a user's list of conversations.
+//! Tests of read positions and mentions.
 
-use super::accounts::Cluster;
-use super::user;
-use crate::ids::Timestamp;
-use crate::operation::{
-    AddMember, Caller, CloseCluster, DeleteMessage, Found, MarkRead, OperationError, Post, PostPart, Proof, Query,
-    ReadJoined, Refusal, RichPost, Text,
-};
-use crate::storage::tests::channel;
+use crate::testing::prelude::*;
 
 const ADA: Proof = Proof::Gateway;
 
@@ -24,7 +17,7 @@ impl Cluster {
     /// How far ada has read the channel, and how many later messages mention her.
     fn news(&self) -> (Option<Timestamp>, u32) {
         let query = Query::Joined(ReadJoined { user: user("ada") });
-        let found = self.bench.ask(Query::By(Caller { user: user("ada"), proof: ADA }, Box::new(query)));
+        let found = self.ask(Query::By(Caller { user: user("ada"), proof: ADA }, Box::new(query)));
         let Ok(Found::Conversations(all)) = found else { panic!("{found:?}") };
         let [one] = &all[..] else { panic!("{all:?}") };
         (one.read, one.mentions)
@@ -59,6 +52,6 @@ fn unread_mentions_are_counted_behind_the_read_position() {
     cluster.try_it("bob", Proof::Gateway, DeleteMessage { id }).expect("deleted");
     assert_eq!(cluster.news().1, 100);
     let nowhere = MarkRead { channel: channel("none"), id: first };
-    let refused = Err(OperationError::from(Refusal::ChannelNotFound(channel("none"))));
+    let refused = Err(Refusal::ChannelNotFound(channel("none")));
     assert_eq!(cluster.try_it("ada", ADA, nowhere), refused);
 }

@@ -1,20 +1,13 @@
-//! Dates select messages by their time of posting, whatever their ids are.
+//! Tests of the reads as a whole: periods, costs and the wire.
 
-use super::accounts::Cluster;
-use super::{history, page, user};
-use crate::ids::Timestamp;
-use crate::operation::{
-    Found, Page, Period, Post, PostPart, Proof, Query, ReadSearch, ReadStars, ReadStarsOf, RichPost, Star, Term, Text,
-};
-use crate::storage::tests::channel;
+use crate::testing::prelude::*;
 use fastrand::Rng;
 
 /// The ids of all pages of a list.
 fn all_pages(cluster: &Cluster, period: Period, mut query: Query) -> Vec<u64> {
     let mut ids = Vec::new();
     loop {
-        let (found, stopped_at) = match cluster.bench.ask(Query::During(period, query.clone().into())).expect("a page")
-        {
+        let (found, stopped_at) = match cluster.ask(Query::During(period, query.clone().into())).expect("a page") {
             Found::ScanStoppedAt(found, last) => (*found, Some(last)),
             found => (found, None),
         };
@@ -69,4 +62,32 @@ fn a_period_selects_exactly_the_messages_that_were_posted_in_it() {
         }
         assert_eq!(all_pages(&cluster, period, query.clone()), expected, "{period:?} {query:?}");
     }
+}
+
+#[test]
+fn the_cost_and_the_version_of_a_read_follow_from_its_wrappers_and_its_channel() {
+    let of = |query: Query| (query.is_page(), query.is_long(), query.since());
+    let general = ReadHistory { channel: channel("general"), page: page(1) };
+    let caller = Caller { user: user("ada"), proof: Proof::Gateway };
+    let period = Period { before: Some(Timestamp(5)), after: None };
+    assert_eq!(of(ReadMessage { id: Timestamp(1) }.into()), (false, false, 8));
+    assert_eq!(of(general.clone().into()), (true, false, 8));
+    assert_eq!(of(ReadHistory { channel: numbered_channel(1).channel, page: page(1) }.into()), (true, false, 9));
+    assert_eq!(of(By { caller: caller.clone(), read: general.clone() }.into()), (true, false, 9));
+    assert_eq!(of(During { period: Period::default(), read: general.clone() }.into()), (true, false, 8));
+    assert_eq!(of(By { caller, read: During { period, read: general } }.into()), (true, true, 10));
+}
+
+#[test]
+fn a_period_does_not_lower_the_right_that_a_read_needs() {
+    let trail = Query::During(Period::default(), Query::from(ReadAudit { limit: 1, before: None }).into());
+    assert_eq!(Cluster::team(10).read_by("bob", trail), Err(Refusal::AdminNeeded));
+}
+
+#[test]
+fn the_answer_to_another_read_does_not_decode() {
+    let found = Cluster::team(10).read_by("ada", history("general", page(1))).expect("a page");
+    assert!(ReadHistory::decode(found.clone()).is_some_and(|page| page.messages.len() == 1));
+    assert_eq!((ReadMessage::decode(found.clone()), ReadChannel::decode(found.clone())), (None, None));
+    assert_eq!(ReadTokens::decode(found), None);
 }

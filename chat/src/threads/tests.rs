@@ -1,14 +1,7 @@
-//! Replies: their threads, and their visibility in the channel.
+//! Tests of threads and hidden replies.
 
-use super::accounts::Cluster;
-use super::page;
-use crate::ids::Timestamp;
-use crate::operation::{
-    Action, Found, Note, Operation, OperationError, Outcome, Page, Post, PostPart, Proof, Query, ReadHistory,
-    ReadMessage, ReadReplies, ReadWithoutHiddenReplies, Refusal, RichPost, Star, Text,
-};
-use crate::page::Messages;
-use crate::storage::tests::{channel, owner};
+use crate::testing::prelude::*;
+use crate::types::page::Messages;
 
 fn reply(to_channel: &str, to: u64, is_shown: bool) -> Action {
     let text = Text::new("yes").expect("a text");
@@ -30,12 +23,12 @@ impl Cluster {
     }
 
     fn notes(&self, id: u64) -> Vec<Note> {
-        let (_, mut notes) = self.bench.ask(Query::Message(ReadMessage { id: Timestamp(id) })).expect("there").split();
+        let (_, mut notes) = self.ask(Query::Message(ReadMessage { id: Timestamp(id) })).expect("there").split();
         notes.remove(&Timestamp(id)).unwrap_or_default()
     }
 
     fn listed(&self, query: Query) -> Vec<u64> {
-        match self.bench.ask(query).expect("found").split().0 {
+        match self.ask(query).expect("found").split().0 {
             Found::Messages { messages, has_more: false } => messages.iter().map(|message| message.id.0).collect(),
             other => panic!("{other:?}"),
         }
@@ -72,9 +65,9 @@ fn threads_a_page_says_nothing_of_the_replies_that_it_leaves_out() {
     for id in [second, third] {
         cluster.says(Star { id: Timestamp(id) }.into());
     }
-    let all = [third, first].map(|id| cluster.bench.message(id));
+    let all = [third, first].map(|id| cluster.message(id));
     assert_eq!(all[0].starred_by.len(), 1);
-    let (found, _) = cluster.bench.ask(without_replies(page(10))).expect("found").split();
+    let (found, _) = cluster.ask(without_replies(page(10))).expect("found").split();
     assert_eq!(found, Found::Messages { messages: Messages::of(channel("general"), &all), has_more: false });
 }
 
@@ -82,7 +75,7 @@ fn threads_a_page_says_nothing_of_the_replies_that_it_leaves_out() {
 fn threads_a_reply_to_nothing_or_from_another_channel_is_refused() {
     let mut cluster = Cluster::open();
     let (first, _) = (cluster.begins("general"), cluster.begins("random"));
-    let refused = |refusal: Refusal| Err(OperationError::from(refusal));
+    let refused = |refusal: Refusal| Err(refusal);
     let mut try_it = |action| cluster.try_it("bob", Proof::Claimed, action);
     assert_eq!(try_it(reply("random", first, false)), refused(Refusal::ThreadElsewhere(Timestamp(first))));
     assert_eq!(try_it(reply("general", 5, false)), refused(Refusal::MessageNotFound(Timestamp(5))));
@@ -106,10 +99,10 @@ fn threads_a_request_for_a_reply_is_another_one_than_for_a_plain_post() {
 fn threads_a_page_passes_thousands_of_replies_at_once() {
     let mut cluster = Cluster::open();
     let first = cluster.begins("general");
-    for batch in 0..11 {
-        let operation = |n| Operation::new(owner("ada", &format!("r{batch}-{n}")), reply("general", first, false));
+    for _ in 0..11 {
+        let operation = |_| Request::claimed("ada", reply("general", first, false));
         cluster.at += 1_000;
-        cluster.bench.run(cluster.at, (0..950).map(operation).collect());
+        cluster.run(cluster.at, (0..950).map(operation).collect());
     }
     let last_reply = cluster.at + 949;
     assert_eq!(cluster.notes(first)[0], Note::Replies { count: 10_450, last_at: Timestamp(last_reply) });

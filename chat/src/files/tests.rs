@@ -1,0 +1,171 @@
+//! Tests of uploads and attached files.
+
+use crate::testing::prelude::*;
+
+fn begin(bytes: u32) -> BeginFile {
+    let (name, kind) = (FileName::new("a.txt").expect("a name"), MimeType::new("text/plain").expect("a type"));
+    let info = FileInfo { name, kind, bytes, pixels: None }.into();
+    BeginFile { channel: channel("general"), info, bytes_max: 1_000 }
+}
+
+fn part(id: Timestamp, offset: u32, bytes: usize) -> AddPart {
+    AddPart { id, offset, part: Packed(vec![7; bytes]).into() }
+}
+
+fn post(text: &str, with: Vec<PostPart>) -> RichPost {
+    let text = Text::new(text).expect("a text");
+    RichPost { post: Post { channel: channel("general"), text, create_channel: true }.into(), with }
+}
+
+impl Cluster {
+    fn with_channel() -> Self {
+        let mut cluster = Self::open();
+        cluster.try_it("ada", Proof::Claimed, post("hi", Vec::new())).expect("posted");
+        cluster
+    }
+
+    fn is_there(&self, id: Timestamp) -> bool {
+        self.ask(Query::File(ReadFile { id })).is_ok()
+    }
+}
+
+fn begin_file(bytes: u32, bytes_max: u64) -> BeginFile {
+    let (name, kind) = (FileName::new("a.txt").expect("a name"), MimeType::new("text/plain").expect("a type"));
+    BeginFile { channel: channel("general"), info: FileInfo { name, kind, bytes, pixels: None }.into(), bytes_max }
+}
+
+#[test]
+fn files_come_in_order_and_repeated_parts_change_nothing() {
+    let mut cluster = Cluster::with_channel();
+    let id = cluster.done("ada", Proof::Claimed, begin(200));
+    let mut add = |by: &str, part: AddPart| cluster.try_it(by, Proof::Claimed, part);
+    assert!(matches!(add("ada", part(id, 0, 150)), Ok(Outcome::Done(_))));
+    assert!(matches!(add("ada", part(id, 0, 150)), Ok(Outcome::Done(_))), "a repeated part");
+    for wrong in [part(id, 160, 40), part(id, 150, 51), part(id, 150, 1)] {
+        assert_eq!(add("ada", wrong.clone()), refused(Refusal::PartMisplaced(id, 150)), "{wrong:?}");
+    }
+    assert_eq!(add("bob", part(id, 150, 50)), refused(Refusal::FileNotFound(id)), "another user's upload");
+    let message = post("see this", vec![PostPart::Files(vec![id])]);
+    assert_eq!(cluster.try_it("ada", Proof::Claimed, message.clone()), refused(Refusal::FileIncomplete(id)));
+    cluster.done("ada", Proof::Claimed, part(id, 150, 50));
+    assert!(cluster.try_it("ada", Proof::Claimed, message.clone()).is_ok());
+    assert_eq!(cluster.try_it("ada", Proof::Claimed, message), refused(Refusal::FileTaken(id)));
+}
+
+#[test]
+fn files_without_a_message_expire_after_a_day_and_free_their_space() {
+    let mut cluster = Cluster::with_channel();
+    let (unused, used) =
+        (cluster.done("ada", Proof::Claimed, begin(600)), cluster.done("ada", Proof::Claimed, begin(100)));
+    assert_eq!(cluster.try_it("ada", Proof::Claimed, begin(301)), refused(Refusal::FilesFull));
+    cluster.done("ada", Proof::Claimed, part(used, 0, 100));
+    cluster.try_it("ada", Proof::Claimed, post("x", vec![PostPart::Files(vec![used])])).expect("posted");
+    cluster.at += DAY_US;
+    assert_eq!(cluster.expired(cluster.at), [channel("general")], "no upload needs to fit first");
+    cluster.done("operator", Proof::Operator, Expire { channel: channel("general") });
+    assert_eq!(cluster.expired(cluster.at), []);
+    assert!(!cluster.is_there(unused) && cluster.is_there(used));
+    assert!(cluster.ask(Query::FilePart(ReadFilePart { id: unused, offset: 0 })).is_err());
+    cluster.done("ada", Proof::Claimed, begin(900));
+}
+
+#[test]
+fn a_page_ends_before_its_extras_are_too_much() {
+    let mut cluster = Cluster::with_channel();
+    let extras = format!(r#"{{"a":"{}"}}"#, "x".repeat(EXTRAS_BYTES_MAX - 8));
+    let extras = Extras::new(&extras).expect("just short enough");
+    for _ in 0..40 {
+        cluster.try_it("ada", Proof::Claimed, post("x", vec![PostPart::Extras(extras.clone())])).expect("posted");
+    }
+    let (mut seen, mut before) = (0, None);
+    loop {
+        let asked = Query::History(ReadHistory { channel: channel("general"), page: Page { before, ..page(100) } });
+        let (found, notes) = cluster.ask(asked).expect("found").split();
+        let Found::Messages { messages, has_more } = found else { panic!("a page") };
+        assert!(notes.len() <= 32, "an answer of {} extras", notes.len());
+        (seen, before) = (seen + messages.len(), messages.last());
+        if !has_more {
+            break;
+        }
+    }
+    assert_eq!(seen, 41);
+}
+
+#[test]
+fn a_cancelled_upload_takes_only_the_room_of_its_bytes_and_only_for_minutes() {
+    let mut old = Cluster::team(9);
+    old.by("eve", begin_file(1_000, 1_000)).expect("begun");
+    assert_eq!(old.by("bob", begin_file(1, 1_000)), refused(Refusal::FilesFull));
+
+    let mut cluster = Cluster::team(10);
+    let cancelled = cluster.done("eve", Proof::Gateway, begin_file(1_000, 1_000));
+    cluster.done("eve", Proof::Gateway, part(cancelled, 0, 100));
+    assert_eq!(cluster.by("bob", begin_file(901, 1_000)), refused(Refusal::FilesFull));
+    let whole = cluster.done("bob", Proof::Gateway, begin_file(900, 1_000));
+    cluster.done("bob", Proof::Gateway, part(whole, 0, 900));
+    assert_eq!(cluster.by("eve", part(cancelled, 100, 900)), refused(Refusal::FilesFull), "the limit still holds");
+    cluster.at += 31 * MINUTE_US;
+    cluster.expire_at(cluster.at);
+    assert!(
+        cluster.read_by("eve", Query::File(ReadFile { id: cancelled })).is_err()
+            && cluster.read_by("bob", Query::File(ReadFile { id: whole })).is_ok()
+    );
+    assert_eq!(cluster.by("eve", begin_file(101, 1_000)), refused(Refusal::FilesFull));
+    cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![whole])])).expect("posted");
+    assert_eq!([b'U', b'X', b'Y'].map(|letter| cluster.count(letter)), [0, 0, 0]);
+    cluster.by("eve", begin_file(100, 1_000)).expect("the room is free again");
+}
+
+#[test]
+fn a_user_with_too_many_unattached_files_loses_the_oldest_and_nobody_else_loses_any() {
+    let mut cluster = Cluster::team(10);
+    let bobs = cluster.done("bob", Proof::Gateway, begin_file(1, u64::MAX));
+    let eves: Vec<_> = (0..21).map(|_| cluster.done("eve", Proof::Gateway, begin_file(10 << 20, u64::MAX))).collect();
+    let is_there = |name, id| cluster.read_by(name, Query::File(ReadFile { id })).is_ok();
+    assert_eq!([is_there("bob", bobs), is_there("eve", eves[0]), is_there("eve", eves[1])], [true, false, true]);
+}
+
+#[test]
+fn one_operation_removes_ten_abandoned_uploads_also_beside_another_one() {
+    let mut cluster = Cluster::team(9);
+    for _ in 0..25 {
+        cluster.done("eve", Proof::Gateway, begin_file(1, 1_000));
+    }
+    cluster.at += 2 * DAY_US;
+    let both = [(); 2].map(|()| cluster.operation("operator", Proof::Operator, Expire { channel: channel("general") }));
+    cluster.run(cluster.at, both.to_vec());
+    assert_eq!(cluster.count(b'U'), 5);
+}
+
+#[test]
+fn only_its_uploader_sees_a_file_before_it_is_posted() {
+    let mut cluster = Cluster::team(10);
+    let id = cluster.done("bob", Proof::Gateway, begin_file(1, 1_000));
+    cluster.done("bob", Proof::Gateway, part(id, 0, 1));
+    let sees = |cluster: &Cluster, name| {
+        [Query::File(ReadFile { id }), Query::FilePart(ReadFilePart { id, offset: 0 })]
+            .map(|query| cluster.read_by(name, query).is_ok())
+    };
+    assert_eq!((sees(&cluster, "bob"), sees(&cluster, "ada")), ([true; 2], [false; 2]));
+    cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![id])])).expect("posted");
+    assert_eq!(sees(&cluster, "ada"), [true; 2]);
+}
+
+#[test]
+fn the_unattached_files_of_a_user_take_a_quarter_of_a_small_store_or_are_one_file() {
+    let upload = |cluster: &mut Cluster, name, bytes: u32| {
+        let id = cluster.done(name, Proof::Gateway, begin_file(bytes, 1_000));
+        cluster.done(name, Proof::Gateway, part(id, 0, bytes as usize));
+        id
+    };
+    for (version, kept) in [(9, 8), (10, 2)] {
+        let mut cluster = Cluster::team(version);
+        let eves = [(); 8].map(|()| upload(&mut cluster, "eve", 125));
+        let there = eves.into_iter().filter(|id| cluster.read_by("eve", Query::File(ReadFile { id: *id })).is_ok());
+        assert_eq!(Vec::from_iter(there), eves[8 - kept..], "version {version}");
+        if version == 10 {
+            let large = upload(&mut cluster, "bob", 750);
+            cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![large])])).expect("posted");
+        }
+    }
+}

@@ -1,0 +1,251 @@
+//! Tests of imports, repeated imports and their undo.
+
+use crate::testing::prelude::*;
+
+fn message(posted_at: u64, with: Vec<ImportedDetail>) -> ImportedMessage {
+    ImportedMessage { posted_at: Timestamp(posted_at), user: user("bob"), text: Text::new("hi").expect("a text"), with }
+}
+
+fn reply_to(first: u64) -> Vec<ImportedDetail> {
+    vec![ImportedDetail::Reply { first: Timestamp(first), is_shown: false }]
+}
+
+impl Cluster {
+    fn begun(&mut self, to: &str, source: &str) -> (ChannelName, bool) {
+        match self.try_it("operator", Proof::Operator, begin(&channel(to), source, &[])) {
+            Ok(Outcome::Channel { channel, created }) => (channel.name, created),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    /// Logs an import as the coordinator does: its timestamp is the id of its last message.
+    fn imported(&mut self, to: &str, messages: Vec<ImportedMessage>) -> Outcome {
+        let operation = self.operation("operator", Proof::Operator, Import { channel: channel(to), messages });
+        self.at += 10 + operation.action.id_count();
+        self.run(self.at, vec![operation]).remove(0)
+    }
+
+    fn general(&self) -> Vec<u64> {
+        self.ids(Query::History(ReadHistory { channel: channel("general"), page: page(10) })).0
+    }
+
+    fn notes_of(&self, id: u64) -> Vec<Note> {
+        let (_, mut notes) = self.ask(Query::Message(ReadMessage { id: Timestamp(id) })).expect("there").split();
+        notes.remove(&Timestamp(id)).unwrap_or_default()
+    }
+}
+
+fn begin(to: &ChannelName, source: &str, members: &[&str]) -> BeginImport {
+    let origin = Origin {
+        source: Label::new(source).expect("a label"),
+        created_by: user("ada"),
+        details: Default::default(),
+        members: members.iter().map(|name| user(name)).collect(),
+    };
+    BeginImport { channel: to.clone(), origin: origin.into() }
+}
+
+fn begun_import() -> Cluster {
+    let mut cluster = Cluster::open();
+    cluster.upgrade(10);
+    cluster.begun("general", "T1/C1");
+    cluster
+}
+
+fn undo(posted_at: &[u64]) -> UndoImport {
+    UndoImport {
+        channel: channel("general"),
+        posted_at: posted_at.iter().copied().map(Timestamp).collect(),
+        is_copied: false,
+    }
+}
+
+fn reply_here(cluster: &mut Cluster, to: u64) -> u64 {
+    let post = Post { channel: channel("general"), text: Text::new("here").expect("a text"), create_channel: false };
+    let with = vec![PostPart::Reply { to: Timestamp(to), is_shown: false }];
+    let outcome = cluster.try_it("ada", Proof::Claimed, RichPost { post: post.into(), with }).expect("posted");
+    outcome.message().expect("a message").id.0
+}
+
+#[test]
+fn imports_add_each_message_once_and_keep_the_threads() {
+    let mut cluster = Cluster::open();
+    assert_eq!(cluster.begun("general", "slack:T1:C1"), (channel("general"), true));
+    assert_eq!(cluster.imported("general", vec![message(5, vec![]), message(6, reply_to(5))]), Outcome::Imported(2));
+    let first = cluster.at - 1;
+    assert_eq!(cluster.general(), [first + 1, first], "the ids follow each other");
+
+    // A newer archive holds the same messages and one more.
+    assert_eq!(cluster.begun("renamed", "slack:T1:C1"), (channel("general"), false));
+    let newer = vec![message(5, vec![]), message(6, reply_to(5)), message(7, reply_to(5))];
+    assert_eq!(cluster.imported("general", newer), Outcome::Imported(1));
+    let last = cluster.at;
+    assert_eq!(cluster.general(), [last, first + 1, first]);
+    let [replies, posted] = cluster.notes_of(first).try_into().expect("two notes");
+    assert_eq!((replies, posted), (Note::PostedAt(Timestamp(5)), Note::Replies { count: 2, last_at: Timestamp(7) }));
+    let thread = Note::Thread { first: Timestamp(first), is_shown: false };
+    assert_eq!(cluster.notes_of(last), [Note::PostedAt(Timestamp(7)), thread]);
+}
+
+#[test]
+fn an_import_keeps_the_retention_of_an_empty_channel() {
+    let (mut cluster, general) = (Cluster::open(), channel("general"));
+    let change = ChannelChange::Retention(Some(1_000_000)).into();
+    let created = cluster.try_it("operator", Proof::Operator, CreateChannel { channel: general.clone() });
+    assert!(matches!(created, Ok(Outcome::Channel { created: true, .. })), "{created:?}");
+    cluster.done("operator", Proof::Operator, ChangeChannel { channel: general.clone(), change });
+    cluster.begun("general", "slack:T1:C1");
+    let found = cluster.ask(Query::Channel(ReadChannel { channel: general.clone() }));
+    let Ok(Found::WithDetails(_, details)) = found else { panic!("{found:?}") };
+    assert_eq!(details[&general].retention_us, Some(1_000_000));
+}
+
+#[test]
+fn s6_a_repeated_import_that_restores_a_channel_emits_an_event() {
+    let (mut cluster, general) = (Cluster::open(), channel("general"));
+    cluster.begun("general", "slack:T1:C1");
+    cluster.try_it("operator", Proof::Operator, RemoveChannel { channel: general.clone() }).expect("removed");
+    assert_eq!(cluster.begun("renamed", "slack:T1:C1"), (general.clone(), true));
+    assert_eq!(cluster.changes(), [Change::ChannelCreated { channel: general }]);
+}
+
+#[test]
+fn imports_take_no_channel_with_other_messages() {
+    let mut cluster = Cluster::open();
+    let post = |name: &str| posting("ada", name, "mine");
+    cluster.run(11, vec![post("general")]);
+    let taken = |name: &str| refused(Refusal::ChannelTaken(channel(name)));
+    assert_eq!(
+        cluster.try_it("operator", Proof::Operator, begin(&channel("general"), "slack:T1:C1", &[])),
+        taken("general")
+    );
+    assert_eq!(cluster.begun("random", "slack:T1:C1"), (channel("random"), true));
+    assert_eq!(
+        cluster.try_it("operator", Proof::Operator, begin(&channel("random"), "slack:T1:C2", &[])),
+        taken("random")
+    );
+
+    let not_begun = Import { channel: channel("general"), messages: vec![message(5, vec![])] };
+    let gone = refused(Refusal::ChannelNotFound(channel("general")));
+    assert_eq!(cluster.try_it("operator", Proof::Operator, not_begun), gone);
+
+    // Somebody posts to the channel in the same entry, after the primary has examined both.
+    let begun = cluster.operation("operator", Proof::Operator, begin(&channel("late"), "slack:T1:C3", &[]));
+    let at = cluster.at + 10;
+    let outcomes = cluster.run(at, vec![post("late"), begun]);
+    assert_eq!(outcomes[1], Outcome::Aborted);
+}
+
+#[test]
+fn imports_of_private_conversations_need_accounts() {
+    let mut cluster = Cluster::open();
+    let name = ChannelName::of_private(Default::default());
+    let private = |members| begin(&name, "slack:T1:G1", members);
+    assert_eq!(cluster.try_it("operator", Proof::Operator, private(&[])), refused(Refusal::ClusterOpen));
+    cluster.signed_in("ada", true, 1);
+    cluster.done("operator", Proof::Operator, CloseCluster {});
+    let missing = refused(Refusal::UserNotFound(user("bob")));
+    assert_eq!(cluster.try_it("operator", Proof::Operator, private(&["ada", "bob"])), missing);
+    assert!(cluster.try_it("operator", Proof::Operator, private(&["ada"])).is_ok());
+    let mine = Import { channel: channel("general"), messages: Vec::new() };
+    assert_eq!(cluster.try_it("ada", Proof::Claimed, mine), refused(Refusal::Unauthenticated));
+}
+
+#[test]
+fn imports_expire_by_their_original_time_and_do_not_come_back() {
+    let mut cluster = Cluster::open();
+    cluster.at += 5_000_000;
+    cluster.begun("general", "slack:T1:C1");
+    cluster.imported("general", vec![message(5, vec![])]);
+    cluster.expires();
+    assert!(cluster.general().is_empty());
+    let (again, now) = (message(5, vec![]), cluster.at);
+    assert_eq!(cluster.imported("general", vec![again, message(now, reply_to(5))]), Outcome::Imported(1));
+    let reply = cluster.at;
+    cluster.expires();
+    assert_eq!(cluster.notes_of(reply), [Note::PostedAt(Timestamp(now))], "the reply joins no removed thread");
+}
+
+#[test]
+fn an_undo_keeps_a_post_that_shares_its_block() {
+    let mut cluster = begun_import();
+    let import = |at| Import { channel: channel("general"), messages: vec![message(at, vec![])] };
+    let [before, after] = [5, 6].map(|at| cluster.operation("operator", Proof::Operator, import(at)));
+    cluster.run(100, vec![before, posting("ada", "general", "mine"), after]);
+    let [newest, mine, oldest] = cluster.general()[..] else { panic!("three messages") };
+    cluster.at = 200;
+
+    // The stars were validated before the undo, and are applied after it.
+    let operation = cluster.operation("operator", Proof::Operator, undo(&[6, 5]));
+    let stars = [newest, oldest, mine].map(|id| starring("bob", id, true));
+    let outcomes = cluster.run(300, [vec![operation], stars.to_vec()].concat());
+    assert!(matches!(outcomes[..], [Outcome::Imported(2), Outcome::Aborted, Outcome::Aborted, Outcome::Message(_)]));
+    assert_eq!((cluster.general(), cluster.message(mine).starred_by), (vec![mine], vec![user("bob")]));
+    assert!(cluster.ask(Query::Message(ReadMessage { id: Timestamp(oldest) })).is_err());
+}
+
+#[test]
+fn a_placeholder_of_an_undo_goes_with_its_last_reply() {
+    let mut cluster = begun_import();
+    cluster.imported("general", vec![message(5, vec![])]);
+    cluster.imported("general", vec![message(6, reply_to(5))]);
+    assert_eq!(cluster.try_it("operator", Proof::Operator, undo(&[5])), Ok(Outcome::Imported(1)));
+    assert_eq!(cluster.message(cluster.general()[1]).text, Text::deleted());
+    assert_eq!(cluster.try_it("operator", Proof::Operator, undo(&[6])), Ok(Outcome::Imported(1)));
+    assert!(cluster.general().is_empty());
+    assert_eq!(cluster.imported("general", vec![message(5, vec![]), message(6, reply_to(5))]), Outcome::Imported(2));
+}
+
+#[test]
+fn only_operators_ask_about_imports_and_nobody_is_imported_as_the_operator() {
+    let mut cluster = begun_import();
+    cluster.signed_in("ada", true, 1);
+    let ask = |proof| {
+        let query = Query::Imports(ReadImports { query: ImportQuery::Links { after: None }.into() });
+        cluster.ask(Query::By(Caller { user: user("ada"), proof }, query.into()))
+    };
+    assert!(matches!(ask(Proof::Operator), Ok(Found::Imports(_))));
+    assert_eq!(ask(Proof::Gateway), Err(Refusal::AdminNeeded));
+    assert_eq!(cluster.try_it("ada", Proof::Gateway, undo(&[1])), refused(Refusal::AdminNeeded));
+    let source = Label::new("T1/U1").expect("a label");
+    let people = vec![ImportedPerson { source, user: user("operator"), name: None, is_disabled: false }];
+    let outcome = cluster.try_it("operator", Proof::Operator, ImportPeople { people });
+    assert_eq!(outcome, refused(Refusal::HandleReserved(user("operator"))));
+}
+
+#[test]
+fn replies_stay_hidden_when_an_undo_removes_the_messages_between_them() {
+    let mut cluster = begun_import();
+    cluster.imported("general", vec![message(1, vec![])]);
+    let first = cluster.at;
+    for at in 2..42 {
+        reply_here(&mut cluster, first);
+        cluster.imported("general", vec![message(at, vec![])]);
+    }
+    let last = cluster.at;
+    assert_eq!(cluster.try_it("operator", Proof::Operator, undo(&Vec::from_iter(2..41))), Ok(Outcome::Imported(39)));
+    for (ascending, ids) in [(false, [last, first]), (true, [first, last])] {
+        let shown = |limit| {
+            Query::WithoutHiddenReplies(ReadWithoutHiddenReplies {
+                channel: channel("general"),
+                page: Page { ascending, ..page(limit) },
+            })
+        };
+        assert_eq!(cluster.ids(shown(1)), (ids[..1].to_vec(), true));
+        assert_eq!(cluster.ids(shown(2)), (ids.to_vec(), false));
+    }
+}
+
+#[test]
+fn an_import_with_a_detail_of_version_10_needs_that_version() {
+    let since = |with| Action::from(Import { channel: channel("general"), messages: vec![message(6, with)] }).since();
+    assert_eq!(since(reply_to(5)), 9);
+    for detail in [
+        ImportedDetail::ChangedHere(Timestamp(7)),
+        ImportedDetail::Gone,
+        ImportedDetail::Files(Vec::new()),
+        ImportedDetail::RemainingFiles(Vec::new()),
+    ] {
+        assert_eq!(since(vec![detail]), 10);
+    }
+}
