@@ -1,6 +1,7 @@
 //! Guards of the client port: sockets, sign-in, sessions, origins and proxies.
 
 mod browsers;
+mod json;
 mod nginx;
 mod sign_in;
 mod sockets;

@@ -46,6 +46,11 @@ impl<'a> Request<'a> {
         Self { method, path, headers: Vec::new(), body: String::new() }
     }
 
+    /// Replaces the body, and keeps its type.
+    pub fn spelt(self, body: String) -> Self {
+        Self { body, ..self }
+    }
+
     /// With a body of JSON, unless it is null.
     pub fn with_body(method: &'a str, path: &'a str, body: &Value) -> Self {
         let body = if body.is_null() { String::new() } else { body.to_string() };

@@ -129,7 +129,7 @@ fn parameters(spec: &Spec, call: &Erased) -> Vec<Parameter> {
             .schema(Some(parameter.schema.clone()))
             .build()
     });
-    let key = (!spec.is_read() && spec.rights != Rights::Everybody).then(|| {
+    let key = spec.takes_key().then(|| {
         ParameterBuilder::new()
             .name(KEY_HEADER)
             .parameter_in(ParameterIn::Header)

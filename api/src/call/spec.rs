@@ -99,6 +99,11 @@ impl Spec {
         self.method == Method::GET
     }
 
+    /// Whether the call reads an idempotency key.
+    pub fn takes_key(&self) -> bool {
+        !self.is_read() && self.rights != Rights::Everybody
+    }
+
     pub fn opens_socket(&self) -> bool {
         self.statuses == [StatusCode::SWITCHING_PROTOCOLS]
     }

@@ -2,6 +2,7 @@
 
 use super::plain_json::{self, PlainStr};
 use super::{Id, Instant};
+use crate::parse::json_guard::has_reserved_key;
 use lockstep_protocol::operation::{File, FileInfo, Message, Note, Reaction, UserName};
 use lockstep_protocol::page::MessageRef;
 use serde::Serialize;
@@ -127,6 +128,8 @@ impl<'a> MessageJson<'a> {
                     (json.reply_count, json.last_reply_at) = (Some(*count), Some(Instant(*last_at)));
                 }
                 Note::Files(files) => json.files = files.iter().map(FileJson::from).collect(),
+                // Release 0.2.0 stored such extras. They would crash a client that is written in Rust.
+                Note::Extras(extras) if has_reserved_key(extras.as_str()) => {}
                 Note::Extras(extras) => json.extras = serde_json::from_str(extras.as_str()).ok(),
                 Note::HasReactions | Note::HasExtras => {} // Only the store sees them.
             }

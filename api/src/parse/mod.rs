@@ -3,7 +3,7 @@
 pub mod file_type;
 pub mod images;
 pub mod instants;
-pub mod json_size;
+pub mod json_guard;
 pub mod media_type;
 pub mod names;
 pub mod plain_bytes;

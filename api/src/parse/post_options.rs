@@ -3,7 +3,7 @@
 //! Not here: how bodies are read (`posted.rs`).
 
 use crate::error::ApiError;
-use crate::parse::instants;
+use crate::parse::{instants, json_guard};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Extras, FILES_MAX, Invalid, PostPart};
 use serde_json::Value;
@@ -99,7 +99,8 @@ impl PostOptions {
 pub fn extras(text: &str) -> Result<Extras, ApiError> {
     // Parsers reject JSON that is nested too deeply, and an answer or an event adds more levels.
     let is_readable = || {
-        serde_json::from_str::<Value>(&format!("[[[[[[[[{text}]]]]]]]]")).is_ok()
+        !json_guard::has_reserved_key(text)
+            && serde_json::from_str::<Value>(&format!("[[[[[[[[{text}]]]]]]]]")).is_ok()
             && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok()
     };
     let extras = Extras::new(&on_one_line(text.trim())).ok().filter(|_| is_readable());

@@ -7,7 +7,7 @@
 //! Not here: the encoding of the body (`plain_bytes.rs`), and cross-site requests (`origins.rs`).
 
 use crate::error::ApiError;
-use crate::parse::json_size;
+use crate::parse::json_guard;
 use crate::parse::media_type::MediaType;
 use crate::parse::plain_bytes::{characters, unpacked};
 use crate::parse::post_options::{EXTRAS, PostOptions};
@@ -78,9 +78,7 @@ fn missing() -> Invalid {
 }
 
 fn object(json: &str) -> Result<Posted, ApiError> {
-    if !json_size::fits(json) {
-        return Err(ApiError::Malformed(json_size::TOO_MANY_VALUES.to_owned()));
-    }
+    json_guard::check(json).map_err(|reason| ApiError::Malformed(reason.to_owned()))?;
     let Object { text, options, ignored } = serde_json::from_str(json).map_err(|error| not_an_object(&error))?;
     match text {
         Some(Value::String(text)) => Ok(Posted { text: Text::new(&text)?, options, ignored }),

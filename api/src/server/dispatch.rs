@@ -137,8 +137,7 @@ async fn run(
     let query = request.query_string();
     let unused = ignored::unused_parameters(spec, call, query, announced_bytes(request) > 0)?;
     let (caller, caller_error) = identify(&site.api, request, spec).await?;
-    let has_key = !spec.is_read() && spec.rights != Rights::Everybody;
-    let key = if has_key { single(request.headers(), KEY_HEADER)? } else { None };
+    let key = if spec.takes_key() { single(request.headers(), KEY_HEADER)? } else { None };
     let mut context = Context::new(site, &caller, key, site.api.proxies.client(request));
     (context.caller_error, context.ignored) = (caller_error, unused.into());
     let output = (call.run)(&context, Sent { variables, query }, Source::Http(request, payload)).await;

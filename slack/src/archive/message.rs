@@ -6,6 +6,7 @@ use super::walk::Walk;
 use super::{OURS, UPLOADS, strings, text};
 use crate::methods::content::Content;
 use crate::methods::parameters::Parameters;
+use lockstep_api::parse::json_guard::has_reserved_key;
 use lockstep_api::parse::post_options;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
@@ -83,6 +84,9 @@ fn is_deleted(file: &Value) -> bool {
 
 /// Parses a record. The result is null if that fails.
 pub(super) fn parse(record: &RawValue) -> Value {
+    if has_reserved_key(record.get()) {
+        return Value::Null;
+    }
     serde_json::from_str(record.get()).or_else(|_| serde_json::from_str(&mended(record.get()))).unwrap_or_default()
 }
 

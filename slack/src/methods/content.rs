@@ -6,7 +6,7 @@
 use super::parameters::Parameters;
 use super::plain::{shown, with_strings};
 use super::refused::SlackError;
-use lockstep_api::parse::json_size;
+use lockstep_api::parse::json_guard;
 use lockstep_api::parse::post_options;
 use lockstep_protocol::operation::{Extras, TEXT_CHARS_MAX, Text, mentioned};
 use serde_json::{Map, Value, json};
@@ -152,7 +152,8 @@ const CONTENT: [&str; 3] = ["text", "blocks", "attachments"];
 /// The extras of a message, for Slack's clients and for the export. Their text, blocks and attachments are dropped
 /// unless they give the stored text. A post through `/v1` can hold any extras, and an edit can make them stale.
 pub fn current(extras: &Extras, text: &str) -> Map<String, Value> {
-    if json_size::tree_bytes(extras.as_str()) > EXTRAS_TREE_BYTES_MAX {
+    if json_guard::tree_bytes(extras.as_str()) > EXTRAS_TREE_BYTES_MAX || json_guard::has_reserved_key(extras.as_str())
+    {
         return Map::new();
     }
     let mut extras: Map<String, Value> = serde_json::from_str(extras.as_str()).unwrap_or_default();
@@ -183,6 +184,12 @@ fn packed(extras: &Map<String, Value>) -> Result<Option<Extras>, SlackError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn stored_extras_with_a_reserved_key_are_not_parsed() {
+        let extras = Extras::new(r#"{"a":{"$serde_json::private::RawValue":"1"}}"#).expect("extras");
+        assert_eq!(current(&extras, "hi"), Map::new());
+    }
 
     fn parameters(json: &Value) -> Parameters {
         Parameters::of_json(&json.to_string()).expect("an object")

@@ -5,7 +5,7 @@
 use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::SlackRequest;
-use lockstep_api::parse::json_size;
+use lockstep_api::parse::json_guard;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     MessagePage, Note, NotedMessage, Page, ReadMessage, ReadReplies, ReadWithoutHiddenReplies, TypedRead,
@@ -38,7 +38,7 @@ pub fn paged(mut json: Value, next: Option<String>) -> Value {
 const PAGE_BYTES_MAX: usize = 16 << 20;
 
 fn rendered_bytes(note: &Note) -> usize {
-    note.bytes() + if let Note::Extras(extras) = note { json_size::tree_bytes(extras.as_str()) } else { 0 }
+    note.bytes() + if let Note::Extras(extras) = note { json_guard::tree_bytes(extras.as_str()) } else { 0 }
 }
 
 impl SlackRequest<'_> {

@@ -7,7 +7,7 @@ use actix_web::{HttpRequest, web};
 use bytes::Bytes;
 use futures_util::stream::once;
 use lockstep_api::http::body;
-use lockstep_api::parse::json_size;
+use lockstep_api::parse::json_guard;
 use lockstep_api::parse::media_type::MediaType;
 use lockstep_api::parse::plain_bytes::{characters, unpacked};
 use lockstep_api::state::ClientApi;
@@ -24,22 +24,18 @@ const FIELDS_MAX: usize = 1_000;
 
 /// Parses JSON whose strings may hold raw line breaks and other control characters. Shell scripts send such JSON.
 fn parse<T: DeserializeOwned>(json: &str) -> serde_json::Result<T> {
-    if !json_size::fits(json) {
-        return Err(serde::de::Error::custom(json_size::TOO_MANY_VALUES));
-    }
+    json_guard::check(json).map_err(serde::de::Error::custom)?;
     serde_json::from_str(json).or_else(|_| serde_json::from_str(&with_controls_escaped(json)))
 }
 
 fn with_controls_escaped(json: &str) -> String {
-    let (mut escaped, mut is_in_string, mut follows_backslash) = (String::with_capacity(json.len()), false, false);
-    for character in json.chars() {
-        if is_in_string && !follows_backslash && character < ' ' {
+    let mut escaped = String::with_capacity(json.len());
+    for (_, character, is_in_string) in json_guard::characters(json) {
+        if is_in_string && character < ' ' {
             let _ = write!(escaped, "\\u{:04x}", u32::from(character)); // A `String` takes every write.
         } else {
             escaped.push(character);
         }
-        is_in_string ^= character == '"' && !follows_backslash;
-        follows_backslash = character == '\\' && !follows_backslash;
     }
     escaped
 }

@@ -15,9 +15,11 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_api::error::ApiError;
 use lockstep_api::events::{StreamItem, Subscription};
 use lockstep_api::guards::rates::Sender;
+use lockstep_api::http::caller::sender;
 use lockstep_api::http::queue::{self, Closed};
 use lockstep_api::http::websocket::{self, Incoming, Reader, Writer};
 use lockstep_api::parse::instants::now;
+use lockstep_api::parse::json_guard;
 use lockstep_api::service::Caller;
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::operation::{
@@ -79,11 +81,7 @@ pub async fn open(
     let (me, caller, kind) = caller_of(api, ticket)?;
     let events = api.events.follow(caller.clone(), None, BTreeSet::new()).await?;
     let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max)?;
-    let sender = if let Proof::Token(hash) = caller.proof {
-        Sender::Token(hash)
-    } else {
-        lockstep_api::http::caller::sender(api, request)
-    };
+    let sender = if let Proof::Token(hash) = caller.proof { Sender::Token(hash) } else { sender(api, request) };
     let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
     actix_rt::spawn(post_all(api.clone(), (caller, me.clone(), sender), queue, writer.clone()));
     let envelopes = (kind == Kind::App).then(Envelopes::default);
@@ -117,8 +115,10 @@ async fn post_all(
 ) {
     while let Some(text) = queue.recv().await {
         let Ok(Numbered { id }) = serde_json::from_str(&text) else { continue };
-        let id: Value =
-            id.filter(|id| id.get().len() <= ID_BYTES_MAX).and_then(|id| id.get().parse().ok()).unwrap_or_default();
+        let id: Value = id
+            .filter(|id| id.get().len() <= ID_BYTES_MAX)
+            .and_then(|id| json_guard::tree(id.get()))
+            .unwrap_or_default();
         let posted = post(&api, (&caller, &me, &sender), &text).await;
         let answer = match posted {
             Ok(json) => {
@@ -189,7 +189,7 @@ impl Socket {
             self.posts.send(text, bytes).await?;
         } else if kind == Some("ping")
             && bytes <= PING_BYTES_MAX
-            && let Ok(mut sent @ Value::Object(_)) = serde_json::from_str(&text)
+            && let Some(mut sent @ Value::Object(_)) = json_guard::tree(&text)
         {
             sent["type"] = json!("pong");
             sent["reply_to"] = sent["id"].take();

@@ -177,3 +177,58 @@ fn events_answer_head_and_http_1_0() {
     assert_eq!(both.iter().filter(|line| *line == "HTTP/1.1 200 OK").count(), 2, "{both:?}");
     assert!(both.contains(&"content-type: text/event-stream".to_owned()), "{both:?}");
 }
+
+/// A repeated post is answered with the message's present text.
+#[test]
+fn repeated_posts_that_a_client_does_not_read_stay_within_the_room_for_answers() {
+    const REPEATS: usize = 400;
+    let mut cluster = Cluster::ready(SMALL);
+    cluster.gateways[0].set_variable("LOCKSTEP__CHANNELS__EDIT", "true");
+    restart_with(&mut cluster, 0, &[]);
+    let (path, body) = ("/v1/channels/general/messages", json!({ "text": "a" }));
+    let posted = send(&cluster, ("POST", path), &body, &[("Idempotency-Key", "k")]);
+    let message = format!("/v1/messages/{}", posted.json["message"]["id"].as_str().expect("an id"));
+    // Each of these characters takes six bytes in JSON.
+    assert_eq!(send(&cluster, ("PATCH", &message), &json!({ "text": "\u{1}".repeat(40_000) }), &[]).status, 200);
+    let mut wire = Wire::open(cluster.client_ports[0], QUIET, &[]);
+    (0..REPEATS).for_each(|n| wire.say(&json!({ "n": n, "method": "POST", "path": path, "key": "k", "body": body })));
+    let answered = || {
+        let metrics = get(&cluster, "/metrics", &[]).text().expect("text");
+        let count = metrics
+            .lines()
+            .find_map(|line| line.strip_prefix(r#"lockstep_request_seconds_count{call="post",class="2xx"} "#));
+        count.and_then(|count| count.parse::<usize>().ok()).expect("a count")
+    };
+    eventually("the first answers", || (answered() > 32).then_some(()));
+    // A later write passes the cluster after all repeated ones.
+    assert_eq!(send(&cluster, ("PUT", "/v1/channels/later"), &Value::Null, &[]).status, 201);
+    assert!(answered() < REPEATS / 2, "{} answers wait for the client", answered());
+    for _ in 0..REPEATS {
+        assert_eq!(wire.hear("answer")["body"]["message"]["text"].as_str().map(str::len), Some(40_000));
+    }
+}
+
+#[test]
+fn calls_about_accounts_work_on_a_socket_and_have_receipts() {
+    let (cluster, tokens) = closed(SMALL);
+    let mut wire = Wire::open(cluster.client_ports[0], QUIET, &[("Authorization", &tokens["admin"])]);
+    let mut ask = |method: &str, path: &str, body: Value| {
+        wire.say(&json!({ "n": 1, "method": method, "path": path, "body": body }));
+        wire.hear("answer")
+    };
+    let changed = ask("PATCH", "/v1/me", json!({ "display_name": "Ada L." }));
+    assert_eq!((&changed["status"], &changed["copies"]), (&json!(200), &json!(1)), "{changed}");
+    assert_eq!(ask("GET", "/v1/session", Value::Null)["body"]["display_name"], "Ada L.");
+    let opened = ask("POST", "/v1/conversations", json!({ "title": "plans" }));
+    let members = format!("/v1/channels/{}/members", opened["body"]["channel"]["name"].as_str().expect("a name"));
+    for path in ["/v1/me", "/v1/users", "/v1/audit", &members] {
+        let (on_socket, over_http) =
+            (ask("GET", path, Value::Null), get(&cluster, path, &[("Authorization", &tokens["admin"])]));
+        assert!(on_socket["status"] == 200 && on_socket["index"].as_u64() >= opened["index"].as_u64(), "{on_socket}");
+        assert!(
+            over_http.header("lockstep-index").is_some() && over_http.header("lockstep-copies").is_none(),
+            "{path}"
+        );
+    }
+    assert_eq!(ask("DELETE", "/v1/session", Value::Null)["body"]["detail"], "this call works over HTTP only");
+}

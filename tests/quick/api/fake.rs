@@ -2,7 +2,8 @@
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use lockstep::gateway::site;
+use lockstep::gateway::{site, with_metrics};
+use lockstep::metrics::sources::Sources;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_api::server::listener::{ClientServer, serve};
@@ -133,7 +134,13 @@ impl Server {
         all.extend(variables.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
         let settings = Settings::from_layers(None, Role::Gateway, all).expect("settings");
         let fake = Arc::new(Fake::default());
-        let port = serve(listener, site(fake.clone(), &settings), None, || {}).expect("serves");
+        let port = serve(
+            listener,
+            with_metrics(site(fake.clone(), &settings), Arc::default(), Sources::default()).0,
+            None,
+            || {},
+        )
+        .expect("serves");
         Self { fake, address, port }
     }
 
