@@ -1,9 +1,10 @@
-//! Clients and senders that were written for Slack and Mattermost. Nothing is changed in them but their address.
+//! Programs of others: clients and senders that were written for Slack and Mattermost, and tools for OpenAPI. Nothing is
+//! changed in them but their address.
 //!
-//! They need Python's packages `slack_sdk`, `slack_bolt`, `aiohttp` and `apprise`, and Debian's `prometheus-alertmanager`. The variable
+//! They need the Python packages of `tests/clients/requirements.txt`, and Debian's `prometheus-alertmanager`. The variable
 //! `LOCKSTEP_TEST_PYTHON` names the interpreter that has the packages.
 
-use super::accounts::operator;
+use super::accounts::{closed, operator};
 use super::gate::{eventually, free_address};
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::{Client, Request};
@@ -69,6 +70,20 @@ fn clients_apprise_posts_through_a_webhook_of_mattermosts_form() {
     let send = "import apprise, sys; a = apprise.Apprise(); assert a.add(sys.argv[1]); assert a.notify('disk full'); print('done')";
     python(&["-c", send, &address]);
     assert_eq!(texts(&cluster).last().map(String::as_str), Some("disk full"));
+}
+
+#[test]
+#[ignore = "needs Python's schemathesis"]
+fn clients_schemathesis_finds_no_failure_and_no_answer_outside_the_document() {
+    let (cluster, tokens) = closed(DEMO);
+    python(&[&script("openapi_fuzz.py"), &url(&cluster, 0), &tokens["admin"]]);
+}
+
+#[test]
+#[ignore = "needs Python's openapi-python-client"]
+fn clients_a_generated_client_posts_reads_reacts_and_searches() {
+    let (cluster, tokens) = closed(Plan { nodes: 1, witnesses: 0, ..DEMO });
+    python(&[&script("openapi_client.py"), &url(&cluster, 0), &tokens["member"]]);
 }
 
 /// Killed on drop.
