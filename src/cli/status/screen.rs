@@ -49,6 +49,9 @@ fn list(value: &Value, name: &str) -> Vec<Value> {
 /// The cluster as a whole.
 fn head(cluster: &Value, health: Health) -> Vec<String> {
     let view = &cluster["view"];
+    if view.is_null() && cluster["cluster_id"].is_null() {
+        return head_without_cluster(cluster);
+    }
     let names = |name: &str| {
         let names: Vec<_> = list(view, name).iter().map(|one| safe(&one.to_string().replace('"', ""))).collect();
         or_none(&names.join(", "))
@@ -69,6 +72,25 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     lines.extend(optional_tls(cluster));
     lines.push(String::new());
     lines
+}
+
+/// Before the first start, a node reports the oldest cluster version. So this head has no line about versions.
+fn head_without_cluster(cluster: &Value) -> Vec<String> {
+    let (state, next) = if list(cluster, "nodes").iter().any(has_answered) {
+        let next = "a new cluster starts when all data nodes in `cluster.seeds` run, and reach each other. If the \
+                    cluster has run before, start the nodes that have its data";
+        ("it has not started yet", next)
+    } else {
+        ("no data node answers", "start the data nodes, or check their addresses in the settings")
+    };
+    let mut lines = vec![format!("Cluster: NOT SERVING: {state}"), String::new(), format!("Next: {next}.")];
+    lines.extend(certificates(cluster, Timestamp::now()));
+    lines.push(String::new());
+    lines
+}
+
+fn has_answered(node: &Value) -> bool {
+    node["applied"].is_u64()
 }
 
 /// The cluster version, and the newest version that each node and witness knows. An older gateway reports neither.
@@ -134,7 +156,7 @@ fn certificates(cluster: &Value, now: Timestamp) -> Vec<String> {
     list(cluster, "certificates").iter().filter_map(warning).collect()
 }
 
-/// The table row of a data node, a witness or a missing gateway.
+/// The table row of a data node, a witness or a gateway.
 struct Member {
     cells: [String; 7],
     detail: String,
@@ -157,8 +179,13 @@ fn members(cluster: &Value) -> Vec<Member> {
     let node = |node: &Value| {
         let [id, address, state] = cells(node, ["id", "address", "state"]);
         let [log_end, applied, lag] = cells(node, ["log_end", "applied", "lag"]);
-        let cells = [id, address, state, log_end, applied, lag, disk(&node["disk"])];
-        Member { cells, detail: field(node, "detail") }
+        // The API calls every node outside the view `offline`, also before there is a view.
+        let (state, detail) = match field(node, "detail") {
+            detail if !cluster["view"].is_null() || !has_answered(node) => (state, detail),
+            detail if detail.is_empty() => ("waiting".to_owned(), detail),
+            detail => ("waiting".to_owned(), format!("waits for {detail}")),
+        };
+        Member { cells: [id, address, state, log_end, applied, lag, disk(&node["disk"])], detail }
     };
     let witness = |witness: &Value| {
         let [name, address, state] = cells(witness, ["name", "address", "state"]);
@@ -167,8 +194,18 @@ fn members(cluster: &Value) -> Vec<Member> {
     };
     let (nodes, witnesses) = (list(cluster, "nodes"), list(cluster, "witnesses"));
     let mut missing = list(cluster, "missing_gateways");
+    let mut others = list(cluster, "gateways");
+    others.retain(|gateway| witnesses.iter().chain(&missing).all(|one| one["name"] != gateway["name"]));
+    others.dedup_by(|one, other| one["name"] == other["name"]);
     missing.retain(|gateway| !witnesses.iter().any(|one| one["name"] == gateway["name"] && one["state"] == "offline"));
-    nodes.iter().map(node).chain(witnesses.iter().map(witness)).chain(missing.iter().map(missing_gateway)).collect()
+    let gateways = others.iter().map(gateway_without_vote).chain(missing.iter().map(missing_gateway));
+    nodes.iter().map(node).chain(witnesses.iter().map(witness)).chain(gateways).collect()
+}
+
+/// The gateway has no witness, or the view has no room for it.
+fn gateway_without_vote(gateway: &Value) -> Member {
+    let (name, url, none) = (field(gateway, "name"), or_none(&field(gateway, "url")), String::new);
+    Member { cells: [name, url, "running".to_owned(), none(), none(), none(), none()], detail: "no vote".to_owned() }
 }
 
 fn missing_gateway(gateway: &Value) -> Member {

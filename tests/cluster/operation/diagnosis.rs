@@ -23,6 +23,24 @@ fn a_closed_cluster_that_lost_two_machines_names_the_missing_voters() {
 }
 
 #[test]
+fn status_says_that_a_cluster_has_not_started_yet() {
+    let mut site = Site::new(&[1, 2], &[1]);
+    site.operate(&["status"]).is(2, &["NOT SERVING: no data node answers"]);
+    site.start(&["node-1"]);
+    let status =
+        site.wait_for(STATUS, 2, &["NOT SERVING: it has not started yet", "all data nodes in `cluster.seeds`"]);
+    let state = |machine| {
+        let row =
+            status.lines().find(|line| line.split_whitespace().nth(1) == Some(&format!("{}:7101", site.host(machine))));
+        row.and_then(|row| row.split_whitespace().nth(2))
+    };
+    assert_eq!([state(1), state(2)], [Some("waiting"), Some("offline")], "{status}");
+    assert!(!status.contains("upgrade") && !status.contains("View -"), "{status}");
+    site.start(&["node-2"]);
+    site.wait_for(STATUS, 0, &["healthy"]);
+}
+
+#[test]
 fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     // The view has room for one witness. The other gateways are known only by their probes.
     let mut site = Site::new(&[1, 2], &[1, 2, 3]);
@@ -35,6 +53,10 @@ fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     site.wait_for(&["channels", "--gateway", &gateway(&site, 3)], 0, &[]);
     site.start(&["gateway-2"]);
     site.wait_for(&["channels", "--gateway", &gateway(&site, 2)], 0, &[]);
+    let status = site.operate(&["status"]).text;
+    for name in ["gateway-1 ", "gateway-2 ", "gateway-3 "] {
+        assert_eq!(status.lines().filter(|line| line.starts_with(name)).count(), 1, "{name}has one row: {status}");
+    }
     site.kill(&["gateway-2"]);
     let status = site.wait_for(&["status", "--gateway", &gateway(&site, 1)], 1, &["degraded", "silent for"]);
     assert!(status.lines().any(|line| line.starts_with("gateway-2 ") && line.contains("offline")), "{status}");
@@ -50,6 +72,18 @@ fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     site.wait_for(STATUS, 1, &["gateway-1 ", "not heard"]);
     site.operate(&["remove", "gateway-1"]).is(0, &["removed for good"]);
     site.wait_for(STATUS, 0, &["healthy"]);
+}
+
+#[test]
+fn status_does_not_show_a_removed_gateway_as_running() {
+    let mut site = Site::new(&[1, 2], &[1]);
+    site.start(&["node-1", "node-2", "gateway-1"]);
+    site.wait_for(STATUS, 0, &["witnesses gateway-1"]);
+    site.kill(&["gateway-1"]);
+    site.wait_for(STATUS, 1, &["witnesses -", "silent for"]);
+    site.operate(&["remove", "gateway-1"]).is(0, &["removed for good"]);
+    let status = site.wait_for(STATUS, 0, &["healthy"]);
+    assert!(!status.lines().any(|line| line.starts_with("gateway-1 ")), "{status}");
 }
 
 #[test]
@@ -81,4 +115,17 @@ fn a_command_names_the_address_and_the_reason_if_no_data_node_answers() {
     site.start(&["node-1"]);
     let stranger = ["upgrade", "--patience", "0", "--config", "other/node-1/lockstep.toml"];
     site.wait_for(&stranger, 1, &[&address, "not signed by an authority in `cluster.tls_authority`"]);
+}
+
+#[test]
+fn a_command_finds_exactly_the_named_account_or_else_one_in_another_case() {
+    let mut site = Site::new(&[1], &[1]);
+    site.start(&["node-1", "gateway-1"]);
+    for handle in ["Bob", "bob", "bo", "bob2", "eve"] {
+        site.operate(&["user", "add", handle, "--earlier"]).is(0, &[]);
+    }
+    for (typed, found) in [("bob", "bob"), ("Bob", "Bob"), ("@bo", "bo"), ("EVE", "eve")] {
+        assert!(site.operate(&["user", "disable", typed]).is(0, &[]).starts_with(&format!("{found} is signed out")));
+    }
+    site.operate(&["user", "disable", "bob1"]).is(1, &["there is no user bob1"]);
 }

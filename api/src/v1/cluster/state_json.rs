@@ -7,7 +7,7 @@ use lockstep_actors::gateway::{
     CertificateSeen, ClusterReport, DiskReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport,
 };
 use lockstep_protocol::change::Change;
-use lockstep_protocol::ids::{Timestamp, Voter};
+use lockstep_protocol::ids::{Timestamp, Voter, WitnessName};
 use lockstep_protocol::member::{Member, Members};
 use lockstep_protocol::outlook::{FaultTolerance, MachineTolerance};
 use lockstep_protocol::status::{NodeStatus, Role};
@@ -52,6 +52,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
         let nodes = there().filter(|node| !is_witness(node)).map(|node| NodeJson::new(node, view, primary));
         let mut nodes: Vec<_> = nodes.collect();
         members.add_missing(&mut nodes);
+        let gateways = reports().flat_map(|report| &report.gateways);
         Self {
             cluster_id: cluster_id.map(|id| id.to_string()),
             version: reports()
@@ -61,7 +62,10 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
             view: view.map(ViewJson::from),
             nodes,
             witnesses: there().filter(is_witness).map(|node| WitnessJson::new(node, view)).collect(),
-            gateways: reports().flat_map(|report| &report.gateways).map(GatewayJson::from).collect(),
+            gateways: gateways
+                .filter(|gateway| !members.is_gone(&gateway.name, report))
+                .map(GatewayJson::from)
+                .collect(),
             missing_gateways: report.missing_gateways().into_iter().map(MissingGatewayJson::from).collect(),
             certificates: certificates(report),
             tls_optional: tls_optional(report),
@@ -142,6 +146,13 @@ impl<'a> KnownMembers<'a> {
                 .filter(|member| member.peer.address == node.address)
                 .all(|member| member.removed || view.seat(&member.peer.voter).is_some()),
         }
+    }
+
+    /// Whether a gateway was removed, and has stopped. The data nodes remember its calls for an hour.
+    fn is_gone(&self, gateway: &str, report: &ClusterReport) -> bool {
+        let mut contacts = report.reports().flat_map(|report| &report.upkeep).flat_map(|upkeep| &upkeep.gateways);
+        self.0.is_some_and(|members| members.has_left(&Voter::Witness(WitnessName::new(gateway))))
+            && contacts.all(|contact| contact.name != gateway || contact.is_overdue)
     }
 
     /// Adds data nodes that the gateway never heard of, and the ids of nodes that do not answer.
