@@ -3,7 +3,8 @@
 //! An older encoding cannot be recognized safely. The error names the line.
 
 use super::SettingsError;
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use encoding_rs::{Encoding, UTF_8};
+use lockstep_api::parse::plain_bytes::utf_16;
 use std::path::Path;
 
 pub(super) struct Text {
@@ -18,7 +19,7 @@ pub(super) fn read(path: &Path, purpose: &str) -> Result<Text, SettingsError> {
     let failed = |reason: String| SettingsError::File { path: path.display().to_string(), reason };
     let bytes = std::fs::read(path)
         .map_err(|error| failed(format!("cannot be read: {error}. Check the path and the rights of {purpose}")))?;
-    let (encoding, mark) = Encoding::for_bom(&bytes).unwrap_or_else(|| (unmarked(&bytes), 0));
+    let (encoding, mark) = Encoding::for_bom(&bytes).unwrap_or_else(|| (utf_16(&bytes).unwrap_or(UTF_8), 0));
     let (text, is_broken) = encoding.decode_without_bom_handling(&bytes[mark..]);
     if text.contains('\0') {
         return Err(failed("this is not a text file. Save it as plain text in UTF-8".to_owned()));
@@ -33,14 +34,4 @@ fn not_in(encoding: &'static Encoding, text: &str) -> String {
     let (line, name) = (1 + before.matches('\n').count(), encoding.name());
     let guess = if encoding == UTF_8 { " It seems to be in an older encoding, such as Windows-1252." } else { "" };
     format!("line {line} is not in {name}.{guess} Save the file as UTF-8")
-}
-
-/// The encoding of a file without a byte order mark. The first character is ASCII, which has a zero byte only in
-/// UTF-16.
-fn unmarked(bytes: &[u8]) -> &'static Encoding {
-    match bytes {
-        [0, low, ..] if *low != 0 => UTF_16BE,
-        [low, 0, ..] if *low != 0 => UTF_16LE,
-        _ => UTF_8,
-    }
 }

@@ -46,7 +46,7 @@ pub fn characters<'a>(body: &'a [u8], charset: Option<&str>) -> Result<Cow<'a, s
 
 /// Detects UTF-16 without a byte order mark. This works if exactly one byte of the first character is 0, as in ASCII
 /// characters.
-fn utf_16(body: &[u8]) -> Option<&'static Encoding> {
+pub fn utf_16(body: &[u8]) -> Option<&'static Encoding> {
     match body {
         [0, 1..=255, ..] => Some(UTF_16BE),
         [1..=255, 0, ..] => Some(UTF_16LE),
