@@ -11,17 +11,18 @@ use clap::{Args, Subcommand, ValueEnum};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_api::guards::secrets;
 use lockstep_api::parse::instants::DAY_US;
-use lockstep_api::parse::names::fresh_key;
+use lockstep_api::parse::names::page_of_account;
+use lockstep_api::service::operator as as_operator;
 use lockstep_api::v1::audit::AuditList;
 use lockstep_api::v1::tokens::TokenList;
 use lockstep_api::v1::users::UserList;
 use lockstep_console::output::complain;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, AccountPage, Act, Action, AddMemberAsOperator, AddUser, Answer, Caller, ChangeChannel, ChangeUser,
-    ChannelChange, CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label, Operation,
-    OperationError, Outcome, PAGE_MAX, Profile, Proof, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens,
-    RecordAct, Refusal, RevokeToken, Scope, ScopedKey, TokenHash, TokenKind, TypedRead, UserChange, UserName,
+    Account, AccountPage, Act, Action, AddMemberAsOperator, AddUser, Answer, ChangeChannel, ChangeUser, ChannelChange,
+    CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label, OperationError, Outcome,
+    PAGE_MAX, Profile, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens, RecordAct, Refusal, RevokeToken, Scope,
+    TokenHash, TokenKind, TypedRead, UserChange, UserName,
 };
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -299,11 +300,13 @@ async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, Fai
 
 /// The account that an operator means. `Bob` means `bob`, unless both exist.
 pub(super) async fn account(operator: &Operator, handle: &str) -> Result<Account, Failure> {
-    let (typed, all) = (named(handle)?, all_accounts(operator).await?);
-    let alike = || all.iter().find(|one| one.user.as_str().eq_ignore_ascii_case(typed.as_str()));
-    let found = all.iter().find(|one| one.user == typed).or_else(alike);
-    found
-        .cloned()
+    let typed = named(handle)?;
+    if let Some(account) = find_account(operator, &typed).await? {
+        return Ok(account);
+    }
+    // The store has no index that ignores case.
+    let mut all = all_profiles(operator).await?.into_iter().map(|profile| profile.account);
+    all.find(|one| one.user.as_str().eq_ignore_ascii_case(typed.as_str()))
         .ok_or_else(|| Failure::new(format!("there is no user {typed}; `lockstep user list` shows the handles")))
 }
 
@@ -319,9 +322,7 @@ pub(super) async fn active(operator: &Operator, handle: &str) -> Result<UserName
 
 /// Adds an act of a command to the audit trail. The command goes on without the entry: a backup must not depend on it.
 pub(super) async fn record(operator: &Operator, act: Act) {
-    let operation = ScopedKey::new(UserName::operator().as_str(), &fresh_key())
-        .map(|owner| Operation::new(owner, RecordAct { act: act.into() }).with_proof(Proof::Operator));
-    let Ok(operation) = operation else { return };
+    let operation = as_operator::operation(RecordAct { act: act.into() });
     let written = tokio::time::timeout(RECORD_TIMEOUT, operator.gateway.call(ClientCall::write(operation))).await;
     // Cluster versions below 10 have no such entries.
     if !matches!(written, Ok(Answer::Written(..) | Answer::Failed(OperationError::UpgradeUnfinished))) {
@@ -480,12 +481,13 @@ async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, Failure> {
     }
 }
 
-async fn all_accounts(operator: &Operator) -> Result<Vec<Account>, Failure> {
-    Ok(all_profiles(operator).await?.into_iter().map(|profile| profile.account).collect())
+async fn find_account(operator: &Operator, user: &UserName) -> Result<Option<Account>, Failure> {
+    let page = read_typed(operator, page_of_account(user)).await?;
+    Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *user))
 }
 
 pub(super) async fn is_known(operator: &Operator, user: &UserName) -> Result<bool, Failure> {
-    Ok(all_accounts(operator).await?.iter().any(|one| one.user == *user))
+    Ok(find_account(operator, user).await?.is_some())
 }
 
 /// Whether callers must prove who they are.
@@ -494,9 +496,7 @@ pub async fn is_closed(operator: &Operator) -> Result<bool, Failure> {
 }
 
 pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Result<Timestamp, Failure> {
-    let owner = ScopedKey::new(UserName::operator().as_str(), &fresh_key())?;
-    let operation = Operation::new(owner, action).with_proof(Proof::Operator);
-    match operator.call(ClientCall::write(operation)).await? {
+    match operator.call(ClientCall::write(as_operator::operation(action))).await? {
         Answer::Written(Outcome::Done(at), _) => Ok(at),
         Answer::Written(Outcome::Channel { channel, .. }, _) => Ok(channel.created_at),
         answer => Err(refusal(answer)),
@@ -504,8 +504,7 @@ pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Res
 }
 
 async fn ask(operator: &Operator, query: Query) -> Result<Answer, Failure> {
-    let caller = Caller { user: UserName::operator(), proof: Proof::Operator };
-    operator.call(ClientCall::Read(Query::By(caller, Box::new(query)))).await
+    operator.call(ClientCall::Read(query.by(as_operator::caller()))).await
 }
 
 pub(super) async fn read(operator: &Operator, query: Query) -> Result<Found, Failure> {

@@ -5,10 +5,10 @@
 
 use crate::error::Failure;
 use crate::parse::instants::{DAY_US, now};
-use crate::service::ClientService;
+use crate::service::{ClientService, operator};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    By, Caller, ChannelName, Expire, ExpireAt, OperationError, Proof, ReadDue, ReadExpired, TypedRead, UserName,
+    By, ChannelName, Expire, ExpireAt, OperationError, ReadDue, ReadExpired, TypedRead,
 };
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -103,7 +103,7 @@ async fn remove_old_in_version_9(service: &ClientService, now: Timestamp) -> Res
 }
 
 async fn due<R: TypedRead>(service: &ClientService, read: R) -> Result<R::Answer, Failure> {
-    service.read(By { caller: Caller { user: UserName::operator(), proof: Proof::Operator }, read }).await
+    service.read(By { caller: operator::caller(), read }).await
 }
 
 #[cfg(test)]

@@ -3,7 +3,9 @@
 use crate::error::ApiError;
 use actix_web::http::header::HeaderMap;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, IdempotencyKey, Invalid, ScopedKey, UserName};
+use lockstep_protocol::operation::{
+    ChannelName, IdempotencyKey, Invalid, ReadAccounts, ScopedKey, USER_BYTES_MAX, UserName,
+};
 use uuid::Uuid;
 
 /// The caller's name. This header proves nothing by itself.
@@ -68,9 +70,36 @@ pub fn fresh_key() -> String {
     Uuid::now_v7().to_string()
 }
 
+/// The read of one account. If the user has none, the page holds the next account, or nothing.
+pub fn page_of_account(user: &UserName) -> ReadAccounts {
+    ReadAccounts { limit: 1, after: before(user) }
+}
+
+/// The greatest possible name that sorts before `user`. The page after this name begins with the user's account.
+fn before(user: &UserName) -> Option<UserName> {
+    let name = user.as_str();
+    let (rest, last) = name.split_at(name.len() - 1);
+    let last = last.as_bytes()[0];
+    if last == b'!' {
+        return UserName::new(rest).ok();
+    }
+    let name = format!("{rest}{}", char::from(last - 1));
+    UserName::new(&format!("{name:~<USER_BYTES_MAX$}")).ok()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_name_lies_between_a_user_and_the_name_before() {
+        let name = |text: &str| UserName::new(text).expect("a name");
+        let before = |text: &str| before(&name(text));
+        assert_eq!(before("a!"), Some(name("a")));
+        assert_eq!(before("!"), None);
+        let last = before("ada").expect("a name");
+        assert!(last < name("ada") && last > name("ad`~~~") && last.as_str().len() == USER_BYTES_MAX);
+    }
 
     #[test]
     fn a_channel_is_found_by_the_name_that_people_write() {

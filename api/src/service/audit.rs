@@ -1,10 +1,8 @@
 //! The entries of the audit trail that a gateway reports.
 
-use crate::error::Failure;
-use crate::parse::names::fresh_key;
 use crate::service::ClientService;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Act, Label, Proof, RecordAct, ScopedKey, TypedWrite, UserName};
+use lockstep_protocol::operation::{Act, Label, RecordAct, UserName};
 use std::net::IpAddr;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -13,12 +11,6 @@ use std::time::{Duration, Instant};
 const PAUSE_REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
 impl ClientService {
-    pub async fn write_as_operator<W: TypedWrite>(&self, write: W) -> Result<W::Answer, Failure> {
-        let owner = ScopedKey::new(UserName::operator().as_str(), &fresh_key());
-        let owner = owner.map_err(|_| Failure::Internal("the generated idempotency key is invalid"))?;
-        Ok(self.write(owner, Proof::Operator, write).await?.0)
-    }
-
     /// The store has recorded the sign-in itself. So a failure loses only the address.
     pub async fn report_sign_in(&self, user: &UserName, id: Timestamp, address: Option<IpAddr>) {
         if let Some(address) = label(address) {

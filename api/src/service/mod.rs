@@ -5,6 +5,7 @@
 
 pub mod audit;
 mod caller;
+pub mod operator;
 pub mod pages;
 pub mod positions;
 pub mod tokens;

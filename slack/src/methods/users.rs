@@ -5,20 +5,9 @@ use super::json::user;
 use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::SlackRequest;
-use lockstep_protocol::operation::{Account, ReadAccounts, USER_BYTES_MAX, UserName, slack};
+use lockstep_api::parse::names::page_of_account;
+use lockstep_protocol::operation::{Account, ReadAccounts, UserName, slack};
 use serde_json::json;
-
-/// The greatest possible name that sorts before `user`. The page after this name begins with the user's account.
-fn before(user: &UserName) -> Option<UserName> {
-    let name = user.as_str();
-    let (rest, last) = name.split_at(name.len() - 1);
-    let last = last.as_bytes()[0];
-    if last == b'!' {
-        return UserName::new(rest).ok();
-    }
-    let name = format!("{rest}{}", char::from(last - 1));
-    UserName::new(&format!("{name:~<USER_BYTES_MAX$}")).ok()
-}
 
 impl SlackRequest<'_> {
     /// The last user of the previous page.
@@ -38,7 +27,7 @@ impl SlackRequest<'_> {
     }
 
     async fn account(&self, name: &UserName) -> Result<Option<Account>, SlackError> {
-        let page = self.read(ReadAccounts { limit: 1, after: before(name) }).await?;
+        let page = self.read(page_of_account(name)).await?;
         Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *name))
     }
 
@@ -50,20 +39,5 @@ impl SlackRequest<'_> {
             return Err(unknown());
         }
         Ok(json!({ "user": user(&name, account.as_ref()) }))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn no_name_lies_between_a_user_and_the_name_before() {
-        let name = |text: &str| UserName::new(text).expect("a name");
-        let before = |text: &str| before(&name(text));
-        assert_eq!(before("a!"), Some(name("a")));
-        assert_eq!(before("!"), None);
-        let last = before("ada").expect("a name");
-        assert!(last < name("ada") && last > name("ad`~~~") && last.as_str().len() == USER_BYTES_MAX);
     }
 }

@@ -4,13 +4,12 @@
 use crate::cli::Failure;
 use crate::cli::operator::Operator;
 use lockstep_actors::gateway::ClientCall;
-use lockstep_api::parse::names::fresh_key;
+use lockstep_api::service::operator as as_operator;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Act, Action, Answer, Caller, ChannelName, EMPTIED, File, Found, IMPORT_ITEMS_MAX, ImportAnswer,
-    ImportLink, ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, Operation,
-    OperationError, Outcome, PAGE_MAX, Proof, Query, ReadAccess, ReadAccounts, ReadImports, Refusal, ScopedKey,
-    UserName,
+    Account, Act, Action, Answer, ChannelName, EMPTIED, File, Found, IMPORT_ITEMS_MAX, ImportAnswer, ImportLink,
+    ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, OperationError, Outcome,
+    PAGE_MAX, Query, ReadAccess, ReadAccounts, ReadImports, Refusal, UserName,
 };
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -90,9 +89,8 @@ impl Cluster {
         let action = action.into();
         for _ in 0..TRIES_MAX {
             // The same key would get the stored outcome `Aborted` again.
-            let operation =
-                Operation::new(ScopedKey::new(UserName::operator().as_str(), &fresh_key())?, action.clone());
-            match operator.call(ClientCall::write(operation.with_proof(Proof::Operator))).await.map_err(stopped)? {
+            let operation = as_operator::operation(action.clone());
+            match operator.call(ClientCall::write(operation)).await.map_err(stopped)? {
                 Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => {}
                 Answer::Written(outcome, _) => return Ok(Ok(Some(outcome))),
                 Answer::Failed(OperationError::Refused(refusal)) => return Ok(Err(refusal)),
@@ -106,7 +104,7 @@ impl Cluster {
     /// None without a cluster, and for a missing part of a file.
     pub async fn read(&self, query: Query) -> Result<Option<Found>, Failure> {
         let Some(operator) = &self.operator else { return Ok(None) };
-        let query = Query::By(Caller { user: UserName::operator(), proof: Proof::Operator }, query.into());
+        let query = Query::By(as_operator::caller(), query.into());
         match operator.call(ClientCall::Read(query)).await? {
             Answer::Read(found, _) => Ok(Some(found)),
             Answer::Failed(OperationError::Refused(Refusal::FileNotFound(_))) => Ok(None),

@@ -1,0 +1,25 @@
+//! Acts as the operator, who knows the cluster's secret. A gateway does so for its own jobs, and so do the commands
+//! that use the peer ports.
+
+use super::{BROKEN_PEER, ClientService};
+use crate::error::Failure;
+use crate::parse::names::fresh_key;
+use lockstep_protocol::operation::{Action, Caller, IdempotencyKey, Operation, Proof, ScopedKey, TypedWrite, UserName};
+
+/// The caller of the operator's reads.
+pub fn caller() -> Caller {
+    Caller { user: UserName::operator(), proof: Proof::Operator }
+}
+
+/// A write of the operator, with a new idempotency key.
+pub fn operation(action: impl Into<Action>) -> Operation {
+    let Caller { user, proof } = caller();
+    let key = IdempotencyKey::new(&fresh_key()).expect("a UUID is a valid key");
+    Operation::new(ScopedKey { user, key }, action).with_proof(proof)
+}
+
+impl ClientService {
+    pub async fn write_as_operator<W: TypedWrite>(&self, write: W) -> Result<W::Answer, Failure> {
+        W::decode(self.execute(operation(write)).await?.0).ok_or(BROKEN_PEER)
+    }
+}
