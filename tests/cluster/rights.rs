@@ -11,6 +11,7 @@ use futures_util::{SinkExt as _, StreamExt as _};
 use lockstep::gateway::routes;
 use lockstep_api::call::document::{Schemas, common_errors};
 use lockstep_api::call::{Rights, Route};
+use lockstep_api::error::Code;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write as _};
@@ -110,7 +111,11 @@ fn judge(wrong: &mut Vec<String>, route: &Route, role: &str, (place, status, cod
     let is_declared = route.call().filter(|_| status >= 400).is_none_or(|call| {
         common_errors(&route.spec, call).chain(route.spec.errors.iter().copied()).any(|known| known.name() == code)
     });
-    if lets_in(status, code) != Some(roles(route.spec.rights).contains(&role)) || !is_declared {
+    // Such a call is open to members, but not for every object.
+    let is_about_object = code == Code::AdminNeeded.name() && route.spec.errors.contains(&Code::AdminNeeded);
+    if lets_in(status, if is_about_object { "" } else { code }) != Some(roles(route.spec.rights).contains(&role))
+        || !is_declared
+    {
         wrong.push(format!("{place}: {} for {role}: {status} {code}", name(route)));
     }
 }
@@ -138,7 +143,7 @@ fn rights_every_route_of_a_closed_cluster_lets_in_whom_it_declares() {
 /// The answers to these frames, by their numbers. Empty if the socket is refused to a caller without a token.
 async fn answers(address: SocketAddr, (header, value): (&str, String), frames: Vec<Value>) -> BTreeMap<u64, Value> {
     let socket = awc::Client::new().ws(format!("http://{address}/v1/socket?events=false")).header(header, value);
-    let mut socket = match socket.connect().await {
+    let mut socket = match socket.max_frame_size(1 << 20).connect().await {
         Err(WsClientError::InvalidResponseStatus(StatusCode::UNAUTHORIZED)) if header != "Authorization" => {
             return BTreeMap::new();
         }

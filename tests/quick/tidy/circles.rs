@@ -19,11 +19,13 @@ fn imports(folder: &str) -> Imports {
         // In these files, `super` is the root.
         let is_top = inside == format!("{own}.rs") || inside == format!("{own}/mod.rs");
         let product = if is_top { product.replace("super::", "crate::") } else { product.to_owned() };
-        let paths = Source::new(&source.path, &product.replace("super::super::", "")).crate_paths();
+        let paths =
+            Source::new(&source.path, &product.replace("super::super::", "").replace("$crate::", "")).crate_paths();
         let first =
             |path: String| path.split("::").next().filter(|name| modules.contains(*name)).unwrap_or("lib").to_owned();
         imports.entry(own.clone()).or_default().extend(paths.into_iter().map(first).filter(|other| *other != own));
     }
+    imports.remove("testing"); // It exists only in tests.
     imports.insert("lib".to_owned(), modules);
     imports
 }
