@@ -36,7 +36,7 @@ with tempfile.TemporaryDirectory() as temporary:
 
     def post(text):
         body = models.NewMessage(text=text)
-        return module("api.messages.post").sync("general", client=client, body=body, idempotency_key=text[:5]).message
+        return module("api.messages.post").sync("general", client=client, body=body, idempotency_key=text[:3]).message
 
     first = post("the d\u00e9ploy is done")
     assert post("the d\u00e9ploy is done").id == first.id
