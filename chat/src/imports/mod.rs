@@ -56,6 +56,10 @@ pub(crate) fn add<'e>(
         return Ok(false);
     }
     context.store.put(known, encode(&id));
+    let expired_before = records::expired_before(channel);
+    if context.store.read(&expired_before)? > Some(message.posted_at) {
+        context.store.put(expired_before, encode(&message.posted_at));
+    }
     if message.with.contains(&ImportedDetail::Gone) {
         return Ok(false);
     }

@@ -85,7 +85,12 @@ pub(crate) fn changed_here(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
 
 /// Holds the files that the source still lists, once it has deleted one. So an older archive brings none back.
 pub(crate) fn remaining_files(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'I', &["f", channel.as_str()], Some(id.0))
+    compose(b'I', &["d", channel.as_str()], Some(id.0))
+}
+
+/// Holds a time at the source. Retention has removed all imported messages from before it.
+pub(crate) fn expired_before(channel: &ChannelName) -> Vec<u8> {
+    compose(b'I', &["x", channel.as_str()], None)
 }
 
 /// Holds [`EMPTIED`] for a placeholder that an undo has left, and later the time at which an import filled it again.

@@ -249,3 +249,33 @@ fn an_import_with_a_detail_of_version_10_needs_that_version() {
         assert_eq!(since(vec![detail]), 10);
     }
 }
+
+#[test]
+fn retention_removes_old_imported_messages_beside_and_behind_young_ones() {
+    let mut cluster = begun_import();
+    let (now, change) = (Timestamp(10_000), ChannelChange::Retention(Some(5_000)).into());
+    cluster.at = now.0;
+    cluster.done("operator", Proof::Operator, ChangeChannel { channel: channel("general"), change });
+    let expire = || ExpireAt { channel: channel("general"), now };
+    let expire_all = |cluster: &mut Cluster| {
+        let caller = Caller { user: user("operator"), proof: Proof::Operator };
+        let due = Query::Due(ReadDue { now }).by(caller);
+        assert_eq!(cluster.ask(due.clone()), Ok(Found::ChannelsToExpire(vec![channel("general")])));
+        cluster.done("operator", Proof::Operator, expire());
+        assert_eq!(cluster.ask(due), Ok(Found::ChannelsToExpire(Vec::new())));
+        cluster.general()
+    };
+    cluster.imported("general", [4_000, 5_000, 6_000].map(|at| message(at, vec![])).into());
+    let young = cluster.at;
+    cluster.done("operator", Proof::Operator, Expire { channel: channel("general") });
+    assert_eq!(cluster.general().len(), 3, "the operation of version 9 takes only whole blocks");
+    assert_eq!(expire_all(&mut cluster), [young]);
+
+    // An older archive arrives in the same entry as a check.
+    let import = Import { channel: channel("general"), messages: vec![message(3_000, vec![])] };
+    let both =
+        [Action::from(import), expire().into()].map(|action| cluster.operation("operator", Proof::Operator, action));
+    cluster.run(cluster.at, both.to_vec());
+    assert_eq!(cluster.general().len(), 2);
+    assert_eq!(expire_all(&mut cluster), [young]);
+}

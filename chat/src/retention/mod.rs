@@ -4,6 +4,7 @@
 //! can outlive the first message of their thread. The cutoff comes from the log, so all replicas remove the same
 //! messages.
 
+mod imported;
 pub mod ops;
 pub mod reads;
 
@@ -20,7 +21,7 @@ use crate::{imports, messages};
 const REMOVED_MAX: usize = 1_000;
 
 /// From when the age of a message counts.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Age {
     SincePosted,
     /// Cluster version 9: since its id, unless the message was imported.
@@ -37,19 +38,24 @@ impl Age {
 }
 
 /// Removes the expired messages of a channel in whole blocks, oldest first. Stops at a block with an unexpired message.
+/// Once no whole block is left, it removes single imported messages.
 pub(crate) fn remove_old(store: &mut Overlay<'_>, channel: &ChannelName, now: Timestamp, age: Age) -> Result<()> {
     let Some(retention_us) = conversations::details(store, channel)?.retention_us else { return Ok(()) };
     let cutoff = Timestamp(now.0.saturating_sub(retention_us));
     let kv = store.kv();
-    for block in blocks::old_blocks(kv, channel, cutoff, |id| age.begins(kv, channel, id), REMOVED_MAX)? {
-        for id in blocks::remove_block(store, &block)? {
+    let old = blocks::old_blocks(kv, channel, cutoff, |id| age.begins(kv, channel, id), REMOVED_MAX)?;
+    for block in &old {
+        for id in blocks::remove_block(store, block)? {
             messages::remove_records(store, (channel, id))?;
         }
+    }
+    if old.is_empty() && age == Age::SincePosted {
+        imported::remove(store, channel, cutoff, REMOVED_MAX)?;
     }
     Ok(())
 }
 
-/// The channels that hold a whole block of expired messages, and the channel of at most one abandoned upload.
+/// The channels that have work for `remove_old`, and the channel of at most one abandoned upload.
 pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp, age: Age) -> Result<Vec<ChannelName>> {
     let mut names = Vec::from_iter(uploads::abandoned_in(&Overlay::new(kv), now)?);
     let read = |key: &[u8], value: &[u8]| {
@@ -58,7 +64,9 @@ pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp, age: Age) -> Result<Vec<C
     for (channel, retention_us) in scan::all(kv, &keys::all_details(), read)? {
         let Some(retention_us) = retention_us else { continue };
         let cutoff = Timestamp(now.0.saturating_sub(retention_us));
-        if !blocks::old_blocks(kv, &channel, cutoff, |id| age.begins(kv, &channel, id), 1)?.is_empty() {
+        if !blocks::old_blocks(kv, &channel, cutoff, |id| age.begins(kv, &channel, id), 1)?.is_empty()
+            || age == Age::SincePosted && !imported::due(&Overlay::new(kv), &channel, cutoff, 1)?.is_empty()
+        {
             names.push(channel);
         }
     }

@@ -11,7 +11,8 @@ use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// The channels that need `ExpireAt` at this time. Messages are stored in groups, called blocks (`table/blocks.rs`).
-/// A channel is listed if all messages in its oldest block have expired. If uploads are abandoned, the channel of one
+/// A channel is listed if all messages in its oldest block have expired, or an imported one has.
+/// If uploads are abandoned, the channel of one
 /// such upload is listed, too.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadDue {

@@ -42,11 +42,14 @@
 //! | `I` `f`, name | the local channel that imports this source channel |
 //! | `I` `o`, channel | the name of its source channel |
 //! | `I` `m`, channel, timestamp | the imported message that had this timestamp at its source |
-//! | `I` `r`, timestamp | the archive whose import began then (`imports/records.rs`, as the next five) |
+//! | `I` `r`, timestamp | the archive whose import began then (`imports/records.rs`, as the next eight) |
 //! | `I` `p`, name | the account of this person of the source |
 //! | `I` `s`, channel | how far the channel follows its source |
 //! | `I` `b`, channel, user | nothing: the source lists this member |
 //! | `I` `e`, channel, id | the time of an edit or a deletion that an import wrote |
+//! | `I` `h`, channel, id | the time of an edit or a deletion that a user made before the message moved |
+//! | `I` `d`, channel, id | the files that the source still has, after it has deleted one |
+//! | `I` `x`, channel | the time at the source before which all imported messages have expired |
 //! | `I` `u`, channel, id | an undo has emptied the message, or the time at which an import filled it again |
 //! | `F` id | a file, without its parts; the total size of all files is under `F` alone |
 //! | `P` id, offset | the part of a file that begins there |
