@@ -9,6 +9,7 @@ pub mod habits;
 pub mod port;
 pub mod proxies;
 pub mod reference;
+pub mod retention;
 pub mod routes;
 pub mod sessions;
 

@@ -52,23 +52,27 @@ pub async fn run(service: ClientService) {
     let (start, mut clock) = (Instant::now(), CautiousClock { believed: (now(), Duration::ZERO) });
     loop {
         tokio::time::sleep(PAUSE).await;
-        let removed = match clock.read(now(), start.elapsed()) {
-            Some(now) => remove_old(&service, now).await,
-            None => Err(Failure::Internal("this machine's clock jumped forward, and is believed only after a day")),
-        };
-        let reason = match removed {
-            // Cluster version 8 has no retention.
-            Ok(()) | Err(Failure::Operation(OperationError::UpgradeUnfinished)) => continue,
-            Err(Failure::Operation(error)) => error.to_string(),
-            Err(Failure::Internal(reason)) => reason.to_owned(),
-        };
-        FAILURES.fetch_add(1, Ordering::Relaxed);
-        log::warn!("retention: old messages were not removed: {reason}; retrying in {} s", PAUSE.as_secs());
+        check(&service, clock.read(now(), start.elapsed())).await;
     }
 }
 
-/// One check: removes what has expired at `now`.
-pub async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
+/// Removes what has expired at `now`, and reports a failure. `None` stands for a clock that is not believed.
+pub async fn check(service: &ClientService, now: Option<Timestamp>) {
+    let removed = match now {
+        Some(now) => remove_old(service, now).await,
+        None => Err(Failure::Internal("this machine's clock jumped forward, and is believed only after a day")),
+    };
+    let reason = match removed {
+        // Cluster version 8 has no retention.
+        Ok(()) | Err(Failure::Operation(OperationError::UpgradeUnfinished)) => return,
+        Err(Failure::Operation(error)) => error.to_string(),
+        Err(Failure::Internal(reason)) => reason.to_owned(),
+    };
+    FAILURES.fetch_add(1, Ordering::Relaxed);
+    log::warn!("retention: old messages were not removed: {reason}; retrying in {} s", PAUSE.as_secs());
+}
+
+async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
     for _ in 0..ROUNDS_MAX {
         let channels = match due(service, ReadDue { now }).await {
             Err(Failure::Operation(OperationError::UpgradeUnfinished)) => {

@@ -1,0 +1,85 @@
+//! A gateway's check for expired messages: its calls at each cluster version, and its report of a failure.
+
+use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT};
+use lockstep_actors::gateway::ClientCall;
+use lockstep_api::jobs::retention::{check, failures};
+use lockstep_api::service::ClientService;
+use lockstep_api::service::tokens::SessionLimits;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    Action, Answer, ChannelName, Expire, ExpireAt, Found, OperationError, Outcome, Query, ReadDue, ReadExpired,
+};
+use std::sync::{Arc, Mutex};
+
+const DAY_US: u64 = 24 * 3_600 * 1_000_000;
+const SESSIONS: SessionLimits = SessionLimits { idle_hours: 1, lifetime_hours: 1 };
+
+/// Keeps the warnings of retention.
+struct Warnings(Mutex<Vec<String>>);
+
+static WARNINGS: Warnings = Warnings(Mutex::new(Vec::new()));
+
+impl log::Log for Warnings {
+    fn enabled(&self, metadata: &log::Metadata<'_>) -> bool {
+        metadata.level() == log::Level::Warn && metadata.target().ends_with("retention")
+    }
+
+    fn log(&self, record: &log::Record<'_>) {
+        if self.enabled(record.metadata()) {
+            self.0.lock().expect("warnings").push(record.args().to_string());
+        }
+    }
+
+    fn flush(&self) {}
+}
+
+#[derive(Debug, PartialEq)]
+enum Call {
+    Read(Query),
+    Write(Action),
+}
+
+/// Runs one check with these answers. Asserts that it fails with this warning, or else not at all.
+async fn calls_of(now: Option<Timestamp>, answers: Vec<Answer>, warning: Option<&str>) -> Vec<Call> {
+    let (fake, before) = (Arc::new(Fake { answers: Mutex::new(answers.into()), ..Fake::default() }), failures());
+    check(&ClientService::new(fake.clone(), SESSIONS), now).await;
+    let warnings = std::mem::take(&mut *WARNINGS.0.lock().expect("warnings"));
+    let count = usize::from(warning.is_some());
+    assert_eq!((warnings.len(), failures() - before), (count, count as u64), "{warnings:?}");
+    assert!(warning.is_none_or(|part| warnings[0].contains(part)), "{warnings:?}");
+    let calls = fake.calls.lock().expect("calls");
+    let plain = |call: &ClientCall| match call {
+        ClientCall::Read(query) => Call::Read(query.split().1.clone()),
+        write => Call::Write(write.operation().expect("a write").action.clone()),
+    };
+    calls.iter().map(plain).collect()
+}
+
+/// One test, because the counter and the logger belong to the process.
+#[actix_rt::test]
+async fn retention_works_at_each_cluster_version_and_reports_each_failure() {
+    log::set_logger(&WARNINGS).expect("no other test logs");
+    log::set_max_level(log::LevelFilter::Warn);
+    let general = || ChannelName::new("general").expect("a name");
+    let due = |channels| Answer::Read(Found::ChannelsToExpire(channels), READ_RECEIPT);
+    let done = |at| Answer::Written(Outcome::Done(at), RECEIPT);
+    let too_old = || Answer::Failed(OperationError::UpgradeUnfinished);
+    let ask = || Call::Read(Query::Due(ReadDue { now: ID }));
+    let ask_9 = || Call::Read(Query::Expired(ReadExpired { now: ID }));
+    let expire_9 = |channel| Call::Write(Expire { channel }.into());
+    let probe = || expire_9(ChannelName::accounts());
+
+    let calls = calls_of(Some(ID), vec![due(vec![general()]), done(ID), due(Vec::new())], None).await;
+    assert_eq!(calls, [ask(), Call::Write(ExpireAt { channel: general(), now: ID }.into()), ask()], "version 10");
+    let calls =
+        calls_of(Some(ID), vec![too_old(), due(vec![general()]), done(ID), done(ID), due(Vec::new())], None).await;
+    assert_eq!(calls, [ask(), ask_9(), probe(), expire_9(general()), ask_9()], "version 9");
+    assert_eq!(calls_of(Some(ID), vec![too_old(), too_old()], None).await, [ask(), ask_9()], "version 8");
+
+    let answers = vec![too_old(), due(vec![general()]), done(Timestamp(ID.0 + DAY_US))];
+    let calls = calls_of(Some(ID), answers, Some("ids are ahead of the clock; run `lockstep upgrade`")).await;
+    assert_eq!(calls, [ask(), ask_9(), probe()], "version 9 would remove young messages");
+    let answers = vec![due(vec![general()]), Answer::Failed(OperationError::Overloaded)];
+    calls_of(Some(ID), answers, Some(&format!("were not removed: {}", OperationError::Overloaded))).await;
+    assert_eq!(calls_of(None, Vec::new(), Some("clock jumped forward")).await, []);
+}
