@@ -10,7 +10,12 @@ const ORIENTATION_TAG: usize = 0x112;
 /// The width and height. `None` if showing the image would take too much of a browser's memory.
 pub fn shown_size(first: &[u8]) -> Option<(u32, u32)> {
     let size = imagesize::blob_size(first).ok()?;
-    let (width, height) = (u32::try_from(size.width).ok()?, u32::try_from(size.height).ok()?);
+    let (mut width, mut height) = (u32::try_from(size.width).ok()?, u32::try_from(size.height).ok()?);
+    if first.starts_with(b"GIF8") {
+        // Browsers enlarge the screen of a GIF for a frame that exceeds it. Without any frame, the size is unknown.
+        let (right, bottom) = frame_corners(first).reduce(|one, next| (one.0.max(next.0), one.1.max(next.1)))?;
+        (width, height) = (width.max(right), height.max(bottom));
+    }
     let orientation = exif_of_jpeg(first).or_else(|| exif_of_png(first)).and_then(orientation);
     // These four orientations turn the image by a quarter.
     let shown = if matches!(orientation, Some(5..=8)) { (height, width) } else { (width, height) };
@@ -19,6 +24,33 @@ pub fn shown_size(first: &[u8]) -> Option<(u32, u32)> {
 
 fn big_endian<'a>(bytes: impl Iterator<Item = &'a u8>) -> usize {
     bytes.fold(0, |number, byte| number << 8 | usize::from(*byte))
+}
+
+/// The lower right corner of each frame of a GIF, as far as these bytes reach.
+fn frame_corners(file: &[u8]) -> impl Iterator<Item = (u32, u32)> {
+    let palette_bytes = |flags: u8| if flags & 0x80 == 0 { 0 } else { 6 << (flags & 7) };
+    let mut rest = file.get(10).and_then(|flags| file.get(13 + palette_bytes(*flags)..));
+    std::iter::from_fn(move || {
+        while let [b'!', _label, data @ ..] = rest? {
+            rest = after_sub_blocks(data);
+        }
+        // A frame has its left, top, width and height, its flags, its palette, a code size and its data.
+        let frame = rest?.strip_prefix(b",").filter(|frame| frame.len() >= 9)?;
+        let number = |at: usize| u32::from(u16::from_le_bytes([frame[at], frame[at + 1]]));
+        rest = frame.get(10 + palette_bytes(frame[8])..).and_then(after_sub_blocks);
+        Some((number(0) + number(4), number(2) + number(6)))
+    })
+}
+
+/// Each sub-block of a GIF begins with its length. An empty one is the last.
+fn after_sub_blocks(mut rest: &[u8]) -> Option<&[u8]> {
+    loop {
+        let (length, data) = rest.split_first()?;
+        rest = data.get(usize::from(*length)..)?;
+        if *length == 0 {
+            return Some(rest);
+        }
+    }
 }
 
 /// A segment has two bytes of marker, and a length that counts itself.
@@ -58,6 +90,20 @@ fn orientation(exif: &[u8]) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_gif_is_as_large_as_its_frames() {
+        let head = b"GIF89a\x01\0\x01\0\x80\0\0rgbRGB!\xf9\x04\0\0\0\0\0";
+        let frame =
+            |side: u16| [&b",\0\0\0\0"[..], &side.to_le_bytes(), &side.to_le_bytes(), b"\0\x02\x01,\0"].concat();
+        for (sides, size) in
+            [(&[1][..], Some((1, 1))), (&[9, 1], Some((9, 9))), (&[20_000], None), (&[1, 20_000], None), (&[], None)]
+        {
+            let gif: Vec<u8> = head.iter().copied().chain(sides.iter().flat_map(|side| frame(*side))).collect();
+            assert_eq!(shown_size(&gif), size, "{sides:?}");
+            assert!((0..gif.len()).all(|end| frame_corners(&gif[..end]).count() <= sides.len()), "a cut file");
+        }
+    }
 
     #[test]
     fn the_orientation_is_read_in_both_byte_orders_and_no_cut_file_panics() {
