@@ -147,6 +147,16 @@ impl Hook {
 }
 
 #[test]
+fn a_webhook_restores_its_own_channel_and_creates_no_other() {
+    let cluster = Cluster::ready(SMALL);
+    let path = webhook(&cluster, &["alerts"]);
+    let hook = Hook { cluster, path };
+    assert!(hook.cluster.insist(&Request::new("DELETE", "/v1/channels/alerts")).status < 300);
+    assert_eq!(hook.shown(r#"{"text": "back"}"#), "back");
+    assert_eq!(hook.send(r#"{"text": "typo", "channel": "other"}"#).status, 404);
+}
+
+#[test]
 fn a_webhook_takes_raw_line_breaks_and_tabs() {
     let hook = Hook::new();
     let body = "{\n\t\"text\": \"disk \\\"a\\\" full\nC:\\\\\",\n\"attachments\": [{\"text\": \"host\tdb1\"}]\n}";

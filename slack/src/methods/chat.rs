@@ -19,6 +19,18 @@ const EDITS_MAX: u32 = 5;
 #[derive(Clone)]
 pub struct AnyPost(Action);
 
+impl AnyPost {
+    /// Lets the post create its public channel, or restore a removed one.
+    pub(super) fn creating_channel(mut self) -> Self {
+        if let Action::Post(post) = &mut self.0 {
+            post.create_channel = true;
+        } else if let Action::RichPost(rich) = &mut self.0 {
+            rich.post.create_channel = true;
+        }
+        self
+    }
+}
+
 impl From<AnyPost> for Action {
     fn from(AnyPost(action): AnyPost) -> Self {
         action

@@ -45,7 +45,10 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
     // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
     let to = sent.text("channel").filter(|_| !own.is_private()).map_or_else(|| Ok(own.clone()), channel)?;
+    let restores = to == *own && !own.is_private();
     let post = posted((to, sent.text("thread_ts")), sent.is_true("reply_broadcast"), Content::of_webhook(&sent)?)?;
+    // The creator of a channel may remove it while it is empty. That must not end its webhook.
+    let post = if restores { post.creating_channel() } else { post };
     // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.
     let key = single(request.headers(), KEY_HEADER)?.map(|key| key_of(own, &format!("{} {key}", token.id)));
     write(&api.service, (&token.user, Proof::Token(hash)), key.as_deref(), post).await.map(drop)
