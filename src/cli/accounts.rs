@@ -20,9 +20,9 @@ use lockstep_console::output::complain;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, AccountPage, Act, Action, AddMemberAsOperator, AddUser, Answer, ChangeChannel, ChangeUser, ChannelChange,
-    CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label, OperationError, Outcome,
-    PAGE_MAX, Profile, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens, RecordAct, Refusal, RevokeToken, Scope,
-    TokenHash, TokenKind, TypedRead, UserChange, UserName,
+    CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Invalid, Label, OperationError, Outcome, PAGE_MAX,
+    Profile, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens, RecordAct, Refusal, RevokeToken, Scope, TokenHash,
+    TokenKind, TypedRead, UserChange, UserName,
 };
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -446,8 +446,8 @@ impl Target {
         block_on(async { write(&self.operator()?, action).await })
     }
 
-    fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, Failure> {
-        block_on(async { read_typed(&self.operator()?, read).await })
+    fn read<R: TypedRead>(&self, asked: R) -> Result<R::Answer, Failure> {
+        block_on(async { read(&self.operator()?, asked).await })
     }
 
     fn user(&self, handle: &str) -> Result<UserName, Failure> {
@@ -464,16 +464,11 @@ pub async fn close_with_first_admin(operator: &Operator, admin: &str) -> Result<
     Ok(link)
 }
 
-async fn read_typed<R: TypedRead>(operator: &Operator, asked: R) -> Result<R::Answer, Failure> {
-    let unfit = || Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`");
-    R::decode(read(operator, asked.into()).await?).ok_or_else(unfit)
-}
-
 async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, Failure> {
     let mut all: Vec<Profile> = Vec::new();
     loop {
         let after = all.last().map(|last| last.account.user.clone());
-        let page = read_typed(operator, ReadAccounts { limit: PAGE_MAX, after }).await?;
+        let page = read(operator, ReadAccounts { limit: PAGE_MAX, after }).await?;
         all.extend(page.profiles);
         if !page.has_more {
             return Ok(all);
@@ -492,7 +487,7 @@ pub(super) async fn is_known(operator: &Operator, user: &UserName) -> Result<boo
 
 /// Whether callers must prove who they are.
 pub async fn is_closed(operator: &Operator) -> Result<bool, Failure> {
-    Ok(matches!(read(operator, Query::Access(ReadAccess)).await?, Found::Access { is_closed: true, .. }))
+    Ok(read(operator, ReadAccess).await?.is_closed)
 }
 
 pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Result<Timestamp, Failure> {
@@ -507,19 +502,22 @@ async fn ask(operator: &Operator, query: Query) -> Result<Answer, Failure> {
     operator.call(ClientCall::Read(query.by(as_operator::caller()))).await
 }
 
-pub(super) async fn read(operator: &Operator, query: Query) -> Result<Found, Failure> {
-    match ask(operator, query).await? {
-        Answer::Read(found, _) => Ok(found),
-        answer => Err(refusal(answer)),
-    }
+fn decoded<R: TypedRead>(answer: Answer) -> Result<R::Answer, Failure> {
+    let Answer::Read(found, _) = answer else { return Err(refusal(answer)) };
+    R::decode(found).ok_or_else(|| {
+        Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
+    })
 }
 
-/// Like `read`. `None` if the channel is missing, or if the cluster version does not know the query.
-pub(super) async fn try_read(operator: &Operator, query: Query) -> Result<Option<Found>, Failure> {
-    match ask(operator, query).await? {
-        Answer::Read(found, _) => Ok(Some(found)),
+pub(super) async fn read<R: TypedRead>(operator: &Operator, read: R) -> Result<R::Answer, Failure> {
+    decoded::<R>(ask(operator, read.into()).await?)
+}
+
+/// Like `read`. `None` if the channel is missing, or if the cluster version does not know the read.
+pub(super) async fn try_read<R: TypedRead>(operator: &Operator, read: R) -> Result<Option<R::Answer>, Failure> {
+    match ask(operator, read.into()).await? {
         Answer::Failed(OperationError::ChannelNotFound { .. } | OperationError::UpgradeUnfinished) => Ok(None),
-        answer => Err(refusal(answer)),
+        answer => decoded::<R>(answer).map(Some),
     }
 }
 

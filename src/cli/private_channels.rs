@@ -6,7 +6,7 @@ use super::operator::Operator;
 use super::terminal::safe;
 use lockstep_api::parse::names;
 use lockstep_protocol::operation::{
-    ChannelName, Conversation, Details, Found, Label, Query, ReadChannel, ReadPrivateChannels, UserName,
+    ChannelName, Conversation, Details, Label, ReadChannel, ReadPrivateChannels, UserName,
 };
 use serde_json::{Value, json};
 
@@ -15,8 +15,8 @@ pub(super) async fn all(operator: &Operator) -> Result<Option<Vec<Conversation>>
     let mut all: Vec<Conversation> = Vec::new();
     loop {
         let after = all.last().map(|last| last.channel.name.clone());
-        match try_read(operator, Query::PrivateChannels(ReadPrivateChannels { after })).await? {
-            Some(Found::Conversations(page)) if !page.is_empty() => all.extend(page),
+        match try_read(operator, ReadPrivateChannels { after }).await? {
+            Some(page) if !page.is_empty() => all.extend(page.into_iter().map(|listed| listed.conversation)),
             found => return Ok(found.map(|_| all)),
         }
     }
@@ -64,7 +64,7 @@ impl Candidate<'_> {
 pub(super) async fn find(operator: &Operator, typed: &str) -> Result<Option<ChannelName>, Failure> {
     let named = match name_in(typed) {
         Some(name) if name.is_private() => return Ok(Some(name)),
-        Some(name) => try_read(operator, Query::Channel(ReadChannel { channel: name.clone() })).await?.map(|_| name),
+        Some(name) => try_read(operator, ReadChannel { channel: name.clone() }).await?.map(|_| name),
         None => None,
     };
     choose(typed, named, all(operator).await?.unwrap_or_default().iter().map(Candidate::from))

@@ -10,7 +10,7 @@ use clap::{Args, Subcommand};
 use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
 use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
-    AddUser, ChannelName, CreateChannel, CreateToken, Found, Query, ReadJoined, TokenKind, UserName, slack,
+    AddUser, ChannelName, CreateChannel, CreateToken, ReadJoined, TokenKind, UserName, slack,
 };
 use lockstep_slack::methods::TEAM;
 use serde_json::json;
@@ -96,6 +96,6 @@ async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName,
 }
 
 async fn is_member(operator: &Operator, channel: &ChannelName, user: &UserName) -> Result<bool, Failure> {
-    let joined = read(operator, Query::Joined(ReadJoined { user: user.clone() })).await?;
-    Ok(matches!(joined, Found::Conversations(all) if all.iter().any(|one| one.channel.name == *channel)))
+    let joined = read(operator, ReadJoined { user: user.clone() }).await?;
+    Ok(joined.iter().any(|listed| listed.conversation.channel.name == *channel))
 }

@@ -192,10 +192,7 @@ impl Oracle {
             Action::DeleteMessage(DeleteMessage { id }) => self.edit((index, logged), *id, None),
             Action::CreateChannel(CreateChannel { channel }) => self.create_channel(index, logged, channel),
             Action::RemoveChannel(RemoveChannel { channel }) => Some(self.remove_channel(index, channel, user)),
-            Action::CloseCluster(_) => {
-                self.change = self.access.close(index).then_some(Change::Account(AccountChange::Closed));
-                Some(Outcome::Done(logged.at))
-            }
+            Action::CloseCluster(_) => Some(self.close(index, logged.at)),
             Action::AddUser(AddUser { user, is_admin, .. }) => {
                 let added = AccountChange::Added { user: user.clone(), is_admin: *is_admin };
                 self.change = self.access.add(user, index).then_some(Change::Account(added));
@@ -240,15 +237,23 @@ impl Oracle {
             | Action::UndoImport(_)
             | Action::ReleaseImport(_)
             | Action::RecordTokenUse(_) => None,
-            Action::ChangeUser(ChangeUser { user, .. }) => {
-                self.change = self.access.has_account(user, index).then(|| Change::UserChanged { user: user.clone() });
-                done_if(self.change.is_some())
-            }
+            Action::ChangeUser(ChangeUser { user, .. }) => done_if(self.change_user(index, user)),
             Action::AddMemberAsOperator(AddMemberAsOperator { channel, member }) => {
                 let may = self.access.has_account(member, index) && self.has_channel(channel, index);
                 done_if(may && self.set_member(index, channel, member, true))
             }
         }
+    }
+
+    fn close(&mut self, index: Index, at: Timestamp) -> Outcome {
+        self.change = self.access.close(index).then_some(Change::Account(AccountChange::Closed));
+        Outcome::Done(at)
+    }
+
+    /// Returns false if the operation is aborted.
+    fn change_user(&mut self, index: Index, user: &UserName) -> bool {
+        self.change = self.access.has_account(user, index).then(|| Change::UserChanged { user: user.clone() });
+        self.change.is_some()
     }
 
     fn change_star(&mut self, index: Index, user: &UserName, ChangeStar { id, on }: &ChangeStar) -> Option<Outcome> {

@@ -12,8 +12,8 @@ use crate::methods::json::{Renderer, user};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::export::{self, ExportedConversation};
 use lockstep_protocol::operation::{
-    ChannelName, File as Attached, Found, Note, PAGE_MAX, Page, Query, ReadFilePart, ReadHistory, ReadReplies,
-    TypedRead, UserName, slack,
+    ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadFilePart, ReadHistory, ReadReplies, TypedRead,
+    UserName, slack,
 };
 use lockstep_protocol::page::MessageRef;
 use lockstep_protocol::storage::kv::{ReadKv, TableError};
@@ -221,9 +221,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     fn contents(&mut self, files: &[Attached], shown: &Value) -> Result<(), ExportError> {
         for (position, Attached { id, info }) in files.iter().enumerate() {
             let mut content = Vec::new();
-            while let Ok(Found::FilePart(part)) =
-                export::query(self.kv, &Query::FilePart(ReadFilePart { id: *id, offset: content.len() as u32 }))?
-            {
+            while let Ok(part) = export::read(self.kv, &ReadFilePart { id: *id, offset: content.len() as u32 })? {
                 content.extend(part.0);
             }
             // An interrupted import can leave a part of a file.

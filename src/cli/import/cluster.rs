@@ -7,9 +7,9 @@ use lockstep_actors::gateway::ClientCall;
 use lockstep_api::service::operator as as_operator;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Act, Action, Answer, ChannelName, EMPTIED, File, Found, IMPORT_ITEMS_MAX, ImportAnswer, ImportLink,
-    ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, OperationError, Outcome,
-    PAGE_MAX, Query, ReadAccess, ReadAccounts, ReadImports, Refusal, UserName,
+    Account, Act, Action, Answer, ChannelName, EMPTIED, File, IMPORT_ITEMS_MAX, ImportAnswer, ImportLink, ImportQuery,
+    ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, OperationError, Outcome, PAGE_MAX,
+    ReadAccess, ReadAccounts, ReadImports, Refusal, TypedRead, UserName,
 };
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -102,11 +102,11 @@ impl Cluster {
     }
 
     /// None without a cluster, and for a missing part of a file.
-    pub async fn read(&self, query: Query) -> Result<Option<Found>, Failure> {
+    async fn read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, Failure> {
         let Some(operator) = &self.operator else { return Ok(None) };
-        let query = Query::By(as_operator::caller(), query.into());
+        let query = read.into().by(as_operator::caller());
         match operator.call(ClientCall::Read(query)).await? {
-            Answer::Read(found, _) => Ok(Some(found)),
+            Answer::Read(found, _) => R::decode(found).ok_or_else(unexpected).map(Some),
             Answer::Failed(OperationError::Refused(Refusal::FileNotFound(_))) => Ok(None),
             Answer::Failed(error) => Err(failed(error)),
             Answer::Written(..) | Answer::Operator(_) => Err(unexpected()),
@@ -115,11 +115,7 @@ impl Cluster {
 
     /// None without a cluster.
     pub async fn ask(&self, query: ImportQuery) -> Result<Option<ImportAnswer>, Failure> {
-        match self.read(Query::Imports(ReadImports { query: query.into() })).await? {
-            Some(Found::Imports(answer)) => Ok(Some(*answer)),
-            Some(_) => Err(unexpected()),
-            None => Ok(None),
-        }
+        self.read(ReadImports { query: query.into() }).await
     }
 
     /// `query` gets the last item so far.
@@ -141,16 +137,16 @@ impl Cluster {
     }
 
     pub async fn is_closed(&self) -> Result<bool, Failure> {
-        Ok(!matches!(self.read(Query::Access(ReadAccess)).await?, Some(Found::Access { is_closed: false, .. })))
+        Ok(self.read(ReadAccess).await?.is_none_or(|access| access.is_closed))
     }
 
     pub async fn accounts(&self) -> Result<BTreeMap<UserName, Account>, Failure> {
         let mut all = BTreeMap::<UserName, Account>::new();
         loop {
-            let query = Query::Accounts(ReadAccounts { limit: PAGE_MAX, after: all.keys().next_back().cloned() });
-            let Some(Found::Accounts { accounts, has_more }) = self.read(query).await? else { return Ok(all) };
-            all.extend(accounts.into_iter().map(|account| (account.user.clone(), account)));
-            if !has_more {
+            let read = ReadAccounts { limit: PAGE_MAX, after: all.keys().next_back().cloned() };
+            let Some(page) = self.read(read).await? else { return Ok(all) };
+            all.extend(page.profiles.into_iter().map(|profile| (profile.account.user.clone(), profile.account)));
+            if !page.has_more {
                 return Ok(all);
             }
         }
