@@ -17,9 +17,9 @@ use fake::{ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, page, sto
 use lockstep_actors::gateway::ClientCall;
 use lockstep_protocol::ids::{Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
-    Action, Answer, EXTRAS_BYTES_MAX, EditMessage, Emoji, Extras, Found, Note, Notes, Operation, OperationError,
-    Outcome, Post, PostPart, Query, React, ReadChannels, ReadHistory, ReadMessage, ReadSearch, ReadStars, ReadStarsOf,
-    Star, Term, Text, Unstar,
+    Action, Answer, EXTRAS_BYTES_MAX, EditMessage, Emoji, Extras, Found, KnownEdit, Note, Notes, Operation,
+    OperationError, Outcome, Post, PostPart, Query, React, ReadChannels, ReadHistory, ReadMessage, ReadSearch,
+    ReadStars, ReadStarsOf, Star, Term, Text, Unstar,
 };
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -117,16 +117,16 @@ async fn a_message_is_edited_and_deleted_by_its_author() {
         || Answer::Written(Outcome::WithNotes(Outcome::Message(stored(ID, "new")).into(), edited.clone()), RECEIPT);
     let at = "2023-11-14T22:13:20.000124Z";
     for (body, known_edit) in [
-        (json!({ "text": "new" }), None),
-        (json!({ "text": "new", "edited_at": null }), Some(None)),
-        (json!({ "text": "new", "edited_at": at }), Some(Some(Timestamp(ID.0 + 1)))),
+        (json!({ "text": "new" }), KnownEdit::Any),
+        (json!({ "text": "new", "edited_at": null }), KnownEdit::Never),
+        (json!({ "text": "new", "edited_at": at }), KnownEdit::At(Timestamp(ID.0 + 1))),
     ] {
         let reply = server.will_answer(answer()).send("PATCH", path, &[], body.to_string().as_bytes()).await;
         assert_eq!((reply.status, &reply.body["message"]["edited_at"]), (200, &json!(at)), "{reply:?}");
         let action = operation(server.calls().last().expect("one")).action.clone();
         assert_eq!(
             action,
-            EditMessage { id: ID, text: Text::new("new").expect("a text").into(), known_edit, extras: None }.into()
+            EditMessage { known_edit, ..EditMessage::new(ID, Text::new("new").expect("a text")) }.into()
         );
     }
     server

@@ -5,7 +5,7 @@
 use crate::error::ApiError;
 use crate::parse::{instants, json_guard};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Extras, FILES_MAX, Invalid, PostPart};
+use lockstep_protocol::operation::{Extras, ExtrasEdit, FILES_MAX, Invalid, KnownEdit, PostPart};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,11 +33,11 @@ impl PostOptions {
     }
 
     /// The time of the last edit that the author has seen. `Some(None)` means that the message had no edit.
-    pub fn known_edit(&self) -> Result<Option<Option<Timestamp>>, ApiError> {
+    pub fn known_edit(&self) -> Result<KnownEdit, ApiError> {
         match self.0.get(EDITED_AT) {
-            None => Ok(None),
-            Some(Value::Null) => Ok(Some(None)),
-            Some(Value::String(text)) if instants::parse(text).is_some() => Ok(Some(instants::parse(text))),
+            None => Ok(KnownEdit::Any),
+            Some(Value::Null) => Ok(KnownEdit::Never),
+            Some(Value::String(text)) if instants::parse(text).is_some() => Ok(KnownEdit::of(instants::parse(text))),
             Some(_) => {
                 let reason = "must be the message's `edited_at` as you read it, or null if it had none";
                 Err(Invalid::new(EDITED_AT, reason).into())
@@ -47,7 +47,7 @@ impl PostOptions {
 
     /// The thread, files and extras of a post.
     pub fn parts(&self) -> Result<Vec<PostPart>, ApiError> {
-        let extras = self.extras()?.flatten().map(PostPart::Extras);
+        let extras = if let ExtrasEdit::Set(extras) = self.extras()? { Some(PostPart::Extras(extras)) } else { None };
         Ok([self.reply()?, self.files()?, extras].into_iter().flatten().collect())
     }
 
@@ -66,11 +66,11 @@ impl PostOptions {
     }
 
     /// Returns `Some(None)` for null, which removes the old extras.
-    pub fn extras(&self) -> Result<Option<Option<Extras>>, ApiError> {
+    pub fn extras(&self) -> Result<ExtrasEdit, ApiError> {
         match self.0.get(EXTRAS).and_then(Value::as_str) {
-            None => Ok(None),
-            Some("null") => Ok(Some(None)),
-            Some(text) => extras(text).map(Some).map(Some),
+            None => Ok(ExtrasEdit::Keep),
+            Some("null") => Ok(ExtrasEdit::Remove),
+            Some(text) => extras(text).map(ExtrasEdit::Set),
         }
     }
 

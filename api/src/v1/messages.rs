@@ -165,7 +165,7 @@ impl Call for Edit {
     async fn handle(self, context: &Context<'_>, edit: MessageEdit) -> Answered<Self> {
         may_edit(context.api, context.caller.proof).await?;
         let MessageEdit { text, known_edit, extras } = edit;
-        let edit = EditMessage { id: self.id, text: text.into(), known_edit, extras: extras.map(Box::new) };
+        let edit = EditMessage { id: self.id, text: text.into(), known_edit, extras: extras.into() };
         Reply::of(&WrittenJson::from(&context.write(edit).await?))
     }
 }

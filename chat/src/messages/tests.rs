@@ -3,7 +3,7 @@
 use crate::testing::prelude::*;
 
 fn edit(id: Timestamp, new: &str) -> EditMessage {
-    EditMessage { id, text: text(new).into(), known_edit: None, extras: None }
+    EditMessage::new(id, text(new))
 }
 
 /// Whether these bytes are anywhere in the table.
@@ -33,7 +33,7 @@ fn edits_an_author_changes_the_text_and_nobody_else_does() {
 fn edits_an_edit_based_on_an_outdated_version_is_refused() {
     let mut cluster = Cluster::open();
     let id = cluster.post("ada", "one");
-    let after = |known_edit| EditMessage { known_edit: Some(known_edit), ..edit(id, "new") };
+    let after = |known_edit| EditMessage { known_edit: KnownEdit::of(known_edit), ..edit(id, "new") };
     cluster.try_it("ada", Proof::Claimed, after(None)).expect("there was none");
     let last = Timestamp(cluster.at);
     for known in [None, Some(Timestamp(last.0 - 1))] {
@@ -48,15 +48,13 @@ fn edits_extras_stay_until_an_edit_has_other_ones() {
     let id = cluster.post("ada", "one");
     let extras = |text: &str| Extras::new(text).expect("an object");
     for (new, expected) in [
-        (None, None),
-        (Some(Some(extras("{\"n\":1}"))), Some(extras("{\"n\":1}"))),
-        (None, Some(extras("{\"n\":1}"))),
-        (Some(Some(extras("{\"n\":2}"))), Some(extras("{\"n\":2}"))),
-        (Some(None), None),
+        (ExtrasEdit::Keep, None),
+        (ExtrasEdit::Set(extras("{\"n\":1}")), Some(extras("{\"n\":1}"))),
+        (ExtrasEdit::Keep, Some(extras("{\"n\":1}"))),
+        (ExtrasEdit::Set(extras("{\"n\":2}")), Some(extras("{\"n\":2}"))),
+        (ExtrasEdit::Remove, None),
     ] {
-        cluster
-            .try_it("ada", Proof::Claimed, EditMessage { extras: new.map(Box::new), ..edit(id, "new") })
-            .expect("edited");
+        cluster.try_it("ada", Proof::Claimed, EditMessage { extras: new.into(), ..edit(id, "new") }).expect("edited");
         let shown = cluster
             .shown(id)
             .1
@@ -125,9 +123,8 @@ fn an_edit_drops_the_old_text_from_the_extras_and_keeps_other_keys() {
         cluster
             .by("ada", rich_post("general", "secret", vec![PostPart::Extras(Extras::new(old).expect("extras"))]))
             .expect("posted");
-        let (id, text) = (Timestamp(cluster.at), Text::new("new").expect("a text").into());
-        let (_, notes) =
-            cluster.by("ada", EditMessage { id, text, known_edit: None, extras: None }).expect("edited").split();
+        let (id, text) = (Timestamp(cluster.at), text("new"));
+        let (_, notes) = cluster.by("ada", EditMessage::new(id, text)).expect("edited").split();
         assert!(notes.contains(&Note::Extras(Extras::new(expected).expect("extras"))), "version {version}: {notes:?}");
     }
 }
@@ -246,4 +243,17 @@ fn r3_a_timestamp_is_never_reused_as_a_message_id() {
     assert_eq!(cluster.run(10, vec![posting("eve", "general", "second")]), vec![Outcome::Aborted]);
     assert_eq!(cluster.message(10).text.as_str(), "first");
     assert!(matches!(cluster.run(11, vec![posting("eve", "general", "third")])[..], [Outcome::Message(_)]));
+}
+
+#[test]
+fn the_options_of_an_edit_keep_their_bytes() {
+    let extras = ExtrasEdit::Set(Extras::new("{}").expect("an object"));
+    for (options, bytes) in [
+        ((KnownEdit::Any, ExtrasEdit::Keep), &b"\0\0"[..]),
+        ((KnownEdit::Never, ExtrasEdit::Remove), b"\x01\0\x01\0"),
+        ((KnownEdit::At(Timestamp(5)), extras), b"\x01\x01\x05\x01\x01\x02{}"),
+    ] {
+        assert_eq!(postcard::to_stdvec(&options).as_deref(), Ok(bytes));
+        assert_eq!(postcard::from_bytes(bytes), Ok(options));
+    }
 }

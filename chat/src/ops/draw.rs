@@ -5,7 +5,7 @@ use crate::channels::conversations::ChannelChange;
 use crate::channels::ops::{ChangeChannel, CreateChannel, RemoveChannel, SetChannelAttribute};
 use crate::files::ops::{AddPart, BeginFile};
 use crate::messages::ops::Post;
-use crate::messages::ops::{DeleteMessage, EditMessage};
+use crate::messages::ops::{DeleteMessage, EditMessage, ExtrasEdit, KnownEdit};
 use crate::messages::ops::{PostPart, RichPost};
 use crate::ops::Action;
 use crate::reactions::ops::React;
@@ -143,13 +143,13 @@ fn set_purpose(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
 
 fn edit_message(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
     let text = Text::new(&format!("edit {}", rng.u32(..))).ok()?.into();
-    let known_edit = (rng.u8(0..4) == 0).then_some(None);
+    let known_edit = if rng.u8(0..4) == 0 { KnownEdit::Never } else { KnownEdit::Any };
     let extras = match rng.u8(0..8) {
-        0 => Some(Box::new(Extras::new(&format!(r#"{{"edit":{}}}"#, rng.u32(..))).ok())),
-        1 => Some(Box::new(None)),
-        _ => None,
+        0 => ExtrasEdit::Set(Extras::new(&format!(r#"{{"edit":{}}}"#, rng.u32(..))).ok()?),
+        1 => ExtrasEdit::Remove,
+        _ => ExtrasEdit::Keep,
     };
-    Some(EditMessage { id: (targets.message)(rng), text, known_edit, extras }.into())
+    Some(EditMessage { id: (targets.message)(rng), text, known_edit, extras: extras.into() }.into())
 }
 
 fn react(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {

@@ -72,8 +72,7 @@ fn search_finds_texts_as_they_are_now_in_all_channels() {
     assert_eq!(nowhere, Err(Refusal::ChannelNotFound(channel("c"))));
 
     let by_ada = |action: Action| vec![Request::claimed("ada", action)];
-    let text = Box::new(Text::new("dinner").expect("a text"));
-    cluster.run(50, by_ada(EditMessage { id: Timestamp(20), text, known_edit: None, extras: None }.into()));
+    cluster.run(50, by_ada(EditMessage::new(Timestamp(20), text("dinner")).into()));
     cluster.run(60, by_ada(DeleteMessage { id: Timestamp(40) }.into()));
     assert_eq!(cluster.ids(search(&[words("lunch")], page(10))), (vec![10], false));
     assert_eq!(cluster.ids(search(&[words("dinner")], page(10))).0, [20]);

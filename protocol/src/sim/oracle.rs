@@ -13,10 +13,10 @@ use crate::feed::Change;
 use crate::ids::{Index, Timestamp};
 use crate::operation::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
-    ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt, Extras, File,
-    LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation, Outcome, Post, PostPart, React, Reaction,
-    Refusal, RemoveChannel, RemoveMember, RichPost, SetAccountAttribute, SetChannelAttribute, Star, Text, Unstar,
-    UserName,
+    ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt, Extras, ExtrasEdit,
+    File, KnownEdit, LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation, Outcome, Post, PostPart,
+    React, Reaction, Refusal, RemoveChannel, RemoveMember, RichPost, SetAccountAttribute, SetChannelAttribute, Star,
+    Text, Unstar, UserName,
 };
 use std::collections::BTreeMap;
 
@@ -518,7 +518,7 @@ impl Oracle {
                 let last = posted.last_edit(index).map(|(_, at, _)| *at);
                 posted.message.user == *user
                     && !is_deleted
-                    && known_edit.is_none_or(|known| known == last)
+                    && (*known_edit == KnownEdit::Any || *known_edit == KnownEdit::of(last))
                     && !self.access.details(&channel, index).is_archived
             }
         };
@@ -528,7 +528,11 @@ impl Oracle {
         if !is_deleted {
             posted.edits.push((index, logged.at, edit.map(|edit| (*edit.text).clone())));
             match edit {
-                Some(edit) => posted.extras.extend(edit.extras.iter().map(|extras| (index, (**extras).clone()))),
+                Some(edit) => match &*edit.extras {
+                    ExtrasEdit::Keep => {}
+                    ExtrasEdit::Remove => posted.extras.push((index, None)),
+                    ExtrasEdit::Set(extras) => posted.extras.push((index, Some(extras.clone()))),
+                },
                 None => self.uploads.remove(index, &posted.files),
             }
             let edited = Change::MessageEdited { channel: channel.clone(), id };

@@ -7,8 +7,8 @@ use super::request::{SlackRequest, key_of};
 use lockstep_api::v1::messages::may_edit;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Action, ChannelName, DeleteMessage, EditMessage, Note, NotedMessage, Outcome, Post, PostPart, RichPost, TypedWrite,
-    WrittenMessage, slack,
+    Action, ChannelName, DeleteMessage, EditMessage, ExtrasEdit, KnownEdit, Note, NotedMessage, Outcome, Post,
+    PostPart, RichPost, TypedWrite, WrittenMessage, slack,
 };
 use serde_json::{Value, json};
 
@@ -110,8 +110,8 @@ impl SlackRequest<'_> {
         }
         let extras = extras.map(|extras| current(extras, message.text.as_str()));
         let content = Content::changed(&self.parameters, message.text.as_str(), extras.unwrap_or_default())?;
-        let (text, extras) = (content.text.into(), Some(content.extras.into()));
-        let edit = EditMessage { id: message.id, text, known_edit: Some(edited_at), extras };
+        let (text, extras) = (content.text.into(), content.extras.map_or(ExtrasEdit::Remove, ExtrasEdit::Set).into());
+        let edit = EditMessage { id: message.id, text, known_edit: KnownEdit::of(edited_at), extras };
         // `known_edit` differs in a retry, so the edit cannot use the key of the request.
         let written = self
             .write_with_key(None, edit)

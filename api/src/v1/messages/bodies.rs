@@ -8,8 +8,7 @@ use crate::error::ApiError;
 use crate::parse::post_options::{OF_EDIT, OF_POST};
 use crate::parse::posted::{self, Posted};
 use actix_web::http::header::{CONTENT_ENCODING, HeaderMap};
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Extras, PostPart, Text};
+use lockstep_protocol::operation::{ExtrasEdit, KnownEdit, PostPart, Text};
 use utoipa::ToSchema;
 use utoipa::openapi::Required;
 use utoipa::openapi::request_body::RequestBody;
@@ -51,11 +50,10 @@ impl Body for NewMessage {
     }
 }
 
-/// The outer `None` of a field keeps what the message has.
 pub struct MessageEdit {
     pub text: Text,
-    pub known_edit: Option<Option<Timestamp>>,
-    pub extras: Option<Option<Extras>>,
+    pub known_edit: KnownEdit,
+    pub extras: ExtrasEdit,
 }
 
 #[derive(ToSchema)]

@@ -27,15 +27,76 @@ pub struct EditMessage {
     pub id: Timestamp,
     /// Boxed to keep `Action` small.
     pub text: Box<Text>,
-    /// An optional precondition: the time of the last edit. A later edit causes a refusal. `Some(None)` means never
-    /// edited.
-    pub known_edit: Option<Option<Timestamp>>,
-    /// `None` keeps the old extras, except for their copy of the text (`extras.rs`). `Some(None)` removes them.
+    pub known_edit: KnownEdit,
     /// Boxed to keep `Action` small.
-    pub extras: Option<Box<Option<Extras>>>,
+    pub extras: Box<ExtrasEdit>,
+}
+
+/// The last edit that the caller has seen. A later one causes a refusal. The log holds it as nested options.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(from = "Option<Option<Timestamp>>", into = "Option<Option<Timestamp>>")]
+pub enum KnownEdit {
+    /// The edit has no precondition.
+    Any,
+    Never,
+    At(Timestamp),
+}
+
+impl KnownEdit {
+    /// The precondition that the message's last edit has this time. `None` stands for a message without an edit.
+    pub fn of(edited_at: Option<Timestamp>) -> Self {
+        edited_at.map_or(Self::Never, Self::At)
+    }
+}
+
+impl From<Option<Option<Timestamp>>> for KnownEdit {
+    fn from(logged: Option<Option<Timestamp>>) -> Self {
+        logged.map_or(Self::Any, Self::of)
+    }
+}
+
+impl From<KnownEdit> for Option<Option<Timestamp>> {
+    fn from(known: KnownEdit) -> Self {
+        match known {
+            KnownEdit::Any => None,
+            KnownEdit::Never => Some(None),
+            KnownEdit::At(at) => Some(Some(at)),
+        }
+    }
+}
+
+/// The effect of an edit on the message's extras. The log holds it as nested options.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(from = "Option<Option<Extras>>", into = "Option<Option<Extras>>")]
+pub enum ExtrasEdit {
+    /// The extras lose only their copy of the old text (`messages/extras.rs`).
+    Keep,
+    Remove,
+    Set(Extras),
+}
+
+impl From<Option<Option<Extras>>> for ExtrasEdit {
+    fn from(logged: Option<Option<Extras>>) -> Self {
+        logged.map_or(Self::Keep, |extras| extras.map_or(Self::Remove, Self::Set))
+    }
+}
+
+impl From<ExtrasEdit> for Option<Option<Extras>> {
+    fn from(edit: ExtrasEdit) -> Self {
+        match edit {
+            ExtrasEdit::Keep => None,
+            ExtrasEdit::Remove => Some(None),
+            ExtrasEdit::Set(extras) => Some(Some(extras)),
+        }
+    }
 }
 
 impl EditMessage {
+    /// An edit of only the text, without a precondition.
+    pub fn new(id: Timestamp, text: Text) -> Self {
+        Self { id, text: text.into(), known_edit: KnownEdit::Any, extras: ExtrasEdit::Keep.into() }
+    }
+
     fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
         let message = MessageToChange::find(store, self.id, user)?;
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
@@ -43,7 +104,10 @@ impl EditMessage {
         conversations::require_unarchived(store, &message.block.channel)?;
         let edited_at =
             message.notes.iter().find_map(|note| if let Note::EditedAt(at) = note { Some(*at) } else { None });
-        require(self.known_edit.is_none_or(|known| known == edited_at), Refusal::EditedMeanwhile(self.id))?;
+        require(
+            [KnownEdit::Any, KnownEdit::of(edited_at)].contains(&self.known_edit),
+            Refusal::EditedMeanwhile(self.id),
+        )?;
         Ok(message)
     }
 }
@@ -52,8 +116,7 @@ impl Operation for EditMessage {
     type Output = ChangedMessage;
 
     fn text_bytes(&self) -> usize {
-        let extras = self.extras.as_deref().and_then(Option::as_ref);
-        self.text.as_str().len() + extras.map_or(0, |extras| extras.as_str().len())
+        self.text.as_str().len() + if let ExtrasEdit::Set(extras) = &*self.extras { extras.as_str().len() } else { 0 }
     }
 
     fn request_identity(&self) -> Vec<u8> {
@@ -71,14 +134,20 @@ impl Operation for EditMessage {
         blocks::set_text(context.store, &block, id, Some(&self.text))?;
         notes.retain(|note| !matches!(note, Note::EditedAt(_)));
         notes.push(Note::EditedAt(context.at));
-        let mut extras = self.extras.as_deref().cloned();
-        if extras.is_none() && context.has_guards() && notes.contains(&Note::HasExtras) {
-            extras = Some(without_content(context.store.text(&keys::extras(channel, id), Extras::new)?));
-        }
-        if let Some(extras) = extras {
-            context.store.set(keys::extras(channel, id), extras.as_ref().map(|extras| extras.as_str().into()));
+        let (key, had_extras) = (keys::extras(channel, id), notes.contains(&Note::HasExtras));
+        let mut replace = |store: &mut Overlay<'_>, extras: Option<Extras>| {
+            store.set(key.clone(), extras.as_ref().map(|extras| extras.as_str().into()));
             notes.retain(|note| *note != Note::HasExtras);
-            notes.extend(extras.is_some().then_some(Note::HasExtras));
+            notes.extend(extras.map(|_| Note::HasExtras));
+        };
+        match &*self.extras {
+            ExtrasEdit::Keep if had_extras && context.has_guards() => {
+                let rest = without_content(context.store.text(&key, Extras::new)?);
+                replace(context.store, rest);
+            }
+            ExtrasEdit::Keep => {}
+            ExtrasEdit::Remove => replace(context.store, None),
+            ExtrasEdit::Set(extras) => replace(context.store, Some(extras.clone())),
         }
         notes::put(context.store, channel, id, notes);
         context.emit(Change::MessageEdited { channel: channel.clone(), id });
