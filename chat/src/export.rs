@@ -2,7 +2,7 @@
 
 pub use crate::imports::source_id;
 
-use crate::accounts::{self, Account};
+use crate::accounts::attributes::Profile;
 use crate::channels::attributes::ChannelAttributes;
 use crate::channels::conversations::{self, Details};
 use crate::reads::found::{Complete, Found};
@@ -61,6 +61,7 @@ pub fn reactions(kv: &dyn ReadKv, message: MessageKey<'_>) -> Result<Vec<Reactio
     reactions::all(&Overlay::new(kv), message)
 }
 
-pub fn account(kv: &dyn ReadKv, user: &UserName) -> Result<Option<Account>> {
-    accounts::find_account(&Overlay::new(kv), user)
+/// An account with its public attributes.
+pub fn profile(kv: &dyn ReadKv, user: &UserName) -> Result<Option<Profile>> {
+    Ok(Profile::find(&Overlay::new(kv), user)?.map(Profile::public))
 }

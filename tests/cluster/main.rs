@@ -18,6 +18,7 @@ pub mod process;
 pub mod view;
 
 mod accounts;
+mod attributes;
 mod bars;
 mod bench;
 mod calls;

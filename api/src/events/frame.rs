@@ -1,6 +1,7 @@
 //! An event as clients receive it. A buffered event is serialized once for all `/v1` clients, on first use.
 
 use super::StreamItem;
+use crate::json::accounts::AttributesJson;
 use crate::json::channels::ChannelJson;
 use crate::json::messages::MessageJson;
 use crate::json::plain_json::{self, PlainStr};
@@ -57,7 +58,7 @@ pub struct EventJson<'a> {
     /// The last message that the user has read.
     #[serde(skip_serializing_if = "Option::is_none")]
     read: Option<Id>,
-    /// The user whose display name changed.
+    /// The user whose display name or attribute changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     account: Option<NameJson<'a>>,
 }
@@ -67,6 +68,8 @@ pub struct EventJson<'a> {
 struct NameJson<'a> {
     handle: &'a str,
     display_name: Option<&'a str>,
+    #[serde(flatten)]
+    attributes: AttributesJson,
 }
 
 impl Frame {
@@ -128,7 +131,7 @@ impl Encoded {
             Subject::Message(message, notes) => (Some(MessageJson::in_event(message, notes)), None),
             Subject::Channel(channel) => (None, Some(ChannelJson::of(channel, None))),
             Subject::WithDetails(channel, details) => (None, Some(ChannelJson::of(channel, Some(details)))),
-            Subject::DescribedChannel(one) => (None, Some(ChannelJson::of(&one.channel, one.details.as_ref()))),
+            Subject::DescribedChannel(one) => (None, Some(ChannelJson::from(&**one))),
             Subject::Account | Subject::User(_) | Subject::Profile(_) => (None, None),
         };
         let profile = feed_event.subject.profile();
@@ -153,9 +156,10 @@ impl Encoded {
                 Change::ConversationRead { id, .. } => Some(Id(*id)),
                 _ => None,
             },
-            account: profile.as_ref().map(|Profile { account, .. }| NameJson {
+            account: profile.as_ref().map(|Profile { account, attributes }| NameJson {
                 handle: account.user.as_str(),
                 display_name: account.display_name.as_ref().map(Label::as_str),
+                attributes: attributes.into(),
             }),
         };
         let json = plain_json::write(&event, EVENT_BYTES).unwrap_or_default();

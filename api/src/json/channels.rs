@@ -2,7 +2,7 @@
 
 use super::Instant;
 use crate::parse::instants::DAY_US;
-use lockstep_protocol::operation::{Channel, DescribedChannel, Details, Label, Topic};
+use lockstep_protocol::operation::{Channel, DescribedChannel, Details, Label, Purpose, Topic};
 use serde::Serialize;
 use std::ops::Not;
 use utoipa::ToSchema;
@@ -17,6 +17,8 @@ pub struct ChannelJson<'a> {
     title: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     topic: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    purpose: Option<&'a str>,
     #[serde(skip_serializing_if = "Not::not")]
     archived: bool,
     /// How long messages are kept, if not for ever.
@@ -26,7 +28,8 @@ pub struct ChannelJson<'a> {
 
 impl<'a> From<&'a DescribedChannel> for ChannelJson<'a> {
     fn from(described: &'a DescribedChannel) -> Self {
-        Self::of(&described.channel, described.details.as_ref())
+        let purpose = described.attributes.purpose.as_ref().map(Purpose::as_str);
+        Self { purpose, ..Self::of(&described.channel, described.details.as_ref()) }
     }
 }
 
@@ -38,6 +41,7 @@ impl<'a> ChannelJson<'a> {
             created_by: channel.created_by.as_str(),
             title: details.and_then(|details| details.title.as_ref()).map(Label::as_str),
             topic: details.and_then(|details| details.topic.as_ref()).map(Topic::as_str),
+            purpose: None,
             archived: details.is_some_and(|details| details.is_archived),
             retention_days: details.and_then(retention_days),
         }

@@ -9,7 +9,8 @@ use crate::json::channels::ChannelJson;
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::operation::{
-    ChangeChannel, ChannelChange, ChannelName, CreateChannel, Label, ReadChannel, ReadChannels, RemoveChannel, Topic,
+    ChangeChannel, ChannelAttribute, ChannelChange, ChannelName, CreateChannel, Label, Purpose, ReadChannel,
+    ReadChannels, RemoveChannel, SetChannelAttribute, Topic,
 };
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -20,7 +21,7 @@ pub(super) struct OneChannel<'a> {
 }
 
 parameters! {
-    /// Creates a public channel. Repeating this is no error. The answer leaves out the channel's title and topic.
+    /// Creates a public channel. Repeating this is no error. The answer leaves out the channel's title, topic and purpose.
     pub(super) struct Create {
         /// The channel's name.
         channel: ChannelName,
@@ -149,6 +150,10 @@ pub(super) struct ChannelPatch {
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<String>, max_length = 250)]
     topic: Option<Option<String>>,
+    /// The lasting reason for the channel. Null or an empty text removes it.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>, max_length = 250)]
+    purpose: Option<Option<String>>,
     /// An archived channel takes no posts.
     archived: Option<bool>,
 }
@@ -170,13 +175,24 @@ impl Call for Change {
     type Answer<'a> = ChangedChannel<'a>;
 
     async fn handle(self, context: &Context<'_>, patch: ChannelPatch) -> Answered<Self> {
-        let change = match (patch.title, patch.topic, patch.archived) {
-            (Some(title), None, None) => ChannelChange::Title(names::line("title", title.as_deref(), Label::new)?),
-            (None, Some(topic), None) => ChannelChange::Topic(names::line("topic", topic.as_deref(), Topic::new)?),
-            (None, None, Some(is_archived)) => ChannelChange::Archived(is_archived),
+        let ChannelPatch { title, topic, purpose, archived } = patch;
+        let change = |change: ChannelChange| ChangeChannel { channel: self.channel.clone(), change: change.into() };
+        match (title, topic, purpose, archived) {
+            (Some(title), None, None, None) => {
+                context.write(change(ChannelChange::Title(names::line("title", title.as_deref(), Label::new)?))).await?
+            }
+            (None, Some(topic), None, None) => {
+                context.write(change(ChannelChange::Topic(names::line("topic", topic.as_deref(), Topic::new)?))).await?
+            }
+            (None, None, Some(purpose), None) => {
+                let purpose = ChannelAttribute::Purpose(names::line("purpose", purpose.as_deref(), Purpose::new)?);
+                context.write(SetChannelAttribute { channel: self.channel.clone(), attribute: purpose.into() }).await?
+            }
+            (None, None, None, Some(is_archived)) => {
+                context.write(change(ChannelChange::Archived(is_archived))).await?
+            }
             _ => return Err(malformed::<ChannelPatch>("one field at a time")),
         };
-        context.write(ChangeChannel { channel: self.channel.clone(), change: change.into() }).await?;
         Reply::of(&ChangedChannel { channel: self.channel.as_str() })
     }
 }

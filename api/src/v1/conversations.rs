@@ -9,7 +9,7 @@ use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::operation::{
     Channel, ChannelName, Conversation, DIRECT_MEMBERS_MAX, Invalid, Label, ListedConversation, OpenConversation,
-    Opening, ReadJoined, Topic, UserName,
+    Opening, Purpose, ReadJoined, Topic, UserName,
 };
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -48,6 +48,8 @@ struct ConversationJson<'a> {
     #[serde(flatten)]
     head: HeadJson<'a>,
     topic: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    purpose: Option<&'a str>,
     archived: bool,
     retention_days: Option<u64>,
     /// The members of a direct conversation.
@@ -66,6 +68,7 @@ impl<'a> From<&'a ListedConversation> for ConversationJson<'a> {
         Self {
             head: HeadJson::of(channel, details.title.as_ref().map(Label::as_str)),
             topic: details.topic.as_ref().map(Topic::as_str),
+            purpose: listed.attributes.purpose.as_ref().map(Purpose::as_str),
             archived: details.is_archived,
             retention_days: retention_days(details),
             members: members.iter().map(UserName::as_str).collect(),

@@ -11,6 +11,7 @@ use crate::error::{ApiError, Code};
 use crate::guards::secrets;
 use crate::http::caller;
 use crate::http::cookies::{self, Identity};
+use crate::json::accounts::AttributesJson;
 use crate::parse::names;
 use crate::service::Caller;
 use actix_web::HttpRequest;
@@ -50,12 +51,15 @@ pub(super) struct Session<'a> {
     edits: bool,
     /// `open` or `closed`.
     cluster: &'a str,
+    #[serde(flatten)]
+    attributes: AttributesJson,
 }
 
 impl<'a> Session<'a> {
     fn of(context: &Context<'_>, caller: &'a Caller<'_>, access: Option<&'a Access>) -> Self {
         let is_closed = access.map_or_else(|| context.api.service.is_closed(), |access| access.is_closed);
-        let account = access.and_then(|access| access.profile.as_ref()).map(|profile| &profile.account);
+        let profile = access.and_then(|access| access.profile.as_ref());
+        let account = profile.map(|profile| &profile.account);
         // Without a primary the account is unknown, so a caller with a proof is assumed to have one.
         let has_account = account.is_some() || (access.is_none() && caller.proof != Proof::Claimed);
         Self {
@@ -65,6 +69,7 @@ impl<'a> Session<'a> {
             admin: account.is_some_and(|account| account.is_admin),
             edits: is_closed || has_account || context.api.rules.edits,
             cluster: if is_closed { "closed" } else { "open" },
+            attributes: profile.map(|profile| (&profile.attributes).into()).unwrap_or_default(),
         }
     }
 }

@@ -10,11 +10,12 @@ use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parame
 use crate::error::{ApiError, Code};
 use crate::guards::secrets;
 use crate::json::Instant;
+use crate::json::accounts::{AttributesJson, KindJson};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::operation::{
-    Account, AccountPage, AddUser, ChangeUser, CreatePasswordLink, DisableUser, Label, Profile, ReadAccounts,
-    TokenHash, TypedWrite, UserChange, UserName,
+    Account, AccountAttribute, AccountPage, AddUser, ChangeUser, CreatePasswordLink, DisableUser, Label, Profile,
+    ReadAccounts, SetAccountAttribute, TokenHash, TypedWrite, UserChange, UserName,
 };
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -30,6 +31,8 @@ struct UserJson<'a> {
     has_password: bool,
     /// The last use of a token, to about an hour.
     seen_at: Option<Instant>,
+    #[serde(flatten)]
+    attributes: AttributesJson,
 }
 
 impl<'a> From<&'a Profile> for UserJson<'a> {
@@ -43,6 +46,7 @@ impl<'a> From<&'a Profile> for UserJson<'a> {
             disabled: *is_disabled,
             has_password: *has_password,
             seen_at: seen_at.map(Instant),
+            attributes: (&profile.attributes).into(),
         }
     }
 }
@@ -218,6 +222,10 @@ pub(super) struct UserPatch {
     display_name: Option<Option<String>>,
     /// Only an admin may change this.
     admin: Option<bool>,
+    /// Only an admin may change this. Null removes it.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<KindJson>)]
+    kind: Option<Option<KindJson>>,
     /// The caller's own password. A browser's session needs it to make an admin.
     password: Option<String>,
 }
@@ -232,16 +240,29 @@ pub(super) struct ChangedUser {
 }
 
 async fn change(context: &Context<'_>, user: UserName, patch: UserPatch) -> Result<ChangedUser, ApiError> {
-    let change = match (patch.display_name, patch.admin) {
-        (Some(name), None) => UserChange::DisplayName(names::line("display_name", name.as_deref(), Label::new)?),
-        (None, Some(is_admin)) => UserChange::Admin(is_admin),
-        _ => return Err(malformed::<UserPatch>("one field at a time")),
-    };
-    // A new admin could make the links that this session may not make.
-    if patch.admin == Some(true) {
-        confirm_admin(context, patch.password).await?;
+    if [patch.display_name.is_some(), patch.admin.is_some(), patch.kind.is_some()]
+        .iter()
+        .filter(|is_sent| **is_sent)
+        .count()
+        != 1
+    {
+        return Err(malformed::<UserPatch>("one field at a time"));
     }
-    context.write(ChangeUser { user: user.clone(), change: change.into() }).await?;
+    let change = |change: UserChange| ChangeUser { user: user.clone(), change: change.into() };
+    let set = |attribute: AccountAttribute| SetAccountAttribute { user: user.clone(), attribute: attribute.into() };
+    if let Some(name) = patch.display_name {
+        context
+            .write(change(UserChange::DisplayName(names::line("display_name", name.as_deref(), Label::new)?)))
+            .await?;
+    } else if let Some(is_admin) = patch.admin {
+        // A new admin could make the links that this session may not make.
+        if is_admin {
+            confirm_admin(context, patch.password).await?;
+        }
+        context.write(change(UserChange::Admin(is_admin))).await?;
+    } else if let Some(kind) = patch.kind {
+        context.write(set(AccountAttribute::Kind(kind.map(Into::into)))).await?;
+    }
     Ok(ChangedUser { handle: user.as_str().to_owned() })
 }
 

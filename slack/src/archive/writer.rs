@@ -111,9 +111,9 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         let exported_at = lockstep_api::parse::instants::now().to_string();
         let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());
-        for ExportedConversation { channel, details, members, .. } in channels {
+        for ExportedConversation { channel, details, attributes, members } in channels {
             self.users.extend(members.iter().cloned().chain([channel.created_by.clone()]));
-            let mut json = Renderer { me: &self.me, url: "" }.channel(channel, details, members);
+            let mut json = Renderer { me: &self.me, url: "" }.channel(channel, details, attributes, members);
             let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
             json["members"] = json!(ids);
             let list = match (channel.name.is_private(), json["is_im"] == true, json["is_mpim"] == true) {
@@ -134,10 +134,10 @@ impl<'k, K: ReadKv> Writer<'k, K> {
             self.put(path, list)?;
         }
         let users = self.users.iter().map(|name| {
-            let account = export::account(self.kv, name)?;
-            let mut json = user(name, account.as_ref());
+            let profile = export::profile(self.kv, name)?;
+            let mut json = user(name, profile.as_ref());
             // The same handle has the same id in every cluster. So the time of its creation identifies an account.
-            json[OURS] = json!({ "added_at": account.map(|account| account.added_at.to_string()) });
+            json[OURS] = json!({ "added_at": profile.map(|profile| profile.account.added_at.to_string()) });
             Ok(json)
         });
         self.put("users.json", &users.collect::<Result<Vec<_>, TableError>>()?)?;

@@ -10,9 +10,9 @@ use super::request::SlackRequest;
 use lockstep_api::parse::names;
 use lockstep_api::v1::conversations::open_operation;
 use lockstep_protocol::operation::{
-    CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, CreateChannel,
-    DIRECT_MEMBERS_MAX, DescribedChannel, Details, Label, Opening, PAGE_MAX, ReadAccounts, ReadChannel, ReadChannels,
-    ReadJoined, ReadMembers, Topic, UserName, slack,
+    CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelAttributes, ChannelChange, ChannelName, CreateChannel,
+    DIRECT_MEMBERS_MAX, DescribedChannel, Label, ListedConversation, Opening, PAGE_MAX, ReadAccounts, ReadChannel,
+    ReadChannels, ReadJoined, ReadMembers, Topic, UserName, slack,
 };
 use serde_json::{Value, json};
 
@@ -45,27 +45,30 @@ fn users_of(list: &str) -> Result<Vec<UserName>, SlackError> {
     users.ok_or_else(|| SlackError::because("user_not_found", "users: must be ids of users, with commas between them"))
 }
 
+fn is_archived(found: &DescribedChannel) -> bool {
+    found.details.as_ref().is_some_and(|details| details.is_archived)
+}
+
 impl SlackRequest<'_> {
-    async fn described(&self, channel: ChannelName) -> Result<(Channel, Details), SlackError> {
-        let found = self.read(ReadChannel { channel }).await?;
-        Ok((found.channel, found.details.unwrap_or_default()))
+    async fn described(&self, channel: ChannelName) -> Result<DescribedChannel, SlackError> {
+        self.read(ReadChannel { channel }).await
     }
 
     async fn members_of(&self, channel: &ChannelName, limit: u32) -> Result<Vec<UserName>, SlackError> {
         Ok(self.read(ReadMembers { channel: channel.clone(), limit, after: None }).await?.members)
     }
 
-    async fn channel_json(&self, channel: &Channel, details: &Details) -> Answer {
-        let is_direct = channel.name.is_direct();
-        let members = if is_direct { self.members_of(&channel.name, PAGE_MAX).await? } else { Vec::new() };
-        Ok(self.renderer().channel(channel, details, &members))
+    async fn channel_json(&self, found: &DescribedChannel) -> Answer {
+        let name = &found.channel.name;
+        let members = if name.is_direct() { self.members_of(name, PAGE_MAX).await? } else { Vec::new() };
+        Ok(self.renderer().described(found, &members))
     }
 
     pub async fn info(&self) -> Answer {
-        let (channel, details) = self.described(self.channel()?).await?;
-        let mut json = self.channel_json(&channel, &details).await?;
+        let found = self.described(self.channel()?).await?;
+        let mut json = self.channel_json(&found).await?;
         if self.parameters.is_true("include_num_members") {
-            json["num_members"] = json!(self.count_members(&channel.name).await?);
+            json["num_members"] = json!(self.count_members(&found.channel.name).await?);
         }
         Ok(json!({ "channel": json }))
     }
@@ -85,18 +88,18 @@ impl SlackRequest<'_> {
         if !written.created {
             return Err(SlackError::because("name_taken", "there is a channel of this name"));
         }
-        let (channel, details) = self.described(written.channel.name).await?;
-        Ok(json!({ "channel": self.channel_json(&channel, &details).await? }))
+        let found = self.described(written.channel.name).await?;
+        Ok(json!({ "channel": self.channel_json(&found).await? }))
     }
 
     pub async fn join(&self) -> Answer {
-        let (channel, details) = self.described(self.channel()?).await?;
-        if details.is_archived {
+        let found = self.described(self.channel()?).await?;
+        if is_archived(&found) {
             return Err(SlackError::new("is_archived"));
         }
         let warning = "already_in_channel";
         Ok(json!({
-            "channel": self.channel_json(&channel, &details).await?,
+            "channel": self.channel_json(&found).await?,
             "warning": warning,
             "response_metadata": { "warnings": [warning] },
         }))
@@ -138,7 +141,7 @@ impl SlackRequest<'_> {
     }
 
     pub async fn members(&self) -> Answer {
-        let (channel, _) = self.described(self.channel()?).await?;
+        let channel = self.described(self.channel()?).await?.channel;
         let page = (self.parameters.limit()?, self.user_before()?);
         let (members, last) = self.page_of_members(&channel.name, page).await?;
         let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
@@ -163,26 +166,28 @@ impl SlackRequest<'_> {
             ));
         }
         let channel = self.open_with(users).await?;
-        Ok(json!({ "channel": self.channel_json(&channel, &Details::default()).await? }))
+        let opened = DescribedChannel { channel, details: None, attributes: ChannelAttributes::default() };
+        Ok(json!({ "channel": self.channel_json(&opened).await? }))
     }
 
     pub async fn archive(&self, on: bool) -> Answer {
-        let (channel, details) = self.described(self.channel()?).await?;
-        if details.is_archived == on {
+        let found = self.described(self.channel()?).await?;
+        if is_archived(&found) == on {
             return Err(SlackError::new(if on { "already_archived" } else { "not_archived" }));
         }
-        self.write(ChangeChannel { channel: channel.name, change: ChannelChange::Archived(on).into() }).await?;
+        self.write(ChangeChannel { channel: found.channel.name, change: ChannelChange::Archived(on).into() }).await?;
         Ok(json!({}))
     }
 
     pub async fn set_topic(&self) -> Answer {
-        let (channel, mut details) = self.described(self.channel()?).await?;
+        let mut found = self.described(self.channel()?).await?;
+        let details = found.details.get_or_insert_default();
         let topic = names::line("topic", self.parameters.text("topic"), Topic::new);
         details.topic = topic
             .map_err(|_| SlackError::because("too_long", "a topic has at most 250 characters, and no line breaks"))?;
         let change = ChannelChange::Topic(details.topic.clone()).into();
-        self.write(ChangeChannel { channel: channel.name.clone(), change }).await?;
-        Ok(json!({ "channel": self.channel_json(&channel, &details).await? }))
+        self.write(ChangeChannel { channel: found.channel.name.clone(), change }).await?;
+        Ok(json!({ "channel": self.channel_json(&found).await? }))
     }
 
     /// Lists the caller's private conversations, and then the public channels. A cursor is the last id of the previous
@@ -223,8 +228,10 @@ impl SlackRequest<'_> {
     async fn private_channels(&self, after: Option<&ChannelName>) -> Result<Vec<Value>, SlackError> {
         let all = self.read_own(ReadJoined { user: self.me.clone() }).await?;
         let is_next = |name: &ChannelName| name.is_private() && after.is_none_or(|after| name > after);
-        let next = all.iter().map(|one| &one.conversation).filter(|one| is_next(&one.channel.name));
-        let json = |one: &Conversation| self.renderer().channel(&one.channel, &one.details, &one.members);
+        let next = all.iter().filter(|one| is_next(&one.conversation.channel.name));
+        let json = |ListedConversation { conversation: one, attributes }: &ListedConversation| {
+            self.renderer().channel(&one.channel, &one.details, attributes, &one.members)
+        };
         Ok(next.map(json).collect())
     }
 
@@ -233,9 +240,8 @@ impl SlackRequest<'_> {
         &self,
         after: Option<ChannelName>,
     ) -> Result<(Vec<Value>, Option<ChannelName>), SlackError> {
-        let (page, none) = (self.read(ReadChannels { limit: PAGE_MAX, after }).await?, Details::default());
-        let json =
-            |one: &DescribedChannel| self.renderer().channel(&one.channel, one.details.as_ref().unwrap_or(&none), &[]);
+        let page = self.read(ReadChannels { limit: PAGE_MAX, after }).await?;
+        let json = |one| self.renderer().described(one, &[]);
         let last = page.channels.last().filter(|_| page.has_more).map(|last| last.channel.name.clone());
         Ok((page.channels.iter().filter(|one| !one.channel.name.is_private()).map(json).collect(), last))
     }

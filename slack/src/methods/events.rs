@@ -4,19 +4,10 @@ use super::TEAM;
 use super::json::{Renderer, user};
 use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Channel, ChannelName, Details, Message, Note, mentioned, slack};
+use lockstep_protocol::operation::{ChannelName, Message, Note, mentioned, slack};
 use serde_json::{Value, json};
 
 const SECOND_US: u64 = 1_000_000;
-
-fn channel_of(subject: &Subject) -> Option<(&Channel, Option<&Details>)> {
-    match subject {
-        Subject::Channel(channel) => Some((channel, None)),
-        Subject::WithDetails(channel, details) => Some((channel, Some(details))),
-        Subject::DescribedChannel(one) => Some((&one.channel, one.details.as_ref())),
-        Subject::Message(..) | Subject::Account | Subject::User(_) | Subject::Profile(_) => None,
-    }
-}
 
 /// Slack's `channel_type`.
 fn kind(channel: &ChannelName, is_group: bool) -> &'static str {
@@ -59,14 +50,14 @@ pub fn of(renderer: Renderer<'_>, feed_event: &FeedEvent, is_group: bool) -> Vec
         }
         (Change::ChannelCreated { channel }, _) => vec![created(channel, event.at, &by)],
         (Change::ConversationOpened { members, .. }, subject) => {
-            let opened = channel_of(subject)
-                .map(|(channel, details)| renderer.channel(channel, details.unwrap_or(&Details::default()), members));
+            let opened = subject.channel().map(|channel| renderer.described(&channel, members));
             opened.map(|channel| json!({ "type": "group_joined", "channel": channel })).into_iter().collect()
         }
         (Change::MemberAdded { member, .. }, _) => vec![member_changed("member_joined_channel", member.as_str())],
         (Change::MemberRemoved { member, .. }, _) => vec![member_changed("member_left_channel", member.as_str())],
-        (Change::UserChanged { .. }, Subject::User(account)) => {
-            vec![json!({ "type": "user_change", "user": user(&account.user, Some(account)) })]
+        (Change::UserChanged { .. }, subject) => {
+            let changed = subject.profile().map(|profile| user(&profile.account.user, Some(&profile)));
+            changed.map(|user| json!({ "type": "user_change", "user": user })).into_iter().collect()
         }
         // The other changes are not sent to Slack's clients.
         _ => Vec::new(),

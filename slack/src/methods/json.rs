@@ -3,7 +3,10 @@
 
 use super::TEAM;
 use super::content::current;
-use lockstep_protocol::operation::{Account, Channel, Details, File, Label, Note, Reaction, Topic, UserName, slack};
+use lockstep_protocol::operation::{
+    AccountKind, Channel, ChannelAttributes, DescribedChannel, Details, File, Label, Note, Profile, Purpose, Reaction,
+    Topic, UserName, slack,
+};
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Map, Value, json};
 
@@ -74,8 +77,20 @@ impl Renderer<'_> {
         })
     }
 
+    /// Like `channel`, for the answer of a read.
+    pub fn described(self, described: &DescribedChannel, members: &[UserName]) -> Value {
+        let DescribedChannel { channel, details, attributes } = described;
+        self.channel(channel, details.as_ref().unwrap_or(&Details::default()), attributes, members)
+    }
+
     /// `members` is needed only for a direct conversation.
-    pub fn channel(self, channel: &Channel, details: &Details, members: &[UserName]) -> Value {
+    pub fn channel(
+        self,
+        channel: &Channel,
+        details: &Details,
+        attributes: &ChannelAttributes,
+        members: &[UserName],
+    ) -> Value {
         let (name, is_private, is_direct) =
             (channel.name.as_str(), channel.name.is_private(), channel.name.is_direct());
         let is_im = is_direct && members.len() <= 2;
@@ -102,7 +117,7 @@ impl Renderer<'_> {
             // Everybody reads and posts in public channels.
             "is_member": true,
             "topic": label(details.topic.as_ref().map_or("", Topic::as_str)),
-            "purpose": label(""),
+            "purpose": label(attributes.purpose.as_ref().map_or("", Purpose::as_str)),
         });
         if is_im {
             let other = members.iter().find(|member| *member != self.me).unwrap_or(self.me);
@@ -138,7 +153,8 @@ fn add_extras(json: &mut Value, mut extras: Map<String, Value>) {
 }
 
 /// A user. In an open cluster, a name needs no account.
-pub fn user(name: &UserName, account: Option<&Account>) -> Value {
+pub fn user(name: &UserName, profile: Option<&Profile>) -> Value {
+    let account = profile.map(|profile| &profile.account);
     let shown = account.and_then(|account| account.display_name.as_ref()).map_or(name.as_str(), Label::as_str);
     json!({
         "id": slack::user_id(name.as_str()),
@@ -147,7 +163,7 @@ pub fn user(name: &UserName, account: Option<&Account>) -> Value {
         "real_name": shown,
         "deleted": account.is_some_and(|account| account.is_disabled),
         "is_admin": account.is_some_and(|account| account.is_admin),
-        "is_bot": false,
+        "is_bot": profile.is_some_and(|profile| profile.attributes.kind == Some(AccountKind::Bot)),
         "profile": { "display_name": shown, "real_name": shown },
     })
 }

@@ -6,7 +6,7 @@ use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use lockstep_api::parse::names::page_of_account;
-use lockstep_protocol::operation::{Account, ReadAccounts, UserName, slack};
+use lockstep_protocol::operation::{Profile, ReadAccounts, UserName, slack};
 use serde_json::json;
 
 impl SlackRequest<'_> {
@@ -20,15 +20,15 @@ impl SlackRequest<'_> {
     pub async fn users(&self) -> Answer {
         let query = ReadAccounts { limit: self.parameters.limit()?, after: self.user_before()? };
         let page = self.read(query).await?;
-        let accounts = || page.profiles.iter().map(|profile| &profile.account);
-        let members: Vec<_> = accounts().map(|account| user(&account.user, Some(account))).collect();
-        let next = accounts().next_back().filter(|_| page.has_more).map(|last| slack::user_id(last.user.as_str()));
+        let members: Vec<_> = page.profiles.iter().map(|profile| user(&profile.account.user, Some(profile))).collect();
+        let next =
+            page.profiles.last().filter(|_| page.has_more).map(|last| slack::user_id(last.account.user.as_str()));
         Ok(paged(json!({ "members": members }), next))
     }
 
-    async fn account(&self, name: &UserName) -> Result<Option<Account>, SlackError> {
+    async fn account(&self, name: &UserName) -> Result<Option<Profile>, SlackError> {
         let page = self.read(page_of_account(name)).await?;
-        Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *name))
+        Ok(page.profiles.into_iter().find(|profile| profile.account.user == *name))
     }
 
     pub async fn user(&self) -> Answer {
