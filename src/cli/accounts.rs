@@ -477,7 +477,7 @@ async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, Failure> {
 }
 
 async fn find_account(operator: &Operator, user: &UserName) -> Result<Option<Account>, Failure> {
-    let page = read_typed(operator, page_of_account(user)).await?;
+    let page = read(operator, page_of_account(user)).await?;
     Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *user))
 }
 
