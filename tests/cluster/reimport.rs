@@ -305,6 +305,7 @@ fn a_newer_archive_changes_people_and_messages() {
     for (path, counts) in [(&second, [1, 1, 1, 1]), (&second, [0; 4]), (&first, [0; 4])] {
         let report = team.import(path, &[], 0);
         assert_eq!(json!(["new", "edits", "deletions", "reactions"].map(|name| &report[name])), json!(counts));
+        assert_eq!(report["users"], 4, "the author of deleted messages is no user");
         assert_eq!(team.texts("bob", "general"), ["one, edited", "edited here", "", "four"]);
     }
     let (messages, accounts) = (team.messages("bob", "general"), team.accounts());

@@ -159,7 +159,7 @@ impl Walk {
             self.report.renamed.insert(format!("@{handle}"), format!("@{user}"));
         }
         self.ids.users.insert(id.to_owned(), user.clone());
-        self.report.users += 1;
+        self.report.users += u64::from(id != NOBODY);
         self.report.known_users.extend(directory.accounts.contains_key(&user).then(|| user.to_string()));
         let known = directory.imported.get(&person.source);
         if known.is_none_or(|known| known.user != user || *known != person && !directory.is_outdated) {

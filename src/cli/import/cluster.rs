@@ -16,8 +16,10 @@ use std::fmt::Display;
 use std::path::Path;
 use std::time::Duration;
 
-/// How often an aborted operation is tried.
+/// How often a call is tried while it is aborted, or while the cluster is overloaded.
 const TRIES_MAX: u32 = 5;
+/// The first pause after `overloaded`. It doubles with each try.
+const PAUSE: Duration = Duration::from_millis(500);
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub struct Cluster {
@@ -51,6 +53,17 @@ fn failed(error: OperationError) -> Failure {
 
 pub fn unexpected() -> Failure {
     stopped("the cluster gave an answer of the wrong kind")
+}
+
+/// Repeats a call that the cluster had no time for, as during a view change. Such a call has had no effect.
+async fn patiently(pause: Duration, call: impl AsyncFn() -> Result<Answer, Failure>) -> Result<Answer, Failure> {
+    for tries in 1..TRIES_MAX {
+        match call().await? {
+            Answer::Failed(OperationError::Overloaded) => tokio::time::sleep(pause * (1 << (tries - 1))).await,
+            answer => return Ok(answer),
+        }
+    }
+    call().await
 }
 
 /// All items of a paged `ImportQuery`, whose answer is this variant of `ImportAnswer`.
@@ -89,8 +102,8 @@ impl Cluster {
         let action = action.into();
         for _ in 0..TRIES_MAX {
             // The same key would get the stored outcome `Aborted` again.
-            let operation = as_operator::operation(action.clone());
-            match operator.call(ClientCall::write(operation)).await.map_err(stopped)? {
+            let call = ClientCall::write(as_operator::operation(action.clone()));
+            match patiently(PAUSE, async || operator.call(call.clone()).await).await.map_err(stopped)? {
                 Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => {}
                 Answer::Written(outcome, _) => return Ok(Ok(Some(outcome))),
                 Answer::Failed(OperationError::Refused(refusal)) => return Ok(Err(refusal)),
@@ -105,7 +118,7 @@ impl Cluster {
     async fn read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, Failure> {
         let Some(operator) = &self.operator else { return Ok(None) };
         let query = read.into().by(as_operator::caller());
-        match operator.call(ClientCall::Read(query)).await? {
+        match patiently(PAUSE, async || operator.call(ClientCall::Read(query.clone())).await).await? {
             Answer::Read(found, _) => R::decode(found).ok_or_else(unexpected).map(Some),
             Answer::Failed(OperationError::Refused(Refusal::FileNotFound(_))) => Ok(None),
             Answer::Failed(error) => Err(failed(error)),
@@ -230,5 +243,25 @@ impl Cluster {
             Some(Held { id, posted_at: posted_at?, brought_at: undone.get(&id).copied().unwrap_or(id) })
         });
         Ok(held.filter(|held| held.brought_at != EMPTIED).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::cell::Cell;
+
+    #[actix_rt::test]
+    async fn an_overloaded_call_is_tried_five_times() {
+        for (overloads, last, tries) in
+            [(0, OperationError::Aborted, 1), (4, OperationError::Aborted, 5), (5, OperationError::Overloaded, 5)]
+        {
+            let calls = Cell::new(0);
+            let call = async || {
+                let is_overloaded = calls.replace(calls.get() + 1) < overloads;
+                Ok(Answer::Failed(if is_overloaded { OperationError::Overloaded } else { OperationError::Aborted }))
+            };
+            assert_eq!((patiently(Duration::ZERO, call).await.ok(), calls.get()), (Some(Answer::Failed(last)), tries));
+        }
     }
 }
