@@ -1,9 +1,9 @@
 //! `chat.*`: messages are posted, edited and deleted.
 
 use super::content::{Content, current};
-use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::{SlackRequest, key_of};
+use super::table::Answer;
 use lockstep_api::v1::messages::may_edit;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{

@@ -4,9 +4,9 @@
 //! `conversations.join` writes nothing, unlike a join through `/v1`.
 
 use super::history::paged;
-use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::SlackRequest;
+use super::table::Answer;
 use lockstep_api::parse::names;
 use lockstep_api::v1::conversations::open_operation;
 use lockstep_protocol::operation::{

@@ -2,9 +2,9 @@
 //!
 //! A cursor is the id of the last message that was scanned. So pages neither repeat nor skip while others post.
 
-use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::SlackRequest;
+use super::table::Answer;
 use lockstep_api::parse::json_guard;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{

@@ -4,9 +4,9 @@
 //! they would change nothing.
 
 use super::history::paged;
-use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::{SlackRequest, channel};
+use super::table::Answer;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     ChangeStar, ChannelName, Emoji, NotedMessage, Page, React, ReadStars, ReadStarsOf, slack,

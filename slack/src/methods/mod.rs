@@ -9,7 +9,7 @@
 //! - Errors are HTTP 200 with `"ok": false` and one of Slack's codes (`refused`). The rate limit gives 429.
 //! - Channels and users have ids (`lockstep_chat::slack`).
 //!
-//! Reading order: `request` (one request), `methods` (the table of methods), then a file for each group of methods.
+//! Reading order: `request` (one request), `table` (all methods), then a file for each group of methods.
 //! `destination` finds the channel of a post. `content` splits a post into a text and extras; `plain` turns blocks and
 //! attachments into text. `webhook` is for programs that only post. A `socket` carries
 //! `events`.
@@ -24,12 +24,12 @@ mod events;
 mod history;
 pub mod json;
 mod marks;
-mod methods;
 pub mod parameters;
 mod plain;
 pub mod refused;
 mod request;
 pub mod socket;
+mod table;
 mod users;
 pub mod webhook;
 
@@ -65,7 +65,7 @@ const WEBHOOK: Foreign = Foreign { serve: hook, refuse: |error| webhook::refusal
 
 fn method(ForeignRequest { api, variables, request, payload }: ForeignRequest<'_>) -> LocalBoxFuture<'_, HttpResponse> {
     Box::pin(async move {
-        let answered = methods::call(api, &variables.get("method").unwrap_or_default(), request, payload).await;
+        let answered = table::call(api, &variables.get("method").unwrap_or_default(), request, payload).await;
         answered.map_or_else(|refused| refused.response(), |json| HttpResponse::Ok().json(json))
     })
 }

@@ -7,9 +7,9 @@
 use super::envelopes::Envelopes;
 use super::events;
 use super::json::Renderer;
-use super::methods::Answer;
 use super::parameters::Parameters;
 use super::request::SlackRequest;
+use super::table::Answer;
 use actix_http::ws::CloseCode;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_api::error::ApiError;

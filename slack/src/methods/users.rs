@@ -2,9 +2,9 @@
 
 use super::history::paged;
 use super::json::user;
-use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::SlackRequest;
+use super::table::Answer;
 use lockstep_api::parse::names::page_of_account;
 use lockstep_protocol::operation::{Profile, ReadAccounts, UserName, slack};
 use serde_json::json;

@@ -13,7 +13,8 @@ fn derived() -> Value {
 
 #[test]
 fn the_copy_of_the_openapi_document_is_current() {
-    compare_file("api/openapi.json", &(document(&lockstep_api::v1::routes()).to_pretty_json().expect("JSON") + "\n"));
+    // A `Value` sorts its keys. utoipa writes extensions in a random order.
+    compare_file("api/openapi.json", &format!("{:#}\n", derived()));
 }
 
 #[actix_rt::test]
