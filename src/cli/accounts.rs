@@ -438,7 +438,9 @@ fn entry_line(entry: &Value) -> String {
 
 impl Target {
     pub(super) fn operator(&self) -> Result<Operator, Failure> {
-        Operator::new(&self.config.find()?, Duration::from_secs(self.patience))
+        // Without settings, these commands have ended with exit code 1 since 0.2.0.
+        let config = self.config.find().map_err(|failure| Failure::new(failure.text))?;
+        Operator::new(&config, Duration::from_secs(self.patience))
     }
 
     /// Executes an operation, and returns its timestamp.

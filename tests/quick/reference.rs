@@ -21,7 +21,7 @@ This page lists every command with its arguments. `lockstep help COMMAND` prints
 | --- | --- |
 | 0 | Success. |
 | 1 | Failure. For `status`: degraded. For `verify`: not equal. For `import`: complete, with losses. |
-| 2 | A wrong command line, or no settings were found. For `status`: not serving. For `import`: stopped. For `drill`: could not run. |
+| 2 | A wrong command line, or no settings were found (1 for `auth`, `user`, `token`, `audit`, `retain` and `webhook`). For `status`: not serving. For `import`: stopped. For `drill`: could not run. |
 | 70 | `node` or `gateway` has halted. Its log says why. |
 | 71 | `node` or `gateway` was removed from the cluster for good. |
 

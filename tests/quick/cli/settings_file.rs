@@ -88,12 +88,15 @@ fn without_the_variable_a_command_finds_the_demo_or_names_the_places() {
         return eprintln!("skipped: the commands would find the cluster of this machine");
     }
     let (demo, empty) = (folder_with(&["lockstep-data/lockstep.toml"]), folder_with(&[]));
-    for command in ["verify", "user list", "status --config"] {
+    for (command, exit_code) in [("verify", 2), ("user list", 1), ("status --config", 2)] {
         let (_, error) = run(&demo, command, &[("LOCKSTEP_CONFIG", "")]);
         assert!(error.starts_with("lockstep: using the settings lockstep-data/lockstep.toml\n"), "{command}: {error}");
         let (code, error) = run(&empty, command, &[]);
         let parts = ["LOCKSTEP_CONFIG", "/var/lib/lockstep/*/lockstep.toml", "lockstep-data", "--config FILE"];
-        assert!(code == Some(2) && parts.iter().all(|part| error.contains(part)), "{command}: {code:?}: {error}");
+        assert!(
+            code == Some(exit_code) && parts.iter().all(|part| error.contains(part)),
+            "{command}: {code:?}: {error}"
+        );
     }
     assert_eq!(run(&demo, "import slack archive --dry-run", &[]).0, Some(0), "a preview needs no cluster");
     // Only root can give the folder to another user.
