@@ -5,11 +5,13 @@
 
 /// A larger image is an ordinary file. A browser needs 4 bytes for each pixel.
 const PIXELS_MAX: u64 = 64_000_000;
+const JPEG: &[u8] = b"\xff\xd8";
 const ORIENTATION_TAG: usize = 0x112;
 
 /// The width and height. `None` if showing the image would take too much of a browser's memory.
 pub fn shown_size(first: &[u8]) -> Option<(u32, u32)> {
-    let size = imagesize::blob_size(first).ok()?;
+    // imagesize takes a JPEG's fill byte for a marker, and can then find another size than a browser does.
+    let size = if first.starts_with(JPEG) { size_of_jpeg(first)? } else { imagesize::blob_size(first).ok()? };
     let (mut width, mut height) = (u32::try_from(size.width).ok()?, u32::try_from(size.height).ok()?);
     if first.starts_with(b"GIF8") {
         // Browsers enlarge the screen of a GIF for a frame that exceeds it. Without any frame, the size is unknown.
@@ -53,17 +55,28 @@ fn after_sub_blocks(mut rest: &[u8]) -> Option<&[u8]> {
     }
 }
 
-/// A segment has two bytes of marker, and a length that counts itself.
-fn exif_of_jpeg(file: &[u8]) -> Option<&[u8]> {
-    let mut rest = file.strip_prefix(b"\xff\xd8")?;
-    loop {
-        let [0xff, marker, after @ ..] = rest else { return None };
+/// The marker and the data of each segment of a JPEG. A segment has 0xff once or more, its marker, and a length that
+/// counts itself. Any other byte, and a marker without a length, ends the list.
+fn segments(file: &[u8]) -> impl Iterator<Item = (u8, &[u8])> {
+    let mut rest = file.strip_prefix(JPEG).unwrap_or_default();
+    std::iter::from_fn(move || {
+        let fill = rest.iter().position(|byte| *byte != 0xff).filter(|fill| *fill > 0)?;
+        let [marker @ (0xc0..=0xcf | 0xdb..), after @ ..] = &rest[fill..] else { return None };
         let (segment, next) = after.split_at_checked(big_endian(after.get(..2)?.iter()))?;
-        if let (0xe1, Some(exif)) = (marker, segment.get(2..)?.strip_prefix(b"Exif\0\0")) {
-            return Some(exif);
-        }
         rest = next;
-    }
+        Some((*marker, segment.get(2..)?))
+    })
+}
+
+/// The header of a frame has the precision, the height and the width.
+fn size_of_jpeg(file: &[u8]) -> Option<imagesize::ImageSize> {
+    let is_frame = |marker: &u8| matches!(marker, 0xc0..=0xc3 | 0xc5..=0xc7 | 0xc9..=0xcb | 0xcd..=0xcf);
+    let (_, frame) = segments(file).find(|(marker, _)| is_frame(marker))?;
+    Some(imagesize::ImageSize { width: big_endian(frame.get(3..5)?.iter()), height: big_endian(frame[1..3].iter()) })
+}
+
+fn exif_of_jpeg(file: &[u8]) -> Option<&[u8]> {
+    segments(file).filter(|(marker, _)| *marker == 0xe1).find_map(|(_, data)| data.strip_prefix(b"Exif\0\0"))
 }
 
 /// A chunk has four bytes each of length and type, its data, and a checksum.
@@ -102,6 +115,22 @@ mod tests {
             let gif: Vec<u8> = head.iter().copied().chain(sides.iter().flat_map(|side| frame(*side))).collect();
             assert_eq!(shown_size(&gif), size, "{sides:?}");
             assert!((0..gif.len()).all(|end| frame_corners(&gif[..end]).count() <= sides.len()), "a cut file");
+        }
+    }
+
+    #[test]
+    fn a_fill_byte_does_not_hide_the_size_of_a_jpeg() {
+        let frame =
+            |side: u16| [&b"\xff\xc0\0\x08\x08"[..], &side.to_be_bytes(), &side.to_be_bytes(), b"\x01"].concat();
+        for (side, size) in [(16_000, None), (9, Some((9, 9)))] {
+            // A reader that takes the fill byte for a marker lands inside the comment, at the small frame.
+            let mut jpeg = b"\xff\xd8\xff\xff\xfe\xff\xff".to_vec();
+            jpeg.resize(4 + 0xfeff, 0);
+            jpeg.extend(frame(1));
+            jpeg.resize(5 + 0xffff, 0);
+            jpeg.extend(frame(side));
+            assert_eq!(imagesize::blob_size(&jpeg).map(|size| size.width).ok(), Some(1));
+            assert_eq!(shown_size(&jpeg), size);
         }
     }
 
