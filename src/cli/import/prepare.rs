@@ -81,8 +81,10 @@ fn order_note(
 ) -> Option<String> {
     const KEPT: &str = "so known conversations keep their members and privacy";
     match latest {
+        // `name` has the newest content, but an earlier `--newest` may have overruled it. So it is not recommended.
         Some(ImportedArchive { name, as_of: other, .. }) if is_declared && *other >= as_of => Some(format!(
-            "--newest overrules the members and the privacy in {name}. To take that back, import {name} with --newest"
+            "--newest overrules the members and the privacy of all earlier archives, also of {name}. To take that back, \
+             import the archive that has the right members with --newest"
         )),
         _ if is_declared || as_of >= newest => None,
         Some(other) if other.as_of <= as_of && other.as_of < newest => Some(format!(

@@ -43,7 +43,10 @@ fn a_mistaken_newest_names_the_import_that_takes_it_back() {
     team.import(&first, &[], 0);
     team.import(&second, &[], 0);
     let notes = team.import(&first, &["--newest"], 0)["notes"].to_string();
-    assert!(notes.contains("To take that back, import second with --newest"), "{notes}");
+    assert!(
+        notes.contains("also of second. To take that back, import the archive that has the right members"),
+        "{notes}"
+    );
     assert!(!team.finds("ben", "secret").is_empty());
     let notes = team.import(&second, &[], 0)["notes"].to_string();
     assert!(notes.contains("If that was a mistake, add --newest to this one"), "{notes}");
