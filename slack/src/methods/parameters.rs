@@ -2,7 +2,6 @@
 //! multipart/form-data.
 
 use super::refused::SlackError;
-use actix_web::http::header::CONTENT_TYPE;
 use actix_web::{HttpRequest, web};
 use bytes::Bytes;
 use futures_util::stream::once;
@@ -46,10 +45,10 @@ pub struct Parameters(pub Map<String, Value>);
 
 impl Parameters {
     pub async fn of(api: &ClientApi, request: &HttpRequest, payload: web::Payload) -> Result<Self, SlackError> {
-        let kind = request.headers().get(CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).unwrap_or_default();
+        let kind = body::media_type(request);
         let body = unpacked(body::read(payload, &api.limits).await?, api.limits.body_bytes_max)?;
         let mut all = Self::of_form(request.query_string().as_bytes());
-        all.0.extend(Self::of_body(body, MediaType(kind)).await?.0);
+        all.0.extend(Self::of_body(body, kind).await?.0);
         Ok(all)
     }
 
