@@ -1,6 +1,6 @@
 //! Accounts: lists, adds, changes and disables them.
 //!
-//! Not here: who may do what. The primary decides that.
+//! Not here: permissions. The primary checks them.
 
 use super::passwords::confirm_admin;
 use super::tokens::is_stored;
