@@ -5,6 +5,12 @@
 //!
 //! Not here: what the page shows. It is a client of the API like any other.
 
+mod development;
+mod folder;
+mod modules;
+mod serve;
+mod site;
+
 use actix_web::http::Method;
 use actix_web::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY};
 use actix_web::{HttpRequest, HttpResponse};
@@ -80,6 +86,15 @@ fn html() -> Bytes {
 
 /// The page or one of its files. None for any other path, and for methods other than `GET` and `HEAD`.
 pub fn answer(request: &HttpRequest) -> Option<HttpResponse> {
+    if let Some(folder) = &*development::FOLDER {
+        let wanted = serve::wanted(request)?;
+        return match development::site(folder) {
+            Ok(site) => serve::response(request, &wanted, &site),
+            Err(error) => {
+                Some(HttpResponse::InternalServerError().content_type("text/plain; charset=utf-8").body(error))
+            }
+        };
+    }
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
         return None;
     }

@@ -1,0 +1,75 @@
+//! Answers requests for the page: which path is which file, how long browsers keep it, and what the page may load.
+
+use crate::site::{File, HTML, Site, WORKER};
+use actix_web::http::Method;
+use actix_web::http::header::{
+    ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY, VARY,
+};
+use actix_web::{HttpRequest, HttpResponse};
+
+/// The content security policy. Texts of users reach the document only as text, and nothing loads from another origin.
+/// `blob:` shows an image before its upload. The one Trusted Types policy gives the address of the service worker.
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; font-src 'self'; \
+    media-src 'self'; manifest-src 'self'; worker-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'self'; \
+    frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker";
+
+/// Paths of screens. One that ends with a slash stands for all paths below it, except for `/` itself.
+const SCREENS: &[&str] =
+    &["/", "/c/", "/channels", "/people", "/search", "/stars", "/cluster", "/settings", "/users", "/admin/", "/invite"];
+
+/// What a request asks of the page.
+pub struct Wanted<'a> {
+    name: &'a str,
+    /// None for the HTML and the worker, whose paths stay the same in every version.
+    version: Option<&'a str>,
+}
+
+/// None for a path that is not the page's, and for methods other than `GET` and `HEAD`.
+pub fn wanted(request: &HttpRequest) -> Option<Wanted<'_>> {
+    if !matches!(*request.method(), Method::GET | Method::HEAD) {
+        return None;
+    }
+    let path = request.path();
+    if let Some((version, name)) = path.strip_prefix("/page/").and_then(|path| path.split_once('/')) {
+        return Some(Wanted { name, version: Some(version) });
+    }
+    // A worker controls only the paths below its own.
+    if path.strip_prefix('/') == Some(WORKER) {
+        return Some(Wanted { name: WORKER, version: None });
+    }
+    SCREENS.iter().any(|screen| covers(screen, path)).then_some(Wanted { name: HTML, version: None })
+}
+
+fn covers(screen: &str, path: &str) -> bool {
+    match screen.strip_suffix('/') {
+        Some(folder) if !folder.is_empty() => path.starts_with(screen),
+        Some(_) | None => path == screen || path.strip_suffix('/') == Some(screen),
+    }
+}
+
+pub fn response(request: &HttpRequest, wanted: &Wanted<'_>, site: &Site) -> Option<HttpResponse> {
+    let file = site.file(wanted.name)?;
+    let mut response = HttpResponse::Ok();
+    response.insert_header((CONTENT_TYPE, file.kind)).insert_header((VARY, "Accept-Encoding"));
+    if let Some(version) = wanted.version {
+        // A page that was open during an upgrade of the gateway may ask for an older version.
+        let cached = if version == site.version { "public, max-age=31536000, immutable" } else { "no-store" };
+        response.insert_header((CACHE_CONTROL, cached));
+    }
+    if [HTML, WORKER].contains(&wanted.name) {
+        response.insert_header((CONTENT_SECURITY_POLICY, POLICY)).insert_header((REFERRER_POLICY, "no-referrer"));
+    }
+    Some(match Some(file).filter(|_| accepts_gzip(request)).and_then(File::gzip) {
+        Some(gzip) => response.insert_header((CONTENT_ENCODING, "gzip")).body(gzip.clone()),
+        None => response.body(file.plain.clone()),
+    })
+}
+
+fn accepts_gzip(request: &HttpRequest) -> bool {
+    let lists = request.headers().get_all(ACCEPT_ENCODING).filter_map(|value| value.to_str().ok());
+    lists.flat_map(|list| list.split(',')).any(|item| {
+        let (name, weight) = item.split_once(';').unwrap_or((item, ""));
+        let weight = weight.trim().strip_prefix("q=").and_then(|weight| weight.parse::<f32>().ok());
+        name.trim().eq_ignore_ascii_case("gzip") && weight.is_none_or(|weight| weight > 0.0)
+    })
+}

@@ -1,0 +1,105 @@
+//! Turns the page's sources into the files that browsers get: one script, one style sheet, and the rest on demand.
+
+use crate::modules::{self, ENTRY, Joined};
+use bytes::Bytes;
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::io::Write as _;
+use std::sync::OnceLock;
+
+pub const HTML: &str = "index.html";
+pub const WORKER: &str = "worker.js";
+const STYLE: &str = "style.css";
+
+/// The content of each file of the page's folder, by name.
+pub type Sources = BTreeMap<String, Bytes>;
+
+pub struct Site {
+    /// A hash of all sources.
+    pub version: String,
+    files: BTreeMap<String, File>,
+}
+
+pub struct File {
+    pub kind: &'static str,
+    pub plain: Bytes,
+    gzip: OnceLock<Option<Bytes>>,
+}
+
+impl Site {
+    /// An error names the source and the rule that it breaks.
+    pub fn new(sources: &Sources) -> Result<Self, String> {
+        let mut hasher = DefaultHasher::new();
+        sources.hash(&mut hasher);
+        let version = format!("{:016x}", hasher.finish());
+        let joined = modules::join(&|name| text(sources, name))?;
+        let mut files = BTreeMap::new();
+        for (name, content) in sources {
+            let plain = built(name, sources, &joined, &version)?.map_or_else(|| content.clone(), Bytes::from);
+            files.insert(name.clone(), File { kind: kind(name), plain, gzip: OnceLock::new() });
+        }
+        Ok(Self { version, files })
+    }
+
+    pub fn file(&self, name: &str) -> Option<&File> {
+        self.files.get(name)
+    }
+}
+
+impl File {
+    /// The compressed content, made at the first request. None if it is not smaller.
+    pub fn gzip(&self) -> Option<&Bytes> {
+        let compressed = || {
+            let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+            encoder.write_all(&self.plain).ok()?;
+            encoder.finish().ok().filter(|gzip| gzip.len() < self.plain.len()).map(Bytes::from)
+        };
+        self.gzip.get_or_init(compressed).as_ref()
+    }
+}
+
+fn text<'a>(sources: &'a Sources, name: &str) -> Option<&'a str> {
+    std::str::from_utf8(sources.get(name)?).ok()
+}
+
+/// None if the file is served as it is. Other projects' files in `vendor` are.
+fn built(name: &str, sources: &Sources, joined: &Joined, version: &str) -> Result<Option<String>, String> {
+    let Some(source) = text(sources, name).filter(|_| !name.starts_with("vendor/")) else { return Ok(None) };
+    Ok(match name {
+        HTML | WORKER => Some(source.replace("{version}", version)),
+        ENTRY => Some(joined.script.clone()),
+        STYLE => Some(joined_style(source, sources)?),
+        _ if name.ends_with(".js") => Some(modules::on_demand(name, source, joined)?),
+        _ => None,
+    })
+}
+
+/// Replaces each `@import "./name.css";` by that sheet.
+fn joined_style(root: &str, sources: &Sources) -> Result<String, String> {
+    let mut lines = Vec::new();
+    for line in modules::code_lines(root) {
+        let Some(address) = line.strip_prefix("@import \"").and_then(|rest| rest.strip_suffix("\";")) else {
+            lines.push(line);
+            continue;
+        };
+        let sheet = modules::resolve(STYLE, address).and_then(|name| text(sources, &name));
+        lines.extend(modules::code_lines(sheet.ok_or_else(|| format!("{STYLE}: {address} is missing."))?));
+    }
+    Ok(lines.join("\n"))
+}
+
+fn kind(name: &str) -> &'static str {
+    match name.rsplit('.').next() {
+        Some("html") => "text/html; charset=utf-8",
+        Some("js") => "text/javascript; charset=utf-8",
+        Some("css") => "text/css; charset=utf-8",
+        Some("json") => "application/json",
+        Some("webmanifest") => "application/manifest+json",
+        Some("svg") => "image/svg+xml",
+        Some("png") => "image/png",
+        Some("woff2") => "font/woff2",
+        _ => "text/plain; charset=utf-8",
+    }
+}
