@@ -1,0 +1,180 @@
+// Requests to the gateway. They go over the socket if it is open and takes them, else over HTTP.
+
+import { sleep } from "../lib/time.js";
+
+/**
+ * @template [T=any]
+ * @typedef {{ status: number, body: T, copies?: number, retryAfter?: number }} Answer
+ */
+/** @typedef {{ key?: string, body?: unknown, signal?: AbortSignal }} Options */
+/** @typedef {(method: string, path: string, options: Options) => Promise<Answer> | undefined} Carrier */
+
+export const ANSWER_MS = 20_000;
+const PAUSE_MIN_MS = 500;
+const PAUSE_MAX_MS = 10_000;
+const WRITE_ATTEMPTS = 4;
+
+/** The store fills this in. `carrier` returns nothing for a request that it leaves to HTTP. */
+export const link = {
+  user: "",
+  /** @type {Carrier | null} */
+  carrier: null,
+  onUnauthorized() {},
+};
+
+/** A refusal, or status 0 for no answer. The message is a sentence for the user. */
+export class ApiError extends Error {
+  /** @param {number} status @param {{ code?: string, detail?: string }} body */
+  constructor(status, body) {
+    super(sentence(body.detail ?? (status ? `the server answered with status ${status}. Try again.` : NO_ANSWER)));
+    this.status = status;
+    this.code = body.code;
+    /** @type {any} */
+    this.body = body;
+  }
+}
+
+const NO_ANSWER = "the server does not answer. Check your connection, and try again.";
+
+/** A text of the API that stands alone begins with a capital letter. @param {string} text */
+export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** The sentence for anything that was thrown. @param {unknown} error */
+export const reasonOf = (error) => (error instanceof Error ? error.message : String(error));
+
+/** An idempotency key. `crypto.randomUUID` is missing on plain HTTP. */
+export const newKey = () =>
+  Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join("");
+
+/**
+ * A path with a query. Values that are undefined, null or empty are left out.
+ * @param {string} path
+ * @param {Record<string, string | number | boolean | null | undefined>} query
+ */
+export function withQuery(path, query) {
+  const given = Object.entries(query).filter(([, value]) => (value ?? "") !== "");
+  return given.length ? `${path}?${new URLSearchParams(given.map(([name, value]) => [name, String(value)]))}` : path;
+}
+
+/**
+ * The JSON of an answer. Every refusal of Lockstep has a `code` and a `detail`, so any other one comes from a proxy.
+ * @param {number} status
+ * @param {string} text
+ * @returns {any}
+ */
+export function bodyOf(status, text) {
+  let body = {};
+  try {
+    body = JSON.parse(text) ?? {};
+  } catch {
+    // The answer is empty, or the page of a proxy.
+  }
+  if (status < 400 || status >= 500 || (body.code && body.detail)) return body;
+  const advice = status === 413
+    ? "It is too large for the proxy: ask your admin to raise the limit."
+    : "Ask your admin.";
+  return { detail: `A proxy in front of Lockstep refused it (${status}). ${advice}` };
+}
+
+/** Names the page's user, because another tab may have put somebody else into the cookie. */
+export const userHeaders =
+  () => /** @type {Record<string, string>} */ (link.user ? { "Lockstep-User": link.user } : {});
+
+/**
+ * A `Blob` is sent as it is, and any other body as JSON.
+ * @param {string} method @param {string} path @param {Options} options
+ * @returns {Promise<Answer>}
+ */
+export async function askOverHttp(method, path, { key, body, signal } = {}) {
+  const headers = userHeaders();
+  if (key) headers["Idempotency-Key"] = key;
+  const isJson = body !== undefined && !(body instanceof Blob);
+  if (isJson) headers["Content-Type"] = "application/json";
+  const late = AbortSignal.timeout(ANSWER_MS);
+  const answer = await fetch(path, {
+    method,
+    headers,
+    signal: signal ? AbortSignal.any([signal, late]) : late,
+    body: isJson ? JSON.stringify(body) : body,
+  });
+  const number = (/** @type {string} */ name) => Number(answer.headers.get(name)) || undefined;
+  return {
+    status: answer.status,
+    copies: number("Lockstep-Copies"),
+    retryAfter: number("Retry-After"),
+    body: bodyOf(answer.status, await answer.text()),
+  };
+}
+
+/**
+ * Sends a request once, and gives any answer. It rejects if there is none: a write may then have taken effect.
+ * @param {string} method @param {string} path @param {Options} options
+ */
+export async function ask(method, path, options = {}) {
+  const answer = await (link.carrier?.(method, path, options) ?? askOverHttp(method, path, options));
+  if (answer.status === 401 && link.user) link.onUnauthorized();
+  return answer;
+}
+
+/** Whether the same request may succeed later. An unfinished upgrade can take days. @param {Answer} answer */
+export const isPassing = ({ status, body }) =>
+  (status >= 500 || status === 408 || status === 429) && body?.code !== "upgrade_unfinished";
+
+/** @param {number} failures @param {Answer | null} [answer] */
+export const pauseAfter = (failures, answer) =>
+  answer?.retryAfter ? answer.retryAfter * 1000 : Math.min(PAUSE_MAX_MS, PAUSE_MIN_MS * 2 ** (failures - 1));
+
+/** @type {Set<() => void>} */
+const pausing = new Set();
+
+/** Waits, but only until the connection is back. @param {number} ms @returns {Promise<void>} */
+export function pause(ms) {
+  return new Promise((resolve) => {
+    const end = () => {
+      clearTimeout(timer);
+      pausing.delete(end);
+      resolve();
+    };
+    const timer = setTimeout(end, ms);
+    pausing.add(end);
+  });
+}
+
+export const endPauses = () => [...pausing].forEach((end) => end());
+
+/**
+ * Reads, and tries again while the cluster is unavailable, until `signal` aborts. A refusal throws an `ApiError`.
+ * @template [T=any]
+ * @param {string} path
+ * @param {{ signal?: AbortSignal }} options
+ * @returns {Promise<T>}
+ */
+export async function get(path, { signal } = {}) {
+  for (let failures = 1;; failures += 1) {
+    const answer = await ask("GET", path, { signal }).catch(() => null);
+    signal?.throwIfAborted();
+    if (answer && answer.status < 400) return answer.body;
+    if (answer && !isPassing(answer)) throw new ApiError(answer.status, answer.body);
+    await pause(pauseAfter(failures, answer));
+  }
+}
+
+/**
+ * Writes with an idempotency key, and repeats the request a few times with the same key. It throws an `ApiError`.
+ * @template [T=any]
+ * @param {string} method @param {string} path @param {unknown} [body]
+ * @returns {Promise<T>}
+ */
+export async function call(method, path, body) {
+  let key = newKey();
+  for (let failures = 1;; failures += 1) {
+    const answer = await ask(method, path, { key, body }).catch(() => null);
+    if (answer && answer.status < 400) return answer.body;
+    // An aborted request never took effect, and its key is used up.
+    const isAborted = answer?.body?.code === "aborted";
+    const isFinal = answer && !isAborted && (answer.status === 429 || !isPassing(answer));
+    if (isFinal || failures === WRITE_ATTEMPTS) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+    if (isAborted) key = newKey();
+    await sleep(pauseAfter(failures));
+  }
+}

@@ -1,0 +1,38 @@
+// Times and days, as the page writes them.
+
+/** @typedef {Date | string | number} Moment */
+
+/** A format takes milliseconds to make, so it is made when it is needed. @param {Intl.DateTimeFormatOptions} options */
+function format(options) {
+  /** @type {Intl.DateTimeFormat | undefined} */
+  let made;
+  return (/** @type {Moment} */ at) => (made ??= new Intl.DateTimeFormat(undefined, options)).format(new Date(at));
+}
+
+/** "9:41 AM" */
+export const showClock = format({ hour: "numeric", minute: "2-digit" });
+export const showWhole = format({ dateStyle: "long", timeStyle: "medium" });
+/** "Tuesday, March 4" */
+export const showWeekday = format({ weekday: "long", day: "numeric", month: "long" });
+/** "March 4, 2025" */
+export const showDate = format({ day: "numeric", month: "long", year: "numeric" });
+
+/** @param {Moment} at */
+const noon = (at) => new Date(at).setHours(12, 0, 0, 0);
+
+/** @param {Moment} a @param {Moment} b */
+export const isSameDay = (a, b) => noon(a) === noon(b);
+
+/** @param {Moment} at */
+export function showDay(at) {
+  const days = Math.round((noon(Date.now()) - noon(at)) / 86_400_000);
+  if (days === 0) return "Today";
+  if (days === 1) return "Yesterday";
+  return new Date(at).getFullYear() === new Date().getFullYear() ? showWeekday(at) : showDate(at);
+}
+
+/** The time if it was today, else the day. @param {Moment} at */
+export const showSince = (at) => (isSameDay(at, Date.now()) ? showClock(at) : showDay(at));
+
+/** @param {number} ms @returns {Promise<void>} */
+export const sleep = (ms) => new Promise((wake) => setTimeout(wake, ms));
