@@ -1,0 +1,44 @@
+// Finds emoji by what a person has typed, the best match first.
+
+/** @import { Emoji, Table } from "./table.js" */
+
+const NO_MATCH = 5;
+
+/** @param {string} text */
+const spaced = (text) => text.toLowerCase().replace(/(?<=.)[_\s-]+/g, " ");
+
+/**
+ * @param {string} name
+ * @param {string} typed Both have spaces between their words.
+ */
+function rankOf(name, typed) {
+  if (name === typed) return 0;
+  if (name.startsWith(typed)) return 1;
+  if (name.includes(` ${typed}`)) return 2;
+  return name.includes(typed) ? 4 : NO_MATCH;
+}
+
+/**
+ * The order: the exact name, favourites, names that begin so, names with such a word, descriptions with such a word,
+ * other names that contain the text. Each hit comes with the name that matched.
+ * @param {Table} table
+ * @param {string} text
+ * @param {string[]} favourites
+ * @returns {{ emoji: Emoji, name: string }[]}
+ */
+export function findEmoji(table, text, favourites = []) {
+  const typed = spaced(text.trim().replace(/^:|:$/g, ""));
+  const liked = new Set(favourites.map((name) => table.byName.get(name.split("::")[0])));
+  const hits = [];
+  for (const emoji of table.all) {
+    if (emoji.category === "Component") continue;
+    const ranks = emoji.names.map((name) => rankOf(spaced(name), typed));
+    let rank = Math.min(...ranks);
+    const name = emoji.names[ranks.indexOf(rank)];
+    if (rank > 3 && ` ${emoji.title}`.includes(` ${typed}`)) rank = 3;
+    if (emoji.picture === typed) rank = 0;
+    if (rank > 0 && rank < 3 && liked.has(emoji)) rank = 0.5;
+    if (rank < NO_MATCH) hits.push({ emoji, name, rank });
+  }
+  return hits.sort((one, other) => one.rank - other.rank);
+}
