@@ -64,9 +64,10 @@ fn text<'a>(sources: &'a Sources, name: &str) -> Option<&'a str> {
     std::str::from_utf8(sources.get(name)?).ok()
 }
 
-/// None if the file is served as it is. Other projects' files in `vendor` are.
+/// None if the file is served as it is. Other projects' files in `vendor` are, and workers, which have no document.
 fn built(name: &str, sources: &Sources, joined: &Joined, version: &str) -> Result<Option<String>, String> {
-    let Some(source) = text(sources, name).filter(|_| !name.starts_with("vendor/")) else { return Ok(None) };
+    let is_own_script = name.starts_with("vendor/") || name.ends_with(".worker.js");
+    let Some(source) = text(sources, name).filter(|_| !is_own_script) else { return Ok(None) };
     Ok(match name {
         HTML | WORKER => Some(source.replace("{version}", version)),
         ENTRY => Some(joined.script.clone()),
