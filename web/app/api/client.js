@@ -1,7 +1,5 @@
 // Requests to the gateway. They go over the socket if it is open and takes them, else over HTTP.
 
-import { sleep } from "../lib/time.js";
-
 /**
  * @template [T=any]
  * @typedef {{ status: number, body: T, copies?: number, retryAfter?: number }} Answer
@@ -42,9 +40,17 @@ export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 /** The sentence for anything that was thrown. @param {unknown} error */
 export const reasonOf = (error) => (error instanceof Error ? error.message : String(error));
 
-/** An idempotency key. `crypto.randomUUID` is missing on plain HTTP. */
-export const newKey = () =>
-  Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join("");
+/** An idempotency key: a UUID of version 7. `crypto.randomUUID` is missing on plain HTTP. */
+export function newKey() {
+  const bytes = crypto.getRandomValues(new Uint8Array(10));
+  bytes[0] = (bytes[0] & 0x0f) | 0x70;
+  bytes[2] = (bytes[2] & 0x3f) | 0x80;
+  const random = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return (Date.now().toString(16).padStart(12, "0") + random).replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+}
+
+/** @param {string} key */
+export const channelApi = (key) => `/v1/channels/${encodeURIComponent(key)}`;
 
 /**
  * A path with a query. Values that are undefined, null or empty are left out.
@@ -63,6 +69,7 @@ export function withQuery(path, query) {
  * @returns {any}
  */
 export function bodyOf(status, text) {
+  /** @type {any} */
   let body = {};
   try {
     body = JSON.parse(text) ?? {};
@@ -159,13 +166,16 @@ export async function get(path, { signal } = {}) {
   }
 }
 
+/** Like `get`, but a refusal gives null. @type {<T = any>(path: string) => Promise<T | null>} */
+export const getOrNull = (path) => get(path).catch(() => null);
+
 /**
  * Writes with an idempotency key, and repeats the request a few times with the same key. It throws an `ApiError`.
  * @template [T=any]
  * @param {string} method @param {string} path @param {unknown} [body]
  * @returns {Promise<T>}
  */
-export async function call(method, path, body) {
+export async function call(method, path, body, attempts = WRITE_ATTEMPTS) {
   let key = newKey();
   for (let failures = 1;; failures += 1) {
     const answer = await ask(method, path, { key, body }).catch(() => null);
@@ -173,8 +183,8 @@ export async function call(method, path, body) {
     // An aborted request never took effect, and its key is used up.
     const isAborted = answer?.body?.code === "aborted";
     const isFinal = answer && !isAborted && (answer.status === 429 || !isPassing(answer));
-    if (isFinal || failures === WRITE_ATTEMPTS) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+    if (isFinal || failures === attempts) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
     if (isAborted) key = newKey();
-    await sleep(pauseAfter(failures));
+    await pause(pauseAfter(failures));
   }
 }

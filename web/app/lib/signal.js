@@ -65,6 +65,13 @@ export class Signal {
     wake(this.#readers);
   }
 
+  /** Calls `hear` at once after each change. Returns the function that ends it. @param {() => void} hear */
+  subscribe(hear) {
+    const reader = { sources: new Set(), notify: hear };
+    this.#readers.add(reader);
+    return () => void this.#readers.delete(reader);
+  }
+
   /** The value, without depending on it. */
   peek() {
     return this.#value;
@@ -167,6 +174,11 @@ export class Table {
   delete(key) {
     if (this.#rows.delete(key)) this.#changed(key);
     if (!this.#readers.get(key)?.size) this.#readers.delete(key);
+  }
+
+  /** Whether a component or an effect depends on this key. @param {string} key */
+  isWatched(key) {
+    return Boolean(this.#readers.get(key)?.size);
   }
 
   clear() {

@@ -1,0 +1,171 @@
+// The connection to the gateway: one web socket for events and requests. After a break, it goes on from the last
+// position. Some proxies do not pass on web sockets: then the events come as a stream, and requests go over HTTP.
+
+import { ANSWER_MS, askOverHttp, endPauses } from "./client.js";
+/** @import { Answer, Options } from "./client.js" */
+/** @import { Cluster, Event } from "./types.js" */
+
+const SILENCE_MS = 12_000;
+const TROUBLE_AFTER_MS = 2_000;
+const PAUSE_FIRST_MS = 100;
+const PAUSE_MIN_MS = 500;
+const PAUSE_MAX_MS = 10_000;
+const POLL_MS = 5_000;
+const FIRST_VERSION_WITH_EVENTS = 9;
+/** These calls carry bytes or set cookies. */
+const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\/[^/]+\/files)\b/;
+
+/** @typedef {{ state: "live" | "connecting" | "offline", isTroubled: boolean, hasEvents: boolean }} Status */
+/**
+ * @typedef {object} Listener
+ * @property {(event: Event) => void} event
+ * @property {() => void} reset Events may be missing, so all data may be stale.
+ * @property {(status: Status) => void} status
+ * @property {(hello: { page?: string, user?: string | null }) => void} hello
+ * @property {() => void} signedOut
+ */
+
+export class Socket {
+  /** @type {WebSocket | EventSource | null} */
+  #line = null;
+  /** @type {Map<number, (answer: Answer | null) => void>} */
+  #asked = new Map();
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+  #on;
+  #position = "";
+  #lastRequest = 0;
+  #failures = 0;
+  #heardAt = 0;
+  #polledAt = 0;
+  #lostAt = Date.now();
+  #isLive = false;
+  #isReachable = true;
+  #hasEvents = true;
+  #hadSocket = false;
+  #wantsStream = false;
+
+  /** @param {Listener} on */
+  constructor(on) {
+    this.#on = on;
+    setInterval(() => this.#check(), 1_000);
+    addEventListener("online", () => this.connectNow());
+    this.#connect();
+  }
+
+  connectNow() {
+    this.#failures = 0;
+    this.#end(this.#line);
+    this.#connect();
+  }
+
+  /**
+   * Sends a request, unless it must go over HTTP. It rejects if no answer comes.
+   * @param {string} method @param {string} path @param {Options} options
+   * @returns {Promise<Answer> | undefined}
+   */
+  carry(method, path, { key, body }) {
+    if (!this.#isLive || !(this.#line instanceof WebSocket) || body instanceof Blob || HTTP_ONLY.test(path)) return;
+    const n = ++this.#lastRequest;
+    this.#line.send(JSON.stringify({ n, method, path, key, body }));
+    return new Promise((resolve, reject) => {
+      const late = setTimeout(() => this.#asked.get(n)?.(null), ANSWER_MS);
+      this.#asked.set(n, (answer) => {
+        clearTimeout(late);
+        this.#asked.delete(n);
+        if (answer) resolve(answer);
+        else reject(new Error("The server does not answer."));
+      });
+    });
+  }
+
+  #connect() {
+    clearTimeout(this.#timer);
+    const after = this.#position && `?after=${this.#position}`;
+    const address = `${location.origin.replace("http", "ws")}/v1/socket${after}`;
+    const line = this.#wantsStream ? new EventSource(`/v1/events${after}`) : new WebSocket(address);
+    const hear = (/** @type {unknown} */ news) => this.#line === line && this.#hear(news);
+    this.#line = line;
+    this.#heardAt = Date.now();
+    line.onmessage = (/** @type {MessageEvent} */ { data }) => hear(JSON.parse(data));
+    if (this.#wantsStream) line.onopen = () => hear({ type: "hello" });
+    // A stream would connect again by itself, and not say so.
+    for (const end of ["close", "error"]) line.addEventListener(end, () => this.#end(line));
+  }
+
+  /** @param {WebSocket | EventSource | null} line */
+  #end(line) {
+    if (!line || this.#line !== line) return;
+    this.#line = null;
+    line.close();
+    if (this.#isLive) this.#lostAt = Date.now();
+    this.#isLive = this.#wantsStream = false;
+    for (const answer of [...this.#asked.values()]) answer(null);
+    this.#failures += 1;
+    const isFirst = this.#failures === 1;
+    const pause = isFirst ? PAUSE_FIRST_MS : Math.min(PAUSE_MAX_MS, PAUSE_MIN_MS * 2 ** (this.#failures - 2));
+    this.#timer = setTimeout(() => this.#connect(), pause * (0.5 + Math.random() / 2));
+    if (!isFirst) this.#findOut();
+  }
+
+  /** A browser does not say why a socket was refused. */
+  async #findOut() {
+    /** @type {Answer<Cluster> | null} */
+    const answer = await askOverHttp("GET", "/v1/cluster").catch(() => null);
+    if (this.#isLive) return;
+    this.#isReachable = answer !== null && ![502, 504].includes(answer.status);
+    if (!answer || !this.#isReachable) return;
+    if (answer.status === 401) return this.#on.signedOut();
+    this.#hasEvents = !((answer.body.version ?? Infinity) < FIRST_VERSION_WITH_EVENTS);
+    this.#wantsStream = this.#hasEvents && !this.#hadSocket;
+  }
+
+  /** Once a second: is the line silent, does the user have to know, and is it time to poll? */
+  #check() {
+    const [line, now] = [this.#line, Date.now()];
+    if (line && now - this.#heardAt > SILENCE_MS) {
+      this.#heardAt = now;
+      // Scripts cannot see the keep-alives of a stream.
+      if (line instanceof WebSocket) this.#end(line);
+      else askOverHttp("GET", "/healthz").catch(() => this.#end(line));
+    }
+    if (this.#isLive || now - this.#lostAt < TROUBLE_AFTER_MS) return;
+    this.#on.status({
+      state: this.#isReachable ? "connecting" : "offline",
+      isTroubled: true,
+      hasEvents: this.#hasEvents,
+    });
+    if (this.#hasEvents || !this.#isReachable || now - this.#polledAt < POLL_MS) return;
+    this.#polledAt = now;
+    this.#on.reset();
+  }
+
+  /** @param {any} hello */
+  #greet(hello) {
+    const isNew = !this.#position;
+    this.#position ||= hello.position ?? "";
+    this.#hadSocket ||= this.#line instanceof WebSocket;
+    this.#isLive = this.#isReachable = this.#hasEvents = true;
+    this.#failures = 0;
+    this.#on.hello(hello);
+    this.#on.status({ state: "live", isTroubled: false, hasEvents: true });
+    // Events begin only now, so data that was read before may be stale.
+    if (isNew) this.#on.reset();
+    endPauses();
+  }
+
+  /** @param {any} news */
+  #hear(news) {
+    this.#heardAt = Date.now();
+    if (news.type === "answer") this.#asked.get(news.n)?.({ body: {}, ...news, retryAfter: news.retry_after });
+    else if (news.type === "hello") this.#greet(news);
+    else if (news.type === "signed_out") this.#on.signedOut();
+    else if (news.type === "position" || news.type === "reset") {
+      this.#position = news.position;
+      if (news.type === "reset") this.#on.reset();
+    } else if (news.type !== "stopping") {
+      this.#position = news.id;
+      this.#on.event(news);
+    }
+  }
+}

@@ -1,0 +1,620 @@
+// The types of the API. `deno task types` writes this file from api/openapi.json.
+// deno-fmt-ignore-file
+
+/**
+ * @typedef {{
+ *   kind?: AccountKind | null,
+ * }} AccountAttributes
+ */
+
+/**
+ * @typedef {"person" | "bot"} AccountKind
+ */
+
+/**
+ * @typedef {{
+ *   height?: number | null,
+ *   id: Id,
+ *   name: string,
+ *   size: number,
+ *   type: string,
+ *   width?: number | null,
+ * }} Attachment
+ */
+
+/**
+ * @typedef {{
+ *   address?: string | null,
+ *   channel?: string | null,
+ *   message?: Id | null,
+ *   name?: string | null,
+ *   retention_days?: number | null,
+ *   token?: Id | null,
+ * }} AuditDetails
+ */
+
+/**
+ * @typedef {AuditDetails & {
+ *   at: Instant,
+ *   by: string,
+ *   number: number,
+ *   type: string,
+ *   user?: string | null,
+ * }} AuditEntry
+ */
+
+/**
+ * @typedef {{
+ *   entries: Array<AuditEntry>,
+ *   has_more: boolean,
+ *   next?: number | null,
+ * }} AuditList
+ */
+
+/**
+ * @typedef {{
+ *   asked_by: number,
+ *   reasons: Array<Reason>,
+ *   seen_by: Array<Sign>,
+ *   text: string,
+ *   unheard: Array<string>,
+ * }} Cause
+ */
+
+/**
+ * @typedef {{
+ *   ends_at: string,
+ *   port: string,
+ *   process: string,
+ * }} Certificate
+ */
+
+/**
+ * @typedef {AccountAttributes & {
+ *   display_name?: string | null,
+ *   handle: string,
+ * }} ChangedAccount
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ * }} ChangedChannel
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
+ * }} ChangedUser
+ */
+
+/**
+ * @typedef {{
+ *   archived?: boolean,
+ *   created_at: Instant,
+ *   created_by: string,
+ *   name: string,
+ *   purpose?: string | null,
+ *   retention_days?: number | null,
+ *   title?: string | null,
+ *   topic?: string | null,
+ * }} Channel
+ */
+
+/**
+ * @typedef {{
+ *   channels: Array<Channel>,
+ *   has_more: boolean,
+ *   next?: string | null,
+ * }} ChannelList
+ */
+
+/**
+ * @typedef {{
+ *   archived?: boolean | null,
+ *   purpose?: string | null,
+ *   title?: string | null,
+ *   topic?: string | null,
+ * }} ChannelPatch
+ */
+
+/**
+ * @typedef {{
+ *   certificates: Array<Certificate>,
+ *   changes: Array<ViewChangeSummary>,
+ *   cluster_id?: string | null,
+ *   gateways: Array<Gateway>,
+ *   last_backup_at?: string | null,
+ *   missing_gateways: Array<MissingGateway>,
+ *   nodes: Array<Node>,
+ *   outlook?: Outlook | null,
+ *   sync?: Sync | null,
+ *   tls_optional: Array<string>,
+ *   version?: number | null,
+ *   view?: View | null,
+ *   witnesses: Array<Witness>,
+ * }} Cluster
+ */
+
+/**
+ * @typedef {{
+ *   password?: string | null,
+ * }} Confirmation
+ */
+
+/**
+ * @typedef {ConversationHead & {
+ *   archived: boolean,
+ *   members: Array<string>,
+ *   mentions: number,
+ *   newest?: Id | null,
+ *   purpose?: string | null,
+ *   read?: Id | null,
+ *   retention_days?: number | null,
+ *   topic?: string | null,
+ * }} Conversation
+ */
+
+/**
+ * @typedef {{
+ *   created_at: Instant,
+ *   created_by: string,
+ *   direct: boolean,
+ *   name: string,
+ *   private: boolean,
+ *   title?: string | null,
+ * }} ConversationHead
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ *   token?: string | null,
+ * }} CreatedToken
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
+ *   password?: string | null,
+ * }} Credentials
+ */
+
+/**
+ * @typedef {{
+ *   accepted: Array<string>,
+ *   ballot: string,
+ *   promised: Array<string>,
+ *   votes: number,
+ * }} Decision
+ */
+
+/**
+ * @typedef {{
+ *   disabled: boolean,
+ *   handle: string,
+ * }} DisabledUser
+ */
+
+/**
+ * @typedef {{
+ *   free_bytes: number,
+ *   used_bytes: number,
+ * }} Disk
+ */
+
+/**
+ * @typedef {Record<string, any>} Document
+ */
+
+/**
+ * @typedef {{
+ *   account?: ChangedAccount | null,
+ *   at: Instant,
+ *   channel?: Channel | null,
+ *   channel_created?: boolean,
+ *   id: string,
+ *   member?: string | null,
+ *   message?: Message | null,
+ *   reaction?: string | null,
+ *   read?: Id | null,
+ *   type: string,
+ *   user: string,
+ * }} Event
+ */
+
+/**
+ * @typedef {{
+ *   name: string,
+ *   url: string,
+ * }} Gateway
+ */
+
+/**
+ * @typedef {{
+ *   status: string,
+ * }} Health
+ */
+
+/**
+ * @typedef {string} Id
+ */
+
+/**
+ * @typedef {string} Instant
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
+ *   link?: string | null,
+ * }} Invitation
+ */
+
+/**
+ * @typedef {{
+ *   at_once: number,
+ *   count: number,
+ *   needed: Array<string>,
+ *   text: string,
+ * }} Machines
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   members: Array<string>,
+ *   next?: string | null,
+ * }} MemberList
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   member: string,
+ * }} Membership
+ */
+
+/**
+ * @typedef {{
+ *   broadcast?: boolean,
+ *   channel: string,
+ *   deleted_at?: Instant | null,
+ *   edited_at?: Instant | null,
+ *   extras?: Record<string, any> | null,
+ *   files?: Array<Attachment>,
+ *   id: Id,
+ *   last_reply_at?: Instant | null,
+ *   posted_at: Instant,
+ *   reactions?: Array<Reaction>,
+ *   reply_count?: number | null,
+ *   starred_by?: Array<string> | null,
+ *   text: string,
+ *   thread?: Id | null,
+ *   user: string,
+ * }} Message
+ */
+
+/**
+ * @typedef {{
+ *   edited_at?: string | null,
+ *   extras?: Record<string, any> | null,
+ *   text: string,
+ * }} MessageEdit
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   messages: Array<Message>,
+ *   next?: string | null,
+ * }} MessagePage
+ */
+
+/**
+ * @typedef {{
+ *   name: string,
+ *   silent_ms?: number | null,
+ *   url?: string | null,
+ * }} MissingGateway
+ */
+
+/**
+ * @typedef {{
+ *   members?: Array<string>,
+ *   title?: string | null,
+ * }} NewConversation
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
+ * }} NewMember
+ */
+
+/**
+ * @typedef {{
+ *   broadcast?: boolean | null,
+ *   extras?: Record<string, any> | null,
+ *   files?: Array<string> | null,
+ *   text: string,
+ *   thread?: string | null,
+ * }} NewMessage
+ */
+
+/**
+ * @typedef {{
+ *   old?: string | null,
+ *   password: string,
+ *   secret?: string | null,
+ * }} NewPassword
+ */
+
+/**
+ * @typedef {{
+ *   name: string,
+ *   password?: string | null,
+ *   scope?: string | null,
+ * }} NewToken
+ */
+
+/**
+ * @typedef {{
+ *   admin?: boolean,
+ *   earlier?: boolean,
+ *   handle: string,
+ *   password?: string | null,
+ * }} NewUser
+ */
+
+/**
+ * @typedef {{
+ *   address: string,
+ *   applied?: number | null,
+ *   detail?: string | null,
+ *   disk?: Disk | null,
+ *   id?: number | null,
+ *   lag?: number | null,
+ *   log_end?: number | null,
+ *   speaks?: number | null,
+ *   state: string,
+ * }} Node
+ */
+
+/**
+ * @typedef {{
+ *   channel: Channel,
+ * }} OneChannel
+ */
+
+/**
+ * @typedef {{
+ *   message: Message,
+ * }} OneMessage
+ */
+
+/**
+ * @typedef {{
+ *   channel: ConversationHead,
+ * }} OpenedConversation
+ */
+
+/**
+ * @typedef {{
+ *   at_once: number,
+ *   can_serve: boolean,
+ *   machines?: Machines | null,
+ *   needed: Array<string>,
+ *   one_by_one: number,
+ *   text: string,
+ *   too_few_copies: boolean,
+ *   waits_for: Array<Array<string>>,
+ * }} Outlook
+ */
+
+/**
+ * @typedef {{
+ *   conversations: Array<Conversation>,
+ *   user: string,
+ * }} OwnConversations
+ */
+
+/**
+ * @typedef {{
+ *   accept_ms?: number | null,
+ *   finish_ms: number,
+ *   promise_ms?: number | null,
+ *   serve_ms: number,
+ *   suspect_ms?: number | null,
+ *   trial_ms?: number | null,
+ * }} Phases
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ *   detail: string,
+ *   field?: string | null,
+ *   idempotency_key?: string | null,
+ *   status: number,
+ *   title: string,
+ *   type: string,
+ * }} Problem
+ */
+
+/**
+ * @typedef {{
+ *   count: number,
+ *   name: string,
+ *   users: Array<string>,
+ * }} Reaction
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   read: Id,
+ * }} ReadPosition
+ */
+
+/**
+ * @typedef {{
+ *   fault?: string | null,
+ *   kind: string,
+ *   ms?: number | null,
+ *   who?: string | null,
+ * }} Reason
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ *   revoked: boolean,
+ * }} RevokedToken
+ */
+
+/**
+ * @typedef {AccountAttributes & {
+ *   account: boolean,
+ *   admin: boolean,
+ *   cluster: string,
+ *   display_name?: string | null,
+ *   edits: boolean,
+ *   user?: string | null,
+ * }} Session
+ */
+
+/**
+ * @typedef {{
+ *   ms?: number | null,
+ *   sign: string,
+ *   voter: string,
+ * }} Sign
+ */
+
+/**
+ * @typedef {{
+ *   user?: string | null,
+ * }} SignedIn
+ */
+
+/**
+ * @typedef {{
+ *   bytes: number,
+ *   bytes_total: number,
+ *   index: number,
+ *   node: number,
+ *   percent?: number | null,
+ *   phase: string,
+ *   session: string,
+ * }} Sync
+ */
+
+/**
+ * @typedef {{
+ *   created_at: Instant,
+ *   id: Id,
+ *   kind: string,
+ *   name?: string | null,
+ *   scope?: string | null,
+ *   used_at?: Instant | null,
+ * }} Token
+ */
+
+/**
+ * @typedef {{
+ *   tokens: Array<Token>,
+ * }} TokenList
+ */
+
+/**
+ * @typedef {{
+ *   file: Attachment,
+ * }} UploadedFile
+ */
+
+/**
+ * @typedef {AccountAttributes & {
+ *   added_at: Instant,
+ *   admin: boolean,
+ *   disabled: boolean,
+ *   display_name?: string | null,
+ *   handle: string,
+ *   has_password: boolean,
+ *   seen_at?: Instant | null,
+ * }} User
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: string | null,
+ *   users: Array<User>,
+ * }} UserList
+ */
+
+/**
+ * @typedef {{
+ *   admin?: boolean | null,
+ *   display_name?: string | null,
+ *   kind?: AccountKind | null,
+ *   password?: string | null,
+ * }} UserPatch
+ */
+
+/**
+ * @typedef {{
+ *   number: number,
+ *   primary: number,
+ *   replicas: Array<number>,
+ *   witnesses: Array<string>,
+ * }} View
+ */
+
+/**
+ * @typedef {{
+ *   at: string,
+ *   cause: Cause,
+ *   decision?: Decision | null,
+ *   phases?: Phases | null,
+ *   primary: number,
+ *   replicas: Array<number>,
+ *   stall_ms?: number | null,
+ *   text: string,
+ *   view: number,
+ *   witnesses: Array<string>,
+ * }} ViewChange
+ */
+
+/**
+ * @typedef {{
+ *   changes: Array<ViewChange>,
+ * }} ViewChangeList
+ */
+
+/**
+ * @typedef {{
+ *   at: string,
+ *   cause: string,
+ *   stall_ms?: number | null,
+ *   view: number,
+ * }} ViewChangeSummary
+ */
+
+/**
+ * @typedef {{
+ *   address: string,
+ *   detail?: string | null,
+ *   name?: string | null,
+ *   speaks?: number | null,
+ *   state: string,
+ * }} Witness
+ */
+
+/**
+ * @typedef {{
+ *   channel_created?: boolean,
+ *   id?: Id | null,
+ *   message?: Message | null,
+ * }} WrittenMessage
+ */

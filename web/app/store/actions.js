@@ -1,0 +1,93 @@
+// The user's changes of stored messages. Each shows at once, and is taken back if the server refuses it.
+
+import { call, reasonOf, withQuery } from "../api/client.js";
+import { guessing, reread } from "./messages.js";
+import { notify } from "./notice.js";
+import { isAdmin, me, session } from "./session.js";
+/** @import { Guess, Message } from "./messages.js" */
+
+/** With their pauses, these attempts outlast the election of a primary. */
+const ATTEMPTS = 6;
+
+/** The last change of each message. The next one waits for it, so that the order stays. @type {Map<string, Promise<unknown>>} */
+const last = new Map();
+
+/**
+ * @param {string} id @param {Guess} guess @param {string} method @param {string} path @param {unknown} [body]
+ * @returns {Promise<{ message: Message }>}
+ */
+function change(id, guess, method, path, body) {
+  const done = (last.get(id) ?? Promise.resolve()).then(() =>
+    call(method, `/v1/messages/${id}${path}`, body, ATTEMPTS)
+  );
+  const ended = done.catch(() => {}).then(() => last.get(id) === ended && last.delete(id));
+  last.set(id, ended);
+  return guessing(id, guess, async () => {
+    // The cluster decides: a request without an answer may have taken effect, and an answer may be older than an event.
+    const answer = await done.catch((error) => {
+      reread(id);
+      throw error;
+    });
+    await reread(id);
+    return answer;
+  });
+}
+
+/** @param {unknown} error */
+const report = (error) => notify(reasonOf(error));
+
+/** @param {Message} message */
+export const canEdit = (message) => Boolean(session.value?.edits) && message.user === me() && !message.deleted_at;
+
+/** @param {Message} message */
+export const canDelete = (message) =>
+  Boolean(session.value?.edits) && (message.user === me() || isAdmin()) && !message.deleted_at;
+
+/** @param {Message} message @param {boolean} isOn */
+export async function star({ id }, isOn) {
+  /** @type {Guess} */
+  const guess = (message) => {
+    const others = message.starred_by.filter((handle) => handle !== me());
+    return { ...message, starred_by: isOn ? [...others, me()].sort() : others };
+  };
+  await change(id, guess, isOn ? "PUT" : "DELETE", "/star").catch(report);
+}
+
+/** @param {Message} message @param {string} name */
+const reactionOf = ({ reactions }, name) => reactions?.find((reaction) => reaction.name === name);
+
+/** @param {Message} message @param {string} name @param {boolean} isOn */
+export function react({ id }, name, isOn) {
+  /** @type {Guess} */
+  const guess = (message) => {
+    const old = reactionOf(message, name) ?? { name, count: 0, users: [] };
+    if (old.users.includes(me()) === isOn) return message;
+    const users = isOn ? [...old.users, me()] : old.users.filter((handle) => handle !== me());
+    const all = old.count ? message.reactions : [...message.reactions, old];
+    const next = all.map((one) => (one === old ? { name, users, count: old.count + (isOn ? 1 : -1) } : one));
+    return { ...message, reactions: next.filter(({ count }) => count) };
+  };
+  return change(id, guess, isOn ? "PUT" : "DELETE", withQuery("/reactions", { name })).catch(report);
+}
+
+/** A reaction of many people does not name all. If adding it changes nothing, the user had given it. @param {Message} message @param {string} name */
+export async function toggleReaction(message, name) {
+  const old = reactionOf(message, name);
+  const isOn = !old?.users.includes(me());
+  const answer = await react(message, name, isOn);
+  const now = answer && reactionOf(answer.message, name);
+  if (isOn && now && !now.users.includes(me()) && now.count === old?.count) await react(message, name, false);
+}
+
+/**
+ * It throws an `ApiError`, so that the editor can keep the text.
+ * @param {Message} message @param {{ text: string, edited_at?: string | null, extras?: object | null }} body
+ */
+export const editMessage = ({ id }, body) =>
+  change(id, (message) => ({ ...message, text: body.text }), "PATCH", "", body);
+
+/** @param {Message} message */
+export async function deleteMessage({ id }) {
+  const gone = { text: "", files: [], extras: null, deleted_at: new Date().toISOString() };
+  await change(id, (message) => ({ ...message, ...gone }), "DELETE", "").catch(report);
+}

@@ -1,0 +1,108 @@
+// Channels and direct conversations by key, and their titles. Views ask for those that they show.
+
+import { channelApi, get, getOrNull, withQuery } from "../api/client.js";
+import { Table } from "../lib/signal.js";
+import { batched } from "./batch.js";
+import { nameOf } from "./people.js";
+import { me } from "./session.js";
+/** @import { Channel as Plain } from "../api/types.js" */
+
+/**
+ * `name` is the key, and never changes. Only private conversations have `members`.
+ * @typedef {Partial<Plain> & { name: string, current_name?: string | null, slack_id?: string, members?: string[],
+ *   member_count?: number, joined?: boolean, closed?: boolean }} Channel
+ */
+/** @typedef {{ channels: Channel[], total: number, next?: string | null, has_more: boolean }} ChannelPage */
+
+/** Answers leave out what is not set. */
+const UNSET = { title: null, topic: null, purpose: null, archived: false, retention_days: null, current_name: null };
+
+/** @type {Table<Channel>} */
+export const channels = new Table();
+/** Keys by new name and by Slack id. @type {Table<string>} */
+const keys = new Table();
+
+/** A private channel or a direct conversation. @param {string} key */
+export const isPrivate = (key) => /^[GD][A-Z2-7]{20}$/.test(key);
+/** @param {string} key */
+export const isDirect = (key) => isPrivate(key) && key.startsWith("D");
+
+const batch = batched(async (names) => {
+  /** @type {ChannelPage | null} */
+  const page = await getOrNull(withQuery("/v1/directory/channels", { names: names.join(",") }));
+  if (page) return page.channels.forEach(learnChannel);
+  // A cluster whose upgrade is not finished has no directory.
+  for (const name of names) await reloadChannel(name);
+});
+
+/** Merges the given fields into a channel's record. @param {Channel} fields */
+export function patchChannel(fields) {
+  const old = channels.peek(fields.name);
+  const next = { ...old, ...fields };
+  if (JSON.stringify(next) !== JSON.stringify(old)) channels.set(next.name, next);
+  for (const alias of [next.current_name, next.slack_id]) if (alias) keys.set(alias, next.name);
+}
+
+/** Takes a whole channel from an answer or an event. @param {Channel} whole */
+export const learnChannel = (whole) => patchChannel({ ...UNSET, ...whole });
+
+/** @param {string} key */
+export async function reloadChannel(key) {
+  const answer = await getOrNull(channelApi(key));
+  if (answer) learnChannel(answer.channel);
+}
+
+/** Asks for a channel again if it is on the screen, or when it is shown next. @param {string} key */
+export function refreshChannel(key) {
+  batch.forget(key);
+  if (channels.isWatched(key)) batch.want(key);
+}
+
+/** Undefined if there is none, and while the server is asked. @param {string} name a key, a name or a Slack id */
+export function findChannel(name) {
+  batch.want(name);
+  return channels.get(name) ?? channels.get(keys.get(name) ?? "");
+}
+
+/** Always gives a record, at first perhaps with nothing but the key. @param {string} key @returns {Channel} */
+export const channel = (key) => findChannel(key) ?? { name: key };
+
+/** The other members of a direct conversation, or the user alone in a conversation with themselves. @param {string} key */
+export function partnersOf(key) {
+  const others = channels.get(key)?.members?.filter((handle) => handle !== me());
+  return others?.length === 0 ? [me()] : others ?? [];
+}
+
+/** "general", or "Tom Becker, Maria". It is never the key of a private conversation. @param {string} key */
+export function titleOf(key) {
+  if (isDirect(key)) return partnersOf(key).map(nameOf).join(", ") || "Direct message";
+  const { title, current_name } = channels.get(key) ?? channel(key);
+  return isPrivate(key) ? title ?? "Private channel" : current_name ?? title ?? key;
+}
+
+/** "#general", or "Tom Becker". @param {string} key */
+export const labelOf = (key) => (isDirect(key) ? titleOf(key) : `#${titleOf(key)}`);
+
+/** @param {string} key @returns {"person" | "lock" | "hash"} */
+export const iconOf = (key) => (isDirect(key) ? "person" : isPrivate(key) ? "lock" : "hash");
+
+/**
+ * Searches public channels.
+ * @param {{ q?: string, show?: string, limit?: number, cursor?: string | null }} query
+ * @param {AbortSignal} [signal]
+ */
+export async function searchChannels(query, signal) {
+  /** @type {ChannelPage} */
+  const page = await get(withQuery("/v1/directory/channels", query), { signal }).catch(async (error) => {
+    if (error.status !== 404 && error.code !== "upgrade_unfinished") throw error;
+    /** @type {ChannelPage} */
+    const all = await get("/v1/channels?limit=1000", { signal });
+    const words = (query.q ?? "").toLowerCase().split(/\s+/);
+    const isShown = (/** @type {Channel} */ { name, archived = false }) =>
+      words.every((word) => name.includes(word)) && (query.show === "all" || archived === (query.show === "archived"));
+    const found = all.channels.filter(isShown);
+    return { channels: found, total: found.length, has_more: false };
+  });
+  page.channels.forEach(learnChannel);
+  return page;
+}

@@ -1,0 +1,26 @@
+// The state of the connection, and what the page knows of the cluster.
+
+import { askOverHttp } from "../api/client.js";
+import { signal } from "../lib/signal.js";
+/** @import { Status } from "../api/socket.js" */
+/** @import { Cluster, Gateway } from "../api/types.js" */
+
+export const connection = signal(/** @type {Status} */ ({ state: "connecting", isTroubled: false, hasEvents: true }));
+/** Whether the gateway has a newer version of the page. */
+export const isPageOld = signal(false);
+export const gateways = signal(/** @type {Gateway[]} */ ([]));
+/** Whether all data nodes are online. Null until the gateway has told it. */
+export const isClusterWhole = signal(/** @type {boolean | null} */ (null));
+/** Counts the times that events were missed. A view with a list of its own reads it again then. */
+export const resets = signal(0);
+
+/** @param {Cluster} cluster */
+export function hearCluster(cluster) {
+  gateways.value = cluster.gateways ?? [];
+  isClusterWhole.value = cluster.nodes.every(({ state }) => state !== "offline");
+}
+
+export async function loadCluster() {
+  const answer = await askOverHttp("GET", "/v1/cluster").catch(() => null);
+  if (answer?.body.nodes) hearCluster(answer.body);
+}

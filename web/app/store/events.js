@@ -1,0 +1,100 @@
+// Applies the gateway's events to the store.
+
+import { guarded } from "../lib/dom.js";
+import { channels, isPrivate, learnChannel, patchChannel, refreshChannel, reloadChannel } from "./channels.js";
+import { resets } from "./connection.js";
+import { isJoined, loadJoined, setJoined } from "./joined.js";
+import { mentionsMe } from "./mentions.js";
+import { hearOfChange, isInChannel } from "./messages.js";
+import { learnPerson, refreshPeople } from "./people.js";
+import { isShared, loadTeam, me, restart } from "./session.js";
+import { addMessage, dropTimelines, resetTimelines } from "./timelines.js";
+import { hearOfMention, hearOfNewest, hearOfRead, markRead } from "./unread.js";
+/** @import { Channel, Event, Message } from "../api/types.js" */
+
+/** An import adds thousands of messages a second. */
+const IMPORT_PAUSE_MS = 2_000;
+
+/** @type {Set<(event: Event) => void>} */
+const listeners = new Set();
+/** @type {Set<string>} */
+const importing = new Set();
+
+/** Calls `hear` with each event, after the store has it. Returns the function that ends it. @param {(event: Event) => void} hear */
+export function onEvent(hear) {
+  listeners.add(hear);
+  return () => void listeners.delete(hear);
+}
+
+/** @param {Message} message */
+function hearPost(message) {
+  const { channel: key, id, thread, user } = message;
+  addMessage(message);
+  if (thread) hearOfChange(thread);
+  if (isInChannel(message)) {
+    hearOfNewest(key, id);
+    if (channels.peek(key)?.closed) patchChannel({ name: key, closed: false });
+  }
+  if (!isJoined(key)) return;
+  if (user !== me() && mentionsMe(message)) hearOfMention(key, id);
+  if (user === me() && !thread) markRead(key, id);
+}
+
+/** @param {Event} event @param {string} key */
+function hearMember({ type, member }, key) {
+  const isOwn = member === me() && isShared();
+  if (isOwn && type === "member_removed") {
+    setJoined(key, false);
+    if (isPrivate(key)) return dropTimelines(key);
+  }
+  if (isOwn || isPrivate(key)) loadJoined();
+  if (isOwn && isPrivate(key)) resetTimelines(key);
+  refreshChannel(key);
+}
+
+/** @param {Event} event @param {Channel} channel */
+function hearChannel(event, channel) {
+  const { type, read } = event;
+  const key = channel.name;
+  if (type === "conversation_read" && read) hearOfRead(key, read);
+  else if (type === "conversation_opened") loadJoined();
+  else if (type === "conversation_closed" || type === "conversation_reopened") {
+    patchChannel({ name: key, closed: type === "conversation_closed" });
+  } else if (type === "member_added" || type === "member_removed") hearMember(event, key);
+  else if (type === "channel_changed" && isPrivate(key)) reloadChannel(key);
+  else if (type === "channel_changed" || type === "channel_created") learnChannel(channel);
+  else if (type === "channel_removed") {
+    channels.delete(key);
+    setJoined(key, false);
+    dropTimelines(key);
+  } else if (type === "messages_imported" && !importing.has(key)) {
+    importing.add(key);
+    setTimeout(() => importing.delete(key) && resetTimelines(key), IMPORT_PAUSE_MS);
+  }
+}
+
+/** @param {Event} event */
+export function hearEvent(event) {
+  const { type, message, channel, account } = event;
+  // The cluster was closed after the page was opened.
+  if (isPrivate(message?.channel ?? channel?.name ?? "") && !isShared()) return restart();
+  if (message && type === "message_posted") {
+    if (event.channel_created) [refreshChannel, resetTimelines].forEach((renew) => renew(message.channel));
+    hearPost(message);
+  } else if (message) {
+    hearOfChange(message.id, message);
+    if (message.thread && type === "message_deleted") hearOfChange(message.thread);
+  } else if (account) learnPerson({ display_name: null, picture: undefined, kind: undefined, ...account });
+  else if (type === "team_changed") loadTeam();
+  else if (channel) hearChannel(event, channel);
+  for (const hear of [...listeners]) guarded(() => hear(event));
+}
+
+/** Events may have been missed, so all that is shown is read again. */
+export function hearReset() {
+  resetTimelines();
+  loadJoined();
+  refreshPeople();
+  channels.keys().forEach(refreshChannel);
+  resets.value += 1;
+}

@@ -1,0 +1,102 @@
+// The user's conversations. A closed cluster keeps them. In an open cluster, the browser does.
+
+import { call, channelApi, getOrNull, withQuery } from "../api/client.js";
+import { computed, signal } from "../lib/signal.js";
+import { coalesced } from "./batch.js";
+import { channels, isDirect, isPrivate, learnChannel, patchChannel, titleOf } from "./channels.js";
+import { read, write } from "./keep.js";
+import { isShared, me } from "./session.js";
+import { findNewest, learnUnread } from "./unread.js";
+/** @import { OwnConversations } from "../api/types.js" */
+
+export const joined = signal(/** @type {ReadonlySet<string>} */ (new Set()));
+/** Whether `joined` has come from the server or the snapshot. */
+export const isJoinedKnown = signal(false);
+
+/** @param {string} key */
+export const isJoined = (key) => joined.value.has(key);
+
+const keptName = () => `joined:${me()}`;
+/** Counts the user's own changes, so that an older answer does not undo one. */
+let changes = 0;
+
+/** The keys for the sidebar, by title. New messages never change the order. */
+export const sections = computed(() => {
+  const isShown = (/** @type {string} */ key) => !channels.get(key)?.archived && !channels.get(key)?.closed;
+  const titled = [...joined.value].filter(isShown).map((key) => ({ key, title: titleOf(key) }));
+  const keys = titled.sort((a, b) => a.title.localeCompare(b.title)).map(({ key }) => key);
+  return { channels: keys.filter((key) => !isDirect(key)), direct: keys.filter(isDirect) };
+});
+
+/** @param {string} key @param {boolean} isIn */
+export function setJoined(key, isIn) {
+  const next = new Set(isShared() ? joined.peek() : [...joined.peek(), ...read(keptName(), [])]);
+  next[isIn ? "add" : "delete"](key);
+  changes += 1;
+  joined.value = next;
+  if (!isShared()) write(keptName(), [...next].sort());
+}
+
+export const loadJoined = coalesced(async () => {
+  if (!isShared()) {
+    joined.value = new Set(read(keptName(), []));
+    isJoinedKnown.value = true;
+    return joined.value.forEach(findNewest);
+  }
+  const before = changes;
+  /** @type {OwnConversations | null} */
+  const answer = await getOrNull("/v1/me");
+  if (before !== changes) loadJoined();
+  for (const { newest, read, mentions, ...conversation } of answer?.conversations ?? []) {
+    learnChannel({ closed: false, ...conversation });
+    learnUnread(conversation.name, { newest, read, mentions });
+  }
+  if (answer && before === changes) joined.value = new Set(answer.conversations.map(({ name }) => name));
+  isJoinedKnown.value = true;
+  // The browser kept these until the cluster was closed.
+  const earlier = read(keptName(), []);
+  write(keptName(), undefined);
+  for (const key of earlier) join(key).catch(() => {});
+});
+
+/** Joins a public channel. It shows at once, and throws an `ApiError` if it is refused. @param {string} key */
+export async function join(key) {
+  if (isJoined(key) || isPrivate(key)) return;
+  setJoined(key, true);
+  if (!isShared()) return;
+  try {
+    await call("POST", `${channelApi(key)}/members`, { handle: me() });
+    setJoined(key, true);
+  } catch (error) {
+    setJoined(key, false);
+    throw error;
+  }
+}
+
+/** It throws an `ApiError`. @param {string} key */
+export async function leave(key) {
+  if (isShared()) await call("DELETE", withQuery(`${channelApi(key)}/members`, { user: me() }));
+  setJoined(key, false);
+}
+
+/** Takes a direct conversation from the sidebar, or brings it back. @param {string} key @param {boolean} closed */
+export async function setClosed(key, closed) {
+  patchChannel({ name: key, closed });
+  await call(closed ? "PUT" : "DELETE", `${channelApi(key)}/closed`).catch((error) => {
+    patchChannel({ name: key, closed: !closed });
+    throw error;
+  });
+}
+
+/**
+ * Opens a direct conversation, or with a title creates a private channel. It gives the key, or throws an `ApiError`.
+ * @param {string[]} members the other people
+ * @param {string} [title]
+ * @returns {Promise<string>}
+ */
+export async function openConversation(members, title) {
+  const { name } = (await call("POST", "/v1/conversations", { members, title })).channel;
+  await loadJoined();
+  if (channels.peek(name)?.closed) await setClosed(name, false);
+  return name;
+}

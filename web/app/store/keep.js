@@ -1,0 +1,72 @@
+// The browser's local storage. The page also works without it.
+
+import { signal } from "../lib/signal.js";
+
+const PREFIX = "lockstep:";
+/** The copy of the store for the next visit. It is the only value that may be dropped to make room. */
+export const SNAPSHOT = "snapshot";
+
+let isSealed = false;
+
+/** @type {<T>(name: string, fallback: T) => T} */
+export const read = (name, fallback) => {
+  try {
+    return JSON.parse(localStorage.getItem(PREFIX + name) ?? "null") ?? fallback;
+  } catch {
+    return fallback;
+  }
+};
+
+/** Writes a value; undefined removes it. @param {string} name @param {unknown} value */
+export function write(name, value) {
+  for (let attempt = 0; attempt < 2 && !isSealed; attempt += 1) {
+    try {
+      if (attempt) localStorage.removeItem(PREFIX + SNAPSHOT);
+      if (value === undefined) localStorage.removeItem(PREFIX + name);
+      else localStorage.setItem(PREFIX + name, JSON.stringify(value));
+      return;
+    } catch {
+      // The storage is full or disabled.
+    }
+  }
+}
+
+/** Ends all writing, so that a tab which is about to close brings nothing back. */
+export function seal() {
+  isSealed = true;
+}
+
+export function forgetAll() {
+  seal();
+  try {
+    for (const name of Object.keys(localStorage)) if (name.startsWith(PREFIX)) localStorage.removeItem(name);
+  } catch {
+    // The storage is disabled.
+  }
+}
+
+/** Calls `hear` with the name of each value that another tab changes. @param {(name: string) => void} hear */
+export function onOtherTab(hear) {
+  addEventListener("storage", ({ key }) => key?.startsWith(PREFIX) && hear(key.slice(PREFIX.length)));
+}
+
+/**
+ * A signal that survives a reload, and is the same in all tabs. Make it once, in a module.
+ * @template T
+ * @param {string} name
+ * @param {T} fallback
+ * @returns {{ value: T }}
+ */
+export function kept(name, fallback) {
+  const inner = signal(read(name, fallback));
+  onOtherTab((changed) => changed === name && (inner.value = read(name, fallback)));
+  return {
+    get value() {
+      return inner.value;
+    },
+    set value(value) {
+      write(name, value);
+      inner.value = value;
+    },
+  };
+}

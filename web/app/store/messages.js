@@ -1,0 +1,150 @@
+// Messages by id. Lists hold only ids, so a message looks the same wherever it is shown.
+
+import { channelApi, get, withQuery } from "../api/client.js";
+import { Table } from "../lib/signal.js";
+import { coalesced } from "./batch.js";
+import { noteAuthor } from "./people.js";
+/** @import { Message as Plain, MessagePage, Reaction } from "../api/types.js" */
+
+/** `copies` and `storedAt` exist for a message that this tab has sent. */
+/** @typedef {Plain & { starred_by: string[], reactions: Reaction[], copies?: number, storedAt?: number }} Message */
+/** @typedef {(message: Message) => Message} Guess */
+
+const CHANGES_MAX = 2_000;
+
+/** As the server has told them. @type {Map<string, Message>} */
+const told = new Map();
+/** With the user's changes that are under way. Null: the server has no such message. @type {Table<Message | null>} */
+const shown = new Table();
+/** @type {Map<string, Guess[]>} */
+const guesses = new Map();
+/** The tick of the last event about a message. An answer that was asked for before it may be outdated. @type {Map<string, number>} */
+const changedAt = new Map();
+/** @type {Map<string, () => Promise<void>>} */
+const rereading = new Map();
+/** The greatest id of each conversation, also of a reply. @type {Map<string, string>} */
+export const lastIds = new Map();
+let tick = 0;
+let hasThreads = true;
+
+/** Undefined while it is loaded, and null if it does not exist. A message that is not known is asked for. @param {string} id */
+export function message(id) {
+  if (shown.peek(id) === undefined && !rereading.has(id)) reread(id);
+  return shown.get(id);
+}
+
+/** As the server has told it. It asks for nothing, and the caller does not depend on it. @param {string} id */
+export const peekMessage = (id) => told.get(id);
+
+/** Whether the channel's list has this message. @param {{ thread?: string | null, broadcast?: boolean }} message */
+export const isInChannel = ({ thread, broadcast }) => !thread || Boolean(broadcast) || !hasThreads;
+
+/** @param {string} id */
+function show(id) {
+  const known = told.get(id);
+  if (known) shown.set(id, (guesses.get(id) ?? []).reduce((message, guess) => guess(message), known));
+}
+
+/** @param {Plain & { copies?: number, storedAt?: number }} plain */
+function put(plain) {
+  const old = told.get(plain.id);
+  const { copies = old?.copies, storedAt = old?.storedAt, starred_by, reactions, ...rest } = plain;
+  const next = { ...rest, starred_by: starred_by ?? [], reactions: reactions ?? [], copies, storedAt };
+  // An equal record is kept, so that its row is not drawn again.
+  if (old && JSON.stringify(old) === JSON.stringify(next)) return;
+  told.set(next.id, next);
+  if (next.id > (lastIds.get(next.channel) ?? "")) lastIds.set(next.channel, next.id);
+  noteAuthor(next.user);
+  show(next.id);
+}
+
+/** Takes a message as it was posted. A known record is never older. @param {Plain} plain @param {object} [receipt] */
+export function learnPosted(plain, receipt) {
+  const isOutdated = !told.has(plain.id) && changedAt.has(plain.id);
+  put({ ...(told.get(plain.id) ?? plain), ...receipt });
+  if (isOutdated) reread(plain.id);
+}
+
+/** Reads a page of messages, such as a search, and puts them into the store. @param {string} path @param {AbortSignal} [signal] */
+export async function readMessages(path, signal) {
+  const since = tick;
+  /** @type {MessagePage} */
+  const page = await get(path, { signal });
+  for (const plain of page.messages) {
+    const isOutdated = (changedAt.get(plain.id) ?? 0) > since;
+    if (!isOutdated || !told.has(plain.id)) put(plain);
+    if (isOutdated) reread(plain.id);
+  }
+  return page;
+}
+
+/**
+ * A page of a thread's replies, or of a channel without its replies.
+ * @param {string} key @param {string | null} thread @param {Record<string, string | number | undefined>} query
+ * @returns {Promise<MessagePage>}
+ */
+export async function readPage(key, thread, query) {
+  if (thread) return readMessages(withQuery(`/v1/messages/${encodeURIComponent(thread)}/replies`, query));
+  const replies = hasThreads ? false : undefined;
+  try {
+    return await readMessages(withQuery(`${channelApi(key)}/messages`, { ...query, replies }));
+  } catch (error) {
+    if (replies === undefined || Object(error).code !== "upgrade_unfinished") throw error;
+    hasThreads = false;
+    return readPage(key, thread, query);
+  }
+}
+
+/** Reads a message again. Many changes at once cause one more read. @param {string} id */
+export function reread(id) {
+  const run = rereading.get(id) ?? coalesced(async () => {
+    const since = tick;
+    const answer = await get(`/v1/messages/${encodeURIComponent(id)}`).catch(() => null);
+    const isOutdated = (changedAt.get(id) ?? 0) > since;
+    if (answer) put(answer.message);
+    else if (!told.has(id)) shown.set(id, null);
+    if (isOutdated) run();
+  });
+  rereading.set(id, run);
+  return run();
+}
+
+/** An event has changed a message. Events of private conversations do not carry all of it. @param {string} id @param {Plain} [plain] */
+export function hearOfChange(id, plain) {
+  changedAt.delete(id);
+  changedAt.set(id, ++tick);
+  if (changedAt.size > CHANGES_MAX) changedAt.delete(changedAt.keys().next().value ?? "");
+  if (!told.has(id)) return;
+  if (plain?.starred_by) put(plain);
+  else reread(id);
+}
+
+/**
+ * Shows a change of the user until `work` has ended. The guess must do no harm if the message already has the change.
+ * @template T
+ * @param {string} id @param {Guess} guess @param {() => Promise<T>} work
+ */
+export async function guessing(id, guess, work) {
+  guesses.set(id, [...guesses.get(id) ?? [], guess]);
+  show(id);
+  try {
+    return await work();
+  } finally {
+    const left = (guesses.get(id) ?? []).filter((other) => other !== guess);
+    if (left.length) guesses.set(id, left);
+    else guesses.delete(id);
+    show(id);
+  }
+}
+
+export const countMessages = () => shown.size;
+
+/** Frees the messages that no list holds and no view shows. It gives those that only a view holds. @param {Set<string>} listed */
+export function sweepMessages(listed) {
+  const others = shown.keys().filter((id) => !listed.has(id));
+  for (const id of others) {
+    if (shown.isWatched(id) || guesses.has(id)) continue;
+    for (const records of [told, shown, rereading]) records.delete(id);
+  }
+  return others.filter((id) => told.has(id));
+}

@@ -1,0 +1,157 @@
+// Pending messages. Each is saved before its first request, and sent with one idempotency key until it is answered.
+// So nothing is lost when the gateway, the network or the tab dies, and nothing is stored twice.
+
+import { ask, askOverHttp, channelApi, isPassing, newKey, pause, pauseAfter, sentence } from "../api/client.js";
+import { signal } from "../lib/signal.js";
+import { join } from "./joined.js";
+import { read, write } from "./keep.js";
+import { lastIds, peekMessage } from "./messages.js";
+import { confirmed, me } from "./session.js";
+import { addMessage } from "./timelines.js";
+import { hearOfNewest, markRead } from "./unread.js";
+/** @import { Timeline } from "./timeline.js" */
+
+/** `text` is as the API takes it, and `files` are ids. */
+/** @typedef {{ channel: string, text: string, thread?: string | null, broadcast?: boolean, files?: string[] }} Post */
+/**
+ * `after` is the conversation's last id at the first request. `canStop` comes after a long wait.
+ * @typedef {Post & { id: string, key: string, at: number, user: string, state: "sending" | "waiting" | "failed",
+ *   reason?: string, after?: string, canStop?: boolean }} Entry
+ */
+
+const NAME = "outbox";
+/** The cluster keeps keys for 24 hours. */
+const AGE_MAX_MS = 20 * 3_600_000;
+const WAITING_AFTER_MS = 1_000;
+const STOP_AFTER_MS = 10_000;
+
+export const outbox = signal(/** @type {Entry[]} */ ([]));
+/** The conversations whose queue runs. @type {Set<string>} */
+const busy = new Set();
+
+/** @param {string} id */
+const entryOf = (id) => outbox.peek().find((entry) => entry.id === id);
+
+/** Other tabs write to the same list. @param {string} id @param {Entry | null} next */
+function store(id, next) {
+  const put = (/** @type {Entry[]} */ entries) => {
+    const all = entries.some((entry) => entry.id === id) || !next ? entries : [...entries, next];
+    return all.flatMap((entry) => (entry.id === id ? next ?? [] : entry));
+  };
+  write(NAME, put(read(NAME, [])));
+  outbox.value = put(outbox.peek());
+}
+
+/** @param {string} id @param {Partial<Entry>} fields */
+function change(id, fields) {
+  const entry = entryOf(id);
+  if (entry) store(id, { ...entry, ...fields });
+}
+
+/** Shows a message at once, and sends it. Posting joins a public channel. @param {Post} post */
+export function send(post) {
+  const key = newKey();
+  store(key, { ...post, id: key, key, at: Date.now(), user: me(), state: "sending" });
+  run(post.channel);
+}
+
+/** The key stays, so a message that is already stored is not doubled. @param {Entry} entry */
+export function tryAgain({ id, channel, at }) {
+  // The user has read that a message of this age may be stored already.
+  const renewed = Date.now() - at > AGE_MAX_MS ? { at: Date.now() } : {};
+  change(id, { ...renewed, state: "sending", reason: undefined, canStop: false });
+  run(channel);
+}
+
+/** @param {Entry} entry */
+export const stopTrying = ({ id }) => change(id, { state: "failed", reason: "It may have been stored." });
+
+/** @param {Entry} entry */
+export const discard = ({ id }) => store(id, null);
+
+/**
+ * The entries to show at the end of a timeline. A message's event or page can come before the answer to its post.
+ * The entry is left out then, so that the message is not shown twice.
+ * @param {Timeline} timeline
+ */
+export function pendingIn(timeline) {
+  const { ids, isAtEnd, status } = timeline.window.value;
+  const isStored = (/** @type {Entry} */ { after, state, user, text, thread }) =>
+    after !== undefined && state !== "failed" && ids.some((id) => {
+      const other = id > after ? peekMessage(id) : undefined;
+      return other?.user === user && other.text === text && (other.thread ?? null) === (thread ?? null);
+    });
+  return outbox.value.filter((entry) => (isAtEnd || status !== "ready") && timeline.shows(entry) && !isStored(entry));
+}
+
+/** One after the other, so that the order stays. A failed one does not hold up the next. @param {string} channel */
+async function run(channel) {
+  if (busy.has(channel)) return;
+  busy.add(channel);
+  const next = () => outbox.peek().find((entry) => entry.channel === channel && entry.state !== "failed");
+  for (let entry = next(); entry; entry = next()) {
+    const { id } = entry;
+    const timers = [
+      setTimeout(() => wait(id), WAITING_AFTER_MS),
+      setTimeout(() => change(id, { canStop: true }), STOP_AFTER_MS),
+    ];
+    await confirmed;
+    await deliver(id);
+    timers.forEach(clearTimeout);
+  }
+  busy.delete(channel);
+}
+
+/** @param {string} id */
+async function deliver(id) {
+  for (let failures = 1, entry; (entry = entryOf(id)) && entry.state !== "failed"; failures += 1) {
+    const { channel, key, text, thread, broadcast, files } = entry;
+    if (Date.now() - entry.at > AGE_MAX_MS) {
+      return change(id, { state: "failed", reason: "It is too old to be sent again safely. It may have been stored." });
+    }
+    if (entry.after === undefined) change(id, { after: lastIds.get(channel) ?? "" });
+    const body = {
+      text,
+      thread: thread ?? undefined,
+      broadcast: broadcast || undefined,
+      files: files?.length ? files : undefined,
+    };
+    const answer = await ask("POST", `${channelApi(channel)}/messages`, { key, body }).catch(() => null);
+    if (answer && answer.status < 300 && answer.body.message) return stored(id, answer.body.message, answer.copies);
+    if (answer?.body.code === "aborted") {
+      // It never took effect, and never will under this key.
+      change(id, { key: newKey() });
+      if (failures === 1) continue;
+    } else if (answer && answer.status >= 400 && answer.status !== 401 && !isPassing(answer)) {
+      return change(id, { state: "failed", reason: sentence(answer.body.detail ?? "the server refused it.") });
+    }
+    wait(id);
+    await pause(pauseAfter(failures, answer));
+  }
+}
+
+/** @param {string} id @param {import("../api/types.js").Message} message @param {number} [copies] */
+function stored(id, message, copies) {
+  store(id, null);
+  addMessage(message, { copies, storedAt: Date.now() });
+  if (message.thread) return;
+  hearOfNewest(message.channel, message.id);
+  markRead(message.channel, message.id);
+  join(message.channel).catch(() => {});
+}
+
+/** @param {string} id */
+async function wait(id) {
+  if (entryOf(id)?.state !== "sending") return;
+  change(id, { state: "waiting", reason: "Waiting for the connection" });
+  /** @type {import("../api/client.js").Answer<import("../api/types.js").Cluster> | null} */
+  const cluster = await askOverHttp("GET", "/v1/cluster").catch(() => null);
+  const isLeaderless = cluster?.status === 200 && !cluster.body.nodes?.some(({ state }) => state === "primary");
+  if (isLeaderless && entryOf(id)?.state === "waiting") change(id, { reason: "Waiting for a new primary" });
+}
+
+/** Sends what an earlier visit has left. Several tabs may do so: the key makes that harmless. */
+export function resumeOutbox() {
+  outbox.value = read(NAME, /** @type {Entry[]} */ ([])).filter(({ user }) => user === me());
+  for (const { channel } of outbox.peek()) run(channel);
+}

@@ -1,0 +1,68 @@
+// People. The page never loads all: it asks for those that it shows, and lets the server search.
+
+import { get, getOrNull, withQuery } from "../api/client.js";
+import { Table } from "../lib/signal.js";
+import { batched } from "./batch.js";
+/** @import { User } from "../api/types.js" */
+
+/** @typedef {Partial<User> & { handle: string, picture?: string | null, slack_id?: string, member?: boolean }} Person */
+/** @typedef {{ users: Person[], total: number, next?: string | null, has_more: boolean }} PeoplePage */
+
+/** By handle. @type {Table<Person>} */
+export const people = new Table();
+/** Handles by Slack id. @type {Table<string>} */
+const handles = new Table();
+
+const batch = batched(async (names) => {
+  /** @type {PeoplePage | null} */
+  const page = await getOrNull(withQuery("/v1/directory/users", { names: names.join(",") }));
+  page?.users.forEach(learnWhole);
+});
+
+/** Merges the given fields into a person's record. @param {Person} fields */
+export function learnPerson(fields) {
+  const old = people.peek(fields.handle);
+  const next = { ...old, ...fields };
+  if (JSON.stringify(next) !== JSON.stringify(old)) people.set(next.handle, next);
+  if (next.slack_id) handles.set(next.slack_id, next.handle);
+}
+
+/** An answer leaves out a picture that was removed. @param {Person} user */
+function learnWhole({ member: _, ...user }) {
+  batch.have(user.handle);
+  learnPerson({ picture: undefined, kind: undefined, ...user });
+}
+
+/** A person who has an account or has written. Undefined also while the server is asked. @param {string} name a handle or a Slack id */
+export function findPerson(name) {
+  batch.want(name);
+  return people.get(name) ?? people.get(handles.get(name) ?? "");
+}
+
+/** Always gives a record, at first perhaps with nothing but the handle. @param {string} handle @returns {Person} */
+export const person = (handle) => findPerson(handle) ?? { handle };
+
+/** @param {string} handle */
+export const nameOf = (handle) => person(handle).display_name || handle;
+
+/** An open cluster has authors without an account. @param {string} handle */
+export function noteAuthor(handle) {
+  if (!people.peek(handle)) people.set(handle, { handle });
+}
+
+/**
+ * @param {{ q?: string, channel?: string, show?: string, limit?: number, cursor?: string | null }} query
+ * @param {AbortSignal} [signal]
+ */
+export async function searchPeople(query, signal) {
+  /** @type {PeoplePage} */
+  const page = await get(withQuery("/v1/directory/users", query), { signal });
+  page.users.forEach(learnWhole);
+  return page;
+}
+
+/** After missed events: asks again for the people on the screen now, and for others when they are shown. */
+export function refreshPeople() {
+  batch.forget();
+  for (const handle of people.keys()) if (people.isWatched(handle)) batch.want(handle);
+}

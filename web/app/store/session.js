@@ -1,0 +1,96 @@
+// The user of this page, and the team.
+
+import { ApiError, askOverHttp, bodyOf, getOrNull, link, pause, pauseAfter } from "../api/client.js";
+import { signal } from "../lib/signal.js";
+import { forgetAll, onOtherTab, read, seal, SNAPSHOT, write } from "./keep.js";
+/** @import { Session as Plain } from "../api/types.js" */
+
+/** @typedef {Plain & { team?: string | null, picture?: string | null }} Session */
+
+/** Exists while somebody is signed in. Its removal tells other tabs of a sign-out. */
+const SIGNED_IN = "signed-in";
+
+/** Null until the server or the snapshot has told it. */
+export const session = signal(/** @type {Session | null} */ (null));
+
+/** The user's handle, or "" before the sign-in. After that it never changes: another user gets a new page. */
+export const me = () => session.value?.user ?? "";
+export const isAdmin = () => session.value?.admin ?? false;
+export const teamName = () => session.value?.team || "Lockstep";
+/** Whether the cluster keeps memberships and read positions. In an open one, anybody could use the same name. */
+export const isShared = () => session.value?.cluster === "closed" && session.value.account;
+
+let confirm = () => {};
+/** Resolves when the server has confirmed that the browser is signed in as `me()`. @type {Promise<void>} */
+export const confirmed = new Promise((resolve) => confirm = resolve);
+
+/** Starts anew, because the user was signed out or is another one. Unsent text stays in the browser. */
+export function restart() {
+  dispatchEvent(new Event("pagehide"));
+  write(SNAPSHOT, undefined);
+  seal();
+  location.reload();
+}
+
+/** @param {Session} next */
+export function setSession(next) {
+  link.user = next.user ?? "";
+  session.value = next;
+}
+
+/** Asks who is signed in, until there is an answer. It names no user, so that the cookie decides. */
+export async function loadSession() {
+  for (let failures = 1;; failures += 1) {
+    const answer = await fetch("/v1/session").catch(() => null);
+    /** @type {Session | null} */
+    const next = answer?.ok ? await answer.json().catch(() => null) : null;
+    if (next) {
+      const old = session.peek();
+      if (old?.user && (old.user !== next.user || old.cluster !== next.cluster)) return restart();
+      setSession(next);
+      if (!next.user) return;
+      write(SIGNED_IN, true);
+      return confirm();
+    }
+    await pause(Math.min(pauseAfter(failures), 2_000));
+  }
+}
+
+export async function loadTeam() {
+  const team = await getOrNull("/v1/team");
+  if (team && session.value) session.value = { ...session.value, team: team.name };
+}
+
+/**
+ * Posts to `/v1/session` or `/v1/password`, and starts the page for that user. It throws an `ApiError`.
+ * @param {string} path @param {Record<string, unknown>} fields
+ */
+export async function signIn(path, fields) {
+  const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(fields) };
+  const answer = await fetch(path, request).catch(() => null);
+  if (!answer?.ok) throw new ApiError(answer?.status ?? 0, answer ? bodyOf(answer.status, await answer.text()) : {});
+  // The secret of an invitation is used up.
+  if (location.hash) history.replaceState(history.state, "", location.pathname);
+  await loadSession();
+}
+
+/** Signs out, and removes all that the browser holds. It throws if the cluster does not answer. */
+export async function signOut() {
+  const { onUnauthorized } = link;
+  // The socket may hear of the sign-out before the answer comes.
+  link.onUnauthorized = () => {};
+  const answer = await askOverHttp("DELETE", "/v1/session").catch(() => null);
+  if (!answer || answer.status >= 500) {
+    link.onUnauthorized = onUnauthorized;
+    throw new Error("You are still signed in: the cluster does not answer. Try again.");
+  }
+  forgetAll();
+  location.assign("/");
+}
+
+link.onUnauthorized = restart;
+onOtherTab((name) => {
+  if (name !== SIGNED_IN || !me() || read(SIGNED_IN, false)) return;
+  forgetAll();
+  location.reload();
+});

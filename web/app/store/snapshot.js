@@ -1,0 +1,78 @@
+// A copy of the session, the sidebar and the recent messages in the browser. With it, the page opens at once, and
+// without a network. All of it counts as stale, and is read again when the server answers.
+
+import { channels, isPrivate, patchChannel } from "./channels.js";
+import { gateways } from "./connection.js";
+import { isJoined, isJoinedKnown, joined } from "./joined.js";
+import { read, SNAPSHOT, write } from "./keep.js";
+import { learnPosted, peekMessage } from "./messages.js";
+import { learnPerson, people } from "./people.js";
+import { me, session, setSession } from "./session.js";
+import { timelineOf, timelines } from "./timelines.js";
+import { unread } from "./unread.js";
+
+const FORMAT = 1;
+const MESSAGES_MAX = 50;
+/** Browsers give a site about 5 million characters, and drafts and the outbox need room. */
+const CHARACTERS_MAX = 500_000;
+/** A browser that is rarely used must not show messages that were deleted long ago. */
+const AGE_MAX_MS = 14 * 86_400_000;
+
+/** The newest messages of each timeline, as many as fit. The timeline that was opened last comes first. */
+function recentMessages() {
+  let room = CHARACTERS_MAX;
+  return [...timelines.values()].reverse().flatMap(({ channel, thread, window }) => {
+    const { ids, isAtStart, isAtEnd } = window.peek();
+    if (!isAtEnd || (isPrivate(channel) && !isJoined(channel))) return [];
+    const messages = [];
+    for (const id of ids.slice(-MESSAGES_MAX).reverse()) {
+      const message = peekMessage(id);
+      if (!message || (room -= JSON.stringify(message).length) < 0) break;
+      messages.unshift(message);
+    }
+    if (ids.length && !messages.length) return [];
+    const first = thread ? peekMessage(thread) : undefined;
+    return [{ channel, thread, first, messages, isAtStart: isAtStart && messages.length === ids.length }];
+  });
+}
+
+function take() {
+  const lists = recentMessages().reverse();
+  const keys = [...new Set([...joined.value, ...lists.map(({ channel }) => channel)])];
+  const known = keys.flatMap((key) => channels.peek(key) ?? []);
+  const authors = lists.flatMap(({ messages }) => messages.map(({ user }) => user));
+  const handles = new Set([me(), ...authors, ...known.flatMap(({ members }) => members?.slice(0, 10) ?? [])]);
+  return {
+    format: FORMAT,
+    at: Date.now(),
+    session: session.value,
+    gateways: gateways.value,
+    joined: [...joined.value],
+    channels: known,
+    unread: keys.map((key) => ({ key, state: unread.peek(key) })),
+    people: [...handles].flatMap((handle) => people.peek(handle) ?? []),
+    lists,
+  };
+}
+
+export function saveSnapshot() {
+  if (me() && isJoinedKnown.value) write(SNAPSHOT, take());
+}
+
+export function restoreSnapshot() {
+  const kept = read(SNAPSHOT, /** @type {ReturnType<typeof take> | null} */ (null));
+  if (kept?.format !== FORMAT || !kept.session || Date.now() - kept.at > AGE_MAX_MS) return write(SNAPSHOT, undefined);
+  kept.people.forEach(learnPerson);
+  kept.channels.forEach(patchChannel);
+  for (const { key, state } of kept.unread) if (state) unread.set(key, state);
+  for (const { channel, thread, first, messages, isAtStart } of kept.lists) {
+    for (const message of first ? [first, ...messages] : messages) learnPosted(message);
+    const timeline = timelineOf(channel, thread);
+    timeline.window.value = { ids: messages.map(({ id }) => id), isAtStart, isAtEnd: true, status: "ready" };
+    timeline.isStale = true;
+  }
+  gateways.value = kept.gateways;
+  joined.value = new Set(kept.joined);
+  isJoinedKnown.value = true;
+  setSession(kept.session);
+}

@@ -1,0 +1,90 @@
+// The timelines that are open, and those that were open last. All follow the events, so a return needs no request.
+
+import { countMessages, learnPosted, reread, sweepMessages } from "./messages.js";
+import { me } from "./session.js";
+import { Timeline } from "./timeline.js";
+/** @import { Message } from "../api/types.js" */
+
+const RESTING_MAX = 12;
+const SWEEP_EVERY = 1_000;
+
+/** The one that was opened last is the last. @type {Map<string, Timeline>} */
+export const timelines = new Map();
+let sweepAt = SWEEP_EVERY;
+
+/** @param {string} channel @param {string | null} [thread] */
+export function timelineOf(channel, thread) {
+  const name = `${channel} ${thread ?? ""}`;
+  const timeline = timelines.get(name) ?? new Timeline(channel, thread ?? null);
+  timelines.set(name, timeline);
+  return timeline;
+}
+
+/**
+ * A view begins to show a timeline: at `target`, else at the first message after `readUpTo`, else at the end.
+ * A window that has this place already is shown at once. Call `close` when the view goes.
+ * @param {Timeline} timeline
+ * @param {{ target?: string | null, readUpTo?: string | null }} place
+ */
+export function openTimeline(timeline, { target, readUpTo } = {}) {
+  const name = `${timeline.channel} ${timeline.thread ?? ""}`;
+  timelines.delete(name);
+  timelines.set(name, timeline);
+  timeline.views += 1;
+  const { ids, isAtStart, isAtEnd, status } = timeline.window.peek();
+  const hasEnd = status === "ready" && isAtEnd && (!readUpTo || isAtStart || ids[0] <= readUpTo);
+  const isShown = target ? ids.includes(target) : hasEnd;
+  let loaded = Promise.resolve();
+  if (target && !isShown) loaded = timeline.loadAround(target);
+  else if (!isShown || (timeline.isStale && !target)) loaded = timeline.loadNewest(readUpTo);
+  else if (timeline.isStale) loaded = timeline.loadAround(/** @type {string} */ (target));
+  const stopWatching = timeline.window.subscribe(sweepIfDue);
+  const close = () => {
+    stopWatching();
+    timeline.views -= 1;
+    if (!timeline.views) timeline.rest();
+    const resting = [...timelines].filter(([, { views }]) => !views);
+    for (const [name] of resting.slice(0, -RESTING_MAX)) timelines.delete(name);
+  };
+  return { isShown, loaded, close };
+}
+
+/** Frees what no window holds. It gives the messages that are shown outside of windows. */
+function sweep() {
+  const listed = [...timelines.values()].flatMap(({ window, thread }) => [...window.peek().ids, thread ?? ""]);
+  const others = sweepMessages(new Set(listed));
+  sweepAt = countMessages() + SWEEP_EVERY;
+  return others;
+}
+
+/** A read that is under way has messages that no window holds yet. */
+const isReading = () => [...timelines.values()].some(({ isBusy }) => isBusy);
+
+function sweepIfDue() {
+  if (countMessages() > sweepAt && !isReading()) sweep();
+}
+
+/** A new message, from an event or from the answer to a post. @param {Message} message @param {object} [receipt] */
+export function addMessage(message, receipt) {
+  sweepIfDue();
+  learnPosted(message, receipt);
+  for (const timeline of timelines.values()) {
+    timeline.add(message, Boolean(receipt));
+    if (message.user !== me() && timeline.shows(message)) timeline.arrivals.value += 1;
+  }
+}
+
+/** Events may have been missed, in one conversation or in all. @param {string} [channel] */
+export function resetTimelines(channel) {
+  if (!channel && !isReading()) sweep().forEach(reread);
+  for (const timeline of timelines.values()) if (!channel || timeline.channel === channel) timeline.reset();
+}
+
+/** The user may not read this conversation any more. @param {string} channel */
+export function dropTimelines(channel) {
+  for (const [name, timeline] of timelines) {
+    if (timeline.channel !== channel) continue;
+    timeline.window.value = { ids: [], isAtStart: false, isAtEnd: false, status: "missing" };
+    if (!timeline.views) timelines.delete(name);
+  }
+}

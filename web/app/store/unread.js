@@ -1,0 +1,141 @@
+// Unread messages: how far each conversation is read, its newest message, and how many later ones mention the user.
+// A closed cluster stores the positions with a delay, so the browser keeps them, too.
+
+import { ask, channelApi, getOrNull, userHeaders } from "../api/client.js";
+import { Table } from "../lib/signal.js";
+import { isDirect } from "./channels.js";
+import { onOtherTab, read, write } from "./keep.js";
+import { readPage } from "./messages.js";
+import { isShared, me } from "./session.js";
+
+/** @typedef {{ read?: string | null, newest?: string | null, mentions: number }} Unread */
+
+/** An id before all others. */
+export const NOTHING_READ = "0000000000.000000";
+const TELL_AFTER_MS = 1_000;
+/** The time for which the cluster's position may lag behind this browser's. */
+const DELAY_MS = 20_000;
+
+/** @type {Table<Unread>} */
+export const unread = new Table();
+/** @type {Map<string, number>} */
+const movedAt = new Map();
+/** The conversations whose position the cluster has not heard of yet. @type {Set<string>} */
+const untold = new Set();
+
+const keptName = () => `read:${me()}`;
+const keptPositions = () => Object.entries(read(keptName(), /** @type {Record<string, string>} */ ({})));
+
+/** @param {string} key @param {Partial<Unread>} fields */
+function change(key, fields) {
+  const old = unread.peek(key);
+  const next = { mentions: 0, ...old, ...fields };
+  if (JSON.stringify(next) !== JSON.stringify(old)) unread.set(key, next);
+}
+
+/** Without a position, all of a direct conversation is new. The history of a channel is not. @param {string} key */
+export const readUpTo = (key) => unread.get(key)?.read ?? (isDirect(key) ? NOTHING_READ : null);
+
+/** @param {string} key */
+export const hasUnread = (key) => (unread.get(key)?.newest ?? "") > (unread.get(key)?.read ?? "");
+
+/** @param {string} key */
+export const mentionsIn = (key) => unread.get(key)?.mentions ?? 0;
+
+/** @param {string} key @param {string} id */
+export function hearOfNewest(key, id) {
+  if (id > (unread.peek(key)?.newest ?? "")) change(key, { newest: id });
+}
+
+/** @param {string} key @param {string} id */
+export function hearOfMention(key, id) {
+  if (id > (unread.peek(key)?.read ?? "")) change(key, { mentions: mentionsIn(key) + 1 });
+}
+
+/** @param {string} key */
+export async function findNewest(key) {
+  const page = await readPage(key, null, { limit: 1 }).catch(() => null);
+  if (page?.messages.length) hearOfNewest(key, page.messages[0].id);
+}
+
+/** @param {string} key */
+const address = (key) => `${channelApi(key)}/read?id=${unread.peek(key)?.read}`;
+
+/** Stores the position in the browser at once, and in the cluster a little later. @param {string} key */
+function tell(key) {
+  if (!isShared() || untold.has(key)) return;
+  untold.add(key);
+  setTimeout(() => {
+    untold.delete(key);
+    ask("PUT", address(key)).catch(() => null);
+  }, TELL_AFTER_MS);
+}
+
+/** @param {string} key @param {string} id */
+function put(key, id) {
+  if (unread.peek(key)?.read === id) return;
+  change(key, { read: id });
+  write(keptName(), Object.fromEntries([...keptPositions(), [key, id]]));
+}
+
+/** Sets the read position, which may move back ("Mark as unread"). @param {string} key @param {string} id */
+export function moveRead(key, id) {
+  put(key, id);
+  movedAt.set(key, Date.now());
+  tell(key);
+}
+
+/** The user has seen everything up to this message. @param {string} key @param {string} id */
+export function markRead(key, id) {
+  if (id > (unread.peek(key)?.read ?? "")) moveRead(key, id);
+  if (mentionsIn(key) && !hasUnread(key)) clearMentions(key);
+}
+
+/** Marks up to the newest message, also if it is not loaded. @param {string} key */
+export async function markAllRead(key) {
+  if (!unread.peek(key)?.newest) await findNewest(key);
+  const newest = unread.peek(key)?.newest;
+  if (newest) markRead(key, newest);
+}
+
+/** A mention may be in a reply, which is newer than all that the channel shows. @param {string} key */
+async function clearMentions(key) {
+  change(key, { mentions: 0 });
+  const last = (await getOrNull(`${channelApi(key)}/messages?limit=1`))?.messages[0];
+  if (last?.thread && !last.broadcast && !hasUnread(key)) markRead(key, last.id);
+}
+
+/** Takes the cluster's state. Of its position and the browser's, the later one counts. @param {string} key @param {Unread} known */
+export function learnUnread(key, known) {
+  const own = unread.peek(key)?.read ?? "";
+  const isAhead = own > (known.read ?? "");
+  if (known.newest) hearOfNewest(key, known.newest);
+  if (isAhead && (!known.read || movedAt.has(key))) tell(key);
+  else if (!isAhead && known.read && !isMoving(key)) put(key, known.read);
+  change(key, { mentions: isAhead && !hasUnread(key) ? 0 : known.mentions });
+}
+
+/** @param {string} key */
+const isMoving = (key) => Date.now() - (movedAt.get(key) ?? 0) < DELAY_MS;
+
+/** Another browser of the user has read a conversation. @param {string} key @param {string} id */
+export function hearOfRead(key, id) {
+  if (isMoving(key)) return;
+  put(key, id);
+  if (!hasUnread(key)) change(key, { mentions: 0 });
+}
+
+export function loadPositions() {
+  for (const [key, id] of keptPositions()) {
+    if (unread.peek(key)?.read === id) continue;
+    change(key, { read: id });
+    if (!hasUnread(key)) change(key, { mentions: 0 });
+  }
+}
+
+onOtherTab((name) => name === keptName() && loadPositions());
+addEventListener("pagehide", () => {
+  for (const key of untold) {
+    fetch(address(key), { method: "PUT", headers: userHeaders(), keepalive: true }).catch(() => null);
+  }
+});
