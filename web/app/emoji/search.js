@@ -24,7 +24,7 @@ function rankOf(name, typed) {
  * @param {Table} table
  * @param {string} text
  * @param {string[]} favourites
- * @returns {{ emoji: Emoji, name: string }[]}
+ * @returns {{ emoji: Emoji, name: string, isInside: boolean }[]}
  */
 export function findEmoji(table, text, favourites = []) {
   const typed = spaced(text.trim().replace(/^:|:$/g, ""));
@@ -38,7 +38,7 @@ export function findEmoji(table, text, favourites = []) {
     if (rank > 3 && ` ${emoji.title}`.includes(` ${typed}`)) rank = 3;
     if (emoji.picture === typed) rank = 0;
     if (rank > 0 && rank < 3 && liked.has(emoji)) rank = 0.5;
-    if (rank < NO_MATCH) hits.push({ emoji, name, rank });
+    if (rank < NO_MATCH) hits.push({ emoji, name, rank, isInside: rank > 3 });
   }
   return hits.sort((one, other) => one.rank - other.rank);
 }

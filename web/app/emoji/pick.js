@@ -1,0 +1,17 @@
+// Opens the emoji picker, which loads on demand.
+
+import { notify } from "../store/notice.js";
+import { loadEmoji } from "./emoji.js";
+
+/**
+ * Gives the chosen name when the picker has closed, or undefined.
+ * @param {HTMLElement | null} anchor
+ * @param {{ anyName?: boolean }} options With `anyName`, a typed name that no emoji has can be chosen.
+ * @returns {Promise<string | undefined>}
+ */
+export async function pickEmoji(anchor, { anyName = false } = {}) {
+  loadEmoji();
+  const picker = await import("./picker.js").catch(() => undefined);
+  if (!picker) notify("The emoji did not load. Check your connection, and reload the page.");
+  return picker?.openPicker(anchor, anyName);
+}

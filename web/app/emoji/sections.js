@@ -1,0 +1,90 @@
+// The content of the emoji picker: its sections, and the way of the arrow keys through them.
+
+import { COMMON } from "./emoji.js";
+import { findEmoji } from "./search.js";
+import { pictureIn, withTone } from "./table.js";
+
+/** @import { IconName } from "../lib/icons.js" */
+/** @import { Emoji, Table } from "./table.js" */
+/** A name that no emoji has lacks a picture. @typedef {{ name: string, title: string, picture?: string }} Cell */
+/** @typedef {{ title: string, icon: IconName, cells: Cell[] }} Section */
+/** The numbers of a section, and of a cell in it. @typedef {[number, number]} Spot */
+
+export const COLUMNS = 8;
+const HITS_MAX = 200;
+const REACTION = /^[a-z0-9_+'-]+(::[a-z0-9_+'-]+)?$/;
+
+/** @type {[string, string, IconName][]} */
+const CATEGORIES = [
+  ["Smileys & Emotion", "Smileys", "smile"],
+  ["People & Body", "People", "person"],
+  ["Animals & Nature", "Nature", "leaf"],
+  ["Food & Drink", "Food", "cup"],
+  ["Travel & Places", "Places", "globe"],
+  ["Activities", "Activities", "star"],
+  ["Objects", "Objects", "bulb"],
+  ["Symbols", "Symbols", "hash"],
+  ["Flags", "Flags", "flag"],
+];
+
+/** @param {Table} table @param {Emoji} emoji @param {number} tone @returns {Cell} */
+function cellOf(table, emoji, tone) {
+  // The first name keeps `thumbsup` and `+1` in one reaction.
+  const name = withTone(emoji, emoji.names[0], tone);
+  return { name, title: emoji.title, picture: pictureIn(table, name) };
+}
+
+/**
+ * @param {Table | undefined} table
+ * @param {{ often: string[], tone: number }} habits
+ * @returns {Section[]}
+ */
+export function allSections(table, { often, tone }) {
+  const used = often.slice(0, COLUMNS).flatMap((name) => {
+    const emoji = table?.byName.get(name.split("::")[0]);
+    if (table && emoji) return cellOf(table, emoji, tone);
+    return COMMON.has(name) ? { name, title: name, picture: COMMON.get(name) } : [];
+  });
+  const categories = !table ? [] : CATEGORIES.map(([category, title, icon]) => {
+    const cells = table.all.filter((one) => one.category === category).map((one) => cellOf(table, one, tone));
+    return { title, icon, cells };
+  });
+  return [{ title: "Often used", icon: "clock", cells: used }, ...categories];
+}
+
+/**
+ * @param {Table | undefined} table
+ * @param {{ often: string[], tone: number }} habits
+ * @param {string} text
+ * @param {boolean} anyName
+ * @returns {Section[]}
+ */
+export function foundSections(table, { often, tone }, text, anyName) {
+  const hits = table ? findEmoji(table, text, often).slice(0, HITS_MAX) : [];
+  const cells = table ? hits.map(({ emoji }) => cellOf(table, emoji, tone)) : [];
+  const name = text.trim().toLowerCase().replace(/^:|:$/g, "").replace(/\s+/g, "_");
+  const picture = table ? pictureIn(table, name) : COMMON.get(name);
+  if (!cells.length && (picture || anyName && REACTION.test(name))) cells.push({ name, title: name, picture });
+  return cells.length ? [{ title: "Results", icon: "search", cells }] : [];
+}
+
+/**
+ * The spot after an arrow key. Up and Down keep the column where the next row has it.
+ * @param {Section[]} sections
+ * @param {Spot} spot
+ * @param {number} step 1 or `COLUMNS`, or their negatives.
+ * @returns {Spot}
+ */
+export function moved(sections, [section, cell], step) {
+  const last = (/** @type {number} */ index) => sections[index].cells.length - 1;
+  const rowOf = (/** @type {number} */ index) => Math.floor(index / COLUMNS);
+  const isRow = Math.abs(step) === COLUMNS;
+  const next = cell + step;
+  if (next >= 0 && (isRow ? rowOf(next) <= rowOf(last(section)) : next <= last(section))) {
+    return [section, Math.min(next, last(section))];
+  }
+  const other = section + Math.sign(step);
+  if (!sections[other]?.cells.length) return [section, cell];
+  const [first, final] = isRow ? [cell % COLUMNS, rowOf(last(other)) * COLUMNS + cell % COLUMNS] : [0, last(other)];
+  return [other, Math.min(step > 0 ? first : final, last(other))];
+}

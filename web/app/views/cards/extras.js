@@ -1,0 +1,36 @@
+// Reads the blocks and attachments in a message's `extras`. Any value there can have any type.
+
+/** @typedef {{ text: string, extras?: any }} Carrier */
+/** `text` stands above the cards, and can be empty. @typedef {{ text: string, blocks: any[], attachments: any[] }} Parts */
+
+/** Slack's limit for attachments, and more than its limit for any other list. */
+const LIST_MAX = 100;
+/** The server writes these words when it makes a text of blocks. */
+const MARKUP = "amp lt gt subteam";
+
+/** @param {unknown} value @returns {any[]} */
+export const listOf = (value) => Array.isArray(value) ? value.slice(0, LIST_MAX).filter(Boolean) : [];
+
+/** Whether Slack made this attachment from a link in the text. @param {any} attachment */
+export const isPreview = (attachment) => Boolean(attachment.from_url || attachment.original_url);
+
+/** @param {Carrier} message @returns {Parts} */
+export function partsOf({ text: stored, extras }) {
+  const sent = typeof extras?.text === "string" ? extras.text : stored;
+  const all = listOf(extras?.blocks);
+  // Slack adds blocks of rich text that only repeat the text.
+  const blocks = sent.trim() && all.every((block) => block.type === "rich_text") ? [] : all;
+  // Beside blocks, the text is for notifications. The server keeps it if it mentions somebody, or the blocks have no text.
+  const isKept = !blocks.length || stored.startsWith(`${sent}\n`) && sent.includes("@") ||
+    !blocks.some((block) => block.text || block.fields || block.rows || ["context", "rich_text"].includes(block.type));
+  return { text: isKept ? sent : "", blocks, attachments: listOf(extras?.attachments) };
+}
+
+/** @param {string} text */
+const wordsIn = (text) => text.match(/\p{L}+/gu) ?? [];
+
+/** Whether each word of the stored text is in the parts. @param {Parts} parts @param {string} stored */
+export function holdsText(parts, stored) {
+  const words = new Set(wordsIn(`${MARKUP} ${JSON.stringify(parts).replace(/\\(u....|.)/g, " ")}`));
+  return wordsIn(stored).every((word) => words.has(word));
+}

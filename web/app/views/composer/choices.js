@@ -1,0 +1,103 @@
+// Collects the suggestions for a name that is being typed: at once from the store, and more from the server.
+
+import { emojiTable, loadEmoji } from "../../emoji/emoji.js";
+import { noteUse, oftenUsed, skinTone } from "../../emoji/recent.js";
+import { findEmoji } from "../../emoji/search.js";
+import { pictureIn, withTone } from "../../emoji/table.js";
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { Table } from "../../lib/signal.js";
+import { channels, isPrivate, searchChannels } from "../../store/channels.js";
+import { isJoined } from "../../store/joined.js";
+import { peekMessage } from "../../store/messages.js";
+import { people, searchPeople } from "../../store/people.js";
+import { isShared, me } from "../../store/session.js";
+import { timelineOf } from "../../store/timelines.js";
+import { Avatar } from "../ui/avatar.js";
+import { MATCH, ranked } from "./rank.js";
+
+/** @import { Child } from "../../lib/dom.js" */
+/** @import { Token } from "./rank.js" */
+/** `text` replaces the typed name. @typedef {{ name: string, text: string, match: number, content: Child, onTake?: () => void }} Choice */
+
+const SHOWN_MAX = 8;
+const ASKED_MAX = 20;
+const ASK_AFTER_MS = 60;
+
+/** The server's word on who is in a conversation, by key and handle. @type {Table<boolean | undefined>} */
+const memberships = new Table();
+
+/** @param {string} typed @param {string} channel @param {AbortSignal} signal */
+async function askForPeople(typed, channel, signal) {
+  const page = await searchPeople({ q: typed, channel, limit: ASKED_MAX }, signal);
+  for (const { handle, member } of page.users) memberships.set(`${channel} ${handle}`, member);
+  // Members come first, and may have pushed the exact handle off the page.
+  if (page.has_more && typed) await searchPeople({ q: typed, limit: SHOWN_MAX }, signal);
+}
+
+/** The answer reaches the list through the store. Returns the function that cancels. @param {Token} token @param {string} channel */
+export function askServer({ sign, typed }, channel) {
+  if (sign === ":") return void loadEmoji();
+  const request = new AbortController();
+  const ask = () =>
+    sign === "@"
+      ? askForPeople(typed, channel, request.signal)
+      : searchChannels({ q: typed, limit: ASKED_MAX }, request.signal);
+  // Without an answer, the list has what the store knows.
+  const timer = setTimeout(() => ask().catch(() => {}), ASK_AFTER_MS);
+  return () => {
+    clearTimeout(timer);
+    request.abort();
+  };
+}
+
+/** @param {string} main @param {Child} aside */
+const words = (
+  main,
+  aside,
+) => [h("b", { class: "cut" }, h("bdi", null, main)), h("span", { class: "cut grow muted" }, aside)];
+
+/** Members come first, and among them the latest authors. @param {string} typed @param {string} channel @returns {Choice[]} */
+function personChoices(typed, channel) {
+  const { ids } = timelineOf(channel).window.peek();
+  const recency = new Map(ids.map((id, index) => [peekMessage(id)?.user, (index + 1) / (ids.length + 1)]));
+  const members = channels.get(channel)?.members;
+  const candidates = people.values().filter((one) => !one.disabled).map(({ handle, display_name }) => {
+    const isMember = members?.includes(handle) ?? memberships.get(`${channel} ${handle}`);
+    const nearness = handle === me() ? -1 : Number(isMember ?? false) + (recency.get(handle) ?? 0);
+    return { name: handle, title: display_name ?? "", isMember, nearness };
+  });
+  return ranked(candidates, typed).slice(0, SHOWN_MAX).map(({ name, title, match, isMember }) => {
+    const note = isMember === false && (isShared() || members) && h("span", { class: "meta" }, "Not in channel");
+    const content = [h(Avatar, { handle: name, size: "xs" }), words(title || name, title && `@${name}`), note];
+    return { name, text: `@${name}`, match, content };
+  });
+}
+
+/** Only public channels have a name that a text can link to. @param {string} typed @returns {Choice[]} */
+function channelChoices(typed) {
+  const candidates = channels.values().filter(({ name, archived }) => !archived && !isPrivate(name)).map((one) => (
+    { name: one.current_name ?? one.name, title: one.title ?? "", nearness: Number(isJoined(one.name)) }
+  ));
+  return ranked(candidates, typed).slice(0, SHOWN_MAX).map(({ name, title, match }) => (
+    { name, text: `#${name}`, match, content: [icon("hash"), words(name, title)] }
+  ));
+}
+
+/** @param {string} typed @returns {Choice[]} */
+function emojiChoices(typed) {
+  const table = emojiTable.value;
+  if (!table) return [];
+  return findEmoji(table, typed, oftenUsed()).slice(0, SHOWN_MAX).map(({ emoji, name, isInside }) => {
+    const toned = withTone(emoji, name, skinTone.value);
+    const content = [h("span", { class: "glyph", "aria-hidden": true }, pictureIn(table, toned)), `:${name}:`];
+    const onTake = () => noteUse(withTone(emoji, emoji.names[0], skinTone.value));
+    // Even an exact name lacks its second colon, so it is not complete.
+    return { name, text: `:${toned}:`, match: isInside ? MATCH.inside : MATCH.beginning, content, onTake };
+  });
+}
+
+/** @param {Token} token @param {string} channel */
+export function choicesFor({ sign, typed }, channel) {
+  return sign === "@" ? personChoices(typed, channel) : sign === "#" ? channelChoices(typed) : emojiChoices(typed);
+}

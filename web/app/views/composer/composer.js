@@ -1,0 +1,175 @@
+// The box for a new message. Its text is the draft of its place, so a message never goes to another conversation.
+
+import { h } from "../../lib/dom.js";
+import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { channel as channelOf, isDirect, labelOf } from "../../store/channels.js";
+import { draft, setDraft } from "../../store/drafts.js";
+import { kept } from "../../store/keep.js";
+import { send } from "../../store/outbox.js";
+import { nameOf } from "../../store/people.js";
+import { channelPath } from "../../store/router.js";
+import { escape, typed } from "../../text/escape.js";
+import { ownText } from "../cards/content.js";
+import { filesOf, pasteFiles, takeFiles } from "../files/drafts.js";
+import { AttachButton, Tray } from "../files/tray.js";
+import { apply } from "./apply.js";
+import { isTouch, lengthProblem, TextField } from "./field.js";
+import { appendLines, codeBlock } from "./format.js";
+import { Formats, tool } from "./formats.js";
+import { emojiButton, insert } from "./tools.js";
+
+/** @import { Message } from "../../api/types.js" */
+/** @import { Place } from "../../store/drafts.js" */
+/** @import { FieldRef } from "./formats.js" */
+/** @typedef {Place & { onSent?: (text: string) => void, onUp?: () => void }} Props `onUp`: Up in the empty field. */
+
+const showsFormats = kept("formats", false);
+
+/** The fields on the screen, by place. @type {Map<string, FieldRef>} */
+const fields = new Map();
+
+/** @param {Place} place */
+const keyOf = ({ channel, thread }) => `${channel} ${thread ?? ""}`;
+
+/** @param {Place} place */
+export const focusComposer = (place) => fields.get(keyOf(place))?.current?.focus();
+
+/** Adds lines to the end of a draft. @param {Place} place @param {string} lines As a person would type them. */
+export function insertText(place, lines) {
+  const { text } = draft(place);
+  const edit = appendLines(text, lines);
+  const field = fields.get(keyOf(place))?.current;
+  if (field && !field.readOnly) apply(field, edit);
+  else setDraft(place, { text: text + edit.text });
+}
+
+/** @param {Place} place @param {Message} message */
+export function quote(place, message) {
+  const address = location.origin + channelPath(message.channel, message.id);
+  const name = typeof message.extras?.username === "string" ? message.extras.username : nameOf(message.user);
+  const lines = [`[${name.replace(/[[\]\s]+/g, " ").trim()} wrote](${address}):`, typed(ownText(message))].join("\n");
+  // The markup has one level of quotes.
+  insertText(place, `${lines.replace(/^(> ?)?/gm, "> ")}\n`);
+}
+
+/** The keys that lead from the field to its messages. @param {KeyboardEvent} event @param {Props["onUp"]} onUp */
+function leave(event, onUp) {
+  const field = /** @type {HTMLTextAreaElement} */ (event.target);
+  const list = field.closest("main, aside")?.querySelector("[data-testid=messages]");
+  const row = /** @type {HTMLElement | null | undefined} */ (list?.querySelector("article[tabindex='0']"));
+  const pages = { PageUp: -1, PageDown: 1 }[event.key];
+  if (event.altKey || event.ctrlKey || event.metaKey) return;
+  if (event.key === "ArrowUp" && !event.shiftKey && !field.value) onUp?.();
+  else if (event.key === "Tab" && event.shiftKey && row) row.focus();
+  else if (pages && list && !event.shiftKey && field.scrollHeight <= field.clientHeight + 1) {
+    list.scrollBy(0, pages * 0.85 * list.clientHeight);
+    event.stopPropagation();
+  } else return;
+  event.preventDefault();
+}
+
+/** A phone has no room for the row of buttons. @param {HTMLElement} button @param {FieldRef} field */
+async function openMore(button, field) {
+  const { openMenu } = await import("../ui/menu.js");
+  const files = /** @type {HTMLElement | null | undefined} */ (button.parentElement?.querySelector("[type=file]"));
+  const formats = showsFormats.value ? "Hide formatting" : "Show formatting";
+  openMenu(button, {
+    label: "Attach or format",
+    items: [
+      { label: "Attach files", icon: "attach", run: () => files?.click() },
+      { label: "Mention somebody", icon: "at", run: () => insert(field, "@") },
+      { label: formats, icon: "format", run: () => showsFormats.value = !showsFormats.value },
+    ],
+  });
+}
+
+/** @param {Place} place @param {FieldRef} field */
+function buttons(place, field) {
+  const wide = { class: "tool wide-only" };
+  const toggle = () => showsFormats.value = !showsFormats.value;
+  const code = () => field.current && apply(field.current, codeBlock(field.current));
+  return [
+    tool("Attach or format", "plus", (event) => openMore(event.currentTarget, field), {
+      class: "tool more phone-only",
+    }),
+    h(AttachButton, { place, ...wide }),
+    tool("Format", "format", toggle, { ...wide, "aria-expanded": showsFormats.value }),
+    !place.thread && [tool("Code block", "code", code, wide), h("span", { class: "divider wide-only" })],
+    emojiButton(field),
+    tool("Mention somebody", "at", () => insert(field, "@"), wide),
+  ];
+}
+
+/** @param {string} channel @param {boolean} checked @param {(is: boolean) => void} set */
+function alsoBox(channel, checked, set) {
+  const onchange = (/** @type {any} */ event) => set(event.target.checked);
+  const words = isDirect(channel) ? "Also as direct message" : `Also in ${labelOf(channel)}`;
+  const box = h("input", { type: "checkbox", name: "broadcast", checked, onchange });
+  return [
+    h("span", { class: "divider wide-only" }),
+    h("label", { class: "also" }, box, h("span", { class: "cut" }, words)),
+  ];
+}
+
+/** @param {Props} props */
+function Box({ channel, thread, onSent, onUp }) {
+  const place = { channel, thread: thread ?? undefined };
+  const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
+  const [broadcast, setBroadcast] = useState(false);
+  useLayoutEffect(() => {
+    fields.set(keyOf(place), field);
+    field.current?.setSelectionRange(field.current.value.length, field.current.value.length);
+    if (!isTouch()) field.current?.focus({ preventScroll: true });
+    return () => fields.delete(keyOf(place));
+  }, []);
+  const { text } = draft(place);
+  const isArchived = Boolean(channelOf(channel).archived);
+  const [files, problem] = [filesOf(place), lengthProblem(text)];
+  const canSend = !isArchived && !problem && files.isReady && Boolean(text.trim() || !files.isEmpty);
+  const submit = () => {
+    if (!canSend) return;
+    const taken = takeFiles(place);
+    const sent = escape(text.trim() ? text : taken.names);
+    send({ ...place, text: sent, files: taken.files, broadcast });
+    setDraft(place, { text: "" });
+    setBroadcast(false);
+    onSent?.(sent);
+  };
+  const label = thread ? "Reply" : `Message ${labelOf(channel)}`;
+  const input = h(TextField, {
+    field,
+    channel,
+    label,
+    value: text,
+    // The draft in an archived channel can still be copied.
+    attributes: { "data-testid": "composer", placeholder: label, readonly: isArchived },
+    onText: (next) => setDraft(place, { text: next }),
+    onSubmit: submit,
+    onKey: (event) => leave(event, isArchived ? undefined : onUp),
+    onPaste: (event) => isArchived || pasteFiles(place, event),
+  });
+  const rest = isArchived
+    ? h(
+      "p",
+      { class: "row", "data-testid": "archived" },
+      icon("archive"),
+      "This channel is archived. Nobody can write here.",
+    )
+    : [
+      h(
+        "div",
+        { class: "tools" },
+        buttons(place, field),
+        thread && alsoBox(channel, broadcast, setBroadcast),
+        tool("Send", "send", submit, { class: "tool send", disabled: !canSend }),
+      ),
+      showsFormats.value && h(Formats, { field }),
+      h("div", { class: "attached" }, h(Tray, { place })),
+      h("p", { class: "problem-line", role: "status" }, problem),
+    ];
+  return h("div", { class: "write" }, h("div", { class: isArchived ? "composer archived" : "composer" }, input, rest));
+}
+
+/** The key makes the field, its draft and its destination change in one step. @param {Props} props */
+export const Composer = (props) => h(Box, { ...props, key: keyOf(props) });

@@ -1,0 +1,102 @@
+// Edits a stored message in place. The browser keeps the typed text until it is saved or cancelled.
+
+import { ApiError, reasonOf } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
+import { editMessage } from "../../store/actions.js";
+import { read, write } from "../../store/keep.js";
+import { peekMessage, reread } from "../../store/messages.js";
+import { me } from "../../store/session.js";
+import { escape, typed } from "../../text/escape.js";
+import { ownText } from "../cards/content.js";
+import { lengthProblem, TextField } from "./field.js";
+import { Formats, tool } from "./formats.js";
+import { emojiButton } from "./tools.js";
+
+/** @import { Message } from "../../api/types.js" */
+
+const MEANWHILE = "The message was changed in another window. Save again to replace that text.";
+
+/** The text of an edit, and the way to save it. @param {Message} message @param {() => void} onClose */
+function useEdit(message, onClose) {
+  const name = `edit:${me()}:${message.id}`;
+  const [first] = useState(() => typed(ownText(message)));
+  // `known` is the last edit that the typed text has seen. The server refuses to replace a later one.
+  const [edit, setEdit] = useState(() => read(name, { text: first, known: message.edited_at ?? null }));
+  const [error, setError] = useState("");
+  const [isSaving, setSaving] = useState(false);
+  const change = (/** @type {typeof edit} */ next) => {
+    setEdit(next);
+    write(name, next.text === first ? undefined : next);
+  };
+  const end = () => {
+    write(name, undefined);
+    onClose();
+  };
+  const tooLong = lengthProblem(edit.text);
+  const canSave = !isSaving && !tooLong && Boolean(edit.text.trim());
+  const save = async () => {
+    if (!canSave) return;
+    if (edit.text === first && !error) return end();
+    // The extras of a message from a Slack client hold its old text, too.
+    const extras = message.extras
+      ? { ...message.extras, text: undefined, blocks: undefined, attachments: undefined }
+      : undefined;
+    setSaving(true);
+    try {
+      await editMessage(message, { text: escape(edit.text), extras, edited_at: edit.known });
+      end();
+    } catch (failure) {
+      const isOvertaken = failure instanceof ApiError && failure.code === "edited_meanwhile";
+      if (isOvertaken) {
+        await reread(message.id);
+        change({ ...edit, known: peekMessage(message.id)?.edited_at ?? null });
+      }
+      setError(isOvertaken ? MEANWHILE : reasonOf(failure));
+      setSaving(false);
+    }
+  };
+  const setText = (/** @type {string} */ text) => change({ ...edit, text });
+  return { text: edit.text, setText, problem: tooLong || error, isSaving, canSave, save, end };
+}
+
+/** @param {{ message: Message, onClose: () => void }} props */
+export function Editor({ message, onClose }) {
+  const { text, setText, problem, isSaving, canSave, save, end } = useEdit(message, onClose);
+  const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
+  const [showsFormats, setShowsFormats] = useState(false);
+  useLayoutEffect(() => {
+    field.current?.focus();
+    field.current?.setSelectionRange(text.length, text.length);
+    field.current?.closest(".editor")?.scrollIntoView({ block: "nearest" });
+  }, []);
+  const onkeydown = (/** @type {KeyboardEvent} */ event) => {
+    // The keys of a message must not act on it while it is edited.
+    if (!event.ctrlKey && !event.metaKey) event.stopPropagation();
+    if (event.key === "Escape") end();
+  };
+  const isHigh = (field.current?.getBoundingClientRect().top ?? 0) < innerHeight / 2;
+  return h(
+    "div",
+    { class: isHigh ? "composer editor downward" : "composer editor", onkeydown },
+    h(TextField, {
+      field,
+      channel: message.channel,
+      label: "Edit message",
+      value: text,
+      attributes: { "data-testid": "editor", readonly: isSaving },
+      onText: setText,
+      onSubmit: save,
+    }),
+    problem && h("p", { class: "problem-line", role: "alert" }, problem),
+    h(
+      "div",
+      { class: "tools" },
+      tool("Format", "format", () => setShowsFormats(!showsFormats), { "aria-expanded": showsFormats }),
+      emojiButton(field),
+      h("button", { type: "button", class: "button s end", onclick: end }, "Cancel"),
+      h("button", { type: "button", class: "button s primary", disabled: !canSave, onclick: save }, "Save"),
+    ),
+    showsFormats && h(Formats, { field }),
+  );
+}

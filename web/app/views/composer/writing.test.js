@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { codeBlock, continueList, link, markLines, wrap } from "./format.js";
+import { pasted } from "./paste.js";
+import { MATCH, ranked, tokenAtEnd } from "./rank.js";
+
+/** « and » mark the selection. */
+function edited(marked, change, ...more) {
+  const value = marked.replace(/[«»]/g, "");
+  const edit = change({ value, selectionStart: marked.indexOf("«"), selectionEnd: marked.indexOf("»") - 1 }, ...more);
+  if (!edit) return undefined;
+  const text = value.slice(0, edit.from) + edit.text + value.slice(edit.to);
+  const [from, to] = edit.select ?? Array(2).fill(edit.from + edit.text.length);
+  return `${text.slice(0, from)}«${text.slice(from, to)}»${text.slice(to)}`;
+}
+
+test("a sign goes around the words, and away again", () => {
+  assert.equal(edited("a «big »dog", wrap, "*"), "a *«big»* dog");
+  assert.equal(edited("a *«big»* dog", wrap, "*"), "a «big» dog");
+  assert.equal(edited("a «»", wrap, "_"), "a _«»_");
+  assert.equal(edited("a _b«»_", wrap, "_"), "a _b_«»");
+  assert.equal(edited("«a\n\nb»", wrap, "*"), "*a*\n\n*b*«»");
+});
+
+test("lines become lists, quotes, code and links", () => {
+  assert.equal(edited("x\n«a\n- b\n»y", markLines, "numbers"), "x\n«1. a\n2. b»\ny");
+  assert.equal(edited("> a«»", markLines, "quote"), "a«»");
+  assert.equal(edited("«»\nb", markLines, "bullets"), "- «»\nb");
+  assert.equal(edited("run «ls» now", codeBlock), "run \n```\n«ls»\n```\n now");
+  assert.equal(edited("«docs»", link), "[docs](«https://»)");
+});
+
+test("a list continues, and an empty item ends it", () => {
+  assert.equal(edited("  9. a«»", continueList), "  9. a\n  10. «»");
+  assert.equal(edited("- a\n- «»", continueList), "- a\n«»");
+  assert.equal(edited("-1 from me«»", continueList), undefined);
+});
+
+test("pasted rich text keeps its links, and nothing else changes", () => {
+  const html = '<style>a{}</style><p>here or <a class=x href="https://a.example/?a=1&amp;b=(2)"><b>here</b></a></p>';
+  assert.equal(pasted("here or here", html, ""), "here or [here](https://a.example/?a=1&b=%282%29)");
+  assert.equal(pasted("a", '<a href="javascript:x">a</a>', ""), undefined);
+  assert.equal(pasted("see https://a.example", '<a href="https://a.example/">https://a.example</a>', ""), undefined);
+  assert.equal(pasted("bold", "<b>bold</b>", ""), undefined);
+  assert.equal(pasted("https://a.example", "", "docs"), "[docs](https://a.example)");
+  assert.equal(pasted("https://a.example", "", "https://"), undefined);
+});
+
+test("smileys, addresses, times and code bring no suggestions", () => {
+  for (const text of ["fun :D", "so :p", "ha :DD", ":-)", "at 10:30", "ada@exa", "C#", "`@a", "```\n@a", "a/#b"]) {
+    assert.equal(tokenAtEnd(text), undefined, text);
+  }
+  assert.deepEqual(tokenAtEnd("请＠om"), { sign: "@", typed: "om", from: 1 });
+  assert.deepEqual(tokenAtEnd("hi @"), { sign: "@", typed: "", from: 3 });
+  assert.deepEqual(tokenAtEnd("ok :+1"), { sign: ":", typed: "+1", from: 3 });
+});
+
+test("the exact handle comes first, then near people, then matches inside a word", () => {
+  const people = [["atom", "", 3], ["anna", "Anna Tomlin", 2], ["tomas", "", 0], ["tom", "", 0], ["bob", "", 3]];
+  const found = ranked(people.map(([name, title, nearness]) => ({ name, title, nearness })), "Tom");
+  assert.deepEqual(found.map(({ name }) => name), ["tom", "anna", "tomas", "atom"]);
+  assert.equal(found[0].match, MATCH.exact);
+});
