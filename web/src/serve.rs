@@ -1,6 +1,6 @@
 //! Answers requests for the page: which path is which file, how long browsers keep it, and what the page may load.
 
-use crate::site::{File, HTML, Site, WORKER};
+use crate::site::{File, HTML, SCREENS, Site, WORKER};
 use actix_web::http::Method;
 use actix_web::http::header::{
     ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY, VARY,
@@ -13,11 +13,7 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
     media-src 'self'; manifest-src 'self'; worker-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'self'; \
     frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker highlight";
 
-/// Paths of screens. One that ends with a slash stands for all paths below it, except for `/` itself.
-const SCREENS: &[&str] =
-    &["/", "/c/", "/channels", "/people", "/search", "/stars", "/cluster", "/settings", "/users", "/admin/", "/invite"];
-
-/// What a request asks of the page.
+/// The file that a request asks for.
 pub struct Wanted<'a> {
     name: &'a str,
     /// None for the HTML and the worker, whose paths stay the same in every version.

@@ -13,6 +13,10 @@ pub const HTML: &str = "index.html";
 pub const WORKER: &str = "worker.js";
 const STYLE: &str = "style.css";
 
+/// Paths of screens. One that ends with a slash stands for all paths below it, except for `/` itself.
+pub const SCREENS: &[&str] =
+    &["/", "/c/", "/channels", "/people", "/search", "/stars", "/cluster", "/settings", "/users", "/admin/", "/invite"];
+
 /// The content of each file of the page's folder, by name.
 pub type Sources = BTreeMap<String, Bytes>;
 
@@ -69,12 +73,25 @@ fn built(name: &str, sources: &Sources, joined: &Joined, version: &str) -> Resul
     let is_own_script = name.starts_with("vendor/") || name.ends_with(".worker.js");
     let Some(source) = text(sources, name).filter(|_| !is_own_script) else { return Ok(None) };
     Ok(match name {
-        HTML | WORKER => Some(source.replace("{version}", version)),
+        HTML => Some(source.replace("{version}", version)),
+        WORKER => Some(worker(source, sources, joined, version)),
         ENTRY => Some(joined.script.clone()),
         STYLE => Some(joined_style(source, sources)?),
         _ if name.ends_with(".js") => Some(modules::on_demand(name, source, joined)?),
         _ => None,
     })
+}
+
+/// The worker keeps what the page needs without a network. It keeps the highlighter's languages after their first use.
+fn worker(source: &str, sources: &Sources, joined: &Joined, version: &str) -> String {
+    let is_late_module = |name: &str| name.ends_with(".js") && !joined.paths.contains(name) && name != WORKER;
+    let is_needed = |name: &&str| {
+        [ENTRY, STYLE].contains(name)
+            || [".json", ".svg", ".woff2"].iter().any(|end| name.ends_with(end))
+            || is_late_module(name) && !name.starts_with("vendor/")
+    };
+    let files: Vec<_> = sources.keys().map(String::as_str).filter(is_needed).collect();
+    source.replace("{version}", version).replace("{files}", &files.join(" ")).replace("{screens}", &SCREENS.join(" "))
 }
 
 /// Replaces each `@import "./name.css";` by that sheet.
