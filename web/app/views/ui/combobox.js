@@ -1,0 +1,102 @@
+// A field with a list of matches below it. The focus stays in the field, and the arrow keys move in the list.
+
+import { h } from "../../lib/dom.js";
+import { useEffect, useId, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { Problem } from "./form.js";
+import { usePages } from "./pages.js";
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @typedef {{ value: string, content: Child }} Match */
+
+/**
+ * @param {object} props
+ * @param {string} props.label
+ * @param {string} props.name
+ * @param {string} props.placeholder
+ * @param {(typed: string, signal: AbortSignal) => Promise<Match[]>} props.find
+ * @param {(value: string) => void} props.onPick
+ * @param {string[]} [props.hidden] values that the list leaves out
+ * @param {() => void} [props.onErase] for Backspace in the empty field
+ * @param {boolean} [props.autofocus]
+ * @param {Child} [props.children] stand in the field, before the text
+ */
+export function Combobox({ label, name, placeholder, find, onPick, hidden = [], onErase, autofocus, children }) {
+  const id = useId();
+  const [typed, setTyped] = useState("");
+  const [active, setActive] = useState(-1);
+  // Enter can come before the matches of the typed text do.
+  const [isPicking, setPicking] = useState(false);
+  const wanted = typed.trim();
+  const list = usePages(wanted, async (_, signal) => ({ items: await find(wanted, signal) }));
+  const matches = list.items.filter(({ value }) => !hidden.includes(value));
+  const type = (/** @type {string} */ text) => {
+    setTyped(text);
+    setActive(text.trim() ? 0 : -1);
+    setPicking(false);
+  };
+  const pick = (/** @type {Match} */ { value }) => {
+    type("");
+    onPick(value);
+  };
+  useEffect(() => {
+    if (!isPicking || !list.isCurrent) return;
+    setPicking(false);
+    if (matches[active]) pick(matches[active]);
+  });
+  useEffect(() => document.getElementById(`${id}-${active}`)?.scrollIntoView({ block: "nearest" }), [active]);
+  const press = (/** @type {KeyboardEvent} */ event) => {
+    if (event.isComposing) return;
+    if (event.key === "ArrowDown") setActive(active + 1 < matches.length ? active + 1 : 0);
+    else if (event.key === "ArrowUp") setActive(active > 0 ? active - 1 : Math.max(0, matches.length - 1));
+    else if (event.key === "Enter" && active >= 0) setPicking(true);
+    else if (event.key === "Backspace" && !typed && !event.repeat) onErase?.();
+    else return;
+    event.preventDefault();
+  };
+  const input = h("input", {
+    id,
+    name,
+    placeholder,
+    autofocus,
+    value: typed,
+    maxlength: 80,
+    autocomplete: "off",
+    autocapitalize: "none",
+    role: "combobox",
+    "aria-autocomplete": "list",
+    "aria-controls": `${id}-list`,
+    "aria-expanded": matches.length > 0,
+    "aria-activedescendant": matches[active] && `${id}-${active}`,
+    onInput: (/** @type {any} */ event) => type(event.target.value),
+    onKeyDown: press,
+  });
+  return h(
+    "div",
+    { class: "field" },
+    h("label", { class: "label", for: id }, label),
+    h("div", { class: "input picks" }, children || icon("search"), input),
+    h(Matches, { id, label, matches, active, pick, error: list.error, missed: list.isCurrent ? wanted : "" }),
+  );
+}
+
+/** @param {{ id: string, label: string, matches: Match[], active: number, pick: (match: Match) => void, error: string, missed: string }} props */
+function Matches({ id, label, matches, active, pick, error, missed }) {
+  const option = (/** @type {Match} */ match, /** @type {number} */ at) =>
+    h("div", {
+      key: match.value,
+      id: `${id}-${at}`,
+      class: "option",
+      role: "option",
+      "aria-selected": at === active,
+      "data-value": match.value,
+      onMouseDown: (/** @type {Event} */ event) => event.preventDefault(),
+      onClick: () => pick(match),
+    }, match.content);
+  const box = { id: `${id}-list`, class: "matches", role: "listbox", "aria-label": label, tabindex: -1 };
+  const none = error ? h(Problem, null, error) : missed && `No matches for “${missed}”`;
+  return [
+    h("div", { ...box, hidden: !matches.length }, matches.map(option)),
+    h("div", { class: matches.length ? "unseen" : "matches none muted", role: "status" }, !matches.length && none),
+  ];
+}

@@ -1,0 +1,56 @@
+// Dialogs in the middle of the window, and the question before something is lost.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { openLayer } from "./layer.js";
+/** @import { Child } from "../../lib/dom.js" */
+/** @import { Body } from "./layer.js" */
+
+/** @param {{ close: () => void, children?: Child }} props */
+export const DialogHead = ({ close, children }) =>
+  h(
+    "div",
+    { class: "dialog-head" },
+    h("h2", null, children),
+    h("button", { type: "button", class: "tool", "aria-label": "Close", onClick: close }, icon("close")),
+  );
+
+/**
+ * A `bare` dialog has no heading and no padding.
+ * @param {{ title: string, testid?: string, class?: string, bare?: boolean }} options
+ * @param {Body} body
+ */
+export function openDialog({ title, testid, class: classes = "", bare }, body) {
+  /** @type {Body} */
+  const framed = (close) => [h(DialogHead, { close }, title), h("div", { class: "dialog-body" }, body(close))];
+  const layer = openLayer({ label: title, testid, class: `dialog ${classes}` }, bare ? body : framed);
+  /** @type {HTMLElement | null} */
+  const field = layer.element.querySelector("[autofocus]") ?? layer.element.querySelector("input:not([hidden])");
+  if (!bare) field?.focus();
+  return layer;
+}
+
+/**
+ * The button has the name of the action, and the focus.
+ * @param {{ title: string, text?: Child, action: string, danger?: boolean }} question
+ */
+export async function confirmed({ title, text, action, danger }) {
+  let isConfirmed = false;
+  await openDialog({ title, testid: "confirm", class: "narrow" }, (close) => {
+    const confirm = () => {
+      isConfirmed = true;
+      close();
+    };
+    const classes = danger ? "button primary danger" : "button primary";
+    return [
+      text && h("p", { class: "muted" }, text),
+      h(
+        "div",
+        { class: "buttons" },
+        h("button", { type: "button", class: "button", onClick: close }, "Cancel"),
+        h("button", { type: "button", class: classes, autofocus: true, onClick: confirm }, action),
+      ),
+    ];
+  }).closed;
+  return isConfirmed;
+}

@@ -1,0 +1,68 @@
+// The base of dialogs, popovers and menus: a modal `dialog` that Esc, Back and a click beside it close.
+
+import { h, render } from "../../lib/dom.js";
+import { overlay } from "../../store/router.js";
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @typedef {{ close: () => void, closed: Promise<void>, element: HTMLDialogElement }} Layer */
+/** @typedef {(close: () => void) => Child} Body */
+
+export const isPhone = () => matchMedia("(max-width: 720px)").matches;
+
+/** A press on the edge, and a selection that ends outside, close nothing. @param {HTMLElement} element @param {() => void} close */
+function closeOnClickBeside(element, close) {
+  let isBeside = false;
+  element.addEventListener("pointerdown", ({ target, clientX: x, clientY: y }) => {
+    const box = element.getBoundingClientRect();
+    isBeside = target === element && (x < box.left || x > box.right || y < box.top || y > box.bottom);
+  });
+  element.addEventListener("click", ({ target }) => target === element && isBeside && close());
+}
+
+/** @param {HTMLElement} element @param {() => void} close */
+function keepKeys(element, close) {
+  element.addEventListener("keydown", (event) => {
+    event.stopPropagation();
+    // Left to the browser, the first Esc only empties a search field.
+    if (event.key !== "Escape" || event.defaultPrevented || event.isComposing) return;
+    event.preventDefault();
+    close();
+  });
+}
+
+/**
+ * `body` is drawn as a component, so hooks and signals work in it.
+ * @param {{ label: string, class: string, testid?: string, anchor?: Element | null }} options
+ * @param {Body} body
+ * @returns {Layer}
+ */
+export function openLayer({ label, class: classes, testid, anchor }, body) {
+  const before = /** @type {HTMLElement | null} */ (document.activeElement);
+  const element = document.createElement("dialog");
+  element.className = `layer ${classes}`;
+  element.setAttribute("aria-label", label);
+  if (testid) element.dataset.testid = testid;
+  let resolve = () => {};
+  /** @type {Promise<void>} */
+  const closed = new Promise((done) => resolve = done);
+  const close = () => {
+    if (!element.isConnected) return;
+    release();
+    element.close();
+    element.remove();
+    render(null, element);
+    // The button may be visible only while it is expanded, and a hidden one cannot take the focus.
+    if (before?.isConnected) before.focus({ preventScroll: true });
+    anchor?.setAttribute("aria-expanded", "false");
+    resolve();
+  };
+  const release = overlay(close);
+  element.addEventListener("close", close);
+  keepKeys(element, close);
+  closeOnClickBeside(element, close);
+  anchor?.setAttribute("aria-expanded", "true");
+  document.body.append(element);
+  render(h(() => body(close), null), element);
+  element.showModal();
+  return { close, closed, element };
+}

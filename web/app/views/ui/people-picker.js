@@ -1,0 +1,62 @@
+// Chooses people by any part of their name. The server finds them.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { nameOf, searchPeople } from "../../store/people.js";
+import { Avatar } from "./avatar.js";
+import { Combobox } from "./combobox.js";
+
+const MATCHES_MAX = 20;
+
+/** Two people may have the same name, so the username stands beside it. @param {string} handle */
+export const personLine = (handle) => [
+  h(Avatar, { handle, size: "s" }),
+  h(
+    "span",
+    { class: "cut" },
+    h("b", null, h("bdi", null, nameOf(handle))),
+    nameOf(handle) !== handle && [" ", h("bdi", { class: "muted" }, handle)],
+  ),
+];
+
+/**
+ * @param {string} typed @param {AbortSignal} signal
+ * @param {string} [channel] The members of this channel come last, with a note.
+ */
+export async function matchPeople(typed, signal, channel) {
+  const { users } = await searchPeople({ q: typed, channel, limit: channel ? 100 : MATCHES_MAX }, signal);
+  const note = h("span", { class: "meta end" }, "Already in");
+  const ordered = [...users.filter(({ member }) => !member), ...users.filter(({ member }) => member)];
+  return ordered.map(({ handle, member }) => ({ value: handle, content: [personLine(handle), member && note] }));
+}
+
+/**
+ * With `max` people chosen, a further one takes the place of the last.
+ * @param {{ label: string, chosen: string[], onChange: (handles: string[]) => void, exclude?: string[], max?: number,
+ *   channel?: string, autofocus?: boolean }} props
+ */
+export function PeoplePicker({ label, chosen, onChange, exclude = [], max = Infinity, channel, autofocus }) {
+  const pick = (/** @type {string} */ handle) => {
+    const remove = (/** @type {any} */ event) => {
+      event.currentTarget.parentElement.querySelector("input").focus();
+      onChange(chosen.filter((other) => other !== handle));
+    };
+    return h(
+      "button",
+      { key: handle, type: "button", class: "pick", "aria-label": `Remove ${nameOf(handle)}`, onClick: remove },
+      h(Avatar, { handle, size: "xs" }),
+      h("bdi", { class: "cut" }, nameOf(handle)),
+      icon("close", "s"),
+    );
+  };
+  return h(Combobox, {
+    label,
+    name: "person",
+    placeholder: chosen.length ? "" : "Type a name",
+    autofocus,
+    hidden: [...chosen, ...exclude],
+    find: (typed, signal) => matchPeople(typed, signal, channel),
+    onPick: (handle) => onChange([...chosen.slice(0, max - 1), handle]),
+    onErase: () => onChange(chosen.slice(0, -1)),
+  }, chosen.length > 0 && chosen.map(pick));
+}

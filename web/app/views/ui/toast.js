@@ -1,0 +1,57 @@
+// Short notices at the lower edge of the window, which go away by themselves.
+
+import { ApiError, reasonOf } from "../../api/client.js";
+import { h, render } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+/** @import { Answer } from "../../api/client.js" */
+
+const SHOWN_MS = 5_000;
+const BAD_SHOWN_MS = 10_000;
+const TOASTS_MAX = 3;
+
+/** @type {{ text: string, bad: boolean }[]} */
+let toasts = [];
+/** @type {HTMLElement | undefined} */
+let region;
+
+function draw() {
+  if (!region) {
+    region = Object.assign(document.createElement("div"), { className: "toasts", popover: "manual" });
+    region.dataset.testid = "toasts";
+    document.body.append(region);
+  }
+  const one = (/** @type {typeof toasts[0]} */ { text, bad }) =>
+    h("p", { key: text, class: bad ? "toast bad" : "toast", role: "alert" }, bad && icon("alert"), text);
+  render(toasts.map(one), region);
+}
+
+/** @param {string} text @param {{ bad?: boolean }} options */
+export function toast(text, { bad = false } = {}) {
+  const added = { text, bad };
+  toasts = [...toasts.filter((one) => one.text !== text), added].slice(-TOASTS_MAX);
+  draw();
+  // Only the newest popover lies above an open dialog.
+  region?.togglePopover?.(false);
+  region?.togglePopover?.(true);
+  setTimeout(() => {
+    toasts = toasts.filter((one) => one !== added);
+    draw();
+  }, bad ? BAD_SHOWN_MS : SHOWN_MS);
+}
+
+/** The sentence for a refusal, or for no answer. @param {Answer | null | undefined} answer */
+export const problem = (answer) => new ApiError(answer?.status ?? 0, answer?.body ?? {}).message;
+
+/** Whether a request succeeded. Otherwise a toast says why not. @param {Answer | null | undefined} answer */
+export function isDone(answer) {
+  if (answer && answer.status < 300) return true;
+  toast(problem(answer), { bad: true });
+  return false;
+}
+
+/** The same for work that throws. @param {Promise<unknown>} work */
+export const attempt = (work) =>
+  work.then(() => true, (error) => {
+    toast(reasonOf(error), { bad: true });
+    return false;
+  });
