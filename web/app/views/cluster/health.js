@@ -1,0 +1,37 @@
+// Judges the state of the cluster. The level is "ok" only if nothing is missing, and a data node may fail.
+
+/** @import { Cluster } from "../../api/types.js" */
+
+/** @typedef {{ level: "ok" | "warn" | "bad", words: string, headline: string }} Health */
+
+/** @param {string[]} names */
+export const listed = (names) => new Intl.ListFormat("en").format(names);
+
+/** @type {(level: Health["level"], words: string, headline: string) => Health} */
+const judged = (level, words, headline) => ({ level, words, headline });
+
+/** `words` fit beside a dot. @param {Cluster} cluster */
+export function health({ outlook, nodes, witnesses, missing_gateways: silent = [] }) {
+  if (!outlook) return judged("bad", "Cluster down", "No data node answers.");
+  if (!outlook.can_serve || outlook.too_few_copies) {
+    return judged("bad", "Cluster down", "Messages cannot be stored now.");
+  }
+  if (!nodes.some(({ state }) => state === "primary")) {
+    return judged("warn", "Cluster recovering", "The cluster is choosing a new primary.");
+  }
+  const count = nodes.filter(({ state }) => state === "primary" || state === "replica").length;
+  const copies = count === 1 ? "only 1 copy" : `${count} copies`;
+  const missing = new Set([
+    ...nodes.filter(({ state }) => state === "offline").map(({ id, address }) => `node ${id ?? address}`),
+    ...witnesses.filter(({ state }) => state === "offline").map(({ name, address }) => name ?? address),
+    ...silent.map(({ name }) => name),
+  ]);
+  if (missing.size) {
+    const offline = `${listed([...missing]).replace(/^node /, "Node ")} ${missing.size === 1 ? "is" : "are"} offline`;
+    return judged("warn", "Cluster degraded", `${offline}. New messages are stored on ${copies}.`);
+  }
+  if (!outlook.at_once) {
+    return judged("warn", "No spare data node", `Every message is stored on ${copies}, with no node to spare.`);
+  }
+  return judged("ok", "Cluster healthy", `All is well: every message is stored on ${copies}.`);
+}

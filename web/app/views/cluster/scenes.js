@@ -1,0 +1,82 @@
+// Chooses the boxes of a drawing: for the cluster as it is, and for each step of a replay.
+
+import { sentence } from "../../api/client.js";
+import { isNode, leavers, lostPrimary } from "./record.js";
+/** @import { Cluster, ViewChange } from "../../api/types.js" */
+/** @import { Part, Scene } from "./drawing.js" */
+
+/** @param {string[]} voters */
+const sorted = (voters) => [...new Set(voters)].sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+
+/** Gateways behind one proxy share an address, so the browser's own may be unknown. @param {Cluster} cluster */
+function ownGateway({ gateways }) {
+  const having = (/** @type {"origin" | "port"} */ part) =>
+    gateways.filter(({ url }) => URL.canParse(url) && new URL(url)[part] === location[part]);
+  return [having("origin"), having("port"), gateways].find((found) => found.length === 1)?.[0].name;
+}
+
+/** @param {Cluster} cluster @returns {Scene} */
+export function liveScene(cluster) {
+  const { witnesses, view, sync } = cluster;
+  const silent = cluster.missing_gateways ?? [];
+  const names = sorted([...cluster.gateways, ...witnesses, ...silent].flatMap(({ name }) => name ?? []));
+  const gateways = names.map((name) => {
+    const witness = witnesses.find((known) => known.name === name)?.state;
+    const state = witness ?? (silent.some((known) => known.name === name) ? "offline" : "none");
+    const note = state === "offline" ? "Offline" : witness ? `Witness · ${witness}` : "No witness";
+    const hooks = { "data-testid": "witness", "data-name": name, "data-state": witness ?? "none" };
+    return { voter: name, title: name, state, note, hooks };
+  });
+  const known = cluster.nodes.filter(({ id }) => typeof id === "number").sort((a, b) => Number(a.id) - Number(b.id));
+  const nodes = known.map(({ id, state, lag }) => {
+    const percent = sync && sync.node === id ? sync.percent : null;
+    const more = typeof percent === "number"
+      ? ` · ${percent}%`
+      : lag
+      ? ` · ${lag} behind`
+      : lag === 0 && state === "replica"
+      ? " · up to date"
+      : "";
+    const hooks = { "data-testid": "node", "data-id": id, "data-state": state, "data-lag": lag ?? "" };
+    return { voter: String(id), title: `Node ${id}`, state, note: sentence(state) + more, lag, hooks };
+  });
+  return { gateways, nodes, middle: view ? String(view.primary) : undefined, own: ownGateway(cluster) };
+}
+
+/** The voters that act in a step. @param {ViewChange} change @param {string} step */
+export function actors({ cause, decision }, step) {
+  if (step === "noticed") return cause.seen_by.map(({ voter }) => voter);
+  return (step === "promised" || step === "accepted" ? decision?.[step] : null) ?? [];
+}
+
+/**
+ * @param {ViewChange} change
+ * @param {ViewChange | undefined} before The record of the previous view, if it is kept.
+ * @param {string} step
+ * @returns {Scene}
+ */
+export function replayScene(change, before, step) {
+  const [gone, acting, isOver] = [leavers(change), actors(change, step), step === "serving"];
+  const old = lostPrimary(change) ?? (before && String(before.primary));
+  const middle = isOver ? String(change.primary) : old;
+  const members = [change, before].flatMap((view) => (view ? [...view.replicas.map(String), ...view.witnesses] : []));
+  /** @param {string} voter @returns {Part} */
+  const part = (voter) => {
+    const isLost = gone.includes(voter) || (!isOver && voter === lostPrimary(change));
+    const state = isLost ? "offline" : voter === middle ? "primary" : isNode(voter) ? "replica" : "voting";
+    const role = state === "primary" && voter !== old
+      ? "New primary"
+      : state === "voting"
+      ? "Witness"
+      : sentence(state);
+    const isMarked = acting.includes(voter);
+    const note = isMarked ? `${role} · ${step}` : role;
+    return { voter, title: isNode(voter) ? `Node ${voter}` : voter, state, note, isMarked };
+  };
+  const parts = sorted([...members, ...gone]).map(part);
+  return {
+    gateways: parts.filter(({ voter }) => !isNode(voter)),
+    nodes: parts.filter(({ voter }) => isNode(voter)),
+    middle,
+  };
+}

@@ -1,0 +1,53 @@
+// Asks the gateway for the state of the cluster while the screen is visible. This needs no primary and no socket.
+
+import { askOverHttp } from "../../api/client.js";
+import { signal } from "../../lib/signal.js";
+import { sleep } from "../../lib/time.js";
+import { hearCluster } from "../../store/connection.js";
+/** @import { Cluster, ViewChange } from "../../api/types.js" */
+
+const LOOK_MS = 500;
+const CHANGES = 100;
+
+export class Watch {
+  /** The last answer. */
+  cluster = signal(/** @type {Cluster | null} */ (null));
+  /** Why the last answer is outdated, or an empty text. */
+  problem = signal("");
+  /** The newest first. */
+  changes = signal(/** @type {ViewChange[]} */ ([]));
+  /** The view change that is replayed. `run` counts the replays. */
+  played = signal({ view: 0, run: 0 });
+
+  /** @param {number} view */
+  play(view) {
+    this.played.value = { view, run: this.played.peek().run + 1 };
+  }
+
+  /** @param {AbortSignal} signal */
+  async run(signal) {
+    for (; !signal.aborted; await sleep(LOOK_MS)) {
+      if (document.visibilityState !== "visible") continue;
+      const answer = await askOverHttp("GET", "/v1/cluster", { signal }).catch(() => null);
+      if (signal.aborted) return;
+      const refusal = answer?.body.detail
+        ? `This gateway refuses: ${answer.body.detail}`
+        : "This gateway does not answer.";
+      this.problem.value = answer?.status === 200 ? "" : refusal;
+      if (answer?.status !== 200) continue;
+      this.cluster.value = answer.body;
+      hearCluster(answer.body);
+      await this.#loadChanges(answer.body.view?.number ?? 0, signal);
+    }
+  }
+
+  /** A record can come later than its view, and its times later still. @param {number} view @param {AbortSignal} signal */
+  async #loadChanges(view, signal) {
+    const [known] = this.changes.peek();
+    if (known?.view === view && known.phases) return;
+    const answer = await askOverHttp("GET", `/v1/cluster/changes?limit=${CHANGES}`, { signal }).catch(() => null);
+    if (answer?.status !== 200) return;
+    const [newest] = this.changes.value = answer.body.changes;
+    if (known && newest?.view > known.view) this.play(newest.view);
+  }
+}

@@ -1,0 +1,108 @@
+// Test writes: one message a second, and a bar for the duration of each.
+
+import { ApiError, ask, isPassing, newKey } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { signal } from "../../lib/signal.js";
+import { sleep } from "../../lib/time.js";
+
+/** @typedef {{ ms: number, copies?: number, isDone: boolean }} Write */
+
+const CHANNEL = "/v1/channels/cluster-test";
+const WRITES_MAX = 60;
+const EVERY_MS = 1_000;
+const RETRY_MS = 250;
+const BAR_MS_MAX = 1_000;
+
+export class TestWrites {
+  /** The writes of the last run. */
+  all = signal(/** @type {Write[]} */ ([]));
+  isRunning = signal(false);
+  refusal = signal("");
+  #run = new AbortController();
+  #timer = 0;
+
+  /** @param {() => void} onWrite */
+  start(onWrite) {
+    this.close();
+    this.#run = new AbortController();
+    this.all.value = [];
+    this.refusal.value = "";
+    this.isRunning.value = true;
+    const next = () => {
+      onWrite();
+      this.#write(this.#run.signal);
+      if (this.all.peek().length >= WRITES_MAX) this.stop();
+    };
+    this.#timer = setInterval(next, EVERY_MS);
+    next();
+  }
+
+  /** The writes that are under way go on. */
+  stop() {
+    clearInterval(this.#timer);
+    this.isRunning.value = false;
+  }
+
+  close() {
+    this.stop();
+    this.#run.abort();
+  }
+
+  /** @param {AbortSignal} signal */
+  async #write(signal) {
+    const [index, begun] = [this.all.peek().length, performance.now()];
+    const body = { text: `Test write at ${new Date().toISOString()}` };
+    this.all.value = [...this.all.peek(), { ms: 0, isDone: false }];
+    for (let key = newKey(), isCreated = false; !signal.aborted; await sleep(RETRY_MS)) {
+      const answer = await ask("POST", `${CHANNEL}/messages`, { key, body }).catch(() => null);
+      if (signal.aborted) return;
+      const isDone = answer !== null && answer.status < 300;
+      this.all.value = this.all.peek().with(index, { ms: performance.now() - begun, copies: answer?.copies, isDone });
+      if (isDone) return;
+      if (answer?.body.code === "aborted") key = newKey();
+      else if (answer?.body.code === "channel_not_found" && !isCreated) {
+        isCreated = true;
+        await ask("PUT", CHANNEL, { key: newKey() }).catch(() => null);
+      } else if (answer && !isPassing(answer)) {
+        this.refusal.value = new ApiError(answer.status, answer.body).message;
+        return this.close();
+      }
+    }
+  }
+}
+
+/** @param {number} ms */
+export const showMs = (ms) => `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
+
+/** The durations of the stored writes, the shortest first. @param {Write[]} all */
+export const durations = (all) => all.filter(({ isDone }) => isDone).map(({ ms }) => ms).sort((a, b) => a - b);
+
+/** @param {{ writes: TestWrites }} props */
+export function WriteBars({ writes }) {
+  const all = writes.all.value;
+  if (!all.length) return null;
+  const stored = durations(all);
+  const slowest = stored.length ? ` The slowest took ${showMs(stored[stored.length - 1])}.` : "";
+  const bars = all.map(({ ms, copies, isDone }) =>
+    h("span", {
+      class: isDone ? null : "under-way",
+      // The root keeps the bars of a few milliseconds visible beside that of a failover.
+      style: { height: `${4 + 60 * Math.sqrt(Math.min(ms, BAR_MS_MAX) / BAR_MS_MAX)}px` },
+      title: showMs(ms),
+      "data-testid": "write",
+      ...(isDone && { "data-ms": Math.round(ms), "data-copies": copies }),
+    })
+  );
+  return h(
+    "section",
+    { class: "box test-writes" },
+    h("h2", null, "Test writes"),
+    h(
+      "p",
+      { class: "meta" },
+      `One message a second to #cluster-test. ${stored.length} of ${all.length} are stored.${slowest}`,
+    ),
+    writes.refusal.value && h("p", { class: "problem", role: "alert" }, writes.refusal.value),
+    h("div", { class: "bars", role: "img", "aria-label": "Durations of test writes" }, bars),
+  );
+}

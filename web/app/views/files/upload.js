@@ -1,0 +1,74 @@
+// Sends a file to the gateway. All tries have one idempotency key, so a retry resumes the upload.
+
+import {
+  ApiError,
+  askOverHttp,
+  bodyOf,
+  get,
+  isPassing,
+  newKey,
+  pause,
+  pauseAfter,
+  userHeaders,
+} from "../../api/client.js";
+import { thumbnailPath } from "./describe.js";
+/** @import { Answer } from "../../api/client.js" */
+/** @import { Attached } from "./describe.js" */
+
+/** @typedef {{ signal: AbortSignal, onProgress: (share: number) => void }} Watch */
+
+/**
+ * One try. The status is 0 without an answer. `fetch` would tell no progress.
+ * @param {string} path @param {File} file @param {string} key @param {Watch} watch
+ * @returns {Promise<Answer>}
+ */
+function send(path, file, key, { signal, onProgress }) {
+  const request = new XMLHttpRequest();
+  request.open("POST", path);
+  const headers = { ...userHeaders(), "Idempotency-Key": key, "Content-Type": file.type || "application/octet-stream" };
+  for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value);
+  request.upload.onprogress = ({ loaded, total }) => onProgress(loaded / total);
+  signal.addEventListener("abort", () => request.abort());
+  request.send(file);
+  return new Promise((resolve) => {
+    request.onloadend = () => resolve({ status: request.status, body: bodyOf(request.status, request.responseText) });
+  });
+}
+
+/** A browser may lose the refusal of a long body, so the page asks first. @param {File} file @param {AbortSignal} signal */
+async function checkSize(file, signal) {
+  // A gateway of release 0.2.0 does not know the call, and then refuses the file itself.
+  const limits = await get("/v1/limits", { signal }).catch(() => null);
+  if (!(file.size > limits?.file_bytes_max)) return;
+  const mib = Math.floor(limits.file_bytes_max / 2 ** 20 * 1_000) / 1_000;
+  throw new Error(`A file has at most ${mib} MiB. Compress it, or post a link.`);
+}
+
+/** Without this check, a file that was moved or changed would look like a lost connection. @param {File} file */
+const checkReadable = (file) =>
+  file.slice(0, 1).arrayBuffer().catch(() => {
+    throw new Error("This file cannot be read. Attach it again.");
+  });
+
+/**
+ * Tries until the file is stored, refused or aborted. The message of an error is a sentence for the user.
+ * @param {string} channel @param {File} file @param {Watch} watch
+ * @returns {Promise<Attached>}
+ */
+export async function upload(channel, file, watch) {
+  const path = `/v1/channels/${encodeURIComponent(channel)}/files?name=${encodeURIComponent(file.name)}`;
+  await checkSize(file, watch.signal);
+  for (let failures = 1, key = newKey();; failures += 1) {
+    await checkReadable(file);
+    watch.signal.throwIfAborted();
+    const answer = await send(path, file, key, watch);
+    if (answer.status === 201) return answer.body.file;
+    if (answer.body.code === "aborted") key = newKey();
+    else if (answer.status && !isPassing(answer)) throw new ApiError(answer.status, answer.body);
+    await pause(pauseAfter(failures));
+  }
+}
+
+/** After a failure, readers get the whole image instead. @param {string} id @param {Blob} blob */
+export const uploadThumbnail = (id, blob) =>
+  askOverHttp("PUT", thumbnailPath(id), { key: newKey(), body: blob }).catch(() => null);

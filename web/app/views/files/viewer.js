@@ -1,0 +1,89 @@
+// Shows the images of a message over the whole window.
+
+import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { openLayer } from "../ui/layer.js";
+import { contentPath, showSize, thumbnailPath } from "./describe.js";
+/** @import { IconName } from "../../lib/icons.js" */
+/** @import { Attached } from "./describe.js" */
+
+/** @type {(name: IconName, label: string, onClick: () => void, more?: object) => ReturnType<typeof h>} */
+const tool = (name, label, onClick, more) =>
+  h("button", { type: "button", class: "tool", "aria-label": label, title: label, onClick, ...more }, icon(name));
+
+/** The thumbnail stands in until the image has loaded. @param {{ file: Attached, onClick: () => void }} props */
+function Shown({ file, onClick }) {
+  const [state, setState] = useState("loading");
+  if (state === "failed") return h("p", { role: "alert" }, "This image cannot be loaded. It may have been deleted.");
+  return h("img", {
+    src: contentPath(file.id),
+    alt: file.name,
+    width: file.width,
+    height: file.height,
+    style: {
+      "--shape": `${file.width} / ${file.height}`,
+      "--width": `${file.width}px`,
+      backgroundImage: state === "loading" ? `url("${thumbnailPath(file.id)}")` : "",
+    },
+    onLoad: () => setState("loaded"),
+    onError: () => setState("failed"),
+    onClick,
+  });
+}
+
+/** @param {{ images: Attached[], first: Attached, close: () => void }} props */
+function Viewer({ images, first, close }) {
+  const [index, setIndex] = useState(images.indexOf(first));
+  const [isZoomed, setZoomed] = useState(false);
+  const file = images[index];
+  const zoom = () => setZoomed(!isZoomed);
+  const step = (/** @type {number} */ by) => {
+    setIndex((index + by + images.length) % images.length);
+    setZoomed(false);
+  };
+  /** The arrow keys scroll a zoomed image. @param {KeyboardEvent} event */
+  const onKeyDown = (event) => {
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.key === "z") zoom();
+    if (event.key === "ArrowLeft" && !isZoomed) step(-1);
+    if (event.key === "ArrowRight" && !isZoomed) step(1);
+  };
+  const place = images.length > 1 ? `${index + 1} of ${images.length} · ` : "";
+  const facts = `${place}${file.width} × ${file.height} · ${showSize(file.size)}`;
+  const download = { href: contentPath(file.id), download: file.name, "aria-label": "Download", title: "Download" };
+  return h(
+    "div",
+    { class: "viewer-frame", onKeyDown },
+    h(
+      "div",
+      { class: "row viewer-bar" },
+      h(
+        "div",
+        { class: "grow", "aria-live": "polite" },
+        h("h2", { class: "cut" }, h("bdi", null, file.name)),
+        h("p", { class: "meta cut" }, facts),
+      ),
+      tool("search", "Actual size", zoom, { "aria-pressed": isZoomed }),
+      h("a", { class: "tool", ...download }, icon("download")),
+      tool("close", "Close", close),
+    ),
+    h("div", {
+      class: isZoomed ? "stage zoomed" : "stage",
+      role: "group",
+      "aria-label": "Image",
+      tabindex: 0,
+      autofocus: true,
+      onClick: (/** @type {Event} */ event) => event.target === event.currentTarget && close(),
+    }, h(Shown, { key: file.id, file, onClick: zoom })),
+    images.length > 1 && tool("back", "Previous image", () => step(-1), { class: "tool turn" }),
+    images.length > 1 && tool("forward", "Next image", () => step(1), { class: "tool turn next" }),
+  );
+}
+
+/** @param {Attached[]} images @param {Attached} first */
+export const openViewer = (images, first) =>
+  openLayer(
+    { label: "Image viewer", class: "viewer", testid: "viewer" },
+    (close) => h(Viewer, { images, first, close }),
+  );
