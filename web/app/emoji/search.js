@@ -10,6 +10,7 @@ const spaced = (text) => text.toLowerCase().replace(/(?<=.)[_\s-]+/g, " ");
 /**
  * @param {string} name
  * @param {string} typed Both have spaces between their words.
+ * @returns {number}
  */
 function rankOf(name, typed) {
   if (name === typed) return 0;

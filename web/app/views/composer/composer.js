@@ -19,7 +19,7 @@ import { appendLines, codeBlock } from "./format.js";
 import { Formats, tool } from "./formats.js";
 import { emojiButton, insert } from "./tools.js";
 
-/** @import { Message } from "../../api/types.js" */
+/** @import { Message } from "../../store/messages.js" */
 /** @import { Place } from "../../store/drafts.js" */
 /** @import { FieldRef } from "./formats.js" */
 /** @typedef {Place & { onSent?: (text: string) => void, onUp?: () => void }} Props `onUp`: Up in the empty field. */

@@ -13,7 +13,7 @@ import { lengthProblem, TextField } from "./field.js";
 import { Formats, tool } from "./formats.js";
 import { emojiButton } from "./tools.js";
 
-/** @import { Message } from "../../api/types.js" */
+/** @import { Message } from "../../store/messages.js" */
 
 const MEANWHILE = "The message was changed in another window. Save again to replace that text.";
 
