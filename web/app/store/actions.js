@@ -20,6 +20,7 @@ function change(id, guess, method, path, body) {
   const done = (last.get(id) ?? Promise.resolve()).then(() =>
     call(method, `/v1/messages/${id}${path}`, body, ATTEMPTS)
   );
+  /** @type {Promise<unknown>} */
   const ended = done.catch(() => {}).then(() => last.get(id) === ended && last.delete(id));
   last.set(id, ended);
   return guessing(id, guess, async () => {

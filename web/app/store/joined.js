@@ -54,7 +54,7 @@ export const loadJoined = coalesced(async () => {
   if (answer && before === changes) joined.value = new Set(answer.conversations.map(({ name }) => name));
   isJoinedKnown.value = true;
   // The browser kept these until the cluster was closed.
-  const earlier = read(keptName(), []);
+  const earlier = read(keptName(), /** @type {string[]} */ ([]));
   write(keptName(), undefined);
   for (const key of earlier) join(key).catch(() => {});
 });

@@ -1,9 +1,7 @@
 // Decides whether a message mentions the user.
 
+import { mentions } from "../text/plain.js";
 import { me } from "./session.js";
 
 /** @param {{ text: string }} message */
-export function mentionsMe({ text }) {
-  const name = me().replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
-  return new RegExp(`(?<![\\p{L}\\p{N}])@${name}(?![.-]*[a-z0-9_])`, "iu").test(text);
-}
+export const mentionsMe = ({ text }) => mentions(text, me());

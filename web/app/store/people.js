@@ -13,11 +13,20 @@ export const people = new Table();
 /** Handles by Slack id. @type {Table<string>} */
 const handles = new Table();
 
-const batch = batched(async (names) => {
+/** @param {string[]} names at most 100 */
+async function lookUp(names) {
   /** @type {PeoplePage | null} */
   const page = await getOrNull(withQuery("/v1/directory/users", { names: names.join(",") }));
   page?.users.forEach(learnWhole);
-});
+}
+
+const batch = batched(lookUp);
+
+/** For work that cannot be done again when a name arrives. @param {string[]} names at most 100 handles */
+export async function loadPeople(names) {
+  const unknown = names.filter((name) => !people.peek(name)?.slack_id);
+  if (unknown.length) await lookUp(unknown);
+}
 
 /** Merges the given fields into a person's record. @param {Person} fields */
 export function learnPerson(fields) {

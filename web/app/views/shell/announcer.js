@@ -1,0 +1,36 @@
+// Tells screen readers of new messages in the open conversation.
+
+import { h, memo } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { onEvent } from "../../store/events.js";
+import { openChannel } from "../../store/router.js";
+import { me } from "../../store/session.js";
+import { gistOf, senderOf } from "./spoken.js";
+/** @import { Message } from "../../api/types.js" */
+
+const PAUSE_MS = 2_000;
+
+/** One sentence in each pause at most. The region is emptied again, or it would keep texts that are deleted. */
+export const Announcer = memo(() => {
+  const [text, setText] = useState("");
+  useEffect(() => {
+    /** @type {Message[]} */
+    let unheard = [];
+    let isWaiting = false;
+    const speak = () => {
+      const [first, second] = unheard;
+      setText(second ? `${unheard.length} new messages` : first ? `${senderOf(first)}: ${gistOf(first)}` : "");
+      unheard = [];
+      isWaiting = Boolean(first);
+      if (isWaiting) setTimeout(speak, PAUSE_MS);
+    };
+    return onEvent(({ type, message }) => {
+      if (type === "message_deleted") unheard = unheard.filter(({ id }) => id !== message?.id);
+      if (type !== "message_posted" || !message || message.channel !== openChannel() || message.user === me()) return;
+      unheard.push(message);
+      if (!isWaiting) setTimeout(speak, PAUSE_MS);
+      isWaiting = true;
+    });
+  }, []);
+  return h("div", { class: "unseen", "data-testid": "announcer", "aria-live": "polite" }, text);
+});

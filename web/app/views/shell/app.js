@@ -1,0 +1,80 @@
+// The layout: the sidebar, the open screen, and the parts that belong to no screen.
+
+import { h, memo } from "../../lib/dom.js";
+import { useEffect } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { openChannel, route } from "../../store/router.js";
+import { session } from "../../store/session.js";
+import { Announcer } from "./announcer.js";
+import { allMentions, isSidebarOpen, mentionsText, openSidebar } from "./back.js";
+import { ConnectionBar } from "./connection.js";
+import { Home, Visit } from "./home.js";
+import { screenOf, Welcome } from "./routes.js";
+import { Sidebar } from "./sidebar.js";
+/** @import { IconName } from "../../lib/icons.js" */
+
+/** Without a mouse, the sidebar stands between the start of the page and its content. @param {Event} event */
+function skip(event) {
+  event.preventDefault();
+  const place = [...document.querySelectorAll(".panes > *")].findLast((pane) => pane.getClientRects().length);
+  const target = place?.querySelector("[data-testid=composer]") ?? place;
+  if (!(target instanceof HTMLElement)) return;
+  if (target === place) target.tabIndex = -1;
+  target.focus();
+}
+
+/** The main places of a phone. A conversation needs the room for its composer. */
+function Dock() {
+  const here = isSidebarOpen.value ? "" : route.value.screen;
+  if (here === "c") return null;
+  const count = allMentions.value;
+  const link = (/** @type {string} */ screen, /** @type {IconName} */ sign, /** @type {string} */ label) =>
+    h("a", { href: `/${screen}`, "aria-current": here === screen ? "page" : null }, icon(sign), label);
+  return h(
+    "nav",
+    { class: "dock", "aria-label": "Main" },
+    h(
+      "button",
+      { type: "button", "aria-current": here ? null : "page", onClick: openSidebar },
+      icon("home"),
+      "Home",
+      count > 0 && h("span", { class: "count", role: "img", "aria-label": mentionsText(count) }, count),
+    ),
+    link("channels", "hash", "Channels"),
+    link("people", "people", "People"),
+    link("stars", "star", "Starred"),
+  );
+}
+
+const Panes = memo(() => {
+  const { screen } = route.value;
+  const key = openChannel();
+  const isHome = !screen || screen === "invite" || (screen === "c" && !key);
+  return h(
+    "div",
+    { class: "panes", id: "content" },
+    isHome ? h(Home, { key: route.value.path }) : h(screenOf(screen), { key: key ?? screen, route: route.value }),
+    key && h(Visit, { name: key }),
+  );
+});
+
+function Frame() {
+  const isOpen = isSidebarOpen.value;
+  // A hidden sidebar cannot keep the focus.
+  useEffect(() => () => isOpen && /** @type {HTMLElement | null} */ (document.querySelector(".bar .back"))?.focus(), [isOpen]);
+  return h(
+    "div",
+    { class: isOpen ? "app home" : "app" },
+    h("a", { class: "skip button", href: "#content", onClick: skip }, "Skip to content"),
+    h(Sidebar),
+    h("div", { class: "stage" }, h(ConnectionBar), h(Panes)),
+    h(Dock),
+    h(Announcer),
+  );
+}
+
+export function App() {
+  const { screen, hash } = route.value;
+  if (!session.value) return h("div", { class: "app" }, h("div", { class: "stage" }, h(ConnectionBar)));
+  return !session.value.user || (screen === "invite" && hash) ? h(Welcome, { route: route.value }) : h(Frame);
+}

@@ -1,0 +1,37 @@
+// On a phone, the sidebar takes the place of the screen. It is a step in the history, so Back closes it.
+
+import { flush, h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { computed, signal } from "../../lib/signal.js";
+import { joined } from "../../store/joined.js";
+import { openChannel, overlay } from "../../store/router.js";
+import { hasUnread, mentionsIn } from "../../store/unread.js";
+
+export const isSidebarOpen = signal(false);
+
+export const allMentions = computed(() => [...joined.value].reduce((sum, key) => sum + mentionsIn(key), 0));
+
+/** @param {number} count */
+export const mentionsText = (count) => `${count} ${count === 1 ? "mention" : "mentions"}`;
+
+export function openSidebar() {
+  if (isSidebarOpen.value) return;
+  isSidebarOpen.value = true;
+  overlay(() => isSidebarOpen.value = false);
+  flush();
+  /** @type {HTMLElement | null} */ (document.querySelector(".sidebar"))?.focus();
+}
+
+/** The first child of a screen's bar. It tells what waits in the other conversations. */
+export function BackButton() {
+  const others = [...joined.value].filter((key) => key !== openChannel());
+  const count = others.reduce((sum, key) => sum + mentionsIn(key), 0);
+  const isUnread = others.some(hasUnread);
+  const news = count ? `, ${mentionsText(count)}` : isUnread ? ", unread messages" : "";
+  return h(
+    "button",
+    { type: "button", class: "tool back phone-only", "aria-label": `Conversations${news}`, onClick: openSidebar },
+    icon("back"),
+    count ? h("span", { class: "count" }, count) : isUnread && h("span", { class: "dot" }),
+  );
+}

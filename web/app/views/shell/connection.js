@@ -1,0 +1,50 @@
+// The bar that tells of a lost connection, an unfinished upgrade, or a new version of the page.
+
+import { h, memo } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { connection, gateways, isPageOld } from "../../store/connection.js";
+import { route } from "../../store/router.js";
+import { connectNow } from "../../store/start.js";
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @param {string} host */
+const isLocal = (host) => ["localhost", "127.0.0.1", "[::1]"].includes(host);
+
+/** The same path at the other gateways. On one machine, the host stays as it was typed, since cookies belong to it. */
+function otherGateways() {
+  const links = gateways.value.flatMap(({ name, url }) => {
+    if (!/^https?:/.test(url) || !URL.canParse(url)) return [];
+    const other = new URL(route.value.address, url);
+    if (isLocal(other.hostname) && isLocal(location.hostname)) other.hostname = location.hostname;
+    return other.host === location.host ? [] : [" ", h("a", { href: other.href }, name)];
+  });
+  return links.length > 0 && [" Continue at", links];
+}
+
+/** @param {import("../../lib/icons.js").IconName} sign @param {Child} text @param {string} [action] @param {() => void} [onClick] */
+const line = (sign, text, action, onClick) => [
+  icon(sign),
+  h("span", { class: "grow" }, text),
+  action && h("button", { type: "button", onClick }, action),
+];
+
+function content() {
+  const { state, isTroubled, hasEvents } = connection.value;
+  if (state === "live" && isPageOld.value) {
+    return line("info", "There is a new version of this page.", "Reload", () => location.reload());
+  }
+  if (!isTroubled) return null;
+  if (state === "offline") {
+    const kept = " Keep writing. Your messages go out when you are back.";
+    const text = navigator.onLine ? [h("b", null, "The server does not answer."), kept, otherGateways()] : [h("b", null, "You are offline."), kept];
+    return line("offline", text, "Try now", connectNow);
+  }
+  if (hasEvents) return line("retry", h("b", null, "Connecting …"), "Try now", connectNow);
+  return line("info", ["This cluster has no live events yet. An operator finishes the upgrade with ", h("code", null, "lockstep upgrade"), "."]);
+}
+
+export const ConnectionBar = memo(() => {
+  const parts = content();
+  const attributes = { "data-testid": "connection", "data-state": connection.value.state, role: "status" };
+  return h("div", { class: parts ? "offline" : "unseen", ...attributes }, parts);
+});

@@ -1,0 +1,48 @@
+// Chooses the conversation for the path `/`, and remembers the one that was open last.
+
+import { channelApi, getOrNull } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect, useLayoutEffect } from "../../lib/hooks.js";
+import { findChannel } from "../../store/channels.js";
+import { isJoined, isJoinedKnown, join, sections } from "../../store/joined.js";
+import { read, write } from "../../store/keep.js";
+import { channelPath, replace, route } from "../../store/router.js";
+import { me } from "../../store/session.js";
+
+const keptName = () => `last:${me()}`;
+
+/** A newcomer begins in #general. Without that channel, the list of channels offers to create one. */
+async function firstPlace() {
+  /** @type {import("../../store/channels.js").ChannelPage | null} */
+  const page = await getOrNull("/v1/channels?limit=100");
+  const general = page?.channels.find(({ name }) => name === "general") ??
+    (page?.has_more ? (await getOrNull(channelApi("general")))?.channel : null);
+  if (!general || general.archived) return "/channels";
+  join("general").catch(() => {});
+  return channelPath("general");
+}
+
+export function Home() {
+  const isKnown = isJoinedKnown.value;
+  useLayoutEffect(() => {
+    if (!isKnown) return;
+    const shown = [...sections.value.channels, ...sections.value.direct];
+    const key = [read(keptName(), ""), "general", ...shown].find((key) => shown.includes(key));
+    if (key) return replace(channelPath(key));
+    const asked = route.peek();
+    firstPlace().then((path) => route.peek() === asked && replace(path));
+  }, [isKnown]);
+  return h("div", { class: "pane" });
+}
+
+/** Notes the open conversation. A path with a channel's new name leads to its key. @param {{ name: string }} props */
+export function Visit({ name }) {
+  const key = findChannel(name)?.name ?? name;
+  const isOwn = isJoined(key);
+  useEffect(() => {
+    const { parts, query } = route.peek();
+    if (key !== name) replace(channelPath(key, parts[1], query.get("thread")));
+    else if (isOwn) write(keptName(), key);
+  }, [name, key, isOwn]);
+  return null;
+}

@@ -1,0 +1,47 @@
+// Keys and clicks that work on every screen.
+
+import { sections } from "../../store/joined.js";
+import { channelPath, go, openChannel } from "../../store/router.js";
+import { me } from "../../store/session.js";
+import { hasUnread, mentionsIn } from "../../store/unread.js";
+import { attempt } from "../ui/toast.js";
+import { openSwitcher } from "./switcher.js";
+
+export const COMMAND = /Mac|iPhone|iPad/.test(navigator.userAgent) ? "⌘" : "Ctrl";
+
+export const showKeys = () => attempt(import("./keys.js").then(({ openKeys }) => openKeys(COMMAND)));
+
+/** @param {number} step @param {boolean} isForUnread */
+function goToNeighbour(step, isForUnread) {
+  const open = openChannel() ?? "";
+  const isWanted = (/** @type {string} */ key) => !isForUnread || key === open || hasUnread(key) || mentionsIn(key);
+  const keys = [...sections.value.channels, ...sections.value.direct].filter(isWanted);
+  const at = keys.indexOf(open);
+  const next = keys.at(at < 0 ? Math.min(step, 0) : (at + step) % keys.length);
+  if (next && next !== open) go(channelPath(next));
+}
+
+export function listenToKeys() {
+  document.addEventListener("keydown", (event) => {
+    if (event.isComposing || event.defaultPrevented || !me() || document.querySelector("dialog[open]")) return;
+    const isCommand = (event.ctrlKey || event.metaKey) && !event.altKey;
+    const step = event.altKey && { ArrowUp: -1, ArrowDown: 1 }[event.key];
+    if (isCommand && !event.shiftKey && event.key?.toLowerCase() === "k") openSwitcher();
+    else if (isCommand && event.key === "/") showKeys();
+    else if (step) goToNeighbour(step, event.shiftKey);
+    else return;
+    event.preventDefault();
+  });
+}
+
+/** A link to a screen opens it without loading the page again. */
+export function listenToLinks() {
+  document.addEventListener("click", (event) => {
+    if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.button) return;
+    const link = event.composedPath().find((node) => node instanceof HTMLAnchorElement);
+    const address = link?.matches(":not([download], [target])") && link.getAttribute("href");
+    if (!address || !/^\/(?![/\\]|v1\/)/.test(address)) return;
+    event.preventDefault();
+    go(address);
+  });
+}

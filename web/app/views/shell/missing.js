@@ -1,0 +1,28 @@
+// The screens for a place that cannot be shown.
+
+import { h } from "../../lib/dom.js";
+import { Empty, Screen } from "../ui/screen.js";
+
+/** A conversation that the user may not read looks like one that does not exist. */
+export const Missing = () =>
+  h(
+    Screen,
+    { name: "missing", title: "Not found" },
+    h(
+      Empty,
+      { icon: "search", title: "Nothing here", text: "This conversation or message does not exist, or you cannot read it." },
+      h("a", { class: "button primary", href: "/channels" }, "Browse channels"),
+    ),
+  );
+
+/** A browser remembers that a module failed to load, so only a reload helps. */
+export const Unloaded = () =>
+  h(
+    Screen,
+    { name: "unloaded", title: "Not loaded" },
+    h(
+      Empty,
+      { icon: "offline", title: "This screen did not load", text: "Check your connection, and reload the page." },
+      h("button", { type: "button", class: "button primary", onClick: () => location.reload() }, "Reload"),
+    ),
+  );

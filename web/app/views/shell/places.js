@@ -1,0 +1,93 @@
+// The places that the switcher offers: the user's conversations and the screens at once, and others from the server.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { channels, isDirect, isPrivate, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
+import { isJoined, joined, openConversation, sections, setClosed } from "../../store/joined.js";
+import { searchPeople } from "../../store/people.js";
+import { channelPath, go, openChannel } from "../../store/router.js";
+import { isAdmin, isShared } from "../../store/session.js";
+import { hasUnread, mentionsIn } from "../../store/unread.js";
+import { Avatar } from "../ui/avatar.js";
+import { attempt } from "../ui/toast.js";
+import { NO_MATCH, rank, wordsOf } from "./rank.js";
+import { signOf } from "./rows.js";
+/** @import { Child } from "../../lib/dom.js" */
+/** @import { IconName } from "../../lib/icons.js" */
+
+/** The `id` begins with `#` for a channel, `@` for people, and `/` for a screen. */
+/** @typedef {{ id: string, sign: Child, title: string, note?: string | false, names: string[], count?: number, open: () => unknown }} Place */
+
+const PLACES_MAX = 12;
+/** @type {[string, string, IconName][]} */
+const SCREENS = [
+  ["Browse channels", "/channels", "globe"],
+  ["People", "/people", "people"],
+  ["Starred", "/stars", "star"],
+  ["Search", "/search", "search"],
+  ["Settings", "/settings", "settings"],
+  ["Cluster", "/cluster", "node"],
+  ["Admin", "/admin", "shield"],
+];
+
+/** @param {string} key @returns {Place} */
+function conversation(key) {
+  const { archived, closed, title: own } = channels.get(key) ?? {};
+  const [title, partners] = [titleOf(key), isDirect(key) ? partnersOf(key) : []];
+  const handle = partners.length === 1 && partners[0] !== title && partners[0];
+  return {
+    id: isDirect(key) ? `@${partners}` : `#${key}`,
+    sign: signOf(key),
+    title,
+    note: handle || (archived ? "Archived" : !isJoined(key) && "Not joined"),
+    names: [title, own ?? "", ...partners, isPrivate(key) ? "" : key].filter(Boolean),
+    count: mentionsIn(key),
+    open() {
+      if (closed) attempt(setClosed(key, false));
+      go(channelPath(key));
+    },
+  };
+}
+
+/** @param {import("../../store/people.js").Person} person @returns {Place} */
+const someone = ({ handle, display_name }) => ({
+  id: `@${handle}`,
+  sign: h(Avatar, { handle, size: "xs" }),
+  title: display_name || handle,
+  note: Boolean(display_name) && handle,
+  names: [handle, display_name || handle],
+  open: () => attempt(openConversation([handle]).then((key) => go(channelPath(key)))),
+});
+
+/** @returns {Place[]} */
+const screens = () =>
+  SCREENS.filter(([, path]) => path !== "/admin" || isAdmin())
+    .map(([title, path, sign]) => ({ id: path, sign: icon(sign), title, names: [title], open: () => go(path) }));
+
+/** Other channels and people. A part that the server refuses is left out. @param {string} typed @param {AbortSignal} signal */
+export async function askServer(typed, signal) {
+  const query = { q: wordsOf(typed).length ? typed.replace(/^[#@]/, "").slice(0, 80) : "", limit: PLACES_MAX };
+  const [found, people] = await Promise.all([
+    typed.startsWith("@") ? null : searchChannels(query, signal).catch(() => null),
+    typed.startsWith("#") || !isShared() ? null : searchPeople(query, signal).catch(() => null),
+  ]);
+  return [...found?.channels.map(({ name }) => conversation(name)) ?? [], ...people?.users.map(someone) ?? []];
+}
+
+/** The best first. Without a text, conversations with news come first. @param {string} typed @param {Place[]} found */
+export function placesFor(typed, found) {
+  if (!typed) {
+    const weight = (/** @type {string} */ key) => (mentionsIn(key) ? 2 : Number(hasUnread(key)));
+    const keys = [...sections.value.channels, ...sections.value.direct].filter((key) => key !== openChannel());
+    return [...keys.sort((a, b) => weight(b) - weight(a)).slice(0, PLACES_MAX).map(conversation), ...screens()].slice(0, PLACES_MAX);
+  }
+  const sign = /^[#@]/.exec(typed)?.[0] ?? "";
+  const ranked = [...[...joined.value].map(conversation), ...found, ...screens()]
+    .map((place) => ({ place, fit: rank(place.names, typed) }))
+    .filter(({ place, fit }) => fit < NO_MATCH && place.id.startsWith(sign))
+    .sort((a, b) => a.fit - b.fit);
+  const seen = new Set();
+  const best = ranked.map(({ place }) => place).filter(({ id }) => !seen.has(id) && seen.add(id)).slice(0, PLACES_MAX);
+  const open = () => go(`/search?q=${encodeURIComponent(typed)}`);
+  return [...best, { id: "search", sign: icon("search"), title: `Search for “${typed}”`, names: [], open }];
+}

@@ -1,0 +1,34 @@
+// The table of screens, by the first part of the path. `SCREENS` in web/src/serve.rs has the same paths.
+
+import { h } from "../../lib/dom.js";
+import { signal } from "../../lib/signal.js";
+import { Missing, Unloaded } from "./missing.js";
+/** @import { Component } from "../../lib/dom.js" */
+/** @import { Route } from "../../store/router.js" */
+
+/** @typedef {Component<{ route: Route }>} Screen */
+
+/** A screen that is loaded when it is first shown. @param {() => Promise<Screen>} load @returns {Screen} */
+function onDemand(load) {
+  const loaded = signal(/** @type {Screen | null} */ (null));
+  /** @type {Promise<unknown> | undefined} */
+  let loading;
+  return (props) => {
+    loading ??= load().then((screen) => loaded.value = screen, (error) => {
+      console.error(error);
+      loaded.value = Unloaded;
+    });
+    return loaded.value ? h(loaded.value, props) : h("div", { class: "pane" });
+  };
+}
+
+/** The sign-in and the invitation. They have no sidebar. */
+export const Welcome = onDemand(() => Promise.resolve(Missing));
+
+/** @type {Record<string, Screen>} */
+const SCREENS = {
+  c: Missing,
+};
+
+/** @param {string} name */
+export const screenOf = (name) => (Object.hasOwn(SCREENS, name) ? SCREENS[name] : Missing);

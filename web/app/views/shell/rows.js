@@ -1,0 +1,61 @@
+// The rows of the sidebar. Each is a component, so news in one conversation touches no other element.
+
+import { h, memo } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
+import { hasDraft } from "../../store/drafts.js";
+import { setClosed } from "../../store/joined.js";
+import { channelPath, go, openChannel, route } from "../../store/router.js";
+import { hasUnread, mentionsIn } from "../../store/unread.js";
+import { Avatar } from "../ui/avatar.js";
+import { attempt } from "../ui/toast.js";
+import { mentionsText } from "./back.js";
+
+/** The icon of a channel, the face of a person, or the size of a group. @param {string} key */
+export function signOf(key) {
+  const partners = isDirect(key) ? partnersOf(key) : [];
+  if (partners.length > 1) return h("span", { class: "avatar xs group", "aria-hidden": true }, partners.length);
+  return partners.length ? h(Avatar, { handle: partners[0], size: "xs" }) : icon(iconOf(key));
+}
+
+/** @param {string} key @param {Event} event */
+function close(key, event) {
+  // The row goes, so the focus moves to its section.
+  /** @type {Element} */ (event.currentTarget).closest(".section")?.querySelector("button")?.focus();
+  attempt(setClosed(key, true));
+  if (openChannel() === key) go("/");
+}
+
+export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name: key, isOpen }) => {
+  const [title, isUnread, mentions] = [titleOf(key), hasUnread(key), mentionsIn(key)];
+  const isDrafted = !isOpen && hasDraft({ channel: key });
+  const notes = [isPrivate(key) && !isDirect(key) && "private", isUnread && "unread", mentions && mentionsText(mentions), isDrafted && "draft"];
+  const link = h(
+    "a",
+    {
+      class: isUnread ? "nav unread" : "nav",
+      href: channelPath(key),
+      "aria-label": [title, ...notes].filter(Boolean).join(", "),
+      "aria-current": isOpen ? "page" : null,
+      "data-unread": isUnread,
+      "data-mentions": mentions,
+    },
+    signOf(key),
+    h("span", { class: "cut" }, h("bdi", null, title)),
+    isDrafted && icon("edit", "s"),
+    mentions > 0 && h("span", { class: "count" }, mentions > 99 ? "99+" : mentions),
+  );
+  if (!isDirect(key)) return link;
+  const onClick = (/** @type {Event} */ event) => close(key, event);
+  const button = { type: "button", class: "tool", "aria-label": `Close the conversation with ${title}`, onClick };
+  return h("div", { class: "closable" }, link, h("button", button, icon("close", "s")));
+});
+
+/** @param {{ screen: string, sign: import("../../lib/icons.js").IconName, label: string }} props */
+export const ScreenRow = ({ screen, sign, label }) =>
+  h(
+    "a",
+    { class: "nav", href: `/${screen}`, "aria-current": route.value.screen === screen ? "page" : null },
+    icon(sign),
+    h("span", { class: "cut" }, label),
+  );

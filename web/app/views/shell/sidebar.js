@@ -1,0 +1,111 @@
+// The sidebar: the team, the way to the switcher, the user's conversations, and the user's menu.
+
+import { h, memo } from "../../lib/dom.js";
+import { useRef } from "../../lib/hooks.js";
+import { icon, logo } from "../../lib/icons.js";
+import { isClusterWhole } from "../../store/connection.js";
+import { sections } from "../../store/joined.js";
+import { nameOf } from "../../store/people.js";
+import { folded } from "../../store/preferences.js";
+import { openChannel } from "../../store/router.js";
+import { isShared, me, teamName } from "../../store/session.js";
+import { hasUnread, mentionsIn } from "../../store/unread.js";
+import { Avatar } from "../ui/avatar.js";
+import { HiddenUnread } from "./hidden.js";
+import { COMMAND } from "./input.js";
+import { clusterState, newMessage, openChannelsMenu, openOwnMenu, openTeamMenu } from "./menus.js";
+import { Row, ScreenRow } from "./rows.js";
+import { openSwitcher } from "./switcher.js";
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @param {(anchor: Element) => unknown} open */
+const menuButton = (open) => ({
+  type: "button",
+  "aria-haspopup": "menu",
+  onClick: (/** @type {Event} */ event) => open(/** @type {Element} */ (event.currentTarget)),
+});
+
+/** A folded section still shows the open conversation, and those with news. @param {{ name: "channels" | "direct", title: string, children?: Child }} props */
+function Section({ name, title, children }) {
+  const isFolded = folded.value.includes(name);
+  const open = openChannel();
+  const keys = sections.value[name].filter((key) => !isFolded || key === open || hasUnread(key) || mentionsIn(key));
+  const fold = () => folded.value = isFolded ? folded.value.filter((other) => other !== name) : [...folded.value, name];
+  return h(
+    "div",
+    { class: "section", role: "group", "aria-label": title },
+    h("button", { type: "button", class: "fold", "aria-expanded": !isFolded, onClick: fold }, title, icon("down", "s")),
+    children,
+    keys.map((key) => h(Row, { key, name: key, isOpen: key === open })),
+  );
+}
+
+function Me() {
+  const name = nameOf(me());
+  const { words, dot } = clusterState();
+  const handle = h("bdi", { "data-testid": "me", class: name === me() ? null : "unseen" }, me());
+  return h(
+    "button",
+    { class: "me", ...menuButton(openOwnMenu) },
+    h(Avatar, { handle: me() }),
+    h(
+      "span",
+      { class: "grow" },
+      h("b", { class: "cut" }, name !== me() && [h("bdi", null, name), " "], handle),
+      h("span", { class: "meta" }, dot, words ? `Cluster ${words.toLowerCase()}` : "Not connected"),
+    ),
+    icon("settings"),
+  );
+}
+
+const Team = () =>
+  h(
+    "div",
+    { class: "team" },
+    h("button", { class: "switch", ...menuButton(openTeamMenu) }, logo(), h("span", { class: "cut" }, teamName()), icon("down", "s")),
+    isShared() && h("button", { type: "button", class: "tool end", "aria-label": "New message", onClick: newMessage }, icon("edit")),
+    h(
+      "button",
+      { class: `tool account phone-only${isShared() ? "" : " end"}`, "aria-label": "Your menu", ...menuButton(openOwnMenu) },
+      h(Avatar, { handle: me() }),
+      isClusterWhole.value === false && h("span", { class: "dot warn" }),
+    ),
+  );
+
+export const Sidebar = memo(() => {
+  const list = useRef(/** @type {HTMLElement | null} */ (null));
+  const add = (/** @type {string} */ label, /** @type {object} */ button) =>
+    h("button", { type: "button", class: "tool", "aria-label": label, ...button }, icon("plus"));
+  return h(
+    "nav",
+    { class: "sidebar", "data-testid": "sidebar", "aria-label": "Conversations", tabindex: -1 },
+    h(Team),
+    h(
+      "button",
+      { type: "button", class: "find", onClick: openSwitcher },
+      icon("search"),
+      h("span", { class: "grow" }, "Search or go to"),
+      h("kbd", { class: "wide-only" }, `${COMMAND} K`),
+    ),
+    h(
+      "div",
+      { class: "places" },
+      h(HiddenUnread, { list, isBelow: false }),
+      h(
+        "div",
+        { class: "scroll", ref: list },
+        h(
+          "div",
+          { class: "wide-only" },
+          h(ScreenRow, { screen: "stars", sign: "star", label: "Starred" }),
+          h(ScreenRow, { screen: "people", sign: "people", label: "People" }),
+          h(ScreenRow, { screen: "channels", sign: "globe", label: "Browse channels" }),
+        ),
+        h(Section, { name: "channels", title: "Channels" }, add("Add a channel", menuButton(openChannelsMenu))),
+        isShared() && h(Section, { name: "direct", title: "Direct messages" }, add("Write to somebody", { onClick: newMessage })),
+      ),
+      h(HiddenUnread, { list, isBelow: true }),
+    ),
+    h(Me),
+  );
+});

@@ -1,0 +1,16 @@
+// A message in plain words, for notifications and screen readers.
+
+import { nameOf } from "../../store/people.js";
+import { plainText } from "../../text/plain.js";
+/** @import { Message } from "../../api/types.js" */
+
+const TEXT_MAX = 300;
+
+/** A program can choose any name, so its account stands beside it. @param {Message} message */
+export function senderOf({ user, extras }) {
+  const alias = typeof extras?.username === "string" ? extras.username.trim().slice(0, 80) : "";
+  return alias && alias !== user ? `${alias} (${nameOf(user)})` : nameOf(user);
+}
+
+/** @param {Message} message */
+export const gistOf = ({ text, files }) => (plainText(text, nameOf) || (files?.map(({ name }) => name).join(", ") ?? "")).slice(0, TEXT_MAX);

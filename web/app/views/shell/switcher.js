@@ -1,0 +1,96 @@
+// Ctrl+K: the quickest way to a conversation, a person or a screen.
+// It is part of the first script, because keys that are typed while it loads would land in the composer.
+
+import { h } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { openDialog } from "../ui/dialog.js";
+import { askServer, placesFor } from "./places.js";
+import { rank } from "./rank.js";
+/** @import { Place } from "./places.js" */
+
+const TYPING_MS = 80;
+/** After this time, Enter takes the best place that the browser knows. */
+const PATIENCE_MS = 1_500;
+
+/** The server's places, and whether they are those for the typed text. @param {string} typed @returns {[Place[], boolean]} */
+function useFound(typed) {
+  const [found, setFound] = useState({ typed: "", places: /** @type {Place[]} */ ([]) });
+  useEffect(() => {
+    if (!typed) return;
+    const stop = new AbortController();
+    const ask = () => askServer(typed, stop.signal).then((places) => stop.signal.aborted || setFound({ typed, places }));
+    const timers = [setTimeout(ask, TYPING_MS), setTimeout(() => setFound((old) => ({ ...old, typed })), PATIENCE_MS)];
+    return () => {
+      stop.abort();
+      timers.forEach(clearTimeout);
+    };
+  }, [typed]);
+  return [found.places, !typed || found.typed === typed];
+}
+
+/** @param {{ place: Place, id: string, isActive: boolean, choose: (place: Place) => void }} props */
+const Option = ({ place, id, isActive, choose }) =>
+  h(
+    "div",
+    { id, class: "option", role: "option", "aria-selected": isActive, onClick: () => choose(place) },
+    place.sign,
+    h("bdi", { class: "cut" }, place.title),
+    place.note && h("span", { class: "meta cut" }, place.note),
+    Boolean(place.count) && h("span", { class: "count end" }, place.count),
+  );
+
+/** @param {{ close: () => void }} props */
+function Switcher({ close }) {
+  const [text, setText] = useState("");
+  // The selection stays with its place when the server's places arrive.
+  const [chosen, setChosen] = useState("");
+  const [isEntered, setEntered] = useState(false);
+  const typed = text.trim();
+  const [found, isComplete] = useFound(typed);
+  const places = placesFor(typed, found);
+  const active = Math.max(0, places.findIndex(({ id }) => id === chosen));
+  const choose = (/** @type {Place} */ place) => {
+    close();
+    place.open();
+  };
+  // Enter can come before the answer of the server, which may have a better place.
+  const isSure = isComplete || chosen !== "" || rank(places[0].names, typed) <= 1;
+  useEffect(() => void (isEntered && isSure && choose(places[active])));
+  useEffect(() => document.getElementById(`place-${active}`)?.scrollIntoView({ block: "nearest" }), [active]);
+  const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
+    const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+    if (event.isComposing || (!step && event.key !== "Enter")) return;
+    event.preventDefault();
+    if (step) setChosen(places[(active + step + places.length) % places.length].id);
+    else setEntered(true);
+  };
+  const onInput = (/** @type {Event} */ event) => {
+    setText(/** @type {HTMLInputElement} */ (event.target).value);
+    setChosen("");
+    setEntered(false);
+  };
+  const input = h("input", {
+    role: "combobox",
+    "aria-label": "Go to",
+    "aria-expanded": true,
+    "aria-controls": "places",
+    "aria-autocomplete": "list",
+    "aria-activedescendant": `place-${active}`,
+    placeholder: "Search, or go to a channel or a person",
+    autocomplete: "off",
+    autocapitalize: "none",
+    autofocus: true,
+    onInput,
+    onKeyDown,
+  });
+  const options = places.map((place, at) => h(Option, { key: place.id, id: `place-${at}`, place, isActive: at === active, choose }));
+  return [
+    h("div", { class: "asking" }, icon("search"), input, h("button", { type: "button", class: "tool", "aria-label": "Close", onClick: close }, icon("close"))),
+    h("div", { id: "places", role: "listbox", "aria-label": "Places", tabindex: -1 }, options),
+  ];
+}
+
+export function openSwitcher() {
+  openDialog({ title: "Go to", testid: "switcher", class: "switcher", bare: true }, (close) => h(Switcher, { close }));
+}
