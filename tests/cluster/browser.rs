@@ -51,33 +51,36 @@ pub struct Browser {
 
 impl Browser {
     pub fn start(look: Look) -> Self {
+        let mut browser = Self::drive(Command::new("chromedriver"), |profile| {
+            let size = format!("--window-size={},{}", look.width, look.height);
+            let folder = format!("--user-data-dir={}", profile.display());
+            let arguments: Vec<_> = ARGUMENTS.iter().copied().chain([size.as_str(), folder.as_str()]).collect();
+            json!({
+                "browserName": "chrome",
+                "goog:chromeOptions": { "args": arguments },
+                "goog:loggingPrefs": { "browser": "ALL" },
+            })
+        });
+        browser.look_like(look);
+        browser
+    }
+
+    /// Starts any WebDriver server, and a session in it. `capabilities` gets the folder for the profile.
+    pub fn drive(mut command: Command, capabilities: impl FnOnce(&Path) -> Value) -> Self {
         let address = gate::free_address();
-        let driver = Command::new("chromedriver")
-            .arg(format!("--port={}", address.port()))
-            .stdin(Stdio::null())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("chromedriver starts: install the packages chromium and chromium-driver");
+        command.arg(format!("--port={}", address.port()));
+        let driver = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
+        let driver = driver.unwrap_or_else(|error| panic!("{command:?}: {error}: install the browser and its driver"));
         let profile = TempDir::with_prefix("lockstep-browser-").expect("a folder for the profile");
+        let wanted = json!({ "capabilities": { "alwaysMatch": capabilities(profile.path()) } });
         let client = Client::new(address).patient_for(gate::WIDE);
         let mut browser = Self { client, session: String::new(), driver, _profile: profile };
-        eventually("a ready chromedriver", || {
+        eventually("a ready driver", || {
             let ready = Client::new(address).get("/status").ok()?.json["value"]["ready"].as_bool();
             ready.filter(|is_ready| *is_ready)
         });
-        let size = format!("--window-size={},{}", look.width, look.height);
-        let folder = format!("--user-data-dir={}", browser._profile.path().display());
-        let mut arguments: Vec<_> = ARGUMENTS.iter().map(|argument| (*argument).to_owned()).collect();
-        arguments.extend([size, folder]);
-        let capabilities = json!({ "capabilities": { "alwaysMatch": {
-            "browserName": "chrome",
-            "goog:chromeOptions": { "args": arguments },
-            "goog:loggingPrefs": { "browser": "ALL" },
-        }}});
-        let session = browser.ask("POST", "", &capabilities);
+        let session = browser.ask("POST", "", &wanted);
         browser.session = format!("/{}", session["sessionId"].as_str().expect("a session"));
-        browser.look_like(look);
         browser
     }
 
@@ -91,7 +94,8 @@ impl Browser {
         self.devtools("Emulation.setEmulatedMedia", &feature);
     }
 
-    fn ask(&mut self, method: &str, path: &str, body: &Value) -> Value {
+    /// Sends a WebDriver command of this session.
+    pub fn ask(&mut self, method: &str, path: &str, body: &Value) -> Value {
         self.try_to_ask(method, path, body).unwrap_or_else(|error| panic!("{method} {path} {body}: {error}"))
     }
 

@@ -1,5 +1,6 @@
 // Starts the page.
 
+import { registerWorker } from "./install/register.js";
 import { h, render } from "./lib/dom.js";
 import { startStore } from "./store/start.js";
 import { App } from "./views/shell/app.js";
@@ -15,3 +16,4 @@ showNotices();
 listenToLinks();
 listenToKeys();
 startNotifications();
+registerWorker();

@@ -77,7 +77,7 @@ export function partnersOf(key) {
 export function titleOf(key) {
   if (isDirect(key)) return partnersOf(key).map(nameOf).join(", ") || "Direct message";
   const { title, current_name } = channels.get(key) ?? channel(key);
-  return isPrivate(key) ? title ?? "Private channel" : current_name ?? title ?? key;
+  return isPrivate(key) ? title ?? "Private channel" : title ?? current_name ?? key;
 }
 
 /** "#general", or "Tom Becker". @param {string} key */

@@ -69,8 +69,6 @@ export async function signIn(path, fields) {
   const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(fields) };
   const answer = await fetch(path, request).catch(() => null);
   if (!answer?.ok) throw new ApiError(answer?.status ?? 0, answer ? bodyOf(answer.status, await answer.text()) : {});
-  // The secret of an invitation is used up.
-  if (location.hash) history.replaceState(history.state, "", location.pathname);
   await loadSession();
 }
 

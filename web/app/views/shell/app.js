@@ -4,12 +4,12 @@ import { h, memo } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { openChannel, route } from "../../store/router.js";
-import { session } from "../../store/session.js";
+import { me, session } from "../../store/session.js";
 import { Announcer } from "./announcer.js";
 import { allMentions, isSidebarOpen, mentionsText, openSidebar } from "./back.js";
 import { ConnectionBar } from "./connection.js";
 import { Home, Visit } from "./home.js";
-import { screenOf, Welcome } from "./routes.js";
+import { Invitation, screenOf, SignIn } from "./routes.js";
 import { Sidebar } from "./sidebar.js";
 /** @import { IconName } from "../../lib/icons.js" */
 
@@ -49,7 +49,7 @@ function Dock() {
 const Panes = memo(() => {
   const { screen } = route.value;
   const key = openChannel();
-  const isHome = !screen || screen === "invite" || (screen === "c" && !key);
+  const isHome = !screen || (screen === "c" && !key);
   return h(
     "div",
     { class: "panes", id: "content" },
@@ -61,7 +61,9 @@ const Panes = memo(() => {
 function Frame() {
   const isOpen = isSidebarOpen.value;
   // A hidden sidebar cannot keep the focus.
-  useEffect(() => () => isOpen && /** @type {HTMLElement | null} */ (document.querySelector(".bar .back"))?.focus(), [isOpen]);
+  useEffect(() => () => isOpen && /** @type {HTMLElement | null} */ (document.querySelector(".bar .back"))?.focus(), [
+    isOpen,
+  ]);
   return h(
     "div",
     { class: isOpen ? "app home" : "app" },
@@ -76,5 +78,6 @@ function Frame() {
 export function App() {
   const { screen, hash } = route.value;
   if (!session.value) return h("div", { class: "app" }, h("div", { class: "stage" }, h(ConnectionBar)));
-  return !session.value.user || (screen === "invite" && hash) ? h(Welcome, { route: route.value }) : h(Frame);
+  if (screen === "invite" && (hash || !me())) return h(Invitation, { route: route.value });
+  return me() ? h(Frame) : h(SignIn, { route: route.value });
 }

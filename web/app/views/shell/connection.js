@@ -36,11 +36,17 @@ function content() {
   if (!isTroubled) return null;
   if (state === "offline") {
     const kept = " Keep writing. Your messages go out when you are back.";
-    const text = navigator.onLine ? [h("b", null, "The server does not answer."), kept, otherGateways()] : [h("b", null, "You are offline."), kept];
+    const text = navigator.onLine
+      ? [h("b", null, "The server does not answer."), kept, otherGateways()]
+      : [h("b", null, "You are offline."), kept];
     return line("offline", text, "Try now", connectNow);
   }
   if (hasEvents) return line("retry", h("b", null, "Connecting …"), "Try now", connectNow);
-  return line("info", ["This cluster has no live events yet. An operator finishes the upgrade with ", h("code", null, "lockstep upgrade"), "."]);
+  return line("info", [
+    "This cluster has no live events yet. An operator finishes the upgrade with ",
+    h("code", null, "lockstep upgrade"),
+    ".",
+  ]);
 }
 
 export const ConnectionBar = memo(() => {

@@ -39,5 +39,11 @@ export function HiddenUnread({ list, isBelow }) {
     row?.focus();
   };
   const side = isBelow ? "below" : "above";
-  return kind && h("button", { type: "button", class: `hidden-unread ${side}`, onClick: show }, icon(isBelow ? "down" : "up", "s"), `${kind} ${side}`);
+  return kind &&
+    h(
+      "button",
+      { type: "button", class: `hidden-unread ${side}`, onClick: show },
+      icon(isBelow ? "down" : "up", "s"),
+      `${kind} ${side}`,
+    );
 }

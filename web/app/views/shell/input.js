@@ -37,7 +37,9 @@ export function listenToKeys() {
 /** A link to a screen opens it without loading the page again. */
 export function listenToLinks() {
   document.addEventListener("click", (event) => {
-    if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.button) return;
+    if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.button) {
+      return;
+    }
     const link = event.composedPath().find((node) => node instanceof HTMLAnchorElement);
     const address = link?.matches(":not([download], [target])") && link.getAttribute("href");
     if (!address || !/^\/(?![/\\]|v1\/)/.test(address)) return;

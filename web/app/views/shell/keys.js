@@ -17,6 +17,13 @@ const KEYS = {
     ["Send", "Ctrl Enter"],
     ["New line", "Shift Enter"],
     ["Bold, italic", "Ctrl B", "Ctrl I"],
+    ["Strikethrough", "Ctrl Shift X"],
+    ["Code", "Ctrl Shift C"],
+    ["Link", "Ctrl Shift U"],
+    ["Numbered list", "Ctrl Shift 7"],
+    ["Bulleted list", "Ctrl Shift 8"],
+    ["Quote", "Ctrl Shift 9"],
+    ["Scroll the messages", "Page Up", "Page Down"],
     ["Edit your last message", "↑"],
     ["Go to the messages", "Shift Tab"],
   ],
@@ -35,7 +42,16 @@ const KEYS = {
 /** @param {string} command the name of the key that this system has for Ctrl */
 export function openKeys(command) {
   const line = (/** @type {string[]} */ [action, ...keys]) =>
-    h("div", null, h("dt", null, action), h("dd", null, keys.map((key) => h("kbd", null, key.replace("Ctrl", command)))));
-  const group = (/** @type {[string, string[][]]} */ [title, lines]) => h("section", null, h("h3", null, title), h("dl", null, lines.map(line)));
-  openDialog({ title: "Keyboard shortcuts", testid: "keys", class: "shortcuts" }, () => Object.entries(KEYS).map(group));
+    h(
+      "div",
+      null,
+      h("dt", null, action),
+      h("dd", null, keys.map((key) => h("kbd", null, key.replace("Ctrl", command)))),
+    );
+  const group = (/** @type {[string, string[][]]} */ [title, lines]) =>
+    h("section", null, h("h3", null, title), h("dl", null, lines.map(line)));
+  openDialog(
+    { title: "Keyboard shortcuts", testid: "keys", class: "shortcuts" },
+    () => Object.entries(KEYS).map(group),
+  );
 }

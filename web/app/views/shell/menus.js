@@ -2,13 +2,11 @@
 
 import { h } from "../../lib/dom.js";
 import { connection, isClusterWhole } from "../../store/connection.js";
-import { outbox } from "../../store/outbox.js";
 import { nameOf } from "../../store/people.js";
-import { isAdmin, me, signOut, teamName } from "../../store/session.js";
+import { isAdmin, me, teamName } from "../../store/session.js";
+import { askToSignOut } from "../account/sign-out.js";
 import { Avatar } from "../ui/avatar.js";
-import { confirmed } from "../ui/dialog.js";
 import { openMenu } from "../ui/menu.js";
-import { attempt } from "../ui/toast.js";
 import { showKeys } from "./input.js";
 
 export const newMessage = () => {};
@@ -21,13 +19,6 @@ export function clusterState() {
   return { words, dot: h("span", { class: `dot ${kind}` }) };
 }
 
-export async function askToSignOut() {
-  const count = outbox.value.length;
-  const unsent = count ? ` and ${count} unsent ${count === 1 ? "message" : "messages"}` : "";
-  const text = `Your drafts${unsent} are deleted from this browser.`;
-  if (await confirmed({ title: "Sign out?", text, action: "Sign out" })) await attempt(signOut());
-}
-
 /** @param {Element} anchor */
 export function openOwnMenu(anchor) {
   const { words, dot } = clusterState();
@@ -36,7 +27,12 @@ export function openOwnMenu(anchor) {
       "div",
       { class: "me" },
       h(Avatar, { handle: me() }),
-      h("span", { class: "grow" }, h("b", { class: "cut" }, nameOf(me())), h("span", { class: "meta" }, `@${me()}`, isAdmin() && " · Admin")),
+      h(
+        "span",
+        { class: "grow" },
+        h("b", { class: "cut" }, nameOf(me())),
+        h("span", { class: "meta" }, `@${me()}`, isAdmin() && " · Admin"),
+      ),
     ),
     h("hr"),
   ];

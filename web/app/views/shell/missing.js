@@ -10,7 +10,11 @@ export const Missing = () =>
     { name: "missing", title: "Not found" },
     h(
       Empty,
-      { icon: "search", title: "Nothing here", text: "This conversation or message does not exist, or you cannot read it." },
+      {
+        icon: "search",
+        title: "Nothing here",
+        text: "This conversation or message does not exist, or you cannot read it.",
+      },
       h("a", { class: "button primary", href: "/channels" }, "Browse channels"),
     ),
   );

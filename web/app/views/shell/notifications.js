@@ -44,7 +44,8 @@ function isSeen(message) {
   const { channel, id, thread } = message;
   if ((readUpTo(channel) ?? "") >= id) return true;
   if (openChannel() !== channel || !document.hasFocus() || isSidebarOpen.value) return false;
-  return (isInChannel(message) && timelineOf(channel).isFollowing) || (Boolean(thread) && route.value.query.get("thread") === thread);
+  return (isInChannel(message) && timelineOf(channel).isFollowing) ||
+    (Boolean(thread) && route.value.query.get("thread") === thread);
 }
 
 /** @param {Message} message */

@@ -32,7 +32,7 @@ const SCREENS = [
 
 /** @param {string} key @returns {Place} */
 function conversation(key) {
-  const { archived, closed, title: own } = channels.get(key) ?? {};
+  const { archived, closed, current_name } = channels.get(key) ?? {};
   const [title, partners] = [titleOf(key), isDirect(key) ? partnersOf(key) : []];
   const handle = partners.length === 1 && partners[0] !== title && partners[0];
   return {
@@ -40,7 +40,7 @@ function conversation(key) {
     sign: signOf(key),
     title,
     note: handle || (archived ? "Archived" : !isJoined(key) && "Not joined"),
-    names: [title, own ?? "", ...partners, isPrivate(key) ? "" : key].filter(Boolean),
+    names: [title, current_name ?? "", ...partners, isPrivate(key) ? "" : key].filter(Boolean),
     count: mentionsIn(key),
     open() {
       if (closed) attempt(setClosed(key, false));
@@ -79,7 +79,10 @@ export function placesFor(typed, found) {
   if (!typed) {
     const weight = (/** @type {string} */ key) => (mentionsIn(key) ? 2 : Number(hasUnread(key)));
     const keys = [...sections.value.channels, ...sections.value.direct].filter((key) => key !== openChannel());
-    return [...keys.sort((a, b) => weight(b) - weight(a)).slice(0, PLACES_MAX).map(conversation), ...screens()].slice(0, PLACES_MAX);
+    return [...keys.sort((a, b) => weight(b) - weight(a)).slice(0, PLACES_MAX).map(conversation), ...screens()].slice(
+      0,
+      PLACES_MAX,
+    );
   }
   const sign = /^[#@]/.exec(typed)?.[0] ?? "";
   const ranked = [...[...joined.value].map(conversation), ...found, ...screens()]

@@ -22,12 +22,13 @@ function onDemand(load) {
   };
 }
 
-/** The sign-in and the invitation. They have no sidebar. */
-export const Welcome = onDemand(() => Promise.resolve(Missing));
+export const SignIn = onDemand(() => Promise.resolve(Missing));
+export const Invitation = onDemand(() => Promise.resolve(Missing));
 
 /** @type {Record<string, Screen>} */
 const SCREENS = {
   c: Missing,
+  invite: Invitation,
 };
 
 /** @param {string} name */

@@ -29,7 +29,12 @@ function close(key, event) {
 export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name: key, isOpen }) => {
   const [title, isUnread, mentions] = [titleOf(key), hasUnread(key), mentionsIn(key)];
   const isDrafted = !isOpen && hasDraft({ channel: key });
-  const notes = [isPrivate(key) && !isDirect(key) && "private", isUnread && "unread", mentions && mentionsText(mentions), isDrafted && "draft"];
+  const notes = [
+    isPrivate(key) && !isDirect(key) && "private",
+    isUnread && "unread",
+    mentions && mentionsText(mentions),
+    isDrafted && "draft",
+  ];
   const link = h(
     "a",
     {

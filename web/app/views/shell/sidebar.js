@@ -62,11 +62,26 @@ const Team = () =>
   h(
     "div",
     { class: "team" },
-    h("button", { class: "switch", ...menuButton(openTeamMenu) }, logo(), h("span", { class: "cut" }, teamName()), icon("down", "s")),
-    isShared() && h("button", { type: "button", class: "tool end", "aria-label": "New message", onClick: newMessage }, icon("edit")),
     h(
       "button",
-      { class: `tool account phone-only${isShared() ? "" : " end"}`, "aria-label": "Your menu", ...menuButton(openOwnMenu) },
+      { class: "switch", ...menuButton(openTeamMenu) },
+      logo(),
+      h("span", { class: "cut" }, teamName()),
+      icon("down", "s"),
+    ),
+    isShared() &&
+      h(
+        "button",
+        { type: "button", class: "tool end", "aria-label": "New message", onClick: newMessage },
+        icon("edit"),
+      ),
+    h(
+      "button",
+      {
+        class: `tool account phone-only${isShared() ? "" : " end"}`,
+        "aria-label": "Your menu",
+        ...menuButton(openOwnMenu),
+      },
       h(Avatar, { handle: me() }),
       isClusterWhole.value === false && h("span", { class: "dot warn" }),
     ),
@@ -102,7 +117,8 @@ export const Sidebar = memo(() => {
           h(ScreenRow, { screen: "channels", sign: "globe", label: "Browse channels" }),
         ),
         h(Section, { name: "channels", title: "Channels" }, add("Add a channel", menuButton(openChannelsMenu))),
-        isShared() && h(Section, { name: "direct", title: "Direct messages" }, add("Write to somebody", { onClick: newMessage })),
+        isShared() &&
+          h(Section, { name: "direct", title: "Direct messages" }, add("Write to somebody", { onClick: newMessage })),
       ),
       h(HiddenUnread, { list, isBelow: true }),
     ),

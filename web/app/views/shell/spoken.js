@@ -1,7 +1,7 @@
 // A message in plain words, for notifications and screen readers.
 
 import { nameOf } from "../../store/people.js";
-import { plainText } from "../../text/plain.js";
+import { spokenText } from "../text/text.js";
 /** @import { Message } from "../../api/types.js" */
 
 const TEXT_MAX = 300;
@@ -13,4 +13,5 @@ export function senderOf({ user, extras }) {
 }
 
 /** @param {Message} message */
-export const gistOf = ({ text, files }) => (plainText(text, nameOf) || (files?.map(({ name }) => name).join(", ") ?? "")).slice(0, TEXT_MAX);
+export const gistOf = ({ text, files }) =>
+  (spokenText(text) || (files?.map(({ name }) => name).join(", ") ?? "")).slice(0, TEXT_MAX);

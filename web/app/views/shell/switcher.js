@@ -19,7 +19,8 @@ function useFound(typed) {
   useEffect(() => {
     if (!typed) return;
     const stop = new AbortController();
-    const ask = () => askServer(typed, stop.signal).then((places) => stop.signal.aborted || setFound({ typed, places }));
+    const ask = () =>
+      askServer(typed, stop.signal).then((places) => stop.signal.aborted || setFound({ typed, places }));
     const timers = [setTimeout(ask, TYPING_MS), setTimeout(() => setFound((old) => ({ ...old, typed })), PATIENCE_MS)];
     return () => {
       stop.abort();
@@ -84,9 +85,17 @@ function Switcher({ close }) {
     onInput,
     onKeyDown,
   });
-  const options = places.map((place, at) => h(Option, { key: place.id, id: `place-${at}`, place, isActive: at === active, choose }));
+  const options = places.map((place, at) =>
+    h(Option, { key: place.id, id: `place-${at}`, place, isActive: at === active, choose })
+  );
   return [
-    h("div", { class: "asking" }, icon("search"), input, h("button", { type: "button", class: "tool", "aria-label": "Close", onClick: close }, icon("close"))),
+    h(
+      "div",
+      { class: "asking" },
+      icon("search"),
+      input,
+      h("button", { type: "button", class: "tool", "aria-label": "Close", onClick: close }, icon("close")),
+    ),
     h("div", { id: "places", role: "listbox", "aria-label": "Places", tabindex: -1 }, options),
   ];
 }
