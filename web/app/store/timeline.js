@@ -129,7 +129,9 @@ export class Timeline {
   async #read(query, count = PAGE) {
     /** @type {string[]} */
     const ids = [];
-    for (let cursor;;) {
+    /** @type {string | undefined} */
+    let cursor;
+    for (;;) {
       const page = await readPage(this.channel, this.thread, { ...query, limit: count - ids.length, cursor });
       ids.push(...page.messages.map(({ id }) => id));
       cursor = page.next ?? undefined;

@@ -28,6 +28,7 @@ export const Invitation = onDemand(() => Promise.resolve(Missing));
 /** @type {Record<string, Screen>} */
 const SCREENS = {
   c: Missing,
+  cluster: onDemand(() => import("../cluster/cluster.js").then(({ ClusterScreen }) => ClusterScreen)),
   invite: Invitation,
 };
 
