@@ -9,15 +9,15 @@ export const connection = signal(/** @type {Status} */ ({ state: "connecting", i
 /** Whether the gateway has a newer version of the page. */
 export const isPageOld = signal(false);
 export const gateways = signal(/** @type {Gateway[]} */ ([]));
-/** Whether all data nodes are online. Null until the gateway has told it. */
-export const isClusterWhole = signal(/** @type {boolean | null} */ (null));
+/** Null until the gateway has told it. */
+export const cluster = signal(/** @type {Cluster | null} */ (null));
 /** Counts the times that events were missed. A view with a list of its own reads it again then. */
 export const resets = signal(0);
 
-/** @param {Cluster} cluster */
-export function hearCluster(cluster) {
-  gateways.value = cluster.gateways ?? [];
-  isClusterWhole.value = cluster.nodes.every(({ state }) => state !== "offline");
+/** @param {Cluster} next */
+export function hearCluster(next) {
+  gateways.value = next.gateways ?? [];
+  cluster.value = next;
 }
 
 export async function loadCluster() {

@@ -1,10 +1,12 @@
 // The menus of the sidebar.
 
+import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { connection, isClusterWhole } from "../../store/connection.js";
+import { cluster, connection } from "../../store/connection.js";
 import { nameOf } from "../../store/people.js";
 import { isAdmin, me, teamName } from "../../store/session.js";
 import { askToSignOut } from "../account/sign-out.js";
+import { health } from "../cluster/health.js";
 import { Avatar } from "../ui/avatar.js";
 import { openMenu } from "../ui/menu.js";
 import { showKeys } from "./input.js";
@@ -14,9 +16,9 @@ const newChannel = () => {};
 
 /** Without a connection, the page cannot know the cluster's state. */
 export function clusterState() {
-  const isWhole = connection.value.isTroubled ? null : isClusterWhole.value;
-  const [words, kind] = isWhole === null ? ["", "off"] : isWhole ? ["Healthy", ""] : ["Degraded", "warn"];
-  return { words, dot: h("span", { class: `dot ${kind}` }) };
+  const known = connection.value.isTroubled ? null : cluster.value;
+  const { level, words } = known ? health(known) : { level: "off", words: "Connecting …" };
+  return { level, words, dot: h("span", { class: `dot ${level}` }) };
 }
 
 /** @param {Element} anchor */
@@ -44,7 +46,12 @@ export function openOwnMenu(anchor) {
       { label: "Keyboard shortcuts", icon: "keyboard", run: showKeys },
       "-",
       isAdmin() && { label: "Admin", icon: "shield", href: "/admin" },
-      { label: "Cluster", icon: "node", href: "/cluster", hint: [h("span", { class: "meta" }, words), dot] },
+      {
+        label: "Cluster",
+        icon: "node",
+        href: "/cluster",
+        hint: [h("span", { class: "meta" }, sentence(words.replace("Cluster ", ""))), dot],
+      },
       "-",
       { label: "Sign out", icon: "leave", run: askToSignOut },
     ],

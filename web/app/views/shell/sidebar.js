@@ -3,7 +3,6 @@
 import { h, memo } from "../../lib/dom.js";
 import { useRef } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
-import { isClusterWhole } from "../../store/connection.js";
 import { sections } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
 import { folded } from "../../store/preferences.js";
@@ -52,7 +51,7 @@ function Me() {
       "span",
       { class: "grow" },
       h("b", { class: "cut" }, name !== me() && [h("bdi", null, name), " "], handle),
-      h("span", { class: "meta" }, dot, words ? `Cluster ${words.toLowerCase()}` : "Not connected"),
+      h("span", { class: "meta" }, dot, words),
     ),
     icon("settings"),
   );
@@ -79,11 +78,11 @@ const Team = () =>
       "button",
       {
         class: `tool account phone-only${isShared() ? "" : " end"}`,
-        "aria-label": "Your menu",
+        "aria-label": `Your menu. ${clusterState().words}`,
         ...menuButton(openOwnMenu),
       },
       h(Avatar, { handle: me() }),
-      isClusterWhole.value === false && h("span", { class: "dot warn" }),
+      clusterState().dot,
     ),
   );
 

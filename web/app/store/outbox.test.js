@@ -1,0 +1,77 @@
+import assert from "node:assert";
+import { test } from "node:test";
+import { Gateway, settle } from "../../tools/gateway.js";
+import { endPauses } from "../api/client.js";
+import { read, write } from "./keep.js";
+import { discard, outbox, resumeOutbox, send, stopTrying, tryAgain } from "./outbox.js";
+
+const states = () => outbox.peek().map(({ text, state }) => `${text} ${state}`);
+const stored = (gateway) => gateway.messages.map(({ text }) => text);
+
+async function sending(...texts) {
+  const gateway = new Gateway("general");
+  for (const text of texts) send({ channel: "general", text });
+  await settle();
+  return gateway;
+}
+
+async function retry() {
+  endPauses();
+  await settle();
+}
+
+test("a message is saved before its first request, and a lost answer stores it once", async () => {
+  const gateway = await sending("once");
+  assert.deepEqual(read("outbox", []).map(({ key }) => key), [gateway.requests[0].key]);
+  gateway.requests[0].run();
+  await gateway.requests[0].lose();
+  assert.deepEqual(states(), ["once waiting"]);
+  await retry();
+  await gateway.requests[0].answer();
+  assert.deepEqual([stored(gateway), states(), read("outbox", [])], [["once"], [], []]);
+});
+
+test("only the code `aborted` gives a new key", async () => {
+  const gateway = await sending("again");
+  const { key } = gateway.requests[0];
+  await gateway.requests[0].answer({ status: 503, body: { code: "unavailable" } });
+  await retry();
+  assert.equal(gateway.requests[0].key, key);
+  await gateway.requests[0].answer({ status: 409, body: { code: "aborted" } });
+  await retry();
+  assert.notEqual(gateway.requests[0].key, key);
+  await gateway.requests[0].answer();
+});
+
+test("a refused message stays with its reason, and does not hold up the next", async () => {
+  const gateway = await sending("refused", "next");
+  assert.equal(gateway.requests.length, 1);
+  await gateway.requests[0].answer({ status: 400, body: { code: "invalid", detail: "too long" } });
+  await gateway.requests[0].answer();
+  assert.deepEqual([stored(gateway), states(), outbox.peek()[0].reason], [["next"], ["refused failed"], "Too long"]);
+  discard(outbox.peek()[0]);
+});
+
+test("a stopped message keeps its key for the next try", async () => {
+  const gateway = await sending("stopped");
+  gateway.requests[0].run();
+  stopTrying(outbox.peek()[0]);
+  await gateway.requests[0].lose();
+  await retry();
+  assert.deepEqual([states(), gateway.requests], [["stopped failed"], []]);
+  tryAgain(outbox.peek()[0]);
+  await settle();
+  await gateway.requests[0].answer();
+  assert.deepEqual(stored(gateway), ["stopped"]);
+});
+
+test("the next visit sends the user's own entries, unless their keys may have expired", async () => {
+  const entry = (text, user, at) => ({ id: text, key: text, channel: "general", text, user, at, state: "sending" });
+  write("outbox", [entry("old", "ada", 0), entry("foreign", "bob", Date.now()), entry("fresh", "ada", Date.now())]);
+  const gateway = new Gateway("general");
+  resumeOutbox();
+  await settle();
+  await gateway.requests[0].answer();
+  assert.deepEqual([stored(gateway), states()], [["fresh"], ["old failed"]]);
+  assert.deepEqual(read("outbox", []).map(({ text }) => text), ["old", "foreign"]);
+});
