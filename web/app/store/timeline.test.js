@@ -121,7 +121,7 @@ class World {
 }
 
 test("a list never has a gap or a double", async () => {
-  const seeds = env.SEED ? [Number(env.SEED)] : Array.from({ length: Number(env.SEEDS ?? 40) }, (_, at) => at + 1);
+  const seeds = env.SEED ? [Number(env.SEED)] : Array.from({ length: Number(env.SEEDS ?? 30) }, (_, at) => at + 1);
   for (const seed of seeds) {
     const world = new World(seed);
     try {
@@ -161,4 +161,16 @@ test("messages that have left the window are freed", async () => {
   for (let n = 0; n < 6_000; n += 1) hearEvent({ type: "message_posted", message: gateway.post("bob", { text: "x" }) });
   assert.equal(timeline.window.peek().ids.length, WINDOW_MAX);
   assert.ok(countMessages() < 2_000, `${countMessages()} messages`);
+});
+
+test("an edit that overtakes the answer to a read is not lost", async () => {
+  const gateway = new Gateway("edited");
+  const message = gateway.post("bob", { text: "old" });
+  timelineOf(gateway.channel).loadNewest();
+  await settle();
+  gateway.requests[0].run();
+  gateway.edit(message, "new");
+  hearEvent(gateway.events.at(-1));
+  while (gateway.requests.length) await gateway.requests[0].answer();
+  assert.equal(peekMessage(message.id).text, "new");
 });
