@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { signal } from "../../lib/signal.js";
+import { Conversation } from "../conversation/conversation.js";
 import { Missing, Unloaded } from "./missing.js";
 /** @import { Component } from "../../lib/dom.js" */
 /** @import { Route } from "../../store/router.js" */
@@ -27,7 +28,7 @@ export const Invitation = onDemand(() => Promise.resolve(Missing));
 
 /** @type {Record<string, Screen>} */
 const SCREENS = {
-  c: Missing,
+  c: Conversation,
   cluster: onDemand(() => import("../cluster/cluster.js").then(({ ClusterScreen }) => ClusterScreen)),
   invite: Invitation,
 };

@@ -1,0 +1,58 @@
+// The user's actions on a stored message. The toolbar, the menu and the keys share them.
+
+import { pickEmoji } from "../../emoji/pick.js";
+import { noteUse } from "../../emoji/recent.js";
+import { canEdit, deleteMessage, react, star, toggleReaction } from "../../store/actions.js";
+import { channelPath, go, route } from "../../store/router.js";
+import { me } from "../../store/session.js";
+import { focusComposer } from "../composer/composer.js";
+/** @import { Message } from "../../store/messages.js" */
+/** @import { Reader } from "./reader.js" */
+
+/** @param {Message} message */
+const linkOf = ({ channel, id }) => channelPath(channel, id);
+
+/** Opens a thread beside the conversation. Null closes it. @param {string | null} id */
+export function openThread(id) {
+  const { path, parts, query } = route.peek();
+  if (id && id === query.get("thread")) focusComposer({ channel: parts[0], thread: id });
+  else go(id ? `${path}?thread=${id}` : path);
+}
+
+/** @param {Message} message */
+export const toggleStar = (message) => star(message, !message.starred_by.includes(me()));
+
+/** @param {Message} message @param {string} name */
+export function reactQuickly(message, name) {
+  noteUse(name);
+  toggleReaction(message, name);
+}
+
+/** @param {HTMLElement | null | undefined} anchor @param {Message} message */
+export async function pickReaction(anchor, message) {
+  const name = await pickEmoji(anchor ?? null, { anyName: true });
+  if (name) react(message, name, true);
+}
+
+/** An editor that was open keeps its typed text as a draft. @param {Message} message @param {Reader} reader */
+export function edit(message, reader) {
+  if (canEdit(message)) reader.editing.value = message.id;
+}
+
+/** @param {string} text */
+export const copyText = async (text) => (await import("../ui/form.js")).copy(text);
+
+/** @param {Message} message */
+export const copyLink = (message) => copyText(new URL(linkOf(message), location.href).href);
+
+/** @param {Message} message */
+export async function askToDelete(message) {
+  const { confirmed } = await import("../ui/dialog.js");
+  const text = "Nobody can read it afterwards. This cannot be undone.";
+  if (await confirmed({ title: "Delete this message?", text, action: "Delete", danger: true })) deleteMessage(message);
+}
+
+/** Without a button, a long press has asked for it. @param {HTMLElement | null} button @param {Message} message @param {Reader} reader */
+export async function openActions(button, message, reader) {
+  if (!message.deleted_at) (await import("./menus.js")).openMessageMenu(button, message, reader);
+}

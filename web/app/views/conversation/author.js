@@ -1,0 +1,63 @@
+// The author of a message: picture, name, the badge of an app, and the time.
+
+import { h } from "../../lib/dom.js";
+import { showClock, showWhole } from "../../lib/time.js";
+import { emojiOf } from "../../emoji/emoji.js";
+import { nameOf, person } from "../../store/people.js";
+import { Avatar } from "../ui/avatar.js";
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @typedef {{ user: string, posted_at: string, extras?: any }} Authored */
+
+const ALIAS_MAX = 80;
+
+/** The name under which a program posts, if it chose one. @param {Authored} message @returns {string} */
+export const aliasOf = ({ extras, user }) =>
+  typeof extras?.username === "string" && extras.username !== user ? extras.username.trim().slice(0, ALIAS_MAX) : "";
+
+/** @param {Authored} message */
+const isApp = ({ extras, user }) => typeof extras?.username === "string" || person(user).kind === "bot";
+
+/** @param {Authored} message */
+export const authorOf = (message) => aliasOf(message) || nameOf(message.user);
+
+/** @param {MouseEvent} event @param {string} handle */
+async function showProfile({ currentTarget }, handle) {
+  const { openProfile } = await import("../people/profile.js");
+  openProfile(/** @type {HTMLElement} */ (currentTarget), handle);
+}
+
+/** @param {{ message: Authored }} props */
+export function MessageAvatar({ message }) {
+  const name = message.extras?.icons?.emoji;
+  const emoji = isApp(message) && typeof name === "string" && emojiOf(name.replace(/^:|:$/g, ""));
+  return h(Avatar, { handle: message.user, app: isApp(message) }, emoji && h("span", { class: "pictured" }, emoji));
+}
+
+/** @param {{ at: string, class?: string }} props */
+export function Clock({ at, class: classes }) {
+  // Few of these tooltips are ever read, and formatting one takes as long as the rest of a header.
+  const onPointerEnter = (/** @type {Event} */ { currentTarget }) =>
+    /** @type {HTMLElement} */ (currentTarget).title = showWhole(at);
+  return h("time", { class: classes, datetime: at, onPointerEnter }, showClock(at));
+}
+
+/** A program can choose any name, so its account stands beside it. @param {{ message: Authored, children?: Child }} props */
+export function MessageHead({ message, children }) {
+  const { user } = message;
+  const alias = aliasOf(message);
+  const onClick = (/** @type {MouseEvent} */ event) => showProfile(event, user);
+  const account = h(
+    "button",
+    { type: "button", class: alias ? "meta cut" : "author cut", title: `@${user}`, "data-testid": "author", onClick },
+    h("bdi", null, nameOf(user)),
+  );
+  return h(
+    "header",
+    null,
+    alias ? h("bdi", { class: "author cut", "data-testid": "alias" }, alias) : account,
+    isApp(message) && h("span", { class: "tag", "data-testid": "bot" }, "App"),
+    alias && account,
+    children ?? h(Clock, { at: message.posted_at }),
+  );
+}

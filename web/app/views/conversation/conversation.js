@@ -1,0 +1,137 @@
+// The screen of a conversation: its pane, and the pane of an open thread beside it.
+
+import { Fragment, h } from "../../lib/dom.js";
+import { useEffect, useMemo, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { effect } from "../../lib/signal.js";
+import { canEdit } from "../../store/actions.js";
+import { channel, labelOf } from "../../store/channels.js";
+import { isJoinedKnown } from "../../store/joined.js";
+import { isInChannel, message as messageOf, peekMessage } from "../../store/messages.js";
+import { channelPath, replace } from "../../store/router.js";
+import { Composer, focusComposer } from "../composer/composer.js";
+import { isTouch } from "../composer/field.js";
+import { dropZone } from "../files/drafts.js";
+import { Missing } from "../shell/missing.js";
+import { edit, openThread } from "./actions.js";
+import { Header } from "./header.js";
+import { List } from "./list.js";
+
+import { AddOffer, JoinOffer } from "./offers.js";
+import { Reader } from "./reader.js";
+/** @import { Route } from "../../store/router.js" */
+
+const ID = /^\d{10}\.\d{6}$/;
+
+/** @param {Reader} reader */
+function editLast(reader) {
+  const ids = [reader.place.thread ?? "", ...reader.timeline.window.peek().ids];
+  const last = ids.map(peekMessage).findLast((message) => message && canEdit(message));
+  if (last) edit(last, reader);
+}
+
+/** The list, the offers and the composer. @param {Reader} reader @param {boolean} isReady whether the list can open */
+function parts(reader, isReady) {
+  const { place } = reader;
+  return [
+    isReady ? h(List, { key: reader.target ?? "", reader }) : h("div", { class: "scroll" }),
+    h(AddOffer, { place }),
+    !place.thread && h(JoinOffer, { place }),
+    h(Composer, { ...place, onSent: () => reader.toEnd(), onUp: () => editLast(reader) }),
+  ];
+}
+
+/** @param {Reader} reader */
+const dropsOf = ({ place }) => (channel(place.channel).archived ? {} : dropZone(place));
+
+/** A component that reads the window itself would be drawn again for each new message. @param {Reader} reader */
+function useIsMissing({ timeline }) {
+  const [isMissing, setMissing] = useState(false);
+  useEffect(() => effect(() => setMissing(timeline.window.value.status === "missing")), [timeline]);
+  return isMissing;
+}
+
+/** @param {{ channel: string, thread: string, reply: string | null }} props */
+function Thread({ channel: key, thread, reply }) {
+  const reader = useMemo(() => new Reader(key, thread, reply), [reply]);
+  const first = messageOf(thread);
+  const isMissing = useIsMissing(reader) || first === null || (first && first.channel !== key);
+
+  const close = {
+    type: "button",
+    title: "Close (Esc)",
+    "aria-label": "Close the thread",
+    onClick: () => openThread(null),
+  };
+  return h(
+    "aside",
+    { class: "pane thread", "aria-label": "Thread", "data-testid": "thread", ...dropsOf(reader) },
+    h("header", { class: "bar" }, [
+      h("button", { ...close, class: "tool back phone-only" }, icon("back")),
+      h("div", { class: "names" }, h("h2", null, "Thread"), h("p", { class: "topic cut" }, `in ${labelOf(key)}`)),
+      h("button", { ...close, class: "tool wide-only" }, icon("close")),
+    ]),
+    isMissing
+      ? h("p", { class: "no-thread muted" }, "This thread does not exist, or was deleted.")
+      : parts(reader, true),
+  );
+}
+
+/**
+ * Where a link belongs: a reply opens in its thread, and a message in its own conversation.
+ * @param {string} key @param {string | null} target
+ * @returns {string | null | undefined} the right address, null if the present one is right, undefined until that is known
+ */
+function rightAddress(key, target) {
+  if (!target) return null;
+  const wanted = messageOf(target);
+  if (!wanted) return undefined;
+  const first = isInChannel(wanted) ? null : messageOf(wanted.thread ?? "");
+  if (first === undefined) return undefined;
+  if (first) return `${channelPath(wanted.channel, first.id, first.id)}&reply=${target}`;
+  return wanted.channel === key ? null : channelPath(wanted.channel, target) + location.search;
+}
+
+/** @param {Reader} reader @param {string | null} thread */
+function useEscape(reader, thread) {
+  useEffect(() => {
+    const onKey = (/** @type {KeyboardEvent} */ event) => {
+      if (event.key !== "Escape" || event.defaultPrevented || event.isComposing) return;
+      if (document.querySelector("dialog[open]")) return;
+      if (event.shiftKey) reader.marker.markAllRead();
+      else if (thread) openThread(null);
+      else focusComposer(reader.place);
+    };
+    document.addEventListener("keydown", onKey);
+    return () => document.removeEventListener("keydown", onKey);
+  }, [reader, thread]);
+  // The focus was in the thread's pane, which has gone.
+  useEffect(() => () => {
+    const isLost = () => document.activeElement === document.body && !isTouch();
+    if (thread) queueMicrotask(() => isLost() && focusComposer(reader.place));
+  }, [thread]);
+}
+
+/** Key it by the channel. The two lists open at the messages `target` and `reply`. @param {{ route: Route }} props */
+export function Conversation({ route: { parts: [key, wanted], query } }) {
+  const [thread, reply] = ["thread", "reply"].map((name) => query.get(name)?.match(ID)?.[0] ?? null);
+  const target = wanted ?? null;
+  const isLost = target !== null && (!ID.test(target) || messageOf(target) === null);
+  const address = isLost ? null : rightAddress(key, target);
+  const reader = useMemo(() => new Reader(key, null, target, !reply), [target]);
+  const isMissing = useIsMissing(reader);
+  useEffect(() => void (address && replace(address)), [address]);
+  useEscape(reader, thread);
+  if (isLost || isMissing) return h(Missing, null);
+  return h(
+    Fragment,
+    null,
+    h(
+      "main",
+      { class: "pane conversation", "aria-label": labelOf(key), "data-testid": "conversation", ...dropsOf(reader) },
+      h(Header, { reader }),
+      parts(reader, isJoinedKnown.value && address === null),
+    ),
+    thread && h(Thread, { key: thread, channel: key, thread, reply }),
+  );
+}

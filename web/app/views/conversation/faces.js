@@ -1,0 +1,45 @@
+// The few people whose pictures stand for a thread or a channel. They are asked for when they come onto the screen.
+
+import { channelApi, getOrNull } from "../../api/client.js";
+import { Table } from "../../lib/signal.js";
+/** @import { MemberList, MessagePage } from "../../api/types.js" */
+/** @import { Message } from "../../store/messages.js" */
+
+const FACES_MAX = 3;
+const REPLIES_READ = 6;
+const KEPT_MAX = 500;
+
+/** By thread or channel. `version` changes when the people may have. @type {Table<{ version: string, handles: string[] }>} */
+const faces = new Table();
+
+/** @param {string} name @param {string} version @param {() => Promise<string[] | undefined>} read */
+async function find(name, version, read) {
+  const known = faces.peek(name);
+  if (known?.version === version) return;
+  if (faces.size > KEPT_MAX) faces.delete(faces.keys()[0]);
+  faces.set(name, { version, handles: known?.handles ?? [] });
+  const handles = [...new Set(await read())].slice(0, FACES_MAX);
+  if (faces.peek(name)?.version === version) faces.set(name, { version, handles });
+}
+
+/** @param {string} id */
+export const repliersOf = (id) => faces.get(`thread ${id}`)?.handles ?? [];
+
+/** The first people who replied. They rarely change, so a busy thread causes no requests. @param {Message} first */
+export const findRepliers = ({ id, reply_count: count }) =>
+  find(`thread ${id}`, String(Math.min(count ?? 0, REPLIES_READ)), async () => {
+    /** @type {MessagePage | null} */
+    const page = await getOrNull(`/v1/messages/${id}/replies?order=asc&limit=${REPLIES_READ}`);
+    return page?.messages.filter((reply) => !reply.deleted_at).map(({ user }) => user);
+  });
+
+/** @param {string} key */
+export const membersOf = (key) => faces.get(`channel ${key}`)?.handles ?? [];
+
+/** @param {string} key @param {number} count of its members */
+export const findMembers = (key, count) =>
+  find(`channel ${key}`, String(count), async () => {
+    /** @type {MemberList | null} */
+    const page = await getOrNull(`${channelApi(key)}/members?limit=${FACES_MAX}`);
+    return page?.members;
+  });

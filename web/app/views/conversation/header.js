@@ -1,0 +1,74 @@
+// The bar above a conversation: its title, its topic, its members and its menu.
+
+import { h } from "../../lib/dom.js";
+import { useEffect } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { channel, iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
+import { isShared } from "../../store/session.js";
+import { BackButton } from "../shell/back.js";
+import { Line } from "../text/text.js";
+import { Avatar } from "../ui/avatar.js";
+import { findMembers, membersOf } from "./faces.js";
+import { showDetails, starsPath } from "./ways.js";
+import { counted } from "./words.js";
+/** @import { Reader } from "./reader.js" */
+
+/** @param {{ channel: string }} props */
+function Members({ channel: key }) {
+  const { member_count: known, members } = channel(key);
+  const count = isShared() ? known ?? members?.length ?? 0 : 0;
+  useEffect(() => void (count && findMembers(key, count)), [key, count]);
+  const props = { type: "button", class: "tool worded wide-only", title: "Members", "data-testid": "members" };
+  return count > 0 && h(
+    "button",
+    { ...props, "aria-label": counted(count, "member"), onClick: () => showDetails(key, "members") },
+    h("span", { class: "faces" }, membersOf(key).map((handle) => h(Avatar, { key: handle, handle, size: "xs" }))),
+    count.toLocaleString(),
+  );
+}
+
+/** @param {{ channel: string }} props */
+function Names({ channel: key }) {
+  const { topic, archived, retention_days: days, current_name: name } = channel(key);
+  const partners = isDirect(key) ? partnersOf(key) : [];
+  const sign = partners.length === 1 ? h(Avatar, { handle: partners[0], size: "xs" }) : icon(iconOf(key));
+  // People type the name of a public channel, so it is shown if the title differs.
+  const address = !isPrivate(key) && titleOf(key) !== (name ?? key) && `#${name ?? key}`;
+  const notes = [address, days && `Messages are kept for ${counted(days, "day")}`].filter(Boolean).join(" · ");
+  return h(
+    "div",
+    { class: "names" },
+    h("h1", { class: "cut" }, sign, h("bdi", null, titleOf(key)), archived && h("span", { class: "tag" }, "Archived")),
+    topic && h("p", { class: "topic cut", title: topic, "data-testid": "topic" }, h(Line, { text: topic })),
+    notes && h("p", { class: topic ? "topic cut wide-only" : "topic cut" }, notes),
+  );
+}
+
+/** @param {{ reader: Reader }} props */
+export function Header({ reader }) {
+  const key = reader.place.channel;
+  const openMenu = async (/** @type {Event} */ { currentTarget }) =>
+    (await import("./menus.js")).openConversationMenu(/** @type {HTMLElement} */ (currentTarget), reader);
+  const menu = isDirect(key) ? "Conversation actions" : "Channel actions";
+  return h(
+    "header",
+    { class: "bar" },
+    h(BackButton, null),
+    h(Names, { channel: key }),
+    h(
+      "a",
+      { class: "tool", href: starsPath(key), title: "Starred messages", "aria-label": "Starred messages" },
+      icon("star"),
+    ),
+    !isDirect(key) && h(Members, { channel: key }),
+    h("span", { class: "divider wide-only" }),
+    h("button", {
+      type: "button",
+      class: "tool",
+      title: menu,
+      "aria-label": menu,
+      "aria-haspopup": "menu",
+      onClick: openMenu,
+    }, icon("more")),
+  );
+}

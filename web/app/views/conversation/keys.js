@@ -1,0 +1,50 @@
+// The keys in a list of messages.
+
+import { canDelete } from "../../store/actions.js";
+import { message as messageOf } from "../../store/messages.js";
+import { askToDelete, copyLink, edit, openThread, pickReaction, toggleStar } from "./actions.js";
+/** @import { Message } from "../../store/messages.js" */
+/** @import { Reader } from "./reader.js" */
+
+/** @param {Message} message @param {HTMLElement} row @param {Reader} reader @returns {Record<string, (() => unknown) | false>} */
+function actionsOf(message, row, reader) {
+  const isThere = !message.deleted_at;
+  return {
+    t: !reader.place.thread && (() => openThread(message.thread ?? message.id)),
+    r: isThere && (() => pickReaction(/** @type {HTMLElement | null} */ (row.querySelector(".to-react")), message)),
+    s: isThere && (() => toggleStar(message)),
+    e: () => edit(message, reader),
+    u: reader.marker.isKept && (() => reader.marker.markUnread(message.id)),
+    c: () => copyLink(message),
+    Delete: canDelete(message) && (() => askToDelete(message)),
+  };
+}
+
+/** @param {HTMLElement} row @param {Reader} reader @returns {Record<string, () => unknown>} */
+function movesOf(row, reader) {
+  const rows = () => [...reader.anchor?.articles ?? []];
+  const focus = (/** @type {HTMLElement | undefined} */ next) => {
+    next?.focus({ preventScroll: true });
+    next?.scrollIntoView({ block: "nearest" });
+  };
+  return {
+    ArrowUp: () => focus(rows()[rows().indexOf(row) - 1]),
+    ArrowDown: () => focus(rows()[rows().indexOf(row) + 1]),
+    Home: () => focus(rows()[0]),
+    End: () => reader.toEnd().then(() => focus(rows().at(-1))),
+  };
+}
+
+/** @param {KeyboardEvent} event @param {Reader} reader */
+export function onListKey(event, reader) {
+  const target = /** @type {HTMLElement} */ (event.target);
+  const row = target.closest("article");
+  if (!row || event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
+  if (target.closest("form, textarea, input, audio, video, pre")) return;
+  const message = target === row && row.dataset.id && messageOf(row.dataset.id);
+  const run = movesOf(row, reader)[event.key] ?? (message && actionsOf(message, row, reader)[event.key]);
+  if (!run) return;
+  // A letter would be typed into the field that it opens.
+  event.preventDefault();
+  run();
+}

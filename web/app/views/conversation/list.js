@@ -1,0 +1,142 @@
+// The scrolling list of a conversation or a thread, with its dates, its line "New" and its two jump controls.
+
+import { Fragment, h, memo } from "../../lib/dom.js";
+import { useEffect, useLayoutEffect, useRef } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { showDay, showWeekday } from "../../lib/time.js";
+import { labelOf } from "../../store/channels.js";
+import { message as messageOf, peekMessage } from "../../store/messages.js";
+import { pendingIn } from "../../store/outbox.js";
+import { me } from "../../store/session.js";
+import { openActions } from "./actions.js";
+import { aliasOf } from "./author.js";
+import { Beginning } from "./beginning.js";
+import { onListKey } from "./keys.js";
+import { layOut } from "./layout.js";
+import { MessageRow } from "./message.js";
+import { PendingRow } from "./pending.js";
+import { onLongPress } from "./press.js";
+import { counted } from "./words.js";
+/** @import { Message } from "../../store/messages.js" */
+/** @import { Entry } from "../../store/outbox.js" */
+/** @import { Item } from "./layout.js" */
+/** @import { Reader } from "./reader.js" */
+
+const Day = memo((/** @type {{ at: number, name: string }} */ { at, name }) => {
+  const isRecent = name === "Today" || name === "Yesterday";
+  return h("div", { class: "rule day" }, name, isRecent && h("span", null, showWeekday(at)));
+});
+
+/** @param {Message} message @param {boolean} isInThread @returns {Item & { entry?: Entry }} */
+const itemOf = (message, isInThread) => ({
+  id: message.id,
+  at: Date.parse(message.posted_at),
+  author: `${message.user} ${aliasOf(message)}`,
+  standsAlone: Boolean(message.thread) && !isInThread,
+});
+
+/** A reply has no thread to open if retention has removed the first message. It then stands in the channel. @param {Reader} reader */
+function idsOf({ timeline, target }) {
+  const { ids, isAtStart, isAtEnd } = timeline.window.value;
+  if (!target || timeline.thread || ids.includes(target) || !peekMessage(target)?.thread) return ids;
+  return (isAtStart || ids[0] < target) && (isAtEnd || target < ids[ids.length - 1]) ? [...ids, target].sort() : ids;
+}
+
+/** @param {Reader} reader @param {Message[]} messages @param {Entry[]} entries @param {Message | null | undefined} first of the thread */
+function rows(reader, messages, entries, first) {
+  const items = messages.map((message) => itemOf(message, Boolean(reader.timeline.thread)));
+  items.push(...entries.map((entry) => ({ id: entry.id, at: entry.at, author: `${entry.user} `, entry })));
+  const lastOwn = messages.findLast(({ user }) => user === me())?.id;
+  const editing = reader.editing.value;
+  const laid = layOut(items, reader.marker.firstNew(), first ? Date.parse(first.posted_at) : undefined);
+  return laid.flatMap(({ item: { id, at, entry }, startsDay, isFirstNew, isContinued }) => [
+    ...startsDay ? [h(Day, { key: `day ${id}`, at, name: showDay(at) })] : [],
+    ...isFirstNew ? [h("div", { key: "new", class: "rule new", "data-testid": "unread-line" }, "New")] : [],
+    entry
+      ? h(PendingRow, { key: id, entry, isContinued })
+      : h(MessageRow, { key: id, id, reader, isContinued, isLastOwn: id === lastOwn, isEdited: id === editing }),
+  ]);
+}
+
+/** The first message of a thread, and the rule below it. @param {Reader} reader @param {Message} first */
+const threadStart = (reader, { id, reply_count: count }) => [
+  h(MessageRow, { id, reader, isContinued: false, isLastOwn: false, isEdited: id === reader.editing.value }),
+  h("div", { class: "rule" }, count ? counted(count, "reply", "replies") : "No replies yet"),
+];
+
+/** @param {{ reader: Reader }} props */
+function Rows({ reader }) {
+  const { timeline, place: { channel, thread } } = reader;
+  const { messages, isPlaced, reachesStart, reachesEnd } = reader.choose(idsOf(reader));
+  const first = thread && reachesStart ? messageOf(thread) : null;
+  const entries = pendingIn(timeline);
+  useLayoutEffect(() => reader.drawn());
+  return h(
+    "div",
+    null,
+    reachesStart && !thread && h(Beginning, { channel }),
+    h(
+      "div",
+      {
+        role: "feed",
+        "aria-label": thread ? "Messages in the thread" : `Messages in ${labelOf(channel)}`,
+        "aria-busy": !isPlaced,
+        onKeyDown: (/** @type {KeyboardEvent} */ event) => onListKey(event, reader),
+      },
+      first && threadStart(reader, first),
+      rows(reader, messages, reachesEnd || !isPlaced ? entries : [], first),
+    ),
+  );
+}
+
+/** @param {{ reader: Reader }} props */
+function Jump({ reader }) {
+  const leftAt = reader.leftAt.value;
+  const missed = leftAt === null ? 0 : reader.timeline.arrivals.value - leftAt;
+  const props = {
+    type: "button",
+    "data-testid": "jump-newest",
+    hidden: leftAt === null,
+    onClick: () => reader.toEnd(),
+  };
+  const button = h("button", { ...props, class: missed ? "button s primary" : "button s" }, [
+    icon("down"),
+    missed ? `${missed} new` : "Jump to latest",
+  ]);
+  return h("div", { class: "over-end" }, button);
+}
+
+/** @param {{ reader: Reader }} props */
+function UnreadAbove({ reader }) {
+  const { marker } = reader;
+  useEffect(() => reader.hearOfPosition(), [marker.position]);
+  return marker.hasUnreadAbove.value && h(
+    "div",
+    { class: "over-start" },
+    h("div", { class: "unread-above" }, [
+      h("span", { class: "cut" }, "Unread messages above"),
+      h("button", { type: "button", onClick: () => reader.toUnread() }, "Go there"),
+      h("button", { type: "button", title: "Shift+Esc", onClick: () => marker.markAllRead() }, "Mark as read"),
+    ]),
+  );
+}
+
+/** A reader belongs to one list for its whole life. */
+export const List = memo((/** @type {{ reader: Reader }} */ { reader }) => {
+  const scroller = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => {
+    if (!scroller.current) return;
+    onLongPress(scroller.current, (target) => {
+      const message = peekMessage(target.closest("article")?.dataset.id ?? "");
+      if (message) openActions(null, message, reader);
+    });
+    return reader.open(scroller.current);
+  }, []);
+  return h(
+    Fragment,
+    null,
+    h(UnreadAbove, { reader }),
+    h("div", { class: "scroll feed", "data-testid": "messages", ref: scroller }, h(Rows, { reader })),
+    h(Jump, { reader }),
+  );
+});

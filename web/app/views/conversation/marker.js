@@ -1,0 +1,101 @@
+// The read position of an open conversation, and its line "New". A visitor who has not joined has neither.
+
+import { signal } from "../../lib/signal.js";
+import { isJoined } from "../../store/joined.js";
+import { peekMessage } from "../../store/messages.js";
+import { me } from "../../store/session.js";
+import { markAllRead, markRead, moveRead, NOTHING_READ, readUpTo } from "../../store/unread.js";
+import { Seen } from "./seen.js";
+/** @import { Timeline } from "../../store/timeline.js" */
+
+/** @param {string} id */
+const isOwn = (id) => peekMessage(id)?.user === me();
+
+export const isWatching = () => document.hasFocus() && document.visibilityState === "visible";
+
+export class Marker {
+  /** The line stands behind this id, until the user leaves. */
+  newFrom = signal(/** @type {string | null} */ (null));
+  hasUnreadAbove = signal(false);
+  /** The position that this view has seen or set last. @type {string | null} */
+  known = null;
+  /** After "Mark as unread", reading goes on only at the next visit. */
+  #isHeld = false;
+  #seen = new Seen();
+
+  /** @param {Timeline} timeline */
+  constructor(timeline) {
+    this.timeline = timeline;
+    this.key = timeline.channel;
+  }
+
+  get isKept() {
+    return !this.timeline.thread && isJoined(this.key);
+  }
+
+  get position() {
+    return this.isKept ? readUpTo(this.key) : null;
+  }
+
+  /** Puts the line at the read position, and gives that. */
+  begin() {
+    return this.newFrom.value = this.known = this.position;
+  }
+
+  /** The message before which the line stands. */
+  firstNew() {
+    const from = this.newFrom.value;
+    const { ids, isAtStart } = this.timeline.window.peek();
+    return from && (isAtStart || ids[0] <= from) ? ids.find((id) => id > from && !isOwn(id)) : undefined;
+  }
+
+  /** Messages that arrive before the user's eyes get no line. @param {string | undefined} shown @param {string | null} newest */
+  skipLine(shown, newest) {
+    const from = this.newFrom.peek();
+    const hasLine = from &&
+      this.timeline.window.peek().ids.some((id) => id > from && id <= (shown ?? "") && !isOwn(id));
+    if (newest && this.isKept && !this.#isHeld && !hasLine) this.newFrom.value = newest;
+  }
+
+  /**
+   * @param {string[]} visible the ids on the screen
+   * @returns {boolean} whether to look again soon
+   */
+  look(visible) {
+    if (!this.isKept || this.#isHeld) return false;
+    const window = this.timeline.window.peek();
+    const isWaiting = this.#seen.look(isWatching() ? visible : [], performance.now());
+    // A stale window may lack messages between those that it has.
+    const next = this.timeline.isStale ? undefined : this.#seen.advance(window, this.position, isOwn);
+    if (next) markRead(this.key, next);
+    // The newest message of the conversation may be one that the list does not show.
+    const isAllSeen = window.isAtEnd && isWatching() && !isWaiting && visible.includes(window.ids.at(-1) ?? "");
+    if (isAllSeen && !this.timeline.isStale && (this.position ?? "") >= (window.ids.at(-1) ?? "")) {
+      markAllRead(this.key);
+    }
+    const read = this.known = this.position;
+    const isSkipped = (/** @type {string} */ id) => id > (read ?? id) && id < visible[0] && !isOwn(id);
+    if (!isWaiting) this.hasUnreadAbove.value = window.ids.some(isSkipped);
+    return isWaiting;
+  }
+
+  /** @param {string} id the first message that is to be unread */
+  markUnread(id) {
+    const { ids } = this.timeline.window.peek();
+    this.#isHeld = true;
+    this.#seen.forget();
+    moveRead(this.key, ids[ids.indexOf(id) - 1] ?? NOTHING_READ);
+    this.begin();
+  }
+
+  markAllRead() {
+    if (!this.isKept) return;
+    this.#isHeld = false;
+    this.newFrom.value = null;
+    this.hasUnreadAbove.value = false;
+    const last = this.timeline.window.peek().ids.at(-1);
+    if (last) markRead(this.key, last);
+    markAllRead(this.key);
+    this.known = this.position;
+  }
+}

@@ -1,0 +1,117 @@
+// The menus of a message and of a conversation. On a phone they are sheets.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { canDelete, canEdit } from "../../store/actions.js";
+import { channel, isDirect, isPrivate, partnersOf } from "../../store/channels.js";
+import { isJoined, leave, setClosed } from "../../store/joined.js";
+import { channelPath, go } from "../../store/router.js";
+import { isShared, me } from "../../store/session.js";
+import { hasUnread } from "../../store/unread.js";
+import { typed } from "../../text/escape.js";
+import { ownText } from "../cards/content.js";
+import { mayAddPeople, mayChange } from "../channels/rights.js";
+import { quote } from "../composer/composer.js";
+import { Line } from "../text/text.js";
+import { confirmed } from "../ui/dialog.js";
+import { isPhone } from "../ui/layer.js";
+import { openMenu } from "../ui/menu.js";
+import { attempt } from "../ui/toast.js";
+import { askToDelete, copyLink, copyText, edit, openThread, pickReaction, toggleStar } from "./actions.js";
+import { MessageAvatar, MessageHead } from "./author.js";
+import { addPeople, showDetails, starsPath } from "./ways.js";
+import { storedOn } from "./message.js";
+import { quickNames, quickReaction } from "./toolbar.js";
+/** @import { Message } from "../../store/messages.js" */
+/** @import { Reader } from "./reader.js" */
+
+const QUICK_MAX = 5;
+
+/** The message itself and the quick reactions, where there is no toolbar. @param {Message} message @param {() => void} close */
+function head(message, close) {
+  const receipt = message.copies
+    ? h("span", { class: "receipt" }, icon("copies"), storedOn(message.copies))
+    : undefined;
+  const pick = () => {
+    close();
+    pickReaction(null, message);
+  };
+  return [
+    h("div", { class: "message chosen", inert: true }, [
+      h(MessageAvatar, { message }),
+      h("div", { class: "body" }, [
+        h(MessageHead, { message }, receipt),
+        h("div", { class: "text cut" }, h(Line, { text: message.text.slice(0, 300), inert: true })),
+      ]),
+    ]),
+    h("div", { class: "quick" }, [
+      quickNames(QUICK_MAX).map((name) => quickReaction(message, name, close)),
+      h("button", { type: "button", "aria-label": "React", onClick: pick }, icon("react")),
+    ]),
+  ];
+}
+
+/** @param {HTMLElement | null} button @param {Message} message @param {Reader} reader */
+export function openMessageMenu(button, message, reader) {
+  const { place, marker } = reader;
+  const isWhole = isPhone() || matchMedia("(pointer: coarse)").matches || !button;
+  const hint = (/** @type {string} */ key) => !isWhole && h("kbd", { "aria-hidden": true, "data-key": key });
+  const star = message.starred_by.includes(me()) ? "Remove star" : "Star";
+  const thread = message.thread ?? message.id;
+  openMenu(button, {
+    label: "Message actions",
+    testid: "actions",
+    align: "end",
+    head: isWhole ? (close) => head(message, close) : undefined,
+    items: [
+      isWhole && !place.thread && { label: "Reply in thread", icon: "thread", run: () => openThread(thread) },
+      canEdit(message) && { label: "Edit", icon: "edit", hint: hint("E"), run: () => edit(message, reader) },
+      !channel(place.channel).archived && { label: "Quote", icon: "reply", run: () => quote(place, message) },
+      marker.isKept &&
+      { label: "Mark as unread", icon: "unread", hint: hint("U"), run: () => marker.markUnread(message.id) },
+      "-",
+      isWhole && { label: star, icon: "star", run: () => toggleStar(message) },
+      { label: "Copy text", icon: "copy", run: () => copyText(typed(ownText(message))) },
+      { label: "Copy link", icon: "link", hint: hint("C"), run: () => copyLink(message) },
+      "-",
+      canDelete(message) &&
+      { label: "Delete", icon: "delete", danger: true, hint: hint("Del"), run: () => askToDelete(message) },
+    ],
+  });
+}
+
+/** @param {string} key */
+async function leaveChannel(key) {
+  const question = { title: "Leave this private channel?", text: "Only a member can add you again.", action: "Leave" };
+  if (isPrivate(key) && !(await confirmed({ ...question, danger: true }))) return;
+  if (await attempt(leave(key)) && isPrivate(key)) go("/channels");
+}
+
+/** @param {HTMLElement} button @param {string} handle */
+const showProfile = async (button, handle) => (await import("../people/profile.js")).openProfile(button, handle);
+
+/** @param {HTMLElement} button @param {Reader} reader */
+export function openConversationMenu(button, { place: { channel: key }, marker }) {
+  const isChannel = !isDirect(key);
+  const partners = isChannel ? [] : partnersOf(key);
+
+  const close = async () => await attempt(setClosed(key, true)) && go("/channels");
+  openMenu(button, {
+    label: isChannel ? "Channel actions" : "Conversation actions",
+    align: "end",
+    items: [
+      isChannel && { label: "Details", icon: mayChange(key) ? "settings" : "eye", run: () => showDetails(key) },
+      isChannel && isShared() && { label: "Members", icon: "people", run: () => showDetails(key, "members") },
+      mayAddPeople(key) && { label: "Add people", icon: "plus", run: () => addPeople(key) },
+      partners.length === 1 && { label: "View profile", icon: "person", run: () => showProfile(button, partners[0]) },
+      "-",
+      { label: "Starred messages", icon: "star", href: starsPath(key) },
+      marker.isKept && hasUnread(key) && { label: "Mark as read", icon: "check", run: () => marker.markAllRead() },
+      { label: "Copy link", icon: "link", run: () => copyText(new URL(channelPath(key), location.href).href) },
+      "-",
+      isChannel && isJoined(key) &&
+      { label: "Leave channel", icon: "leave", danger: true, run: () => leaveChannel(key) },
+      !isChannel && { label: "Close conversation", icon: "close", run: close },
+    ],
+  });
+}

@@ -1,0 +1,150 @@
+// One stored message in a list.
+
+import { h, memo } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { showClock, showWhole } from "../../lib/time.js";
+import { message as messageOf } from "../../store/messages.js";
+import { channelPath } from "../../store/router.js";
+import { me } from "../../store/session.js";
+import { mentions } from "../../text/plain.js";
+import { Cards, hasCards } from "../cards/content.js";
+import { focusComposer } from "../composer/composer.js";
+import { Editor } from "../composer/editor.js";
+import { Attachments } from "../files/attachments.js";
+import { Line, spokenText, Text } from "../text/text.js";
+import { authorOf, Clock, MessageAvatar, MessageHead } from "./author.js";
+import { Toolbar } from "./toolbar.js";
+import { Under } from "./under.js";
+import { counted } from "./words.js";
+/** @import { Message } from "../../store/messages.js" */
+/** @import { Reader } from "./reader.js" */
+
+const JUST_STORED_MS = 4_000;
+const LABEL_MAX = 200;
+
+/** @param {number} copies */
+export const storedOn = (copies) => `Stored on ${copies === 1 ? "only " : ""}${counted(copies, "copy", "copies")}`;
+
+/** The number of copies shows for a moment. After that only the user's last message has a receipt. */
+function Receipt(/** @type {{ copies: number, storedAt: number, isLast: boolean }} */ { copies, storedAt, isLast }) {
+  const [, redraw] = useState(0);
+  const left = storedAt + JUST_STORED_MS - Date.now();
+  useEffect(() => {
+    if (left <= 0) return;
+    const timer = setTimeout(() => redraw(Date.now()), left + 1);
+    return () => clearTimeout(timer);
+  });
+  if (left <= 0 && !isLast) return null;
+  const props = { class: copies === 1 ? "receipt warn" : "receipt", title: storedOn(copies), "data-testid": "receipt" };
+  return h(
+    "span",
+    props,
+    icon(copies === 1 ? "alert" : "copies"),
+    left > 0 || copies === 1 ? storedOn(copies) : "Stored",
+  );
+}
+
+/** A reply that the channel shows, too, leads to its thread. @param {{ message: Message }} props */
+function Origin({ message }) {
+  const first = messageOf(message.thread ?? "");
+  if (first === null) return h("p", { class: "origin cut" }, "Replied to a thread that no longer exists");
+  const excerpt = first?.deleted_at
+    ? "a deleted message"
+    : h(Line, { text: first?.text.slice(0, 300) ?? "", inert: true });
+  return h(
+    "a",
+    { class: "origin cut", href: `${channelPath(message.channel, null, message.thread)}&reply=${message.id}` },
+    "Replied to a thread: ",
+    h("b", null, excerpt),
+  );
+}
+
+/** "Ann, 2:05 PM, text, 2 reactions", without markup. @param {Message} message */
+function labelOf(message) {
+  const reactions = message.reactions.reduce((sum, { count }) => sum + count, 0);
+  return [
+    authorOf(message),
+    showClock(message.posted_at),
+    message.deleted_at ? "deleted" : spokenText(message.text.slice(0, 10 * LABEL_MAX)).slice(0, LABEL_MAX),
+    reactions && counted(reactions, "reaction"),
+    message.reply_count && counted(message.reply_count, "reply", "replies"),
+  ].filter(Boolean).join(", ");
+}
+
+/** @param {Message} message @param {boolean} isLastOwn */
+function content(message, isLastOwn) {
+  const { text, edited_at: editedAt, copies, storedAt = 0 } = message;
+  if (message.deleted_at) return h("p", { class: "gone" }, icon("delete", "s"), "This message was deleted");
+  const edited = editedAt &&
+    h("span", { class: "edited", title: showWhole(editedAt), "data-testid": "edited" }, "edited");
+  const after = (edited || copies)
+    ? [edited, copies ? h(Receipt, { copies, storedAt, isLast: isLastOwn }) : null]
+    : null;
+  return hasCards(message) ? h(Cards, { message, after }) : h(Text, { text, after });
+}
+
+/** @typedef {{ id: string, reader: Reader, isContinued: boolean, isLastOwn: boolean, isEdited: boolean }} Props */
+
+/** @param {Message} message @param {Props} props */
+function body(message, { reader, isContinued, isLastOwn, isEdited }) {
+  const isInThread = Boolean(reader.place.thread);
+  const onClose = () => {
+    reader.editing.value = null;
+    focusComposer(reader.place);
+  };
+  return h(
+    "div",
+    { class: "body" },
+    !isContinued && h(MessageHead, { message }),
+    message.thread && !isInThread && h(Origin, { message }),
+    isEdited && !message.deleted_at ? h(Editor, { message, onClose }) : content(message, isLastOwn),
+    message.files?.length ? h(Attachments, { files: message.files }) : null,
+    h(Under, { message, isInThread }),
+  );
+}
+
+/** One odd message must not hide the others, and an admin must be able to delete it. @param {Message} message @param {Props} props */
+function partsOf(message, props) {
+  try {
+    const isForYou = message.user !== me() && mentions(message.text, me());
+    return { isForYou, label: labelOf(message), body: body(message, props) };
+  } catch (error) {
+    reportError(error);
+    const text = h("div", { class: "text", "data-testid": "text", dir: "auto" }, message.text);
+    return {
+      isForYou: false,
+      label: message.user,
+      body: h("div", { class: "body" }, h(MessageHead, { message }), text),
+    };
+  }
+}
+
+export const MessageRow = memo((/** @type {Props} */ props) => {
+  const { id, reader, isContinued, isEdited } = props;
+  // Most rows never meet the pointer or the focus, so they do without the toolbar's icons.
+  const [isMet, setMet] = useState(false);
+  const message = messageOf(id);
+  if (!message) return null;
+  const { isForYou, label, body } = partsOf(message, props);
+  const classes = ["message", isContinued && "continued", isForYou && "for-you", id === reader.marked && "target"];
+  const meet = isMet ? undefined : () => setMet(true);
+  return h(
+    "article",
+    {
+      class: classes.filter(Boolean).join(" "),
+      tabindex: -1,
+      "aria-label": label,
+      "data-testid": "message",
+      "data-id": id,
+      "data-state": message.deleted_at ? "deleted" : "stored",
+      "data-copies": message.copies,
+      "data-starred": message.starred_by.includes(me()),
+      onPointerEnter: meet,
+      onFocusIn: meet,
+    },
+    isContinued ? isMet && h(Clock, { at: message.posted_at, class: "aside" }) : h(MessageAvatar, { message }),
+    body,
+    !message.deleted_at && !isEdited && h(Toolbar, { message, reader, isMet }),
+  );
+});

@@ -1,0 +1,91 @@
+// The two offers above the composer: to join a channel, and to add people whom the user has mentioned.
+
+import { call, channelApi, getOrNull, withQuery } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { channel, isDirect, isPrivate, labelOf } from "../../store/channels.js";
+import { onEvent } from "../../store/events.js";
+import { isJoined, isJoinedKnown, join } from "../../store/joined.js";
+import { nameOf } from "../../store/people.js";
+import { isShared, me } from "../../store/session.js";
+import { markAllRead } from "../../store/unread.js";
+import { mentioned } from "../../text/plain.js";
+import { focusComposer } from "../composer/composer.js";
+import { attempt, toast } from "../ui/toast.js";
+import { listed } from "./words.js";
+/** @import { PeoplePage } from "../../store/people.js" */
+
+/** @typedef {{ channel: string, thread?: string }} Place */
+
+/** @param {{ place: Place }} props */
+export function JoinOffer({ place }) {
+  const key = place.channel;
+  if (!isJoinedKnown.value || isJoined(key) || isPrivate(key) || channel(key).archived) return null;
+  const accept = async () => {
+    focusComposer(place);
+    // The history before the user came is not unread, wherever the list stands.
+    if (await attempt(join(key))) markAllRead(key);
+  };
+  return h(
+    "div",
+    { class: "offer-bar", "data-testid": "preview" },
+    icon("eye"),
+    h(
+      "p",
+      { class: "grow" },
+      "You are viewing ",
+      h("b", null, labelOf(key)),
+      ".",
+      h("span", { class: "wide-only" }, " Join to keep it in your sidebar."),
+    ),
+    h("button", { type: "button", class: "button s primary", onClick: accept }, "Join"),
+  );
+}
+
+/** The mentioned people who have an account and are no members. @param {string} key @param {string} text */
+async function findAbsent(key, text) {
+  const names = mentioned(text).filter((handle) => handle !== me()).join(",");
+  /** @type {PeoplePage | null} */
+  const page = names ? await getOrNull(withQuery("/v1/directory/users", { names, channel: key })) : null;
+  return (page?.users ?? []).filter((user) => user.member === false && !user.disabled).map(({ handle }) => handle);
+}
+
+/** @param {{ place: Place }} props */
+export function AddOffer({ place }) {
+  const key = place.channel;
+  const [absent, setAbsent] = useState(/** @type {string[]} */ ([]));
+  useEffect(() =>
+    onEvent(async ({ type, message }) => {
+      if (type !== "message_posted" || message?.user !== me() || !isShared() || isDirect(key)) return;
+      if (message.channel !== key || (message.thread ?? undefined) !== place.thread) return;
+      const found = await findAbsent(key, message.text);
+      if (found.length) setAbsent(found);
+    }), [key, place.thread]);
+  if (!absent.length) return null;
+  const names = listed(absent.slice(0, 5).map(nameOf), absent.length);
+  const close = () => {
+    setAbsent([]);
+    focusComposer(place);
+  };
+  const add = async () => {
+    close();
+    const added = Promise.all(absent.map((handle) => call("POST", `${channelApi(key)}/members`, { handle })));
+    if (await attempt(added)) toast(`Added ${names} to ${labelOf(key)}`);
+  };
+  const question = ` ${absent.length > 1 ? "are" : "is"} not in this channel. Add them?`;
+  return h(
+    "div",
+    { class: "offer-bar", "data-testid": "absent" },
+    icon("people"),
+    h(
+      "p",
+      { class: "grow", role: "alert" },
+      h("b", null, names),
+      question,
+      isPrivate(key) && " They will see all earlier messages.",
+    ),
+    h("button", { type: "button", class: "button s primary", onClick: add }, "Add"),
+    h("button", { type: "button", class: "button s", onClick: close }, "Not now"),
+  );
+}

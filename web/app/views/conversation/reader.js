@@ -1,0 +1,207 @@
+// The reader of one list: where the list opens, which messages are drawn, when more are loaded, and the jumps.
+
+import { signal } from "../../lib/signal.js";
+import { peekMessage } from "../../store/messages.js";
+import { openTimeline, timelineOf } from "../../store/timelines.js";
+import { Anchor } from "./anchor.js";
+import { isWatching, Marker } from "./marker.js";
+import { widen } from "./span.js";
+import { TabStop } from "./tab-stop.js";
+/** @import { Message } from "../../store/messages.js" */
+/** @import { Span } from "./span.js" */
+
+/** More messages load when less than this many screens remain. */
+const SCREENS_AHEAD = 2;
+const LOOK_EVERY_MS = 130;
+/** The cluster's read position may arrive this long after the browser's, and the list then opens there. */
+const OPENING_MS = 3_000;
+
+export class Reader {
+  /** The message that is being edited. */
+  editing = signal(/** @type {string | null} */ (null));
+  /** The number of arrivals when the reader left the end. Null at the end. */
+  leftAt = signal(/** @type {number | null} */ (null));
+  /** Changes when the list is to be drawn again. */
+  turn = signal(0);
+  /** @type {Anchor | undefined} */
+  anchor;
+  /** @type {TabStop | undefined} */
+  #tabStop;
+  /** Where the next drawing scrolls to. @type {"target" | "new" | "end" | null} */
+  #goal = null;
+  /** @type {Span | null} */
+  #span = null;
+  #drawn = { reachesStart: false, reachesEnd: false, isWhole: false };
+  /** Counts the jumps, so that a slow one does not undo a later one. */
+  #jumps = 0;
+  #isLoading = true;
+  #openedAt = performance.now();
+  #frame = 0;
+  #timer = 0;
+
+  /** @param {string} channel @param {string | null} thread @param {string | null} target the message to open at */
+  constructor(channel, thread, target, isMarked = true) {
+    this.marked = isMarked ? target : null;
+    this.place = { channel, thread: thread ?? undefined };
+    this.target = target;
+    this.timeline = timelineOf(channel, thread);
+    this.marker = new Marker(this.timeline);
+  }
+
+  /** Begins to show the list in this scroller. Returns the function that ends it. @param {HTMLElement} scroller */
+  open(scroller) {
+    const anchor = this.anchor = new Anchor(scroller);
+    const tabStop = this.#tabStop = new TabStop(/** @type {HTMLElement} */ (scroller.querySelector("[role=feed]")));
+    const { isShown, loaded, close } = openTimeline(this.timeline, {
+      target: this.target,
+      readUpTo: this.marker.begin(),
+    });
+    const goal = this.target ? "target" : "new";
+    if (isShown) this.#aim(goal);
+    this.#jump(goal, loaded);
+    const ended = new AbortController();
+    const options = { signal: ended.signal, passive: true };
+    const moved = () => {
+      anchor.settle();
+      this.#follow();
+    };
+    const sizes = new ResizeObserver(moved);
+    for (const element of [scroller, ...scroller.children]) sizes.observe(element);
+    scroller.addEventListener("scroll", moved, options);
+    for (const type of ["wheel", "touchmove", "keydown", "pointerdown"]) {
+      scroller.addEventListener(type, () => this.#openedAt = -Infinity, options);
+    }
+    for (const type of ["focus", "blur", "visibilitychange"]) addEventListener(type, () => this.#look(), options);
+    return () => {
+      this.anchor = undefined;
+      ended.abort();
+      sizes.disconnect();
+      tabStop.close();
+      close();
+    };
+  }
+
+  /** @param {"target" | "new" | "end"} goal */
+  #aim(goal) {
+    this.#goal = goal;
+    this.turn.value = this.turn.peek() + 1;
+  }
+
+  /** @param {"target" | "new" | "end"} goal @param {Promise<void>} loaded */
+  async #jump(goal, loaded) {
+    const jump = ++this.#jumps;
+    this.#isLoading = true;
+    await loaded;
+    if (jump !== this.#jumps) return;
+    this.#isLoading = false;
+    // The user may have begun to read the kept messages while the fresh ones were loading.
+    if (jump > 1 || !this.#span || this.#openedAt > 0) this.#aim(goal);
+  }
+
+  toEnd() {
+    this.#openedAt = -Infinity;
+    const { timeline } = this;
+    if (timeline.window.peek().isAtEnd) this.#aim("end");
+    timeline.isFollowing = true;
+    return this.#jump("end", timeline.window.peek().isAtEnd ? Promise.resolve() : timeline.loadNewest());
+  }
+
+  toUnread() {
+    const read = this.marker.begin();
+    const { ids, isAtStart, isAtEnd } = this.timeline.window.peek();
+    const isLoaded = !read || ((isAtStart || ids[0] <= read) && (isAtEnd || read < ids[ids.length - 1]));
+    this.marker.hasUnreadAbove.value = false;
+    this.#jump("new", isLoaded ? Promise.resolve() : this.timeline.loadAround(read));
+  }
+
+  /** The read position has changed. */
+  hearOfPosition() {
+    const isOpening = performance.now() - this.#openedAt < OPENING_MS && !this.target;
+    if (isOpening && this.marker.position !== this.marker.known) this.toUnread();
+    else this.#look();
+  }
+
+  /** The messages of the next drawing. @param {string[]} ids */
+  choose(ids) {
+    const { isAtStart, isAtEnd, status } = this.timeline.window.value;
+    this.turn.value;
+    this.anchor?.beforeDrawing();
+    const isPlaced = status === "ready" && Boolean(this.#span || this.#goal || !this.#isLoading);
+    const all = /** @type {Message[]} */ (isPlaced ? ids.map(peekMessage).filter(Boolean) : []);
+    const last = all.at(-1)?.id ?? null;
+    const isFollowing = this.#goal ? this.#goal === "end" : this.anchor?.isFollowing && isAtEnd;
+    if (isFollowing && !this.#isLoading && !this.timeline.isStale && isWatching()) {
+      this.marker.skipLine(this.#span?.last, last);
+    }
+    const wanted = this.#goal === "target" ? this.target : this.#goal === "new" ? this.marker.firstNew() ?? last : null;
+    const { from, to } = widen(all, this.#span, isFollowing ? last : wanted);
+    this.#span = from < to ? { first: all[from].id, last: all[to - 1].id } : null;
+    const [hasFirst, hasLast] = [isPlaced && from === 0, isPlaced && to === all.length];
+    this.#drawn = { reachesStart: isAtStart && hasFirst, reachesEnd: isAtEnd && hasLast, isWhole: hasFirst && hasLast };
+    return { messages: all.slice(from, to), isPlaced, ...this.#drawn };
+  }
+
+  /** The document has the rows of `choose`. */
+  drawn() {
+    const { anchor } = this;
+    if (!anchor) return;
+    anchor.afterDrawing(this.#drawn.reachesEnd);
+    this.#reachGoal(anchor);
+    if (anchor.isFollowing) this.#tabStop?.offer(anchor.articles[anchor.articles.length - 1]);
+    this.#follow();
+  }
+
+  /** @param {Anchor} anchor */
+  #reachGoal(anchor) {
+    // A hidden list cannot scroll. It keeps its goal until it is shown.
+    if (!this.#goal || !anchor.scroller.clientHeight) return;
+    const { scroller } = anchor;
+    const line = this.#goal === "new" && scroller.querySelector("[data-testid=unread-line]");
+    const target = this.#goal === "target" && this.rowOf(this.target);
+    if (target || line) anchor.show(/** @type {Element} */ (target || line), target ? "middle" : "top");
+    else anchor.toEnd();
+    // Until the rows below are drawn, the list may be too short to scroll there.
+    if (this.#drawn.isWhole || this.#goal === "end" || anchor.isFollowing || scroller.scrollTop < 0) this.#goal = null;
+  }
+
+  /** @param {string | null} id @returns {HTMLElement | undefined} */
+  rowOf(id) {
+    return [...this.anchor?.articles ?? []].find((row) => row.dataset.id === id);
+  }
+
+  #follow() {
+    const { anchor, timeline } = this;
+    if (!anchor) return;
+    if (!this.#isLoading) timeline.isFollowing = anchor.isFollowing;
+    const isAway = !anchor.isFollowing && this.#span;
+    this.leftAt.value = isAway ? this.leftAt.peek() ?? timeline.arrivals.peek() : null;
+    // The timeout lets the browser paint first.
+    this.#frame ||= requestAnimationFrame(() =>
+      setTimeout(() => {
+        this.#frame = 0;
+        this.#grow();
+        this.#look();
+      })
+    );
+  }
+
+  #grow() {
+    const { anchor, timeline } = this;
+    const { isAtStart, isAtEnd, status } = timeline.window.peek();
+    if (!anchor?.scroller.clientHeight || status !== "ready") return;
+    if (this.#goal || (this.#span && !this.#drawn.isWhole)) return void (this.turn.value += 1);
+    if (this.#isLoading) return;
+    const { above, below } = anchor.room();
+    if (above < SCREENS_AHEAD && !isAtStart) timeline.loadOlder();
+    else if (below < SCREENS_AHEAD && !isAtEnd) timeline.loadNewer();
+  }
+
+  #look() {
+    clearTimeout(this.#timer);
+    if (!this.anchor) return;
+    const rows = this.anchor.visible();
+    this.#tabStop?.offer(rows.at(-1));
+    const isWaiting = this.marker.look(rows.flatMap((row) => row.dataset.id ?? []));
+    if (isWaiting) this.#timer = setTimeout(() => this.#look(), LOOK_EVERY_MS);
+  }
+}

@@ -1,0 +1,43 @@
+// Decides how far a conversation is read. A message counts after half a second on the screen, and no gap is skipped.
+
+export const SEEN_AFTER_MS = 500;
+
+export class Seen {
+  /** When each visible message came onto the screen. @type {Map<string, number>} */
+  #since = new Map();
+  /** Messages that were seen, beyond the read position. @type {Set<string>} */
+  #seen = new Set();
+
+  /**
+   * Notes what is on the screen.
+   * @param {string[]} visible
+   * @param {number} now
+   * @returns {boolean} whether some of them still wait for their time
+   */
+  look(visible, now) {
+    this.#since = new Map(visible.map((id) => [id, this.#since.get(id) ?? now]));
+    const due = visible.filter((id) => now - (this.#since.get(id) ?? now) >= SEEN_AFTER_MS);
+    for (const id of due) this.#seen.add(id);
+    return due.length < visible.length;
+  }
+
+  /**
+   * The new read position, if it advances.
+   * @param {{ ids: string[], isAtStart: boolean, isAtEnd: boolean }} window
+   * @param {string | null} read Without one, only the newest message sets it: old history is no place for it.
+   * @param {(id: string) => boolean} isOwn
+   */
+  advance({ ids, isAtStart, isAtEnd }, read, isOwn) {
+    this.#seen = new Set(ids.filter((id) => id > (read ?? "") && this.#seen.has(id)));
+    if (!read) return ids.slice(-1).find((id) => isAtEnd && this.#seen.has(id));
+    if (!isAtStart && ids[0] > read) return undefined;
+    const unread = ids.filter((id) => id > read);
+    const gap = unread.findIndex((id) => !this.#seen.has(id) && !isOwn(id));
+    return gap < 0 ? unread.at(-1) : unread[gap - 1];
+  }
+
+  forget() {
+    this.#since.clear();
+    this.#seen.clear();
+  }
+}

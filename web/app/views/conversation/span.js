@@ -1,0 +1,48 @@
+// Chooses which of the loaded messages are drawn. The span grows in steps, so that no step blocks the page.
+
+/** @typedef {{ id: string, text: string }} Sized */
+/** @typedef {{ first: string, last: string }} Span */
+
+/** One step draws about this many short messages on each side. */
+const STEP = 24;
+/** A text of this length costs as much as one more message. */
+const CHARACTERS_PER_ROW = 400;
+
+/**
+ * The index of the first message with this id or a later one.
+ * @param {readonly { id: string }[]} messages
+ * @param {string} id
+ */
+export function indexFrom(messages, id) {
+  const index = messages.findIndex((message) => message.id >= id);
+  return index < 0 ? messages.length : index;
+}
+
+/** How many messages one step takes, from `index` on. @param {readonly Sized[]} messages @param {number} index @param {1 | -1} way */
+function step(messages, index, way) {
+  let count = 0;
+  for (let cost = 0; cost < STEP && messages[index + count * way]; count += 1) {
+    cost += 1 + Math.floor(messages[index + count * way].text.length / CHARACTERS_PER_ROW);
+  }
+  return count;
+}
+
+/**
+ * The next span, as the indexes `from` (included) and `to` (excluded).
+ * @param {readonly Sized[]} messages
+ * @param {Span | null} drawn the span so far
+ * @param {string | null} wanted an id that must be drawn, if the reader goes there
+ * @returns {{ from: number, to: number }}
+ */
+export function widen(messages, drawn, wanted) {
+  const from = drawn ? indexFrom(messages, drawn.first) : 0;
+  const to = drawn ? messages.findLastIndex(({ id }) => id <= drawn.last) + 1 : 0;
+  const around = (/** @type {number} */ from, /** @type {number} */ to) => ({
+    from: from - step(messages, from - 1, -1),
+    to: to + step(messages, to, 1),
+  });
+  const index = Math.min(wanted ? indexFrom(messages, wanted) : Infinity, messages.length - 1);
+  const next = around(from, to);
+  const isKept = from < to && (!wanted || (next.from <= index && index < next.to));
+  return isKept ? next : around(Math.max(index, 0), index + 1);
+}

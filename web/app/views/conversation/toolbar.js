@@ -1,0 +1,74 @@
+// The toolbar of the message under the pointer or the focus. The arrow keys move in it.
+
+import { h } from "../../lib/dom.js";
+import { useRef } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { emojiOf } from "../../emoji/emoji.js";
+import { oftenUsed } from "../../emoji/recent.js";
+import { me } from "../../store/session.js";
+import { openActions, openThread, pickReaction, reactQuickly, toggleStar } from "./actions.js";
+/** @import { IconName } from "../../lib/icons.js" */
+/** @import { Message } from "../../store/messages.js" */
+/** @import { Reader } from "./reader.js" */
+
+const QUICK_MAX = 3;
+
+/** @param {Message} message @param {string} name @param {() => void} [before] */
+export function quickReaction(message, name, before) {
+  const onClick = () => {
+    before?.();
+    reactQuickly(message, name);
+  };
+  const props = {
+    key: name,
+    type: "button",
+    class: "tool emoji",
+    title: `:${name}:`,
+    "aria-label": `React with ${name}`,
+  };
+  return h("button", { ...props, tabindex: before ? undefined : -1, onClick }, emojiOf(name));
+}
+
+/** The often used reactions that have a picture. @param {number} count */
+export const quickNames = (count) => oftenUsed().filter(emojiOf).slice(0, count);
+
+/** @param {KeyboardEvent} event */
+function moveFocus(event) {
+  const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+  if (!step || event.altKey) return;
+  const buttons = [.../** @type {Element} */ (event.currentTarget).querySelectorAll("button")];
+  const shown = buttons.filter((button) => button.offsetWidth);
+  event.preventDefault();
+  shown.at((shown.findIndex((button) => button === event.target) + step) % shown.length)?.focus();
+}
+
+/** @param {{ message: Message, reader: Reader, isMet: boolean }} props */
+export function Toolbar({ message, reader, isMet }) {
+  // The order stays while the user clicks, although each click counts as a use.
+  const quick = useRef(/** @type {string[]} */ ([]));
+  if (isMet && quick.current.length < QUICK_MAX) quick.current = quickNames(QUICK_MAX);
+  /** @type {(name: IconName, label: string, key: string, run: (button: HTMLElement) => unknown, more?: object) => any} */
+  const tool = (name, label, key, run, more) => {
+    const onClick = (/** @type {Event} */ event) => run(/** @type {HTMLElement} */ (event.currentTarget));
+    const props = {
+      type: "button",
+      class: `tool to-${name}`,
+      title: key ? `${label} (${key})` : label,
+      onClick,
+      ...more,
+    };
+    return h("button", props, isMet && icon(name), h("span", { class: "unseen" }, label));
+  };
+  const isStarred = message.starred_by.includes(me());
+  const thread = message.thread ?? message.id;
+  return h(
+    "div",
+    { class: "toolbar", role: "toolbar", "aria-label": "Message actions", onKeyDown: moveFocus },
+    quick.current.map((name) => quickReaction(message, name)),
+    isMet && h("span", { class: "divider" }),
+    tool("react", "React", "R", (button) => pickReaction(button, message)),
+    !reader.place.thread && tool("thread", "Reply in thread", "T", () => openThread(thread)),
+    tool("star", "Star", "S", () => toggleStar(message), { "aria-pressed": isStarred }),
+    tool("more", "More actions", "", (button) => openActions(button, message, reader), { "aria-haspopup": "menu" }),
+  );
+}

@@ -1,0 +1,98 @@
+// The row below a message: its reactions, its stars, and the way into its thread.
+
+import { h } from "../../lib/dom.js";
+import { useEffect, useRef } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { showSince } from "../../lib/time.js";
+import { emojiOf } from "../../emoji/emoji.js";
+import { toggleReaction } from "../../store/actions.js";
+import { nameOf } from "../../store/people.js";
+import { me } from "../../store/session.js";
+import { Avatar } from "../ui/avatar.js";
+import { openThread, toggleStar } from "./actions.js";
+import { findRepliers, repliersOf } from "./faces.js";
+import { counted, listed } from "./words.js";
+/** @import { Reaction } from "../../api/types.js" */
+/** @import { Message } from "../../store/messages.js" */
+
+const NAMES_MAX = 12;
+
+/** @param {string[]} handles @param {number} count */
+const namesOf = (handles, count) =>
+  listed(handles.slice(0, NAMES_MAX).map((one) => one === me() ? "you" : nameOf(one)), count);
+
+/** @param {Message} message @param {Reaction} reaction */
+function reaction(message, { name, count, users }) {
+  const picture = emojiOf(name);
+  return h(
+    "button",
+    {
+      key: name,
+      type: "button",
+      class: "reaction",
+      title: `:${name}: by ${namesOf(users, count)}`,
+      "aria-pressed": users.includes(me()),
+      "data-testid": "reaction",
+      "data-name": name,
+      "data-count": count,
+      onClick: () => toggleReaction(message, name),
+    },
+    h("span", { class: picture ? "emoji" : "cut" }, picture ?? `:${name}:`),
+    ` ${count}`,
+  );
+}
+
+/** @param {Message} message */
+function stars(message) {
+  const { starred_by: handles } = message;
+  const title = `Starred by ${namesOf(handles, handles.length)}`;
+  const props = { type: "button", class: "reaction stars", title, "aria-pressed": handles.includes(me()) };
+  const label = `${counted(handles.length, "star")}. ${title}`;
+  return h(
+    "button",
+    { ...props, "aria-label": label, onClick: () => toggleStar(message) },
+    icon("star"),
+    handles.length,
+  );
+}
+
+/** @param {{ message: Message }} props */
+function Replies({ message }) {
+  const { id, reply_count: count = 0, last_reply_at: lastAt } = message;
+  const button = useRef(/** @type {HTMLElement | null} */ (null));
+  useEffect(() => {
+    const observer = new IntersectionObserver((all) => all.some((one) => one.isIntersecting) && findRepliers(message));
+    if (button.current) observer.observe(button.current);
+    return () => observer.disconnect();
+  }, [count, lastAt]);
+  const faces = repliersOf(id).map((handle) => h(Avatar, { key: handle, handle, size: "xs" }));
+  const since = lastAt && showSince(lastAt).replace("Yesterday", "yesterday");
+  return h(
+    "button",
+    {
+      ref: button,
+      type: "button",
+      class: "replies",
+      "data-testid": "replies",
+      "data-count": count,
+      onClick: () => openThread(id),
+    },
+    faces.length > 0 && h("span", { class: "faces" }, faces),
+    h("b", null, counted(count ?? 0, "reply", "replies")),
+    since && h("span", { class: "meta wide-only" }, `Last reply ${since}`),
+  );
+}
+
+/** @param {{ message: Message, isInThread: boolean }} props */
+export function Under({ message, isInThread }) {
+  const hasReplies = Boolean(message.reply_count) && !isInThread;
+  const reactions = message.deleted_at ? [] : message.reactions;
+  const hasStars = !message.deleted_at && message.starred_by.length > 0;
+  return (hasReplies || hasStars || reactions.length > 0) && h(
+    "div",
+    { class: "under" },
+    reactions.map((one) => reaction(message, one)),
+    hasStars && stars(message),
+    hasReplies && h(Replies, { message }),
+  );
+}

@@ -1,0 +1,10 @@
+// The ways from a conversation to the dialogs and screens about it. Their code loads on demand.
+
+/** @param {string} key */
+export const starsPath = (key) => `/stars?in=${encodeURIComponent(key)}`;
+
+/** @param {string} key @param {"about" | "members"} [tab] */
+export const showDetails = async (key, tab) => (await import("../channels/details.js")).openDetails(key, tab);
+
+/** @param {string} key */
+export const addPeople = async (key) => (await import("../channels/details.js")).openAddPeople(key);
