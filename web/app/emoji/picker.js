@@ -116,6 +116,8 @@ function usePicker(anyName) {
 function Picker({ anyName, choose }) {
   const { text, mark, setMark, current, list, all, sections, find, search, jump, onscroll } = usePicker(anyName);
   const field = useRef(/** @type {HTMLElement | null} */ (null));
+  // The keyboard of a phone would cover the emoji, so there the list has the focus.
+  const isTouch = matchMedia("(pointer: coarse)").matches;
   const spot = mark ?? [0, 0];
   const cellAt = (/** @type {Spot | undefined} */ at) => at && sections[at[0]]?.cells[at[1]];
   const take = (/** @type {Cell | undefined} */ cell) => cell && choose(cell.name);
@@ -143,15 +145,13 @@ function Picker({ anyName, choose }) {
     autocapitalize: "none",
     autocomplete: "off",
     spellcheck: false,
-    // The keyboard of a phone would cover the emoji.
-    autofocus: !matchMedia("(pointer: coarse)").matches,
     value: text,
     oninput: (/** @type {any} */ event) => search(event.target.value),
     onkeydown,
   });
   const onChoose = (/** @type {number} */ index) => {
     jump(index);
-    if (field.current?.autofocus) field.current.focus();
+    if (!isTouch) field.current?.focus();
   };
   const pointer = {
     onclick: (/** @type {Event} */ event) => take(cellAt(spotOf(event))),
@@ -165,7 +165,16 @@ function Picker({ anyName, choose }) {
     h(Kinds, { sections: all, current: text ? -1 : current, onChoose }),
     h(
       "div",
-      { id: LIST, role: "listbox", "aria-label": "Emoji", tabindex: -1, ref: list, onscroll, ...pointer },
+      {
+        id: LIST,
+        role: "listbox",
+        "aria-label": "Emoji",
+        tabindex: -1,
+        autofocus: isTouch,
+        ref: list,
+        onscroll,
+        ...pointer,
+      },
       groups,
     ),
     h("p", { class: "nothing muted", role: "status" }, !sections.length && "No emoji found"),

@@ -21,7 +21,7 @@ function rankOf(name, typed) {
 
 /**
  * The order: the exact name, favourites, names that begin so, names with such a word, descriptions with such a word,
- * other names that contain the text. Each hit comes with the name that matched.
+ * other names that contain the text. A shorter name is the closer one. Each hit comes with the name that matched.
  * @param {Table} table
  * @param {string} text
  * @param {string[]} favourites
@@ -41,5 +41,5 @@ export function findEmoji(table, text, favourites = []) {
     if (rank > 0 && rank < 3 && liked.has(emoji)) rank = 0.5;
     if (rank < NO_MATCH) hits.push({ emoji, name, rank, isInside: rank > 3 });
   }
-  return hits.sort((one, other) => one.rank - other.rank);
+  return hits.sort((one, other) => one.rank - other.rank || one.name.length - other.name.length);
 }
