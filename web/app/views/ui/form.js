@@ -34,13 +34,16 @@ function culprit(form, error, blame) {
  * @param {string} [props.testid]
  * @param {string} [props.class]
  * @param {() => void} [props.cancel]
+ * @param {string} [props.cancelLabel]
  * @param {Record<string, string>} [props.blame]
+ * @param {boolean} [props.quiet] for one of several forms on a screen
  * @param {boolean} [props.large]
  * @param {boolean} [props.danger]
  * @param {boolean} [props.disabled]
  * @param {Child} [props.children]
  */
-export function Form({ action, send, testid, class: classes, cancel, blame = {}, large, danger, disabled, children }) {
+export function Form({ action, send, testid, class: classes, cancel, cancelLabel, blame = {}, children, ...button }) {
+  const { quiet, large, danger, disabled } = button;
   const [isBusy, setBusy] = useState(false);
   const [refusal, setRefusal] = useState("");
   const submit = async (/** @type {SubmitEvent} */ event) => {
@@ -61,7 +64,7 @@ export function Form({ action, send, testid, class: classes, cancel, blame = {},
     }
     setBusy(false);
   };
-  const look = ["button primary", large && "l", danger && "danger"].filter(Boolean).join(" ");
+  const look = ["button", !quiet && "primary", large && "l", danger && "danger"].filter(Boolean).join(" ");
   return h(
     "form",
     { class: classes ?? "fields", "data-testid": testid, onSubmit: submit },
@@ -70,7 +73,7 @@ export function Form({ action, send, testid, class: classes, cancel, blame = {},
     h(
       "div",
       { class: "buttons" },
-      cancel && h("button", { type: "button", class: "button", onClick: cancel }, "Cancel"),
+      cancel && h("button", { type: "button", class: "button", onClick: cancel }, cancelLabel ?? "Cancel"),
       // A disabled button would lose the focus, so a busy one only ignores presses.
       h("button", { type: "submit", class: look, disabled, "aria-busy": isBusy }, action),
     ),

@@ -1,0 +1,116 @@
+// The screen behind an invitation or a link for a new password: `/invite#username/secret`.
+// The part behind `#` reaches no server and no proxy.
+
+import { askOverHttp } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect, useRef, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { replace, route } from "../../store/router.js";
+import { me, teamName } from "../../store/session.js";
+import { useFocus } from "../ui/focus.js";
+import { Field, Form } from "../ui/form.js";
+import { hue, initials } from "../ui/initials.js";
+import { Empty, Screen } from "../ui/screen.js";
+import { problem, toast } from "../ui/toast.js";
+import { offerChannels } from "./first-channels.js";
+import { setPassword, takeNote } from "./new-password.js";
+import { useNotifications } from "./notifications.js";
+import { PASSWORD_RULE, passwordField } from "./password.js";
+import { Portrait } from "./portrait.js";
+import { offerToRevoke } from "./revoke.js";
+import { Welcome } from "./welcome.js";
+
+export function Invitation() {
+  const { hash } = route.value;
+  if (!hash && me()) return h(Arrived, null);
+  const [handle, secret] = hash.split("/");
+  if (secret) return h(Join, { key: hash, handle: new URLSearchParams(`is=${handle}`).get("is") ?? "", secret });
+  const text = "Copy all of it, or ask an admin for a new one.";
+  return h(Welcome, { title: "This link is not complete", text }, h("a", { class: "button l", href: "/" }, "Sign in"));
+}
+
+/** The page has started again after the form, or a user has opened a link without its secret. */
+function Arrived() {
+  const [note] = useState(takeNote);
+  useEffect(() => {
+    if (!note) return;
+    replace("/");
+    if (note.trouble) toast(`Your profile was not saved. ${note.trouble}`, { bad: true });
+    offerToRevoke().then(() => note.isNewcomer && offerChannels());
+  }, []);
+  const button = h("a", { class: "button primary", href: "/" }, `Open ${teamName()}`);
+  return h(Screen, { name: "invite", title: "Invitation" }, !note && h(Empty, { icon: "ok", title: "You are signed in" }, button));
+}
+
+/** The password is set already, so a failure here must not keep the user out. @param {string} name @param {Blob | null} picture */
+async function saveProfile(name, picture) {
+  const answers = await Promise.all([
+    name && askOverHttp("PATCH", "/v1/me", { body: { display_name: name } }).catch(() => null),
+    picture ? askOverHttp("PUT", "/v1/me/picture", { body: picture }).catch(() => null) : "",
+  ]);
+  const failed = answers.find((answer) => answer !== "" && (!answer || answer.status >= 300));
+  return { isNewcomer: Boolean(name), trouble: failed === undefined ? "" : problem(failed || null) };
+}
+
+/** @param {{ handle: string, secret: string }} props */
+function Join({ handle, secret }) {
+  const [name, setName] = useState("");
+  const [picture, setPicture] = useState(/** @type {Blob | null} */ (null));
+  useFocus("[name=display_name]");
+  const send = (/** @type {Record<string, string>} */ { password }) =>
+    setPassword({ secret, password }, () => saveProfile(name.trim(), picture));
+  const portrait = {
+    hasPicture: Boolean(picture),
+    hint: "Or keep your initials. You can change this later.",
+    save: (/** @type {Blob | null} */ chosen) => Promise.resolve(setPicture(chosen)),
+  };
+  const avatar = { class: `avatar l hue-${hue(handle)}`, "data-letters": initials(name.trim() || handle), "aria-hidden": true };
+  const onInput = (/** @type {any} */ event) => setName(event.target.value);
+  return h(
+    Welcome,
+    { title: `Welcome to ${teamName()}`, text: "Choose a password. If you are new here, also say who you are.", wide: true },
+    h(
+      Form,
+      { testid: "signin", action: `Join ${teamName()}`, large: true, send },
+      h(Portrait, portrait, h("span", avatar, picture && h(Preview, { picture }))),
+      h(
+        "div",
+        { class: "pair" },
+        h(Field, { label: "Full name", name: "display_name", autocomplete: "name", maxlength: 80, value: name, onInput }),
+        h(Field, { label: "Username", name: "handle", icon: "at", autocomplete: "username", readonly: true, value: handle }),
+      ),
+      passwordField("Password", "new-password", { hint: PASSWORD_RULE }),
+      h(Offer, null),
+    ),
+  );
+}
+
+/** A canvas, because the content security policy allows no `blob:` address. @param {{ picture: Blob }} props */
+function Preview({ picture }) {
+  const canvas = useRef(/** @type {HTMLCanvasElement | null} */ (null));
+  useEffect(() => {
+    createImageBitmap(picture).then((image) => canvas.current?.getContext("2d")?.drawImage(image, 0, 0, 256, 256));
+  }, [picture]);
+  return h("canvas", { ref: canvas, width: 256, height: 256 });
+}
+
+function Offer() {
+  const { isOn, isPossible, refusal, toggle } = useNotifications();
+  return isPossible && h(
+    "div",
+    { class: "row offer" },
+    h("span", { class: "tile" }, icon("bell")),
+    h(
+      "span",
+      { class: "grow" },
+      h("b", null, isOn ? "Notifications are on" : "Get notifications"),
+      h("span", { class: "meta", role: "status" }, refusal || "Only for mentions, replies and direct messages."),
+    ),
+    h(
+      "button",
+      { type: "button", class: "button", onClick: toggle },
+      isOn ? "Turn off" : "Turn on",
+      h("span", { class: "unseen" }, " notifications"),
+    ),
+  );
+}

@@ -1,0 +1,39 @@
+// Sets a password. This ends the session of the page's socket, so the page starts again with the new cookie.
+
+import { ApiError, askOverHttp, link } from "../../api/client.js";
+import { read, write } from "../../store/keep.js";
+import { restart } from "../../store/session.js";
+
+const NOTE = "new-password";
+
+/** For the page after its restart. @typedef {{ isNewcomer?: boolean, trouble?: string }} Note */
+
+/**
+ * It throws an `ApiError`. `then` runs with the new cookie, before the restart.
+ * @param {{ password: string, old?: string, secret?: string }} body
+ * @param {() => Promise<Note>} [then]
+ */
+export async function setPassword(body, then) {
+  const { onUnauthorized, user } = link;
+  link.onUnauthorized = () => {};
+  // A link may belong to another account than this page.
+  if (body.secret) link.user = "";
+  const answer = await askOverHttp("POST", "/v1/password", { body }).catch(() => null);
+  if (answer?.status !== 200) {
+    Object.assign(link, { onUnauthorized, user });
+    throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+  }
+  write(NOTE, await then?.() ?? {});
+  // The secret of the link is used up.
+  history.replaceState(history.state, "", location.pathname);
+  restart();
+  // The form stays busy until the page is gone.
+  await new Promise(() => {});
+}
+
+/** Gives the note once, if the page has started after a new password. */
+export function takeNote() {
+  const note = read(NOTE, /** @type {Note | null} */ (null));
+  write(NOTE, undefined);
+  return note;
+}

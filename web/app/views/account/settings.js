@@ -1,0 +1,111 @@
+// The settings: the user's profile and account, and the choices of this browser.
+
+import { call } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { learnPerson, person } from "../../store/people.js";
+import { enterKey, theme } from "../../store/preferences.js";
+import { me, session } from "../../store/session.js";
+import { Avatar } from "../ui/avatar.js";
+import { Field, Form } from "../ui/form.js";
+import { Screen } from "../ui/screen.js";
+import { toast } from "../ui/toast.js";
+import { setPassword } from "./new-password.js";
+import { NotificationChoice } from "./notifications.js";
+import { PASSWORD_RULE, passwordField, username } from "./password.js";
+import { Portrait } from "./portrait.js";
+import { askToSignOut } from "./sign-out.js";
+import { Tokens } from "./tokens.js";
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @param {string} title @param {Child} text @param {...Child} children */
+const setting = (title, text, ...children) =>
+  h(
+    "section",
+    { class: "setting" },
+    h("div", null, h("h2", null, title), h("p", { class: "muted" }, text)),
+    h("div", null, children),
+  );
+
+/**
+ * @template {string} T
+ * @param {{ name: string, label: string, class: string }} group
+ * @param {{ value: T }} chosen
+ * @param {[T, string, string?][]} options each with its value, its label and a hint
+ */
+function choices({ name, label, class: classes }, chosen, options) {
+  const option = (/** @type {[T, string, string?]} */ [value, text, hint]) =>
+    h(
+      "label",
+      { class: "option choice" },
+      h("input", { type: "radio", name, checked: chosen.value === value, onChange: () => chosen.value = value }),
+      h("span", { class: "grow" }, h("b", null, text), hint && h("span", { class: "meta" }, hint)),
+    );
+  return h("div", { class: classes, role: "radiogroup", "aria-label": label }, options.map(option));
+}
+
+/** @param {Blob | null} picture */
+async function savePicture(picture) {
+  const answer = await (picture ? call("PUT", "/v1/me/picture", picture) : call("DELETE", `/v1/users/${encodeURIComponent(me())}/picture`));
+  learnPerson({ handle: me(), picture: answer.picture });
+}
+
+/** @param {Record<string, string>} fields */
+async function saveName(fields) {
+  const display_name = fields.display_name.trim() || null;
+  await call("PATCH", "/v1/me", { display_name });
+  learnPerson({ handle: me(), display_name });
+  toast("Your name is saved.");
+}
+
+function Profile() {
+  const { display_name, picture } = person(me());
+  const hint = "The page cuts out the square in the middle.";
+  const name = { label: "Full name", name: "display_name", autocomplete: "name", maxlength: 80, value: display_name ?? "" };
+  return [
+    h(Portrait, { hasPicture: Boolean(picture), hint, save: savePicture }, h(Avatar, { handle: me(), size: "l" })),
+    h(Form, { testid: "display-name", action: "Save name", quiet: true, send: saveName }, h(Field, name)),
+  ];
+}
+
+const passwordForm = () =>
+  h(
+    Form,
+    {
+      testid: "password",
+      action: "Change password",
+      quiet: true,
+      blame: { wrong_password: "old" },
+      send: ({ old, password }) => setPassword({ old, password }),
+    },
+    username(me()),
+    passwordField("Current password", "current-password", { name: "old" }),
+    passwordField("New password", "new-password", { hint: PASSWORD_RULE }),
+  );
+
+export function Settings() {
+  const hasAccount = session.value?.account;
+  const signOut = h("button", { type: "button", class: "button", onClick: askToSignOut }, icon("leave"), "Sign out");
+  const you = ["You are signed in as ", h("b", null, h("bdi", null, me())), "."];
+  return h(
+    Screen,
+    { name: "settings", title: "Settings", tools: signOut },
+    setting("Profile", you, hasAccount ? h(Profile, null) : h("p", null, "A full name and a picture need an account. An admin can create one.")),
+    setting(
+      "Theme",
+      "For this browser.",
+      choices({ name: "theme", label: "Theme", class: "choices across" }, theme, [["auto", "System"], ["light", "Light"], ["dark", "Dark"]]),
+    ),
+    setting("Notifications", "For this browser.", h(NotificationChoice, null)),
+    setting(
+      "Enter key",
+      "While you write a message.",
+      choices({ name: "enter", label: "Enter key", class: "choices" }, enterKey, [
+        ["sends", "Sends the message", "Shift+Enter starts a new line."],
+        ["adds", "Starts a new line", "Ctrl+Enter sends the message."],
+      ]),
+    ),
+    hasAccount && setting("Password", "A new password signs your other browsers out.", passwordForm()),
+    hasAccount && setting("Browsers and programs", "Each has a token, and acts in your name.", h(Tokens, null)),
+  );
+}

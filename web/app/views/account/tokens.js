@@ -1,0 +1,74 @@
+// The user's browsers and programs. Each has a token, which the user can revoke.
+
+import { ask } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { showDate, showDay } from "../../lib/time.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
+import { Field, Form, Secret } from "../ui/form.js";
+import { More, usePages } from "../ui/pages.js";
+import { isDone, toast } from "../ui/toast.js";
+import { takeNote } from "./new-password.js";
+import { askWithPassword } from "./password.js";
+import { offerToRevoke, ownTokens, tokenName } from "./revoke.js";
+/** @import { Token } from "../../api/types.js" */
+
+/** @param {Token} token */
+async function revoke(token) {
+  const question = token.kind === "browser"
+    ? { title: "Sign this browser out?", text: "It needs your password to sign in again." }
+    : { title: `Revoke “${tokenName(token)}”?`, text: "It stops working at once." };
+  if (!await confirmed({ ...question, action: "Revoke", danger: true })) return;
+  isDone(await ask("DELETE", `/v1/tokens/${token.id}`).catch(() => null));
+}
+
+/** @param {Token} token @param {() => void} reload */
+function row(token, reload) {
+  const scope = { read: "Only reads", post: "Only posts" }[token.scope ?? ""];
+  // The cluster notes the last use to about an hour, so the page shows only its day.
+  const facts = [scope, `Since ${showDate(token.created_at)}`, token.used_at && `Last used: ${showDay(token.used_at)}`];
+  return h(
+    "li",
+    { key: token.id, "data-testid": "own-token" },
+    h("span", { class: "tile" }, icon(token.kind === "browser" ? "globe" : "key")),
+    h(
+      "span",
+      { class: "grow" },
+      h("b", null, h("bdi", null, tokenName(token))),
+      h("span", { class: "meta" }, facts.filter(Boolean).join(" · ")),
+    ),
+    h("button", { type: "button", class: "button s danger", onClick: () => revoke(token).then(reload) }, "Revoke"),
+  );
+}
+
+/** @param {string} token */
+function showToken(token) {
+  const secret = `curl ${location.origin}/v1/channels -H 'Authorization: Bearer ${token}'`;
+  openDialog({ title: "Your new token" }, () => h(Secret, { label: "The token is shown only now. Try it:", secret }));
+}
+
+export function Tokens() {
+  const list = usePages("", async () => ({ items: await ownTokens() }));
+  useEffect(() => {
+    if (!takeNote()) return;
+    toast("Your password is changed. Your other browsers are signed out.");
+    offerToRevoke().then(list.reload);
+  }, []);
+  const send = async (/** @type {object} */ body, /** @type {HTMLFormElement} */ form) => {
+    const answer = await askWithPassword("POST", "/v1/tokens", body).catch(() => null);
+    if (answer?.status !== 201) return answer;
+    form.reset();
+    list.reload();
+    showToken(answer.body.token);
+  };
+  return [
+    list.items.length > 0 && h("ul", { class: "rows box" }, list.items.map((token) => row(token, list.reload))),
+    h(More, { list }),
+    h(
+      Form,
+      { testid: "token", action: "Create a token", quiet: true, send },
+      h(Field, { label: "Name of a program", name: "name", placeholder: "backup", required: true, maxlength: 80, autocapitalize: "none" }),
+    ),
+  ];
+}

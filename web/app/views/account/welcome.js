@@ -1,0 +1,50 @@
+// The frame of the screens before the sign-in: the poster, and a card for the form.
+
+import { h } from "../../lib/dom.js";
+import { icon, logo } from "../../lib/icons.js";
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @param {number} number */
+const copy = (number) =>
+  h(
+    "div",
+    null,
+    h("span", { class: "avatar hue-8", "data-letters": "PR" }),
+    h("span", { class: "grow" }, "We ship at 2 PM 🚀"),
+    h("small", null, `Copy ${number}`),
+    icon("check"),
+  );
+
+const poster = () =>
+  h(
+    "aside",
+    { class: "poster" },
+    h("div", { class: "row" }, logo(), "Lockstep"),
+    h("div", { class: "steps", "aria-hidden": true }, [3, 2, 1].map(copy)),
+    h(
+      "div",
+      null,
+      h("p", { class: "motto" }, "Say it once.", h("br"), "It stays said."),
+      h("p", null, "Team chat on your own servers. It keeps every message, even when a server fails."),
+    ),
+  );
+
+/** @param {{ title: string, text: Child, note?: Child, wide?: boolean, children?: Child }} props */
+export const Welcome = ({ title, text, note, wide, children }) =>
+  h(
+    "div",
+    { class: "welcome" },
+    poster(),
+    h(
+      "main",
+      { class: "entry" },
+      h(
+        "div",
+        { class: wide ? "form wide" : "form" },
+        !wide && logo(),
+        h("div", null, h("h1", null, title), h("p", { class: "muted" }, text)),
+        children,
+      ),
+      note && h("p", { class: "muted" }, note),
+    ),
+  );

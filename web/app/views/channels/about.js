@@ -1,0 +1,97 @@
+// The first tab of a channel's details: its names, topic and description, and the ways out.
+
+import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { showDate } from "../../lib/time.js";
+import { channel, isPrivate } from "../../store/channels.js";
+import { isJoined } from "../../store/joined.js";
+import { nameOf } from "../../store/people.js";
+import { escape, typed } from "../../text/escape.js";
+import { Text } from "../text/text.js";
+import { Field, Form } from "../ui/form.js";
+import { changeChannel, leaveChannel, setArchived } from "./actions.js";
+import { channelName } from "./names.js";
+import { mayChange } from "./rights.js";
+
+/** The channel's texts as the form shows them. @param {string} key @returns {Record<string, string>} */
+function textsOf(key) {
+  const { current_name, title, topic, purpose } = channel(key);
+  return { name: current_name ?? key, title: title ?? "", topic: typed(topic ?? ""), purpose: typed(purpose ?? "") };
+}
+
+/** @type {Record<string, (text: string) => string>} */
+const STORED = { name: channelName, title: (text) => text, topic: escape, purpose: escape };
+
+/** @param {{ name: string, close: () => void }} props */
+function Describe({ name: key, close }) {
+  // Only the fields that the user has touched are sent, so a change by somebody else stays.
+  const [edits, setEdits] = useState(/** @type {Record<string, string>} */ ({}));
+  const texts = textsOf(key);
+  const send = async () => {
+    for (const [name, text] of Object.entries(edits)) {
+      if (text.trim() === texts[name]) continue;
+      await changeChannel(key, { [name]: STORED[name](text.trim()) || null }).catch((error) => {
+        throw Object.assign(error, { body: { field: name } });
+      });
+    }
+    close();
+  };
+  const field = (/** @type {string} */ label, /** @type {string} */ name, /** @type {object} */ more) => {
+    const onInput = (/** @type {any} */ event) => setEdits({ ...edits, [name]: event.target.value });
+    return h(Field, { label, name, value: edits[name] ?? texts[name], onInput, maxlength: 80, ...more });
+  };
+  return h(
+    Form,
+    { testid: "describe", action: "Save", cancel: close, send },
+    isPrivate(key) ? field("Name", "title", { icon: "lock", required: true }) : h(
+      "div",
+      { class: "halves" },
+      field("Name", "name", { icon: "hash", required: true, autocapitalize: "none", hint: "Old links keep working." }),
+      field("Title (optional)", "title", { hint: "Shown in place of the name." }),
+    ),
+    field("Topic", "topic", { maxlength: 250, autofocus: true, placeholder: "What is going on right now?" }),
+    field("Description", "purpose", { maxlength: 250, placeholder: "What is this channel for?" }),
+  );
+}
+
+/** @param {string} key */
+function facts(key) {
+  const { current_name, topic, purpose } = channel(key);
+  const fact = (/** @type {string} */ label, /** @type {string | null | undefined} */ text) =>
+    h("div", null, h("dt", { class: "label" }, label), h("dd", null, text ? h(Text, { text, testid: null }) : h("span", { class: "muted" }, "None")));
+  return h(
+    "dl",
+    null,
+    !isPrivate(key) && h("div", null, h("dt", { class: "label" }, "Name"), h("dd", null, `#${current_name ?? key}`)),
+    fact("Topic", topic),
+    fact("Description", purpose),
+  );
+}
+
+/** @param {{ name: string, close: () => void }} props */
+export function About({ name: key, close }) {
+  const { archived, created_at, created_by, retention_days } = channel(key);
+  const button = (/** @type {() => Promise<boolean>} */ run) => ({
+    type: "button",
+    class: "button",
+    onClick: async () => await run() && close(),
+  });
+  return [
+    mayChange(key) ? h(Describe, { name: key, close }) : facts(key),
+    h(
+      "footer",
+      null,
+      h(
+        "p",
+        { class: "meta" },
+        created_by && created_at && ["Created by ", h("bdi", null, nameOf(created_by)), ` on ${showDate(created_at)}. `],
+        retention_days && `Messages are deleted after ${retention_days} days. `,
+        !mayChange(key) && "Its creator and admins can change this channel.",
+      ),
+      isJoined(key) && h("button", button(() => leaveChannel(key)), icon("leave"), "Leave channel"),
+      mayChange(key) &&
+        h("button", button(() => setArchived(key, !archived)), icon("archive"), archived ? "Unarchive channel" : "Archive channel"),
+    ),
+  ];
+}

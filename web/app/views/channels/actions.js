@@ -1,0 +1,30 @@
+// Changes a channel, archives it and leaves it. A step that is hard to undo asks first.
+
+import { call, channelApi } from "../../api/client.js";
+import { isPrivate, labelOf, reloadChannel } from "../../store/channels.js";
+import { leave } from "../../store/joined.js";
+import { go, openChannel } from "../../store/router.js";
+import { confirmed } from "../ui/dialog.js";
+import { attempt } from "../ui/toast.js";
+
+/** The server takes one change at a time. It throws an `ApiError`. @param {string} key @param {object} change */
+export async function changeChannel(key, change) {
+  await call("PATCH", channelApi(key), change);
+  await reloadChannel(key);
+}
+
+/** Whether it was done. @param {string} key @param {boolean} archived */
+export async function setArchived(key, archived) {
+  const text = "Nobody can write here until it is unarchived. Its messages stay, and search finds them.";
+  if (archived && !await confirmed({ title: `Archive ${labelOf(key)}?`, text, action: "Archive", danger: true })) return false;
+  return attempt(changeChannel(key, { archived }));
+}
+
+/** Whether it was done. @param {string} key */
+export async function leaveChannel(key) {
+  const text = "This channel is private. Only a member can add you again.";
+  if (isPrivate(key) && !await confirmed({ title: `Leave ${labelOf(key)}?`, text, action: "Leave", danger: true })) return false;
+  const isLeft = await attempt(leave(key));
+  if (isLeft && openChannel() === key) go("/");
+  return isLeft;
+}

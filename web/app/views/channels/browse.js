@@ -1,0 +1,106 @@
+// All channels that the user can open, with a filter. The list follows the cluster while it is shown.
+
+import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
+import { icon, logo } from "../../lib/icons.js";
+import { channel, channels, iconOf, isDirect, isPrivate, labelOf, searchChannels, titleOf } from "../../store/channels.js";
+import { isJoined, join, joined } from "../../store/joined.js";
+import { channelPath } from "../../store/router.js";
+import { isAdmin, isShared, teamName } from "../../store/session.js";
+import { fold } from "../../text/found.js";
+import { Line } from "../text/text.js";
+import { useFocus } from "../ui/focus.js";
+import { Filter } from "../ui/form.js";
+import { isPhone } from "../ui/layer.js";
+import { counted, More, usePages } from "../ui/pages.js";
+import { Empty, Screen } from "../ui/screen.js";
+import { attempt } from "../ui/toast.js";
+import { useWatch } from "../ui/watch.js";
+import { leaveChannel } from "./actions.js";
+import { NewChannel, openCreateChannel } from "./create.js";
+/** @import { Route } from "../../store/router.js" */
+
+const PAGE = 50;
+
+/** @param {{ name: string }} props */
+function Row({ name: key }) {
+  const { archived, current_name, member_count, purpose, topic } = channel(key);
+  const [title, address, about, isIn] = [titleOf(key), current_name ?? key, topic || purpose, isJoined(key)];
+  const action = isIn ? "Leave" : "Join";
+  const onClick = () => isIn ? leaveChannel(key) : attempt(join(key));
+  return h(
+    "li",
+    { "data-name": key },
+    h(
+      "div",
+      { class: "grow" },
+      h(
+        "a",
+        { class: "channel-name covers", href: channelPath(key), "data-testid": "result" },
+        icon(iconOf(key)),
+        h("bdi", { class: "cut" }, title),
+      ),
+      h(
+        "p",
+        { class: "channel-facts cut" },
+        isIn && !archived && h("span", { class: "joined" }, "Joined"),
+        isPrivate(key) ? h("span", null, "Private") : address !== title && h("span", null, `#${address}`),
+        isShared() && member_count !== undefined && h("span", null, counted(member_count, "member")),
+        about && h(Line, { text: about, inert: true }),
+      ),
+    ),
+    !archived && h("button", { type: "button", class: "button", "aria-label": `${action} ${labelOf(key)}`, onClick }, action),
+  );
+}
+
+/** The server lists only public channels, so the user's private ones come from the store. @param {string} q @param {boolean} archived */
+function useChannels(q, archived) {
+  const list = usePages(q, async (cursor, signal) => {
+    const page = await searchChannels({ q, cursor, limit: PAGE, show: archived ? "archived" : "active" }, signal);
+    return { items: page.channels.map(({ name }) => name), next: page.next, total: page.total };
+  });
+  useWatch(({ type, channel_created }) => channel_created || type.startsWith("channel_"), list.reload);
+  const matches = (/** @type {string} */ key) => fold(q).split(" ").every((word) => fold(titleOf(key)).includes(word));
+  const own = [...joined.value].filter((key) => isPrivate(key) && !isDirect(key) && Boolean(channels.get(key)?.archived) === archived && matches(key));
+  const keys = [...new Set([...own.sort((a, b) => titleOf(a).localeCompare(titleOf(b))), ...list.items])];
+  return { ...list, keys, count: (list.total ?? 0) + own.length, isEmpty: list.isEmpty && !own.length };
+}
+
+/** @param {string[]} keys @param {string} testid */
+const rows = (keys, testid) =>
+  keys.length > 0 && h("ul", { class: "rows box", "data-testid": testid }, keys.map((name) => h(Row, { key: name, name })));
+
+function FirstChannel() {
+  useFocus("main [name=name]", !isPhone());
+  return h(
+    "div",
+    { class: "first-channel" },
+    logo(),
+    h("h2", null, `Welcome to ${teamName()}`),
+    h("p", { class: "muted" }, "A channel is a place for one team or one topic. Most teams begin with #general."),
+    h(NewChannel, { suggestion: "general" }),
+    isAdmin() && h("p", { class: "muted" }, "Then ", h("a", { class: "link", href: "/admin/people" }, "invite your team"), "."),
+  );
+}
+
+/** @param {{ route: Route }} props */
+export function Browse({ route }) {
+  const [typed, onInput] = useState(route.query.get("q") ?? "");
+  const q = typed.trim();
+  const [active, archive] = [useChannels(q, false), useChannels(q, true)];
+  const isEmpty = active.isEmpty && archive.isEmpty;
+  if (isEmpty && !typed && active.key === "" && archive.key === "") {
+    return h(Screen, { name: "channels", title: "Channels" }, h(FirstChannel, null));
+  }
+  const create = { type: "button", class: "button primary", "data-testid": "create-channel", onClick: openCreateChannel };
+  return h(
+    Screen,
+    { name: "channels", title: "Channels", tools: h("button", create, icon("plus"), "Create channel") },
+    h(Filter, { label: "Find a channel", value: typed, onInput }),
+    h("p", { class: "meta", role: "status" }, active.key !== null && !isEmpty && counted(active.count, "channel")),
+    isEmpty && h(Empty, { icon: "search", title: "No results", text: "Check the spelling, or create this channel." }),
+    rows(active.keys, "active"),
+    h(More, { list: active }),
+    archive.keys.length > 0 && [h("h2", { class: "archive-title" }, "Archived"), rows(archive.keys, "archive"), h(More, { list: archive })],
+  );
+}

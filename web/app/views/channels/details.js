@@ -1,0 +1,62 @@
+// The dialog with the details of a conversation. Other views load this module for all that concerns a channel.
+
+import { h } from "../../lib/dom.js";
+import { useEffect, useId, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { channel, iconOf, isDirect, isPrivate, labelOf, titleOf } from "../../store/channels.js";
+import { isJoined } from "../../store/joined.js";
+import { isShared } from "../../store/session.js";
+import { DialogHead, openDialog } from "../ui/dialog.js";
+import { About } from "./about.js";
+import * as actions from "./actions.js";
+import * as members from "./members.js";
+
+/** @typedef {"about" | "members"} Tab */
+
+export const leaveChannel = actions.leaveChannel;
+export const setArchived = actions.setArchived;
+export const openAddPeople = members.openAddPeople;
+
+/** @param {{ name: string, first: Tab, close: () => void }} props */
+function Details({ name: key, first, close }) {
+  const id = useId();
+  // An open cluster has no members, and nothing of a direct conversation can change.
+  const hasTabs = isShared() && !isDirect(key);
+  const [tab, setTab] = useState(hasTabs ? first : isDirect(key) ? "members" : "about");
+  const isShutOut = isPrivate(key) && !isJoined(key);
+  useEffect(() => void (isShutOut && close()), [isShutOut]);
+  const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
+    if (event.key !== "ArrowLeft" && event.key !== "ArrowRight") return;
+    const other = tab === "about" ? "members" : "about";
+    setTab(other);
+    document.getElementById(`${id}-${other}`)?.focus();
+  };
+  const tabButton = (/** @type {Tab} */ own, /** @type {string} */ label, /** @type {number | undefined} */ count) =>
+    h(
+      "button",
+      { id: `${id}-${own}`, type: "button", role: "tab", "aria-selected": own === tab, tabindex: own === tab ? 0 : -1, onClick: () => setTab(own) },
+      label,
+      count !== undefined && h("span", { class: "meta" }, count),
+    );
+  return [
+    h(DialogHead, { close }, icon(iconOf(key)), h("bdi", null, titleOf(key))),
+    hasTabs && h(
+      "div",
+      { class: "tabs", role: "tablist", onKeyDown },
+      tabButton("about", "About", undefined),
+      tabButton("members", "Members", channel(key).member_count),
+    ),
+    h(
+      "div",
+      { class: "dialog-body", ...hasTabs && { role: "tabpanel", "aria-labelledby": `${id}-${tab}` } },
+      tab === "about" ? h(About, { name: key, close }) : h(members.Members, { name: key }),
+    ),
+  ];
+}
+
+/** @param {string} key @param {Tab} [tab] */
+export const openDetails = (key, tab = "about") =>
+  openDialog(
+    { title: `Details of ${labelOf(key)}`, testid: "details", class: "channel-details", bare: true },
+    (close) => h(Details, { name: key, first: tab, close }),
+  );

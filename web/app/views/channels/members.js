@@ -1,0 +1,91 @@
+// The members of a conversation, and the dialog that adds people.
+
+import { call, channelApi, get, withQuery } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { labelOf } from "../../store/channels.js";
+import { nameOf, searchPeople } from "../../store/people.js";
+import { me } from "../../store/session.js";
+import { openProfile } from "../people/profile.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
+import { Filter, Form } from "../ui/form.js";
+import { counted, More, usePages } from "../ui/pages.js";
+import { PeoplePicker, personLine } from "../ui/people-picker.js";
+import { attempt, toast } from "../ui/toast.js";
+import { useWatch } from "../ui/watch.js";
+import { mayAddPeople, mayRemovePeople } from "./rights.js";
+/** @import { Page } from "../ui/pages.js" */
+
+const PAGE = 50;
+
+/** @param {string} key */
+export const openAddPeople = (key) =>
+  openDialog({ title: `Add people to ${labelOf(key)}` }, (close) => {
+    const [chosen, onChange] = useState(/** @type {string[]} */ ([]));
+    const send = async () => {
+      for (const handle of chosen) {
+        await call("POST", `${channelApi(key)}/members`, { handle });
+        // After a refusal, the field holds the people who are still missing.
+        onChange((old) => old.filter((other) => other !== handle));
+      }
+      close();
+      toast(`Added ${chosen.length === 1 ? nameOf(chosen[0]) : counted(chosen.length, "person", "people")} to ${labelOf(key)}.`);
+    };
+    return h(
+      Form,
+      { testid: "add-member", action: "Add", cancel: close, disabled: !chosen.length, send },
+      h("p", { class: "muted" }, "New members see all earlier messages."),
+      h(PeoplePicker, { label: "People", chosen, onChange, channel: key, exclude: [me()], autofocus: true }),
+    );
+  });
+
+/** @param {string} key @param {string} q @param {string | undefined} cursor @param {AbortSignal} signal @returns {Promise<Page<string>>} */
+async function readMembers(key, q, cursor, signal) {
+  if (!q) {
+    const page = await get(withQuery(`${channelApi(key)}/members`, { limit: PAGE, cursor }), { signal });
+    return { items: page.members, next: page.next };
+  }
+  // The directory gives the members first.
+  const { users, next } = await searchPeople({ q, channel: key, show: "all", limit: PAGE, cursor }, signal);
+  return { items: users.filter(({ member }) => member).map(({ handle }) => handle), next: users.at(-1)?.member ? next : null };
+}
+
+/** @param {string} key @param {string} handle */
+async function remove(key, handle) {
+  const question = { title: `Remove ${nameOf(handle)}?`, text: `${handle} can no longer read ${labelOf(key)}.` };
+  if (!await confirmed({ ...question, action: "Remove", danger: true })) return;
+  await attempt(call("DELETE", withQuery(`${channelApi(key)}/members`, { user: handle })));
+}
+
+/** @param {{ name: string }} props */
+export function Members({ name: key }) {
+  const [typed, onInput] = useState("");
+  const q = typed.trim();
+  const list = usePages(q, (cursor, signal) => readMembers(key, q, cursor, signal));
+  useWatch(({ type, channel }) => type.startsWith("member_") && channel?.name === key, list.reload);
+  const row = (/** @type {string} */ handle) => {
+    const show = (/** @type {any} */ event) => openProfile(event.currentTarget, handle);
+    const onClick = () => remove(key, handle).then(list.reload);
+    return h(
+      "li",
+      { key: handle, "data-testid": "member", "data-handle": handle },
+      h("button", { type: "button", class: "person", "aria-haspopup": "dialog", onClick: show }, personLine(handle)),
+      handle === me() ? h("span", { class: "tag" }, "You") : mayRemovePeople(key) &&
+        h("button", { type: "button", class: "button s danger", "aria-label": `Remove ${nameOf(handle)}`, onClick }, "Remove"),
+    );
+  };
+  const add = { type: "button", class: "button primary", onClick: () => openAddPeople(key).closed.then(list.reload) };
+  return [
+    h(
+      "div",
+      { class: "row" },
+      h(Filter, { label: "Find members", class: "s grow", value: typed, onInput, autofocus: true }),
+      mayAddPeople(key) && h("button", add, icon("plus"), "Add people"),
+    ),
+    list.isEmpty
+      ? h("p", { class: "muted", role: "status" }, q ? `No member matches “${q}”.` : "Nobody has joined this channel yet.")
+      : h("ul", { class: "rows" }, list.items.map(row)),
+    h(More, { list }),
+  ];
+}

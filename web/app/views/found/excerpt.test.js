@@ -1,0 +1,14 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { excerpt } from "./excerpt.js";
+
+test("an excerpt shows a hit that lies deep in a text", () => {
+  const shown = excerpt(`${"before\n".repeat(500)}Needle ${"after ".repeat(500)}`, ["needle"]);
+  assert.match(shown, /^… (before )+Needle (after )+…$/);
+  assert.ok(shown.length < 300);
+});
+
+test("without a hit it is the beginning, and no emoji is cut in half", () => {
+  assert.equal(excerpt("a\nb", ["z"]), "a b");
+  assert.match(excerpt(`a${"🎉".repeat(500)}`, []), /^a(🎉)+ …$/u);
+});

@@ -1,0 +1,74 @@
+// Lists of messages from many conversations. Each message is a card that leads to its place.
+
+import { withQuery } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { showDay } from "../../lib/time.js";
+import { iconOf, isDirect, titleOf } from "../../store/channels.js";
+import { message, readMessages } from "../../store/messages.js";
+import { channelPath } from "../../store/router.js";
+import { pieces } from "../../text/found.js";
+import { plainText } from "../../text/plain.js";
+import { Cards, hasCards } from "../cards/content.js";
+import { MessageAvatar, MessageHead } from "../conversation/author.js";
+import { Attachments } from "../files/attachments.js";
+import { Text } from "../text/text.js";
+import { counted, usePages } from "../ui/pages.js";
+import { excerpt, isLong } from "./excerpt.js";
+/** @import { Message } from "../../store/messages.js" */
+
+const PAGE = 20;
+
+/** The gateway may return a short page after a long scan, so this reads on until it has a whole one. @param {string} path @param {Record<string, string | undefined>} query */
+export const useMessages = (path, query) =>
+  usePages(withQuery(path, query), async (cursor, signal) => {
+    /** @type {string[]} */
+    const items = [];
+    /** @type {string | null | undefined} */
+    let next = cursor;
+    do {
+      const page = await readMessages(withQuery(path, { ...query, limit: PAGE, cursor: next }), signal);
+      items.push(...page.messages.map(({ id }) => id));
+      next = page.has_more ? page.next : null;
+    } while (next && items.length < PAGE);
+    return { items, next };
+  });
+
+/** Cards do not mark words, so a search shows the stored text, which holds them. @param {Message} found @param {string[]} words */
+function content(found, words) {
+  if (found.deleted_at) return h("p", { class: "muted" }, "This message was deleted");
+  if (!words.length && hasCards(found)) return h(Cards, { message: found });
+  if (!isLong(found.text)) return found.text && h(Text, { text: found.text, words });
+  const marked = pieces(excerpt(plainText(found.text), words), words).map((piece, at) => at % 2 ? h("mark", null, piece) : piece);
+  return h("div", { class: "text", dir: "auto", "data-testid": "text" }, marked);
+}
+
+/** @param {{ id: string, words: string[] }} props */
+function Hit({ id, words }) {
+  const found = message(id);
+  if (!found) return null;
+  const { channel: key, thread, posted_at, reply_count, files, deleted_at } = found;
+  const about = [showDay(posted_at), thread && "in a thread", reply_count && counted(reply_count, "reply", "replies")];
+  const way = thread ? "thread" : isDirect(key) ? "conversation" : "channel";
+  return h(
+    "li",
+    { class: "item" },
+    h(
+      "a",
+      { class: "where", href: channelPath(key, id), "data-testid": "result", "data-id": id },
+      icon(thread ? "thread" : iconOf(key)),
+      h("span", { class: "cut" }, h("b", null, h("bdi", null, titleOf(key))), about.map((fact) => fact ? ` · ${fact}` : null)),
+      h("span", { class: "link end wide-only" }, `Open in the ${way}`),
+    ),
+    h(
+      "div",
+      { class: "message" },
+      h(MessageAvatar, { message: found }),
+      h("div", { class: "body" }, h(MessageHead, { message: found }), content(found, words), !deleted_at && h(Attachments, { files })),
+    ),
+  );
+}
+
+/** @param {{ ids: string[], words?: string[] }} props */
+export const Hits = ({ ids, words = [] }) =>
+  ids.length > 0 && h("ul", { class: "hits" }, ids.map((id) => h(Hit, { key: id, id, words })));

@@ -1,0 +1,77 @@
+// The directory of the team's people.
+
+import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { nameOf, person, searchPeople } from "../../store/people.js";
+import { isAdmin, isShared, me } from "../../store/session.js";
+import { Avatar } from "../ui/avatar.js";
+import { useFocus } from "../ui/focus.js";
+import { Filter } from "../ui/form.js";
+import { isPhone } from "../ui/layer.js";
+import { counted, More, usePages } from "../ui/pages.js";
+import { Empty, Screen } from "../ui/screen.js";
+import { openNewMessage } from "./direct.js";
+import { openProfile, roleOf } from "./profile.js";
+/** @import { Route } from "../../store/router.js" */
+
+const PAGE = 60;
+const KINDS = { active: "Everybody", admins: "Admins", bots: "Apps" };
+
+/** @param {{ handle: string }} props */
+function Entry({ handle }) {
+  const about = [handle === me() && "You", roleOf(person(handle))].filter(Boolean).map((fact) => ` · ${fact}`);
+  const onClick = (/** @type {any} */ event) => openProfile(event.currentTarget, handle);
+  return h(
+    "li",
+    { "data-testid": "person", "data-handle": handle },
+    h(
+      "button",
+      { type: "button", "aria-haspopup": "dialog", onClick },
+      h(Avatar, { handle }),
+      h(
+        "span",
+        { class: "grow" },
+        h("b", { class: "cut" }, h("bdi", null, nameOf(handle))),
+        h("span", { class: "meta cut" }, h("bdi", null, `@${handle}`), about),
+      ),
+    ),
+  );
+}
+
+/** @param {boolean} isNarrowed */
+const nobody = (isNarrowed) =>
+  isNarrowed
+    ? h(Empty, { icon: "search", title: "No results", text: "Check the spelling, or type less of the name." })
+    : h(Empty, { icon: "people", title: "No accounts yet", text: "This cluster is open, so people write without an account." });
+
+/** @param {{ route: Route }} props */
+export function Directory({ route }) {
+  const [typed, onInput] = useState(route.query.get("q") ?? "");
+  const [show, setShow] = useState("active");
+  const q = typed.trim();
+  useFocus("main [type=search]", !isPhone());
+  const list = usePages(`${show} ${q}`, async (cursor, signal) => {
+    const page = await searchPeople({ q, show, cursor, limit: PAGE }, signal);
+    return { items: page.users.map(({ handle }) => handle), next: page.next, total: page.total };
+  });
+  const chip = (/** @type {[string, string]} */ [kind, label]) =>
+    h("button", { type: "button", class: "chip", "aria-pressed": show === kind, onClick: () => setShow(kind) }, label);
+  const tools = [
+    isShared() && h("button", { type: "button", class: "button wide-only", onClick: openNewMessage }, icon("edit"), "New message"),
+    isAdmin() && h("a", { class: "button primary", href: "/admin/people" }, icon("plus"), "Invite people"),
+  ];
+  return h(
+    Screen,
+    { name: "people", title: "People", tools, wide: true },
+    h(
+      "div",
+      { class: "narrowing" },
+      h(Filter, { label: "Find people", value: typed, onInput }),
+      h("div", { class: "chips" }, Object.entries(KINDS).map(chip)),
+    ),
+    h("p", { class: "meta", role: "status" }, Boolean(list.total) && counted(list.total ?? 0, "account")),
+    list.isEmpty ? nobody(Boolean(q) || show !== "active") : h("ul", { class: "directory" }, list.items.map((handle) => h(Entry, { key: handle, handle }))),
+    h(More, { list }),
+  );
+}

@@ -1,0 +1,51 @@
+// The card that opens at a person's name or avatar.
+
+import { withQuery } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { showDate } from "../../lib/time.js";
+import { nameOf, person } from "../../store/people.js";
+import { isShared, me, teamName } from "../../store/session.js";
+import { Avatar } from "../ui/avatar.js";
+import { openPopover } from "../ui/popover.js";
+import { openDirect } from "./direct.js";
+/** @import { Person } from "../../store/people.js" */
+
+/** Nothing for an ordinary member. @param {Person} user */
+export const roleOf = ({ disabled, kind, admin }) => disabled ? "Deactivated" : kind === "bot" ? "App" : admin ? "Admin" : "";
+
+/** @param {string} handle */
+function card(handle) {
+  const user = person(handle);
+  const role = roleOf(user) || (user.added_at ? "Member" : "");
+  const mayWrite = isShared() && user.added_at && !user.disabled;
+  const write = { type: "button", class: "button primary", onClick: () => openDirect([handle]) };
+  return h(
+    "div",
+    { class: "profile" },
+    h(
+      "div",
+      { class: "row who" },
+      h(Avatar, { handle, size: "l" }),
+      h("div", { class: "grow" }, h("h2", null, h("bdi", null, nameOf(handle))), h("p", { class: "muted" }, role)),
+    ),
+    h(
+      "ul",
+      null,
+      h("li", { class: "row" }, icon("at"), h("bdi", null, handle)),
+      user.added_at && h("li", { class: "row" }, icon("date"), `In ${teamName()} since ${showDate(user.added_at)}`),
+    ),
+    h(
+      "div",
+      { class: "row" },
+      handle === me()
+        ? h("a", { class: "button primary", href: "/settings" }, icon("edit"), "Edit profile")
+        : mayWrite && h("button", write, icon("thread"), "Message"),
+      h("a", { class: "button", href: withQuery("/search", { q: `from:${handle}` }) }, icon("search"), "Search"),
+    ),
+  );
+}
+
+/** @param {Element | null} anchor @param {string} handle */
+export const openProfile = (anchor, handle) =>
+  openPopover(anchor, { label: `Profile of ${nameOf(handle)}`, testid: "profile" }, () => card(handle));
