@@ -13,7 +13,12 @@ const OFFERED_MAX = 12;
 const chip = (key) =>
   h(
     "button",
-    { type: "button", class: "chip", "aria-pressed": isJoined(key), onClick: () => attempt((isJoined(key) ? leave : join)(key)) },
+    {
+      type: "button",
+      class: "chip",
+      "aria-pressed": isJoined(key),
+      onClick: () => attempt((isJoined(key) ? leave : join)(key)),
+    },
     icon(isJoined(key) ? "check" : "plus"),
     h("bdi", { class: "cut" }, titleOf(key)),
   );

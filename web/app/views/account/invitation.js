@@ -36,20 +36,26 @@ function Arrived() {
     if (!note) return;
     replace("/");
     if (note.trouble) toast(`Your profile was not saved. ${note.trouble}`, { bad: true });
-    offerToRevoke().then(() => note.isNewcomer && offerChannels());
+    offerToRevoke().then(() => note.isNewcomer ? offerChannels() : undefined);
   }, []);
   const button = h("a", { class: "button primary", href: "/" }, `Open ${teamName()}`);
-  return h(Screen, { name: "invite", title: "Invitation" }, !note && h(Empty, { icon: "ok", title: "You are signed in" }, button));
+  return h(
+    Screen,
+    { name: "invite", title: "Invitation" },
+    !note && h(Empty, { icon: "ok", title: "You are signed in" }, button),
+  );
 }
 
 /** The password is set already, so a failure here must not keep the user out. @param {string} name @param {Blob | null} picture */
 async function saveProfile(name, picture) {
-  const answers = await Promise.all([
-    name && askOverHttp("PATCH", "/v1/me", { body: { display_name: name } }).catch(() => null),
-    picture ? askOverHttp("PUT", "/v1/me/picture", { body: picture }).catch(() => null) : "",
-  ]);
-  const failed = answers.find((answer) => answer !== "" && (!answer || answer.status >= 300));
-  return { isNewcomer: Boolean(name), trouble: failed === undefined ? "" : problem(failed || null) };
+  let trouble = "";
+  const save = async (/** @type {string} */ method, /** @type {string} */ path, /** @type {object} */ body) => {
+    const answer = await askOverHttp(method, path, { body }).catch(() => null);
+    if (answer?.status !== 200) trouble = problem(answer);
+  };
+  if (name) await save("PATCH", "/v1/me", { display_name: name });
+  if (picture) await save("PUT", "/v1/me/picture", picture);
+  return { isNewcomer: Boolean(name), trouble };
 }
 
 /** @param {{ handle: string, secret: string }} props */
@@ -64,11 +70,19 @@ function Join({ handle, secret }) {
     hint: "Or keep your initials. You can change this later.",
     save: (/** @type {Blob | null} */ chosen) => Promise.resolve(setPicture(chosen)),
   };
-  const avatar = { class: `avatar l hue-${hue(handle)}`, "data-letters": initials(name.trim() || handle), "aria-hidden": true };
+  const avatar = {
+    class: `avatar l hue-${hue(handle)}`,
+    "data-letters": initials(name.trim() || handle),
+    "aria-hidden": true,
+  };
   const onInput = (/** @type {any} */ event) => setName(event.target.value);
   return h(
     Welcome,
-    { title: `Welcome to ${teamName()}`, text: "Choose a password. If you are new here, also say who you are.", wide: true },
+    {
+      title: `Welcome to ${teamName()}`,
+      text: "Choose a password. If you are new here, also say who you are.",
+      wide: true,
+    },
     h(
       Form,
       { testid: "signin", action: `Join ${teamName()}`, large: true, send },
@@ -76,8 +90,22 @@ function Join({ handle, secret }) {
       h(
         "div",
         { class: "pair" },
-        h(Field, { label: "Full name", name: "display_name", autocomplete: "name", maxlength: 80, value: name, onInput }),
-        h(Field, { label: "Username", name: "handle", icon: "at", autocomplete: "username", readonly: true, value: handle }),
+        h(Field, {
+          label: "Full name",
+          name: "display_name",
+          autocomplete: "name",
+          maxlength: 80,
+          value: name,
+          onInput,
+        }),
+        h(Field, {
+          label: "Username",
+          name: "handle",
+          icon: "at",
+          autocomplete: "username",
+          readonly: true,
+          value: handle,
+        }),
       ),
       passwordField("Password", "new-password", { hint: PASSWORD_RULE }),
       h(Offer, null),

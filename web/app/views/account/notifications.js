@@ -10,7 +10,9 @@ const WHAT = "For direct messages, mentions and replies in your threads, while t
 const isPossible = () => "Notification" in window && isSecureContext;
 
 export function useNotifications() {
-  const [refusal, setRefusal] = useState(isPossible() ? "" : "Your browser allows this only for addresses with https://.");
+  const [refusal, setRefusal] = useState(
+    isPossible() ? "" : "Your browser allows this only for addresses with https://.",
+  );
   const [isAsking, setAsking] = useState(false);
   const isOn = wantsNotifications.value && isPossible() && Notification.permission === "granted";
   const toggle = async () => {
@@ -26,7 +28,14 @@ export function useNotifications() {
 export function NotificationChoice() {
   const { isOn, isPossible, refusal, toggle } = useNotifications();
   return [
-    h(Check, { name: "notices", label: "Show notifications", hint: WHAT, checked: isOn, disabled: !isPossible, onChange: toggle }),
+    h(Check, {
+      name: "notices",
+      label: "Show notifications",
+      hint: WHAT,
+      checked: isOn,
+      disabled: !isPossible,
+      onChange: toggle,
+    }),
     h("p", { class: refusal ? "muted" : "unseen", role: "status" }, refusal),
   ];
 }

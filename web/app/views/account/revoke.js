@@ -38,8 +38,19 @@ export async function offerToRevoke() {
   await openDialog({ title: "These programs still act in your name", testid: "lasting-tokens" }, (close) =>
     h(
       Form,
-      { testid: "revoke-all", action: "Revoke all", danger: true, cancel: close, cancelLabel: "Keep them", send: () => revokeAll().then(close) },
+      {
+        testid: "revoke-all",
+        action: "Revoke all",
+        danger: true,
+        cancel: close,
+        cancelLabel: "Keep them",
+        send: () => revokeAll().then(close),
+      },
       h("ul", { class: "rows box" }, tokens.map((token) => h("li", null, h("bdi", null, tokenName(token))))),
-      h("p", null, "A new password does not end their tokens. If somebody else had your password or your browser, revoke them all."),
+      h(
+        "p",
+        null,
+        "A new password does not end their tokens. If somebody else had your password or your browser, revoke them all.",
+      ),
     )).closed;
 }

@@ -46,7 +46,10 @@ function choices({ name, label, class: classes }, chosen, options) {
 
 /** @param {Blob | null} picture */
 async function savePicture(picture) {
-  const answer = await (picture ? call("PUT", "/v1/me/picture", picture) : call("DELETE", `/v1/users/${encodeURIComponent(me())}/picture`));
+  const answer =
+    await (picture
+      ? call("PUT", "/v1/me/picture", picture)
+      : call("DELETE", `/v1/users/${encodeURIComponent(me())}/picture`));
   learnPerson({ handle: me(), picture: answer.picture });
 }
 
@@ -61,7 +64,13 @@ async function saveName(fields) {
 function Profile() {
   const { display_name, picture } = person(me());
   const hint = "The page cuts out the square in the middle.";
-  const name = { label: "Full name", name: "display_name", autocomplete: "name", maxlength: 80, value: display_name ?? "" };
+  const name = {
+    label: "Full name",
+    name: "display_name",
+    autocomplete: "name",
+    maxlength: 80,
+    value: display_name ?? "",
+  };
   return [
     h(Portrait, { hasPicture: Boolean(picture), hint, save: savePicture }, h(Avatar, { handle: me(), size: "l" })),
     h(Form, { testid: "display-name", action: "Save name", quiet: true, send: saveName }, h(Field, name)),
@@ -90,11 +99,20 @@ export function Settings() {
   return h(
     Screen,
     { name: "settings", title: "Settings", tools: signOut },
-    setting("Profile", you, hasAccount ? h(Profile, null) : h("p", null, "A full name and a picture need an account. An admin can create one.")),
+    setting(
+      "Profile",
+      you,
+      hasAccount
+        ? h(Profile, null)
+        : h("p", null, "A full name and a picture need an account. An admin can create one."),
+    ),
     setting(
       "Theme",
       "For this browser.",
-      choices({ name: "theme", label: "Theme", class: "choices across" }, theme, [["auto", "System"], ["light", "Light"], ["dark", "Dark"]]),
+      choices({ name: "theme", label: "Theme", class: "choices across" }, theme, [["auto", "System"], [
+        "light",
+        "Light",
+      ], ["dark", "Dark"]]),
     ),
     setting("Notifications", "For this browser.", h(NotificationChoice, null)),
     setting(

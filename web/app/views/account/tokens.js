@@ -68,7 +68,14 @@ export function Tokens() {
     h(
       Form,
       { testid: "token", action: "Create a token", quiet: true, send },
-      h(Field, { label: "Name of a program", name: "name", placeholder: "backup", required: true, maxlength: 80, autocapitalize: "none" }),
+      h(Field, {
+        label: "Name of a program",
+        name: "name",
+        placeholder: "backup",
+        required: true,
+        maxlength: 80,
+        autocapitalize: "none",
+      }),
     ),
   ];
 }

@@ -59,7 +59,12 @@ function Describe({ name: key, close }) {
 function facts(key) {
   const { current_name, topic, purpose } = channel(key);
   const fact = (/** @type {string} */ label, /** @type {string | null | undefined} */ text) =>
-    h("div", null, h("dt", { class: "label" }, label), h("dd", null, text ? h(Text, { text, testid: null }) : h("span", { class: "muted" }, "None")));
+    h(
+      "div",
+      null,
+      h("dt", { class: "label" }, label),
+      h("dd", null, text ? h(Text, { text, testid: null }) : h("span", { class: "muted" }, "None")),
+    );
   return h(
     "dl",
     null,
@@ -85,13 +90,19 @@ export function About({ name: key, close }) {
       h(
         "p",
         { class: "meta" },
-        created_by && created_at && ["Created by ", h("bdi", null, nameOf(created_by)), ` on ${showDate(created_at)}. `],
+        created_by && created_at &&
+          ["Created by ", h("bdi", null, nameOf(created_by)), ` on ${showDate(created_at)}. `],
         retention_days && `Messages are deleted after ${retention_days} days. `,
         !mayChange(key) && "Its creator and admins can change this channel.",
       ),
       isJoined(key) && h("button", button(() => leaveChannel(key)), icon("leave"), "Leave channel"),
       mayChange(key) &&
-        h("button", button(() => setArchived(key, !archived)), icon("archive"), archived ? "Unarchive channel" : "Archive channel"),
+        h(
+          "button",
+          button(() => setArchived(key, !archived)),
+          icon("archive"),
+          archived ? "Unarchive channel" : "Archive channel",
+        ),
     ),
   ];
 }

@@ -16,14 +16,18 @@ export async function changeChannel(key, change) {
 /** Whether it was done. @param {string} key @param {boolean} archived */
 export async function setArchived(key, archived) {
   const text = "Nobody can write here until it is unarchived. Its messages stay, and search finds them.";
-  if (archived && !await confirmed({ title: `Archive ${labelOf(key)}?`, text, action: "Archive", danger: true })) return false;
+  if (archived && !await confirmed({ title: `Archive ${labelOf(key)}?`, text, action: "Archive", danger: true })) {
+    return false;
+  }
   return attempt(changeChannel(key, { archived }));
 }
 
 /** Whether it was done. @param {string} key */
 export async function leaveChannel(key) {
   const text = "This channel is private. Only a member can add you again.";
-  if (isPrivate(key) && !await confirmed({ title: `Leave ${labelOf(key)}?`, text, action: "Leave", danger: true })) return false;
+  if (isPrivate(key) && !await confirmed({ title: `Leave ${labelOf(key)}?`, text, action: "Leave", danger: true })) {
+    return false;
+  }
   const isLeft = await attempt(leave(key));
   if (isLeft && openChannel() === key) go("/");
   return isLeft;

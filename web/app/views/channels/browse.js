@@ -3,7 +3,16 @@
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
-import { channel, channels, iconOf, isDirect, isPrivate, labelOf, searchChannels, titleOf } from "../../store/channels.js";
+import {
+  channel,
+  channels,
+  iconOf,
+  isDirect,
+  isPrivate,
+  labelOf,
+  searchChannels,
+  titleOf,
+} from "../../store/channels.js";
 import { isJoined, join, joined } from "../../store/joined.js";
 import { channelPath } from "../../store/router.js";
 import { isAdmin, isShared, teamName } from "../../store/session.js";
@@ -49,7 +58,8 @@ function Row({ name: key }) {
         about && h(Line, { text: about, inert: true }),
       ),
     ),
-    !archived && h("button", { type: "button", class: "button", "aria-label": `${action} ${labelOf(key)}`, onClick }, action),
+    !archived &&
+      h("button", { type: "button", class: "button", "aria-label": `${action} ${labelOf(key)}`, onClick }, action),
   );
 }
 
@@ -61,14 +71,17 @@ function useChannels(q, archived) {
   });
   useWatch(({ type, channel_created }) => channel_created || type.startsWith("channel_"), list.reload);
   const matches = (/** @type {string} */ key) => fold(q).split(" ").every((word) => fold(titleOf(key)).includes(word));
-  const own = [...joined.value].filter((key) => isPrivate(key) && !isDirect(key) && Boolean(channels.get(key)?.archived) === archived && matches(key));
+  const own = [...joined.value].filter((key) =>
+    isPrivate(key) && !isDirect(key) && Boolean(channels.get(key)?.archived) === archived && matches(key)
+  );
   const keys = [...new Set([...own.sort((a, b) => titleOf(a).localeCompare(titleOf(b))), ...list.items])];
   return { ...list, keys, count: (list.total ?? 0) + own.length, isEmpty: list.isEmpty && !own.length };
 }
 
 /** @param {string[]} keys @param {string} testid */
 const rows = (keys, testid) =>
-  keys.length > 0 && h("ul", { class: "rows box", "data-testid": testid }, keys.map((name) => h(Row, { key: name, name })));
+  keys.length > 0 &&
+  h("ul", { class: "rows box", "data-testid": testid }, keys.map((name) => h(Row, { key: name, name })));
 
 function FirstChannel() {
   useFocus("main [name=name]", !isPhone());
@@ -79,7 +92,8 @@ function FirstChannel() {
     h("h2", null, `Welcome to ${teamName()}`),
     h("p", { class: "muted" }, "A channel is a place for one team or one topic. Most teams begin with #general."),
     h(NewChannel, { suggestion: "general" }),
-    isAdmin() && h("p", { class: "muted" }, "Then ", h("a", { class: "link", href: "/admin/people" }, "invite your team"), "."),
+    isAdmin() &&
+      h("p", { class: "muted" }, "Then ", h("a", { class: "link", href: "/admin/people" }, "invite your team"), "."),
   );
 }
 
@@ -92,7 +106,12 @@ export function Browse({ route }) {
   if (isEmpty && !typed && active.key === "" && archive.key === "") {
     return h(Screen, { name: "channels", title: "Channels" }, h(FirstChannel, null));
   }
-  const create = { type: "button", class: "button primary", "data-testid": "create-channel", onClick: openCreateChannel };
+  const create = {
+    type: "button",
+    class: "button primary",
+    "data-testid": "create-channel",
+    onClick: openCreateChannel,
+  };
   return h(
     Screen,
     { name: "channels", title: "Channels", tools: h("button", create, icon("plus"), "Create channel") },
@@ -101,6 +120,7 @@ export function Browse({ route }) {
     isEmpty && h(Empty, { icon: "search", title: "No results", text: "Check the spelling, or create this channel." }),
     rows(active.keys, "active"),
     h(More, { list: active }),
-    archive.keys.length > 0 && [h("h2", { class: "archive-title" }, "Archived"), rows(archive.keys, "archive"), h(More, { list: archive })],
+    archive.keys.length > 0 &&
+      [h("h2", { class: "archive-title" }, "Archived"), rows(archive.keys, "archive"), h(More, { list: archive })],
   );
 }

@@ -15,7 +15,9 @@ import { channelName } from "./names.js";
 /** Gives the key. A channel that exists is opened, and stays as it is. @param {string} name @param {string} purpose */
 async function createPublic(name, purpose) {
   const answer = await ask("PUT", channelApi(name)).catch(() => null);
-  if (!answer || answer.status >= 300) throw Object.assign(new Error(problem(answer)), { code: answer?.status === 400 && "name" });
+  if (!answer || answer.status >= 300) {
+    throw Object.assign(new Error(problem(answer)), { code: answer?.status === 400 && "name" });
+  }
   const key = answer.body.channel.name;
   if (answer.status === 201) await Promise.all([attempt(join(key)), describe(key, purpose)]);
   await reloadChannel(key);
@@ -58,7 +60,8 @@ export function NewChannel({ cancel, suggestion }) {
       value: typed,
       onInput: (/** @type {any} */ event) => setTyped(event.target.value),
     }),
-    cancel && h(Field, { label: "Description (optional)", name: "purpose", placeholder: "What is it about?", maxlength: 250 }),
+    cancel &&
+      h(Field, { label: "Description (optional)", name: "purpose", placeholder: "What is it about?", maxlength: 250 }),
     isShared() && h(Check, {
       name: "private",
       label: "Make private",

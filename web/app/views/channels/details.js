@@ -34,7 +34,14 @@ function Details({ name: key, first, close }) {
   const tabButton = (/** @type {Tab} */ own, /** @type {string} */ label, /** @type {number | undefined} */ count) =>
     h(
       "button",
-      { id: `${id}-${own}`, type: "button", role: "tab", "aria-selected": own === tab, tabindex: own === tab ? 0 : -1, onClick: () => setTab(own) },
+      {
+        id: `${id}-${own}`,
+        type: "button",
+        role: "tab",
+        "aria-selected": own === tab,
+        tabindex: own === tab ? 0 : -1,
+        onClick: () => setTab(own),
+      },
       label,
       count !== undefined && h("span", { class: "meta" }, count),
     );

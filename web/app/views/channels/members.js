@@ -30,7 +30,11 @@ export const openAddPeople = (key) =>
         onChange((old) => old.filter((other) => other !== handle));
       }
       close();
-      toast(`Added ${chosen.length === 1 ? nameOf(chosen[0]) : counted(chosen.length, "person", "people")} to ${labelOf(key)}.`);
+      toast(
+        `Added ${chosen.length === 1 ? nameOf(chosen[0]) : counted(chosen.length, "person", "people")} to ${
+          labelOf(key)
+        }.`,
+      );
     };
     return h(
       Form,
@@ -48,7 +52,10 @@ async function readMembers(key, q, cursor, signal) {
   }
   // The directory gives the members first.
   const { users, next } = await searchPeople({ q, channel: key, show: "all", limit: PAGE, cursor }, signal);
-  return { items: users.filter(({ member }) => member).map(({ handle }) => handle), next: users.at(-1)?.member ? next : null };
+  return {
+    items: users.filter(({ member }) => member).map(({ handle }) => handle),
+    next: users.at(-1)?.member ? next : null,
+  };
 }
 
 /** @param {string} key @param {string} handle */
@@ -72,7 +79,11 @@ export function Members({ name: key }) {
       { key: handle, "data-testid": "member", "data-handle": handle },
       h("button", { type: "button", class: "person", "aria-haspopup": "dialog", onClick: show }, personLine(handle)),
       handle === me() ? h("span", { class: "tag" }, "You") : mayRemovePeople(key) &&
-        h("button", { type: "button", class: "button s danger", "aria-label": `Remove ${nameOf(handle)}`, onClick }, "Remove"),
+        h(
+          "button",
+          { type: "button", class: "button s danger", "aria-label": `Remove ${nameOf(handle)}`, onClick },
+          "Remove",
+        ),
     );
   };
   const add = { type: "button", class: "button primary", onClick: () => openAddPeople(key).closed.then(list.reload) };
@@ -84,7 +95,11 @@ export function Members({ name: key }) {
       mayAddPeople(key) && h("button", add, icon("plus"), "Add people"),
     ),
     list.isEmpty
-      ? h("p", { class: "muted", role: "status" }, q ? `No member matches “${q}”.` : "Nobody has joined this channel yet.")
+      ? h(
+        "p",
+        { class: "muted", role: "status" },
+        q ? `No member matches “${q}”.` : "Nobody has joined this channel yet.",
+      )
       : h("ul", { class: "rows" }, list.items.map(row)),
     h(More, { list }),
   ];

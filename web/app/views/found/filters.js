@@ -29,9 +29,14 @@ async function matchAuthors(typed, signal) {
 /** The user's own conversations come first. @param {string} typed @param {AbortSignal} signal */
 async function matchChannels(typed, signal) {
   const page = await searchChannels({ q: typed, show: "all", limit: 20 }, signal);
-  const own = [...joined.peek()].filter((key) => (isPrivate(key) || !typed) && fold(titleOf(key)).includes(fold(typed)));
+  const own = [...joined.peek()].filter((key) =>
+    (isPrivate(key) || !typed) && fold(titleOf(key)).includes(fold(typed))
+  );
   const keys = new Set([...own.slice(0, 20), ...page.channels.map(({ name }) => name)]);
-  return [...keys].map((key) => ({ value: key, content: [icon(iconOf(key)), h("bdi", { class: "cut" }, titleOf(key))] }));
+  return [...keys].map((key) => ({
+    value: key,
+    content: [icon(iconOf(key)), h("bdi", { class: "cut" }, titleOf(key))],
+  }));
 }
 
 /**
@@ -45,14 +50,23 @@ const finder = (label, find, choose) => (/** @type {Element} */ anchor) =>
       close();
       choose(value);
     };
-    return h("div", { class: "finder" }, h(Combobox, { label, name: "find", placeholder: "Type a name", find, onPick, autofocus: true }));
+    return h(
+      "div",
+      { class: "finder" },
+      h(Combobox, { label, name: "find", placeholder: "Type a name", find, onPick, autofocus: true }),
+    );
   });
 
 /** A chip with a value removes it, and any other one opens its choices. @param {{ sign: IconName, label: string, value: Child, open: (anchor: Element) => unknown, clear: () => void }} props */
 const Chip = ({ sign, label, value, open, clear }) =>
   h(
     "button",
-    { type: "button", class: "chip", "aria-pressed": Boolean(value), onClick: (/** @type {any} */ event) => value ? clear() : open(event.currentTarget) },
+    {
+      type: "button",
+      class: "chip",
+      "aria-pressed": Boolean(value),
+      onClick: (/** @type {any} */ event) => value ? clear() : open(event.currentTarget),
+    },
     icon(sign),
     h("span", { class: "cut" }, value || label),
     icon(value ? "close" : "down", "s"),

@@ -6,6 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { showDay } from "../../lib/time.js";
 import { iconOf, isDirect, titleOf } from "../../store/channels.js";
 import { message, readMessages } from "../../store/messages.js";
+import { nameOf } from "../../store/people.js";
 import { channelPath } from "../../store/router.js";
 import { pieces } from "../../text/found.js";
 import { plainText } from "../../text/plain.js";
@@ -39,7 +40,9 @@ function content(found, words) {
   if (found.deleted_at) return h("p", { class: "muted" }, "This message was deleted");
   if (!words.length && hasCards(found)) return h(Cards, { message: found });
   if (!isLong(found.text)) return found.text && h(Text, { text: found.text, words });
-  const marked = pieces(excerpt(plainText(found.text), words), words).map((piece, at) => at % 2 ? h("mark", null, piece) : piece);
+  const marked = pieces(excerpt(plainText(found.text, nameOf), words), words).map((piece, at) =>
+    at % 2 ? h("mark", null, piece) : piece
+  );
   return h("div", { class: "text", dir: "auto", "data-testid": "text" }, marked);
 }
 
@@ -57,14 +60,25 @@ function Hit({ id, words }) {
       "a",
       { class: "where", href: channelPath(key, id), "data-testid": "result", "data-id": id },
       icon(thread ? "thread" : iconOf(key)),
-      h("span", { class: "cut" }, h("b", null, h("bdi", null, titleOf(key))), about.map((fact) => fact ? ` · ${fact}` : null)),
+      h(
+        "span",
+        { class: "cut" },
+        h("b", null, h("bdi", null, titleOf(key))),
+        about.map((fact) => fact ? ` · ${fact}` : null),
+      ),
       h("span", { class: "link end wide-only" }, `Open in the ${way}`),
     ),
     h(
       "div",
       { class: "message" },
       h(MessageAvatar, { message: found }),
-      h("div", { class: "body" }, h(MessageHead, { message: found }), content(found, words), !deleted_at && h(Attachments, { files })),
+      h(
+        "div",
+        { class: "body" },
+        h(MessageHead, { message: found }),
+        content(found, words),
+        !deleted_at && h(Attachments, { files }),
+      ),
     ),
   );
 }

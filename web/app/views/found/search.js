@@ -50,10 +50,12 @@ function Results({ query, days }) {
   const wider = bare && (bare !== query || days) &&
     h("a", { class: "button", href: withQuery("/search", { q: bare }) }, "Search without filters");
   const count = list.next ? `The newest ${list.items.length} results` : counted(list.items.length, "result");
-  const summary = list.items.length > 0 && [h("b", null, count), !list.next && list.items.length > 1 && h("span", { class: "muted" }, " · Newest first")];
+  const summary = list.items.length > 0 &&
+    [h("b", null, count), !list.next && list.items.length > 1 && h("span", { class: "muted" }, " · Newest first")];
   return [
     h("p", { role: "status" }, summary, list.isEmpty && h("span", { class: "unseen" }, "No results")),
-    list.isEmpty && h(Empty, { icon: "search", title: "No results", text: "Check the spelling, or try fewer words." }, wider),
+    list.isEmpty &&
+    h(Empty, { icon: "search", title: "No results", text: "Check the spelling, or try fewer words." }, wider),
     h(Hits, { ids: list.items, words }),
     h(More, { list, label: "Search further back" }),
   ];
@@ -76,7 +78,15 @@ export function Search({ route }) {
     event.preventDefault();
     search({});
   };
-  const field = { label: "Search messages", name: "q", class: "query", maxlength: null, enterkeyhint: "search", value: typed, onInput };
+  const field = {
+    label: "Search messages",
+    name: "q",
+    class: "query",
+    maxlength: null,
+    enterkeyhint: "search",
+    value: typed,
+    onInput,
+  };
   const text = "Find messages in all public channels, and in your own conversations.";
   return h(
     Screen,
@@ -84,11 +94,18 @@ export function Search({ route }) {
     h(
       "div",
       { class: "search" },
-      h("form", { class: "head", role: "search", onSubmit }, h(Filter, field), h(Filters, { query, typed, days, search })),
+      h(
+        "form",
+        { class: "head", role: "search", onSubmit },
+        h(Filter, field),
+        h(Filters, { query, typed, days, search }),
+      ),
       h(
         "div",
         { class: "results" },
-        query ? h(Results, { key: `${round} ${days} ${query}`, query, days }) : h(Empty, { icon: "search", title: "What are you looking for?", text }),
+        query
+          ? h(Results, { key: `${round} ${days} ${query}`, query, days })
+          : h(Empty, { icon: "search", title: "What are you looking for?", text }),
       ),
       tips(),
     ),

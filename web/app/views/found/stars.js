@@ -21,8 +21,15 @@ export function Stars({ route }) {
     : "Star a message to find it here again. Everybody in its conversation sees your star.";
   return h(
     Screen,
-    { name: "stars", title: key ? `Starred in ${labelOf(key)}` : "Starred", tools: back && h("span", { class: "wide-only" }, back) },
-    list.isCurrent && (list.isEmpty ? h(Empty, { icon: "star", title: "No starred messages", text }, back) : h(Hits, { ids: list.items })),
+    {
+      name: "stars",
+      title: key ? `Starred in ${labelOf(key)}` : "Starred",
+      tools: back && h("span", { class: "wide-only" }, back),
+    },
+    list.isCurrent &&
+      (list.isEmpty
+        ? h(Empty, { icon: "star", title: "No starred messages", text }, back)
+        : h(Hits, { ids: list.items })),
     h(More, { list, label: "Show older ones" }),
   );
 }

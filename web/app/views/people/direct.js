@@ -20,7 +20,13 @@ export const openNewMessage = () =>
     const [chosen, onChange] = useState(/** @type {string[]} */ ([]));
     return h(
       Form,
-      { testid: "direct", action: "Start conversation", cancel: close, disabled: !chosen.length, send: () => open(chosen) },
+      {
+        testid: "direct",
+        action: "Start conversation",
+        cancel: close,
+        disabled: !chosen.length,
+        send: () => open(chosen),
+      },
       h(PeoplePicker, { label: "To", chosen, onChange, autofocus: true }),
     );
   });

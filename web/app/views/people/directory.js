@@ -43,7 +43,11 @@ function Entry({ handle }) {
 const nobody = (isNarrowed) =>
   isNarrowed
     ? h(Empty, { icon: "search", title: "No results", text: "Check the spelling, or type less of the name." })
-    : h(Empty, { icon: "people", title: "No accounts yet", text: "This cluster is open, so people write without an account." });
+    : h(Empty, {
+      icon: "people",
+      title: "No accounts yet",
+      text: "This cluster is open, so people write without an account.",
+    });
 
 /** @param {{ route: Route }} props */
 export function Directory({ route }) {
@@ -58,7 +62,8 @@ export function Directory({ route }) {
   const chip = (/** @type {[string, string]} */ [kind, label]) =>
     h("button", { type: "button", class: "chip", "aria-pressed": show === kind, onClick: () => setShow(kind) }, label);
   const tools = [
-    isShared() && h("button", { type: "button", class: "button wide-only", onClick: openNewMessage }, icon("edit"), "New message"),
+    isShared() &&
+    h("button", { type: "button", class: "button wide-only", onClick: openNewMessage }, icon("edit"), "New message"),
     isAdmin() && h("a", { class: "button primary", href: "/admin/people" }, icon("plus"), "Invite people"),
   ];
   return h(
@@ -71,7 +76,9 @@ export function Directory({ route }) {
       h("div", { class: "chips" }, Object.entries(KINDS).map(chip)),
     ),
     h("p", { class: "meta", role: "status" }, Boolean(list.total) && counted(list.total ?? 0, "account")),
-    list.isEmpty ? nobody(Boolean(q) || show !== "active") : h("ul", { class: "directory" }, list.items.map((handle) => h(Entry, { key: handle, handle }))),
+    list.isEmpty
+      ? nobody(Boolean(q) || show !== "active")
+      : h("ul", { class: "directory" }, list.items.map((handle) => h(Entry, { key: handle, handle }))),
     h(More, { list }),
   );
 }

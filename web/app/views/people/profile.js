@@ -12,7 +12,8 @@ import { openDirect } from "./direct.js";
 /** @import { Person } from "../../store/people.js" */
 
 /** Nothing for an ordinary member. @param {Person} user */
-export const roleOf = ({ disabled, kind, admin }) => disabled ? "Deactivated" : kind === "bot" ? "App" : admin ? "Admin" : "";
+export const roleOf = ({ disabled, kind, admin }) =>
+  disabled ? "Deactivated" : kind === "bot" ? "App" : admin ? "Admin" : "";
 
 /** @param {string} handle */
 function card(handle) {

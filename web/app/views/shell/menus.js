@@ -11,8 +11,8 @@ import { Avatar } from "../ui/avatar.js";
 import { openMenu } from "../ui/menu.js";
 import { showKeys } from "./input.js";
 
-export const newMessage = () => {};
-const newChannel = () => {};
+export const newMessage = async () => (await import("../people/direct.js")).openNewMessage();
+const newChannel = async () => (await import("../channels/create.js")).openCreateChannel();
 
 /** Without a connection, the page cannot know the cluster's state. */
 export function clusterState() {

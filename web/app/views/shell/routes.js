@@ -23,14 +23,19 @@ function onDemand(load) {
   };
 }
 
-export const SignIn = onDemand(() => Promise.resolve(Missing));
-export const Invitation = onDemand(() => Promise.resolve(Missing));
+export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ SignIn }) => SignIn));
+export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
 
 /** @type {Record<string, Screen>} */
 const SCREENS = {
   c: Conversation,
   cluster: onDemand(() => import("../cluster/cluster.js").then(({ ClusterScreen }) => ClusterScreen)),
   invite: Invitation,
+  channels: onDemand(() => import("../channels/browse.js").then(({ Browse }) => Browse)),
+  people: onDemand(() => import("../people/directory.js").then(({ Directory }) => Directory)),
+  search: onDemand(() => import("../found/search.js").then(({ Search }) => Search)),
+  settings: onDemand(() => import("../account/settings.js").then(({ Settings }) => Settings)),
+  stars: onDemand(() => import("../found/stars.js").then(({ Stars }) => Stars)),
 };
 
 /** @param {string} name */
