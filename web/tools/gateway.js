@@ -48,7 +48,7 @@ export class Gateway {
 
   post(user, fields) {
     const id = `1700000000.${String(++lastId).padStart(6, "0")}`;
-    const message = { id, channel: this.channel, user, posted_at: "2026-01-01T00:00:00Z", starred_by: [], ...fields };
+    const message = { id, channel: this.channel, user, posted_at: new Date().toISOString(), starred_by: [], ...fields };
     this.messages.push(message);
     this.events.push({ type: "message_posted", message: { ...message } });
     return message;

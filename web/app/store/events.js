@@ -31,13 +31,14 @@ function hearPost(message) {
   const { channel: key, id, thread, user } = message;
   addMessage(message);
   if (thread) hearOfChange(thread);
+  // The event of a new private conversation can come before the list that has it.
+  const isOwn = isJoined(key) || isPrivate(key);
+  if (isOwn && user !== me() && mentionsMe(message)) hearOfMention(key, id);
   if (isInChannel(message)) {
     hearOfNewest(key, id);
     if (channels.peek(key)?.closed) patchChannel({ name: key, closed: false });
   }
-  if (!isJoined(key)) return;
-  if (user !== me() && mentionsMe(message)) hearOfMention(key, id);
-  if (user === me() && !thread) markRead(key, id);
+  if (isOwn && user === me() && !thread) markRead(key, id);
 }
 
 /** @param {Event} event @param {string} key */

@@ -41,7 +41,8 @@ export const loadJoined = coalesced(async () => {
   if (!isShared()) {
     joined.value = new Set(read(keptName(), []));
     isJoinedKnown.value = true;
-    return joined.value.forEach(findNewest);
+    for (const key of joined.value) findNewest(key).then((exists) => exists || setJoined(key, false));
+    return;
   }
   const before = changes;
   /** @type {OwnConversations | null} */

@@ -24,6 +24,7 @@ const NAME = "outbox";
 const AGE_MAX_MS = 20 * 3_600_000;
 const WAITING_AFTER_MS = 1_000;
 const STOP_AFTER_MS = 10_000;
+const CLOCKS_APART_MS = 60_000;
 
 export const outbox = signal(/** @type {Entry[]} */ ([]));
 /** The conversations whose queue runs. @type {Set<string>} */
@@ -76,9 +77,11 @@ export const discard = ({ id }) => store(id, null);
  */
 export function pendingIn(timeline) {
   const { ids, isAtEnd, status } = timeline.window.value;
-  const isStored = (/** @type {Entry} */ { after, state, user, text, thread }) =>
+  const isStored = (/** @type {Entry} */ { after, at, state, user, text, thread }) =>
     after !== undefined && state !== "failed" && ids.some((id) => {
       const other = id > after ? peekMessage(id) : undefined;
+      // Without a known last id, only the clock tells an earlier message with the same text from this one.
+      if (other && !after && Date.parse(other.posted_at) < at - CLOCKS_APART_MS) return false;
       return other?.user === user && other.text === text && (other.thread ?? null) === (thread ?? null);
     });
   return outbox.value.filter((entry) => (isAtEnd || status !== "ready") && timeline.shows(entry) && !isStored(entry));

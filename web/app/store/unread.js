@@ -47,15 +47,21 @@ export function hearOfNewest(key, id) {
   if (id > (unread.peek(key)?.newest ?? "")) change(key, { newest: id });
 }
 
-/** @param {string} key @param {string} id */
+/** The cluster's count has the messages up to `newest`, so call this before `hearOfNewest`. @param {string} key @param {string} id */
 export function hearOfMention(key, id) {
-  if (id > (unread.peek(key)?.read ?? "")) change(key, { mentions: mentionsIn(key) + 1 });
+  const { read, newest } = unread.peek(key) ?? {};
+  if (id > (read ?? "") && id > (newest ?? "")) change(key, { mentions: mentionsIn(key) + 1 });
 }
 
-/** @param {string} key */
+/** Gives whether the conversation exists. @param {string} key */
 export async function findNewest(key) {
-  const page = await readPage(key, null, { limit: 1 }).catch(() => null);
-  if (page?.messages.length) hearOfNewest(key, page.messages[0].id);
+  try {
+    const { messages } = await readPage(key, null, { limit: 1 });
+    if (messages.length) hearOfNewest(key, messages[0].id);
+    return true;
+  } catch (error) {
+    return Object(error).status !== 404;
+  }
 }
 
 /** @param {string} key */
@@ -109,10 +115,13 @@ async function clearMentions(key) {
 export function learnUnread(key, known) {
   const own = unread.peek(key)?.read ?? "";
   const isAhead = own > (known.read ?? "");
+  // Events may have overtaken the answer.
+  const isOld = (unread.peek(key)?.newest ?? "") > (known.newest ?? "");
+  const mentions = isOld ? Math.max(known.mentions, mentionsIn(key)) : known.mentions;
   if (known.newest) hearOfNewest(key, known.newest);
   if (isAhead && (!known.read || movedAt.has(key))) tell(key);
   else if (!isAhead && known.read && !isMoving(key)) put(key, known.read);
-  change(key, { mentions: isAhead && !hasUnread(key) ? 0 : known.mentions });
+  change(key, { mentions: isAhead && !hasUnread(key) ? 0 : mentions });
 }
 
 /** @param {string} key */

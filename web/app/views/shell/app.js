@@ -69,7 +69,7 @@ function Frame() {
     { class: isOpen ? "app home" : "app" },
     h("a", { class: "skip button", href: "#content", onClick: skip }, "Skip to content"),
     h(Sidebar),
-    h("div", { class: "stage" }, h(ConnectionBar), h(Panes)),
+    h("div", { class: "workspace" }, h(ConnectionBar), h(Panes)),
     h(Dock),
     h(Announcer),
   );
@@ -77,7 +77,7 @@ function Frame() {
 
 export function App() {
   const { screen, hash } = route.value;
-  if (!session.value) return h("div", { class: "app" }, h("div", { class: "stage" }, h(ConnectionBar)));
+  if (!session.value) return h("div", { class: "app" }, h("div", { class: "workspace" }, h(ConnectionBar)));
   if (screen === "invite" && (hash || !me())) return h(Invitation, { route: route.value });
   return me() ? h(Frame) : h(SignIn, { route: route.value });
 }

@@ -17,7 +17,14 @@ export const mentionsText = (count) => `${count} ${count === 1 ? "mention" : "me
 export function openSidebar() {
   if (isSidebarOpen.value) return;
   isSidebarOpen.value = true;
-  overlay(() => isSidebarOpen.value = false);
+  const narrow = matchMedia("(max-width: 720px)");
+  const close = () => {
+    release();
+    narrow.removeEventListener("change", close);
+    isSidebarOpen.value = false;
+  };
+  const release = overlay(close);
+  narrow.addEventListener("change", close);
   flush();
   /** @type {HTMLElement | null} */ (document.querySelector(".sidebar"))?.focus();
 }

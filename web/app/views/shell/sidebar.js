@@ -10,6 +10,7 @@ import { openChannel } from "../../store/router.js";
 import { isShared, me, teamName } from "../../store/session.js";
 import { hasUnread, mentionsIn } from "../../store/unread.js";
 import { Avatar } from "../ui/avatar.js";
+import { isSidebarOpen } from "./back.js";
 import { HiddenUnread } from "./hidden.js";
 import { COMMAND } from "./input.js";
 import { clusterState, newMessage, openChannelsMenu, openOwnMenu, openTeamMenu } from "./menus.js";
@@ -90,9 +91,18 @@ export const Sidebar = memo(() => {
   const list = useRef(/** @type {HTMLElement | null} */ (null));
   const add = (/** @type {string} */ label, /** @type {object} */ button) =>
     h("button", { type: "button", class: "tool", "aria-label": label, ...button }, icon("plus"));
+  // On a phone, the open sidebar is the whole screen.
+  const isScreen = isSidebarOpen.value;
   return h(
-    "nav",
-    { class: "sidebar", "data-testid": "sidebar", "aria-label": "Conversations", tabindex: -1 },
+    "div",
+    {
+      class: "sidebar",
+      role: isScreen ? "main" : "navigation",
+      "data-testid": "sidebar",
+      "aria-label": "Conversations",
+      tabindex: -1,
+    },
+    isScreen && h("h1", { class: "unseen" }, "Home"),
     h(Team),
     h(
       "button",

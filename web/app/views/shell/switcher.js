@@ -78,7 +78,7 @@ function Switcher({ close }) {
     "aria-controls": "places",
     "aria-autocomplete": "list",
     "aria-activedescendant": `place-${active}`,
-    placeholder: "Search, or go to a channel or a person",
+    placeholder: "Search or go to",
     autocomplete: "off",
     autocapitalize: "none",
     autofocus: true,
