@@ -1,6 +1,6 @@
 // People. The page never loads all: it asks for those that it shows, and lets the server search.
 
-import { get, getOrNull, withQuery } from "../api/client.js";
+import { get, withQuery } from "../api/client.js";
 import { Table } from "../lib/signal.js";
 import { batched } from "./batch.js";
 /** @import { User } from "../api/types.js" */
@@ -15,9 +15,7 @@ const handles = new Table();
 
 /** @param {string[]} names at most 100 */
 async function lookUp(names) {
-  /** @type {PeoplePage | null} */
-  const page = await getOrNull(withQuery("/v1/directory/users", { names: names.join(",") }));
-  page?.users.forEach(learnWhole);
+  await searchPeople({ names: names.join(",") }).catch(() => null);
 }
 
 const batch = batched(lookUp);
@@ -60,14 +58,29 @@ export function noteAuthor(handle) {
 }
 
 /**
- * @param {{ q?: string, channel?: string, show?: string, limit?: number, cursor?: string | null }} query
+ * @param {{ q?: string, names?: string, channel?: string, show?: string, limit?: number, cursor?: string | null }} query
  * @param {AbortSignal} [signal]
  */
 export async function searchPeople(query, signal) {
   /** @type {PeoplePage} */
-  const page = await get(withQuery("/v1/directory/users", query), { signal });
+  const page = await get(withQuery("/v1/directory/users", query), { signal }).catch((error) => {
+    if (error.status !== 404 && error.code !== "upgrade_unfinished") throw error;
+    return searchAccounts(query);
+  });
   page.users.forEach(learnWhole);
   return page;
+}
+
+/** A cluster whose upgrade is not finished has no directory. @param {{ q?: string, names?: string, show?: string }} query */
+async function searchAccounts({ q = "", names, show }) {
+  /** @type {Person[]} */
+  const all = (await get("/v1/users?limit=1000")).users;
+  const words = q.toLowerCase().replace("@", "").split(/\s+/);
+  const isFound = (/** @type {Person} */ { handle, display_name, disabled }) =>
+    (show === "all" || !disabled) &&
+    words.every((word) => `${handle} ${display_name ?? ""}`.toLowerCase().includes(word));
+  const users = all.filter(names ? ({ handle }) => names.split(",").includes(handle) : isFound);
+  return { users, total: users.length, has_more: false };
 }
 
 /** After missed events: asks again for the people on the screen now, and for others when they are shown. */
