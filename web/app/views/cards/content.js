@@ -6,7 +6,7 @@
 import { h } from "../../lib/dom.js";
 import { signal } from "../../lib/signal.js";
 import { Text } from "../text/text.js";
-import { holdsText, isPreview, partsOf } from "./extras.js";
+import { holdsText, isPreview, isSmall, partsOf } from "./extras.js";
 
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Carrier } from "./extras.js" */
@@ -20,7 +20,8 @@ export function hasCards(message) {
   if (!message.extras) return false;
   if (!known.has(message)) {
     const parts = partsOf(message);
-    known.set(message, parts.blocks.length + parts.attachments.length > 0 && holdsText(parts, message.text));
+    const hasParts = parts.blocks.length + parts.attachments.length > 0;
+    known.set(message, hasParts && isSmall(parts) && holdsText(parts, message.text));
   }
   return Boolean(known.get(message));
 }

@@ -5,6 +5,8 @@
 
 /** Slack's limit for attachments, and more than its limit for any other list. */
 const LIST_MAX = 100;
+/** More values would take the page over 50 ms to draw. The stored text is folded, and drawn in portions. */
+const VALUES_MAX = 1_000;
 /** The server writes these words when it makes a text of blocks. */
 const MARKUP = "amp lt gt subteam";
 
@@ -24,6 +26,13 @@ export function partsOf({ text: stored, extras }) {
   const isKept = !blocks.length || stored.startsWith(`${sent}\n`) && sent.includes("@") ||
     !blocks.some((block) => block.text || block.fields || block.rows || ["context", "rich_text"].includes(block.type));
   return { text: isKept ? sent : "", blocks, attachments: listOf(extras?.attachments) };
+}
+
+/** @param {Parts} parts */
+export function isSmall(parts) {
+  let count = 0;
+  JSON.stringify(parts, (_, value) => (count += 1, value));
+  return count <= VALUES_MAX;
 }
 
 /** @param {string} text */

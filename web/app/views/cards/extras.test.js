@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { holdsText, partsOf } from "./extras.js";
+import { holdsText, isSmall, partsOf } from "./extras.js";
 import { linked, richText, valueOf } from "./markup.js";
 import { stateOf } from "./tone.js";
 
@@ -18,6 +18,15 @@ test("cards that lack a word of the stored text do not replace it", () => {
   const holds = (text, extras) => holdsText(partsOf({ text, extras }), text);
   assert.ok(holds("*a &lt; b*\nnext", { text: "", attachments: [{ title: "a < b\nnext" }] }));
   assert.ok(!holds("pay ada", { text: "", attachments: [{ title: "pay bob" }] }));
+});
+
+test("thousands of fields are no cards", () => {
+  const parts = (length) => ({
+    text: "",
+    blocks: Array(50).fill({ fields: Array(length).fill("a") }),
+    attachments: [],
+  });
+  assert.deepEqual([isSmall(parts(10)), isSmall(parts(100))], [true, false]);
 });
 
 test("values of any type become markup", () => {

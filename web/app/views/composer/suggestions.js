@@ -22,7 +22,9 @@ export function useSuggestions(field, channel) {
   useEffect(() => token && askServer(token, channel), [token?.sign, token?.typed]);
   const choices = token ? choicesFor(token, channel) : [];
   const picked = choices.findIndex((choice) => choice.text === moved);
-  const marked = picked < 0 && choices[0]?.match <= MATCH.beginning ? 0 : picked;
+  // `#12` is a number, and `@tom.` the end of a sentence.
+  const isLikely = choices[0]?.match <= MATCH.beginning && !/^\d+$|\.$/.test(token?.typed ?? "");
+  const marked = picked < 0 && isLikely ? 0 : picked;
   const close = () => setToken(undefined);
   const take = (/** @type {Choice} */ { text, onTake }) => {
     if (!token || !field.current) return;
