@@ -40,7 +40,7 @@ export function Portrait({ hasPicture, hint, save, children }) {
       h(
         "div",
         { class: "row" },
-        h("button", choose, icon("camera"), hasPicture ? "Change picture" : "Add a picture"),
+        h("button", choose, icon("camera"), hasPicture ? "Change" : "Add a picture"),
         hasPicture && h("button", { type: "button", class: "button", onClick: () => change(null) }, "Remove"),
       ),
       error ? h(Problem, null, error) : h("span", { class: "meta" }, hint),

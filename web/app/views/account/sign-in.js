@@ -7,6 +7,12 @@ import { Field, Form } from "../ui/form.js";
 import { passwordField } from "./password.js";
 import { Welcome } from "./welcome.js";
 
+/** The server's sentence says "handle", which the page calls a username. @param {Record<string, string>} fields */
+const send = (fields) =>
+  signIn("/v1/session", fields).catch((error) => {
+    throw error.code === "wrong_password" ? new Error("The username or the password is wrong.") : error;
+  });
+
 export function SignIn() {
   const isClosed = session.value?.cluster === "closed";
   useFocus("[name=handle]");
@@ -18,7 +24,7 @@ export function SignIn() {
     { title: `Sign in to ${teamName()}`, text: location.host, note },
     h(
       Form,
-      { testid: "signin", action: "Sign in", large: true, send: (fields) => signIn("/v1/session", fields) },
+      { testid: "signin", action: "Sign in", large: true, send },
       h(Field, {
         label: "Username",
         name: "handle",
