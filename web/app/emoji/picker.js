@@ -14,6 +14,8 @@ import { allSections, COLUMNS, foundSections, moved } from "./sections.js";
 const STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -COLUMNS, ArrowDown: COLUMNS };
 const TONES = ["Yellow", "Light", "Medium-light", "Medium", "Medium-dark", "Dark"];
 const LIST = "emoji-list";
+/** @type {Spot} */
+const FIRST = [0, 0];
 
 /** @param {Spot} spot */
 const idOf = (spot) => `emoji-${spot.join("-")}`;
@@ -112,28 +114,32 @@ function usePicker(anyName) {
   return { text, mark, setMark, current, list, all, sections, find, search, jump, onscroll };
 }
 
+/** @param {KeyboardEvent} event @param {ReturnType<typeof usePicker>} picker @param {(cell?: Cell) => void} take */
+function press(event, { text, mark, setMark, sections, find }, take) {
+  if (event.isComposing || event.keyCode === 229) return;
+  const [spot, step] = [mark ?? FIRST, STEPS[event.key]];
+  const cell = sections[spot[0]]?.cells[spot[1]];
+  // Left and Right move the caret in a typed text, until Up or Down has moved the mark.
+  if (step && cell && (mark || !text || Math.abs(step) > 1)) {
+    const next = moved(sections, spot, step);
+    setMark(next);
+    document.getElementById(idOf(next))?.scrollIntoView({ block: "nearest" });
+  } else if (event.key !== "Enter") return;
+  else if (emojiTable.value || !text) take(cell);
+  else loadEmoji().then(() => take(find(text)[0]?.cells[0]));
+  event.preventDefault();
+}
+
 /** @param {{ anyName: boolean, choose: (name: string) => void }} props */
 function Picker({ anyName, choose }) {
-  const { text, mark, setMark, current, list, all, sections, find, search, jump, onscroll } = usePicker(anyName);
+  const picker = usePicker(anyName);
+  const { text, mark, setMark, current, list, all, sections, search, jump, onscroll } = picker;
   const field = useRef(/** @type {HTMLElement | null} */ (null));
   // The keyboard of a phone would cover the emoji, so there the list has the focus.
   const isTouch = matchMedia("(pointer: coarse)").matches;
-  const spot = mark ?? [0, 0];
+  const spot = mark ?? FIRST;
   const cellAt = (/** @type {Spot | undefined} */ at) => at && sections[at[0]]?.cells[at[1]];
   const take = (/** @type {Cell | undefined} */ cell) => cell && choose(cell.name);
-  const onkeydown = (/** @type {KeyboardEvent} */ event) => {
-    if (event.isComposing || event.keyCode === 229) return;
-    const step = STEPS[event.key];
-    // Left and Right move the caret in a typed text, until Up or Down has moved the mark.
-    if (step && cellAt(spot) && (mark || !text || Math.abs(step) > 1)) {
-      const next = moved(sections, spot, step);
-      setMark(next);
-      document.getElementById(idOf(next))?.scrollIntoView({ block: "nearest" });
-    } else if (event.key !== "Enter") return;
-    else if (emojiTable.value || !text) take(cellAt(spot));
-    else loadEmoji().then(() => take(find(text)[0]?.cells[0]));
-    event.preventDefault();
-  };
   const input = h("input", {
     ref: field,
     role: "combobox",
@@ -147,7 +153,7 @@ function Picker({ anyName, choose }) {
     spellcheck: false,
     value: text,
     oninput: (/** @type {any} */ event) => search(event.target.value),
-    onkeydown,
+    onkeydown: (/** @type {KeyboardEvent} */ event) => press(event, picker, take),
   });
   const onChoose = (/** @type {number} */ index) => {
     jump(index);

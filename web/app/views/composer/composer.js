@@ -24,6 +24,8 @@ import { emojiButton, insert } from "./tools.js";
 /** @import { FieldRef } from "./formats.js" */
 /** @typedef {Place & { onSent?: (text: string) => void, onUp?: () => void }} Props `onUp`: Up in the empty field. */
 
+const ARCHIVED = "This channel is archived. Nobody can write here.";
+
 const showsFormats = kept("formats", false);
 
 /** The fields on the screen, by place. @type {Map<string, FieldRef>} */
@@ -134,6 +136,7 @@ function Box({ channel, thread, onSent, onUp }) {
     send({ ...place, text: sent, files: taken.files, broadcast });
     setDraft(place, { text: "" });
     setBroadcast(false);
+    field.current?.focus({ preventScroll: true });
     onSent?.(sent);
   };
   const label = thread ? "Reply" : `Message ${labelOf(channel)}`;
@@ -149,25 +152,18 @@ function Box({ channel, thread, onSent, onUp }) {
     onKey: (event) => leave(event, isArchived ? undefined : onUp),
     onPaste: (event) => isArchived || pasteFiles(place, event),
   });
-  const rest = isArchived
-    ? h(
-      "p",
-      { class: "row", "data-testid": "archived" },
-      icon("archive"),
-      "This channel is archived. Nobody can write here.",
-    )
-    : [
-      h(
-        "div",
-        { class: "tools" },
-        buttons(place, field),
-        thread && alsoBox(channel, broadcast, setBroadcast),
-        tool("Send", "send", submit, { class: "tool send", disabled: !canSend }),
-      ),
-      showsFormats.value && h(Formats, { field }),
-      h("div", { class: "attached" }, h(Tray, { place })),
-      h("p", { class: "problem-line", role: "status" }, problem),
-    ];
+  const rest = isArchived ? h("p", { class: "row", "data-testid": "archived" }, icon("archive"), ARCHIVED) : [
+    h(
+      "div",
+      { class: "tools" },
+      buttons(place, field),
+      thread && alsoBox(channel, broadcast, setBroadcast),
+      tool("Send", "send", submit, { class: "tool send", disabled: !canSend }),
+    ),
+    showsFormats.value && h(Formats, { field }),
+    h("div", { class: "attached" }, h(Tray, { place })),
+    h("p", { class: "problem-line", role: "status" }, problem),
+  ];
   return h("div", { class: "write" }, h("div", { class: isArchived ? "composer archived" : "composer" }, input, rest));
 }
 
