@@ -23,7 +23,7 @@ export function liveScene(cluster) {
   const gateways = names.map((name) => {
     const witness = witnesses.find((known) => known.name === name)?.state;
     const state = witness ?? (silent.some((known) => known.name === name) ? "offline" : "none");
-    const note = state === "offline" ? "Offline" : witness ? `Witness · ${witness}` : "No witness";
+    const note = state === "offline" ? "Offline" : witness ? `Witness · ${witness}` : "Does not vote";
     const hooks = { "data-testid": "witness", "data-name": name, "data-state": witness ?? "none" };
     return { voter: name, title: name, state, note, hooks };
   });

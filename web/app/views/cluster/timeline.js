@@ -79,18 +79,20 @@ function rowsOf(change, before, election) {
  * @param {{ change: ViewChange, before?: ViewChange, steps: Step[], reached: number }} props
  */
 export function Timeline({ change, before, steps, reached }) {
-  const total = steps.reduce((sum, { ms }) => sum + (ms ?? 0), 0);
+  // The pause can be longer than all phases: no phase covers the time from the decision until the new view begins.
+  const total = Math.max(change.stall_ms ?? 0, steps.reduce((sum, { ms }) => sum + (ms ?? 0), 0));
   if (!change.decision || !total) return null;
   const x = (/** @type {number} */ ms) => BEGIN + (END - BEGIN) * ms / total;
   const votes = `Promised by ${change.decision.promised.length} of ${change.decision.votes} voters`;
   let at = 0;
   const election = steps.map(({ name, title, ms }, index) => {
+    if (name === "serving") at = total - (ms ?? 0);
     const shown = bar("span", x(at), x(at += ms ?? 0), name === "promised" ? votes : title, title);
     return h("g", { class: index > reached ? "is-ahead" : null }, ms ? shown : null);
   });
   const rows = rowsOf(change, before, election);
   if (typeof change.stall_ms === "number") {
-    rows.push(["Writes", writes(change, x(Math.max(0, total - change.stall_ms)))]);
+    rows.push(["Writes", writes(change, x(total - change.stall_ms))]);
   }
   const height = rows.length * ROW + 8;
   return h(

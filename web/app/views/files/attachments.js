@@ -11,7 +11,7 @@ const Card = ({ file, note }) =>
   h(
     "a",
     { class: "file", href: contentPath(file.id), download: file.name, title: file.name },
-    h("span", { class: "tile" }, icon(["video", "audio"].includes(kindOf(file)) ? "play" : "file")),
+    h("span", { class: "tile" }, icon("file")),
     h(
       "span",
       { class: "grow" },

@@ -22,6 +22,9 @@ const AGE_MAX_MS = 23 * 3_600_000;
 /** The uploads that this tab has under way. @type {Table<Transfer>} */
 const transfers = new Table();
 
+/** The last upload of each conversation. @type {Map<string, Promise<void>>} */
+const queues = new Map();
+
 /** The drafts of release 0.2.0 have no keys. @param {Place} place @returns {Kept[]} */
 const kept = (place) => draft(place).files.map((file) => ({ key: `${file.at} ${file.id} ${file.name}`, ...file }));
 
@@ -40,8 +43,12 @@ export function filesOf(place) {
   return { isEmpty: !files.length, isReady: files.every(({ id, at }) => id && Date.now() - at < AGE_MAX_MS) };
 }
 
-/** @param {Place} place @param {File} file @param {string} key */
-async function transfer(place, file, key) {
+/**
+ * A message lists its files in the order in which their uploads began. So each waits for the `previous` one, which
+ * also leaves the browser's connections to other requests.
+ * @param {Place} place @param {File} file @param {string} key @param {Promise<void> | undefined} previous
+ */
+async function transfer(place, file, key, previous) {
   const stop = new AbortController();
   /** @param {Partial<Transfer>} fields */
   const show = (fields) =>
@@ -56,6 +63,7 @@ async function transfer(place, file, key) {
   try {
     const thumbnail = await thumbnailOf(file);
     show({ preview: thumbnail?.preview });
+    await previous;
     const stored = await upload(place.channel, file, { signal: stop.signal, onProgress: (share) => show({ share }) });
     const isImage = kindOf(stored) === "image";
     if (isImage && thumbnail?.blob) await uploadThumbnail(stored.id, thumbnail.blob);
@@ -72,7 +80,7 @@ export function attach(place, files) {
     const reason = isFull ? `A message has at most ${FILES_MAX} files.` : file.size ? undefined : "This file is empty.";
     const key = newKey();
     setDraft(place, { files: [...kept(place), { key, name: file.name, size: file.size, at: Date.now(), reason }] });
-    if (!reason) transfer(place, file, key);
+    if (!reason) queues.set(place.channel, transfer(place, file, key, queues.get(place.channel)));
   }
 }
 
