@@ -3,16 +3,24 @@
 //! These tests need Chromium: `cargo test --test cluster page:: -- --ignored`.
 
 use super::accounts::operator;
-use super::browser::{ARROW_UP, Browser, ENTER, LAPTOP};
+use super::browser::{ARROW_UP, Browser, ENTER, ESCAPE, LAPTOP};
 use super::harness::{Cluster, DEMO, Plan};
 use super::page::{LIVE, pictures, say, wait_for};
-use super::people_page::{accept, click};
+use super::people_page::{accept, button, click};
+use serde_json::{Value, json};
 
 /// A button of the message at a place, counted from the newest.
 fn button_of(place: usize, label: &str) -> String {
     format!(
         r#"[...[...document.querySelectorAll("[data-testid=message]")].at(-{place}).querySelectorAll("button")].find((one) => one.innerText === "{label}")"#
     )
+}
+
+/// Opens the menu of a message, and returns its entries.
+fn menu_of(browser: &mut Browser, place: usize) -> Value {
+    click(browser, "the menu", &button_of(place, "More actions"));
+    let entries = r#"const all = [...document.querySelectorAll("[role=menuitem]")]; return all.length > 0 && all.map((one) => one.innerText)"#;
+    browser.until("its entries", entries)
 }
 
 /// Types another text into the open editor.
@@ -85,19 +93,24 @@ fn edits_deletions_and_reactions_are_live_on_both_sides_and_after_a_reload() {
     say(&mut bob, "a secret");
     wait_for(&mut ada, &["welcome", "helo", "a secret"]);
 
-    click(&mut bob, "the editor", &button_of(2, "Edit"));
+    menu_of(&mut bob, 2);
+    click(&mut bob, "the editor", &button("Edit"));
     rewrite(&mut bob, "hello, all");
     for browser in [&mut ada, &mut bob] {
         wait_for(browser, &["welcome", "hello, all", "a secret"]);
         browser.until("the mark", r#"return document.querySelector("[data-testid=edited]")?.innerText === "edited""#);
     }
-    let own = ada.run(&format!("return Boolean({})", button_of(2, "Edit")));
-    assert_eq!(own, false, "only its author edits a message");
+    let entries = menu_of(&mut ada, 2);
+    let has = |entry: &str| entries.as_array().is_some_and(|entries| entries.contains(&json!(entry)));
+    assert!(has("Delete") && !has("Edit"), "only its author edits a message: {entries}");
+    ada.type_keys(&ESCAPE.to_string());
 
     react(&mut ada, &mut bob);
     edit_what_was_changed(&mut ada, &mut bob);
-    click(&mut ada, "the question", &button_of(1, "Delete"));
-    click(&mut ada, "the answer", r#"document.querySelector("[data-testid=confirm] button.primary")"#);
+    menu_of(&mut ada, 1);
+    click(&mut ada, "the question", &button("Delete"));
+    ada.until("the question", r#"return document.querySelector("[data-testid=confirm]") !== null"#);
+    ada.type_keys(&ENTER.to_string());
     let deleted = r#"const one = [...document.querySelectorAll("[data-testid=message]")].at(-1);
                      return one?.dataset.state === "deleted" && !document.body.innerText.includes("from a desk")"#;
     for browser in [&mut ada, &mut bob] {

@@ -5,10 +5,12 @@
 
 mod drawing;
 mod files;
+mod list;
 mod reading;
 
 use super::accounts::operator;
 use super::browser::{Browser, LAPTOP, PHONE};
+use super::gate::eventually;
 use super::harness::Cluster;
 use super::http::Request;
 use super::page::{LIVE, pictures};
@@ -72,6 +74,18 @@ impl Team {
     fn open(&mut self, path: &str) {
         self.ada.open(&format!("http://{}{path}", self.cluster.client_ports[0]));
         self.ada.until("live events", LIVE);
+    }
+
+    /// Opens a public channel, and joins it.
+    fn join(&mut self, channel: &str) {
+        self.open(&format!("/c/{channel}"));
+        self.until("Join", r#"one("preview").querySelector("button").click(); return true"#);
+        eventually("the membership", || self.membership(channel).is_object().then_some(()));
+    }
+
+    /// Goes to a screen that is no conversation, without loading the page again.
+    fn leave(&mut self) {
+        self.go("/stars");
     }
 
     /// Clicks a link of the sidebar.

@@ -75,8 +75,7 @@ fn a_thread_is_live_on_both_sides_and_after_a_reload() {
     bob.until("its thread", &texts("[data-testid=thread]", &all));
     assert_eq!(bob.run("return location.search.startsWith('?thread=')"), true);
     bob.open(&format!("http://{}/c/general", cluster.client_ports[1]));
-    let of_reply =
-        r#"document.querySelectorAll("main [data-testid=message]")[2]?.querySelectorAll(".toolbar button")[1]"#;
+    let of_reply = r#"[...document.querySelectorAll("main [data-testid=message] a")].find((one) => one.innerText === "Replied to a thread: lunch?")"#;
     click(&mut bob, "the thread of a reply", of_reply);
     bob.until("the same thread", &texts("[data-testid=thread]", &all));
     let mut phone = Browser::start(Look { width: 390, height: 800, is_dark: true });

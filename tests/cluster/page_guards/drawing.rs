@@ -26,7 +26,7 @@ fn no_message_hides_the_others(team: &mut Team) {
     team.say("general", "*_both_* snake_case 2*3*4 *a*~b~ **c** * d*");
     team.open("/c/general");
     let texts = team.until("all messages", "return texts().length === 6 && texts()");
-    assert_eq!([&texts[0], &texts[1], &texts[5]], ["first", "x", "both snake_case 2*3*4 ab *c* * d*"]);
+    assert_eq!([&texts[0], &texts[1], &texts[5]], ["first", "x", "both snake_case 2*3*4 ab c * d*"]);
     assert!(texts[2].as_str().is_some_and(|text| text.trim() == "a ".repeat(9_999).trim()), "the signs are read");
 
     // These two faults stand for any bug in drawing a text, and in drawing the rest of a message.
@@ -43,9 +43,11 @@ fn no_message_hides_the_others(team: &mut Team) {
     team.until("the focus", r#"message("odd").focus(); return true"#);
     team.pictures("fallback");
     team.until(
-        "Delete",
-        r#"[...message("odd").querySelectorAll("button")].find((it) => it.innerText === "Delete").click(); return true"#,
+        "the menu",
+        r#"[...message("odd").querySelectorAll("button")].find((it) => it.innerText === "More actions").click(); return true"#,
     );
+    click(&mut team.ada, "Delete", &button("Delete"));
+    team.until("the question", r#"return one("confirm") !== undefined"#);
     click(&mut team.ada, "the answer", &button("Delete"));
     team.until("the deletion", r#"return all("message")[7].dataset.state === "deleted""#);
 }
@@ -63,13 +65,13 @@ fn links_show_their_real_host_and_names_are_only_names(team: &mut Team) {
     ];
     let ids = cases.map(|(sent, _)| team.say("constructor", sent));
     team.ask("PUT", &format!("/v1/messages/{}/reactions?name=constructor", ids[6]), &Value::Null);
-    team.open("/c/constructor");
+    team.join("constructor");
     let texts = team.until("all messages", &format!("return texts().length === {} && texts()", cases.len()));
     assert_eq!(texts, json!(cases.map(|(_, shown)| shown)));
-    assert_eq!(team.until("the reaction", r#"return one("reaction").innerText"#), ":constructor: 1");
+    assert_eq!(team.until("the reaction", r#"return one("reaction").textContent"#), ":constructor: 1");
     team.pictures("links");
 
-    team.go("/settings");
+    team.leave();
     team.say("constructor", "@ada");
     team.until(
         "the count of a channel with this name",

@@ -36,12 +36,12 @@ fn wait_until_unread(team: &mut Team, channel: &str, is_unread: bool) {
 /// Ada reads three messages of `general`, and leaves. Then several pages of messages come, and she returns.
 fn fall_behind(team: &mut Team) {
     team.say("general", "one");
-    team.open("/c/general");
+    team.join("general");
     team.say("general", "two");
     team.say("general", "last read");
     team.until("the messages", r#"return texts().length === 3"#);
     wait_until_unread(team, "general", false);
-    team.go("/settings");
+    team.leave();
     post_many(team, "general", 330, None);
     wait_until_unread(team, "general", true);
     team.go("/c/general");
@@ -60,7 +60,10 @@ fn the_last_read_message_stays_in_the_list(team: &mut Team) {
         r#"const button = [...document.querySelectorAll("button")].find((it) => it.innerText === "Go there" && it.checkVisibility());
         button.click(); return true"#,
     );
-    let texts = team.until("the line", r#"return isInView(one("unread-line")) && texts().slice(3, 100)"#);
+    let texts = team.until(
+        "the line",
+        r#"return isInView(one("unread-line")) && one("beginning") && texts().length >= 100 && texts().slice(3, 100)"#,
+    );
     assert_eq!(texts, json!((0..97).map(|number| format!("new {number}")).collect::<Vec<_>>()));
 }
 
