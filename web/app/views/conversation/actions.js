@@ -3,6 +3,7 @@
 import { pickEmoji } from "../../emoji/pick.js";
 import { noteUse } from "../../emoji/recent.js";
 import { canEdit, deleteMessage, react, star, toggleReaction } from "../../store/actions.js";
+import { isInChannel } from "../../store/messages.js";
 import { channelPath, go, route } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { focusComposer } from "../composer/composer.js";
@@ -11,6 +12,9 @@ import { focusComposer } from "../composer/composer.js";
 
 /** @param {Message} message */
 const linkOf = ({ channel, id }) => channelPath(channel, id);
+
+/** A cluster of release 1 has no threads, and shows all replies in the channel. @param {Message} message @param {Reader} reader */
+export const canReply = ({ id }, reader) => !reader.place.thread && !isInChannel({ thread: id });
 
 /** Opens a thread beside the conversation. Null closes it. @param {string | null} id */
 export function openThread(id) {

@@ -8,6 +8,9 @@ const END_PX = 8;
 /** The sticky date covers this much of the top. */
 const DATE_PX = 40;
 
+/** A row that shows less than this is not on the screen. */
+const EDGE_PX = 16;
+
 export class Anchor {
   /** Whether the last row is the newest message. */
   reachesEnd = true;
@@ -15,6 +18,7 @@ export class Anchor {
   /** @type {{ element: Element, top: number }[]} A row may go, so the next ones stand in for it. */
   #marks = [];
   #scrollTop = 0;
+  #sizes = "";
   #wasHidden = false;
 
   /** @param {HTMLElement} scroller */
@@ -43,14 +47,18 @@ export class Anchor {
   visible() {
     const { top, bottom, height } = this.scroller.getBoundingClientRect();
     if (!height) return [];
-    return [...this.articles].slice(this.#firstBelow("bottom", top), this.#firstBelow("top", bottom - 1));
+    return [...this.articles].slice(
+      this.#firstBelow("bottom", top + EDGE_PX),
+      this.#firstBelow("top", bottom - EDGE_PX),
+    );
   }
 
   /** Takes the present position as the one to keep. */
   mark() {
-    const { scrollTop, clientHeight } = this.scroller;
+    const { scrollTop, scrollHeight, clientHeight } = this.scroller;
     if (!clientHeight) return;
     this.#scrollTop = scrollTop;
+    this.#sizes = `${scrollHeight} ${clientHeight}`;
     this.isFollowing = this.reachesEnd && scrollTop > -END_PX;
     // The oldest row loses its header when an earlier message of its author loads, so it is a poor mark.
     const first = Math.max(1, this.#firstBelow("top", this.scroller.getBoundingClientRect().top - 1));
@@ -72,10 +80,12 @@ export class Anchor {
 
   /** After scrolling, and after a change of size that no drawing of the list caused. */
   settle() {
-    const { scrollTop, clientHeight } = this.scroller;
+    const { scrollTop, scrollHeight, clientHeight } = this.scroller;
     if (clientHeight) {
       const scrolled = this.#wasHidden ? 0 : scrollTop - this.#scrollTop;
-      if (!this.isFollowing || !scrolled) this.#restore(scrolled);
+      // Setting `scrollTop` would end a swipe, so mere scrolling is never corrected.
+      const isChanged = this.#wasHidden || this.#sizes !== `${scrollHeight} ${clientHeight}`;
+      if (isChanged && (!this.isFollowing || !scrolled)) this.#restore(scrolled);
       this.mark();
     }
     this.#wasHidden = !clientHeight;

@@ -6,6 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { effect } from "../../lib/signal.js";
 import { canEdit } from "../../store/actions.js";
 import { channel, labelOf } from "../../store/channels.js";
+import { onEvent } from "../../store/events.js";
 import { isJoinedKnown } from "../../store/joined.js";
 import { isInChannel, message as messageOf, peekMessage } from "../../store/messages.js";
 import { channelPath, replace } from "../../store/router.js";
@@ -22,6 +23,8 @@ import { Reader } from "./reader.js";
 /** @import { Route } from "../../store/router.js" */
 
 const ID = /^\d{10}\.\d{6}$/;
+/** The events after which a missing conversation may exist for the user. */
+const ARRIVALS = ["channel_created", "conversation_opened", "member_added", "message_posted"];
 
 /** @param {Reader} reader */
 function editLast(reader) {
@@ -44,10 +47,14 @@ function parts(reader, isReady) {
 /** @param {Reader} reader */
 const dropsOf = ({ place }) => (channel(place.channel).archived ? {} : dropZone(place));
 
-/** A component that reads the window itself would be drawn again for each new message. @param {Reader} reader */
+/** A closed list forgets that it was missing, so this remembers it until news of the conversation comes. @param {Reader} reader */
 function useIsMissing({ timeline }) {
   const [isMissing, setMissing] = useState(false);
-  useEffect(() => effect(() => setMissing(timeline.window.value.status === "missing")), [timeline]);
+  useEffect(() => effect(() => timeline.window.value.status === "missing" && setMissing(true)), [timeline]);
+  useEffect(() =>
+    isMissing && onEvent(({ type, channel, message }) => {
+      if (ARRIVALS.includes(type) && (channel?.name ?? message?.channel) === timeline.channel) setMissing(false);
+    }), [isMissing]);
   return isMissing;
 }
 

@@ -2,7 +2,7 @@
 
 import { canDelete } from "../../store/actions.js";
 import { message as messageOf } from "../../store/messages.js";
-import { askToDelete, copyLink, edit, openThread, pickReaction, toggleStar } from "./actions.js";
+import { askToDelete, canReply, copyLink, edit, openThread, pickReaction, toggleStar } from "./actions.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
 
@@ -10,7 +10,7 @@ import { askToDelete, copyLink, edit, openThread, pickReaction, toggleStar } fro
 function actionsOf(message, row, reader) {
   const isThere = !message.deleted_at;
   return {
-    t: !reader.place.thread && (() => openThread(message.thread ?? message.id)),
+    t: canReply(message, reader) && (() => openThread(message.thread ?? message.id)),
     r: isThere && (() => pickReaction(/** @type {HTMLElement | null} */ (row.querySelector(".to-react")), message)),
     s: isThere && (() => toggleStar(message)),
     e: () => edit(message, reader),

@@ -83,6 +83,7 @@ export class Marker {
   markUnread(id) {
     const { ids } = this.timeline.window.peek();
     this.#isHeld = true;
+    this.hasUnreadAbove.value = false;
     this.#seen.forget();
     moveRead(this.key, ids[ids.indexOf(id) - 1] ?? NOTHING_READ);
     this.begin();

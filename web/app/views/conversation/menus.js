@@ -17,7 +17,7 @@ import { confirmed } from "../ui/dialog.js";
 import { isPhone } from "../ui/layer.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
-import { askToDelete, copyLink, copyText, edit, openThread, pickReaction, toggleStar } from "./actions.js";
+import { askToDelete, canReply, copyLink, copyText, edit, openThread, pickReaction, toggleStar } from "./actions.js";
 import { MessageAvatar, MessageHead } from "./author.js";
 import { addPeople, showDetails, starsPath } from "./ways.js";
 import { storedOn } from "./message.js";
@@ -64,7 +64,8 @@ export function openMessageMenu(button, message, reader) {
     align: "end",
     head: isWhole ? (close) => head(message, close) : undefined,
     items: [
-      isWhole && !place.thread && { label: "Reply in thread", icon: "thread", run: () => openThread(thread) },
+      isWhole && canReply(message, reader) &&
+      { label: "Reply in thread", icon: "thread", run: () => openThread(thread) },
       canEdit(message) && { label: "Edit", icon: "edit", hint: hint("E"), run: () => edit(message, reader) },
       !channel(place.channel).archived && { label: "Quote", icon: "reply", run: () => quote(place, message) },
       marker.isKept &&

@@ -6,7 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { emojiOf } from "../../emoji/emoji.js";
 import { oftenUsed } from "../../emoji/recent.js";
 import { me } from "../../store/session.js";
-import { openActions, openThread, pickReaction, reactQuickly, toggleStar } from "./actions.js";
+import { canReply, openActions, openThread, pickReaction, reactQuickly, toggleStar } from "./actions.js";
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
@@ -67,7 +67,7 @@ export function Toolbar({ message, reader, isMet }) {
     quick.current.map((name) => quickReaction(message, name)),
     isMet && h("span", { class: "divider" }),
     tool("react", "React", "R", (button) => pickReaction(button, message)),
-    !reader.place.thread && tool("thread", "Reply in thread", "T", () => openThread(thread)),
+    canReply(message, reader) && tool("thread", "Reply in thread", "T", () => openThread(thread)),
     tool("star", "Star", "S", () => toggleStar(message), { "aria-pressed": isStarred }),
     tool("more", "More actions", "", (button) => openActions(button, message, reader), { "aria-haspopup": "menu" }),
   );
