@@ -32,7 +32,7 @@ const READ_AHEAD: u32 = 100;
 pub enum Subject {
     Message(Message, Vec<Note>),
     Channel(Channel),
-    /// The event itself holds all data of an account change.
+    /// The event itself holds all data of a change of an account or of the team.
     Account,
     WithDetails(Channel, Details),
     User(Account),
@@ -161,6 +161,7 @@ impl<'k> Subjects<'k> {
             | Change::MemberRemoved { channel, .. }
             | Change::ChannelChanged { channel }
             | Change::MessagesImported { channel }
+            | Change::ConversationClosed { channel, .. }
             | Change::ConversationRead { channel, .. } => {
                 let found = channels::find_including_removed(&store, channel)?
                     .ok_or_else(|| missing(&keys::channel(channel)))?;
@@ -170,7 +171,7 @@ impl<'k> Subjects<'k> {
             Change::UserChanged { user } => {
                 Profile::find(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?.public().into()
             }
-            Change::Account(_) => Subject::Account,
+            Change::Account(_) | Change::TeamChanged => Subject::Account,
         }))
     }
 

@@ -15,9 +15,9 @@
 //! Each folder imports only those that are named before it. A feature's folder holds its records, `ops` and `reads`.
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
-//! 2. People and places: [`accounts`], [`channels`], [`access`].
+//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
-//! 4. Features that find messages: [`unread`], [`search`].
+//! 4. Features that find something: [`unread`], [`search`], [`directory`].
 //! 5. Whole messages: [`messages`], [`imports`], [`retention`].
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`events`].
 //!
@@ -33,6 +33,7 @@
 pub mod access;
 pub mod accounts;
 pub mod channels;
+pub mod directory;
 pub mod events;
 pub mod export;
 pub mod files;
@@ -48,6 +49,7 @@ pub mod retention;
 pub mod search;
 pub mod stars;
 pub mod table;
+pub mod team;
 #[cfg(test)]
 mod testing;
 pub mod threads;

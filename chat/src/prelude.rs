@@ -2,6 +2,7 @@
 
 pub use crate::accounts::attributes::*;
 pub use crate::accounts::audit::AuditEntry;
+pub use crate::accounts::pictures::{PICTURE_BYTES_MAX, Picture};
 pub use crate::accounts::{Account, Token, UserChange};
 pub use crate::channels::attributes::*;
 pub use crate::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
@@ -14,6 +15,7 @@ pub use crate::ops::*;
 pub use crate::reactions::{NAMES_BYTES_MAX, USERS_BYTES_MAX};
 pub use crate::reads::*;
 pub use crate::search::{Term, fold};
+pub use crate::team::{DEFAULT_CHANNELS_MAX, Team, TeamChange};
 pub use crate::types::audit::{AccountChange, Act};
 pub use crate::types::caller::{Caller, Proof, Scope, TokenHash, TokenKind};
 pub use crate::types::model::*;

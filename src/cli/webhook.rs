@@ -8,16 +8,13 @@ use super::terminal::print;
 use super::{Failure, block_on, private_channels};
 use clap::{Args, Subcommand};
 use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
+use lockstep_api::v1::webhooks::USER;
 use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
-    AddUser, ChannelName, CreateChannel, CreateToken, ReadJoined, TokenKind, UserName, slack,
+    AddUser, ChannelName, CreateChannel, CreateToken, FindUsers, ReadJoined, TokenKind, UserFilter, UserName, Window,
 };
-use lockstep_slack::methods::TEAM;
 use serde_json::json;
 use std::process::ExitCode;
-
-/// The default user of webhooks. If this user is missing, the command adds it and discards its password link.
-const USER: &str = "webhook";
 
 #[derive(Debug, Args)]
 pub struct Webhook {
@@ -58,6 +55,7 @@ pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
             return Err(not_in());
         }
         if is_missing {
+            // Nobody learns this link.
             let link = secrets::hash(&draw()?).into();
             write(&operator, AddUser { user: user.clone(), is_admin: false, link }).await?;
         }
@@ -66,7 +64,7 @@ pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
         Ok((write(&operator, create).await?, gateway_url(&operator).await, channel, user))
     })?;
     let secret = token.trim_start_matches(TOKEN_PREFIX);
-    let address = format!("{url}/services/{TEAM}/{}/{secret}", slack::bot_id(user.as_str()));
+    let address = secrets::webhook_url(&url, &user, &token);
     let answer = json!({
         "id": id.to_string(),
         "user": user.as_str(),
@@ -81,9 +79,9 @@ pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
 /// A name that is neither a channel nor a title becomes a new public channel.
 async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName, Failure> {
     if let Some(known) = private_channels::find(operator, typed).await? {
-        if known.is_private() && !typed.contains(known.as_str()) {
+        if known.is_private() && !typed.contains(known.as_str()) && !is_made_by_admin(operator, &known).await? {
             return Err(Failure::new(format!(
-                "{known} is a private channel with this title, and any user can create one. Check its members with \
+                "{known} is a private channel with this title, and no admin created it. Check its members with \
                  `lockstep user channels`, and name it as {known}. Or create the public channel first, and write its name with #"
             )));
         }
@@ -93,6 +91,15 @@ async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName,
     write(operator, CreateChannel { channel: channel.clone() }).await?;
     complain(format_args!("lockstep: there was no channel {channel}; it is created as a public one"));
     Ok(channel)
+}
+
+/// Any other creator of a private channel could have chosen its title to catch the webhook's messages.
+async fn is_made_by_admin(operator: &Operator, channel: &ChannelName) -> Result<bool, Failure> {
+    let all = private_channels::all(operator).await?.unwrap_or_default();
+    let Some(listed) = all.into_iter().find(|listed| listed.channel.name == *channel) else { return Ok(false) };
+    let (names, window) = (Some(vec![listed.channel.created_by]), Window { skip: 0, limit: 1 });
+    let admins = FindUsers { words: None, names, filter: UserFilter::Admins, channel: None, window };
+    Ok(read(operator, admins).await?.total > 0)
 }
 
 async fn is_member(operator: &Operator, channel: &ChannelName, user: &UserName) -> Result<bool, Failure> {

@@ -46,6 +46,7 @@ codes! {
     FileNotFound: NOT_FOUND, "file_not_found", "The file does not exist, or the caller may not use it.";
     UserNotFound: NOT_FOUND, "user_not_found", "No active account has this handle.";
     TokenNotFound: NOT_FOUND, "token_not_found", "The caller has no such token. It may be revoked already.";
+    PictureNotFound: NOT_FOUND, "picture_not_found", "The picture was replaced or removed. Read the account again.";
     MethodNotAllowed: METHOD_NOT_ALLOWED, "method_not_allowed", "The header `Allow` lists the methods of this path.";
     RequestTimeout: REQUEST_TIMEOUT, "request_timeout", "The body did not come in time.";
     Aborted: CONFLICT, "aborted",
@@ -53,6 +54,7 @@ codes! {
          hours. Some clients repeat a request after 409 with the old key; turn that off.";
     UserExists: CONFLICT, "user_exists", "Choose another handle, or make a new link for this user.";
     HandleReserved: CONFLICT, "handle_reserved", "`operator` stands for the command line. Choose another handle.";
+    NameTaken: CONFLICT, "name_taken", "Another channel has or had this name. Choose another one.";
     BodyTooLarge: PAYLOAD_TOO_LARGE, "too_large", "The body is larger than the limit.";
     UnsupportedMediaType: UNSUPPORTED_MEDIA_TYPE, "unsupported_media_type",
         "The call cannot read a body of this type, or a page of another website sent it.";
@@ -60,7 +62,7 @@ codes! {
     TooManyStars: UNPROCESSABLE_ENTITY, "too_many_stars", "1,000 other users have starred this message.";
     TooManyReactions: UNPROCESSABLE_ENTITY, "too_many_reactions", "The message has reactions of 50 names, or of 1,000 users.";
     ChannelNotEmpty: UNPROCESSABLE_ENTITY, "channel_not_empty", "Only a channel that never had a message can be removed.";
-    ChannelArchived: UNPROCESSABLE_ENTITY, "channel_archived", "The channel is archived. An admin can change that.";
+    ChannelArchived: UNPROCESSABLE_ENTITY, "channel_archived", "The channel is archived. Its creator or an admin can change that.";
     ChannelTaken: UNPROCESSABLE_ENTITY, "channel_taken", "An import found other messages in its channel.";
     EditedMeanwhile: UNPROCESSABLE_ENTITY, "edited_meanwhile", "Read the message again before you edit it.";
     MessageDeleted: UNPROCESSABLE_ENTITY, "message_deleted", "The message was deleted.";
@@ -72,6 +74,7 @@ codes! {
     FilesFull: UNPROCESSABLE_ENTITY, "files_full", "The files have reached `files.max_bytes`.";
     TooManyConversations: UNPROCESSABLE_ENTITY, "too_many_conversations", "The user must leave some conversations first.";
     MembersFixed: UNPROCESSABLE_ENTITY, "members_fixed", "The members of a direct conversation never change.";
+    NotDirect: UNPROCESSABLE_ENTITY, "not_direct", "Only a direct conversation can be closed. Leave a channel instead.";
     ClusterOpen: UNPROCESSABLE_ENTITY, "cluster_open", "Private conversations need a closed cluster.";
     DeadLink: UNPROCESSABLE_ENTITY, "dead_link",
         "The link for a password was used, replaced, or is older than a week. An admin can make a new one.";

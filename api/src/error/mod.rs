@@ -85,7 +85,7 @@ pub enum ApiError {
     DeadLink,
     /// The author's name is not verified, and the gateway does not allow edits or deletions in that case.
     EditsOff,
-    /// The caller tried to add another user to a public channel.
+    /// The caller may not add this user to a public channel.
     JoinForOther,
     /// An error of the cluster, or an equivalent one that the gateway found itself. Only a write has a `key`.
     Operation {
@@ -132,7 +132,7 @@ impl ApiError {
             Self::MethodNotAllowed { allow } => format!("allowed here: {allow}"),
             Self::BodyTooLarge { bytes_max } => format!("a body has at most {bytes_max} bytes"),
             Self::HeaderTooLarge { bytes_max } => format!("a header has at most {bytes_max} bytes"),
-            Self::JoinForOther => "users join a public channel themselves; ask this user to join".to_owned(),
+            Self::JoinForOther => "only a member adds others, and only active accounts; join first, and check the handle".to_owned(),
             Self::BodyTimeout => "the connection is closed; send the request again".to_owned(),
             Self::ForeignOrigin => {
                 "to allow it, add the website's origin to the setting gateway.allowed_origins".to_owned()
@@ -233,7 +233,7 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
 
 fn refusal_code(refusal: &Refusal) -> Code {
     match refusal {
-        Refusal::ChannelNotFound(_) => Code::ChannelNotFound,
+        Refusal::ChannelNotFound(_) | Refusal::OtherName { .. } => Code::ChannelNotFound,
         Refusal::MessageNotFound(_) => Code::MessageNotFound,
         Refusal::TooManyStars(_) => Code::TooManyStars,
         Refusal::ChannelNotEmpty(_) => Code::ChannelNotEmpty,
@@ -262,6 +262,9 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::NothingToChange(_) => Code::NothingToChange,
         Refusal::TooManyConversations(_) => Code::TooManyConversations,
         Refusal::HandleReserved(_) => Code::HandleReserved,
+        Refusal::NameTaken(_) => Code::NameTaken,
+        Refusal::NotDirect(_) => Code::NotDirect,
+        Refusal::PictureNotFound(_) => Code::PictureNotFound,
     }
 }
 

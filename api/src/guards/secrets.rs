@@ -4,7 +4,7 @@ use crate::error::ApiError;
 use crate::parse::instants::now;
 use data_encoding::HEXLOWER;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{TokenHash, UserName};
+use lockstep_protocol::operation::{TokenHash, UserName, slack};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
 /// Every token begins with this prefix. `/v1` ignores other text in `Authorization`, which may be meant for a proxy.
@@ -37,6 +37,12 @@ pub fn link_created_at(secret: &str) -> Option<Timestamp> {
 pub fn link(gateway_url: &str, user: &UserName, secret: &str) -> String {
     let handle = utf8_percent_encode(user.as_str(), NON_ALPHANUMERIC);
     format!("{}/invite#{handle}/{secret}", gateway_url.trim_end_matches('/'))
+}
+
+/// The address of a webhook, in Slack's form.
+pub fn webhook_url(gateway_url: &str, user: &UserName, token: &str) -> String {
+    let (bot, secret) = (slack::bot_id(user.as_str()), token.trim_start_matches(TOKEN_PREFIX));
+    format!("{}/services/{}/{bot}/{secret}", gateway_url.trim_end_matches('/'), slack::TEAM)
 }
 
 /// The cluster stores only this hash of a token.

@@ -1,5 +1,6 @@
 //! The JSON of an account's attributes.
 
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{AccountAttributes, AccountKind};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -28,14 +29,21 @@ pub struct AttributesJson {
     /// An account without a kind is a person's.
     #[serde(skip_serializing_if = "Option::is_none")]
     kind: Option<KindJson>,
+    /// The path of the profile picture. A new picture has a new path.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    picture: Option<String>,
+}
+
+pub fn picture_path(id: Timestamp) -> String {
+    format!("/v1/pictures/{id}")
 }
 
 impl From<&AccountAttributes> for AttributesJson {
-    fn from(AccountAttributes { kind }: &AccountAttributes) -> Self {
+    fn from(AccountAttributes { kind, picture }: &AccountAttributes) -> Self {
         let kind = kind.map(|kind| match kind {
             AccountKind::Person => KindJson::Person,
             AccountKind::Bot => KindJson::Bot,
         });
-        Self { kind }
+        Self { kind, picture: picture.map(picture_path) }
     }
 }

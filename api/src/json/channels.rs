@@ -2,7 +2,7 @@
 
 use super::Instant;
 use crate::parse::instants::DAY_US;
-use lockstep_protocol::operation::{Channel, DescribedChannel, Details, Label, Purpose, Topic};
+use lockstep_protocol::operation::{Channel, ChannelName, DescribedChannel, Details, Label, Purpose, Topic};
 use serde::Serialize;
 use std::ops::Not;
 use utoipa::ToSchema;
@@ -10,7 +10,11 @@ use utoipa::ToSchema;
 #[derive(Debug, Serialize, ToSchema)]
 #[schema(as = Channel)]
 pub struct ChannelJson<'a> {
+    /// The channel's key. A rename does not change it.
     name: &'a str,
+    /// The name to show, after a rename.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    current_name: Option<&'a str>,
     created_at: Instant,
     created_by: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -29,7 +33,8 @@ pub struct ChannelJson<'a> {
 impl<'a> From<&'a DescribedChannel> for ChannelJson<'a> {
     fn from(described: &'a DescribedChannel) -> Self {
         let purpose = described.attributes.purpose.as_ref().map(Purpose::as_str);
-        Self { purpose, ..Self::of(&described.channel, described.details.as_ref()) }
+        let current_name = described.attributes.name.as_ref().map(ChannelName::as_str);
+        Self { purpose, current_name, ..Self::of(&described.channel, described.details.as_ref()) }
     }
 }
 
@@ -42,6 +47,7 @@ impl<'a> ChannelJson<'a> {
             title: details.and_then(|details| details.title.as_ref()).map(Label::as_str),
             topic: details.and_then(|details| details.topic.as_ref()).map(Topic::as_str),
             purpose: None,
+            current_name: None,
             archived: details.is_some_and(|details| details.is_archived),
             retention_days: details.and_then(retention_days),
         }

@@ -8,6 +8,7 @@ mod caller;
 pub mod operator;
 pub mod pages;
 pub mod positions;
+mod renames;
 pub mod tokens;
 
 pub use caller::{Asked, Caller};
@@ -65,7 +66,7 @@ impl ClientService {
         proof: Proof,
         write: W,
     ) -> Result<(W::Answer, Receipt), Failure> {
-        let (outcome, receipt) = self.execute(Operation::new(owner, write).with_proof(proof)).await?;
+        let (outcome, receipt) = self.execute_by_any_name(Operation::new(owner, write).with_proof(proof)).await?;
         Ok((W::decode(outcome).ok_or(BROKEN_PEER)?, receipt))
     }
 
@@ -92,7 +93,7 @@ impl ClientService {
 
     /// Like `read`, with the receipt.
     pub async fn fetch<R: TypedRead>(&self, read: R) -> Result<Reading<R>, Failure> {
-        self.share(read.into()).await.map(Reading::new)
+        self.share_by_any_name(read.into()).await.map(Reading::new)
     }
 
     async fn share(&self, query: Query) -> ReadResult {

@@ -9,7 +9,7 @@ use crate::json::channels::ChannelJson;
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::operation::{
-    ChangeChannel, ChannelAttribute, ChannelChange, ChannelName, CreateChannel, Label, Purpose, ReadChannel,
+    ChangeChannel, ChannelAttribute, ChannelChange, ChannelName, CreateChannel, Invalid, Label, Purpose, ReadChannel,
     ReadChannels, RemoveChannel, SetChannelAttribute, Topic,
 };
 use serde::{Deserialize, Serialize};
@@ -131,7 +131,7 @@ impl Call for ListChannels {
 }
 
 parameters! {
-    /// Changes one property of a channel. An open cluster lets everybody do this.
+    /// Changes one property of a channel. This needs its creator or an admin, unless the cluster is open.
     pub(super) struct Change {
         /// The channel's name.
         channel: ChannelName,
@@ -156,6 +156,9 @@ pub(super) struct ChannelPatch {
     purpose: Option<Option<String>>,
     /// An archived channel takes no posts.
     archived: Option<bool>,
+    /// Renames a public channel. Its earlier names keep working.
+    #[schema(max_length = 80)]
+    name: Option<String>,
 }
 
 impl JsonBody for ChannelPatch {
@@ -168,31 +171,43 @@ pub(super) struct ChangedChannel<'a> {
 }
 
 impl Call for Change {
-    const SPEC: Spec = Spec::new("change_channel", Method::PATCH, "/v1/channels/{channel}", Rights::Admin)
-        .errors(&[Code::ChannelNotFound, Code::MembersFixed])
+    const SPEC: Spec = Spec::new("change_channel", Method::PATCH, "/v1/channels/{channel}", Rights::All)
+        .errors(&[Code::ChannelNotFound, Code::AdminNeeded, Code::MembersFixed, Code::NameTaken])
         .answer_bytes(0);
     type Body = ChannelPatch;
     type Answer<'a> = ChangedChannel<'a>;
 
     async fn handle(self, context: &Context<'_>, patch: ChannelPatch) -> Answered<Self> {
-        let ChannelPatch { title, topic, purpose, archived } = patch;
-        let change = |change: ChannelChange| ChangeChannel { channel: self.channel.clone(), change: change.into() };
-        match (title, topic, purpose, archived) {
-            (Some(title), None, None, None) => {
-                context.write(change(ChannelChange::Title(names::line("title", title.as_deref(), Label::new)?))).await?
+        let ChannelPatch { title, topic, purpose, archived, name } = patch;
+        let channel = || self.channel.clone();
+        let change = |change: ChannelChange| context.write(ChangeChannel { channel: channel(), change: change.into() });
+        let set = |attribute: ChannelAttribute| {
+            context.write(SetChannelAttribute { channel: channel(), attribute: attribute.into() })
+        };
+        match (title, topic, purpose, archived, name) {
+            (Some(title), None, None, None, None) => {
+                change(ChannelChange::Title(names::line("title", title.as_deref(), Label::new)?)).await?
             }
-            (None, Some(topic), None, None) => {
-                context.write(change(ChannelChange::Topic(names::line("topic", topic.as_deref(), Topic::new)?))).await?
+            (None, Some(topic), None, None, None) => {
+                change(ChannelChange::Topic(names::line("topic", topic.as_deref(), Topic::new)?)).await?
             }
-            (None, None, Some(purpose), None) => {
-                let purpose = ChannelAttribute::Purpose(names::line("purpose", purpose.as_deref(), Purpose::new)?);
-                context.write(SetChannelAttribute { channel: self.channel.clone(), attribute: purpose.into() }).await?
+            (None, None, Some(purpose), None, None) => {
+                set(ChannelAttribute::Purpose(names::line("purpose", purpose.as_deref(), Purpose::new)?)).await?
             }
-            (None, None, None, Some(is_archived)) => {
-                context.write(change(ChannelChange::Archived(is_archived))).await?
+            (None, None, None, Some(is_archived), None) => change(ChannelChange::Archived(is_archived)).await?,
+            (None, None, None, None, Some(name)) => {
+                set(ChannelAttribute::Name(Some(new_name(&self.channel, &name)?))).await?
             }
             _ => return Err(malformed::<ChannelPatch>("one field at a time")),
         };
         Reply::of(&ChangedChannel { channel: self.channel.as_str() })
     }
+}
+
+fn new_name(channel: &ChannelName, typed: &str) -> Result<ChannelName, Invalid> {
+    if channel.is_private() {
+        return Err(Invalid::new("name", "only a public channel has a name; send `title` for a private one"));
+    }
+    let name = ChannelName::new(&typed.trim().trim_start_matches('#').to_ascii_lowercase());
+    name.map_err(|invalid| Invalid::new("name", invalid.reason))
 }

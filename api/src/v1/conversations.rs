@@ -1,5 +1,6 @@
 //! Lists the caller's conversations, and begins private ones.
 
+use super::closing;
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::guards::secrets;
@@ -8,10 +9,11 @@ use crate::json::{Id, Instant};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::operation::{
-    Channel, ChannelName, Conversation, DIRECT_MEMBERS_MAX, Invalid, Label, ListedConversation, OpenConversation,
-    Opening, Purpose, ReadJoined, Topic, UserName,
+    Channel, ChannelName, Closings, Conversation, DIRECT_MEMBERS_MAX, Invalid, Label, ListedConversation,
+    OpenConversation, Opening, Purpose, ReadJoined, Topic, UserName,
 };
 use serde::{Deserialize, Serialize};
+use std::ops::Not;
 use utoipa::ToSchema;
 
 /// The most members that a new private channel may have, including its creator. More can be added later.
@@ -47,6 +49,9 @@ impl<'a> HeadJson<'a> {
 struct ConversationJson<'a> {
     #[serde(flatten)]
     head: HeadJson<'a>,
+    /// The name to show, after a rename.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    current_name: Option<&'a str>,
     topic: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     purpose: Option<&'a str>,
@@ -60,10 +65,13 @@ struct ConversationJson<'a> {
     read: Option<Id>,
     /// The number of later messages that mention the caller, up to 100.
     mentions: u32,
+    /// The caller has closed this direct conversation, and it has no newer message.
+    #[serde(skip_serializing_if = "Not::not")]
+    closed: bool,
 }
 
-impl<'a> From<&'a ListedConversation> for ConversationJson<'a> {
-    fn from(listed: &'a ListedConversation) -> Self {
+impl<'a> ConversationJson<'a> {
+    fn of(listed: &'a ListedConversation, closings: &Closings) -> Self {
         let Conversation { channel, details, members, newest, read, mentions } = &listed.conversation;
         Self {
             head: HeadJson::of(channel, details.title.as_ref().map(Label::as_str)),
@@ -75,6 +83,8 @@ impl<'a> From<&'a ListedConversation> for ConversationJson<'a> {
             newest: newest.map(Id),
             read: read.map(Id),
             mentions: *mentions,
+            current_name: listed.attributes.name.as_ref().map(ChannelName::as_str),
+            closed: closings.hides(&channel.name, *newest),
         }
     }
 }
@@ -98,7 +108,10 @@ impl Call for ListOwn {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let user = context.me()?;
         let all = context.read_own(ReadJoined { user: user.clone() }).await?;
-        Reply::of(&OwnConversations { user: user.as_str(), conversations: all.iter().map(Into::into).collect() })
+        let has_direct = all.iter().any(|listed| listed.conversation.channel.name.is_direct());
+        let closings = if has_direct { closing::closings(context).await? } else { Closings::default() };
+        let conversations = all.iter().map(|listed| ConversationJson::of(listed, &closings)).collect();
+        Reply::of(&OwnConversations { user: user.as_str(), conversations })
     }
 }
 

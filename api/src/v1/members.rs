@@ -56,7 +56,7 @@ pub(super) struct Membership<'a> {
 }
 
 parameters! {
-    /// Adds a member to a channel. To a public channel, callers add only themselves.
+    /// Adds a member to a channel. Members add others, and all users can join a public channel.
     pub(super) struct Add {
         /// The channel's name.
         channel: ChannelName,

@@ -2,8 +2,10 @@
 
 pub mod audit;
 mod channels;
+mod closing;
 pub mod cluster;
 pub mod conversations;
+mod directory;
 mod downloads;
 mod events;
 mod health;
@@ -12,16 +14,19 @@ pub mod messages;
 mod openapi;
 mod paging;
 mod passwords;
+mod pictures;
 mod reactions;
 mod search;
 mod session;
 mod socket;
 mod stars;
+mod team;
 mod threads;
 pub mod tokens;
 mod unread;
 mod uploads;
 pub mod users;
+pub mod webhooks;
 
 use crate::call::Route;
 
@@ -71,6 +76,18 @@ pub fn routes() -> Vec<Route> {
         Route::of::<members::Add>(),
         Route::of::<members::Remove>(),
         Route::of::<channels::Change>(),
+        Route::of::<directory::Users>(),
+        Route::of::<directory::Channels>(),
+        Route::of::<pictures::GetPicture>(),
+        Route::of::<pictures::Set>(),
+        Route::of::<pictures::Remove>(),
+        Route::of::<closing::Close>(),
+        Route::of::<closing::Reopen>(),
+        Route::of::<team::GetTeam>(),
+        Route::of::<team::Change>(),
+        Route::of::<webhooks::ListWebhooks>(),
+        Route::of::<webhooks::Create>(),
+        Route::of::<webhooks::Revoke>(),
         Route::of::<cluster::GetCluster>(),
         Route::of::<cluster::ListChanges>(),
         Route::of::<health::Healthz>(),

@@ -17,7 +17,7 @@ use crate::service::Caller;
 use actix_web::HttpRequest;
 use actix_web::http::Method;
 use lockstep_protocol::operation::{
-    Access, CreateToken, Invalid, Label, Password, Proof, ReadAccess, RevokeToken, TokenKind, UserName,
+    Access, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadTeamName, RevokeToken, TokenKind, UserName,
 };
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -51,6 +51,9 @@ pub(super) struct Session<'a> {
     edits: bool,
     /// `open` or `closed`.
     cluster: &'a str,
+    /// The team's name, also before the sign-in.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    team: Option<&'a str>,
     #[serde(flatten)]
     attributes: AttributesJson,
 }
@@ -69,6 +72,7 @@ impl<'a> Session<'a> {
             admin: account.is_some_and(|account| account.is_admin),
             edits: is_closed || has_account || context.api.rules.edits,
             cluster: if is_closed { "closed" } else { "open" },
+            team: None,
             attributes: profile.map(|profile| (&profile.attributes).into()).unwrap_or_default(),
         }
     }
@@ -81,12 +85,15 @@ impl Call for GetSession {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let (anonymous, known) = (Caller::default(), async { access(context, context.named()?).await });
-        let (caller, access) = match known.await {
+        let team = tokio::time::timeout(TIMEOUT, context.api.service.read(ReadTeamName));
+        let (known, team) = tokio::join!(known, team);
+        let team = team.ok().and_then(Result::ok).flatten();
+        let (caller, access) = match known {
             // The token is invalid, so the browser must sign in again.
             Err(error) if error.is_unauthenticated() => (&anonymous, access(context, &anonymous).await?),
             known => (context.caller, known?),
         };
-        Reply::of(&Session::of(context, caller, access.as_ref()))
+        Reply::of(&Session { team: team.as_ref().map(Label::as_str), ..Session::of(context, caller, access.as_ref()) })
     }
 }
 

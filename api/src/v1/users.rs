@@ -22,7 +22,7 @@ use utoipa::ToSchema;
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = User)]
-struct UserJson<'a> {
+pub(super) struct UserJson<'a> {
     handle: &'a str,
     display_name: Option<&'a str>,
     added_at: Instant,

@@ -1,16 +1,21 @@
-//! The reads that gateways need to identify a caller, and the list of a user's tokens.
+//! The reads that gateways need to identify a caller, and the lists of tokens.
 
 use crate::accounts::attributes::Profile;
 use crate::accounts::{self, Token};
 use crate::request::read::{Cost, Read, Reader, Target};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
-use crate::table::kv::Result;
-use crate::table::overlay::Overlay;
-use crate::types::caller::TokenHash;
+use crate::table::keys;
+use crate::table::kv::{Direction, Result, Table};
+use crate::table::overlay::{Overlay, decode};
+use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::model::PAGE_MAX;
 use crate::types::names::{Password, UserName};
 use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Access {
@@ -112,5 +117,42 @@ impl Read for ReadTokens {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Token>, Failure> {
         Ok(accounts::tokens(store, &self.user)?)
+    }
+}
+
+/// The webhooks of all users without their secrets, newest first.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadWebhooks {
+    pub limit: u32,
+    pub before: Option<Timestamp>,
+}
+
+impl Read for ReadWebhooks {
+    type Output = Vec<Token>;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Admin)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    /// Returns one more than `limit` if there are more.
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Token>, Failure> {
+        let mut newest = BTreeMap::new();
+        store.kv().scan(Table::Store, &keys::all_tokens(), Direction::Forward, &mut |key, value| {
+            let token: Token = decode(key, value)?;
+            if matches!(token.kind, TokenKind::Webhook { .. }) && self.before.is_none_or(|before| token.id < before) {
+                newest.insert(token.id, token);
+                if newest.len() > self.limit.min(PAGE_MAX) as usize + 1 {
+                    newest.pop_first();
+                }
+            }
+            Ok(ControlFlow::Continue(()))
+        })?;
+        Ok(newest.into_values().rev().collect())
     }
 }

@@ -5,6 +5,7 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::names::UserName;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 crate::types::attributes::attributes! {
@@ -15,6 +16,8 @@ crate::types::attributes::attributes! {
 
     /// An account without a kind is a person's.
     Kind(kind: AccountKind) since 10,
+    /// The id of the profile picture. Only `SetPicture` sets it.
+    Picture(picture: Timestamp) since 10,
 }
 
 /// Stored on disk: add new variants at the end.
@@ -36,6 +39,7 @@ impl AccountAttribute {
     pub(crate) fn rules(&self) -> Rules {
         match self {
             Self::Kind(_) => Rules { needs_admin: true, is_public: true },
+            Self::Picture(_) => Rules { needs_admin: false, is_public: true },
         }
     }
 }

@@ -8,6 +8,7 @@ pub mod attributes;
 pub mod audit;
 pub(crate) mod links;
 pub mod ops;
+pub mod pictures;
 pub mod reads;
 
 use crate::table::failure::Failure;
@@ -39,9 +40,14 @@ impl Token {
         Self { user, id, kind, used_at: None }
     }
 
-    /// Only links expire. The gateway checks this, because this crate has no clock.
+    /// Only links expire.
+    pub fn expires_at(&self) -> Option<Timestamp> {
+        (self.kind == TokenKind::Link).then_some(Timestamp(self.id.0.saturating_add(LINK_LIFETIME_US)))
+    }
+
+    /// The gateway checks this, because this crate has no clock.
     pub fn is_expired(&self, now: Timestamp) -> bool {
-        self.kind == TokenKind::Link && now.0 > self.id.0.saturating_add(LINK_LIFETIME_US)
+        self.expires_at().is_some_and(|end| now > end)
     }
 }
 

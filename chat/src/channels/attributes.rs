@@ -1,6 +1,6 @@
 //! The attributes of a conversation. Everybody who may see the conversation sees them.
 
-use crate::types::names::Purpose;
+use crate::types::names::{ChannelName, Purpose};
 
 crate::types::attributes::attributes! {
     /// One attribute of a conversation. `None` removes it.
@@ -10,6 +10,8 @@ crate::types::attributes::attributes! {
 
     /// The lasting reason for the conversation, beside its changing topic.
     Purpose(purpose: Purpose) since 10,
+    /// The name that a public channel shows after a rename (`renames.rs`).
+    Name(name: ChannelName) since 10,
 }
 
 #[cfg(test)]

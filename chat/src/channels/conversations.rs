@@ -5,10 +5,9 @@
 //!
 //! `memberships.rs` changes the members.
 
-use crate::channels;
 use crate::channels::attributes::ChannelAttributes;
 use crate::request::read::Reader;
-use crate::table::failure::Failure;
+use crate::table::failure::{Failure, require};
 use crate::table::kv::{Direction, ReadKv, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{keys, scan};
@@ -16,6 +15,7 @@ use crate::types::model::Channel;
 use crate::types::names::{ChannelName, Label, Topic, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
+use crate::{accounts, channels};
 use serde::{Deserialize, Serialize};
 
 /// How many members a direct conversation has at most.
@@ -96,6 +96,13 @@ pub(crate) fn may_see(store: &Overlay<'_>, channel: &ChannelName, user: &UserNam
 /// The conversation, if it exists and the user may see it.
 pub(crate) fn require_visible(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<Channel, Failure> {
     channels::require_visible(store, Reader::user(user), channel)
+}
+
+/// Refuses a user who may not change the conversation. The members of a direct conversation are equals, so its creator
+/// has no such right.
+pub(crate) fn require_changeable(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<(), Failure> {
+    let is_creator = require_visible(store, channel, user)?.created_by == *user && !channel.is_direct();
+    require(is_creator || accounts::may_manage(store, user)?, Refusal::AdminNeeded)
 }
 
 pub(crate) fn require_unarchived(store: &Overlay<'_>, channel: &ChannelName) -> Result<(), Failure> {

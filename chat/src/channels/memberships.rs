@@ -14,8 +14,8 @@ use serde::{Deserialize, Serialize};
 
 /// How many conversations a user can have. A list shows no more.
 pub const JOINED_MAX: usize = 10_000;
-/// Others cannot add a user who has this many private channels to another one. Nobody can leave a direct conversation,
-/// so for those the limit counts for each user who begins them.
+/// Others cannot add a user who has this many private or public channels to another one of that kind. Nobody can leave
+/// a direct conversation, so for those the limit counts for each user who begins them.
 pub const ADDED_MAX: usize = 1_000;
 
 /// The length of a user's list, by kind.
@@ -69,7 +69,8 @@ pub(crate) fn require_room(
     let imposed = match (by == user, channel.is_direct()) {
         (true, _) => 0,
         (false, true) => begun(store, user, by)?,
-        (false, false) => private,
+        (false, false) if channel.is_private() => private,
+        (false, false) => public,
     };
     require(public + private + direct < JOINED_MAX && imposed < ADDED_MAX, Refusal::TooManyConversations(user.clone()))
 }

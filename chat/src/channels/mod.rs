@@ -1,10 +1,12 @@
 //! Channels: one record each, under its name.
 
 pub mod attributes;
+pub mod closing;
 pub mod conversations;
 pub mod memberships;
 pub mod ops;
 pub mod reads;
+pub mod renames;
 
 use crate::request::read::Reader;
 use crate::table::failure::{Failure, require};
@@ -28,7 +30,11 @@ pub(crate) fn find(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Cha
 }
 
 pub(crate) fn require_known(store: &Overlay<'_>, name: &ChannelName) -> Result<Channel, Failure> {
-    find(store, name)?.ok_or_else(|| Refusal::ChannelNotFound(name.clone()).into())
+    if let Some(channel) = find(store, name)? {
+        return Ok(channel);
+    }
+    renames::require_key(store, name)?;
+    Err(Refusal::ChannelNotFound(name.clone()).into())
 }
 
 /// Also finds a removed channel, because the answer to a repeated request may refer to it.
@@ -62,5 +68,7 @@ pub(crate) fn require_visible(store: &Overlay<'_>, reader: Reader<'_>, name: &Ch
     require_known(store, name)
 }
 
+#[cfg(test)]
+mod owner_tests;
 #[cfg(test)]
 mod tests;

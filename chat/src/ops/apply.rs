@@ -1,7 +1,6 @@
 //! Applies the operations of one log entry. The result depends only on the table and the operations, so all replicas
 //! agree.
 
-use crate::access;
 use crate::ops::Action;
 use crate::ops::outcome::Outcome;
 use crate::request::context::Context;
@@ -13,6 +12,7 @@ use crate::table::overlay::Overlay;
 use crate::types::events::Event;
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
+use crate::{access, team};
 
 /// Applies the operations of one log entry in order.
 pub struct Applier<'e> {
@@ -43,7 +43,9 @@ impl<'e> Applier<'e> {
         let (messages, events) = (&mut self.messages, &mut self.events);
         let applied = access::check_role(store, user, action.right())
             .and_then(|()| action.check_limits(store, user, version))
-            .and_then(|()| action.apply(&mut Context { store, messages, hints, events, user, at, version, is_newest }));
+            .and_then(|()| {
+                apply(action, &mut Context { store, messages, hints, events, user, at, version, is_newest })
+            });
         Ok(Failure::separate_fatal(applied)?.unwrap_or(Outcome::Aborted))
     }
 
@@ -51,4 +53,13 @@ impl<'e> Applier<'e> {
     pub fn finish(self, store: &mut Overlay<'_>, segment: Segment, hints: &mut Hints) -> (Segment, Vec<Event>) {
         (self.messages.finish(store, segment, hints), self.events)
     }
+}
+
+/// The folder `accounts` lies below `team`, so the default channels of a new account are added here.
+fn apply<'e>(action: &'e Action, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    let outcome = action.apply(context)?;
+    if let Action::AddUser(added) = action {
+        team::welcome(context, &added.user)?;
+    }
+    Ok(outcome)
 }

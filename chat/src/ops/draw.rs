@@ -83,7 +83,9 @@ draws! {
     not_drawn {
         // These need accounts, so `protocol/src/sim/access.rs` draws them.
         CloseCluster, AddUser, ChangeUser, SetAccountAttribute, OpenConversation, AddMember, AddMemberAsOperator,
-        RemoveMember,
+        RemoveMember, SetClosed,
+        // Each replaces a few records, and changes no conversation. The tests of their folders cover them.
+        SetPicture, ChangeTeam,
         // The simulator has no passwords and no tokens.
         CreatePasswordLink, UsePasswordLink, SetPassword, DisableUser, CreateToken, RevokeToken, RecordTokenUse,
         // Only operators' commands send these.

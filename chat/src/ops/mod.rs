@@ -10,6 +10,8 @@ pub(crate) mod outcome;
 
 pub use crate::access::ops::*;
 pub use crate::accounts::ops::*;
+pub use crate::accounts::pictures::SetPicture;
+pub use crate::channels::closing::SetClosed;
 pub use crate::channels::ops::*;
 pub use crate::files::ops::*;
 pub use crate::imports::ops::*;
@@ -18,6 +20,7 @@ pub use crate::reactions::ops::*;
 pub use crate::request::operation::Done;
 pub use crate::retention::ops::*;
 pub use crate::stars::ops::*;
+pub use crate::team::ChangeTeam;
 pub use crate::unread::ops::*;
 pub use outcome::{Outcome, WrittenMessage};
 
@@ -94,7 +97,7 @@ macro_rules! operations {
 
             pub(crate) fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
                 if version < GUARDS_SINCE {
-                    return Ok(());
+                    return match self { $(Self::$operation(operation) => operation.check_before_guards(store, user)),* };
                 }
                 match self { $(Self::$operation(operation) => operation.check_limits(store, user)),* }
             }
@@ -172,9 +175,30 @@ operations! {
     ReleaseImport since 10,
     SetAccountAttribute since 10,
     SetChannelAttribute since 10,
+    SetPicture since 10,
+    SetClosed since 10,
+    ChangeTeam since 10,
 }
 
 impl Action {
+    /// The channel that a client has named. A gateway replaces it after `Refusal::OtherName`.
+    pub fn channel_mut(&mut self) -> Option<&mut ChannelName> {
+        match self {
+            Self::Post(Post { channel, .. })
+            | Self::CreateChannel(CreateChannel { channel })
+            | Self::RemoveChannel(RemoveChannel { channel })
+            | Self::AddMember(AddMember { channel, .. })
+            | Self::RemoveMember(RemoveMember { channel, .. })
+            | Self::ChangeChannel(ChangeChannel { channel, .. })
+            | Self::SetChannelAttribute(SetChannelAttribute { channel, .. })
+            | Self::MarkRead(MarkRead { channel, .. })
+            | Self::BeginFile(BeginFile { channel, .. })
+            | Self::SetClosed(SetClosed { channel, .. }) => Some(channel),
+            Self::RichPost(rich) => Some(&mut rich.post.channel),
+            _ => None,
+        }
+    }
+
     /// The channel of an action that the hints know to be valid. `None` means unknown.
     pub fn known_valid(&self, hints: &Hints) -> Option<&ChannelName> {
         let Self::Post(post) = self else { return None };

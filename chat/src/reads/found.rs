@@ -5,11 +5,14 @@
 use crate::access::reads::Access;
 use crate::accounts::attributes::{AccountAttributes, Profile};
 use crate::accounts::audit::AuditEntry;
+use crate::accounts::pictures::Picture;
 use crate::accounts::reads::{AccountPage, AuditPage};
 use crate::accounts::{Account, Token};
 use crate::channels::attributes::ChannelAttributes;
+use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
 use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, MemberPage};
+use crate::directory::{FoundChannel, FoundUser, Matches};
 use crate::files::reads::FileState;
 use crate::imports::reads::ImportAnswer;
 use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
@@ -17,8 +20,9 @@ use crate::messages::history;
 use crate::request::read::Selection;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::team::Team;
 use crate::types::model::{Channel, Message};
-use crate::types::names::{ChannelName, Password, UserName};
+use crate::types::names::{ChannelName, Label, Password, UserName};
 use crate::types::notes::{File, Notes};
 use crate::types::packed::Packed;
 use crate::types::page::Messages;
@@ -88,6 +92,13 @@ pub enum Found {
     /// Wraps a result with the attributes of its accounts and conversations. No attribute exists before cluster
     /// version 10, so older processes never get this variant.
     WithAttributes(Box<Self>, Box<AttributeLists>),
+    FoundUsers(Matches<FoundUser>),
+    FoundChannels(Matches<FoundChannel>),
+    ChannelKey(ChannelName),
+    Closings(Closings),
+    Picture(Picture),
+    Team(Team),
+    TeamName(Option<Label>),
 }
 
 impl Found {
@@ -243,6 +254,13 @@ plain_answers! {
     File(FileState) { file, received },
     FilePart(Packed),
     ChannelsToExpire(Vec<ChannelName>),
+    FoundUsers(Matches<FoundUser>),
+    FoundChannels(Matches<FoundChannel>),
+    ChannelKey(ChannelName),
+    Closings(Closings),
+    Picture(Picture),
+    Team(Team),
+    TeamName(Option<Label>),
 }
 
 impl From<ImportAnswer> for Found {

@@ -7,8 +7,12 @@ pub(crate) mod found;
 mod period;
 
 pub use crate::access::reads::*;
+pub use crate::accounts::pictures::ReadPicture;
 pub use crate::accounts::reads::*;
+pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
+pub use crate::channels::renames::ReadChannelKey;
+pub use crate::directory::*;
 pub use crate::files::reads::*;
 pub use crate::imports::reads::*;
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
@@ -17,6 +21,7 @@ pub use crate::request::read::Target;
 pub use crate::retention::reads::*;
 pub use crate::search::reads::*;
 pub use crate::stars::reads::*;
+pub use crate::team::{ReadTeam, ReadTeamName};
 pub use crate::threads::reads::*;
 pub use crate::unread::reads::*;
 pub use found::{AttributeLists, Found};
@@ -25,6 +30,7 @@ use crate::access::Authorizer;
 use crate::reads::found::{Complete, WireAnswer};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
+use crate::search::Term;
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, Visit};
 use crate::table::overlay::Overlay;
@@ -167,9 +173,35 @@ reads! {
     [During]
     PrivateChannels(ReadPrivateChannels) since 10,
     Imports(ReadImports) since 10,
+    FindUsers(FindUsers) since 10,
+    FindChannels(FindChannels) since 10,
+    ChannelKey(ReadChannelKey) since 10,
+    Closings(ReadClosings) since 10,
+    Picture(ReadPicture) since 10,
+    Team(ReadTeam) since 10,
+    TeamName(ReadTeamName) since 10,
+    Webhooks(ReadWebhooks) since 10,
 }
 
 impl Query {
+    /// The channels that a client has named. A gateway replaces one after `Refusal::OtherName`.
+    pub fn channels_mut(&mut self) -> Vec<&mut ChannelName> {
+        match self {
+            Self::By(_, query) | Self::During(_, query) => query.channels_mut(),
+            Self::History(ReadHistory { channel, .. })
+            | Self::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel, .. })
+            | Self::Stars(ReadStars { channel, .. })
+            | Self::Channel(ReadChannel { channel })
+            | Self::Members(ReadMembers { channel, .. })
+            | Self::FindUsers(FindUsers { channel: Some(channel), .. }) => vec![channel],
+            Self::Search(search) => {
+                let terms = search.terms.iter_mut();
+                terms.filter_map(|term| if let Term::In(channel) = term { Some(channel) } else { None }).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
     /// Wraps the query with its caller.
     #[must_use]
     pub fn by(self, caller: Caller) -> Self {

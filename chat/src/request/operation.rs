@@ -58,6 +58,11 @@ pub trait Operation {
         Ok(())
     }
 
+    /// Checks the rules that `GUARDS_SINCE` has lifted. Runs in earlier versions instead of `check_limits`.
+    fn check_before_guards(&self, _store: &Overlay<'_>, _user: &UserName) -> Result<(), Failure> {
+        Ok(())
+    }
+
     /// A refusal aborts the operation. Writes are not undone, so all checks must come before the first write.
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Self::Output, Failure>;
 }

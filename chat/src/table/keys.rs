@@ -61,6 +61,10 @@
 //! | `Y` id | the file is incomplete; the value is the limit for all files together |
 //! | `Z` user | how many conversations of each kind the user has (`memberships.rs`) |
 //! | `Z` user, other user | how many group conversations the other user has begun with this one |
+//! | `G` | the team's name and default channels |
+//! | `G` `n`, name | the key of the public channel that got this name by a rename |
+//! | `G` `c`, user, channel | when the user closed this direct conversation |
+//! | `J` id | a profile picture |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |
 //!
@@ -413,6 +417,24 @@ pub(crate) fn account(user: &UserName) -> Vec<u8> {
 
 pub(crate) fn account_attributes(user: &UserName) -> Vec<u8> {
     compose(b'D', &[user.as_str()], None)
+}
+
+pub(crate) fn picture(id: Timestamp) -> Vec<u8> {
+    compose(b'J', &[], Some(id.0))
+}
+
+pub(crate) const TEAM: &[u8] = b"G";
+
+pub(crate) fn further_name(name: &ChannelName) -> Vec<u8> {
+    compose(b'G', &["n", name.as_str()], None)
+}
+
+pub(crate) fn closed_conversation(user: &UserName, channel: &ChannelName) -> Vec<u8> {
+    compose(b'G', &["c", user.as_str(), channel.as_str()], None)
+}
+
+pub(crate) fn closed_conversations(user: &UserName) -> KeyRange {
+    under(&compose(b'G', &["c", user.as_str()], None), None)
 }
 
 /// The accounts after this one, by name.

@@ -90,6 +90,14 @@ pub enum Change {
     MessagesImported {
         channel: ChannelName,
     },
+    /// `by` has closed or reopened a direct conversation. Sent only to this user.
+    ConversationClosed {
+        channel: ChannelName,
+        by: UserName,
+        is_closed: bool,
+    },
+    /// The team's name or its default channels changed.
+    TeamChanged,
 }
 
 /// The pseudo-channel of account events.
@@ -98,6 +106,14 @@ pub static ACCOUNTS: LazyLock<ChannelName> = LazyLock::new(ChannelName::accounts
 impl Change {
     pub fn account(&self) -> Option<&AccountChange> {
         if let Self::Account(change) = self { Some(change) } else { None }
+    }
+
+    /// The only user who may get the event, if it is personal.
+    pub fn only_for(&self) -> Option<&UserName> {
+        match self {
+            Self::ConversationRead { reader: user, .. } | Self::ConversationClosed { by: user, .. } => Some(user),
+            _ => None,
+        }
     }
 
     /// A stable name for programs.
@@ -120,6 +136,9 @@ impl Change {
             Self::UserChanged { .. } => "user_changed",
             Self::ConversationRead { .. } => "conversation_read",
             Self::MessagesImported { .. } => "messages_imported",
+            Self::ConversationClosed { is_closed: true, .. } => "conversation_closed",
+            Self::ConversationClosed { is_closed: false, .. } => "conversation_reopened",
+            Self::TeamChanged => "team_changed",
         }
     }
 
@@ -138,8 +157,9 @@ impl Change {
             | Self::MemberRemoved { channel, .. }
             | Self::ChannelChanged { channel }
             | Self::MessagesImported { channel }
+            | Self::ConversationClosed { channel, .. }
             | Self::ConversationRead { channel, .. } => channel,
-            Self::Account(_) | Self::UserChanged { .. } => &ACCOUNTS,
+            Self::Account(_) | Self::UserChanged { .. } | Self::TeamChanged => &ACCOUNTS,
         }
     }
 }

@@ -76,19 +76,28 @@ pub enum Refusal {
     #[error("message {0} already has the requested state")]
     NothingToChange(Timestamp),
     #[error(
-        "{0} cannot be added: a user has at most 10,000 conversations, 1,000 private channels by others, and 1,000 group \
-         conversations that you began; use an existing conversation, or ask this user to leave some"
+        "{0} cannot be added: a user has at most 10,000 conversations, 1,000 public and 1,000 private channels by others, and \
+         1,000 group conversations that you began; use an existing conversation, or ask this user to leave some"
     )]
     TooManyConversations(UserName),
     #[error("the handle {0} stands for the command line in the audit trail; choose another handle")]
     HandleReserved(UserName),
+    /// A gateway repeats the request with the key, so clients do not see this refusal.
+    #[error("{name} is another name of the channel {key}; write {key}")]
+    OtherName { name: ChannelName, key: ChannelName },
+    #[error("another channel has or had the name {0}; choose another name")]
+    NameTaken(ChannelName),
+    #[error("{0} is a channel, and only a direct conversation can be closed; leave the channel instead")]
+    NotDirect(ChannelName),
+    #[error("there is no picture {0}; read the account again for its current picture")]
+    PictureNotFound(Timestamp),
 }
 
 impl Refusal {
     /// A stable name for programs.
     pub fn code(&self) -> &'static str {
         match self {
-            Self::ChannelNotFound(_) => "channel_not_found",
+            Self::ChannelNotFound(_) | Self::OtherName { .. } => "channel_not_found",
             Self::MessageNotFound(_) => "message_not_found",
             Self::TooManyStars(_) => "too_many_stars",
             Self::ChannelNotEmpty(_) => "channel_not_empty",
@@ -117,6 +126,9 @@ impl Refusal {
             Self::NothingToChange(_) => "nothing_to_change",
             Self::TooManyConversations(_) => "too_many_conversations",
             Self::HandleReserved(_) => "handle_reserved",
+            Self::NameTaken(_) => "name_taken",
+            Self::NotDirect(_) => "not_direct",
+            Self::PictureNotFound(_) => "picture_not_found",
         }
     }
 }

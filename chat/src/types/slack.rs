@@ -8,6 +8,9 @@
 use crate::types::names::{ChannelName, UserName, is_private_id};
 use std::fmt::Write as _;
 
+/// The id of the only team.
+pub const TEAM: &str = "TLOCKSTEP";
+
 /// The minimum length of an id, including its prefix.
 const BYTES_MIN: usize = 9;
 

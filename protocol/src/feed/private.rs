@@ -24,13 +24,11 @@ impl Memberships {
         Self { user: Some(user), channels: channels.filter(ChannelName::is_private).collect(), as_of }
     }
 
-    /// Whether the client may see this event. Only its reader sees a `ConversationRead`, also in a public channel.
+    /// Whether the client may see this event. Only one user sees a personal event, also in a public channel.
     /// Events must be passed in log order.
     pub fn admits(&mut self, entry: Index, change: &Change) -> bool {
         assert!(self.user.is_some() || self.channels.is_empty(), "only a proven user has private conversations");
-        if let Change::ConversationRead { reader, .. } = change
-            && self.user.as_ref() != Some(reader)
-        {
+        if change.only_for().is_some_and(|user| self.user.as_ref() != Some(user)) {
             return false;
         }
         let channel = change.channel();
@@ -76,6 +74,8 @@ mod tests {
             (9, posted(), true),
             (9, read("bob"), true),
             (9, read("eve"), false),
+            (9, Change::ConversationClosed { channel: channel.clone(), by: name("bob"), is_closed: true }, true),
+            (9, Change::ConversationClosed { channel: channel.clone(), by: name("eve"), is_closed: true }, false),
             (10, removed("eve"), true),
             (11, removed("bob"), true),
             (12, posted(), false),

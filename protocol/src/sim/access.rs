@@ -9,7 +9,7 @@ use crate::operation::{
     AccountAttribute, AccountAttributes, AccountKind, Action, AddMember, AddMemberAsOperator, AddUser, Caller,
     ChangeChannel, ChangeUser, Channel, ChannelAttribute, ChannelAttributes, ChannelChange, ChannelName, CloseCluster,
     DescribedChannel, Details, Label, OpenConversation, Opening, Post, Proof, Purpose, Refusal, RemoveMember,
-    SetAccountAttribute, SetChannelAttribute, Text, TokenHash, UserChange, UserName,
+    SetAccountAttribute, SetChannelAttribute, SetClosed, Text, TokenHash, UserChange, UserName,
 };
 use fastrand::Rng;
 use std::collections::BTreeMap;
@@ -254,6 +254,10 @@ pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access, version: u16) ->
         28 if version >= SetChannelAttribute::SINCE => {
             let attribute = ChannelAttribute::Purpose(Purpose::new("Geheim").ok().filter(|_| rng.bool())).into();
             (caller, Proof::Gateway, SetChannelAttribute { channel, attribute }.into())
+        }
+        15 if version >= SetClosed::SINCE => {
+            let [_, channel] = private_channels();
+            (caller, Proof::Gateway, SetClosed { channel, is_closed: rng.bool() }.into())
         }
         29 if version >= SetAccountAttribute::SINCE => {
             let attribute = AccountAttribute::Kind(rng.bool().then_some(AccountKind::Bot)).into();

@@ -15,10 +15,10 @@ use crate::operation::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
     ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt, Extras, ExtrasEdit,
     File, KnownEdit, LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation, Outcome, Post, PostPart,
-    React, Reaction, Refusal, RemoveChannel, RemoveMember, RichPost, SetAccountAttribute, SetChannelAttribute, Star,
-    Text, Unstar, UserName,
+    React, Reaction, Refusal, RemoveChannel, RemoveMember, RichPost, SetAccountAttribute, SetChannelAttribute,
+    SetClosed, Star, Text, Unstar, UserName,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A message and its history.
 #[derive(Clone, Debug)]
@@ -165,6 +165,8 @@ pub struct Oracle {
     pub(super) uploads: Uploads,
     /// How far users have read conversations.
     reads: BTreeMap<(UserName, ChannelName), Vec<(Index, Timestamp)>>,
+    /// The direct conversations that users have closed and not reopened themselves.
+    closed: BTreeSet<(UserName, ChannelName)>,
 }
 
 impl Oracle {
@@ -218,6 +220,7 @@ impl Oracle {
             Action::ChangeChannel(change) => Some(self.change_channel(index, logged, change)),
             Action::SetChannelAttribute(set) => done_if(self.set_channel_attribute(index, user, set)),
             Action::SetAccountAttribute(set) => done_if(self.set_account_attribute(index, set)),
+            Action::SetClosed(set) => done_if(self.set_closed(index, user, set)),
             // No client draws these (`chat/src/ops/draw.rs`).
             Action::CreatePasswordLink(_)
             | Action::DisableUser(_)
@@ -236,6 +239,8 @@ impl Oracle {
             | Action::MarkImportRead(_)
             | Action::UndoImport(_)
             | Action::ReleaseImport(_)
+            | Action::SetPicture(_)
+            | Action::ChangeTeam(_)
             | Action::RecordTokenUse(_) => None,
             Action::ChangeUser(ChangeUser { user, .. }) => done_if(self.change_user(index, user)),
             Action::AddMemberAsOperator(AddMemberAsOperator { channel, member }) => {
@@ -342,6 +347,7 @@ impl Oracle {
     fn change_channel(&mut self, index: Index, logged: &LoggedOperation, asked: &ChangeChannel) -> Outcome {
         let (ChangeChannel { channel, change }, user) = (asked, &logged.operation.owner.user);
         let needs_operator = matches!(**change, ChannelChange::Retention(_));
+        // Clients change only private conversations, and their creator is the admin.
         let may = self.access.sees(channel, user, index) && self.access.manages(user, index);
         let is_possible = self.has_channel(channel, index) && (needs_operator || may);
         if !is_possible {
@@ -362,9 +368,11 @@ impl Oracle {
     /// Returns false if the operation is aborted.
     fn set_channel_attribute(&mut self, index: Index, user: &UserName, set: &SetChannelAttribute) -> bool {
         let SetChannelAttribute { channel, attribute } = set;
+        let is_creator =
+            !channel.is_direct() && self.channel_or_removed(channel).is_some_and(|known| known.created_by == *user);
         let may = self.has_channel(channel, index)
             && self.access.sees(channel, user, index)
-            && self.access.manages(user, index);
+            && (is_creator || self.access.manages(user, index));
         if may && self.access.set_channel_attribute(channel, index, attribute) {
             self.change = Some(Change::ChannelChanged { channel: channel.clone() });
         }
@@ -377,6 +385,18 @@ impl Oracle {
         let may = self.access.has_account(user, index);
         if may && self.access.set_account_attribute(user, attribute) {
             self.change = Some(Change::UserChanged { user: user.clone() });
+        }
+        may
+    }
+
+    /// Returns false if the operation is aborted.
+    fn set_closed(&mut self, index: Index, user: &UserName, SetClosed { channel, is_closed }: &SetClosed) -> bool {
+        let may = self.has_channel(channel, index) && self.access.sees(channel, user, index);
+        let pair = (user.clone(), channel.clone());
+        if may && (self.closed.remove(&pair) || *is_closed) {
+            self.closed.extend(is_closed.then_some(pair));
+            self.change =
+                Some(Change::ConversationClosed { channel: channel.clone(), by: user.clone(), is_closed: *is_closed });
         }
         may
     }

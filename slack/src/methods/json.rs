@@ -97,7 +97,8 @@ impl Renderer<'_> {
         let title = details.title.as_ref().map(Label::as_str);
         let shown = match is_direct {
             true => format!("mpdm-{}-1", members.iter().map(UserName::as_str).collect::<Vec<_>>().join("--")),
-            false => title.filter(|_| is_private).unwrap_or(name).to_owned(),
+            false if is_private => title.unwrap_or(name).to_owned(),
+            false => attributes.name.as_ref().unwrap_or(&channel.name).to_string(),
         };
         let creator = slack::user_id(channel.created_by.as_str());
         let label = |value: &str| json!({ "value": value, "creator": "", "last_set": 0 });

@@ -42,7 +42,7 @@ use lockstep_api::error::ApiError;
 use refused::SlackError;
 
 /// The id of the only team.
-pub const TEAM: &str = "TLOCKSTEP";
+pub const TEAM: &str = lockstep_protocol::operation::slack::TEAM;
 const TEAM_NAME: &str = "Lockstep";
 
 pub fn routes() -> Vec<Route> {

@@ -5,12 +5,13 @@ use crate::accounts::attributes::{AccountAttribute, AccountAttributes};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::right::Right;
-use crate::table::failure::Failure;
+use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
 /// The attribute's rules say whether the caller must be an admin. Idempotent.
@@ -39,6 +40,8 @@ impl Operation for SetAccountAttribute {
     /// The account may be disabled, as the accounts of imported bots are.
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         accounts::require_known(store, &self.user)?;
+        // The id of a picture changes only with its record. No gateway sends it, so it has no refusal of its own.
+        require(!matches!(*self.attribute, AccountAttribute::Picture(_)), Refusal::AdminNeeded)?;
         Ok(ChannelName::accounts())
     }
 

@@ -1,20 +1,18 @@
 //! Set or remove an attribute of a conversation.
 
-use crate::accounts;
 use crate::channels::attributes::ChannelAttribute;
-use crate::channels::conversations;
+use crate::channels::{conversations, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::table::failure::{Failure, require};
+use crate::table::failure::Failure;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
 use crate::types::names::{ChannelName, UserName};
-use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
-/// In a closed cluster, this needs an admin who may read the conversation. Idempotent.
+/// In a closed cluster, this needs the creator, or an admin who may read the conversation. Idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SetChannelAttribute {
     pub channel: ChannelName,
@@ -34,15 +32,24 @@ impl Operation for SetChannelAttribute {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        conversations::require_visible(store, &self.channel, user)?;
-        require(accounts::may_manage(store, user)?, Refusal::AdminNeeded)?;
+        conversations::require_changeable(store, &self.channel, user)?;
+        if let ChannelAttribute::Name(Some(name)) = &*self.attribute {
+            renames::require_free(store, name, &self.channel)?;
+        }
         Ok(self.channel.clone())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let channel = self.validate(context.store, context.user)?;
         let mut attributes = conversations::attributes(context.store, &channel)?;
-        if attributes.set((*self.attribute).clone()) {
+        let mut attribute = (*self.attribute).clone();
+        if let ChannelAttribute::Name(name) = &mut attribute {
+            name.take_if(|name| *name == channel);
+            if let Some(name) = name {
+                context.store.put(keys::further_name(name), encode(&channel));
+            }
+        }
+        if attributes.set(attribute) {
             context
                 .store
                 .set(keys::channel_attributes(&channel), (!attributes.is_empty()).then(|| encode(&attributes)));

@@ -2,7 +2,7 @@
 
 use crate::accounts::audit;
 use crate::channels::conversations::{self, ChannelChange, DIRECT_MEMBERS_MAX, Details};
-use crate::channels::memberships;
+use crate::channels::{memberships, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
 use crate::request::right::Right;
@@ -35,12 +35,14 @@ impl Operation for CreateChannel {
         channel_request(b"c", &self.channel, "")
     }
 
-    fn validate(&self, _: &Overlay<'_>, _: &UserName) -> Validated {
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        renames::require_key(store, &self.channel)?;
         let channel = self.channel.clone();
         if channel.is_private() { Err(Refusal::ChannelNotFound(channel).into()) } else { Ok(channel) }
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<WrittenChannel, Failure> {
+        renames::require_key(context.store, &self.channel)?;
         let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
         if created {
             context.emit(Change::ChannelCreated { channel: self.channel.clone() });
@@ -117,7 +119,7 @@ impl Operation for OpenConversation {
     }
 }
 
-/// Changes the details of a channel. In a closed cluster, this needs an admin who may read the channel.
+/// Changes the details of a channel. In a closed cluster, this needs its creator, or an admin who may read it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ChangeChannel {
     pub channel: ChannelName,
@@ -147,10 +149,13 @@ impl Operation for ChangeChannel {
         if self.needs_operator() {
             channels::require_known(store, &self.channel)?;
         } else {
-            conversations::require_visible(store, &self.channel, user)?;
-            require(accounts::may_manage(store, user)?, Refusal::AdminNeeded)?;
+            conversations::require_changeable(store, &self.channel, user)?;
         }
         Ok(self.channel.clone())
+    }
+
+    fn check_before_guards(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+        require(self.needs_operator() || accounts::may_manage(store, user)?, Refusal::AdminNeeded)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {

@@ -15,7 +15,7 @@ use crate::types::refusal::Refusal;
 use crate::{accounts, channels};
 use serde::{Deserialize, Serialize};
 
-/// In a public channel, users can add only themselves. In a private channel, members add others.
+/// Members add others. All users can add themselves to a public channel.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct AddMember {
     pub channel: ChannelName,
@@ -33,11 +33,15 @@ impl Operation for AddMember {
         conversations::require_visible(store, &self.channel, user)?;
         require(!self.channel.is_direct(), Refusal::MembersFixed)?;
         let Self { channel, member } = self;
-        let may_add =
-            if channel.is_private() { accounts::find_active(store, member)?.is_some() } else { member == user };
-        // Users join a public channel only by themselves. Adding another user has no refusal of its own.
+        let may_add = (member == user && !channel.is_private())
+            || (conversations::is_member(store, channel, user)? && accounts::find_active(store, member)?.is_some());
+        // Release 2 has this refusal also for a caller who may not add others.
         require(may_add, Refusal::UserNotFound(member.clone()))?;
         Ok(self.channel.clone())
+    }
+
+    fn check_before_guards(&self, _: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+        require(self.channel.is_private() || self.member == *user, Refusal::UserNotFound(self.member.clone()))
     }
 
     fn check_limits(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
@@ -121,7 +125,11 @@ impl Operation for RemoveMember {
 }
 
 /// Finishes an operation that adds a member. Adding an existing member is not an error.
-fn admit(context: &mut Context<'_, '_, '_>, channel: &ChannelName, member: &UserName) -> Result<Done, Failure> {
+pub(crate) fn admit(
+    context: &mut Context<'_, '_, '_>,
+    channel: &ChannelName,
+    member: &UserName,
+) -> Result<Done, Failure> {
     if !conversations::is_member(context.store, channel, member)? {
         if context.has_guards() {
             memberships::keep_counts(context.store, member)?;

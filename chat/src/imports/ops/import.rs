@@ -1,8 +1,8 @@
 //! Import a channel and its messages from another program. `import_file.rs` adds their files.
 
 use crate::channels::conversations::{self, Details};
-use crate::channels::memberships;
 use crate::channels::ops::WrittenChannel;
+use crate::channels::{memberships, renames};
 use crate::imports::listed_files::ListedFile;
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, channel_request};
@@ -61,7 +61,7 @@ impl Operation for BeginImport {
         let channel = self.channel.clone();
         require(!channel.is_private() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
         let is_used = channels::find(store, &channel)?.is_some() && blocks::ever_had_messages(store.kv(), &channel)?;
-        let is_taken = is_used || store.has(&keys::origin(&channel))?;
+        let is_taken = is_used || store.has(&keys::origin(&channel))? || renames::key_of(store, &channel)? != channel;
         if is_taken { Err(Refusal::ChannelTaken(channel).into()) } else { Ok(channel) }
     }
 

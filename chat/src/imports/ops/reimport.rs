@@ -4,7 +4,7 @@
 
 use crate::accounts::{self, Record, audit};
 use crate::channels;
-use crate::channels::{conversations, memberships};
+use crate::channels::{conversations, memberships, renames};
 use crate::imports::ops::{Imported, ImportedMessage, Origin};
 use crate::imports::records::{self, ImportProgress, ImportedArchive, ImportedPerson};
 use crate::imports::{require_imported, update};
@@ -175,6 +175,7 @@ impl Operation for ImportConversation {
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         let Self { channel, change } = self;
         require(!channel.is_private() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
+        require(renames::key_of(store, channel)? == *channel, Refusal::ChannelTaken(channel.clone()))?;
         let source = store.read::<Label>(&keys::origin(channel))?;
         require(source.is_none_or(|source| source == change.origin.source), Refusal::ChannelTaken(channel.clone()))?;
         require(!channel.is_direct() || change.leaving.is_empty(), Refusal::MembersFixed)?;

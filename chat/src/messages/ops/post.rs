@@ -1,7 +1,7 @@
 //! Post a message.
 
 use crate::channels;
-use crate::channels::conversations;
+use crate::channels::{conversations, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, channel_request};
 use crate::request::right::Right;
@@ -58,6 +58,8 @@ impl Operation for Post {
         // A public channel need not exist if the post creates it.
         if !self.create_channel || self.channel.is_private() {
             conversations::require_visible(store, &self.channel, user)?;
+        } else {
+            renames::require_key(store, &self.channel)?;
         }
         conversations::require_unarchived(store, &self.channel)?;
         Ok(self.channel.clone())

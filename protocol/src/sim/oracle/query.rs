@@ -111,6 +111,14 @@ impl Oracle {
             | Query::Due(_)
             | Query::PrivateChannels(_)
             | Query::During(..)
+            | Query::FindUsers(_)
+            | Query::FindChannels(_)
+            | Query::ChannelKey(_)
+            | Query::Closings(_)
+            | Query::Picture(_)
+            | Query::Team(_)
+            | Query::TeamName(_)
+            | Query::Webhooks(_)
             | Query::Imports(_) => Err(OperationError::UpgradeUnfinished),
         }
     }

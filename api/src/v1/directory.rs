@@ -1,0 +1,221 @@
+//! Finds accounts and channels, so that a client never needs the list of all of them.
+
+use super::users::UserJson;
+use crate::call::parameters::Value;
+use crate::call::values::{Cursor, Limit};
+use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::json::Instant;
+use crate::json::channels::ChannelJson;
+use crate::parse::names;
+use actix_web::http::Method;
+use lockstep_protocol::operation::{
+    ChannelName, FindChannels, FindUsers, Invalid, LOOKUP_NAMES_MAX, Label, Matches, UserFilter, UserName, Window,
+    slack,
+};
+use serde::Serialize;
+use utoipa::ToSchema;
+use utoipa::openapi::schema::{ObjectBuilder, Type};
+
+/// The words of a search. An empty text finds everything.
+struct Words(Option<Label>);
+
+impl Value for Words {
+    const DEFAULT: Option<Self> = Some(Self(None));
+
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        let words = names::line(name, Some(text), Label::new);
+        words.map(Self).map_err(|_| Invalid::new(name, "has at most 80 characters, on one line; shorten it").into())
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String).max_length(Some(80))
+    }
+}
+
+/// Names or Slack ids, with commas between them.
+struct Names(String);
+
+impl Names {
+    /// A name that nothing can have is left out, as an unknown one is.
+    fn parsed<T>(&self, parse: impl Fn(&str) -> Option<T>) -> Vec<T> {
+        self.0.split(',').filter_map(|name| parse(name.trim())).collect()
+    }
+}
+
+impl Value for Names {
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        if text.split(',').count() > LOOKUP_NAMES_MAX {
+            return Err(
+                Invalid::new(name, format!("has {LOOKUP_NAMES_MAX} names at most; send several requests")).into()
+            );
+        }
+        Ok(Self(text.to_owned()))
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String)
+    }
+}
+
+/// Implements `Value` for a choice between words.
+macro_rules! choice {
+    ($type:ty: $($word:literal => $value:expr),+) => {
+        impl Value for $type {
+            fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+                match text {
+                    $($word => Ok($value),)+
+                    _ => Err(Invalid::new(name, format!("is one of: {}", [$($word),+].join(", "))).into()),
+                }
+            }
+
+            fn schema() -> ObjectBuilder {
+                ObjectBuilder::new().schema_type(Type::String).enum_values(Some([$($word),+]))
+            }
+        }
+    };
+}
+
+/// Whether the wanted channels are archived.
+struct Archived(Option<bool>);
+
+choice!(Archived: "active" => Self(Some(false)), "archived" => Self(Some(true)), "all" => Self(None));
+choice!(UserFilter: "active" => Self::Active, "admins" => Self::Admins, "bots" => Self::Bots,
+    "without_password" => Self::WithoutPassword, "disabled" => Self::Disabled, "all" => Self::All);
+
+fn window(limit: Limit, cursor: &Cursor) -> Result<Window, Invalid> {
+    Ok(Window { skip: cursor.decode(|text| text.parse().ok())?.unwrap_or(0), limit: limit.0 })
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = DirectoryPlace)]
+struct PlaceJson {
+    /// The number of matches on all pages.
+    total: u32,
+    /// The `cursor` of the next page, if there is one.
+    next: Option<String>,
+    has_more: bool,
+}
+
+impl PlaceJson {
+    fn of<T>(window: Window, matches: &Matches<T>) -> Self {
+        let next = Some(window.skip.saturating_add(window.limit)).filter(|next| *next < matches.total);
+        Self { total: matches.total, next: next.map(|next| next.to_string()), has_more: next.is_some() }
+    }
+}
+
+parameters! {
+    /// Finds accounts, the best match first. Without `q`, they are sorted by their shown names.
+    pub(super) struct Users {
+        /// Words of the handle or the display name.
+        q: Words,
+        /// Only these accounts: up to 100 handles or Slack ids, with commas between them.
+        names: Option<Names>,
+        /// The default is `active`, or `all` with `names`.
+        show: Option<UserFilter>,
+        /// The members of this channel come first.
+        channel: Option<ChannelName>,
+        /// The most accounts on the page.
+        limit: Limit,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = FoundUser)]
+struct FoundUserJson<'a> {
+    #[serde(flatten)]
+    user: UserJson<'a>,
+    slack_id: String,
+    /// With `channel`: whether the user is a member.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    member: Option<bool>,
+    /// For admins: the end of the invitation of a user without a password. It may be in the past.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    invitation_expires_at: Option<Instant>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct FoundUsers<'a> {
+    users: Vec<FoundUserJson<'a>>,
+    #[serde(flatten)]
+    place: PlaceJson,
+}
+
+impl Call for Users {
+    const SPEC: Spec =
+        Spec::new("find_users", Method::GET, "/v1/directory/users", Rights::Read).errors(&[Code::ChannelNotFound]);
+    type Body = ();
+    type Answer<'a> = FoundUsers<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let (window, has_channel) = (window(self.limit, &self.cursor)?, self.channel.is_some());
+        let names =
+            self.names.map(|names| names.parsed(|name| slack::user_of(name).or_else(|| UserName::new(name).ok())));
+        let filter = self.show.unwrap_or(if names.is_some() { UserFilter::All } else { UserFilter::Active });
+        let matches = context.read(FindUsers { words: self.q.0, names, filter, channel: self.channel, window }).await?;
+        let users = matches.found.iter().map(|found| FoundUserJson {
+            user: (&found.profile).into(),
+            slack_id: slack::user_id(found.profile.account.user.as_str()),
+            member: has_channel.then_some(found.is_member),
+            invitation_expires_at: found.link_expires_at.map(Instant),
+        });
+        Reply::of(&FoundUsers { users: users.collect(), place: PlaceJson::of(window, &matches) })
+    }
+}
+
+parameters! {
+    /// Finds public channels, the best match first. Without `q`, they are sorted by their shown names.
+    pub(super) struct Channels {
+        /// Words of the name, the title, the topic or the purpose.
+        q: Words,
+        /// Only these: up to 100 names or Slack ids, with commas between them. Also finds the caller's private conversations.
+        names: Option<Names>,
+        /// The default is `active`, or `all` with `names`.
+        show: Option<Archived>,
+        /// The most channels on the page.
+        limit: Limit,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = FoundChannel)]
+struct FoundChannelJson<'a> {
+    #[serde(flatten)]
+    channel: ChannelJson<'a>,
+    slack_id: String,
+    member_count: usize,
+    /// Whether the caller is a member.
+    joined: bool,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct FoundChannels<'a> {
+    channels: Vec<FoundChannelJson<'a>>,
+    #[serde(flatten)]
+    place: PlaceJson,
+}
+
+impl Call for Channels {
+    const SPEC: Spec = Spec::new("find_channels", Method::GET, "/v1/directory/channels", Rights::Read);
+    type Body = ();
+    type Answer<'a> = FoundChannels<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let (window, user) = (window(self.limit, &self.cursor)?, context.me()?);
+        let names =
+            self.names.map(|all| all.parsed(|name| slack::channel_of(name).or_else(|| names::channel(name).ok())));
+        let is_archived = self.show.map_or(names.is_none().then_some(false), |show| show.0);
+        let matches = context.read(FindChannels { words: self.q.0, names, is_archived, user, window }).await?;
+        let channels = matches.found.iter().map(|found| FoundChannelJson {
+            channel: (&found.described).into(),
+            slack_id: slack::channel_id(&found.described.channel.name),
+            member_count: found.member_count,
+            joined: found.is_joined,
+        });
+        Reply::of(&FoundChannels { channels: channels.collect(), place: PlaceJson::of(window, &matches) })
+    }
+}

@@ -1,0 +1,130 @@
+//! Profile pictures: sets, removes and serves them.
+
+use super::downloads::{BYTES, bytes_content};
+use crate::call::bodies::{Source, http_only};
+use crate::call::document::Schemas;
+use crate::call::reply::{Answer, RawAnswer};
+use crate::call::{Answered, Body, Call, Context, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::json::accounts::picture_path;
+use crate::parse::file_type::kind_of;
+use crate::parse::media_type::MediaType;
+use actix_web::HttpResponse;
+use actix_web::http::Method;
+use actix_web::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{Invalid, PICTURE_BYTES_MAX, Picture, ReadPicture, SetPicture, UserName};
+use lockstep_protocol::packed::Packed;
+use serde::Serialize;
+use utoipa::ToSchema;
+use utoipa::openapi::request_body::{RequestBody, RequestBodyBuilder};
+use utoipa::openapi::{Content, Required};
+
+/// A page shows many pictures at once, and a browser needs 4 bytes for each pixel.
+const SIDE_MAX: u32 = 1_024;
+
+impl Body for Picture {
+    const NEEDS_HTTP: bool = true;
+    const BYTES_MAX: Option<usize> = Some(PICTURE_BYTES_MAX);
+
+    async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
+        if !matches!(source, Source::Http(..)) {
+            return Err(http_only());
+        }
+        let content = source.bytes(context).await?;
+        // A body in chunks announces no length.
+        if content.len() > PICTURE_BYTES_MAX {
+            return Err(ApiError::BodyTooLarge { bytes_max: PICTURE_BYTES_MAX });
+        }
+        let (kind, pixels) = kind_of(&content, MediaType(BYTES))?;
+        if pixels.is_none_or(|(width, height)| width.max(height) > SIDE_MAX) {
+            let reason =
+                "must be a PNG, JPEG, WebP or GIF of at most 1,024 pixels a side; convert or shrink the picture";
+            return Err(Invalid::new("body", reason).into());
+        }
+        Ok(Self { kind, content: Packed(content.into()) })
+    }
+
+    fn describe(_: &mut Schemas) -> Option<RequestBody> {
+        Some(RequestBodyBuilder::new().content(BYTES, bytes_content()).required(Some(Required::True)).build())
+    }
+}
+
+parameters! {
+    /// Sets the caller's profile picture: a PNG, JPEG, WebP or GIF of up to 128 KiB and 1,024 pixels a side.
+    pub(super) struct Set {}
+
+    /// Removes a profile picture. Only an admin removes that of another user.
+    pub(super) struct Remove {
+        /// The user's handle.
+        handle: UserName,
+    }
+
+    /// Reads a profile picture. Its content never changes, so clients may keep it.
+    pub(super) struct GetPicture {
+        /// The picture's id.
+        id: Timestamp,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ChangedPicture<'a> {
+    handle: &'a str,
+    /// The path of the picture.
+    picture: Option<String>,
+}
+
+impl Call for Set {
+    const SPEC: Spec = Spec::new("set_picture", Method::PUT, "/v1/me/picture", Rights::All)
+        .errors(&[Code::UserNotFound])
+        .answer_bytes(0);
+    type Body = Picture;
+    type Answer<'a> = ChangedPicture<'a>;
+
+    async fn handle(self, context: &Context<'_>, picture: Picture) -> Answered<Self> {
+        let user = context.me()?;
+        let done = context.write(SetPicture { user: user.clone(), picture: Some(picture.into()) }).await?;
+        Reply::of(&ChangedPicture { handle: user.as_str(), picture: Some(picture_path(done.at)) })
+    }
+}
+
+impl Call for Remove {
+    const SPEC: Spec = Spec::new("remove_picture", Method::DELETE, "/v1/users/{handle}/picture", Rights::All)
+        .errors(&[Code::UserNotFound, Code::AdminNeeded])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = ChangedPicture<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(SetPicture { user: self.handle.clone(), picture: None }).await?;
+        Reply::of(&ChangedPicture { handle: self.handle.as_str(), picture: None })
+    }
+}
+
+/// The content of a picture.
+pub(super) struct PictureBytes;
+
+impl RawAnswer for PictureBytes {}
+
+impl Answer for PictureBytes {
+    fn describe(_: &mut Schemas) -> Vec<(&'static str, Content)> {
+        ["image/png", "image/jpeg", "image/gif", "image/webp"].map(|kind| (kind, bytes_content())).into()
+    }
+}
+
+impl Call for GetPicture {
+    const SPEC: Spec =
+        Spec::new("picture", Method::GET, "/v1/pictures/{id}", Rights::Read).errors(&[Code::PictureNotFound]);
+    type Body = ();
+    type Answer<'a> = PictureBytes;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let Picture { kind, content } = context.read(ReadPicture { id: self.id }).await?;
+        let mut response = HttpResponse::Ok();
+        response
+            .insert_header((CACHE_CONTROL, "private, max-age=31536000, immutable"))
+            .insert_header((CONTENT_SECURITY_POLICY, "default-src 'none'; img-src 'self'; sandbox"))
+            .content_type(kind.as_str());
+        Ok(Reply::raw(response.body(content.0)))
+    }
+}

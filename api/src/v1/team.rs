@@ -1,0 +1,81 @@
+//! The team's name and its default channels. `GET /v1/session` also has the name.
+
+use crate::call::bodies::{malformed, present};
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::parse::names;
+use actix_web::http::Method;
+use lockstep_protocol::operation::{ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadTeam, TeamChange};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = Team)]
+pub(super) struct TeamJson {
+    name: Option<String>,
+    /// The public channels that a new account is in.
+    default_channels: Vec<String>,
+}
+
+async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
+    let team = context.read(ReadTeam).await?;
+    let default_channels = team.default_channels.iter().map(ToString::to_string).collect();
+    Ok(TeamJson { name: team.name.map(|name| name.to_string()), default_channels })
+}
+
+parameters! {
+    /// Reads the team's name and its default channels.
+    pub(super) struct GetTeam {}
+
+    /// Changes one setting of the team.
+    pub(super) struct Change {}
+}
+
+impl Call for GetTeam {
+    const SPEC: Spec = Spec::new("team", Method::GET, "/v1/team", Rights::Read);
+    type Body = ();
+    type Answer<'a> = TeamJson;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&read(context).await?)
+    }
+}
+
+/// Send exactly one field.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct TeamPatch {
+    /// Anybody who reaches a gateway can read it. Null or an empty text removes it.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>, max_length = 80)]
+    name: Option<Option<String>>,
+    /// Up to 20 public channels. Existing accounts keep their channels.
+    default_channels: Option<Vec<String>>,
+}
+
+impl JsonBody for TeamPatch {
+    const EXAMPLE: &str = r#"{"name": "Acme"}"#;
+}
+
+impl Call for Change {
+    const SPEC: Spec =
+        Spec::new("change_team", Method::PATCH, "/v1/team", Rights::Admin).errors(&[Code::ChannelNotFound]);
+    type Body = TeamPatch;
+    type Answer<'a> = TeamJson;
+
+    async fn handle(self, context: &Context<'_>, patch: TeamPatch) -> Answered<Self> {
+        let change = match (patch.name, patch.default_channels) {
+            (Some(name), None) => TeamChange::Name(names::line("name", name.as_deref(), Label::new)?),
+            (None, Some(all)) if all.len() > DEFAULT_CHANNELS_MAX => {
+                let reason = format!("has {DEFAULT_CHANNELS_MAX} channels at most; leave some out");
+                return Err(Invalid::new("default_channels", reason).into());
+            }
+            (None, Some(all)) => {
+                TeamChange::DefaultChannels(all.iter().map(|name| names::channel(name)).collect::<Result<_, _>>()?)
+            }
+            _ => return Err(malformed::<TeamPatch>("one field at a time")),
+        };
+        context.write(ChangeTeam { change: change.into() }).await?;
+        Reply::of(&read(context).await?)
+    }
+}

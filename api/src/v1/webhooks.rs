@@ -1,0 +1,176 @@
+//! Lists, creates and revokes webhooks, for admins. A webhook is a token of a user.
+//!
+//! Not here: the posts to a webhook (`lockstep_slack::methods`).
+
+use super::passwords::confirm;
+use super::tokens::is_stored;
+use crate::call::values::{Cursor, Limit};
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::guards::secrets;
+use crate::json::{Id, Instant};
+use crate::parse::names;
+use actix_web::http::{Method, StatusCode};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    AccountAttribute, AccountKind, AddMember, AddUser, CreateToken, OperationError, ReadChannel, ReadWebhooks, Refusal,
+    RevokeToken, SetAccountAttribute, Token, TokenKind, UserName,
+};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The account under which webhooks post, unless an operator names another one.
+pub const USER: &str = "webhook";
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = Webhook)]
+struct WebhookJson<'a> {
+    id: Id,
+    /// The account under which it posts.
+    user: &'a str,
+    channel: &'a str,
+    created_at: Instant,
+    /// The last use, to about an hour.
+    used_at: Option<Instant>,
+}
+
+impl<'a> WebhookJson<'a> {
+    fn of(Token { user, id, kind, used_at }: &'a Token) -> Option<Self> {
+        let TokenKind::Webhook { channel } = kind else { return None };
+        let (user, channel) = (user.as_str(), channel.as_str());
+        Some(Self { id: Id(*id), user, channel, created_at: Instant(*id), used_at: used_at.map(Instant) })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct WebhookList<'a> {
+    webhooks: Vec<WebhookJson<'a>>,
+    /// The `cursor` of the next page, if there is one.
+    next: Option<Id>,
+    has_more: bool,
+}
+
+parameters! {
+    /// Lists the webhooks of all users without their addresses, the newest first.
+    pub(super) struct ListWebhooks {
+        /// The most webhooks on the page.
+        limit: Limit,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+
+    /// Creates a webhook that posts as the account `webhook`. This account joins a private channel of the caller.
+    pub(super) struct Create {}
+
+    /// Revokes a webhook.
+    pub(super) struct Revoke {
+        /// The webhook's id.
+        id: Timestamp,
+        /// The `user` of the webhook.
+        user: UserName,
+    }
+}
+
+impl Call for ListWebhooks {
+    const SPEC: Spec = Spec::new("webhooks", Method::GET, "/v1/webhooks", Rights::Admin);
+    type Body = ();
+    type Answer<'a> = WebhookList<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let before = self.cursor.decode(|text| Timestamp::parse(text).ok())?;
+        let mut tokens = context.read(ReadWebhooks { limit: self.limit.0, before }).await?;
+        let has_more = tokens.len() > self.limit.0 as usize;
+        tokens.truncate(self.limit.0 as usize);
+        let next = tokens.last().filter(|_| has_more).map(|last| Id(last.id));
+        Reply::of(&WebhookList { webhooks: tokens.iter().filter_map(WebhookJson::of).collect(), next, has_more })
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct NewWebhook {
+    /// An existing channel. A message may name another public one.
+    channel: String,
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for NewWebhook {
+    const EXAMPLE: &str = r#"{"channel": "general"}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct CreatedWebhook<'a> {
+    id: Id,
+    user: &'a str,
+    channel: &'a str,
+    /// The secret address. It is null in the answer to a repeated request: revoke this webhook, and create another one.
+    url: Option<String>,
+}
+
+impl Call for Create {
+    const SPEC: Spec = Spec::new("create_webhook", Method::POST, "/v1/webhooks", Rights::Admin)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[
+            Code::ChannelNotFound,
+            Code::ChannelArchived,
+            Code::MembersFixed,
+            Code::UserNotFound,
+            Code::TooManyTokens,
+            Code::TooManyConversations,
+            Code::PasswordNeeded,
+            Code::WrongPassword,
+            Code::TooManyTries,
+        ])
+        .answer_bytes(0);
+    type Body = NewWebhook;
+    type Answer<'a> = CreatedWebhook<'a>;
+
+    async fn handle(self, context: &Context<'_>, new: NewWebhook) -> Answered<Self> {
+        let (channel, user) = (names::channel(new.channel.trim())?, UserName::new(USER)?);
+        // Refuses a caller who is no admin, before any step has an effect.
+        context.read(ReadWebhooks { limit: 1, before: None }).await?;
+        let channel = context.read(ReadChannel { channel }).await?.channel.name;
+        confirm(context, new.password).await?;
+        add_bot(context, &user).await?;
+        if channel.is_private() {
+            let add = AddMember { channel: channel.clone(), member: user.clone() };
+            context.write_as((context.me()?, context.caller.proof), None, add).await?;
+        }
+        let (secret, kind) = (secrets::generate_token()?, TokenKind::Webhook { channel: channel.clone() });
+        let hash = secrets::hash(&secret);
+        let done = context.write(CreateToken { user: user.clone(), token: hash.into(), kind: kind.into() }).await?;
+        let url = is_stored(context, hash).await.then(|| secrets::webhook_url(&context.api.url, &user, &secret));
+        Reply::of(&CreatedWebhook { id: Id(done.at), user: USER, channel: channel.as_str(), url })
+    }
+}
+
+/// Adds the account if it is missing. Its password link is discarded.
+async fn add_bot(context: &Context<'_>, user: &UserName) -> Result<(), ApiError> {
+    let (caller, link) = ((context.me()?, context.caller.proof), secrets::hash(&secrets::generate_token()?).into());
+    match context.write_as(caller.clone(), None, AddUser { user: user.clone(), is_admin: false, link }).await {
+        Err(ApiError::Operation { error: OperationError::Refused(Refusal::UserExists(_)), .. }) => return Ok(()),
+        added => added?,
+    };
+    let attribute = AccountAttribute::Kind(Some(AccountKind::Bot)).into();
+    context.write_as(caller, None, SetAccountAttribute { user: user.clone(), attribute }).await.map(drop)
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct RevokedWebhook {
+    id: Id,
+    revoked: bool,
+}
+
+impl Call for Revoke {
+    const SPEC: Spec = Spec::new("revoke_webhook", Method::DELETE, "/v1/webhooks/{id}", Rights::Admin)
+        .errors(&[Code::TokenNotFound])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = RevokedWebhook;
+
+    /// The request names the user, because a retry could not look it up after the webhook is gone.
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(RevokeToken { user: self.user, id: self.id }).await?;
+        Reply::of(&RevokedWebhook { id: Id(self.id), revoked: true })
+    }
+}

@@ -1,0 +1,101 @@
+//! Profile pictures. A picture is one small record and no file, so neither retention nor the clean-up of uploads
+//! reaches it. An account has at most one.
+
+use crate::accounts;
+use crate::accounts::attributes::{AccountAttribute, AccountAttributes};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, MimeType, UserName};
+use crate::types::packed::Packed;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+pub const PICTURE_BYTES_MAX: usize = 128 << 10;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Picture {
+    /// The gateway takes it from the content.
+    pub kind: MimeType,
+    pub content: Packed,
+}
+
+/// Replaces or removes a user's picture. The timestamp of the operation becomes the id of the new one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct SetPicture {
+    pub user: UserName,
+    /// Boxed to keep `Action` small.
+    pub picture: Option<Box<Picture>>,
+}
+
+impl Operation for SetPicture {
+    type Output = Done;
+
+    fn text_bytes(&self) -> usize {
+        self.picture.as_ref().map_or(0, |picture| picture.content.0.len())
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"SetPicture", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::OwnerOrAdmin(&self.user)
+    }
+
+    /// The account may be disabled, so that an admin can remove the picture of a former colleague.
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        accounts::require_known(store, &self.user)?;
+        // The gateway checks the size, so a larger picture has no refusal of its own.
+        require(self.text_bytes() <= PICTURE_BYTES_MAX, Refusal::FilesFull)?;
+        Ok(ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        context.require_newest()?;
+        let key = keys::account_attributes(&self.user);
+        let mut attributes: AccountAttributes = context.store.read(&key)?.unwrap_or_default();
+        if let Some(old) = attributes.picture {
+            context.store.delete(keys::picture(old));
+        }
+        if let Some(picture) = &self.picture {
+            context.store.put(keys::picture(context.at), encode(picture));
+        }
+        if attributes.set(AccountAttribute::Picture(self.picture.is_some().then_some(context.at))) {
+            context.store.set(key, (!attributes.is_empty()).then(|| encode(&attributes)));
+            context.emit(Change::UserChanged { user: self.user.clone() });
+        }
+        Ok(context.done())
+    }
+}
+
+/// The picture with this id.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadPicture {
+    pub id: Timestamp,
+}
+
+impl Read for ReadPicture {
+    type Output = Picture;
+
+    const COST: Cost = Cost::Page;
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Picture, Failure> {
+        Ok(store.read(&keys::picture(self.id))?.ok_or(Refusal::PictureNotFound(self.id))?)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,150 @@
+//! The settings of the whole team: its name, and the channels that new accounts are in.
+
+use crate::channels::ops::admit;
+use crate::channels::{self, conversations, renames};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::refusal::Refusal;
+use serde::{Deserialize, Serialize};
+
+pub const DEFAULT_CHANNELS_MAX: usize = 20;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Team {
+    pub name: Option<Label>,
+    /// The keys of public channels.
+    pub default_channels: Vec<ChannelName>,
+}
+
+fn stored(store: &Overlay<'_>) -> Result<Team> {
+    Ok(store.read(keys::TEAM)?.unwrap_or_default())
+}
+
+/// Stored on disk: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum TeamChange {
+    Name(Option<Label>),
+    /// Any name of each channel. Only the first `DEFAULT_CHANNELS_MAX` count.
+    DefaultChannels(Vec<ChannelName>),
+}
+
+/// Idempotent. Existing accounts keep their channels.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ChangeTeam {
+    /// Boxed to keep `Action` small.
+    pub change: Box<TeamChange>,
+}
+
+impl ChangeTeam {
+    fn changed(&self, store: &Overlay<'_>) -> Result<Team, Failure> {
+        let mut team = stored(store)?;
+        match &*self.change {
+            TeamChange::Name(name) => team.name.clone_from(name),
+            TeamChange::DefaultChannels(names) => {
+                team.default_channels.clear();
+                for name in names.iter().take(DEFAULT_CHANNELS_MAX) {
+                    require(!name.is_private(), Refusal::ChannelNotFound(name.clone()))?;
+                    team.default_channels.push(channels::require_known(store, &renames::key_of(store, name)?)?.name);
+                }
+                team.default_channels.sort();
+                team.default_channels.dedup();
+            }
+        }
+        Ok(team)
+    }
+}
+
+impl Operation for ChangeTeam {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"ChangeTeam", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Admin
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        self.changed(store).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let team = self.changed(context.store)?;
+        if team != stored(context.store)? {
+            context.store.put(keys::TEAM.to_vec(), encode(&team));
+            context.emit(Change::TeamChanged);
+        }
+        Ok(context.done())
+    }
+}
+
+/// The team, without the default channels that were removed.
+fn current(store: &Overlay<'_>) -> Result<Team> {
+    let mut team = stored(store)?;
+    for channel in std::mem::take(&mut team.default_channels) {
+        team.default_channels.extend(channels::find(store, &channel)?.map(|found| found.name));
+    }
+    Ok(team)
+}
+
+/// Adds a new account to the default channels that are not archived.
+pub(crate) fn welcome(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    for channel in current(context.store)?.default_channels {
+        if !conversations::details(context.store, &channel)?.is_archived {
+            admit(context, &channel, user)?;
+        }
+    }
+    Ok(())
+}
+
+/// All settings of the team.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadTeam;
+
+impl Read for ReadTeam {
+    type Output = Team;
+
+    const COST: Cost = Cost::Record;
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Team, Failure> {
+        Ok(current(store)?)
+    }
+}
+
+/// The team's name. It is public, because the page shows it before the sign-in.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadTeamName;
+
+impl Read for ReadTeamName {
+    type Output = Option<Label>;
+
+    const COST: Cost = Cost::Record;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        None
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Option<Label>, Failure> {
+        Ok(stored(store)?.name)
+    }
+}
+
+#[cfg(test)]
+mod tests;
