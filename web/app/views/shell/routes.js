@@ -25,12 +25,15 @@ function onDemand(load) {
 
 export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ SignIn }) => SignIn));
 export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
+const Admin = onDemand(() => import("../admin/index.js").then(({ Admin }) => Admin));
 
 /** @type {Record<string, Screen>} */
 const SCREENS = {
   c: Conversation,
   cluster: onDemand(() => import("../cluster/cluster.js").then(({ ClusterScreen }) => ClusterScreen)),
   invite: Invitation,
+  admin: Admin,
+  users: Admin,
   channels: onDemand(() => import("../channels/browse.js").then(({ Browse }) => Browse)),
   people: onDemand(() => import("../people/directory.js").then(({ Directory }) => Directory)),
   search: onDemand(() => import("../found/search.js").then(({ Search }) => Search)),

@@ -1,0 +1,71 @@
+// An admin's actions on one account, and their menu.
+
+import { call } from "../../api/client.js";
+import { nameOf } from "../../store/people.js";
+import { loadSession, me } from "../../store/session.js";
+import { askWithPassword } from "../account/password.js";
+import { confirmed } from "../ui/dialog.js";
+import { openMenu } from "../ui/menu.js";
+import { attempt, isDone, toast } from "../ui/toast.js";
+import { showSecret } from "./parts.js";
+import { statusOf } from "./status.js";
+/** @import { FoundUser } from "../../api/types.js" */
+
+/** @param {string} handle */
+const pathOf = (handle) => `/v1/users/${encodeURIComponent(handle)}`;
+
+/** @param {string} handle @param {string | null} link @param {boolean} [isReset] */
+export const showLink = (handle, link, isReset) =>
+  showSecret({
+    title: isReset ? "Password link" : "Invitation link",
+    label: `Send this link to ${nameOf(handle)}. It works once, within a week. You cannot see it again.`,
+    secret: link,
+  });
+
+/** @param {FoundUser} user */
+export async function makeLink({ handle, has_password }) {
+  const answer = await askWithPassword("POST", `${pathOf(handle)}/link`).catch(() => null);
+  if (isDone(answer)) showLink(handle, answer?.body.link, has_password);
+}
+
+/** @param {FoundUser} user */
+async function toggleAdmin({ handle, admin }) {
+  const isOwn = handle === me();
+  const text = "Only another admin can give it back.";
+  if (isOwn && !await confirmed({ title: "End your own admin role?", text, action: "End it", danger: true })) return;
+  if (!isDone(await askWithPassword("PATCH", pathOf(handle), { admin: !admin }).catch(() => null))) return;
+  toast(`${nameOf(handle)} is ${admin ? "no longer" : "now"} an admin.`);
+  if (isOwn) await loadSession();
+}
+
+/** @param {FoundUser} user */
+async function remove({ handle }) {
+  const text = "This signs the person out everywhere, and revokes their tokens and webhooks. Their messages stay.";
+  if (!await confirmed({ title: `Remove ${nameOf(handle)}?`, text, action: "Remove", danger: true })) return;
+  if (await attempt(call("DELETE", pathOf(handle)))) toast(`${nameOf(handle)} is removed.`);
+}
+
+/** @param {FoundUser} user */
+async function removePicture({ handle }) {
+  const question = { title: `Remove the photo of ${nameOf(handle)}?`, action: "Remove", danger: true };
+  if (await confirmed(question)) await attempt(call("DELETE", `${pathOf(handle)}/picture`));
+}
+
+/** @param {HTMLElement} anchor @param {FoundUser} user @param {() => void} onChange */
+export function openAccountMenu(anchor, user, onChange) {
+  const run = (/** @type {(user: FoundUser) => Promise<void>} */ action) => () => action(user).then(onChange);
+  const showProfile = async () => (await import("../people/profile.js")).openProfile(anchor, user.handle);
+  openMenu(anchor, {
+    label: `Actions for ${nameOf(user.handle)}`,
+    align: "end",
+    items: [
+      { label: "View profile", icon: "person", run: showProfile },
+      (user.admin || !user.disabled) &&
+      { label: user.admin ? "End admin role" : "Make admin", icon: "shield", run: run(toggleAdmin) },
+      { label: statusOf(user, Date.now()).action, icon: "key", run: run(makeLink) },
+      user.picture && { label: "Remove photo", icon: "image", run: run(removePicture) },
+      "-",
+      !user.disabled && { label: "Remove", icon: "delete", danger: true, run: run(remove) },
+    ],
+  });
+}

@@ -1,0 +1,37 @@
+// The entries of the audit trail in plain words.
+
+/** @import { AuditEntry } from "../../api/types.js" */
+
+/**
+ * The sentence for an entry, without its actor. An unknown type is shown by its name.
+ * @param {AuditEntry} entry
+ * @param {{ user: string, channel: string }} shown the names of the entry's user and channel
+ */
+export function wordsFor({ type, by, user: handle, channel: key, name, retention_days: days }, { user, channel }) {
+  const isOwn = handle === by;
+  const token = key ? `a webhook for ${channel}` : name ? `the token “${name}”` : "a token";
+  /** @type {Record<string, string>} */
+  const words = {
+    cluster_closed: "Made signing in required",
+    user_added: `Added ${user}`,
+    link_created: `Made a password link for ${user}`,
+    user_disabled: `Removed ${user}`,
+    password_set: isOwn ? "Set a password" : `Set the password of ${user}`,
+    signed_in: isOwn ? "Signed in" : `Signed ${user} in`,
+    sign_in_paused: `Paused sign-ins${handle ? ` as ${user}` : ""} after wrong passwords`,
+    token_created: isOwn ? `Created ${token}` : `Created ${token} in the name of ${user}`,
+    token_revoked: isOwn ? "Signed out, or revoked a token" : `Revoked a token of ${user}`,
+    admin_made: `Made ${user} an admin`,
+    admin_ended: `Ended the admin role of ${user}`,
+    message_deleted: `Deleted a message of ${user}`,
+    member_admitted: `Added ${user} to ${channel}`,
+    retention_set: `Set ${channel} to keep messages ${days ? `for ${days} day${days === 1 ? "" : "s"}` : "forever"}`,
+    backup_started: "Started a backup",
+    backup_restored: "Restored a backup",
+    import_started: "Started an import",
+    import_undo_started: "Started to undo an import",
+    export_started: "Started an export",
+    private_export_started: "Started an export with private conversations",
+  };
+  return words[type] ?? `${type.replaceAll("_", " ")} ${user}`.trim();
+}

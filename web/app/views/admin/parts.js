@@ -1,0 +1,59 @@
+// The parts that the admin's tabs share: tables, the box above them, channels, and the dialog for a secret.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { iconOf, searchChannels, titleOf } from "../../store/channels.js";
+import { openDialog } from "../ui/dialog.js";
+import { Secret } from "../ui/form.js";
+import { counted } from "../ui/pages.js";
+/** @import { Child } from "../../lib/dom.js" */
+/** @import { IconName } from "../../lib/icons.js" */
+
+const MATCHES_MAX = 20;
+
+/** @param {string} label @param {string} [classes] */
+export const column = (label, classes) => h("th", { scope: "col", class: classes }, label);
+
+export const actionsColumn = () =>
+  h("th", { scope: "col", class: "actions" }, h("span", { class: "unseen" }, "Actions"));
+
+/** @param {{ label: string, columns: Child[], children?: Child }} props */
+export const AdminTable = ({ label, columns, children }) =>
+  h(
+    "table",
+    { class: "admin-table", "aria-label": label },
+    h("thead", null, h("tr", null, columns)),
+    h("tbody", null, children),
+  );
+
+/** Says what the tab's main action does. @param {{ icon: IconName, title: string, text: string, children?: Child }} props */
+export const Lead = ({ icon: name, title, text, children }) =>
+  h(
+    "section",
+    { class: "admin-lead" },
+    h("span", { class: "tile" }, icon(name)),
+    h("div", { class: "grow" }, h("h2", null, title), h("p", { class: "meta" }, text)),
+    children,
+  );
+
+/** @param {string} key */
+export const channelLine = (key) =>
+  h("span", { class: "row" }, icon(iconOf(key), "s"), h("b", { class: "cut" }, h("bdi", null, titleOf(key))));
+
+/** Public channels, for a combobox. @param {string} typed @param {AbortSignal} signal */
+export async function matchChannels(typed, signal) {
+  const { channels } = await searchChannels({ q: typed, limit: MATCHES_MAX }, signal);
+  return channels.map(({ name, member_count = 0 }) => ({
+    value: name,
+    content: [channelLine(name), h("span", { class: "meta end" }, counted(member_count, "member"))],
+  }));
+}
+
+/** The server shows a secret only once. @param {{ title: string, label: string, secret: string | null }} shown */
+export const showSecret = ({ title, label, secret }) =>
+  openDialog({ title, testid: "new-secret" }, (close) => [
+    secret
+      ? h(Secret, { label, secret })
+      : h("p", { role: "alert" }, "The link was created, but the server cannot show it again. Create another one."),
+    h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, "Done")),
+  ]);

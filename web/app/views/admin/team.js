@@ -1,0 +1,76 @@
+// The tab with the team's name and its default channels.
+
+import { call, get, reasonOf } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { labelOf } from "../../store/channels.js";
+import { loadTeam } from "../../store/session.js";
+import { Combobox } from "../ui/combobox.js";
+import { Field, Form, Problem } from "../ui/form.js";
+import { toast } from "../ui/toast.js";
+import { channelLine, matchChannels } from "./parts.js";
+/** @import { Team as Settings } from "../../api/types.js" */
+
+/** @param {{ name: string }} props */
+function Name({ name }) {
+  const send = async (/** @type {Record<string, string>} */ fields) => {
+    await call("PATCH", "/v1/team", { name: fields.name });
+    await loadTeam();
+    toast("The team's name is saved.");
+  };
+  const hint = "It stands above the sidebar, and on the sign-in page for anybody to see.";
+  return h(
+    Form,
+    { testid: "team-name", action: "Save name", send },
+    h(Field, { label: "Team name", name: "name", value: name, placeholder: "Lockstep", maxlength: 80, hint }),
+  );
+}
+
+/** @param {{ saved: string[] }} props */
+function DefaultChannels({ saved }) {
+  const [chosen, setChosen] = useState(saved);
+  const send = async () => {
+    await call("PATCH", "/v1/team", { default_channels: chosen });
+    toast("The default channels are saved.");
+  };
+  const chip = (/** @type {string} */ key) => {
+    const remove = (/** @type {any} */ event) => {
+      event.currentTarget.parentElement.querySelector("input").focus();
+      setChosen(chosen.filter((other) => other !== key));
+    };
+    const button = { key, type: "button", class: "pick admin-pick", "aria-label": `Remove ${labelOf(key)}` };
+    return h("button", { ...button, onClick: remove }, channelLine(key), icon("close", "s"));
+  };
+  return h(
+    Form,
+    { testid: "default-channels", action: "Save channels", send },
+    h(Combobox, {
+      label: "Default channels",
+      name: "channel",
+      placeholder: "Add a channel",
+      hidden: chosen,
+      find: matchChannels,
+      onPick: (key) => setChosen([...chosen, key]),
+      onErase: () => setChosen(chosen.slice(0, -1)),
+    }, chosen.length > 0 && chosen.map(chip)),
+    h("p", { class: "meta" }, "New people begin in these public channels. Existing accounts keep their channels."),
+  );
+}
+
+export function Team() {
+  const [team, setTeam] = useState(/** @type {Settings | null} */ (null));
+  const [error, setError] = useState("");
+  useEffect(() => {
+    const reading = new AbortController();
+    get("/v1/team", { signal: reading.signal }).then(setTeam, (thrown) => setError(reasonOf(thrown)));
+    return () => reading.abort();
+  }, []);
+  if (!team) return error ? h(Problem, null, error) : h("p", { class: "muted late" }, "Loading…");
+  return h(
+    "div",
+    { class: "admin-team" },
+    h(Name, { name: team.name ?? "" }),
+    h(DefaultChannels, { saved: team.default_channels }),
+  );
+}
