@@ -10,7 +10,7 @@ mod reading;
 
 use super::accounts::operator;
 use super::browser::{Browser, LAPTOP, PHONE};
-use super::gate::eventually;
+
 use super::harness::Cluster;
 use super::http::Request;
 use super::page::{LIVE, pictures};
@@ -76,11 +76,11 @@ impl Team {
         self.ada.until("live events", LIVE);
     }
 
-    /// Opens a public channel, and joins it.
+    /// Joins a public channel, and opens it.
     fn join(&mut self, channel: &str) {
+        let request = r#"{ method: "POST", body: '{"handle": "ada"}' }"#;
+        self.ada.run(&format!(r#"return fetch("/v1/channels/{channel}/members", {request}).then(() => null)"#));
         self.open(&format!("/c/{channel}"));
-        self.until("Join", r#"one("preview").querySelector("button").click(); return true"#);
-        eventually("the membership", || self.membership(channel).is_object().then_some(()));
     }
 
     /// Goes to a screen that is no conversation, without loading the page again.

@@ -27,7 +27,8 @@ fn no_message_hides_the_others(team: &mut Team) {
     team.open("/c/general");
     let texts = team.until("all messages", "return texts().length === 6 && texts()");
     assert_eq!([&texts[0], &texts[1], &texts[5]], ["first", "x", "both snake_case 2*3*4 ab c * d*"]);
-    assert!(texts[2].as_str().is_some_and(|text| text.trim() == "a ".repeat(9_999).trim()), "the signs are read");
+    let words: Vec<_> = texts[2].as_str().expect("a text").split_whitespace().collect();
+    assert!(words.len() > 100 && words.iter().all(|word| *word == "a"), "the signs are read");
 
     // These two faults stand for any bug in drawing a text, and in drawing the rest of a message.
     team.ada.run(

@@ -3,17 +3,18 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { canDelete, canEdit } from "../../store/actions.js";
-import { channel, isDirect, isPrivate, partnersOf } from "../../store/channels.js";
-import { isJoined, leave, setClosed } from "../../store/joined.js";
+import { channel, isDirect, partnersOf } from "../../store/channels.js";
+import { isJoined, setClosed } from "../../store/joined.js";
 import { channelPath, go } from "../../store/router.js";
 import { isShared, me } from "../../store/session.js";
 import { hasUnread } from "../../store/unread.js";
 import { typed } from "../../text/escape.js";
 import { ownText } from "../cards/content.js";
+import { leaveChannel } from "../channels/actions.js";
 import { mayAddPeople, mayChange } from "../channels/rights.js";
 import { quote } from "../composer/composer.js";
 import { Line } from "../text/text.js";
-import { confirmed } from "../ui/dialog.js";
+
 import { isPhone } from "../ui/layer.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
@@ -81,13 +82,6 @@ export function openMessageMenu(button, message, reader) {
   });
 }
 
-/** @param {string} key */
-async function leaveChannel(key) {
-  const question = { title: "Leave this private channel?", text: "Only a member can add you again.", action: "Leave" };
-  if (isPrivate(key) && !(await confirmed({ ...question, danger: true }))) return;
-  if (await attempt(leave(key)) && isPrivate(key)) go("/channels");
-}
-
 /** @param {HTMLElement} button @param {string} handle */
 const showProfile = async (button, handle) => (await import("../people/profile.js")).openProfile(button, handle);
 
@@ -96,7 +90,7 @@ export function openConversationMenu(button, { place: { channel: key }, marker }
   const isChannel = !isDirect(key);
   const partners = isChannel ? [] : partnersOf(key);
 
-  const close = async () => await attempt(setClosed(key, true)) && go("/channels");
+  const close = async () => await attempt(setClosed(key, true)) && go("/");
   openMenu(button, {
     label: isChannel ? "Channel actions" : "Conversation actions",
     align: "end",
