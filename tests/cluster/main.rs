@@ -22,6 +22,7 @@ mod attributes;
 mod bars;
 mod bench;
 mod calls;
+mod channels_page;
 mod clients;
 mod crashes;
 mod demo;

@@ -3,7 +3,7 @@
 //! These tests need Chromium: `cargo test --test cluster page:: -- --ignored`.
 
 use super::accounts::operator;
-use super::browser::{Browser, ENTER, LAPTOP};
+use super::browser::{Browser, ENTER, ESCAPE, LAPTOP};
 use super::harness::{Cluster, DEMO, Plan};
 use super::page::{LIVE, enter, pictures, say, wait_for};
 use serde_json::{Value, json};
@@ -11,9 +11,9 @@ use serde_json::{Value, json};
 const PASSWORD: &str = "correct horse battery";
 
 /// Types into a field of a form, and sends the form.
-fn fill(browser: &mut Browser, form: &str, field: &str, text: &str) {
+pub fn fill(browser: &mut Browser, form: &str, field: &str, text: &str) {
     let script = format!(
-        r#"const field = document.querySelector("[data-testid={form}] [name={field}]"); field?.focus();
+        r#"const field = document.querySelector("[data-testid={form}] [name={field}]"); field?.focus(); field?.select();
            return Boolean(field) && document.activeElement === field"#
     );
     browser.until(&format!("the field {field}"), &script);
@@ -28,33 +28,59 @@ pub fn click(browser: &mut Browser, what: &str, element: &str) {
 /// A button of the topmost dialog, else of the page.
 pub fn button(label: &str) -> String {
     format!(
-        r#"[...([...document.querySelectorAll("dialog")].at(-1) ?? document).querySelectorAll("button")].find((one) => one.innerText === "{label}")"#
+        r#"[...([...document.querySelectorAll("dialog")].at(-1) ?? document).querySelectorAll("button")].find((one) => one.innerText === "{label}" || one.ariaLabel === "{label}")"#
     )
 }
 
-fn text(browser: &mut Browser, testid: &str) -> String {
+/// Chooses an action in the menu of the open channel.
+pub fn channel_action(browser: &mut Browser, label: &str) {
+    click(browser, "the channel's menu", &button("Channel actions"));
+    click(browser, label, &button(label));
+}
+
+/// Types a name into the people picker of a form, takes the first match, and sends the form.
+pub fn pick(browser: &mut Browser, form: &str, name: &str) {
+    fill(browser, form, "person", name);
+    browser.until(name, r#"return Boolean(document.querySelector("dialog .pick"))"#);
+    browser.type_keys(&ENTER.to_string());
+    browser.until("the end of the form", &format!(r#"return !document.querySelector("[data-testid={form}]")"#));
+}
+
+/// Waits until the open conversation has this title.
+pub fn wait_for_title(browser: &mut Browser, title: &str) {
+    let script =
+        format!(r#"return document.querySelector("[data-testid=conversation] h1")?.innerText.trim() === {title:?}"#);
+    browser.until(title, &script);
+}
+
+pub fn text(browser: &mut Browser, testid: &str) -> String {
     let script = format!(r#"return document.querySelector("[data-testid={testid}]")?.innerText"#);
     browser.until(testid, &script).as_str().expect("a text").to_owned()
 }
 
-fn picture(browser: &mut Browser, name: &str) {
+pub fn picture(browser: &mut Browser, name: &str) {
     browser.picture(&pictures().join(format!("{name}.png")));
 }
 
 /// A private channel, which bob sees once he is a member; and a direct conversation.
 fn talk_in_private(ada: &mut Browser, bob: &mut Browser, first: &str, second: &str) {
     ada.open(&format!("{first}/channels"));
+    click(ada, "the dialog", &button("Create channel"));
     click(ada, "the form", r#"document.querySelector("[name=private]")"#);
     fill(ada, "new-channel", "name", "Größere Pläne");
-    let title = ada.until("its name", r#"return document.querySelector("[data-testid=conversation] h1")?.innerText"#);
-    assert_eq!(title, "# Größere Pläne private");
+    wait_for_title(ada, "Größere Pläne");
+    ada.until(
+        "a private channel",
+        r#"return document.querySelector("a[aria-label='Größere Pläne, private']") !== null"#,
+    );
     let secret = ada.run("return location.pathname").as_str().expect("a path").to_owned();
     bob.open(&format!("{second}{secret}"));
     bob.until("nothing", r#"return document.querySelector("[data-testid=missing]")?.innerText"#);
     say(ada, "hush");
     wait_for(ada, &["hush"]);
-    click(ada, "the details", &button("Details"));
-    fill(ada, "add-member", "handle", "bob");
+    channel_action(ada, "Members");
+    click(ada, "the picker", &button("Add people"));
+    pick(ada, "add-member", "bob");
     ada.until("bob", r#"return document.querySelector("[data-testid=member][data-handle=bob]")?.innerText"#);
     picture(ada, "members");
     let link = format!(r#"document.querySelector("[data-testid=sidebar] a[href='{secret}']")"#);
@@ -68,12 +94,16 @@ fn talk_in_private(ada: &mut Browser, bob: &mut Browser, first: &str, second: &s
     for mark in [".stars", "[data-testid=reaction]"] {
         ada.until(mark, &format!(r#"return Boolean(document.querySelector("{mark}"))"#));
     }
-    bob.open(&format!("{second}/channels"));
-    fill(bob, "direct", "handle", "ada");
-    bob.until("ada", r#"return document.querySelector("[data-testid=conversation] h1")?.innerText === "@ ada""#);
+    click(bob, "a new message", &button("New message"));
+    pick(bob, "direct", "ada");
+    wait_for_title(bob, "ada");
     say(bob, "psst");
     wait_for(bob, &["psst"]);
     picture(bob, "direct");
+    click(ada, "bob's removal", &button("Remove bob"));
+    ada.until("a question", r#"return Boolean(document.activeElement.closest("[data-testid=confirm]"))"#);
+    ada.type_keys(&ENTER.to_string());
+    bob.until("no private channel", &format!("return !{link}"));
 }
 
 /// Opens the link for a first password, and signs in.
@@ -91,74 +121,22 @@ pub fn sign_in_again(browser: &mut Browser, url: &str, user: &str) {
     assert_eq!(text(browser, "me"), user);
 }
 
+/// Waits until the cluster has stored that the user is in this channel. The sidebar shows it earlier.
+pub fn wait_for_membership(browser: &mut Browser, channel: &str) {
+    let script = format!(
+        r#"return fetch("/v1/me").then((one) => one.json()).then((own) => own.conversations.some((one) => one.name === "{channel}"))"#
+    );
+    browser.until("the membership", &script);
+}
+
 /// Waits until the sidebar lists these conversations, and no others.
-fn wait_for_sidebar(browser: &mut Browser, names: &[&str]) {
+pub fn wait_for_sidebar(browser: &mut Browser, names: &[&str]) {
     let script = format!(
         r#"const names = [...document.querySelectorAll("[data-testid=sidebar] a[href^='/c/']")].map((one) => one.innerText.trim());
            return JSON.stringify(names) === {:?}"#,
         json!(names).to_string()
     );
     browser.until(&format!("a sidebar with {names:?}"), &script);
-}
-
-const COMPOSER: &str = r#"const one = document.querySelector("[data-testid=composer]"); return JSON.stringify([one?.readOnly, one?.value])"#;
-
-#[test]
-#[ignore = "needs the packages chromium and chromium-driver"]
-fn a_channel_is_described_and_archived_while_others_watch() {
-    let cluster = Cluster::ready(Plan { nodes: 1, witnesses: 0, ..DEMO });
-    let links = [&["ada", "--admin"][..], &["bob"]].map(|user| operator(&cluster, &[&["user", "add"], user].concat()));
-    assert_eq!([cluster.post("general", "welcome").status, cluster.post("random", "hello").status], [201, 201]);
-    operator(&cluster, &["auth", "on"]);
-    let url = |path: &str| format!("http://{}{path}", cluster.client_ports[0]);
-    let (mut ada, mut bob) = (Browser::start(LAPTOP), Browser::start(LAPTOP));
-    accept(&mut ada, &links[0], "ada");
-    accept(&mut bob, &links[1], "bob");
-    for browser in [&mut ada, &mut bob] {
-        browser.open(&url("/c/general"));
-        browser.until("live events", LIVE);
-        wait_for_sidebar(browser, &["# general"]);
-    }
-
-    // Another tab of this browser has a draft.
-    bob.run(r#"localStorage.setItem("lockstep:draft:bob:general", '"from a tab"')"#);
-    click(&mut ada, "the details", &button("Details"));
-    fill(&mut ada, "describe", "title", "Für alle");
-    click(&mut ada, "the details", &button("Details"));
-    fill(&mut ada, "describe", "topic", "<b>Releases</b> and lunch");
-    let topic = r#"return document.querySelector("[data-testid=topic]")?.innerText === "<b>Releases</b> and lunch""#;
-    bob.until("the topic", topic);
-    wait_for_sidebar(&mut bob, &["# Für alle"]);
-    let heading = bob.run(r#"return document.querySelector("[data-testid=conversation] h1").innerText"#);
-    assert_eq!(heading, "# Für alle general");
-
-    click(&mut bob, "another screen", r#"document.querySelector(".sidebar a[href='/stars']")"#);
-    bob.until("the stars", r#"return document.querySelector("main h1")?.innerText === "Stars""#);
-    assert_eq!(bob.run(r#"return localStorage.getItem("lockstep:draft:bob:general")"#), r#""from a tab""#);
-    bob.run(r#"localStorage.removeItem("lockstep:draft:bob:general")"#);
-    bob.open(&url("/c/general"));
-    bob.until("live events", LIVE);
-
-    bob.run(r#"document.querySelector("[data-testid=composer]").focus()"#);
-    bob.type_keys("half a tho");
-    click(&mut ada, "the details", &button("Details"));
-    picture(&mut ada, "details");
-    click(&mut ada, "the archive", &button("Archive"));
-    click(&mut ada, "a question", r#"document.querySelector("[data-testid=confirm] .primary")"#);
-    let is = |state: &str| format!("{COMPOSER} === {:?}", state);
-    bob.until("a composer that takes no text", &is(r#"[true,"half a tho"]"#));
-    wait_for_sidebar(&mut bob, &[]);
-    picture(&mut bob, "archived");
-    assert_eq!(text(&mut bob, "archived"), "This channel is archived. Nobody can write here.");
-    bob.open(&url("/channels"));
-    let archive = r##"return document.querySelector("[data-testid=archive]")?.innerText === "# Für alle general\n<b>Releases</b> and lunch""##;
-    bob.until("the archive", archive);
-    picture(&mut bob, "channels");
-    bob.open(&url("/c/general"));
-    bob.until("the draft", &is(r#"[true,"half a tho"]"#));
-    click(&mut ada, "the way back", &button("Bring it back"));
-    bob.until("a composer", &is(r#"[false,"half a tho"]"#));
-    wait_for_sidebar(&mut bob, &["# Für alle"]);
 }
 
 #[test]
@@ -172,6 +150,7 @@ fn people_are_shown_by_the_names_that_they_chose() {
     let (mut ada, mut bob) = (Browser::start(LAPTOP), Browser::start(LAPTOP));
     accept(&mut ada, &links[0], "ada");
     accept(&mut bob, &links[1], "bob");
+    wait_for_membership(&mut bob, "general");
     ada.open(&url("/c/general"));
     ada.until("live events", LIVE);
     say(&mut ada, "hello");
@@ -181,7 +160,7 @@ fn people_are_shown_by_the_names_that_they_chose() {
 
     ada.open(&url("/settings"));
     fill(&mut ada, "display-name", "display_name", "Ада Лавлейс");
-    ada.until("the name", r#"return document.querySelector(".me").innerText === "Ада Лавлейс ada""#);
+    ada.until("the name", r#"return document.querySelector(".me").innerText.startsWith("Ада Лавлейс")"#);
     assert_eq!(text(&mut ada, "me"), "ada");
     let author = r#"return [...document.querySelectorAll("[data-testid=author]")].at(-1).innerText === "Ада Лавлейс""#;
     bob.until("the new name", author);
@@ -190,63 +169,12 @@ fn people_are_shown_by_the_names_that_they_chose() {
         click(&mut bob, "the switcher", r#"document.querySelector(".find")"#);
         bob.until("the field", r#"return document.activeElement?.ariaLabel === "Go to""#);
         bob.type_keys(typed);
-        bob.until("ada", r#"return document.querySelector("[role=option]")?.innerText === "@ Ада Лавлейс ada""#);
+        bob.until("ada", r#"return /^Ада Лавлейс\s+@?ada$/.test(document.querySelector("[role=option]")?.innerText)"#);
         bob.type_keys(&ENTER.to_string());
-        let heading =
-            r#"return document.querySelector("[data-testid=conversation] h1")?.innerText === "@ Ада Лавлейс ada""#;
-        bob.until("their conversation", heading);
+        wait_for_title(&mut bob, "Ада Лавлейс");
         bob.open(&url("/c/general"));
-        wait_for_sidebar(&mut bob, &["@ Ада Лавлейс", "# general"]);
+        wait_for_sidebar(&mut bob, &["general", "Ада Лавлейс"]);
     }
-}
-
-#[test]
-#[ignore = "needs the packages chromium and chromium-driver"]
-fn a_second_browser_shows_the_channels_that_the_first_one_joined() {
-    let cluster = Cluster::ready(Plan { nodes: 1, witnesses: 0, ..DEMO });
-    let link = operator(&cluster, &["user", "add", "ada"]);
-    for channel in ["general", "plans", "random"] {
-        assert_eq!(cluster.post(channel, channel).status, 201);
-    }
-    let url = |path: &str| format!("http://{}{path}", cluster.client_ports[0]);
-    let (mut first, mut second) = (Browser::start(LAPTOP), Browser::start(LAPTOP));
-    // The cluster is still open, so this browser keeps the list.
-    enter(&mut first, cluster.client_ports[0], "ada", "random");
-    operator(&cluster, &["auth", "on"]);
-    // The page reloads itself now, which would cancel the next navigation.
-    text(&mut first, "signin");
-    accept(&mut first, &link, "ada");
-    first.open(&url("/c/general"));
-    wait_for_sidebar(&mut first, &["# general", "# random"]);
-
-    sign_in_again(&mut second, &url("/"), "ada");
-    wait_for_sidebar(&mut second, &["# general", "# random"]);
-    second.until("live events", LIVE);
-    second.open(&url("/c/plans"));
-    wait_for_sidebar(&mut first, &["# general", "# plans", "# random"]);
-    click(&mut first, "the details", &button("Details"));
-    click(&mut first, "the way out", &button("Leave"));
-    wait_for_sidebar(&mut second, &["# plans", "# random"]);
-
-    // The second browser joins a channel while an older list of its channels is on the way.
-    second.run(
-        r#"const [real, gate] = [fetch, new Promise((open) => (window.release = open))];
-        window.fetch = async (path, options) => {
-          const answer = await real(path, options);
-          if (path === "/v1/me") { window.isHeld = true; await gate; }
-          return answer;
-        }"#,
-    );
-    second.run(r#"fetch("/v1/channels/random/members?user=ada", { method: "DELETE" })"#);
-    second.until("the older list", "return window.isHeld === true");
-    second.run(r#"history.pushState(null, "", "/c/general"); dispatchEvent(new Event("popstate"))"#);
-    wait_for_sidebar(&mut first, &["# general", "# plans"]);
-    // Events come in order, so this message shows that the event of the join has arrived.
-    first.open(&url("/c/general"));
-    say(&mut first, "joined");
-    wait_for(&mut second, &["general", "joined"]);
-    second.run("release()");
-    wait_for_sidebar(&mut second, &["# general", "# plans"]);
 }
 
 #[test]
@@ -263,24 +191,16 @@ fn people_are_invited_talk_and_are_removed() {
     let refusal = ada.until("an error", r#"return document.querySelector("[role=alert]:not([hidden])")?.innerText"#);
     assert!(refusal.as_str().is_some_and(|text| text.contains("10 to 200 characters")), "{refusal}");
     picture(&mut ada, "invitation");
-    ada.run(r#"document.querySelector("[name=password]").value = """#);
     fill(&mut ada, "signin", "password", PASSWORD);
     assert_eq!(text(&mut ada, "me"), "ada");
 
-    ada.open(&format!("{first}/users"));
-    fill(&mut ada, "invite", "handle", "bob");
-    fill(&mut ada, "own-password", "password", PASSWORD);
-    let link = text(&mut ada, "secret");
-    ada.until("bob", r#"return document.querySelector("[data-testid=user][data-handle=bob]")?.innerText"#);
-    picture(&mut ada, "users");
-    bob.open(&link);
-    fill(&mut bob, "signin", "password", PASSWORD);
-    assert_eq!(text(&mut bob, "me"), "bob");
+    accept(&mut bob, &operator(&cluster, &["user", "add", "bob"]), "bob");
     bob.open(&format!("{second}/c/general"));
     bob.until("no channel", r#"return document.querySelector("[data-testid=missing]")?.innerText"#);
 
-    ada.open(&format!("{first}/channels"));
-    fill(&mut ada, "new-channel", "name", "general");
+    // The first screen of an empty cluster suggests this name.
+    fill(&mut ada, "new-channel", "name", "");
+    wait_for_title(&mut ada, "general");
     ada.until("live events", LIVE);
     say(&mut ada, "hello bob");
     wait_for(&mut ada, &["hello bob"]);
@@ -294,21 +214,11 @@ fn people_are_invited_talk_and_are_removed() {
     talk_in_private(&mut ada, &mut bob, &first, &second);
 
     bob.open(&format!("{second}/settings"));
-    let tokens = bob.until("tokens", r#"return document.querySelectorAll(".people li").length || null"#);
+    let tokens = bob.until("tokens", r#"return document.querySelectorAll("[data-testid=own-token]").length || null"#);
     assert_eq!(tokens, Value::from(1));
     picture(&mut bob, "settings");
 
-    ada.open(&format!("{first}/users"));
-    let row = r#"document.querySelector("[data-testid=user][data-handle=bob]")"#;
-    let of_bob =
-        |label: &str| format!(r#"[...{row}.querySelectorAll("button")].find((one) => one.innerText === "{label}")"#);
-    ada.until("bob", &format!("return {row}?.innerText"));
-    click(&mut ada, "the role", &of_bob("Make admin"));
-    fill(&mut ada, "own-password", "password", PASSWORD);
-    click(&mut ada, "the end of the role", &of_bob("End admin role"));
-    ada.until("the first role", &format!("return Boolean({})", of_bob("Make admin")));
-    click(&mut ada, "the button", &of_bob("Remove"));
-    click(&mut ada, "a question", r#"document.querySelector("[data-testid=confirm] .primary")"#);
+    operator(&cluster, &["user", "remove", "bob"]);
     fill(&mut bob, "signin", "handle", "bob");
     picture(&mut bob, "signed-out");
     let faults: Vec<_> = ada.console().into_iter().filter(|entry| !entry.contains("Failed to load resource")).collect();
@@ -328,9 +238,9 @@ fn a_token_needs_the_password_and_a_new_password_offers_to_revoke_it() {
     fill(&mut ada, "own-password", "password", "wrong");
     ada.until("a refusal", r#"return document.querySelector("dialog [role=alert]:not([hidden])")?.innerText"#);
     picture(&mut ada, "own-password");
-    ada.run(r#"document.querySelector("dialog [name=password]").value = """#);
     fill(&mut ada, "own-password", "password", PASSWORD);
     assert!(text(&mut ada, "secret").contains("Bearer lst_"));
+    ada.type_keys(&ESCAPE.to_string());
 
     let programs = || operator(&cluster, &["token", "list", "ada"]).to_string().matches(r#""program""#).count();
     ada.run(&format!(r#"document.querySelector("[name=old]").value = "{PASSWORD}""#));
@@ -344,4 +254,49 @@ fn a_token_needs_the_password_and_a_new_password_offers_to_revoke_it() {
     click(&mut ada, "the offer", &button("Revoke all"));
     ada.until("no dialog", r#"return !document.querySelector("dialog")"#);
     assert_eq!(programs(), 0);
+}
+
+/// Gives the form's file field a picture of 900 by 300 pixels: red, green and blue from left to right.
+const CHOOSE_PICTURE: &str = r#"const canvas = new OffscreenCanvas(900, 300), pen = canvas.getContext("2d");
+    ["red", "lime", "blue"].forEach((colour, at) => { pen.fillStyle = colour; pen.fillRect(at * 300, 0, 300, 300) });
+    return canvas.convertToBlob().then((bytes) => {
+      const [field, chosen] = [document.querySelector("[type=file]"), new DataTransfer()];
+      chosen.items.add(new File([bytes], "flag.png"));
+      field.files = chosen.files;
+      return field.dispatchEvent(new Event("change"));
+    })"#;
+
+/// Whether the profile card has a square picture with only the green middle.
+const IS_CUT: &str = r#"const image = document.querySelector("[data-testid=profile] img"), pen = new OffscreenCanvas(256, 256).getContext("2d");
+    pen.drawImage(image, 0, 0);
+    return image.naturalWidth === 256 && image.naturalHeight === 256 && [8, 248].every((x) => pen.getImageData(x, 8, 1, 1).data[1] > 240)"#;
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_newcomer_brings_a_name_and_a_picture_and_is_found_by_that_name() {
+    let cluster = Cluster::ready(Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO });
+    let links = ["ada", "tb", "becker"].map(|user| operator(&cluster, &["user", "add", user]));
+    assert_eq!([cluster.post("general", "welcome").status, cluster.post("plans", "hello").status], [201, 201]);
+    operator(&cluster, &["auth", "on"]);
+    let url = |path: &str| format!("http://{}{path}", cluster.client_ports[0]);
+    let mut browser = Browser::start(LAPTOP);
+    browser.open(links[1]["link"].as_str().expect("a link"));
+    browser.until("the name's field", r#"return document.activeElement.name === "display_name""#);
+    browser.type_keys("Tom Becker");
+    browser.run(CHOOSE_PICTURE);
+    browser.until("the preview", r#"return Boolean(document.querySelector(".avatar canvas"))"#);
+    fill(&mut browser, "signin", "password", PASSWORD);
+    text(&mut browser, "first-channels");
+    click(&mut browser, "a first channel", &button("plans"));
+    wait_for_membership(&mut browser, "plans");
+
+    accept(&mut browser, &links[0], "ada");
+    browser.open(&url("/people?q=tom+beck"));
+    click(&mut browser, "Tom", r#"document.querySelector("[data-testid=person]:only-child[data-handle=tb] button")"#);
+    browser.until("his picture", IS_CUT);
+    browser.run("history.back()");
+    browser.until("no card", r#"return !document.querySelector("dialog") && location.pathname === "/people""#);
+    click(&mut browser, "a new message", &button("New message"));
+    pick(&mut browser, "direct", "Tom Becker");
+    wait_for_title(&mut browser, "Tom Becker");
 }

@@ -4,7 +4,7 @@ use super::browser::{Browser, ENTER, LAPTOP, Look};
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::Request;
 use super::page::{enter, pictures};
-use super::people_page::{button, click};
+use super::people_page::{button, click, fill};
 use serde_json::json;
 
 /// Types a search, and waits until the page shows these texts, with these pieces marked.
@@ -15,7 +15,7 @@ fn finds(browser: &mut Browser, words: &str, texts: &[&str], marks: &[&str]) {
     );
     browser.type_keys(&format!("{words}{ENTER}"));
     let all =
-        |place: &str| format!(r#"[...document.querySelectorAll("main .found {place}")].map((one) => one.innerText)"#);
+        |place: &str| format!(r#"[...document.querySelectorAll("main .hits {place}")].map((one) => one.innerText)"#);
     let shown = format!(
         "return JSON.stringify([{}, {}]) === {:?}",
         all("[data-testid=text]"),
@@ -36,7 +36,7 @@ fn a_found_message_opens_among_its_neighbours() {
     assert_eq!(cluster.insist(&cafe).status, 201);
     let mut ada = Browser::start(LAPTOP);
     enter(&mut ada, cluster.client_ports[0], "ada", "general");
-    click(&mut ada, "the search", r#"document.querySelector("a[href='/search']")"#);
+    ada.open(&format!("http://{}/search", cluster.client_ports[0]));
     finds(&mut ada, "cafe", &["Café deployed"], &["Café"]);
     finds(
         &mut ada,
@@ -45,11 +45,13 @@ fn a_found_message_opens_among_its_neighbours() {
         &["deploy-2"; 6],
     );
     ada.picture(&pictures().join("search-found.png"));
+    finds(&mut ada, "deployed", &["Café deployed"], &["deployed"]);
+    click(&mut ada, "the filter", &button("In"));
+    fill(&mut ada, "finder", "find", "gen");
+    let none = r#"return document.querySelector("[name=q]").value === "deployed in:general" && Boolean(document.querySelector(".empty"))"#;
+    ada.until("nothing in that channel", none);
     finds(&mut ada, "nothing-like-this", &[], &[]);
-    ada.until(
-        "a sentence",
-        r#"return document.querySelector("main").innerText.includes("No message has all of this")"#,
-    );
+    ada.until("a sentence", r#"return document.querySelector("main").innerText.includes("No results")"#);
 
     let count = |n: u32| format!(r#"return document.querySelectorAll("main [data-testid=result]").length === {n}"#);
     finds(&mut ada, "deploy-7", &["deploy-7"], &["deploy-7"]);

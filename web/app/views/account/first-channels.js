@@ -3,7 +3,8 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { searchChannels, titleOf } from "../../store/channels.js";
-import { isJoined, join, leave } from "../../store/joined.js";
+import { isJoined, leave } from "../../store/joined.js";
+import { joinChannel } from "../channels/actions.js";
 import { openDialog } from "../ui/dialog.js";
 import { attempt } from "../ui/toast.js";
 
@@ -17,7 +18,7 @@ const chip = (key) =>
       type: "button",
       class: "chip",
       "aria-pressed": isJoined(key),
-      onClick: () => attempt((isJoined(key) ? leave : join)(key)),
+      onClick: () => isJoined(key) ? attempt(leave(key)) : joinChannel(key),
     },
     icon(isJoined(key) ? "check" : "plus"),
     h("bdi", { class: "cut" }, titleOf(key)),

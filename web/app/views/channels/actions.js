@@ -2,8 +2,9 @@
 
 import { call, channelApi } from "../../api/client.js";
 import { isPrivate, labelOf, reloadChannel } from "../../store/channels.js";
-import { leave } from "../../store/joined.js";
+import { join, leave } from "../../store/joined.js";
 import { go, openChannel } from "../../store/router.js";
+import { markAllRead } from "../../store/unread.js";
 import { confirmed } from "../ui/dialog.js";
 import { attempt } from "../ui/toast.js";
 
@@ -32,3 +33,6 @@ export async function leaveChannel(key) {
   if (isLeft && openChannel() === key) go("/");
   return isLeft;
 }
+
+/** The messages from before the user came are not unread. @param {string} key */
+export const joinChannel = (key) => attempt(join(key).then(() => markAllRead(key)));

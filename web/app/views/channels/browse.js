@@ -13,7 +13,7 @@ import {
   searchChannels,
   titleOf,
 } from "../../store/channels.js";
-import { isJoined, join, joined } from "../../store/joined.js";
+import { isJoined, joined } from "../../store/joined.js";
 import { channelPath } from "../../store/router.js";
 import { isAdmin, isShared, teamName } from "../../store/session.js";
 import { fold } from "../../text/found.js";
@@ -23,9 +23,8 @@ import { Filter } from "../ui/form.js";
 import { isPhone } from "../ui/layer.js";
 import { counted, More, usePages } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
-import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
-import { leaveChannel } from "./actions.js";
+import { joinChannel, leaveChannel } from "./actions.js";
 import { NewChannel, openCreateChannel } from "./create.js";
 /** @import { Route } from "../../store/router.js" */
 
@@ -36,7 +35,7 @@ function Row({ name: key }) {
   const { archived, current_name, member_count, purpose, topic } = channel(key);
   const [title, address, about, isIn] = [titleOf(key), current_name ?? key, topic || purpose, isJoined(key)];
   const action = isIn ? "Leave" : "Join";
-  const onClick = () => isIn ? leaveChannel(key) : attempt(join(key));
+  const onClick = () => isIn ? leaveChannel(key) : joinChannel(key);
   return h(
     "li",
     { "data-name": key },
