@@ -5,7 +5,7 @@
 use super::accounts::operator;
 use super::browser::{Browser, ENTER, ESCAPE, LAPTOP};
 use super::harness::{Cluster, DEMO, Plan};
-use super::page::{LIVE, enter, pictures, say, wait_for};
+use super::page::{LIVE, pictures, say, wait_for};
 use serde_json::{Value, json};
 
 const PASSWORD: &str = "correct horse battery";
@@ -218,7 +218,7 @@ fn people_are_invited_talk_and_are_removed() {
     assert_eq!(tokens, Value::from(1));
     picture(&mut bob, "settings");
 
-    operator(&cluster, &["user", "remove", "bob"]);
+    operator(&cluster, &["user", "disable", "bob"]);
     fill(&mut bob, "signin", "handle", "bob");
     picture(&mut bob, "signed-out");
     let faults: Vec<_> = ada.console().into_iter().filter(|entry| !entry.contains("Failed to load resource")).collect();
