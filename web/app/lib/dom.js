@@ -22,6 +22,7 @@ import { release, track, untracked } from "./signal.js";
  * @property {any} [node]
  * @property {Reader} [reader]
  * @property {{ cleanup?: unknown }[]} [hooks]
+ * @property {(error: unknown) => void} [onError]
  * @property {boolean} [isGone]
  */
 
@@ -84,6 +85,17 @@ export function guarded(work) {
     work();
   } catch (error) {
     reportError(error);
+  }
+}
+
+/** Like `guarded`, and tells the nearest error boundary from `parent` upwards. @param {Drawn | null} parent @param {() => unknown} work */
+function bounded(parent, work) {
+  try {
+    work();
+  } catch (error) {
+    reportError(error);
+    while (parent && !parent.onError) parent = parent.parent;
+    parent?.onError?.(error);
   }
 }
 
@@ -152,7 +164,7 @@ function drawKids(parent, children) {
   parent.kids = vnodes.map((vnode, index) => {
     if (!vnode) return null;
     const kid = matches[index] ?? { vnode, parent, depth: parent.depth + 1, kids: [] };
-    guarded(() => draw(kid, vnode, matches[index]?.vnode));
+    bounded(parent, () => draw(kid, vnode, matches[index]?.vnode));
     return kid;
   });
 }
@@ -192,7 +204,7 @@ function run(drawn) {
   Object.assign(drawing, { component: drawn, hook: 0 });
   /** @type {Child} */
   let children = null;
-  guarded(() => children = track(reader, () => component(drawn.vnode.props)));
+  bounded(drawn.parent, () => children = track(reader, () => component(drawn.vnode.props)));
   drawing.component = null;
   // The effects of children run before those of their parent.
   const effects = drawing.effects.splice(before);

@@ -2,7 +2,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { errors, newRoot } from "../../tools/document.js";
 import { flush, h, memo, render } from "./dom.js";
-import { useLayoutEffect, useRef, useState } from "./hooks.js";
+import { useErrorBoundary, useLayoutEffect, useRef, useState } from "./hooks.js";
 import { computed, signal, Table } from "./signal.js";
 
 const list = (keys) => [...keys].map((key) => h("li", { key }, key));
@@ -65,6 +65,14 @@ test("a component that throws harms no other, and recovers", () => {
   count.value = 2;
   flush();
   assert.equal(root.text, "a4b");
+});
+
+test("the nearest error boundary draws its fallback", () => {
+  const root = newRoot();
+  const Boundary = ({ children }) => useErrorBoundary()[0]?.message ?? children;
+  render(h(Boundary, null, "a", h(Boundary, null, h("p", null, "b", h(() => assert.fail("!"))))), root);
+  flush();
+  assert.deepEqual([root.text, errors.splice(0)], ["a!", ["!"]]);
 });
 
 test("effects see their refs, run from the inside out, and are cleaned up", () => {

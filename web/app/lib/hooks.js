@@ -77,3 +77,10 @@ export const useLayoutEffect = (work, inputs) => useWork(work, inputs, (run) => 
 
 /** Runs after all layout effects. @param {() => unknown} work @param {Inputs} [inputs] */
 export const useEffect = (work, inputs) => useWork(work, inputs, queueMicrotask);
+
+/** The first error that a descendant threw while it was drawn, and a function that forgets it. @returns {[unknown, () => void]} */
+export function useErrorBoundary() {
+  const [error, setError] = useState(/** @type {unknown} */ (undefined));
+  next()[1].onError = (thrown) => setError((/** @type {unknown} */ old) => old ?? thrown);
+  return [error, () => setError(undefined)];
+}
