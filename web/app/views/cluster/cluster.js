@@ -45,7 +45,7 @@ function Figures({ cluster, changes, writes }) {
     "dl",
     { class: "figures" },
     figure("Time of a test write", median === undefined ? "–" : showMs(median), times.length ? "median" : "none sent"),
-    figure("Last backup", backup ? showSince(backup) : "–", backup ? "" : "none recorded"),
+    figure("Last backup", backup ? showSince(backup) : "–", backup ? "" : "none known"),
     figure(
       "Recorded failovers",
       changes.length ? `${failovers.length}` : "–",

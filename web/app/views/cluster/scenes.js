@@ -27,8 +27,9 @@ export function liveScene(cluster) {
     const hooks = { "data-testid": "witness", "data-name": name, "data-state": witness ?? "none" };
     return { voter: name, title: name, state, note, hooks };
   });
-  const known = cluster.nodes.filter(({ id }) => typeof id === "number").sort((a, b) => Number(a.id) - Number(b.id));
-  const nodes = known.map(({ id, state, lag }) => {
+  // A node has no id here if neither it nor any member answers.
+  const known = cluster.nodes.toSorted((a, b) => (a.id ?? 0) - (b.id ?? 0));
+  const nodes = known.map(({ id, address, state, lag }) => {
     const percent = sync && sync.node === id ? sync.percent : null;
     const more = typeof percent === "number"
       ? ` · ${percent}%`
@@ -38,7 +39,14 @@ export function liveScene(cluster) {
       ? " · up to date"
       : "";
     const hooks = { "data-testid": "node", "data-id": id, "data-state": state, "data-lag": lag ?? "" };
-    return { voter: String(id), title: `Node ${id}`, state, note: sentence(state) + more, lag, hooks };
+    return {
+      voter: String(id ?? address),
+      title: id ? `Node ${id}` : address,
+      state,
+      note: sentence(state) + more,
+      lag,
+      hooks,
+    };
   });
   return { gateways, nodes, middle: view ? String(view.primary) : undefined, own: ownGateway(cluster) };
 }
