@@ -9,18 +9,18 @@ use std::io::{BufRead, BufReader, Write as _};
 use std::net::TcpStream;
 use std::time::Duration;
 
-fn get(cluster: &Cluster, bearer: &str, path: &str) -> Value {
+pub fn get(cluster: &Cluster, bearer: &str, path: &str) -> Value {
     let reply = cluster.insist(&Request::new("GET", path).with("Authorization", bearer));
     assert_eq!(reply.status, 200, "{path}: {reply:?}");
     reply.json
 }
 
-fn send(cluster: &Cluster, bearer: &str, (method, path): (&'static str, &str), body: Value) -> Reply {
+pub fn send(cluster: &Cluster, bearer: &str, (method, path): (&'static str, &str), body: Value) -> Reply {
     cluster.insist(&Request::with_body(method, path, &body).with("Authorization", bearer))
 }
 
 /// The events from now on.
-fn events(cluster: &Cluster, bearer: &str) -> impl Iterator<Item = Value> + use<> {
+pub fn events(cluster: &Cluster, bearer: &str) -> impl Iterator<Item = Value> + use<> {
     let mut stream = TcpStream::connect(cluster.client_ports[0]).expect("a connection");
     stream.set_read_timeout(Some(Duration::from_secs(60))).expect("a limit");
     write!(stream, "GET /v1/events HTTP/1.1\r\nHost: test\r\nAuthorization: {bearer}\r\n\r\n").expect("sent");

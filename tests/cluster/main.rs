@@ -18,6 +18,7 @@ pub mod process;
 pub mod view;
 
 mod accounts;
+mod admin_page;
 mod attributes;
 mod bars;
 mod bench;
@@ -26,6 +27,7 @@ mod channels_page;
 mod clients;
 mod crashes;
 mod demo;
+mod directory;
 mod disks;
 mod drill;
 mod edits_page;

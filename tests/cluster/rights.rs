@@ -72,6 +72,9 @@ fn asked(route: &Route) -> (String, String) {
         };
     }
     let body = json!((call.describe_body)(&mut Schemas::default()));
+    if route.spec.label == "set_picture" {
+        return (path, super::directory::GIF.to_owned());
+    }
     // An upload takes any bytes.
     (path, if call.takes_body { body["content"]["application/json"]["example"].to_string() } else { String::new() })
 }

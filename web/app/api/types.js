@@ -4,6 +4,7 @@
 /**
  * @typedef {{
  *   kind?: AccountKind | null,
+ *   picture?: string | null,
  * }} AccountAttributes
  */
 
@@ -85,6 +86,13 @@
 /**
  * @typedef {{
  *   handle: string,
+ *   picture?: string | null,
+ * }} ChangedPicture
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
  * }} ChangedUser
  */
 
@@ -93,6 +101,7 @@
  *   archived?: boolean,
  *   created_at: Instant,
  *   created_by: string,
+ *   current_name?: string | null,
  *   name: string,
  *   purpose?: string | null,
  *   retention_days?: number | null,
@@ -112,10 +121,18 @@
 /**
  * @typedef {{
  *   archived?: boolean | null,
+ *   name?: string | null,
  *   purpose?: string | null,
  *   title?: string | null,
  *   topic?: string | null,
  * }} ChannelPatch
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   closed: boolean,
+ * }} ClosedState
  */
 
 /**
@@ -145,6 +162,8 @@
 /**
  * @typedef {ConversationHead & {
  *   archived: boolean,
+ *   closed?: boolean,
+ *   current_name?: string | null,
  *   members: Array<string>,
  *   mentions: number,
  *   newest?: Id | null,
@@ -175,6 +194,15 @@
 
 /**
  * @typedef {{
+ *   channel: string,
+ *   id: Id,
+ *   url?: string | null,
+ *   user: string,
+ * }} CreatedWebhook
+ */
+
+/**
+ * @typedef {{
  *   handle: string,
  *   password?: string | null,
  * }} Credentials
@@ -187,6 +215,14 @@
  *   promised: Array<string>,
  *   votes: number,
  * }} Decision
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: string | null,
+ *   total: number,
+ * }} DirectoryPlace
  */
 
 /**
@@ -221,6 +257,34 @@
  *   type: string,
  *   user: string,
  * }} Event
+ */
+
+/**
+ * @typedef {Channel & {
+ *   joined: boolean,
+ *   member_count: number,
+ *   slack_id: string,
+ * }} FoundChannel
+ */
+
+/**
+ * @typedef {DirectoryPlace & {
+ *   channels: Array<FoundChannel>,
+ * }} FoundChannels
+ */
+
+/**
+ * @typedef {User & {
+ *   invitation_expires_at?: Instant | null,
+ *   member?: boolean | null,
+ *   slack_id: string,
+ * }} FoundUser
+ */
+
+/**
+ * @typedef {DirectoryPlace & {
+ *   users: Array<FoundUser>,
+ * }} FoundUsers
  */
 
 /**
@@ -369,6 +433,13 @@
 
 /**
  * @typedef {{
+ *   channel: string,
+ *   password?: string | null,
+ * }} NewWebhook
+ */
+
+/**
+ * @typedef {{
  *   address: string,
  *   applied?: number | null,
  *   detail?: string | null,
@@ -474,12 +545,20 @@
  */
 
 /**
+ * @typedef {{
+ *   id: Id,
+ *   revoked: boolean,
+ * }} RevokedWebhook
+ */
+
+/**
  * @typedef {AccountAttributes & {
  *   account: boolean,
  *   admin: boolean,
  *   cluster: string,
  *   display_name?: string | null,
  *   edits: boolean,
+ *   team?: string | null,
  *   user?: string | null,
  * }} Session
  */
@@ -508,6 +587,20 @@
  *   phase: string,
  *   session: string,
  * }} Sync
+ */
+
+/**
+ * @typedef {{
+ *   default_channels: Array<string>,
+ *   name?: string | null,
+ * }} Team
+ */
+
+/**
+ * @typedef {{
+ *   default_channels?: Array<string> | null,
+ *   name?: string | null,
+ * }} TeamPatch
  */
 
 /**
@@ -599,6 +692,24 @@
  *   stall_ms?: number | null,
  *   view: number,
  * }} ViewChangeSummary
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   created_at: Instant,
+ *   id: Id,
+ *   used_at?: Instant | null,
+ *   user: string,
+ * }} Webhook
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: Id | null,
+ *   webhooks: Array<Webhook>,
+ * }} WebhookList
  */
 
 /**
