@@ -49,6 +49,20 @@ pub trait TypedRead: Into<Query> + Clone {
     fn decode(found: Found) -> Option<Self::Answer>;
 }
 
+/// Decodes the query in a wrapper. Each wrapper costs a level of the stack, so their number has a limit.
+fn wrapped<'de, D: serde::Deserializer<'de>>(deserializer: D) -> std::result::Result<Box<Query>, D::Error> {
+    const WRAPPERS_MAX: u8 = 8;
+    thread_local!(static DEPTH: std::cell::Cell<u8> = const { std::cell::Cell::new(0) });
+    let depth = DEPTH.get();
+    if depth == WRAPPERS_MAX {
+        return Err(serde::de::Error::custom("a query has too many wrappers"));
+    }
+    DEPTH.set(depth + 1);
+    let query = Box::deserialize(deserializer);
+    DEPTH.set(depth);
+    query
+}
+
 /// The two wrappers stand between the reads, because their positions are their numbers.
 macro_rules! reads {
     (
@@ -63,10 +77,10 @@ macro_rules! reads {
         pub enum Query {
             $($first($first_read),)*
             /// Wraps a query with its caller.
-            By(Caller, Box<Self>),
+            By(Caller, #[serde(deserialize_with = "wrapped")] Box<Self>),
             $($second($second_read),)*
             /// Wraps a query for a page of messages, and keeps only those that were posted in this period.
-            During(Period, Box<Self>),
+            During(Period, #[serde(deserialize_with = "wrapped")] Box<Self>),
             $($third($third_read),)*
         }
 

@@ -91,3 +91,14 @@ fn the_answer_to_another_read_does_not_decode() {
     assert_eq!((ReadMessage::decode(found.clone()), ReadChannel::decode(found.clone())), (None, None));
     assert_eq!(ReadTokens::decode(found), None);
 }
+
+#[test]
+fn a_query_with_endless_wrappers_is_refused() {
+    let caller = crate::types::caller::Caller { user: super::UserName::operator(), proof: super::Proof::Gateway };
+    let inner = super::Query::from(super::ReadAccess);
+    let [once, bare] = [super::Query::By(caller, inner.clone().into()), inner]
+        .map(|query| postcard::to_stdvec(&query).expect("a query"));
+    let nested = |depth| [once[..once.len() - bare.len()].repeat(depth), bare.clone()].concat();
+    let decodes = |depth| postcard::from_bytes::<super::Query>(&nested(depth)).is_ok();
+    assert_eq!([1_000_000, 2].map(decodes), [false, true]);
+}
