@@ -227,6 +227,8 @@ impl<'k, K: ReadKv> Writer<'k, K> {
             // An interrupted import can leave a part of a file.
             if content.len() == info.bytes as usize {
                 let name = info.name.as_str().replace(|sign: char| !sign.is_ascii_alphanumeric() && sign != '.', "-");
+                // File systems allow 255 bytes, and the prefix needs some. The end of a name has the file's type.
+                let name = &name[name.len().saturating_sub(200)..];
                 // Importers take the name from the message. The prefix keeps a `channels.json` from looking like a
                 // list.
                 let path = format!("{UPLOADS}/{}/file-{name}", super::text(&shown[position], "id"));
