@@ -140,7 +140,10 @@ pub fn check_chain(files: &[PathBuf]) -> Result<Summary, Failure> {
                     format!("{shown} continues another history than the backup before it: name backups of one cluster")
                 }
                 (Some((index, _)), Some((end, _))) => {
-                    format!("{shown} goes on after entry {index}, and the backup before it ends with entry {end}")
+                    format!(
+                        "{shown} goes on after entry {index}, and the backup before it ends with entry {end}: name each \
+                         backup once, the oldest first, and leave none out"
+                    )
                 }
                 (None, _) => format!("{shown} is a whole backup, and needs none before it"),
             }));

@@ -41,6 +41,7 @@ pub struct Arguments {
 /// Runs a data node until it is told to stop.
 pub fn node(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let (settings, _pid_file) = begin(arguments, Role::Node)?;
+    refuse_unfinished_restore(&settings.node.data_dir)?;
     let stopped = block_on(crate::node::run(node_plan(&settings)?, settings.metrics_listen())).map_err(Failure::new)?;
     Ok(exit_code(stopped))
 }
@@ -51,6 +52,21 @@ pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let plan = gateway_plan(&settings)?;
     let stopped = block_on(crate::gateway::run(plan, |handle| crate::gateway::site(handle, &settings)));
     Ok(exit_code(stopped.map_err(Failure::new)?))
+}
+
+/// The folder in a data directory that `lockstep restore` fills.
+pub(super) const DRAFT: &str = "restoring";
+
+/// The node would begin an empty cluster, which looks as if the backup had been empty.
+pub(super) fn refuse_unfinished_restore(data_dir: &std::path::Path) -> Result<(), Failure> {
+    let draft = data_dir.join(DRAFT);
+    if draft.exists() && !data_dir.join("engine").exists() {
+        let (shown, draft) = (data_dir.display(), draft.display());
+        return Err(Failure::new(format!(
+            "a restore into {shown} is not finished; run `lockstep restore` again, or remove {draft} to start without data"
+        )));
+    }
+    Ok(())
 }
 
 fn exit_code(stopped: Stopped) -> ExitCode {

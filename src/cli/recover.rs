@@ -20,7 +20,9 @@ use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::kv::Kv;
 use lockstep_protocol::storage::{PaxosState, Recovered, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::view::{Seat, View};
+use nix::unistd::{geteuid, setgid, setuid};
 use std::io::{BufRead, Write};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -44,7 +46,18 @@ impl From<StorageError> for Failure {
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let config = settings_file::find(arguments.config.as_deref(), Wanted::DataNode)?;
     let settings = Settings::load(Some(&config), Role::Node)?;
+    become_owner(&settings.node.data_dir)?;
     recover(&settings, &mut std::io::stdin().lock(), &mut std::io::stdout().lock())
+}
+
+/// Even a look at the data writes files, and the node could not open those of root. So root acts as the directory's owner.
+fn become_owner(data_dir: &Path) -> Result<(), Failure> {
+    let Some(about) = data_dir.metadata().ok().filter(|about| geteuid().is_root() && about.uid() != 0) else {
+        return Ok(());
+    };
+    setgid(about.gid().into()).and_then(|()| setuid(about.uid().into())).map_err(|error| {
+        Failure::new(format!("cannot act as the owner of {}: {error}; run this as that user", data_dir.display()))
+    })
 }
 
 /// Like `run`, with the input and output as arguments.
@@ -67,7 +80,8 @@ fn recover(settings: &Settings, input: &mut impl BufRead, output: &mut impl Writ
     write_vote(&mut storage, plan.vote)?;
     writeln!(
         output,
-        "Done: view {number}. Start the node, then gateways, then the other data nodes, each with an empty directory."
+        "Done: view {number}. Start this node, and then the gateways, with their directories as they are.\n\
+         Then start the other data nodes, each with an empty data directory."
     )
     .map_err(said)?;
     Ok(ExitCode::SUCCESS)
@@ -76,6 +90,7 @@ fn recover(settings: &Settings, input: &mut impl BufRead, output: &mut impl Writ
 /// Opens the storage of a stopped data node.
 pub fn open(data_dir: &Path, voter: Voter, limits: &Limits) -> Result<(Storage<Engine>, Recovered), Failure> {
     refuse_empty(data_dir)?;
+    super::process::refuse_unfinished_restore(data_dir)?;
     let engine = Engine::open(data_dir, FaultPlan::default()).map_err(StorageError::from)?;
     Ok(Storage::open(engine, voter, fresh_incarnation()?, limits)?)
 }

@@ -4,6 +4,7 @@
 
 use super::Failure;
 use super::backup::{check_chain, describe};
+use super::process::DRAFT;
 use super::recover::{VIEWS_SKIPPED, fresh_incarnation, now, write_vote};
 use super::settings_file::{self, Wanted};
 use super::terminal::print;
@@ -31,8 +32,6 @@ use std::io::ErrorKind;
 use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-
-const DRAFT: &str = "restoring";
 
 const WARNING: &str = "The accounts are as they were at the backup. Users who were disabled later are active again, and \
                        revoked tokens and replaced passwords work again. Before you start the gateways, disable these \

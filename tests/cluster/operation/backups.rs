@@ -6,7 +6,7 @@ use crate::http::Client;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::net::TcpListener;
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::process::Stdio;
 
 /// The metric of the first data node, once it answers.
@@ -168,4 +168,27 @@ fn an_interrupted_export_reports_no_damage() {
         assert_eq!(errors, if output.status.success() { &[][..] } else { &interrupted }, "{:?}", output.status);
         assert!(site.path(&file).exists() == output.status.success() && !has_work_folder(), "{said}");
     }
+}
+
+#[test]
+fn a_node_does_not_begin_an_empty_cluster_after_an_interrupted_restore() {
+    let site = Site::new(&[1], &[1]);
+    std::fs::create_dir_all(site.path("cluster/node-1/data/restoring")).expect("as a killed restore leaves it");
+    let started = site.run(&["node", "--config", "cluster/node-1/lockstep.toml"]);
+    started.is(1, &["is not finished", "run `lockstep restore` again"]);
+}
+
+#[test]
+fn recover_leaves_no_file_that_the_nodes_user_cannot_open() {
+    let mut site = Site::new(&[1], &[1]);
+    site.start(&["node-1"]);
+    site.operate(&["auth", "on"]).is(0, &[]);
+    site.kill(&["node-1"]);
+    // This fails unless root runs the test. The owner is then the test's own user.
+    let _ = std::process::Command::new("chown").args(["-R", "65534:65534"]).arg(site.path("")).output();
+    site.run(&["recover", "--config", "cluster/node-1/lockstep.toml"]).is(1, &["Nothing was changed"]);
+    let data = site.path("cluster/node-1/data");
+    let owner = data.metadata().expect("a directory").uid().to_string();
+    let foreign = std::process::Command::new("find").arg(data).args(["!", "-uid", &owner]).output().expect("find");
+    assert_eq!(String::from_utf8_lossy(&foreign.stdout), "");
 }
