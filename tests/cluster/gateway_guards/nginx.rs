@@ -9,7 +9,7 @@ use nix::unistd::Pid;
 use serde_json::json;
 use std::io::{BufRead, BufReader};
 use std::net::{SocketAddr, TcpStream};
-use std::os::unix::fs::{MetadataExt, chown};
+use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 use tempfile::TempDir;
@@ -43,7 +43,8 @@ struct Nginx {
 }
 
 impl Nginx {
-    fn start(gateways: &[SocketAddr]) -> Self {
+    /// `adapt` changes the recipe.
+    fn start(gateways: &[SocketAddr], adapt: impl FnOnce(String) -> String) -> Self {
         let (folder, address) = (TempDir::with_prefix("lockstep-nginx-").expect("a folder"), gate::free_address());
         let replacements = [
             ("127.0.0.1:8080", gateways[0].to_string()),
@@ -54,7 +55,7 @@ impl Nginx {
         let made = rcgen::generate_simple_self_signed([NAME.to_owned()]).expect("a certificate");
         for (name, text) in [
             ("nginx.conf", MAIN.to_owned()),
-            ("lockstep.conf", block("nginx", &replacements)),
+            ("lockstep.conf", adapt(block("nginx", &replacements))),
             ("certificate.pem", made.cert.pem()),
             ("key.pem", made.signing_key.serialize_pem()),
         ] {
@@ -131,7 +132,7 @@ fn behind_nginx() -> (Cluster, Nginx) {
     let mut cluster = Cluster::ready(Plan { gateways: 2, ..SMALL });
     admin(&cluster, "ada");
     operator(&cluster, &["auth", "on"]);
-    let nginx = Nginx::start(&cluster.client_ports);
+    let nginx = Nginx::start(&cluster.client_ports, |recipe| recipe);
     let settings = block("toml", &[(NAME, format!("{NAME}:{}", nginx.address.port()))]);
     for gateway in 0..2 {
         let path = cluster.path(&format!("gateway-{}.toml", gateway + 1));
@@ -180,4 +181,39 @@ fn a_strangers_guesses_hold_up_nobody_else() {
     assert_eq!(nginx.sign_in("127.0.0.3", "ada", PASSWORD), "200");
     let line = PAGE.lines().find_map(|line| line.split_once("Z WARN")).expect("an example of the log").1;
     assert!(cluster.gateways[0].lines().contains(&line.replace("203.0.113.7", "127.0.0.2")));
+}
+
+#[test]
+#[ignore = "needs the packages nginx, openssl and curl"]
+fn nginx_verifies_gateways_with_the_certificate_of_the_recipe() {
+    let (mut cluster, folder) = (Cluster::ready(Plan { gateways: 2, ..SMALL }), TempDir::new().expect("a folder"));
+    let path = |name: &str| folder.path().join(name).display().to_string();
+    let signing = block("sh", &[("sudo ", String::new()), ("/var/lib/lockstep", path("init"))]);
+    let script = format!(
+        "\"$0\" init init --nodes 127.0.0.1 --gateways 127.0.0.1 && cp init/authority/authority.pem .{signing}"
+    );
+    let mut shell = Command::new("sh");
+    let made = shell.args(["-ec", &script, env!("CARGO_BIN_EXE_lockstep")]).current_dir(&folder).output().expect("sh");
+    assert!(made.status.success(), "{made:?}");
+    for (name, mode) in [("", 0o755), ("authority.pem", 0o644)] {
+        std::fs::set_permissions(path(name), PermissionsExt::from_mode(mode)).expect("readable for nginx");
+    }
+    for gateway in 0..2 {
+        restart_with(
+            &mut cluster,
+            gateway,
+            &[("tls_certificate", &path("proxied.pem")), ("tls_key", &path("proxied-key.pem"))],
+        );
+    }
+    let lines = PAGE.split("```nginx").nth(2).and_then(|rest| rest.split("```").next()).expect("the lines for TLS");
+    let lines = lines.replace("/etc/nginx/lockstep-authority.pem", &path("authority.pem"));
+    let status = |lines: &str| {
+        let adapt = |recipe: String| {
+            recipe
+                .replace("http://lockstep", "https://lockstep")
+                .replace("    location / {", &format!("{lines} location / {{"))
+        };
+        Nginx::start(&cluster.client_ports, adapt).status("/healthz", &[])
+    };
+    assert_eq!([status(&lines), status(&lines.replace(NAME, "other.example.com"))], ["200", "502"]);
 }
