@@ -2,6 +2,7 @@
 
 use crate::events::Events;
 use crate::guards::limits::ClientLimits;
+use crate::guards::memory::Memory;
 use crate::guards::origins::Origins;
 use crate::guards::passwords::Passwords;
 use crate::guards::proxies::Proxies;
@@ -30,6 +31,7 @@ pub struct ClientApi {
     pub events: Events,
     pub passwords: Passwords,
     pub rates: Rates,
+    pub memory: Memory,
     pub proxies: Proxies,
     pub tickets: Tickets,
     /// The URL at which browsers reach this gateway. Links begin with it. With `https`, cookies are `Secure`.
@@ -66,6 +68,7 @@ impl ClientApi {
             service,
             passwords: Passwords::default(),
             rates: Rates::new(options.requests_per_second_max),
+            memory: Memory::default(),
             tickets: Tickets::new(&options.secret),
             proxies: options.proxies,
             url: options.url.trim_end_matches('/').into(),

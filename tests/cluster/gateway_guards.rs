@@ -2,6 +2,7 @@
 
 mod browsers;
 mod json;
+mod memory;
 mod nginx;
 mod sign_in;
 mod sockets;

@@ -81,6 +81,10 @@ pub enum ApiError {
     TooManyRequests {
         max: u32,
     },
+    /// The client's unfinished requests and unread answers have used up its `bytes_max`, or the total of strangers.
+    TooMuchMemory {
+        bytes_max: usize,
+    },
     /// The link for a new password is unknown, too old, used or replaced.
     DeadLink,
     /// The author's name is not verified, and the gateway does not allow edits or deletions in that case.
@@ -116,6 +120,7 @@ impl ApiError {
             Self::WrongPassword => (Code::WrongPassword, "The handle or the password is wrong"),
             Self::TooManyTries { .. } => (Code::TooManyTries, "Too many wrong passwords"),
             Self::TooManyRequests { .. } => (Code::TooManyRequests, "This client sends too many requests"),
+            Self::TooMuchMemory { .. } => (Code::TooManyRequests, "This client has too much data under way"),
             Self::DeadLink => (Code::DeadLink, "This link cannot be used any more"),
             Self::EditsOff => (Code::EditsOff, "Messages cannot be edited or deleted at this gateway"),
             Self::JoinForOther => (Code::UserNotFound, "This user cannot be added"),
@@ -152,6 +157,10 @@ impl ApiError {
             Self::TooManyRequests { max } => {
                 format!("at most {max} a second are answered; the setting gateway.requests_per_second_max changes that")
             }
+            Self::TooMuchMemory { bytes_max } => format!(
+                "unfinished requests and unread answers may hold {} MiB of this gateway; finish or close some, and try again",
+                bytes_max >> 20
+            ),
             Self::DeadLink => "the link was used, replaced, or is older than a week; ask an admin for a new one".to_owned(),
             Self::EditsOff => "this cluster is open, so nobody checks the names of authors; the setting `channels.edit = true` of the \
                                gateway allows it all the same"
@@ -179,7 +188,7 @@ impl ApiError {
     pub fn retry_after_s(&self) -> Option<u64> {
         match self {
             Self::TooManyTries { seconds } => Some(*seconds),
-            Self::TooManyRequests { .. } => Some(RETRY_AFTER_S),
+            Self::TooManyRequests { .. } | Self::TooMuchMemory { .. } => Some(RETRY_AFTER_S),
             _ => (self.status() == StatusCode::SERVICE_UNAVAILABLE).then_some(RETRY_AFTER_S),
         }
     }

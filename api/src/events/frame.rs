@@ -22,7 +22,7 @@ const EVENT_BYTES: usize = 512;
 
 /// An event, for web sockets and for server-sent events.
 #[derive(Clone, Debug)]
-pub struct Frame(Arc<(FeedEvent, OnceLock<Encoded>)>);
+pub struct Frame(Arc<(FeedEvent, OnceLock<Encoded>, usize)>);
 
 #[derive(Debug)]
 struct Encoded {
@@ -89,7 +89,8 @@ impl Frame {
     }
 
     pub fn of(feed_event: FeedEvent) -> Self {
-        Self(Arc::new((feed_event, OnceLock::new())))
+        let bytes = bytes_of(&feed_event.subject);
+        Self(Arc::new((feed_event, OnceLock::new(), bytes)))
     }
 
     pub fn channel(&self) -> &ChannelName {
@@ -106,23 +107,24 @@ impl Frame {
     }
 
     fn written(&self) -> &Encoded {
-        let (feed_event, written) = &*self.0;
+        let (feed_event, written, _) = &*self.0;
         written.get_or_init(|| Encoded::of(feed_event))
     }
 
     /// The approximate memory use.
     pub fn bytes(&self) -> usize {
-        const OVERHEAD_BYTES: usize = 600;
-        let text = match &self.0.0.subject {
-            Subject::Message(message, notes) => {
-                notes.iter().map(Note::bytes).sum::<usize>()
-                    + message.text.as_str().len()
-                    + message.starred_by.iter().map(|name| name.as_str().len() + 16).sum::<usize>()
-            }
-            other => other.bytes(),
-        };
-        OVERHEAD_BYTES + 2 * text
+        self.0.2
     }
+}
+
+/// The subject counts twice: as it is, and as JSON. In JSON, a control character takes up to six bytes.
+fn bytes_of(subject: &Subject) -> usize {
+    const OVERHEAD_BYTES: usize = 600;
+    let Subject::Message(message, notes) = subject else { return OVERHEAD_BYTES + 2 * subject.bytes() };
+    let text = message.text.as_str();
+    let stars = message.starred_by.iter().map(|name| name.as_str().len() + 16).sum::<usize>();
+    let escapes = 5 * text.bytes().filter(u8::is_ascii_control).count();
+    OVERHEAD_BYTES + 2 * (notes.iter().map(Note::bytes).sum::<usize>() + text.len() + stars) + escapes
 }
 
 impl Encoded {
@@ -176,6 +178,11 @@ fn server_sent(id: &str, json: &[u8]) -> Bytes {
 }
 
 impl StreamItem {
+    /// The approximate memory use.
+    pub fn bytes(&self) -> usize {
+        if let Self::Event(frame) = self { frame.bytes() } else { 0 }
+    }
+
     /// As a message of a web socket.
     pub fn message(&self) -> ByteString {
         match self {

@@ -19,6 +19,7 @@ pub use slots::Slot;
 pub use subscription::{StreamItem, Subscription};
 
 use crate::error::ApiError;
+use crate::guards::memory::Budget;
 use crate::parse::names;
 use crate::service::Caller;
 use crate::service::{BROKEN_PEER, ClientService};
@@ -124,6 +125,7 @@ impl Events {
         caller: Caller<'static>,
         after: Option<Position>,
         channels: BTreeSet<ChannelName>,
+        budget: &Budget,
     ) -> Result<Subscription, ApiError> {
         let slot = StreamSlot::take(&self.0, &caller)?;
         let mut news = self.0.news.subscribe();
@@ -140,7 +142,7 @@ impl Events {
                 let private = self.0.authorize(&caller, through.index).await?;
                 let follower = Follower::after(after.unwrap_or(through));
                 let news = if channels.is_empty() { news } else { self.0.join_group(&channels) };
-                return Ok(Subscription::new(slot, follower, (caller, private, channels), news));
+                return Ok(Subscription::new(slot, follower, (caller, private, channels), news, budget.claim(0)));
             }
             if !matches!(timeout_at(deadline, news.changed()).await, Ok(Ok(()))) {
                 return Err(operation_error(OperationError::NotPrimary { view: ViewNumber(0), primary: None }));

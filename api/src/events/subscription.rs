@@ -2,6 +2,7 @@
 
 use super::{StreamSlot, Wakeup};
 use crate::events::Frame;
+use crate::guards::memory::Claim;
 use crate::service::Caller;
 use futures_util::future::{BoxFuture, FutureExt, LocalBoxFuture, Shared};
 use lockstep_protocol::feed::{ACCOUNTS, Feed, Follower, Memberships, Position, Step};
@@ -17,6 +18,10 @@ use tokio::time::{sleep, sleep_until};
 const QUIET_MAX: Duration = Duration::from_secs(4);
 /// The most events that one `take` passes on from the buffer. A page from a data node is passed on whole.
 const ITEMS_MAX: usize = 256;
+/// The same limit in bytes.
+const ITEMS_BYTES_MAX: usize = 256 << 10;
+/// About the memory of the largest page from a data node. A fetch reserves it.
+const FETCH_BYTES: usize = 2 << 20;
 /// When a gateway stops, its clients leave at random moments within this time. So they do not all reconnect at once.
 const LEAVING_MAX_MS: u64 = 3_000;
 /// The pause after a data node could not supply the next events.
@@ -55,6 +60,8 @@ pub struct Subscription {
     news: watch::Receiver<Wakeup>,
     last_sent_at: Instant,
     leaves_at: Option<Instant>,
+    /// Counts the items that `next` gave last, or the fetch.
+    claim: Claim,
 }
 
 /// Why `take` stopped reading the buffer.
@@ -71,6 +78,7 @@ impl Subscription {
         follower: Follower,
         (caller, private, channels): (Caller<'static>, Memberships, BTreeSet<ChannelName>),
         news: watch::Receiver<Wakeup>,
+        claim: Claim,
     ) -> Self {
         Self {
             session_end: slot.0.service.clone().until_session_ends(caller.proof).boxed_local().shared(),
@@ -85,6 +93,7 @@ impl Subscription {
             news,
             last_sent_at: Instant::now(),
             leaves_at: None,
+            claim,
         }
     }
 
@@ -93,14 +102,18 @@ impl Subscription {
         self.follower.position()
     }
 
-    /// Waits for the next items, and appends them to `items`. Cancel-safe.
+    /// Waits for the next items, and appends them to `items`. The earlier items must be sent. Cancel-safe.
     pub async fn next(&mut self, items: &mut Vec<StreamItem>) {
         let session_end = self.session_end.clone();
+        if self.fetch.is_none() {
+            self.claim.set(0);
+        }
         tokio::select! {
             biased;
             () = session_end => items.push(StreamItem::SignedOut),
             () = self.next_of_feed(items) => {}
         }
+        self.claim.set(items.iter().map(StreamItem::bytes).sum());
     }
 
     async fn next_of_feed(&mut self, items: &mut Vec<StreamItem>) {
@@ -116,6 +129,11 @@ impl Subscription {
                     return;
                 }
                 self.recheck_at = None;
+            }
+            if self.fetch.is_none() && self.claim.budget().is_full() {
+                // The client's other connections hold its memory. No event is lost: the stream goes on later.
+                sleep(RETRY).await;
+                continue;
             }
             let blocked = if self.fetch.is_some() { Blocked::BehindBuffer } else { self.take(items) };
             match blocked {
@@ -181,7 +199,8 @@ impl Subscription {
             let newest = all.filter_map(|channel| state.newest.get(channel).copied());
             self.follower.skip(&state.buffer, newest.max_by_key(Position::sort_key));
         }
-        while items.len() < ITEMS_MAX {
+        let mut bytes = 0;
+        while items.len() < ITEMS_MAX && bytes < ITEMS_BYTES_MAX {
             match self.follower.step(now, &state.buffer) {
                 Step::Event(at, frame) => match frame.change().account() {
                     Some(change) if self.is_about_caller(change) => {
@@ -190,7 +209,10 @@ impl Subscription {
                     }
                     Some(_) => {}
                     None if !self.private.admits(at.index, frame.change()) => {}
-                    None if self.is_wanted(frame.channel()) => items.push(StreamItem::Event(frame.clone())),
+                    None if self.is_wanted(frame.channel()) => {
+                        bytes += frame.bytes();
+                        items.push(StreamItem::Event(frame.clone()));
+                    }
                     None => {}
                 },
                 Step::Wait => break,
@@ -207,6 +229,7 @@ impl Subscription {
 
     /// Fetches from a data node the events that the buffer no longer has.
     async fn read(&mut self, items: &mut Vec<StreamItem>) {
+        self.claim.set(FETCH_BYTES);
         let (gateway, after) = (&self.slot.0.gateway, self.position());
         let feed = self.fetch.get_or_insert_with(|| gateway.feed(Some(after), Duration::ZERO).shared()).clone().await;
         if let Some(Feed::Page(page)) = &feed {
@@ -217,6 +240,7 @@ impl Subscription {
             }
         }
         self.fetch = None;
+        self.claim.set(0);
         match feed {
             Some(Feed::Page(page)) if page.goes_beyond(self.position()) => {
                 for feed_event in &page.events {

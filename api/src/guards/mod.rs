@@ -1,6 +1,7 @@
 //! The limits and checks that protect a gateway from its clients.
 
 pub mod limits;
+pub mod memory;
 pub mod origins;
 pub mod passwords;
 pub mod proxies;

@@ -73,5 +73,6 @@ async fn read_all(mut body: web::Payload, bytes_max: usize) -> Result<Bytes, Api
 }
 
 fn unreadable(error: &PayloadError) -> ApiError {
-    ApiError::Malformed(format!("the body was cut short or cannot be read: {error}"))
+    let cut_short = || ApiError::Malformed(format!("the body was cut short or cannot be read: {error}"));
+    super::metered::refusal(error).unwrap_or_else(cut_short)
 }

@@ -5,6 +5,7 @@
 //! has an exception.
 
 use crate::error::ApiError;
+use crate::guards::memory::{Budget, Holder};
 use crate::guards::proxies::subscriber;
 use crate::guards::rates::Sender;
 use crate::guards::secrets::{TOKEN_PREFIX, hash};
@@ -12,8 +13,8 @@ use crate::http::cookies;
 use crate::parse::names::{USER_HEADER, single};
 use crate::service::Caller;
 use crate::state::ClientApi;
-use actix_web::HttpRequest;
 use actix_web::http::header::{AUTHORIZATION, HeaderMap};
+use actix_web::{HttpMessage, HttpRequest};
 use lockstep_protocol::operation::{Invalid, Proof, TokenHash};
 use std::borrow::Cow;
 
@@ -75,5 +76,28 @@ pub fn sender(api: &ClientApi, request: &HttpRequest) -> Sender {
     match named.and_then(|name| name.to_str().ok()) {
         Some(name) => Sender::User(name.to_owned()),
         None => Sender::Address(api.proxies.client(request).map(subscriber)),
+    }
+}
+
+/// The budget that the request's memory counts in. A handler that finds a token elsewhere calls `count_for`.
+pub fn budget(api: &ClientApi, request: &HttpRequest) -> Budget {
+    let address = || api.proxies.client(request).map(subscriber);
+    let known = request.extensions().get::<Holder>().cloned();
+    let user = || match sender(api, request) {
+        Sender::Token(hash) => api.service.seen_user(&hash).map(|user| user.as_str().to_owned()),
+        Sender::User(name) => Some(name),
+        Sender::Address(_) => None,
+    };
+    api.memory.budget(match known.or_else(|| user().map(Holder::User)) {
+        Some(holder) => holder,
+        None if api.service.is_closed() => Holder::Stranger(address()),
+        None => Holder::Unproven(address()),
+    })
+}
+
+/// Lets the request's further memory count for the user, if the caller has proven to be one.
+pub fn count_for(request: &HttpRequest, user: Option<&str>) {
+    if let Some(user) = user {
+        request.extensions_mut().insert(Holder::User(user.to_owned()));
     }
 }

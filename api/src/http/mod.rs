@@ -4,5 +4,6 @@ pub mod body;
 pub mod caller;
 pub mod cookies;
 pub mod hosts;
+pub mod metered;
 pub mod queue;
 pub mod websocket;

@@ -6,6 +6,7 @@
 //! Not here: what the messages mean (`socket.rs`, `slack/socket.rs`).
 
 use crate::error::ApiError;
+use crate::guards::memory::{Budget, Claim};
 use crate::http::queue::{self, Closed};
 use actix_codec::{Decoder, Encoder};
 use actix_http::ws::{self, CloseCode, Codec, Frame, Item, Message, ProtocolError};
@@ -57,6 +58,11 @@ impl Assembler {
     /// Adds bytes. Call `pop` until it returns None before you add more.
     pub fn push(&mut self, bytes: &[u8]) {
         self.unread.extend_from_slice(bytes);
+    }
+
+    /// The memory of the messages that are not complete yet.
+    fn bytes(&self) -> usize {
+        self.unread.len() + self.message.len()
     }
 
     /// The next message, or None if it is incomplete. An error is the code with which to close the socket.
@@ -125,6 +131,7 @@ impl Assembler {
 pub struct Reader {
     payload: web::Payload,
     assembler: Assembler,
+    claim: Claim,
 }
 
 impl Reader {
@@ -132,8 +139,10 @@ impl Reader {
     pub async fn next(&mut self) -> Result<Incoming, CloseCode> {
         loop {
             if let Some(incoming) = self.assembler.pop()? {
+                self.claim.set(self.assembler.bytes());
                 return Ok(incoming);
             }
+            self.claim.try_set(self.assembler.bytes()).map_err(|_| CloseCode::Again)?;
             match self.payload.next().await {
                 Some(Ok(bytes)) => self.assembler.push(&bytes),
                 Some(Err(_)) | None => return Ok(Incoming::Close),
@@ -144,27 +153,31 @@ impl Reader {
 
 /// The messages to the client. Each method waits while the client does not read.
 #[derive(Clone)]
-pub struct Writer(queue::Sender<Message>);
+pub struct Writer(queue::Sender<(Message, Claim)>, Budget);
 
 impl Writer {
+    async fn send(&self, message: Message, bytes: usize) -> Result<(), Closed> {
+        self.0.send((message, self.1.claim(bytes)), bytes).await
+    }
+
     pub async fn text(&self, text: impl Into<ByteString>) -> Result<(), Closed> {
         let text = text.into();
         let bytes = text.len();
-        self.0.send(Message::Text(text), bytes).await
+        self.send(Message::Text(text), bytes).await
     }
 
     pub async fn ping(&self) -> Result<(), Closed> {
-        self.0.send(Message::Ping(Bytes::new()), 0).await
+        self.send(Message::Ping(Bytes::new()), 0).await
     }
 
     pub async fn pong(&self, asked: Bytes) -> Result<(), Closed> {
         let bytes = asked.len();
-        self.0.send(Message::Pong(asked), bytes).await
+        self.send(Message::Pong(asked), bytes).await
     }
 
     /// Sends the last frame, also for the clones of this writer.
     pub async fn close(&self, code: Option<CloseCode>) {
-        let _ = self.0.send(Message::Close(code.map(Into::into)), 0).await; // The client may have gone.
+        let _ = self.send(Message::Close(code.map(Into::into)), 0).await; // The client may have gone.
     }
 }
 
@@ -173,21 +186,24 @@ pub fn accept(
     request: &HttpRequest,
     payload: web::Payload,
     bytes_max: usize,
+    budget: &Budget,
 ) -> Result<(HttpResponse, Writer, Reader), ApiError> {
     let mut response = ws::handshake(request.head())
         .map_err(|error| ApiError::Malformed(format!("this path is for web sockets: {error}")))?;
     let (sender, receiver) = queue::channel(OUTGOING_BYTES_MAX);
     let body = acceptor::keep_alive(BodyStream::new(encoded(receiver)));
     let response = HttpResponse::from(response.finish().set_body(body)).map_into_boxed_body();
-    Ok((response, Writer(sender), Reader { payload, assembler: Assembler::new(bytes_max) }))
+    let reader = Reader { payload, assembler: Assembler::new(bytes_max), claim: budget.claim(0) };
+    Ok((response, Writer(sender, budget.clone()), reader))
 }
 
 /// The frames of all waiting messages come in one part, so that one write carries them.
-fn encoded(mut messages: queue::Receiver<Message>) -> impl Stream<Item = Result<Bytes, ProtocolError>> {
+fn encoded(mut messages: queue::Receiver<(Message, Claim)>) -> impl Stream<Item = Result<Bytes, ProtocolError>> {
     let (mut codec, mut has_ended) = (Codec::new(), false);
     stream::poll_fn(move |context| {
         let mut frames = BytesMut::new();
         while !has_ended && let Poll::Ready(message) = messages.poll_recv(context) {
+            let message = message.map(|(message, _claim)| message);
             has_ended = matches!(message, Some(Message::Close(_)) | None);
             codec.encode(message.unwrap_or(Message::Nop), &mut frames)?;
         }

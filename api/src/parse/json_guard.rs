@@ -37,6 +37,20 @@ pub fn tree_bytes(json: &str) -> usize {
     characters(json).map(bytes).sum()
 }
 
+/// Roughly the bytes of a tree, with its strings. A string that holds JSON also counts as the tree that it may become.
+pub fn bytes_of(value: &Value) -> usize {
+    VALUE_BYTES
+        + match value {
+            Value::String(text) if text.trim_start().starts_with(['{', '[']) => 2 * text.len() + tree_bytes(text),
+            Value::String(text) => text.len(),
+            Value::Array(items) => items.iter().map(bytes_of).sum(),
+            Value::Object(fields) => {
+                OBJECT_BYTES + fields.iter().map(|(name, value)| name.len() + bytes_of(value)).sum::<usize>()
+            }
+            Value::Null | Value::Bool(_) | Value::Number(_) => 0,
+        }
+}
+
 /// Also finds a key that is spelt with escapes.
 pub fn has_reserved_key(json: &str) -> bool {
     if !json.contains('$') && !json.contains("\\u0024") {

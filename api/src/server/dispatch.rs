@@ -11,7 +11,7 @@ use crate::call::site::Match;
 use crate::call::{Context, Rights, Route, Site, Spec};
 use crate::error::ApiError;
 use crate::guards::limits::announced_bytes;
-use crate::http::{caller, hosts};
+use crate::http::{caller, hosts, metered};
 use crate::parse::names::{KEY_HEADER, single};
 use crate::service::Caller;
 use crate::state::ClientApi;
@@ -41,6 +41,10 @@ async fn serve(site: web::Data<Site>, request: HttpRequest, body: web::Payload) 
         (Ok(()), None) => no_route(&site, &request),
         (Err(error), _) => Err(error),
     };
+    // A refusal must not hide that a write took effect. `answer` stops the writes of a client that holds too much.
+    let may_refuse = route.is_some_and(|route| route.spec.is_read() && route.call().is_some());
+    let budget = || caller::budget(&site.api, &request);
+    let answered = answered.and_then(|response| metered::response(response, budget, may_refuse));
     let mut response = answered.unwrap_or_else(|error| refusal(route, error));
     site.calls.answered(found.map(|found| found.index), response.status(), begun);
     add_headers(&site.api, &request, &mut response);
@@ -67,12 +71,15 @@ fn refusal(route: Option<&Route>, error: ApiError) -> HttpResponse {
     }
 }
 
-/// The rate limit applies to these paths. Health checks must always be answered.
+/// The limits of rate and memory apply to these paths. Health checks must always be answered.
 const COUNTED: [&str; 4] = ["/v1/", "/api/", "/services/", "/hooks/"];
 
+fn is_counted(path: &str) -> bool {
+    COUNTED.iter().any(|counted| path.starts_with(counted))
+}
+
 fn check_rate_limit(api: &ClientApi, request: &HttpRequest, path: &str) -> Result<(), ApiError> {
-    let is_counted = COUNTED.iter().any(|counted| path.starts_with(counted));
-    if !api.rates.is_on(api.service.is_closed()) || !is_counted {
+    if !api.rates.is_on(api.service.is_closed()) || !is_counted(path) {
         return Ok(());
     }
     api.rates.count(caller::sender(api, request), Instant::now())
@@ -119,6 +126,12 @@ async fn answer(
     found: Match<'_>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
+    if is_counted(found.route.spec.path) {
+        caller::budget(&site.api, request).check()?;
+    }
+    let is_upload = found.route.call().is_some_and(|call| call.body_bytes_max.is_some());
+    let bytes_held = if is_upload { metered::UPLOAD_BYTES_HELD } else { usize::MAX };
+    let payload = metered::payload(&site.api, request, payload, bytes_held)?;
     match &found.route.handler {
         Handler::Call(call) => run(site, request, found, call, payload).await,
         Handler::Foreign(foreign) => {

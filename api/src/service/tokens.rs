@@ -10,7 +10,7 @@ use crate::parse::instants::now;
 use crate::parse::names;
 use crate::service::ClientService;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Proof, ReadToken, RecordTokenUse, Refusal, Token, TokenHash, TokenKind};
+use lockstep_protocol::operation::{Proof, ReadToken, RecordTokenUse, Refusal, Token, TokenHash, TokenKind, UserName};
 use std::collections::HashMap;
 use std::future::pending;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -118,6 +118,11 @@ impl ClientService {
     /// Whether this token is in the cache. It may have been revoked since.
     pub fn has_seen(&self, hash: &TokenHash) -> bool {
         self.tokens.cached().contains_key(hash)
+    }
+
+    /// The owner of a cached token. This does not count as a use.
+    pub fn seen_user(&self, hash: &TokenHash) -> Option<UserName> {
+        self.tokens.cached().get(hash).map(|known| known.token.user.clone())
     }
 
     /// Reads a valid token from the cluster, and caches it. If the token was not cached, a background task records its

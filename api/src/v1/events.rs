@@ -8,6 +8,8 @@ use crate::call::reply::{Answer, RawAnswer};
 use crate::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::events::{EventJson, StreamItem, Subscription};
+use crate::guards::memory::Budget;
+use crate::http::caller;
 use actix_web::HttpResponse;
 use actix_web::body::{self, BodyStream};
 use actix_web::http::Method;
@@ -53,9 +55,14 @@ parameters! {
 
 impl Filter {
     /// `last` overrides `after`, which keeps its old value in the URL of a browser that reconnects.
-    pub(super) async fn follow(self, context: &Context<'_>, last: Option<Position>) -> Result<Subscription, ApiError> {
+    pub(super) async fn follow(
+        self,
+        context: &Context<'_>,
+        last: Option<Position>,
+        budget: &Budget,
+    ) -> Result<Subscription, ApiError> {
         let caller = context.named()?.clone().into_owned();
-        context.api.events.follow(caller, last.or(self.after), self.channel.into_iter().collect()).await
+        context.api.events.follow(caller, last.or(self.after), self.channel.into_iter().collect(), budget).await
     }
 }
 
@@ -85,7 +92,7 @@ impl Call for Follow {
     async fn handle(self, context: &Context<'_>, Http { request, .. }: Self::Body) -> Answered<Self> {
         let last = request.headers().get(LAST_EVENT_ID).and_then(|id| id.to_str().ok()).filter(|id| !id.is_empty());
         let last = last.map(|id| Value::parse("Last-Event-ID", id)).transpose()?;
-        let subscription = self.filter.follow(context, last).await?;
+        let subscription = self.filter.follow(context, last, &caller::budget(context.api, &request)).await?;
         let mut response = HttpResponse::Ok();
         response.insert_header((CONTENT_TYPE, EVENT_STREAM)).insert_header((X_ACCEL_BUFFERING, "no"));
         Ok(Reply::raw(match *request.method() {
@@ -103,20 +110,22 @@ fn body(subscription: Subscription) -> impl Stream<Item = Result<Bytes, Infallib
         if items.is_empty() {
             subscription.next(&mut items).await;
         }
-        let is_last = matches!(items.last(), Some(StreamItem::Stopping | StreamItem::SignedOut));
-        let bytes = joined(&items);
-        items.clear();
+        let (bytes, count) = joined(&items);
+        let is_last = matches!(items.drain(..count).next_back(), Some(StreamItem::Stopping | StreamItem::SignedOut));
         Some((Ok(bytes), ((!is_last).then_some(subscription), items)))
     })
 }
 
-fn joined(items: &[StreamItem]) -> Bytes {
-    match items {
-        [item] => item.server_sent(),
-        items => {
-            let mut all = BytesMut::new();
-            items.iter().for_each(|item| all.extend_from_slice(&item.server_sent()));
-            all.freeze()
-        }
+/// The first items, up to about `PART_BYTES`, and their number.
+fn joined(items: &[StreamItem]) -> (Bytes, usize) {
+    const PART_BYTES: usize = 64 << 10;
+    if let [item] = items {
+        return (item.server_sent(), 1);
     }
+    let (mut all, mut count) = (BytesMut::new(), 0);
+    while let Some(item) = items.get(count).filter(|_| all.len() < PART_BYTES) {
+        all.extend_from_slice(&item.server_sent());
+        count += 1;
+    }
+    (all.freeze(), count)
 }

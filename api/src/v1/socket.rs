@@ -97,12 +97,13 @@ impl Call for Open {
     async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
         context.api.origins.refuse_cross_site(request.headers())?;
         let caller = context.named()?.clone().into_owned();
+        let budget = caller::budget(context.api, &request);
         let news = match self.events {
             Some(false) => News::without_events(&context.site.api, &caller).await?,
-            Some(true) | None => News::Events(self.filter.follow(context, None).await?.into()),
+            Some(true) | None => News::Events(self.filter.follow(context, None, &budget).await?.into()),
         };
-        let (response, writer, reader) = websocket::accept(&request, body, context.api.limits.body_bytes_max)?;
-        let client = Rc::new(Client::new(context, caller, caller::sender(context.api, &request)));
+        let (response, writer, reader) = websocket::accept(&request, body, context.api.limits.body_bytes_max, &budget)?;
+        let client = Rc::new(Client::new(context, caller, caller::sender(context.api, &request), budget));
         let socket = Socket {
             client,
             writer,
@@ -171,7 +172,10 @@ impl Socket {
         let mut items = Vec::new();
         loop {
             self.send_ready().await?;
-            let has_room = self.in_flight.len() < REQUESTS_MAX && self.request_bytes < REQUESTS_BYTES_MAX;
+            let has_room = self.in_flight.is_empty()
+                || self.in_flight.len() < REQUESTS_MAX
+                    && self.request_bytes < REQUESTS_BYTES_MAX
+                    && !self.client.budget.is_full();
             tokio::select! {
                 incoming = reader.next(), if has_room => match incoming {
                     Ok(Incoming::Text(text)) => self.ask(text),
@@ -210,11 +214,13 @@ impl Socket {
     fn ask(&mut self, text: String) {
         let client = self.client.clone();
         self.request_bytes += text.len();
-        self.in_flight.push(Box::pin(async move { client.answer(&text).await }));
+        let claim = client.budget.claim(text.len());
+        self.in_flight.push(Box::pin(async move { client.answer(&text, claim).await }));
     }
 
     async fn send_ready(&mut self) -> Result<(), Closed> {
-        while let Some(Ready { answer, request_bytes, room }) = self.ready.pop_front() {
+        while let Some(Ready { answer, request_bytes, room, claim }) = self.ready.pop_front() {
+            drop(claim); // The writer counts the answer from here on.
             self.send(answer).await?;
             self.request_bytes -= request_bytes;
             drop(room);

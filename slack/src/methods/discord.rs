@@ -12,9 +12,14 @@ pub fn read(mut fields: Map<String, Value>) -> Map<String, Value> {
         }
     }
     if let Some(Value::Array(embeds)) = fields.remove("embeds") {
-        fields.entry("attachments").or_insert_with(|| embeds.iter().map(attachment).collect());
+        fields.entry("attachments").or_insert_with(|| objects(&embeds).map(attachment).collect());
     }
     fields
+}
+
+/// Other items say nothing. Each would become an object, which the limit of a request's tree has not counted.
+fn objects(items: &[Value]) -> impl Iterator<Item = &Value> {
+    items.iter().filter(|item| item.is_object())
 }
 
 fn attachment(embed: &Value) -> Value {
@@ -27,7 +32,7 @@ fn attachment(embed: &Value) -> Value {
         "color": embed["color"].as_u64().map(|color| format!("#{color:06x}")),
         "author_name": embed["author"]["name"],
         "author_link": embed["author"]["url"],
-        "fields": embed["fields"].as_array().into_iter().flatten().map(field).collect::<Vec<_>>(),
+        "fields": embed["fields"].as_array().into_iter().flat_map(|fields| objects(fields)).map(field).collect::<Vec<_>>(),
         "image_url": embed["image"]["url"],
         "footer": embed["footer"]["text"],
     })
@@ -49,5 +54,12 @@ mod tests {
         let read = Parameters(read(sent.as_object().cloned().expect("an object")));
         let content = Content::of(&read).expect("a text");
         assert_eq!(content.text.as_str(), "Build 7\n*<https://x.example/7|failed>*\n2 tests\n*branch*: main\nci");
+    }
+
+    #[test]
+    fn an_item_that_is_no_object_does_not_become_one() {
+        let sent = json!({ "embeds": [0, 0, { "fields": [0, 0] }] });
+        let attachments = &read(sent.as_object().cloned().expect("an object"))["attachments"];
+        assert_eq!((attachments.as_array().map(Vec::len), &attachments[0]["fields"]), (Some(1), &json!([])));
     }
 }

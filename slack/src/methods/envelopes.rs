@@ -1,6 +1,7 @@
 //! Socket Mode: each event is in an envelope. The client acknowledges it, or gets it up to three more times.
 
 use super::TEAM;
+use lockstep_api::parse::json_guard;
 use lockstep_api::parse::names::fresh_key;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
@@ -14,6 +15,7 @@ struct Envelope {
     json: Value,
     sent_at: Instant,
     tries: u32,
+    bytes: usize,
 }
 
 /// The envelopes of one socket that wait for an acknowledgement.
@@ -42,8 +44,13 @@ impl Envelopes {
             "retry_attempt": 0, "retry_reason": "",
         });
         let text = json.to_string();
-        self.0.push(Envelope { json, sent_at: now, tries: 1 });
+        self.0.push(Envelope { bytes: json_guard::bytes_of(&json), json, sent_at: now, tries: 1 });
         text
+    }
+
+    /// The approximate memory use.
+    pub fn bytes(&self) -> usize {
+        self.0.iter().map(|envelope| envelope.bytes).sum()
     }
 
     pub fn acknowledge(&mut self, id: &str) {

@@ -5,7 +5,7 @@ use super::refused::SlackError;
 use actix_web::{HttpRequest, web};
 use bytes::Bytes;
 use futures_util::stream::once;
-use lockstep_api::http::body;
+use lockstep_api::http::{body, metered};
 use lockstep_api::parse::json_guard;
 use lockstep_api::parse::media_type::MediaType;
 use lockstep_api::parse::plain_bytes::{characters, unpacked};
@@ -49,6 +49,8 @@ impl Parameters {
         let body = unpacked(body::read(payload, &api.limits).await?, api.limits.body_bytes_max)?;
         let mut all = Self::of_form(request.query_string().as_bytes());
         all.0.extend(Self::of_body(body, kind).await?.0);
+        // The parameters stay in memory while the cluster works, and may be far larger than a compressed body.
+        metered::hold(api, request, all.0.iter().map(|(name, value)| name.len() + json_guard::bytes_of(value)).sum())?;
         Ok(all)
     }
 
@@ -91,7 +93,9 @@ impl Parameters {
         let boundary = multer::parse_boundary(kind.0).map_err(unreadable)?;
         let mut parts = Multipart::new(once(ready(Ok::<_, multer::Error>(body))), boundary);
         let mut all = Map::new();
-        while let Some(part) = parts.next_field().await.map_err(unreadable)? {
+        while all.len() < FIELDS_MAX
+            && let Some(part) = parts.next_field().await.map_err(unreadable)?
+        {
             let name = part.name().unwrap_or_default().to_owned();
             all.insert(name, Value::String(part.text().await.map_err(unreadable)?));
         }

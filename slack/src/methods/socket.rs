@@ -14,8 +14,9 @@ use actix_http::ws::CloseCode;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_api::error::ApiError;
 use lockstep_api::events::{StreamItem, Subscription};
+use lockstep_api::guards::memory::{Budget, Claim};
 use lockstep_api::guards::rates::Sender;
-use lockstep_api::http::caller::sender;
+use lockstep_api::http::caller::{budget, count_for, sender};
 use lockstep_api::http::queue::{self, Closed};
 use lockstep_api::http::websocket::{self, Incoming, Reader, Writer};
 use lockstep_api::parse::instants::now;
@@ -67,7 +68,8 @@ struct Socket {
     events: Subscription,
     /// The envelopes of Socket Mode. None marks a socket of Real Time Messaging.
     envelopes: Option<Envelopes>,
-    posts: queue::Sender<String>,
+    posts: queue::Sender<(String, Claim)>,
+    budget: Budget,
     /// Caches `is_group`. The members of a direct conversation never change.
     groups: HashMap<ChannelName, bool>,
 }
@@ -79,13 +81,16 @@ pub async fn open(
     body: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
     let (me, caller, kind) = caller_of(api, ticket)?;
-    let events = api.events.follow(caller.clone(), None, BTreeSet::new()).await?;
-    let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max)?;
+    count_for(request, caller.proven());
+    let budget = budget(api, request);
+    budget.check()?;
+    let events = api.events.follow(caller.clone(), None, BTreeSet::new(), &budget).await?;
+    let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max, &budget)?;
     let sender = if let Proof::Token(hash) = caller.proof { Sender::Token(hash) } else { sender(api, request) };
     let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
     actix_rt::spawn(post_all(api.clone(), (caller, me.clone(), sender), queue, writer.clone()));
     let envelopes = (kind == Kind::App).then(Envelopes::default);
-    let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, groups: HashMap::new() };
+    let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, budget, groups: HashMap::new() };
     actix_rt::spawn(socket.serve(reader));
     Ok(response)
 }
@@ -110,10 +115,10 @@ const ID_BYTES_MAX: usize = 1 << 10;
 async fn post_all(
     api: Api,
     (caller, me, sender): (Caller<'static>, UserName, Sender),
-    mut queue: queue::Receiver<String>,
+    mut queue: queue::Receiver<(String, Claim)>,
     writer: Writer,
 ) {
-    while let Some(text) = queue.recv().await {
+    while let Some((text, _claim)) = queue.recv().await {
         let Ok(Numbered { id }) = serde_json::from_str(&text) else { continue };
         let id: Value = id
             .filter(|id| id.get().len() <= ID_BYTES_MAX)
@@ -153,7 +158,9 @@ impl Socket {
         let mut ping = interval_at((Instant::now() + PING).into(), PING);
         let info = json!({ "app_id": "ALOCKSTEP" });
         self.writer.text(json!({ "type": "hello", "num_connections": 1, "connection_info": info }).to_string()).await?;
+        let mut unacknowledged = self.budget.claim(0);
         loop {
+            unacknowledged.set(self.envelopes.as_ref().map_or(0, Envelopes::bytes));
             tokio::select! {
                 incoming = reader.next() => match incoming {
                     Ok(Incoming::Text(text)) => self.hear(text).await?,
@@ -186,7 +193,7 @@ impl Socket {
         if let (Some(id), Some(envelopes)) = (&head.envelope_id, &mut self.envelopes) {
             envelopes.acknowledge(id);
         } else if kind == Some("message") {
-            self.posts.send(text, bytes).await?;
+            self.posts.send((text, self.budget.claim(bytes)), bytes).await?;
         } else if kind == Some("ping")
             && bytes <= PING_BYTES_MAX
             && let Some(mut sent @ Value::Object(_)) = json_guard::tree(&text)

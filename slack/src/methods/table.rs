@@ -7,6 +7,7 @@ use super::socket::Kind;
 use super::{TEAM, TEAM_NAME};
 use actix_web::{HttpRequest, web};
 use lockstep_api::error::ApiError;
+use lockstep_api::http::caller;
 use lockstep_api::parse::instants::now;
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::operation::{Caller, ReadAccess, slack};
@@ -20,6 +21,9 @@ pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload:
         return Ok(test(&parameters));
     }
     let asked = SlackRequest::of(api, request, parameters).await?;
+    // A token among the parameters was not known before.
+    caller::count_for(request, asked.caller.proven());
+    caller::budget(api, request).check()?;
     let mut json = asked.answer(method).await?;
     json["ok"] = json!(true);
     Ok(json)

@@ -15,6 +15,7 @@ use actix_web::http::StatusCode;
 use actix_web::http::header::RETRY_AFTER;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
+use lockstep_api::http::caller;
 use lockstep_api::parse::names::{KEY_HEADER, single};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::operation::{Proof, TokenKind};
@@ -36,6 +37,8 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     let hash = secrets::hash(&format!("{TOKEN_PREFIX}{secret}"));
     let token = api.service.resolve_token(hash).await?;
     let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
+    caller::count_for(request, Some(token.user.as_str()));
+    caller::budget(api, request).check()?;
     let mut sent = Parameters::of(api, request, payload).await?;
     if let Some(json) = sent.text("payload") {
         sent = Parameters::of_json(json)?;

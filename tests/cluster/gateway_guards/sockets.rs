@@ -13,7 +13,7 @@ const MIB: usize = 1 << 20;
 const QUIET: &str = "/v1/socket?events=false";
 
 /// How far the peak of the gateway's resident memory rises during `work`, in MiB.
-fn growth_mib(cluster: &Cluster, work: impl FnOnce()) -> usize {
+pub fn growth_mib(cluster: &Cluster, work: impl FnOnce()) -> usize {
     let folder = format!("/proc/{}", cluster.gateways[0].id());
     let kib = |name: &str| -> usize {
         let status = std::fs::read_to_string(format!("{folder}/status")).expect("the gateway runs");

@@ -7,6 +7,7 @@ use crate::call::site::Match;
 use crate::call::spec::MESSAGE_BYTES;
 use crate::call::{Context, Rights, Site, ignored};
 use crate::error::ApiError;
+use crate::guards::memory::{Budget, Claim};
 use crate::guards::rates::Sender;
 use crate::service::Caller;
 use actix_web::http::StatusCode;
@@ -48,6 +49,7 @@ struct SocketRequest<'a> {
 pub struct Client {
     pub site: web::Data<Site>,
     pub caller: Caller<'static>,
+    pub budget: Budget,
     sender: Sender,
     address: Option<IpAddr>,
     /// The free bytes of `ANSWERS_BYTES_MAX`.
@@ -59,6 +61,7 @@ pub struct Ready {
     pub answer: ByteString,
     pub request_bytes: usize,
     pub room: Option<OwnedSemaphorePermit>,
+    pub claim: Claim,
 }
 
 /// The traces of a request, also of one that failed.
@@ -77,12 +80,13 @@ struct Success {
 }
 
 impl Client {
-    pub fn new(context: &Context<'_>, caller: Caller<'static>, sender: Sender) -> Self {
+    pub fn new(context: &Context<'_>, caller: Caller<'static>, sender: Sender, budget: Budget) -> Self {
         let room = Arc::new(Semaphore::new(ANSWERS_BYTES_MAX));
-        Self { site: context.site.clone(), caller, sender, address: context.address, room }
+        Self { site: context.site.clone(), caller, budget, sender, address: context.address, room }
     }
 
-    pub async fn answer(&self, text: &str) -> Ready {
+    /// `claim` counts the request, and then its answer.
+    pub async fn answer(&self, text: &str, mut claim: Claim) -> Ready {
         let (begun, mut traces) = (Instant::now(), Traces::default());
         let answer = match serde_json::from_str::<SocketRequest<'_>>(text) {
             Ok(asked) => {
@@ -97,7 +101,8 @@ impl Client {
                 message(None, &Err(error), &traces.ignored)
             }
         };
-        Ready { answer, request_bytes: text.len(), room: traces.room }
+        claim.set(answer.len());
+        Ready { answer, request_bytes: text.len(), room: traces.room, claim }
     }
 
     async fn execute(
@@ -110,6 +115,7 @@ impl Client {
         if api.rates.is_on(api.service.is_closed()) {
             api.rates.count(self.sender.clone(), begun)?;
         }
+        self.budget.check()?;
         if asked.path.len() > api.limits.header_bytes_max {
             return Err(ApiError::HeaderTooLarge { bytes_max: api.limits.header_bytes_max });
         }
@@ -131,6 +137,9 @@ impl Client {
             let output = (call.run)(&context, Sent { variables, query }, Source::Socket(body)).await;
             traces.ignored.append(&mut context.ignored.take());
             let Output::Json { status, json, .. } = output? else { return Err(http_only()) };
+            if route.spec.is_read() {
+                self.budget.claim(0).try_set(json.len())?;
+            }
             // A repeated post gets its message as it is now, which may be far larger. Its key makes it safe to ask again.
             if traces.room.is_none() && asked.key.is_some() && json.len() > body.len() + FREE_BYTES {
                 traces.room = self.room.clone().try_acquire_many_owned(MESSAGE_BYTES).ok();

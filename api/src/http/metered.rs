@@ -1,0 +1,116 @@
+//! Counts the bodies of requests and answers in their client's budget (`guards/memory.rs`).
+
+use crate::error::ApiError;
+use crate::guards::limits::announced_bytes;
+use crate::guards::memory::{Budget, Claim, FREE_BYTES};
+use crate::http::caller;
+use crate::state::ClientApi;
+use actix_web::body::{BodySize, BoxBody, MessageBody};
+use actix_web::error::PayloadError;
+use actix_web::http::header::TRANSFER_ENCODING;
+use actix_web::{FromRequest, HttpMessage, HttpRequest, HttpResponse, dev, web};
+use bytes::Bytes;
+use futures_util::StreamExt;
+use futures_util::stream::LocalBoxStream;
+use std::pin::Pin;
+use std::task::{Context, Poll, ready};
+
+/// The HTTP library copies each part of an answer into its own buffer, which nothing counts. So parts are small.
+const PART_BYTES: usize = 32 << 10;
+/// An upload is passed on while it arrives, so it holds at most this much.
+pub const UPLOAD_BYTES_HELD: usize = 2 << 20;
+
+/// Counts more bytes until the request is answered.
+pub fn hold(api: &ClientApi, request: &HttpRequest, bytes: usize) -> Result<(), ApiError> {
+    let held = request.extensions_mut().remove::<Claim>();
+    let mut claim = held.unwrap_or_else(|| caller::budget(api, request).claim(0));
+    let result = claim.try_set(claim.bytes() + bytes);
+    request.extensions_mut().insert(claim);
+    result
+}
+
+/// The body, counted while it arrives, up to `bytes_max`. It counts twice, because its parsed form is a copy.
+pub fn payload(
+    api: &web::Data<ClientApi>,
+    request: &HttpRequest,
+    payload: web::Payload,
+    mut bytes_max: usize,
+) -> Result<web::Payload, ApiError> {
+    if announced_bytes(request) <= FREE_BYTES as u64 / 2 && !request.headers().contains_key(TRANSFER_ENCODING) {
+        return Ok(payload);
+    }
+    let (api, owner) = (api.clone(), request.clone());
+    let counted: LocalBoxStream<'static, _> = Box::pin(payload.map(move |part| {
+        let bytes = part.as_ref().map_or(0, Bytes::len).min(bytes_max);
+        bytes_max -= bytes;
+        hold(&api, &owner, 2 * bytes).map_err(|error| PayloadError::Io(std::io::Error::other(Refused(error))))?;
+        part
+    }));
+    let payload = web::Payload::from_request(request, &mut dev::Payload::from(counted)).into_inner();
+    payload.map_err(|_| ApiError::Internal("the body cannot be counted"))
+}
+
+/// Carries a refusal through the HTTP library's type of error.
+#[derive(Debug)]
+struct Refused(ApiError);
+
+impl std::fmt::Display for Refused {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.write_str(&self.0.detail())
+    }
+}
+
+impl std::error::Error for Refused {}
+
+/// The refusal with which `payload` ended a body, if it did.
+pub fn refusal(error: &PayloadError) -> Option<ApiError> {
+    let PayloadError::Io(error) = error else { return None };
+    error.get_ref()?.downcast_ref::<Refused>().map(|refused| refused.0.clone())
+}
+
+/// Counts the answer until the client has read it. A large one that has no room fails if `may_refuse`.
+pub fn response(
+    response: HttpResponse,
+    budget: impl FnOnce() -> Budget,
+    may_refuse: bool,
+) -> Result<HttpResponse, ApiError> {
+    let size = response.body().size();
+    if matches!(size, BodySize::None) || matches!(size, BodySize::Sized(bytes) if bytes <= FREE_BYTES as u64) {
+        return Ok(response);
+    }
+    let (mut claim, (head, body)) = (budget().claim(0), response.into_parts());
+    let (part, rest) = body.try_into_bytes().map_or_else(|stream| (Bytes::new(), stream), |all| (all, ().boxed()));
+    if may_refuse {
+        claim.try_set(part.len())?;
+    }
+    claim.set(part.len());
+    Ok(head.set_body(Metered { size, part, rest, claim }.boxed()))
+}
+
+struct Metered {
+    size: BodySize,
+    /// The unsent end of the last part of the body. It keeps that whole part in memory.
+    part: Bytes,
+    rest: BoxBody,
+    claim: Claim,
+}
+
+impl MessageBody for Metered {
+    type Error = Box<dyn std::error::Error>;
+
+    fn size(&self) -> BodySize {
+        self.size
+    }
+
+    fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Result<Bytes, Self::Error>>> {
+        let this = &mut *self;
+        while this.part.is_empty() {
+            this.part = Bytes::new();
+            this.claim.set(0);
+            let Some(part) = ready!(Pin::new(&mut this.rest).poll_next(context)) else { return Poll::Ready(None) };
+            this.part = part?;
+            this.claim.set(this.part.len());
+        }
+        Poll::Ready(Some(Ok(this.part.split_to(PART_BYTES.min(this.part.len())))))
+    }
+}

@@ -1,0 +1,91 @@
+//! One client with many connections holds little of a gateway's memory, and harms no other client.
+
+use super::sockets::growth_mib;
+use super::wire::{TEXT, Wire, header};
+use super::{PASSWORD, SMALL, admin, get, send};
+use crate::accounts::operator;
+use crate::gate::{WIDE, eventually};
+use crate::harness::Cluster;
+use serde_json::json;
+use std::io::{Read, Write};
+use std::net::TcpStream;
+
+const MIB: usize = 1 << 20;
+const MESSAGES: &str = "/v1/channels/general/messages";
+
+/// A closed cluster, and the cookies of ada and eve.
+fn closed() -> (Cluster, String, String) {
+    let cluster = Cluster::ready(SMALL);
+    let (ada, eve) = (admin(&cluster, "ada"), admin(&cluster, "eve"));
+    assert_eq!(cluster.post("general", "welcome").status, 201);
+    operator(&cluster, &["auth", "on"]);
+    for cookie in [&ada, &eve] {
+        assert_eq!(get(&cluster, "/v1/me", &[("Cookie", cookie)]).status, 200);
+    }
+    (cluster, ada, eve)
+}
+
+/// Sends the bytes, or as many as the gateway takes.
+fn stall(cluster: &Cluster, head: &str, body: &[u8]) -> TcpStream {
+    let mut stream = TcpStream::connect(cluster.client_ports[0]).expect("a connection");
+    stream.set_read_timeout(Some(WIDE)).expect("a timeout");
+    let head = format!("{head}\r\nHost: {}\r\n\r\n", cluster.client_ports[0]);
+    let _ = stream.write_all(head.as_bytes()).and_then(|()| stream.write_all(body));
+    stream
+}
+
+fn post_long(cluster: &Cluster, cookie: &str, letter: &str) {
+    let body = json!({ "text": letter.repeat(40_000) });
+    assert_eq!(send(cluster, ("POST", MESSAGES), &body, &[("Cookie", cookie)]).status, 201);
+}
+
+#[test]
+fn bodies_of_strangers_that_never_end_hold_little_and_people_still_sign_in() {
+    let (cluster, ada, _) = closed();
+    let mut held = Vec::new();
+    let growth = growth_mib(&cluster, || {
+        for path in [MESSAGES, "/v1/session", "/api/chat.postMessage"].repeat(70) {
+            let head = format!("POST {path} HTTP/1.1\r\nContent-Type: application/json\r\nContent-Length: {MIB}");
+            held.push(stall(&cluster, &head, &vec![b' '; MIB - 1]));
+        }
+        post_long(&cluster, &ada, "x");
+    });
+    assert!(growth < 100, "{growth} MiB");
+    let sign_in = json!({ "handle": "ada", "password": PASSWORD });
+    assert_eq!(send(&cluster, ("POST", "/v1/session"), &sign_in, &[]).status, 200);
+}
+
+#[test]
+fn a_user_who_reads_no_answers_is_refused_and_others_are_served() {
+    let (cluster, ada, eve) = closed();
+    // Each of these characters takes six bytes in JSON.
+    (0..30).for_each(|_| post_long(&cluster, &eve, "\u{1}"));
+    let mut held = Vec::new();
+    let is_refused = (0..60).any(|_| {
+        let (mut stream, mut status) =
+            (stall(&cluster, &format!("GET {MESSAGES} HTTP/1.1\r\nCookie: {eve}"), &[]), [0; 12]);
+        stream.read_exact(&mut status).expect("a status");
+        held.push(stream);
+        status.ends_with(b"429")
+    });
+    assert!(is_refused, "60 pages of 6 MiB wait");
+    assert_eq!(get(&cluster, MESSAGES, &[("Cookie", &ada)]).status, 200);
+    drop(held);
+    eventually("room", || (get(&cluster, MESSAGES, &[("Cookie", &eve)]).status == 200).then_some(()));
+}
+
+#[test]
+fn unfinished_messages_on_many_sockets_count_together() {
+    let (cluster, _, _) = closed();
+    let made = operator(&cluster, &["token", "create", "eve", "bot"]);
+    let bearer = format!("Bearer {}", made["token"].as_str().expect("a token"));
+    let open = |_| Wire::open(cluster.client_ports[0], "/v1/socket?events=false", &[("Authorization", &bearer)]);
+    let wires: Vec<_> = (0..200).map(open).collect();
+    let unfinished = [header(TEXT, MIB), vec![b' '; MIB - 1]].concat();
+    let growth = growth_mib(&cluster, || {
+        for wire in &wires {
+            let _ = wire.writer().write_all(&unfinished); // The gateway closes those that have no room.
+        }
+    });
+    assert!(growth < 160, "{growth} MiB");
+}
