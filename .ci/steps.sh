@@ -134,25 +134,11 @@ lint_python() {
   linter ruff check --no-cache "${files[@]}"
 }
 
-# A new script may import an old one. So the check reads a copy, in which the old ones are marked as unchecked.
+# The format, the lints, the types and the unit tests of the page.
 lint_javascript() (
-  copy="$scratch/javascript"
-  new=()
-  for file in $(sources '*.js'); do
-    mkdir -p "$copy/$(dirname "$file")"
-    if grep --quiet --line-regexp --fixed-strings "$file" .ci/unchecked-scripts.txt; then
-      echo "// @ts-nocheck" >"$copy/$file"
-    else
-      new+=("$file")
-    fi
-    cat "$file" >>"$copy/$file"
-  done
-  ((${#new[@]})) || exit 0
-  cp .ci/deno.json "$copy"
-  cd "$copy" || exit
-  export DENO_NO_UPDATE_CHECK=1 DENO_DIR="$scratch/deno" NO_COLOR=1 RUST_BACKTRACE=0
-  linter deno lint "${new[@]}"
-  linter deno check --no-remote --no-npm "${new[@]}"
+  cd web || exit
+  export DENO_NO_UPDATE_CHECK=1 DENO_DIR="$scratch/deno" NO_COLOR=1 RUST_BACKTRACE=0 PATH="$tools/bin:$PATH"
+  linter deno task check
 )
 
 # The lints of all languages. Cargo locks its directory during a build, so clippy has its own.

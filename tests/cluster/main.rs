@@ -42,6 +42,7 @@ mod metrics;
 mod move_bars;
 mod moves;
 mod moves_page;
+mod offline_page;
 mod page;
 mod page_bars;
 mod partitions;

@@ -1,0 +1,29 @@
+//! The page opens without a network, shows the recent messages, and sends the outbox later.
+
+use super::browser::{Browser, LAPTOP};
+use super::harness::{Cluster, DEMO, Plan};
+use super::page::{enter, say, wait_for};
+use serde_json::json;
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn the_installed_page_opens_without_a_gateway_and_sends_later() {
+    let mut cluster = Cluster::ready(Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO });
+    assert_eq!(cluster.post("general", "welcome").status, 201);
+    let mut ada = Browser::start(LAPTOP);
+    enter(&mut ada, cluster.client_ports[0], "ada", "general");
+    wait_for(&mut ada, &["welcome"]);
+    ada.until("the worker", "return navigator.serviceWorker.controller !== null");
+    assert_eq!(ada.devtools("Page.getAppManifest", &json!({}))["errors"], json!([]));
+    assert_eq!(ada.devtools("Page.getInstallabilityErrors", &json!({}))["installabilityErrors"], json!([]));
+
+    cluster.gateways[0].kill();
+    ada.devtools("Network.clearBrowserCache", &json!({}));
+    ada.reload();
+    wait_for(&mut ada, &["welcome"]);
+    say(&mut ada, "written in a tunnel");
+    ada.reload();
+    ada.until("the unsent message", r#"return document.body.innerText.includes("written in a tunnel")"#);
+    cluster.gateways[0].start();
+    wait_for(&mut ada, &["welcome", "written in a tunnel"]);
+}
