@@ -8,8 +8,8 @@ use actix_web::http::header::{
 use actix_web::{HttpRequest, HttpResponse};
 
 /// The content security policy. Texts of users reach the document only as text, and nothing loads from another origin.
-/// `blob:` shows an image before its upload. The two Trusted Types policies give the addresses of workers.
-const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; font-src 'self'; \
+/// The two Trusted Types policies give the addresses of workers.
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; \
     media-src 'self'; manifest-src 'self'; worker-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'self'; \
     frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker highlight";
 
