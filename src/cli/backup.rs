@@ -34,6 +34,8 @@ use std::time::Duration;
 
 /// How long the data node waits for the last entry that others have applied. Then it freezes at its current entry.
 const FREEZE_WAIT: Duration = Duration::from_secs(2);
+/// How long `--last-resort` waits for a primary.
+const FAILOVER_WAIT: Duration = Duration::from_secs(5);
 /// How long a backup or an export waits by default for a data node that is starting.
 const PATIENCE_S: u64 = 30;
 /// The help of `--last-resort`.
@@ -196,10 +198,17 @@ impl Source {
         let operator = Operator::new(config, patience)?;
         let fallback = |cluster: &ClusterReport| furthest_node(cluster).filter(|_| is_last_resort);
         let has_source = |cluster: &ClusterReport| source_of(cluster).or_else(|| fallback(cluster)).is_some();
-        let mut cluster = operator.report_when(has_source).await;
+        let report = async || {
+            if is_last_resort {
+                // A cluster that only changes its primary has one again soon.
+                let _ = tokio::time::timeout(FAILOVER_WAIT, operator.report_when(|one| source_of(one).is_some())).await;
+            }
+            operator.report_when(has_source).await
+        };
+        let mut cluster = report().await;
         if source_of(&cluster).is_some() {
             super::accounts::record(&operator, act).await;
-            cluster = operator.report_when(has_source).await;
+            cluster = report().await;
         }
         let is_current = source_of(&cluster).is_some();
         let (view, address) = source_of(&cluster).or_else(|| fallback(&cluster)).ok_or_else(|| no_source(&cluster))?;
