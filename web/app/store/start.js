@@ -35,7 +35,7 @@ function connect(version) {
     hello({ page, user }) {
       // Another tab has signed in as somebody else.
       if (user && user !== me()) return restart();
-      isPageOld.value = page !== undefined && page !== version;
+      isPageOld.value = Boolean(page) && page !== version;
       loadCluster();
     },
   });
