@@ -45,7 +45,7 @@ pub struct Fake {
 }
 
 impl GatewayHandle for Fake {
-    /// Answers `Query::Access` by itself, so that tests need not prepare this answer.
+    /// Answers the gateway's own small reads by itself, so that tests need not prepare these answers.
     fn call(&self, call: ClientCall) -> BoxFuture<'static, Answer> {
         if let ClientCall::Read(query) = &call
             && let Query::Access(_) = query.split().1
@@ -54,6 +54,14 @@ impl GatewayHandle for Fake {
             let found = Found::Access { is_closed, account: None };
             let receipt = Receipt { index: Index(u64::MAX), ..READ_RECEIPT };
             return async move { Answer::Read(found, receipt) }.boxed();
+        }
+        let own = match &call {
+            ClientCall::Read(Query::TeamName(_)) => Some(Found::TeamName(None)),
+            ClientCall::Read(Query::ChannelKey(read)) => Some(Found::ChannelKey(read.name.clone())),
+            _ => None,
+        };
+        if let Some(found) = own {
+            return async move { Answer::Read(found, READ_RECEIPT) }.boxed();
         }
         let token = self.token.lock().expect("token").clone();
         if let (ClientCall::Read(Query::Token(_)), Some(token)) = (&call, token.clone()) {
