@@ -10,6 +10,7 @@ import { nameOf } from "../../store/people.js";
 import { escape, typed } from "../../text/escape.js";
 import { Text } from "../text/text.js";
 import { Field, Form } from "../ui/form.js";
+import { isPhone } from "../ui/layer.js";
 import { changeChannel, leaveChannel, setArchived } from "./actions.js";
 import { channelName } from "./names.js";
 import { mayChange } from "./rights.js";
@@ -50,7 +51,7 @@ function Describe({ name: key, close }) {
       field("Name", "name", { icon: "hash", required: true, autocapitalize: "none", hint: "Old links keep working." }),
       field("Title (optional)", "title", { hint: "Shown in place of the name." }),
     ),
-    field("Topic", "topic", { maxlength: 250, autofocus: true, placeholder: "What is going on right now?" }),
+    field("Topic", "topic", { maxlength: 250, autofocus: !isPhone(), placeholder: "What is going on right now?" }),
     field("Description", "purpose", { maxlength: 250, placeholder: "What is this channel for?" }),
   );
 }

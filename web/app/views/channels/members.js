@@ -10,6 +10,7 @@ import { me } from "../../store/session.js";
 import { openProfile } from "../people/profile.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Filter, Form } from "../ui/form.js";
+import { isPhone } from "../ui/layer.js";
 import { counted, More, usePages } from "../ui/pages.js";
 import { PeoplePicker, personLine } from "../ui/people-picker.js";
 import { attempt, toast } from "../ui/toast.js";
@@ -91,7 +92,7 @@ export function Members({ name: key }) {
     h(
       "div",
       { class: "row" },
-      h(Filter, { label: "Find members", class: "s grow", value: typed, onInput, autofocus: true }),
+      h(Filter, { label: "Find members", class: "s grow", value: typed, onInput, autofocus: !isPhone() }),
       mayAddPeople(key) && h("button", add, icon("plus"), "Add people"),
     ),
     list.isEmpty
