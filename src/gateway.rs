@@ -143,6 +143,7 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings) -> Client
         origins: Origins::new(&gateway.url, &gateway.allowed_origins),
         url: settings.gateway_url(),
         files_bytes_max: settings.files.max_bytes,
+        file_bytes_max: settings.files.max_file_bytes,
         rules: ChannelPolicy { creates: settings.channels.create_on_post, edits: settings.channels.edit },
     };
     ClientApi::new(handle, options)

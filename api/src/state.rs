@@ -27,6 +27,8 @@ pub struct ClientApi {
     pub rules: ChannelPolicy,
     /// The limit on the total size of all files.
     pub files_bytes_max: u64,
+    /// The limit on the size of one file.
+    pub file_bytes_max: u32,
     pub origins: Origins,
     pub events: Events,
     pub passwords: Passwords,
@@ -51,6 +53,7 @@ pub struct Options {
     pub origins: Origins,
     pub url: String,
     pub files_bytes_max: u64,
+    pub file_bytes_max: u32,
     pub rules: ChannelPolicy,
 }
 
@@ -74,6 +77,7 @@ impl ClientApi {
             url: options.url.trim_end_matches('/').into(),
             gateway,
             files_bytes_max: options.files_bytes_max,
+            file_bytes_max: options.file_bytes_max,
             rules: options.rules,
             origins: options.origins,
         }

@@ -7,7 +7,7 @@ pub use crate::accounts::{Account, Token, UserChange};
 pub use crate::channels::attributes::*;
 pub use crate::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
 pub use crate::export;
-pub use crate::files::{FILE_BYTES_MAX, FILES_MAX, PART_BYTES_MAX};
+pub use crate::files::{FILE_BYTES_DEFAULT, FILES_MAX, PART_BYTES_MAX, SMALL_FILE_BYTES_MAX, THUMBNAIL_BYTES_MAX};
 pub use crate::imports::listed_files::{LISTED_FILES_MAX, ListedFile};
 pub use crate::imports::records::{EMPTIED, ImportProgress, ImportedArchive, ImportedPerson};
 pub use crate::imports::update::Difference;

@@ -132,6 +132,11 @@ pub fn upload(channel: &str, name: &str, content: Vec<u8>) -> Call<Value> {
     Call { body: Some(Body::File(content)), ..call }
 }
 
+/// The gateway's limits. The answer has the size limit of a file at `file_bytes_max`.
+pub fn limits() -> Call<Value> {
+    Call::new("GET", "/v1/limits".to_owned())
+}
+
 /// The replies to a message.
 pub fn replies(id: &str, page: &Page) -> Call<Messages> {
     Call::new("GET", format!("/v1/messages/{}/replies", escaped(id))).with_page(page)

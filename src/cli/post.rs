@@ -4,9 +4,9 @@ use super::api::Target;
 use super::{Command, CommandLine, Failure, terminal};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, CommandFactory, Parser};
-use lockstep_client::{Error, PostOptions, call, fresh_key};
+use lockstep_client::{Client, Error, PostOptions, call, fresh_key};
 use lockstep_console::output::complain;
-use lockstep_protocol::operation::{FILE_BYTES_MAX, FILES_MAX};
+use lockstep_protocol::operation::{FILES_MAX, SMALL_FILE_BYTES_MAX};
 use serde_json::Value;
 use std::ffi::{OsStr, OsString};
 use std::io::Read;
@@ -81,7 +81,8 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     if files.len() > FILES_MAX {
         return Err(Failure::new(format!("a message has at most {FILES_MAX} files; post the others in a second one")));
     }
-    let contents = files.iter().map(|path| content_of(path)).collect::<Result<Vec<_>, _>>()?;
+    let bytes_max = file_bytes_max(&client, &files).await?;
+    let contents = files.iter().map(|path| content_of(path, bytes_max)).collect::<Result<Vec<_>, _>>()?;
     for (number, (path, content)) in files.iter().zip(contents).enumerate() {
         let name = path.file_name().map(OsStr::to_string_lossy).unwrap_or_default();
         let own_key = key.as_ref().map(|key| format!("{key}.{number}"));
@@ -102,15 +103,30 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// The size limit of a file. Only large files, and pipes of unknown size, are worth a request.
+async fn file_bytes_max(client: &Client, files: &[PathBuf]) -> Result<u64, Failure> {
+    let small = u64::from(SMALL_FILE_BYTES_MAX);
+    if !files.iter().filter_map(|path| path.metadata().ok()).any(|file| !file.is_file() || file.len() > small) {
+        return Ok(small);
+    }
+    match client.ask(&call::limits()).await {
+        Err(error @ Error::Unavailable { .. }) => Err(error.into()),
+        // A gateway of release 0.2.0 does not know the call.
+        answer => Ok(answer.ok().and_then(|limits| limits["file_bytes_max"].as_u64()).unwrap_or(small)),
+    }
+}
+
 /// Reads a file to attach, but no more than a message can take.
-fn content_of(path: &Path) -> Result<Vec<u8>, Failure> {
-    let (mut content, bytes_max) = (Vec::new(), u64::from(FILE_BYTES_MAX));
-    let read = std::fs::File::open(path).and_then(|file| file.take(bytes_max + 1).read_to_end(&mut content));
+fn content_of(path: &Path, bytes_max: u64) -> Result<Vec<u8>, Failure> {
+    let mut content = Vec::new();
+    let read =
+        std::fs::File::open(path).and_then(|file| file.take(bytes_max.saturating_add(1)).read_to_end(&mut content));
     let problem = match read {
         Err(error) => format!("cannot be read: {error}"),
         Ok(0) => "is empty; leave it out".to_owned(),
         Ok(bytes) if bytes as u64 > bytes_max => {
-            format!("is larger than the limit of {} MiB; compress or split it, or post a link", bytes_max >> 20)
+            let mib = (bytes_max as f64 / f64::from(1 << 20) * 1e3).floor() / 1e3;
+            format!("is larger than the limit of {mib} MiB; compress or split it, or post a link")
         }
         Ok(_) => return Ok(content),
     };

@@ -61,6 +61,7 @@ pub const BOUNDS: &[Bound] = &[
     bound("log.retain_entries", 1, 10_000_000, "entries"),
     bound("log.retain_bytes", 1 << 20, 1 << 40, "bytes"),
     bound("files.max_bytes", 0, 1 << 50, "bytes; 0 for no files"),
+    bound("files.max_file_bytes", 1_024, 1_024 * MIB, BYTES),
     bound("gateway.request_timeout_ms", 100, HOUR_MS, MS),
     bound("gateway.refresh_ms", 10, 10 * MINUTE_MS, MS),
     bound("gateway.header_timeout_ms", 100, HOUR_MS, MS),

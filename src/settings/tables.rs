@@ -162,6 +162,8 @@ pub struct ChannelSettings {
 pub struct FileSettings {
     /// The limit on the total size of all files in the cluster, for uploads at this gateway and for `lockstep import`.
     pub max_bytes: u64,
+    /// The limit on the size of one file, in the same places.
+    pub max_file_bytes: u32,
 }
 
 /// The `[gateway]` table: the web tier.

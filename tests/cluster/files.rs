@@ -1,6 +1,7 @@
-//! Files: an upload goes on at another gateway, and is there once, whole.
+//! Files: uploads that go on at another gateway, large files, ranges, types and thumbnails.
 
-use super::harness::{Cluster, DEMO};
+use super::gateway_guards::sockets::growth_mib;
+use super::harness::{Cluster, DEMO, Plan};
 use super::http::{Client, Request};
 use serde_json::{Value, json};
 use std::io::Write as _;
@@ -8,6 +9,9 @@ use std::net::TcpStream;
 
 const BYTES: usize = 10 << 20;
 const LINE_BYTES: usize = 8;
+const SMALL: Plan = Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO };
+/// An image of one pixel, in ASCII.
+pub const GIF: &str = "GIF89a\x01\0\x01\0\0\0\0,\0\0\0\0\x01\0\x01\0\0\x02\x01,\0;";
 
 fn content() -> String {
     (0..BYTES / LINE_BYTES).map(|number| format!("{number:07}\n")).collect()
@@ -57,7 +61,7 @@ fn an_upload_goes_on_at_another_gateway_after_the_first_one_and_the_primary_died
 #[test]
 fn a_file_goes_with_its_message_and_a_bad_one_is_refused() {
     let cluster =
-        Cluster::ready(super::harness::Plan { nodes: 1, witnesses: 0, settings: "[channels]\nedit = true\n", ..DEMO });
+        Cluster::ready(Plan { settings: "[channels]\nedit = true\n[files]\nmax_file_bytes = 2000\n", ..SMALL });
     assert_eq!(cluster.post("general", "hi").status, 201);
     let path = "/v1/channels/general/files?name=page.html";
     let uploaded = cluster.insist(&Request::text(path, "<script>alert(1)</script>"));
@@ -90,6 +94,100 @@ fn a_file_goes_with_its_message_and_a_bad_one_is_refused() {
     assert_eq!(refused("/v1/channels/general/files", "x"), invalid("name"));
     let created = cluster.insist(&Request::text("/v1/channels/new/files?name=x", "x"));
     assert_eq!(created.status, 201, "an upload creates its channel, as a post does");
-    let large = Client::new(cluster.client_ports[0]).send(&Request::text(path, &"x".repeat(BYTES + 1)));
-    assert!(large.is_err() || large.is_ok_and(|reply| reply.status == 413), "the connection may close early");
+    assert_eq!(cluster.insist(&Request::new("GET", "/v1/limits")).json["file_bytes_max"], 2_000);
+    assert_eq!(cluster.insist(&Request::text(path, &"x".repeat(2_000))).status, 201);
+    let large = cluster.insist(&Request::text(path, &"x".repeat(2_001)));
+    assert!(large.status == 413 && large.json.to_string().contains("files.max_file_bytes"), "{large:?}");
+}
+
+/// Uploads a file of this declared type, and returns its path.
+fn uploaded(cluster: &Cluster, name: &str, kind: &str, content: &str) -> String {
+    let path = format!("/v1/channels/general/files?name={name}");
+    let reply = cluster.client(0).send(&Request::text(&path, content).with("Content-Type", kind)).expect("an answer");
+    format!("/v1/files/{}", reply.json["file"]["id"].as_str().unwrap_or_else(|| panic!("{reply:?}")))
+}
+
+/// The file has more than 100 parts.
+#[test]
+fn a_large_file_passes_a_gateway_in_little_memory() {
+    let (cluster, content) = (Cluster::ready(SMALL), content().repeat(6));
+    // The first file makes the gateway load its code and its buffers.
+    cluster.client(0).get(&uploaded(&cluster, "first", "text/plain", &content[..1 << 20])).expect("an answer");
+    let growth = growth_mib(&cluster, || {
+        let reply = cluster.client(0).get(&uploaded(&cluster, "large", "text/plain", &content)).expect("an answer");
+        assert!(reply.text().is_some_and(|stored| stored == content), "the file is not what was sent");
+    });
+    println!("a file of 60 MiB took {growth} MiB");
+    assert!(growth < 20, "{growth} MiB");
+}
+
+#[test]
+fn a_range_selects_bytes_of_the_same_file() {
+    const SIZE: usize = 1_200_000;
+    let (cluster, content) = (Cluster::ready(SMALL), content());
+    let path = uploaded(&cluster, "clip", "video/webm", &content[..SIZE]);
+    let ask = |range, tag: Option<&str>| {
+        let request = Request::new("GET", &path).with("Range", range);
+        cluster.insist(&tag.into_iter().fold(request, |request, tag| request.with("If-Range", tag)))
+    };
+    let tag = ask("bytes=0-0", None).header("etag").expect("a tag").to_owned();
+    for (range, first, last) in [
+        ("bytes=0-0", 0, 0),
+        ("bytes=0-", 0, SIZE - 1),
+        ("bytes=524287-524288", 524_287, 524_288),
+        ("bytes=524288-1048575", 524_288, 1_048_575),
+        ("bytes=600001-99999999999", 600_001, SIZE - 1),
+        ("bytes=-9", SIZE - 9, SIZE - 1),
+        ("bytes=-99999999999", 0, SIZE - 1),
+    ] {
+        let (reply, told) = (ask(range, Some(&tag)), format!("bytes {first}-{last}/{SIZE}"));
+        assert_eq!((reply.status, reply.header("content-range")), (206, Some(told.as_str())), "{range}");
+        assert!(reply.text().is_some_and(|text| text == content[first..=last]), "{range}");
+    }
+    for range in ["bytes=1200000-", "bytes=-0", "bytes=18446744073709551615-"] {
+        let reply = ask(range, None);
+        assert_eq!((reply.status, reply.header("content-range")), (416, Some("bytes */1200000")), "{range}");
+    }
+    let weak = format!("W/{tag}");
+    let stale = ["\"other\"", &weak, "Mon, 01 Jan 2024 00:00:00 GMT"].map(|tag| ("bytes=0-0", Some(tag)));
+    for (range, tag) in ["bytes=0-1,5-6", "bytes=5-1", "lines=1-2"].map(|range| (range, None)).into_iter().chain(stale)
+    {
+        let reply = ask(range, tag);
+        assert_eq!((reply.status, reply.header("content-length")), (200, Some("1200000")), "{range} {tag:?}");
+    }
+}
+
+#[test]
+fn media_keep_their_type_and_only_images_open_in_a_browser() {
+    const UNKNOWN: &str = "application/octet-stream";
+    let cluster = Cluster::ready(SMALL);
+    for (name, declared, served) in [
+        ("a", "video/webm;codecs=vp8", "video/webm"),
+        ("a", "audio/x-m4a", "audio/mp4"),
+        ("a.MP3", UNKNOWN, "audio/mpeg"),
+        ("a.mp4", "text/html", UNKNOWN),
+        ("a", "image/svg+xml", UNKNOWN),
+        ("a", "IMAGE/PNG", UNKNOWN),
+        ("a", "video/webm,text/html", UNKNOWN),
+        ("a", "audio/mpegurl", UNKNOWN),
+    ] {
+        let reply = cluster.insist(&Request::new("GET", &uploaded(&cluster, name, declared, "<script></script>")));
+        let header = |name| reply.header(name).unwrap_or_default();
+        assert_eq!([header("content-type"), header("x-content-type-options")], [served, "nosniff"], "{declared}");
+        assert!(header("content-disposition").starts_with("attachment;"), "{declared}");
+    }
+}
+
+#[test]
+fn a_thumbnail_is_a_small_image_and_a_file_without_one_stands_for_it() {
+    let (cluster, image) = (Cluster::ready(SMALL), format!("{GIF} and more"));
+    let path = uploaded(&cluster, "a.gif", "image/gif", &image) + "/thumbnail";
+    let get = |tag| cluster.insist(&Request::new("GET", &path).with("If-None-Match", tag));
+    let put = |body: &str| cluster.insist(&Request::new("PUT", &path).spelt(body.to_owned())).status;
+    let whole = get("\"none\"");
+    assert_eq!(whole.text(), Some(image));
+    assert_eq!(["<svg/>", &GIF.replacen("\x01\0", "\x01\x04", 1), GIF].map(put), [400, 400, 200]);
+    let small = get(whole.header("etag").expect("a tag"));
+    assert_eq!((small.text().as_deref(), small.header("content-type")), (Some(GIF), Some("image/gif")));
+    assert_eq!(get(small.header("etag").expect("a tag")).status, 304);
 }

@@ -5,7 +5,7 @@ mod json;
 mod memory;
 mod nginx;
 mod sign_in;
-mod sockets;
+pub mod sockets;
 mod wire;
 
 use super::accounts::operator;

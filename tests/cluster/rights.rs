@@ -72,7 +72,7 @@ fn asked(route: &Route) -> (String, String) {
         };
     }
     let body = json!((call.describe_body)(&mut Schemas::default()));
-    if route.spec.label == "set_picture" {
+    if ["set_picture", "set_thumbnail"].contains(&route.spec.label) {
         return (path, super::directory::GIF.to_owned());
     }
     // An upload takes any bytes.

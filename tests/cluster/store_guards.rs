@@ -89,10 +89,10 @@ fn files_are_described_as_browsers_show_them() {
     assert_eq!(cluster.client(0).send(&cached).expect("an answer").status, 304);
 
     let large = cluster.path("large.bin");
-    std::fs::write(&large, vec![0; (10 << 20) + 1]).expect("a file");
+    std::fs::File::create(&large).and_then(|file| file.set_len((100 << 20) + 1)).expect("a file");
     let (is_done, said) =
         command(&cluster, Some(token), &["post", "photos", "look", "--file", &large.to_string_lossy()]);
-    assert!(!is_done && said.contains("large.bin is larger than the limit of 10 MiB"), "{said}");
+    assert!(!is_done && said.contains("large.bin is larger than the limit of 100 MiB"), "{said}");
 }
 
 #[test]

@@ -58,6 +58,8 @@ codes! {
     BodyTooLarge: PAYLOAD_TOO_LARGE, "too_large", "The body is larger than the limit.";
     UnsupportedMediaType: UNSUPPORTED_MEDIA_TYPE, "unsupported_media_type",
         "The call cannot read a body of this type, or a page of another website sent it.";
+    RangeNotSatisfiable: RANGE_NOT_SATISFIABLE, "range_not_satisfiable",
+        "The header `Range` selects no byte of the file. `Content-Range` has the file's size.";
     KeyReused: UNPROCESSABLE_ENTITY, "idempotency_key_reused", "The key belongs to another request. Send a new key.";
     TooManyStars: UNPROCESSABLE_ENTITY, "too_many_stars", "1,000 other users have starred this message.";
     TooManyReactions: UNPROCESSABLE_ENTITY, "too_many_reactions", "The message has reactions of 50 names, or of 1,000 users.";

@@ -8,7 +8,7 @@ mod codes;
 pub use codes::Code;
 
 use actix_web::http::StatusCode;
-use actix_web::http::header::{ALLOW, RETRY_AFTER, WWW_AUTHENTICATE};
+use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::{HttpResponse, ResponseError};
 use lockstep_protocol::operation::{IdempotencyKey, Invalid, OperationError, Refusal};
 use serde::Serialize;
@@ -53,6 +53,16 @@ pub enum ApiError {
     },
     HeaderTooLarge {
         bytes_max: usize,
+    },
+    /// The file exceeds the setting `files.max_file_bytes`.
+    FileTooLarge {
+        bytes_max: u32,
+    },
+    /// The file exceeds the limit of cluster version 9.
+    FileNeedsUpgrade,
+    /// The header `Range` selects nothing of a file of this size.
+    RangeNotSatisfiable {
+        bytes: u32,
     },
     BodyTimeout,
     /// The body's type is unsupported, or not allowed from another website. The text says which type to send.
@@ -110,6 +120,8 @@ impl ApiError {
             Self::MethodNotAllowed { .. } => (Code::MethodNotAllowed, "This path does not know this method"),
             Self::BodyTooLarge { .. } => (Code::BodyTooLarge, "The body is too large"),
             Self::HeaderTooLarge { .. } => (Code::HeaderTooLarge, "The header is too large"),
+            Self::FileTooLarge { .. } | Self::FileNeedsUpgrade => (Code::BodyTooLarge, "The file is too large"),
+            Self::RangeNotSatisfiable { .. } => (Code::RangeNotSatisfiable, "The range is outside the file"),
             Self::BodyTimeout => (Code::RequestTimeout, "The body did not come in time"),
             Self::UnsupportedMediaType(_) => (Code::UnsupportedMediaType, "The body's media type is not supported"),
             Self::ForeignOrigin => (Code::ForeignOrigin, "A page of another website may not do this"),
@@ -138,6 +150,13 @@ impl ApiError {
             Self::BodyTooLarge { bytes_max } => format!("a body has at most {bytes_max} bytes"),
             Self::HeaderTooLarge { bytes_max } => format!("a header has at most {bytes_max} bytes"),
             Self::JoinForOther => "only a member adds others, and only active accounts; join first, and check the handle".to_owned(),
+            Self::FileTooLarge { bytes_max } => {
+                format!("a file has at most {bytes_max} bytes; send a smaller one, or raise the setting files.max_file_bytes")
+            }
+            Self::FileNeedsUpgrade => {
+                "a file has at most 10 MiB until an operator finishes the upgrade with `lockstep upgrade`".to_owned()
+            }
+            Self::RangeNotSatisfiable { bytes } => format!("the file has {bytes} bytes; ask for a range within them"),
             Self::BodyTimeout => "the connection is closed; send the request again".to_owned(),
             Self::ForeignOrigin => {
                 "to allow it, add the website's origin to the setting gateway.allowed_origins".to_owned()
@@ -211,6 +230,7 @@ impl ApiError {
     /// Whether the connection is closed, because the rest of the request is not read.
     fn closes(&self) -> bool {
         matches!(self, Self::BodyTooLarge { .. } | Self::HeaderTooLarge { .. } | Self::BodyTimeout)
+            || matches!(self, Self::FileTooLarge { .. } | Self::FileNeedsUpgrade)
     }
 }
 
@@ -370,6 +390,9 @@ impl ResponseError for ApiError {
         }
         if let Self::MethodNotAllowed { allow } = self {
             response.insert_header((ALLOW, allow.as_str()));
+        }
+        if let Self::RangeNotSatisfiable { bytes } = self {
+            response.insert_header((CONTENT_RANGE, format!("bytes */{bytes}")));
         }
         if self.closes() {
             response.force_close();

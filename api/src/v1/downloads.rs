@@ -4,10 +4,13 @@ use crate::call::document::Schemas;
 use crate::call::reply::{Answer, RawAnswer};
 use crate::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
+use crate::parse::byte_range;
+use crate::parse::file_type::{IMAGES, served_type, served_types};
 use crate::service::{Caller, ClientService};
 use actix_web::body::SizedStream;
 use actix_web::http::header::{
-    CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, EntityTag, Header, IfNoneMatch,
+    ACCEPT_RANGES, CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_RANGE, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG,
+    EntityTag, Header, IfNoneMatch,
 };
 use actix_web::http::{Method, StatusCode};
 use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder};
@@ -16,20 +19,16 @@ use futures_util::Stream;
 use futures_util::stream::try_unfold;
 use lockstep_net::acceptor;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{FileInfo, OperationError, ReadFile, ReadFilePart, Refusal};
+use lockstep_protocol::operation::{FileInfo, OperationError, PART_BYTES_MAX, ReadFile, ReadFilePart, Refusal};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use std::io;
+use std::ops::Range;
 use utoipa::openapi::Content;
 use utoipa::openapi::schema::ObjectBuilder;
 use utoipa::openapi::schema::{KnownFormat, SchemaFormat, Type};
 
-/// The types that browsers may show inline. Other files are only downloaded, so that no file runs with the page's
-/// origin.
-const SHOWN: [&str; 4] = ["image/png", "image/jpeg", "image/gif", "image/webp"];
 /// Sandboxes a file that a browser opens directly.
 const POLICY: &str = "default-src 'none'; img-src 'self'; sandbox";
-
-pub(super) const BYTES: &str = "application/octet-stream";
 
 pub(super) fn bytes_content() -> Content {
     let format = SchemaFormat::KnownFormat(KnownFormat::Binary);
@@ -37,7 +36,7 @@ pub(super) fn bytes_content() -> Content {
 }
 
 parameters! {
-    /// Reads the content of a file. The answer has an `ETag`, for `If-None-Match`.
+    /// Reads the content of a file. The answer has an `ETag`, for `If-None-Match` and `If-Range`. `Range` selects one range of bytes.
     pub(super) struct Download {
         /// The file's id.
         id: Timestamp,
@@ -51,34 +50,57 @@ impl RawAnswer for FileBytes {}
 
 impl Answer for FileBytes {
     fn describe(_: &mut Schemas) -> Vec<(&'static str, Content)> {
-        [BYTES].into_iter().chain(SHOWN).map(|kind| (kind, bytes_content())).collect()
+        served_types().map(|kind| (kind, bytes_content())).collect()
     }
 }
 
 impl Call for Download {
     const SPEC: Spec = Spec::new("file", Method::GET, "/v1/files/{id}", Rights::Read)
-        .statuses(&[StatusCode::OK, StatusCode::NOT_MODIFIED])
-        .errors(&[Code::FileNotFound, Code::FileIncomplete]);
+        .statuses(&[StatusCode::OK, StatusCode::PARTIAL_CONTENT, StatusCode::NOT_MODIFIED])
+        .errors(&[Code::FileNotFound, Code::FileIncomplete, Code::RangeNotSatisfiable]);
     type Body = Http<()>;
     type Answer<'a> = FileBytes;
 
     async fn handle(self, context: &Context<'_>, Http { request, .. }: Self::Body) -> Answered<Self> {
-        let (id, state) = (self.id, context.read(ReadFile { id: self.id }).await?);
-        let (info, tag) = (state.file.info, EntityTag::new_strong(id.to_string()));
-        if state.received < info.bytes {
-            return Err(ApiError::Operation { error: OperationError::Refused(Refusal::FileIncomplete(id)), key: None });
-        }
-        if is_cached(&request, &tag) {
-            return Ok(Reply::raw(head(StatusCode::NOT_MODIFIED, tag, &info).finish()));
-        }
-        let parts = parts(context.api.service.clone(), context.caller.clone().into_owned(), id, info.bytes);
-        let body = acceptor::keep_alive(SizedStream::new(info.bytes.into(), Box::pin(parts)));
-        Ok(Reply::raw(head(StatusCode::OK, tag, &info).body(body)))
+        let info = complete_file(context, self.id).await?;
+        content(context, &request, self.id, &info).map(Reply::raw)
     }
 }
 
+/// The properties of a file that the caller may read.
+pub(super) async fn complete_file(context: &Context<'_>, id: Timestamp) -> Result<FileInfo, ApiError> {
+    let state = context.read(ReadFile { id }).await?;
+    if state.received < state.file.info.bytes {
+        return Err(ApiError::Operation { error: OperationError::Refused(Refusal::FileIncomplete(id)), key: None });
+    }
+    Ok(state.file.info)
+}
+
+/// Answers with a file, or with the requested range of it.
+pub(super) fn content(
+    context: &Context<'_>,
+    request: &HttpRequest,
+    id: Timestamp,
+    info: &FileInfo,
+) -> Result<HttpResponse, ApiError> {
+    let tag = EntityTag::new_strong(id.to_string());
+    if is_cached(request, &tag) {
+        return Ok(head(StatusCode::NOT_MODIFIED, tag, info).finish());
+    }
+    let range = byte_range::requested(request, info.bytes, &tag)?;
+    let mut response = head(if range.is_some() { StatusCode::PARTIAL_CONTENT } else { StatusCode::OK }, tag, info);
+    response.insert_header((ACCEPT_RANGES, "bytes"));
+    if let Some(Range { start, end }) = &range {
+        response.insert_header((CONTENT_RANGE, format!("bytes {start}-{}/{}", end - 1, info.bytes)));
+    }
+    let range = range.unwrap_or(0..info.bytes);
+    let bytes = range.end - range.start;
+    let parts = parts(context.api.service.clone(), context.caller.clone().into_owned(), id, range);
+    Ok(response.body(acceptor::keep_alive(SizedStream::new(bytes.into(), Box::pin(parts)))))
+}
+
 /// Proxies that compress an answer make its tag weak, so a weak tag counts, too.
-fn is_cached(request: &HttpRequest, tag: &EntityTag) -> bool {
+pub(super) fn is_cached(request: &HttpRequest, tag: &EntityTag) -> bool {
     match IfNoneMatch::parse(request) {
         Ok(IfNoneMatch::Items(known)) => known.iter().any(|known| known.weak_eq(tag)),
         Ok(IfNoneMatch::Any) => true,
@@ -87,10 +109,11 @@ fn is_cached(request: &HttpRequest, tag: &EntityTag) -> bool {
 }
 
 /// The headers of a download, or of a 304 answer.
-fn head(status: StatusCode, tag: EntityTag, info: &FileInfo) -> HttpResponseBuilder {
-    let is_shown = SHOWN.contains(&info.kind.as_str());
+pub(super) fn head(status: StatusCode, tag: EntityTag, info: &FileInfo) -> HttpResponseBuilder {
+    let kind = served_type(info.kind.as_str());
     let name = utf8_percent_encode(info.name.as_str(), NON_ALPHANUMERIC);
-    let place = if is_shown { "inline" } else { "attachment" };
+    // Players ignore `attachment`. So a browser opens nothing but images as a document of this origin.
+    let place = if IMAGES.contains(&kind) { "inline" } else { "attachment" };
     let mut response = HttpResponse::build(status);
     response
         // Browsers must revalidate, so that they show no deleted file, and no file to a former member.
@@ -98,26 +121,27 @@ fn head(status: StatusCode, tag: EntityTag, info: &FileInfo) -> HttpResponseBuil
         .insert_header((ETAG, tag))
         .insert_header((CONTENT_SECURITY_POLICY, POLICY))
         .insert_header((CONTENT_DISPOSITION, format!("{place}; filename*=UTF-8''{name}")))
-        .insert_header((CONTENT_TYPE, if is_shown { info.kind.as_str() } else { BYTES }));
+        .insert_header((CONTENT_TYPE, kind));
     response
 }
 
-/// Reads each part with the caller's rights.
+/// Reads each part with the caller's rights. Uploads and imports cut a file at the multiples of `PART_BYTES_MAX`.
 fn parts(
     service: ClientService,
     caller: Caller<'static>,
     id: Timestamp,
-    bytes: u32,
+    Range { start, end }: Range<u32>,
 ) -> impl Stream<Item = io::Result<Bytes>> {
-    try_unfold((service, caller, 0), move |(service, caller, offset)| async move {
-        if offset >= bytes {
+    try_unfold((service, caller, start - start % PART_BYTES_MAX), move |(service, caller, offset)| async move {
+        if offset >= end {
             return Ok(None);
         }
         let read = async {
             Ok::<_, ApiError>(service.read(caller.attach_if_authenticated(ReadFilePart { id, offset })?).await?)
         };
-        let part = read.await.map_err(|error| io::Error::other(error.to_string()))?.0;
-        let length = u32::try_from(part.len()).ok().filter(|length| *length > 0).ok_or(io::ErrorKind::UnexpectedEof)?;
-        Ok(Some((part.into(), (service, caller, offset.saturating_add(length)))))
+        let part = Bytes::from(read.await.map_err(|error| io::Error::other(error.to_string()))?.0);
+        let next = offset.saturating_add(u32::try_from(part.len()).unwrap_or(u32::MAX)).min(end);
+        let first = Some(offset.max(start)).filter(|first| *first < next).ok_or(io::ErrorKind::UnexpectedEof)?;
+        Ok(Some((part.slice((first - offset) as usize..(next - offset) as usize), (service, caller, next))))
     })
 }

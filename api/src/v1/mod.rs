@@ -9,6 +9,7 @@ mod directory;
 mod downloads;
 mod events;
 mod health;
+mod limits;
 mod members;
 pub mod messages;
 mod openapi;
@@ -22,6 +23,7 @@ mod socket;
 mod stars;
 mod team;
 mod threads;
+mod thumbnails;
 pub mod tokens;
 mod unread;
 mod uploads;
@@ -52,6 +54,9 @@ pub fn routes() -> Vec<Route> {
         Route::of::<channels::ListChannels>(),
         Route::of::<uploads::Upload>(),
         Route::of::<downloads::Download>(),
+        Route::of::<thumbnails::GetThumbnail>(),
+        Route::of::<thumbnails::SetThumbnail>(),
+        Route::of::<limits::GetLimits>(),
         Route::of::<stars::OwnStars>(),
         Route::of::<search::Search>(),
         Route::of::<events::Follow>(),

@@ -3,7 +3,7 @@
 //! A client retries an upload at any gateway, by sending the whole file again with the same idempotency key. The
 //! gateway compares the parts that are stored already, and stores only the rest.
 
-use super::downloads::{BYTES, bytes_content};
+use super::downloads::bytes_content;
 use crate::call::bodies::{Source, http_only};
 use crate::call::document::Schemas;
 use crate::call::parameters::Value;
@@ -13,15 +13,15 @@ use crate::error::{ApiError, Code};
 use crate::guards::limits::announced_bytes;
 use crate::http::body::{Parts, media_type};
 use crate::json::messages::FileJson;
-use crate::parse::file_type::kind_of;
+use crate::parse::file_type::{BYTES, kind_of, or_by_name};
 use crate::parse::names::{self, KEY_HEADER, fresh_key};
 use actix_web::http::{Method, StatusCode};
 use bytes::Bytes;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, FILE_BYTES_MAX, File, FileInfo, FileName,
-    IdempotencyKey, Invalid, MimeType, OperationError, PART_BYTES_MAX, Proof, ReadFile, ReadFilePart, Refusal,
-    TypedRead, UserName,
+    AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, File, FileInfo, FileName, IdempotencyKey, Invalid,
+    MimeType, OperationError, PART_BYTES_MAX, Proof, ReadFile, ReadFilePart, Refusal, SMALL_FILE_BYTES_MAX, TypedRead,
+    UserName,
 };
 use lockstep_protocol::packed::Packed;
 use serde::Serialize;
@@ -57,11 +57,15 @@ pub(super) struct Arriving {
 
 impl Body for Arriving {
     const NEEDS_HTTP: bool = true;
-    const BYTES_MAX: Option<usize> = Some(FILE_BYTES_MAX as usize);
+    /// `read` applies the setting. Whatever the size, the gateway holds one part at a time.
+    const BYTES_MAX: Option<usize> = Some(usize::MAX);
 
     async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
         let Source::Http(request, payload) = source else { return Err(http_only()) };
         let bytes = u32::try_from(announced_bytes(request)).unwrap_or(u32::MAX);
+        if bytes > context.api.file_bytes_max {
+            return Err(ApiError::FileTooLarge { bytes_max: context.api.file_bytes_max });
+        }
         let mut rest = Parts::new(payload, PART_BYTES_MAX as usize, &context.api.limits);
         let missing = "is missing: send the file as the body, with its length in Content-Length";
         let first = rest.next().await?.filter(|_| bytes > 0).ok_or_else(|| Invalid::new("body", missing))?;
@@ -70,12 +74,16 @@ impl Body for Arriving {
     }
 
     fn describe(_: &mut Schemas) -> Option<RequestBody> {
-        Some(RequestBodyBuilder::new().content(BYTES, bytes_content()).required(Some(Required::True)).build())
+        Some(bytes_body())
     }
 }
 
+pub(super) fn bytes_body() -> RequestBody {
+    RequestBodyBuilder::new().content(BYTES, bytes_content()).required(Some(Required::True)).build()
+}
+
 parameters! {
-    /// Uploads a file of up to 10 MiB for a later message. `Content-Type` gives the file's type.
+    /// Uploads a file for a later message. `Content-Type` gives the file's type. `GET /v1/limits` gives the largest size.
     pub(super) struct Upload {
         /// The channel's name.
         channel: ChannelName,
@@ -104,6 +112,7 @@ impl Call for Upload {
 
     async fn handle(self, context: &Context<'_>, file: Arriving) -> Answered<Self> {
         let Arriving { first, rest, bytes, kind, pixels } = file;
+        let kind = or_by_name(kind, self.name.as_str());
         let (info, uploader) =
             (FileInfo { name: self.name, kind, bytes, pixels }, Uploader { context, me: context.me()? });
         let begun =
@@ -166,6 +175,12 @@ impl Uploader<'_> {
             {
                 self.context.write_as((self.me.clone(), self.vouched_proof()), None, CreateChannel { channel }).await?;
                 Ok(reserve().await?.at)
+            }
+            // Release 0.2.0 answered 413 here. After 503, clients would send the file again and again.
+            Err(ApiError::Operation { error: OperationError::UpgradeUnfinished, .. })
+                if begun.info.bytes > SMALL_FILE_BYTES_MAX =>
+            {
+                Err(ApiError::FileNeedsUpgrade)
             }
             written => Ok(written?.at),
         }

@@ -3,6 +3,7 @@
 //! - A file is uploaded in parts, one operation each. So an upload can continue after an election, or at another
 //!   gateway.
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
+//! - An image can have a thumbnail, which its uploader supplies. It has the readers of its file, and is removed with it.
 //! - Until a message has it, only its uploader sees a file. `uploads.rs` limits such files.
 
 pub mod ops;
@@ -20,9 +21,13 @@ use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-pub const FILE_BYTES_MAX: u32 = 10 << 20;
+/// The size limit of a file in cluster version 9. From version 10 on, the setting `files.max_file_bytes` limits it.
+pub const SMALL_FILE_BYTES_MAX: u32 = 10 << 20;
+/// The default of that setting, for programs that have no settings.
+pub const FILE_BYTES_DEFAULT: u32 = 100 << 20;
+pub const THUMBNAIL_BYTES_MAX: u32 = 256 << 10;
 pub const PART_BYTES_MAX: u32 = 512 << 10;
-/// Limited because removing a file deletes each part separately.
+/// Limited because removing a file deletes each part separately. A file may have more parts if they have the full size.
 const PARTS_MAX: u32 = 100;
 /// How many files a message has at most.
 pub const FILES_MAX: usize = 10;
@@ -41,10 +46,15 @@ pub(crate) struct Record {
 }
 
 impl FileInfo {
+    /// The lowest cluster version that can store this file.
+    pub(crate) fn since(&self) -> u16 {
+        if self.bytes > SMALL_FILE_BYTES_MAX { 10 } else { self.name.since() }
+    }
+
     /// Whether a part of this length may follow the first `received` bytes.
     pub(crate) fn accepts_part(&self, received: u32, bytes: u32) -> bool {
         let rest = self.bytes - received;
-        let least = self.bytes.div_ceil(PARTS_MAX).min(rest);
+        let least = self.bytes.div_ceil(PARTS_MAX).min(PART_BYTES_MAX).min(rest);
         (least.max(1)..=rest.min(PART_BYTES_MAX)).contains(&bytes)
     }
 }
@@ -98,6 +108,10 @@ pub(crate) fn remove(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
         store.delete(keys::incomplete_file(id));
     }
     set_used(store, |used| used.saturating_sub(taken.into()))?;
+    if let Some(thumbnail) = store.get(&keys::thumbnail(id))? {
+        set_used(store, |used| used.saturating_sub(thumbnail.len() as u64))?;
+        store.delete(keys::thumbnail(id));
+    }
     for offset in record.parts {
         store.delete(keys::file_part(id, offset));
     }
@@ -119,6 +133,12 @@ pub(crate) fn append_part(store: &mut Overlay<'_>, id: Timestamp, mut record: Re
     }
     store.put(keys::file(id), encode(&record));
     Ok(())
+}
+
+/// Stores the thumbnail of a file that has none.
+pub(crate) fn add_thumbnail(store: &mut Overlay<'_>, id: Timestamp, image: &Packed) -> Result<()> {
+    store.put(keys::thumbnail(id), image.0.clone());
+    set_used(store, |used| used + image.0.len() as u64)
 }
 
 /// The files that a user can attach to a message in this channel.

@@ -1,10 +1,10 @@
-//! Upload a file in parts. `mod.rs` stores them.
+//! Upload a file in parts, and its thumbnail. `mod.rs` stores them.
 
 use crate::channels::conversations;
 use crate::files;
 use crate::files::uploads;
 use crate::request::context::Context;
-use crate::request::operation::{Done, Operation, Validated, channel_request};
+use crate::request::operation::{Done, Operation, Validated, channel_request, whole_request};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -32,7 +32,7 @@ impl Operation for BeginFile {
     type Output = Done;
 
     fn content_since(&self) -> u16 {
-        self.info.name.since()
+        self.info.since()
     }
 
     fn request_identity(&self) -> Vec<u8> {
@@ -110,6 +110,59 @@ impl Operation for AddPart {
         let (record, is_new) = self.check(context.store, context.user)?;
         if is_new {
             files::append_part(context.store, self.id, record, &self.part)?;
+        }
+        Ok(context.done())
+    }
+}
+
+/// Gives the caller's complete file `id` a thumbnail, before a message has the file. The first thumbnail stays, so
+/// browsers may cache it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct AddThumbnail {
+    pub id: Timestamp,
+    /// Boxed to keep `Action` small.
+    pub image: Box<Packed>,
+    /// As in [`BeginFile`].
+    pub bytes_max: u64,
+}
+
+impl AddThumbnail {
+    /// Returns the file's channel, and whether the thumbnail is to be stored. One that is not smaller than its file is
+    /// useless, and would evade the limits of `uploads.rs`.
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<(ChannelName, bool), Failure> {
+        let file = files::require_own(store, self.id, user)?;
+        require(conversations::may_see(store, &file.channel, user)?, Refusal::FileNotFound(self.id))?;
+        require(file.message.is_none(), Refusal::FileTaken(self.id))?;
+        require(file.received >= file.info.bytes, Refusal::FileIncomplete(self.id))?;
+        let bytes = u32::try_from(self.image.0.len()).unwrap_or(u32::MAX);
+        let is_stored = (1..file.info.bytes).contains(&bytes) && !store.has(&keys::thumbnail(self.id))?;
+        require(!is_stored || files::has_room(store, bytes, self.bytes_max)?, Refusal::FilesFull)?;
+        Ok((file.channel, is_stored))
+    }
+}
+
+impl Operation for AddThumbnail {
+    type Output = Done;
+
+    fn text_bytes(&self) -> usize {
+        self.image.0.len()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"AddThumbnail", &(self.id, &self.image))
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::ContinueUpload
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        Ok(self.check(store, user)?.0)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        if self.check(context.store, context.user)?.1 {
+            files::add_thumbnail(context.store, self.id, &self.image)?;
         }
         Ok(context.done())
     }

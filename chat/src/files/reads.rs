@@ -1,4 +1,4 @@
-//! Read the properties and the parts of a file.
+//! Read the properties, the parts and the thumbnail of a file.
 
 use crate::request::read::{Cost, Read, Reader, Target};
 use crate::table::failure::{Failure, require};
@@ -66,5 +66,26 @@ impl Read for ReadFilePart {
         let Self { id, offset } = *self;
         ReadFile { id }.answer(store, reader)?;
         Ok(Packed(store.get(&keys::file_part(id, offset))?.ok_or(Refusal::FileNotFound(id))?))
+    }
+}
+
+/// The thumbnail of a file. Empty if the file has none.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadThumbnail {
+    pub id: Timestamp,
+}
+
+impl Read for ReadThumbnail {
+    type Output = Packed;
+
+    const COST: Cost = Cost::Page;
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Packed, Failure> {
+        ReadFile { id: self.id }.answer(store, reader)?;
+        Ok(Packed(store.get(&keys::thumbnail(self.id))?.unwrap_or_default()))
     }
 }

@@ -169,3 +169,41 @@ fn the_unattached_files_of_a_user_take_a_quarter_of_a_small_store_or_are_one_fil
         }
     }
 }
+
+#[test]
+fn a_large_file_needs_version_10_and_ten_of_them_fit_into_a_message() {
+    let since = |bytes| Action::from(begin_file(bytes, u64::MAX)).since();
+    assert_eq!([since(10 << 20), since((10 << 20) + 1)], [9, 10]);
+    let mut cluster = Cluster::team(10);
+    let ids: Vec<_> = (0..21).map(|_| cluster.done("eve", Proof::Gateway, begin_file(100 << 20, u64::MAX))).collect();
+    let is_there = |id| cluster.read_by("eve", Query::File(ReadFile { id })).is_ok();
+    assert_eq!([is_there(ids[0]), is_there(ids[1])], [false, true]);
+    assert_eq!(cluster.by("eve", part(ids[1], 0, 511 << 10)), refused(Refusal::PartMisplaced(ids[1], 0)));
+    cluster.done("eve", Proof::Gateway, part(ids[1], 0, 512 << 10));
+}
+
+#[test]
+fn a_thumbnail_has_the_readers_of_its_file_takes_room_and_goes_with_it() {
+    let mut cluster = Cluster::team(10);
+    let id = cluster.done("bob", Proof::Gateway, begin_file(900, 1_000));
+    let thumbnail = |bytes| AddThumbnail { id, image: Packed(vec![1; bytes]).into(), bytes_max: 1_000 };
+    let read = |cluster: &Cluster, name| cluster.read_by(name, Query::Thumbnail(ReadThumbnail { id })).ok();
+    assert_eq!(cluster.by("bob", thumbnail(50)), refused(Refusal::FileIncomplete(id)));
+    cluster.done("bob", Proof::Gateway, part(id, 0, 900));
+    assert_eq!(cluster.by("eve", thumbnail(50)), refused(Refusal::FileNotFound(id)));
+    assert_eq!(cluster.by("bob", thumbnail(101)), refused(Refusal::FilesFull));
+    for bytes in [900, 50, 60] {
+        cluster.done("bob", Proof::Gateway, thumbnail(bytes));
+    }
+    let stored = Some(Found::FilePart(Packed(vec![1; 50])));
+    assert_eq!((read(&cluster, "bob"), read(&cluster, "ada")), (stored.clone(), None), "the first small one stays");
+    assert_eq!(cluster.by("eve", begin_file(51, 1_000)), refused(Refusal::FilesFull));
+
+    cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![id])])).expect("posted");
+    let message = Timestamp(cluster.at);
+    assert_eq!(read(&cluster, "ada"), stored);
+    assert_eq!(cluster.by("bob", thumbnail(50)), refused(Refusal::FileTaken(id)));
+    cluster.by("bob", DeleteMessage { id: message }).expect("deleted");
+    assert_eq!((read(&cluster, "bob"), cluster.count(b'K')), (None, 0));
+    cluster.by("eve", begin_file(1_000, 1_000)).expect("the room is free again");
+}

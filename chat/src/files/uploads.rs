@@ -6,7 +6,7 @@
 //!
 //! Files from before `GUARDS_SINCE`, and imported ones, take their whole room at once.
 
-use crate::files;
+use crate::files::{self, FILES_MAX, SMALL_FILE_BYTES_MAX};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -18,9 +18,11 @@ const INCOMPLETE_US: u64 = 30 * 60 * 1_000_000;
 const UNATTACHED_US: u64 = 24 * 3_600 * 1_000_000;
 /// How many abandoned files of each kind one operation removes.
 const REMOVED_MAX: usize = 10;
-/// The limits for the unattached files of one user. The bytes are enough for two messages with the largest files.
+/// The limit for the unattached files of one user.
 const OWN_FILES_MAX: usize = 1_000;
-const OWN_BYTES_MAX: u64 = 200 << 20;
+/// Their bytes are enough for this many messages that are full of the user's largest file, or of files of 10 MiB. So
+/// the limit follows `files.max_file_bytes`.
+const OWN_MESSAGES: u64 = 2;
 /// They also take at most one of this many equal shares of the room for all files. The newest file always stays.
 const SHARES: u64 = 4;
 
@@ -42,7 +44,8 @@ pub(crate) fn begin(
     let mut own = own(store, user)?;
     own.push((id, info.bytes));
     let mut bytes: u64 = own.iter().map(|(_, bytes)| u64::from(*bytes)).sum();
-    let own_bytes_max = OWN_BYTES_MAX.min(bytes_max / SHARES);
+    let largest = own.iter().map(|(_, bytes)| *bytes).fold(SMALL_FILE_BYTES_MAX, u32::max);
+    let own_bytes_max = (OWN_MESSAGES * FILES_MAX as u64 * u64::from(largest)).min(bytes_max / SHARES);
     // Otherwise each removal would write the list again.
     store.delete(keys::uploads_of(user));
     while own.len() > OWN_FILES_MAX || (own.len() > 1 && bytes > own_bytes_max) {

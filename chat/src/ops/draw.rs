@@ -88,6 +88,8 @@ draws! {
         SetPicture, ChangeTeam,
         // The simulator has no passwords and no tokens.
         CreatePasswordLink, UsePasswordLink, SetPassword, DisableUser, CreateToken, RevokeToken, RecordTokenUse,
+        // The simulator has no images.
+        AddThumbnail,
         // Only operators' commands send these.
         RecordAct, BeginImport, Import, ImportFile, RecordImport, ImportPeople, ImportConversation, UpdateImported,
         MarkImportRead, UndoImport, ReleaseImport,

@@ -178,6 +178,7 @@ operations! {
     SetPicture since 10,
     SetClosed since 10,
     ChangeTeam since 10,
+    AddThumbnail since 10,
 }
 
 impl Action {

@@ -195,6 +195,7 @@ reads! {
     Team(ReadTeam) since 10,
     TeamName(ReadTeamName) since 10,
     Webhooks(ReadWebhooks) since 10,
+    Thumbnail(ReadThumbnail) since 10,
 }
 
 impl Query {

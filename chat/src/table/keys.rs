@@ -53,6 +53,7 @@
 //! | `I` `u`, channel, id | an undo has emptied the message, or the time at which an import filled it again |
 //! | `F` id | a file, without its parts; the total size of all files is under `F` alone |
 //! | `P` id, offset | the part of a file that begins there |
+//! | `K` id | the thumbnail of a file |
 //! | `U` id | nothing: no message has this file yet |
 //! | `O` | the number of the oldest entry of the audit trail, once cluster version 10 has kept one for its age |
 //! | `Q` channel, id | the users whom the message mentions, so that retention finds their records |
@@ -285,6 +286,10 @@ pub(crate) fn file_part(id: Timestamp, offset: u32) -> Vec<u8> {
     let mut key = compose(b'P', &[], Some(id.0));
     key.extend_from_slice(&offset.to_be_bytes());
     key
+}
+
+pub(crate) fn thumbnail(id: Timestamp) -> Vec<u8> {
+    compose(b'K', &[], Some(id.0))
 }
 
 /// Marks a file that is not attached yet.

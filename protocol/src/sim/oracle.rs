@@ -231,6 +231,7 @@ impl Oracle {
             | Action::BeginImport(_)
             | Action::Import(_)
             | Action::ImportFile(_)
+            | Action::AddThumbnail(_)
             | Action::RecordAct(_)
             | Action::RecordImport(_)
             | Action::ImportPeople(_)

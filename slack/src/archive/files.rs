@@ -12,7 +12,7 @@ use zip::result::ZipError;
 use zip::{CompressionMethod, ZipArchive};
 
 /// The largest file that is read, because a file is held in memory whole. Mattermost's limit is 70 MiB.
-const FILE_BYTES_MAX: u64 = 256 << 20;
+pub(super) const FILE_BYTES_MAX: u64 = 256 << 20;
 /// A zip that unpacks to more bytes than this is refused if its compression ratio is above `RATIO_MAX`.
 const SMALL_BYTES: u64 = 1 << 30;
 const RATIO_MAX: u64 = 100;

@@ -1,5 +1,6 @@
 //! Converts one record of an archive into one message. A malformed record does not affect the others.
 
+use super::files::FILE_BYTES_MAX;
 use super::markup::without_tokens;
 use super::people::bot_name;
 use super::walk::Walk;
@@ -10,8 +11,8 @@ use lockstep_api::parse::json_guard::has_reserved_key;
 use lockstep_api::parse::post_options;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile,
-    TEXT_CHARS_MAX, Text, UserName, slack,
+    Emoji, Extras, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile, TEXT_CHARS_MAX,
+    Text, UserName, slack,
 };
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
@@ -20,6 +21,7 @@ use std::collections::HashSet;
 /// The mark at the end of a text that was cut.
 const CUT: &str = " […]";
 const FILE_HIDDEN: &str = "file that Slack hides, for example by the limit of a free plan: an imported copy stays";
+const FILE_LINKED: &str = "file that came as a link: its content is missing, or larger than files.max_file_bytes";
 const FILES_UNCLEAR: &str = "message with a deleted and a hidden file, which both lack a name: if an earlier import \
                              brought files, check that only the hidden one stays";
 
@@ -314,9 +316,7 @@ impl<'a> Reader<'a> {
                     links.extend(fallback(title));
                 }
                 _ => {
-                    self.walk
-                        .report
-                        .lose("file that came as a link: its content is missing, or larger than 10 MiB", place);
+                    self.walk.report.lose(FILE_LINKED, place);
                     links.push(json!({ "title": title, "title_link": without_tokens(text(file, "url_private")) }));
                 }
             }
@@ -333,7 +333,7 @@ impl<'a> Reader<'a> {
     fn content_of(&self, file: &Value, place: &str) -> Option<String> {
         let (files, id, (folder, _)) = (&self.walk.files, file["id"].as_str()?, place.rsplit_once('/')?);
         let path = files.find(&format!("{UPLOADS}/{id}/")).or(files.find(&format!("{folder}/attachments/{id}-")))?;
-        (1..=FILE_BYTES_MAX.into()).contains(&files.size(path)?).then(|| path.to_owned())
+        (1..=FILE_BYTES_MAX.min(self.walk.file_bytes_max.into())).contains(&files.size(path)?).then(|| path.to_owned())
     }
 
     /// Thread, edit, reactions, deletion and stars.

@@ -9,7 +9,7 @@ use super::report::Report;
 use super::survey::{days_by_folder, is_day};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, IMPORT_ITEMS_MAX, Import, ImportedMessage, ImportedPerson, UserName, fold,
+    ChannelName, FILE_BYTES_DEFAULT, IMPORT_ITEMS_MAX, Import, ImportedMessage, ImportedPerson, UserName, fold,
 };
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -47,6 +47,8 @@ pub struct Walk {
     pub as_of: Timestamp,
     /// Whether a newer archive of the workspace was imported before.
     pub is_outdated: bool,
+    /// A larger file comes as a link.
+    pub file_bytes_max: u32,
     /// The number of day files so far, for the progress.
     pub days_read: Arc<AtomicU64>,
     /// The records of `users.json`, until `read_users` takes them.
@@ -58,7 +60,19 @@ pub struct Walk {
 impl Walk {
     pub(super) fn of(files: Files, users: Vec<Value>) -> Self {
         let (ids, people, report, as_of, days_read, lists) = Default::default();
-        Self { files, ids, people, report, stars_of: None, as_of, is_outdated: false, days_read, users, lists }
+        Self {
+            files,
+            ids,
+            people,
+            report,
+            stars_of: None,
+            as_of,
+            is_outdated: false,
+            file_bytes_max: FILE_BYTES_DEFAULT,
+            days_read,
+            users,
+            lists,
+        }
     }
 
     pub(super) fn content(&mut self, path: &str) -> String {

@@ -7,9 +7,9 @@ use lockstep_actors::gateway::ClientCall;
 use lockstep_api::service::operator as as_operator;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Act, Action, Answer, ChannelName, EMPTIED, File, IMPORT_ITEMS_MAX, ImportAnswer, ImportLink, ImportQuery,
-    ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, OperationError, Outcome, PAGE_MAX,
-    ReadAccess, ReadAccounts, ReadImports, Refusal, TypedRead, UserName,
+    Account, Act, Action, Answer, ChannelName, EMPTIED, FILE_BYTES_DEFAULT, File, IMPORT_ITEMS_MAX, ImportAnswer,
+    ImportLink, ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile,
+    OperationError, Outcome, PAGE_MAX, ReadAccess, ReadAccounts, ReadImports, Refusal, TypedRead, UserName,
 };
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -89,6 +89,10 @@ impl Cluster {
 
     pub fn files_bytes_max(&self) -> u64 {
         self.operator.as_ref().map_or(0, |operator| operator.files_bytes_max)
+    }
+
+    pub fn file_bytes_max(&self) -> u32 {
+        self.operator.as_ref().map_or(FILE_BYTES_DEFAULT, |operator| operator.file_bytes_max)
     }
 
     /// Like `try_write`, for a write that must not be refused.

@@ -32,11 +32,12 @@ pub struct Operator {
     /// Calls one specific node.
     pub port: CallClient,
     pub files_bytes_max: u64,
+    pub file_bytes_max: u32,
     pub(super) patience: Duration,
 }
 
 impl Operator {
-    /// Takes the data nodes, the credentials and `files.max_bytes` from the settings of any process.
+    /// Takes the data nodes, the credentials and the limits of files from the settings of any process.
     pub fn new(config: &Path, patience: Duration) -> Result<Self, Failure> {
         let (settings, _) = Settings::load_any(config)?;
         let key = peer_key(&settings)?;
@@ -57,6 +58,7 @@ impl Operator {
             gateway,
             port: CallClient::new(&key, "operator", None),
             files_bytes_max: settings.files.max_bytes,
+            file_bytes_max: settings.files.max_file_bytes,
             patience,
         })
     }

@@ -52,7 +52,21 @@ fn a_path_names_the_methods_that_it_allows() {
 fn only_calls_with_bytes_a_stream_or_cookies_need_http() {
     let needing = routes().0.into_iter().filter(|route| route.call().is_some_and(|call| call.needs_http));
     let labels: Vec<_> = needing.map(|route| route.spec.label).collect();
-    assert_eq!(labels, ["upload", "file", "events", "socket", "sign_in", "sign_out", "set_password", "metrics"]);
+    assert_eq!(
+        labels,
+        [
+            "upload",
+            "file",
+            "thumbnail",
+            "set_thumbnail",
+            "events",
+            "socket",
+            "sign_in",
+            "sign_out",
+            "set_password",
+            "metrics"
+        ]
+    );
 }
 
 /// Dashboards and alerts of users rely on these names.

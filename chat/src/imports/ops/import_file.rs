@@ -66,7 +66,7 @@ impl Operation for ImportFile {
     type Output = Done;
 
     fn content_since(&self) -> u16 {
-        self.part.info.name.since()
+        self.part.info.since()
     }
 
     fn text_bytes(&self) -> usize {

@@ -107,6 +107,7 @@ impl Oracle {
             | Query::Accounts(_)
             | Query::Tokens(_)
             | Query::Audit(_)
+            | Query::Thumbnail(_)
             | Query::Expired(_)
             | Query::Due(_)
             | Query::PrivateChannels(_)
