@@ -25,6 +25,7 @@ mod bench;
 mod calls;
 mod channels_page;
 mod clients;
+mod cluster_page;
 mod crashes;
 mod demo;
 mod directory;
