@@ -3,7 +3,7 @@
 use super::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look};
 use super::harness::{Cluster, DEMO, Plan};
 use super::page::{enter, pictures};
-use super::people_page::{button, click};
+use super::people_page::click;
 use super::slack::SMALL;
 use serde_json::json;
 
@@ -32,6 +32,7 @@ const DROP: &str = r#"document.querySelector("main").dispatchEvent(new DragEvent
 const PASTE: &str = r#"document.querySelector("[data-testid=composer]").dispatchEvent(new ClipboardEvent("paste", { clipboardData: given, bubbles: true, cancelable: true }))"#;
 const CHOOSE: &str = r#"const field = document.querySelector("[data-testid=files]"); field.files = given.files; field.dispatchEvent(new Event("change"))"#;
 
+pub const SEND: &str = r#"document.querySelector("main [aria-label=Send]:enabled")"#;
 const UPLOADED: &str = r#"const row = document.querySelector("[data-testid=attachment]"); return Boolean(row) && !row.querySelector("progress")"#;
 
 /// Whether this many thumbnails have loaded.
@@ -57,7 +58,7 @@ fn an_image_is_attached_in_three_ways_and_shown_on_both_sides() {
         if count == 1 {
             ada.picture(&pictures().join("attachment.png"));
         }
-        click(&mut ada, "send", &button("Send"));
+        click(&mut ada, "send", SEND);
         ada.until("the image", &images(count));
     }
     bob.until("the images", &images(3));
@@ -78,7 +79,7 @@ fn an_image_is_attached_in_three_ways_and_shown_on_both_sides() {
     cluster.gateways[0].kill();
     cluster.gateways[0].start();
     ada.until("the upload", UPLOADED);
-    click(&mut ada, "send", &button("Send"));
+    click(&mut ada, "send", SEND);
     let plan = r#"return [...document.querySelectorAll("[data-testid=file] a.file")].filter((one) => one.innerText.startsWith("plan.txt")).length === 1"#;
     ada.until("the plan", plan);
     bob.until("the plan, once", plan);
@@ -93,7 +94,7 @@ fn the_viewer_works_with_keys(ada: &mut Browser) {
     attach(ada, CHOOSE);
     attach(ada, CHOOSE);
     ada.until("two uploads", r#"return document.querySelectorAll("[data-testid=attachment] img").length === 2"#);
-    click(ada, "send", &button("Send"));
+    click(ada, "send", SEND);
     ada.until("the images", &images(5));
     let ids = ada.run(
         r#"const links = [...document.querySelectorAll("[data-testid=file] a")].slice(-2);
@@ -171,7 +172,7 @@ fn audio_and_video_play_and_seek_and_refused_files_say_why() {
     ada.until("the composer", r#"return document.querySelector("[data-testid=files]") !== null"#);
     ada.run(&format!("return (async () => {{ {MEDIA} {CHOOSE} }})()"));
     ada.until("both uploads", r#"return !document.querySelector("[data-testid=attachment] progress")"#);
-    click(&mut ada, "send", &button("Send"));
+    click(&mut ada, "send", SEND);
     ada.until(
         "both players",
         r#"return document.querySelectorAll("[data-state=stored] :is(video, audio)").length === 2"#,

@@ -57,7 +57,7 @@ pub(super) struct Arriving {
 
 impl Body for Arriving {
     const NEEDS_HTTP: bool = true;
-    /// `read` applies the setting. Whatever the size, the gateway holds one part at a time.
+    /// `read` applies the setting. The gateway holds only one part at a time.
     const BYTES_MAX: Option<usize> = Some(usize::MAX);
 
     async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {

@@ -2,10 +2,11 @@
 
 use super::{TOOLS, Team};
 use crate::browser::{Browser, LAPTOP, PHONE};
+use crate::files_page::SEND;
 use crate::gate::eventually;
 use crate::harness::Cluster;
 use crate::page::{enter, pictures, say};
-use crate::people_page::{button, click};
+use crate::people_page::click;
 use crate::relay::{Relay, Sockets};
 use crate::slack::SMALL;
 use nix::sys::signal::Signal;
@@ -107,7 +108,7 @@ fn a_picture_stays_in_its_box(team: &mut Team) {
         attach(&mut team.ada, &format!(r#"new File([photo], "{name}", {{ type: photo.type }})"#));
     }
     listed(team, 3);
-    click(&mut team.ada, "Send", &button("Send"));
+    click(&mut team.ada, "Send", SEND);
     let images = team.until(
         "the images",
         r#"const images = all("file").map((it) => it.querySelector("img")).filter(Boolean);
