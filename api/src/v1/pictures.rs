@@ -1,13 +1,13 @@
 //! Profile pictures: sets, removes and serves them.
 
-use super::downloads::{BYTES, bytes_content};
+use super::downloads::bytes_content;
 use crate::call::bodies::{Source, http_only};
 use crate::call::document::Schemas;
 use crate::call::reply::{Answer, RawAnswer};
 use crate::call::{Answered, Body, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::json::accounts::picture_path;
-use crate::parse::file_type::kind_of;
+use crate::parse::file_type::{BYTES, kind_of};
 use crate::parse::media_type::MediaType;
 use actix_web::HttpResponse;
 use actix_web::http::Method;
