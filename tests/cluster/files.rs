@@ -1,5 +1,6 @@
 //! Files: uploads that go on at another gateway, large files, ranges, types and thumbnails.
 
+use super::directory::GIF;
 use super::gateway_guards::sockets::growth_mib;
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::{Client, Request};
@@ -10,8 +11,6 @@ use std::net::TcpStream;
 const BYTES: usize = 10 << 20;
 const LINE_BYTES: usize = 8;
 const SMALL: Plan = Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO };
-/// An image of one pixel, in ASCII.
-pub const GIF: &str = "GIF89a\x01\0\x01\0\0\0\0,\0\0\0\0\x01\0\x01\0\0\x02\x01,\0;";
 
 fn content() -> String {
     (0..BYTES / LINE_BYTES).map(|number| format!("{number:07}\n")).collect()

@@ -317,6 +317,13 @@
 
 /**
  * @typedef {{
+ *   file_bytes_max: number,
+ *   files_max: number,
+ * }} Limits
+ */
+
+/**
+ * @typedef {{
  *   at_once: number,
  *   count: number,
  *   needed: Array<string>,
@@ -601,6 +608,12 @@
  *   default_channels?: Array<string> | null,
  *   name?: string | null,
  * }} TeamPatch
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ * }} ThumbnailSet
  */
 
 /**
