@@ -3,10 +3,10 @@
 //! These tests need Chromium: `cargo test --test cluster page:: -- --ignored`.
 
 use super::accounts::operator;
-use super::browser::{Browser, ENTER, LAPTOP};
+use super::browser::{Browser, ENTER, LAPTOP, PHONE};
 use super::harness::Cluster;
 use super::http::Request;
-use super::people_page::{accept, click};
+use super::people_page::{accept, click, picture};
 use super::slack::SMALL;
 use serde_json::json;
 
@@ -41,6 +41,13 @@ fn secret(browser: &mut Browser) -> String {
     shown.as_str().expect("a text").to_owned()
 }
 
+fn pictures(browser: &mut Browser, name: &str) {
+    browser.look_like(PHONE);
+    picture(browser, &format!("{name}-phone"));
+    browser.look_like(LAPTOP);
+    picture(browser, name);
+}
+
 fn choose(browser: &mut Browser, row: &str, action: &str) {
     click(browser, "the menu", &one(&format!("{row} [aria-haspopup]")));
     press(browser, action);
@@ -51,6 +58,7 @@ fn manage_people(ada: &mut Browser) {
     fill(ada, "[data-testid=invite] [name=handle]", "Maria");
     assert!(secret(ada).contains("/invite#maria/"));
     shows(ada, maria, "Invited");
+    pictures(ada, "admin-people");
     choose(ada, maria, "Make admin");
     fill(ada, "[data-testid=own-password] [name=password]", PASSWORD);
     shows(ada, maria, "Admin");
@@ -83,6 +91,7 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
     shows(&mut ada, "[data-testid=default-channels] .pick", "alerts");
     press(&mut ada, "Save channels");
     shows(&mut ada, "[data-testid=toasts]", "default channels");
+    pictures(&mut ada, "admin-team");
 
     press(&mut ada, "People");
     manage_people(&mut ada);
@@ -97,6 +106,8 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
     let address = url::Url::parse(&secret(&mut ada)).expect("an address");
     let post = || cluster.insist(&Request::post(address.path(), "The disk is full")).status;
     assert_eq!(post(), 200);
+    shows(&mut ada, "[data-testid=webhook]", "alerts");
+    pictures(&mut ada, "admin-webhooks");
     press(&mut ada, "Revoke");
     shows(&mut ada, "[data-testid=confirm]", "#alerts");
     press(&mut ada, "Revoke");
@@ -105,6 +116,7 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
 
     press(&mut ada, "Audit log");
     shows(&mut ada, "[data-testid=audit-entry][data-type=admin_made]", "Made @maria an admin");
+    pictures(&mut ada, "admin-audit");
     let faults: Vec<_> = ada.console().into_iter().filter(|entry| !entry.contains("Failed to load resource")).collect();
     assert!(faults.is_empty(), "{faults:?}");
 }

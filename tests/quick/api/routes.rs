@@ -64,6 +64,8 @@ fn only_calls_with_bytes_a_stream_or_cookies_need_http() {
             "sign_in",
             "sign_out",
             "set_password",
+            "picture",
+            "set_picture",
             "metrics"
         ]
     );
