@@ -49,7 +49,7 @@ fuzz_target!(|data: &[u8]| {
         assert!(fewer.iter().all(|hit| hits.contains(hit)), "{fewer:?} is not a part of {hits:?}");
     }
     // Markup is not searched as it is typed.
-    let words = text.split_whitespace().filter(|_| !text.contains(['<', '&']));
+    let words = text.split_whitespace().filter(|_| !text.contains(['<', '&', '`', '[']));
     for word in words.filter(|word| word.chars().all(char::is_alphanumeric) && !fold(word).trim().is_empty()).take(3) {
         let hits = search(&port, &format!("{word} from:bob in:general"));
         assert!(hits.is_some_and(|hits| hits.contains(&id)), "{word:?} does not find {text:?}");

@@ -54,7 +54,7 @@ use crate::version::UNQUOTED_SINCE;
 use crate::view::View;
 use flight::{Flight, Stage};
 use leaving::Leaving;
-use lockstep_chat::unread::mentions::mentioned;
+use lockstep_chat::unread::mentions::mentioned_in_version;
 use queue::{Clients, Pending, Queue};
 use slow::Laggard;
 use std::collections::VecDeque;
@@ -315,7 +315,7 @@ impl Coordinator {
             return;
         }
         let is_ahead = !is_dated && at.0 > wall.0.saturating_add(AHEAD_US_MAX);
-        let users = mentioned(text.as_str());
+        let users = mentioned_in_version(self.upgrade.version, text.as_str());
         let time = is_ahead.then_some(PostPart::PostedAt(wall));
         let added: Vec<PostPart> =
             time.into_iter().chain((!users.is_empty()).then_some(PostPart::Mentions(users))).collect();

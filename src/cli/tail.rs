@@ -76,8 +76,7 @@ fn line(event: &Event, paint: Paint) -> String {
         if message["deleted_at"].is_string() {
             return "(deleted)".to_owned();
         }
-        let text = message["text"].as_str().unwrap_or_default();
-        text.split('\n').map(|line| terminal::safe(line.trim_end_matches('\r'))).collect::<Vec<_>>().join("\n    ")
+        terminal::text_lines(message).join("\n    ")
     };
     let what = match event.r#type.as_str() {
         "message_posted" => text(),

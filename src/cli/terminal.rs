@@ -57,6 +57,12 @@ pub fn message_with_channel(message: &Value) -> String {
     line(message, &format!("#{}  ", field(message, "channel")))
 }
 
+/// The lines of a message's text, without markup and safe to show. `--json` has the stored text.
+pub fn text_lines(message: &Value) -> Vec<String> {
+    let text = lockstep_text::parse(message["text"].as_str().unwrap_or_default()).readable();
+    text.split('\n').map(|line| safe(line.trim_end_matches('\r'))).collect()
+}
+
 fn line(message: &Value, channel_label: &str) -> String {
     let stars = message["starred_by"].as_array().map_or(0, Vec::len);
     let stars = if stars == 0 { String::new() } else { format!("  *{stars}") };
@@ -74,9 +80,7 @@ fn line(message: &Value, channel_label: &str) -> String {
         (_, true) => "  (edited)",
         _ => "",
     };
-    let lines = message["text"].as_str().unwrap_or_default().split('\n');
-    // Texts that came through HTTP keep the line ends of Windows.
-    let lines = lines.map(|line| safe(line.strip_suffix('\r').unwrap_or(line)));
+    let lines = text_lines(message).into_iter();
     let files = message["files"].as_array().into_iter().flatten();
     let files = files.map(|file| format!("file {}: /v1/files/{}", field(file, "name"), field(file, "id")));
     let text = lines.chain(files).collect::<Vec<_>>().join("\n    ");

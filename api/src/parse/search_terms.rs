@@ -4,10 +4,24 @@
 
 use crate::error::ApiError;
 use crate::parse::names;
-use lockstep_protocol::operation::{Invalid, Term, fold};
+use lockstep_protocol::operation::{ChannelName, Invalid, Term, UserName, fold};
 
 /// The most words, phrases and conditions in one search.
 const TERMS_MAX: usize = 20;
+
+/// Resolves `from:me` and `in:@ada`.
+#[derive(Clone, Copy)]
+pub struct Searcher<'s> {
+    pub me: &'s dyn Fn() -> Result<UserName, ApiError>,
+    /// Gets the sorted members of a direct conversation.
+    pub direct_name: fn(&[UserName]) -> ChannelName,
+}
+
+impl std::fmt::Debug for Searcher<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Searcher")
+    }
+}
 
 fn is_quote(letter: char) -> bool {
     // Phones insert typographic quotes.
@@ -25,7 +39,7 @@ fn next(typed: &str) -> Option<(&str, bool, &str)> {
     (end > 0).then(|| (&typed[..end], false, &typed[end..]))
 }
 
-fn term(typed: &str) -> Result<Term, ApiError> {
+fn term(typed: &str, searcher: &Searcher<'_>) -> Result<Term, ApiError> {
     let behind = |sign: &str| {
         let (before, value) = typed.split_at_checked(sign.len())?;
         before.eq_ignore_ascii_case(sign).then_some(value)
@@ -33,6 +47,13 @@ fn term(typed: &str) -> Result<Term, ApiError> {
     match (behind("from:"), behind("in:")) {
         (Some(""), _) => Err(Invalid::new("q", "needs a handle directly after from:, such as from:ada").into()),
         (_, Some("")) => Err(Invalid::new("q", "needs a channel directly after in:, such as in:general").into()),
+        (Some(user), _) if user.eq_ignore_ascii_case("me") => Ok(Term::From((searcher.me)()?)),
+        (_, Some(user)) if user.starts_with('@') => {
+            let mut members = vec![(searcher.me)()?, names::handle(&user.to_ascii_lowercase())?];
+            members.sort_unstable();
+            members.dedup();
+            Ok(Term::In((searcher.direct_name)(&members)))
+        }
         (Some(user), _) => Ok(Term::From(names::handle(user)?)),
         (_, Some(channel)) => Ok(Term::In(names::channel(channel)?)),
         (None, None) => Ok(Term::Words(without_punctuation(&fold(typed)).into())),
@@ -47,11 +68,11 @@ fn without_punctuation(word: &str) -> &str {
 }
 
 /// Parses a search. `fold` normalizes its words and phrases: lower case, without accents.
-pub fn terms(typed: &str) -> Result<Vec<Term>, ApiError> {
+pub fn terms(typed: &str, searcher: &Searcher<'_>) -> Result<Vec<Term>, ApiError> {
     let (mut terms, mut rest) = (Vec::new(), typed);
     while let Some((piece, is_phrase, behind)) = next(rest) {
         rest = behind;
-        terms.push(if is_phrase { Term::Words(fold(piece).into()) } else { term(piece)? });
+        terms.push(if is_phrase { Term::Words(fold(piece).into()) } else { term(piece, searcher)? });
     }
     // An empty phrase would match every message. Folding also empties a lone accent.
     terms.retain(|term| !matches!(term, Term::Words(words) if words.trim().is_empty()));
@@ -68,7 +89,12 @@ pub fn terms(typed: &str) -> Result<Vec<Term>, ApiError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_protocol::operation::{ChannelName, UserName};
+
+    fn terms(typed: &str) -> Result<Vec<Term>, ApiError> {
+        let direct_name =
+            |members: &[UserName]| ChannelName::new(&format!("{}-{}", members[0], members[1])).expect("a name");
+        super::terms(typed, &Searcher { me: &|| names::handle("kim"), direct_name })
+    }
 
     #[test]
     fn a_search_is_read_as_people_type_it() {
@@ -77,6 +103,13 @@ mod tests {
         let general = Term::In(ChannelName::new("general").expect("a name"));
         for (typed, expected) in [
             ("a", vec![words("a")]),
+            (
+                "from:Me in:@Ada",
+                vec![
+                    Term::From(names::handle("kim").expect("a name")),
+                    Term::In(names::channel("ada-kim").expect("a name")),
+                ],
+            ),
             ("  Deploy\tfailed ", vec![words("deploy"), words("failed")]),
             ("\"Out of memory\" now", vec![words("out of memory"), words("now")]),
             ("\u{201c}so near\u{201d}\"\" x\"y", vec![words("so near"), words("x\"y")]),

@@ -1,20 +1,22 @@
 //! Finds messages by their words.
 
+use super::conversations::direct_name;
 use super::paging::{List, PageJson, Paging};
 use crate::call::parameters::Value;
 use crate::call::values::text;
 use crate::call::{Answered, Call, Context, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
-use crate::parse::search_terms;
+use crate::parse::search_terms::{self, Searcher};
 use actix_web::http::Method;
-use lockstep_protocol::operation::{Invalid, ReadSearch, Term};
+use lockstep_protocol::operation::{Invalid, ReadSearch};
 use utoipa::openapi::schema::ObjectBuilder;
 
-struct Terms(Vec<Term>);
+/// The search as it was typed. Its meaning depends on the caller.
+struct Terms(String);
 
 impl Value for Terms {
     fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
-        search_terms::terms(text).map(Self)
+        Ok(Self(text.to_owned()))
     }
 
     fn schema() -> ObjectBuilder {
@@ -37,7 +39,7 @@ impl Call for Search {
     type Answer<'a> = PageJson<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let Terms(terms) = self.q;
+        let terms = search_terms::terms(&self.q.0, &Searcher { me: &|| context.me(), direct_name })?;
         let list = List::Search { terms: terms.clone() };
         if self.paging.bounds(&list)?.0.ascending {
             return Err(Invalid::new("order", "must be desc: a search shows the newest messages first").into());

@@ -4,78 +4,49 @@
 //! `WORK_MAX`. The next page continues from there. A search within one channel reads only that channel.
 //!
 //! A search word matches the beginning of a word: `deploy` finds `deployed`. In scripts without spaces, it matches
-//! anywhere.
+//! anywhere. `matcher` has the texts that count.
 
+mod matcher;
 pub mod reads;
 
 use crate::channels;
 use crate::request::read::{Reader, Selection};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
-use crate::table::overlay::Overlay;
-use crate::table::scan::stop_if;
-use crate::table::{blocks, notes};
+use crate::table::overlay::{Overlay, decode};
+use crate::table::scan::{self, stop_if};
+use crate::table::{blocks, keys, notes};
 use crate::types::model::{PAGE_MAX, Page, Period};
 use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::Note;
 use crate::types::page::Record;
 use crate::types::time::Timestamp;
-use icu_normalizer::DecomposingNormalizerBorrowed;
+use matcher::{LOOKUP_WORK, Matcher};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// How many messages are scanned for one page.
 pub const SCANNED_MAX: usize = 50_000;
 /// The work for one page: about 100 ms. A unit is one byte of ASCII text, compared with one term.
 const WORK_MAX: usize = 64 << 20;
-/// The work of folding one byte that is not ASCII, and of looking one message up.
-const FOLD_WORK: usize = 16;
-const LOOKUP_WORK: usize = 8 << 10;
-const PHRASE_BYTES_PER_UNIT: usize = 64;
 /// How many messages one step scans. The candidates are looked up between the steps.
 const STEP: usize = 500;
 
 /// A search condition. Sent between processes: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Term {
-    /// A phrase, normalized by [`fold`].
+    /// A phrase, normalized by [`lockstep_text::fold`].
     Words(Box<str>),
     From(UserName),
     In(ChannelName),
-}
-
-/// Normalizes a text for comparison: NFKD, lower case, no accents, and one form of the Greek sigma.
-pub fn fold(text: &str) -> String {
-    const FORMS: DecomposingNormalizerBorrowed<'static> = DecomposingNormalizerBorrowed::new_nfkd();
-    if text.is_ascii() {
-        return text.to_ascii_lowercase();
-    }
-    let letters = FORMS.normalize_iter(text.chars()).filter(|c| !matches!(c, '\u{300}'..='\u{36f}'));
-    letters.flat_map(char::to_lowercase).map(|letter| if letter == 'ς' { 'σ' } else { letter }).collect()
-}
-
-/// Whether these words begin at the beginning of a word. Both texts are folded.
-fn contains_at_word_start(text: &str, words: &str) -> bool {
-    if !text.contains(words) {
-        return false; // Most texts end here, and this search is much faster than the one below.
-    }
-    let separates = |letter: char| !letter.is_alphanumeric() || is_in_unspaced_script(letter);
-    let is_anywhere = words.starts_with(separates);
-    let begins = |at: usize| text[..at].chars().next_back().is_none_or(separates);
-    // `match_indices` would skip a match that overlaps a rejected one.
-    is_anywhere || text.char_indices().any(|(at, _)| begins(at) && text[at..].starts_with(words))
-}
-
-/// Thai to Burmese, Khmer, Japanese and Chinese.
-fn is_in_unspaced_script(letter: char) -> bool {
-    matches!(letter, '\u{e00}'..='\u{109f}' | '\u{1780}'..='\u{17ff}' | '\u{3040}'..='\u{30ff}' | '\u{3400}'..='\u{9fff}' | '\u{20000}'..='\u{3ffff}')
 }
 
 /// A message that may be a hit.
 struct Candidate {
     id: Timestamp,
     channel: ChannelName,
-    /// False if the text is not in the block, because the message was edited or deleted.
+    /// False if the block cannot tell, because the message was edited or deleted, or has files.
     is_match: bool,
 }
 
@@ -85,6 +56,8 @@ struct Step {
     /// Newest first.
     found: Vec<Candidate>,
     scanned: usize,
+    /// The channels whose messages were scanned.
+    channels: BTreeSet<ChannelName>,
     /// All messages from this id on were scanned. `None` if the scan is complete.
     last: Option<Timestamp>,
 }
@@ -92,59 +65,59 @@ struct Step {
 /// A walk back in time.
 struct Walk<'w> {
     store: &'w Overlay<'w>,
-    terms: &'w [Term],
+    matcher: Matcher<'w>,
     reader: Reader<'w>,
     /// Caches whether the reader may see each channel.
     channels: BTreeMap<ChannelName, bool>,
     after: Option<Timestamp>,
     period: Period,
-    work: usize,
 }
 
 impl Walk<'_> {
-    /// Whether a message matches the terms. An empty text never matches.
-    fn matches(&mut self, user: &str, text: &str) -> bool {
-        self.work += text.len();
-        let matches_author = self.terms.iter().all(|term| match term {
-            Term::From(author) => author.as_str().eq_ignore_ascii_case(user),
-            Term::Words(_) | Term::In(_) => true,
-        });
-        if !matches_author || text.is_empty() {
-            return false;
-        }
-        let mut words =
-            self.terms.iter().filter_map(|term| if let Term::Words(words) = term { Some(words) } else { None });
-        let Some(first) = words.next() else { return true };
-        let folded = fold(text);
-        self.work += if text.is_ascii() { 0 } else { FOLD_WORK * folded.len().max(text.len()) };
-        std::iter::once(first).chain(words).all(|words| {
-            // Each word of the text may be compared with the whole phrase.
-            self.work += folded.len() * (1 + words.len() / PHRASE_BYTES_PER_UNIT);
-            contains_at_word_start(&folded, words)
-        })
-    }
-
-    fn scan(&mut self, channel: &ChannelName, (id, user, text): Record<'_>, step: &mut Step) {
-        let is_match = self.matches(user, text);
+    fn scan(&mut self, channel: &ChannelName, (id, user, text): Record<'_>, step: &mut Step) -> Result<()> {
+        let is_match = self.matcher.matches(user, text, &[])?;
         if is_match || text.is_empty() {
             step.found.push(Candidate { id, channel: channel.clone(), is_match });
         }
+        Ok(())
     }
 
-    /// Checks what the block does not tell: an edited text, and the time of posting.
-    fn confirm(&mut self, Candidate { id, channel, is_match }: &Candidate) -> Result<bool> {
-        if self.period != Period::default() {
-            self.work += LOOKUP_WORK;
-            if !self.period.has(notes::posted_at(*id, &notes::of(self.store, channel, *id)?)) {
-                return Ok(false);
+    /// Adds the messages of a step that the name of a file could make a hit. The blocks do not hold these names.
+    fn scan_files(&mut self, before: Option<Timestamp>, step: &mut Step) -> Result<()> {
+        let after = step.last.map_or(self.after, |last| last.0.checked_sub(1).map(Timestamp));
+        let page = Page { limit: PAGE_MAX, before, after, ascending: false };
+        for channel in step.channels.iter().filter(|_| self.matcher.has_phrases()).cloned().collect::<Vec<_>>() {
+            self.matcher.work += LOOKUP_WORK;
+            let read = |key: &[u8], value: &[u8]| Ok((keys::id_of(key)?, decode::<Vec<Note>>(key, value)?));
+            for (id, own) in scan::all(self.store.kv(), &keys::all_notes(&channel, &page), read)? {
+                if self.matcher.may_match_by_name(notes::files(&own)) {
+                    step.found.push(Candidate { id, channel: channel.clone(), is_match: false });
+                }
             }
+        }
+        // The sort is stable, so a match of the text stays.
+        step.found.sort_by_key(|candidate| Reverse(candidate.id));
+        step.found.dedup_by_key(|candidate| candidate.id);
+        Ok(())
+    }
+
+    /// Checks what the block does not tell: an edited text, the files, and the time of posting.
+    fn confirm(&mut self, Candidate { id, channel, is_match }: &Candidate) -> Result<bool> {
+        let has_period = self.period != Period::default();
+        if *is_match && !has_period {
+            return Ok(true);
+        }
+        self.matcher.work += LOOKUP_WORK;
+        let own = notes::of(self.store, channel, *id)?;
+        if notes::is_deleted(&own) || (has_period && !self.period.has(notes::posted_at(*id, &own))) {
+            return Ok(false);
         }
         if *is_match {
             return Ok(true);
         }
-        self.work += LOOKUP_WORK;
+        self.matcher.work += LOOKUP_WORK;
         let message = blocks::read(self.store, channel, *id)?;
-        Ok(self.matches(message.user.as_str(), message.text.as_str()))
+        self.matcher.matches(message.user.as_str(), message.text.as_str(), notes::files(&own))
     }
 
     fn may_see(&mut self, channel: &ChannelName) -> Result<bool> {
@@ -158,14 +131,15 @@ impl Walk<'_> {
 
     fn step_in(&mut self, channel: &ChannelName, before: Option<Timestamp>) -> Result<Step> {
         let page = Page { limit: PAGE_MAX, before, after: self.after, ascending: false };
-        let mut step = Step::default();
+        let mut step = Step { channels: [channel.clone()].into(), ..Step::default() };
+        let mut scanned = Ok(());
         blocks::walk(self.store.kv(), channel, &page, &mut |record, _| {
             step.scanned += 1;
-            self.scan(channel, record, &mut step);
-            step.last = (step.scanned == STEP || self.work >= WORK_MAX).then_some(record.0);
-            stop_if(step.last.is_some())
+            scanned = self.scan(channel, record, &mut step);
+            step.last = (step.scanned == STEP || self.matcher.work >= WORK_MAX).then_some(record.0);
+            stop_if(step.last.is_some() || scanned.is_err())
         })?;
-        Ok(step)
+        scanned.map(|()| step)
     }
 
     fn step_in_all_channels(&mut self, before: Option<Timestamp>) -> Result<Step> {
@@ -177,7 +151,7 @@ impl Walk<'_> {
         for (block_ref, newest) in &blocks {
             // The blocks of one entry overlap. All messages above this block are scanned, so the step can end here.
             let above = Timestamp(newest.0 + 1);
-            if self.work >= WORK_MAX && step.scanned > 0 && before.is_none_or(|before| above < before) {
+            if self.matcher.work >= WORK_MAX && step.scanned > 0 && before.is_none_or(|before| above < before) {
                 step.found.retain(|candidate| candidate.id >= above);
                 step.last = Some(above);
                 break;
@@ -187,16 +161,16 @@ impl Walk<'_> {
             if !self.may_see(&block_ref.channel)? {
                 continue;
             }
+            step.channels.insert(block_ref.channel.clone());
             let (key, block) = block_ref.read(self.store)?;
             for record in blocks::records(&key, &block) {
                 let (record, _) = record?;
                 step.scanned += 1;
                 if is_wanted(record.0) {
-                    self.scan(&block_ref.channel, record, &mut step);
+                    self.scan(&block_ref.channel, record, &mut step)?;
                 }
             }
         }
-        step.found.sort_unstable_by_key(|candidate| Reverse(candidate.id));
         step.last = step.last.filter(|last| after.is_none_or(|after| *last > after));
         Ok(step)
     }
@@ -217,15 +191,17 @@ pub(crate) fn find(
 ) -> Result<Selection, Failure> {
     let channel = channel_of(terms).map(|name| channels::require_visible(store, reader, name)).transpose()?;
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
-    let mut walk = Walk { store, terms, reader, channels: BTreeMap::new(), after: page.after, period, work: 0 };
+    let matcher = Matcher::new(store, terms);
+    let mut walk = Walk { store, matcher, reader, channels: BTreeMap::new(), after: page.after, period };
     let (mut found, mut scanned, mut before) = (Vec::new(), 0, page.before);
     loop {
-        let step = match &channel {
+        let mut step = match &channel {
             Some(channel) => walk.step_in(&channel.name, before)?,
             None => walk.step_in_all_channels(before)?,
         };
+        walk.scan_files(before, &mut step)?;
         // The lookups get a budget of their own, so that the work of the step is not lost.
-        let work_max = walk.work + WORK_MAX;
+        let work_max = walk.matcher.work + WORK_MAX;
         for candidate in step.found {
             if walk.confirm(&candidate)? {
                 if found.len() == limit {
@@ -233,13 +209,13 @@ pub(crate) fn find(
                 }
                 found.push((candidate.id, candidate.channel));
             }
-            if walk.work >= work_max {
+            if walk.matcher.work >= work_max {
                 return Ok(stopped_at(found, candidate.id));
             }
         }
         scanned += step.scanned;
         let Some(last) = step.last else { return Ok(Selection::across_channels(found, false)) };
-        if scanned >= SCANNED_MAX || walk.work >= WORK_MAX {
+        if scanned >= SCANNED_MAX || walk.matcher.work >= WORK_MAX {
             return Ok(stopped_at(found, last));
         }
         before = Some(last);

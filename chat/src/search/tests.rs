@@ -106,35 +106,34 @@ fn search_ends_early_behind_many_messages_and_the_next_page_goes_on() {
 }
 
 #[test]
-fn a_word_is_found_at_the_beginning_of_a_word_in_any_form() {
-    let finds = |words: &str, text: &str| contains_at_word_start(&fold(text), &fold(words));
-    for (words, text) in [
-        ("deploy", "We DEPLOYED it"),
-        ("cafe", "at the Café?"),
-        ("CAFÉ", "cafe"),
-        ("ﬁn", "the final one"),
-        ("istanbul", "İstanbul"),
-        ("京都", "東京都"),
-        ("deploy", "请deploy一下"),
-        ("@ada", "(@ada)"),
-        ("out of memory", "it ran Out of memory."),
-        ("c++", "in C++"),
-        ("한", "한국어"),
-    ] {
-        assert!(finds(words, text), "{words} in {text}");
-    }
-    for (words, text) in [("ploy", "we deployed it"), ("x", "a text"), ("of out", "out of")] {
-        assert!(!finds(words, text), "{words} in {text}");
-    }
+fn search_finds_what_people_see_and_not_the_markup() {
+    let mut cluster = Cluster::team(10);
+    let change = UserChange::DisplayName(Label::new("Robert Søn").ok());
+    cluster.operate(ChangeUser { user: user("bob"), change: change.into() });
+    let text = "<@UBOBZ9Z9Z9> out of *memory* &amp; [docs](https://wiki.example/oom)";
+    cluster.by("eve", rich_post("general", text, Vec::new())).expect("posted");
+    let count = |phrase: &str| match cluster.read_by("eve", search(&[words(phrase)], page(10))) {
+        Ok(Found::MessagesAcrossChannels { messages, .. }) => messages.len(),
+        other => panic!("{other:?}"),
+    };
+    assert_eq!(["@bob out of memory &", "robert son out", "docs", "wiki.example"].map(count), [1; 4]);
+    assert_eq!(["ubob", "amp", "docs https"].map(count), [0; 3]);
 }
 
 #[test]
-fn a_phrase_is_found_where_it_overlaps_a_match_inside_a_word() {
-    assert!(contains_at_word_start("piano no no", "no no"));
-    assert!(!contains_at_word_start("piano no", "no no"));
-}
-
-#[test]
-fn a_final_sigma_matches_its_capital() {
-    assert_eq!(fold("οδός"), fold("ΟΔΟΣ"));
+fn search_finds_a_message_by_the_names_of_its_files() {
+    let mut cluster = Cluster::open();
+    cluster.try_it("ada", Proof::Claimed, rich_post("general", "first", Vec::new())).expect("posted");
+    let (name, kind) = (FileName::new("Budget-2027.xlsx").expect("a name"), MimeType::new("text/csv").expect("a type"));
+    let info = FileInfo { name, kind, bytes: 1, pixels: None }.into();
+    let id = cluster.done("ada", Proof::Claimed, BeginFile { channel: channel("general"), info, bytes_max: 1_000 });
+    cluster.done("ada", Proof::Claimed, AddPart { id, offset: 0, part: Packed(vec![7]).into() });
+    let post = rich_post("general", "here it is", vec![PostPart::Files(vec![id])]);
+    cluster.try_it("ada", Proof::Claimed, post).expect("posted");
+    let found = |cluster: &Cluster, terms: &[Term]| cluster.ids(search(terms, page(10))).0;
+    let [message] = found(&cluster, &[words("budget")])[..] else { panic!("one hit") };
+    assert_eq!(found(&cluster, &[words("2027"), words("here"), Term::In(channel("general"))]), [message]);
+    assert!(found(&cluster, &[words("budget"), words("first")]).is_empty());
+    cluster.try_it("ada", Proof::Claimed, DeleteMessage { id: Timestamp(message) }).expect("deleted");
+    assert!(found(&cluster, &[words("budget")]).is_empty());
 }

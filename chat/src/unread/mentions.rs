@@ -2,7 +2,7 @@
 
 use crate::accounts;
 use crate::channels::conversations;
-use crate::request::context::Context;
+use crate::request::context::{Context, GUARDS_SINCE};
 use crate::table::kv::{ReadKv, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes, scan};
@@ -10,14 +10,24 @@ use crate::types::model::{MessageKey, Page};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::slack;
 use crate::types::time::Timestamp;
+use lockstep_text::{MENTIONED_MAX, has_markup, parse};
 
-/// Mentions per message. Further names are plain text.
-const MENTIONED_MAX: usize = 50;
 /// The cap on a conversation's mention count.
 const COUNTED_MAX: usize = 100;
 
-/// The users whom a text mentions: `@ada` anywhere but within a word, and `<@UADAZ9Z9Z9>` from Slack's clients.
+/// The users whom a text mentions.
 pub fn mentioned(text: &str) -> Vec<UserName> {
+    if !has_markup(text) {
+        return Vec::new();
+    }
+    parse(text).mentions().into_iter().filter_map(|handle| UserName::new(handle).ok()).collect()
+}
+
+/// The mentions that the primary logs with a post. Before version 10, `@ada` counts anywhere but within a word.
+pub fn mentioned_in_version(version: u16, text: &str) -> Vec<UserName> {
+    if version >= GUARDS_SINCE {
+        return mentioned(text);
+    }
     let mut found = Vec::new();
     for (at, sign) in text.match_indices('@') {
         found.extend(named(&text[..at], &text[at + sign.len()..]).filter(|user| !found.contains(user)));
@@ -100,8 +110,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_mention_is_a_handle_behind_a_sign_and_not_within_a_word() {
-        let found = |text: &str| mentioned(text).iter().map(|user| user.as_str().to_owned()).collect::<Vec<_>>();
+    fn in_version_9_a_mention_is_a_handle_behind_a_sign_and_not_within_a_word() {
+        let found =
+            |text: &str| mentioned_in_version(9, text).iter().map(|user| user.as_str().to_owned()).collect::<Vec<_>>();
         assert_eq!(found("@ada, ask (@Bob.b) and @eve-1. @ada!"), ["ada", "bob.b", "eve-1"]);
         for plain in ["ada@example.org", "@", "@ ada", "a@b", "é@ada", "no sign"] {
             assert!(found(plain).is_empty(), "{plain}");
@@ -110,5 +121,12 @@ mod tests {
         assert_eq!(found(&("<@U".repeat(13_000) + "<@UADAZ9Z9Z9>")), ["u", "ada"]);
         let crowd: String = (0..60).map(|n| format!("@u{n} ")).collect();
         assert_eq!(found(&crowd).len(), MENTIONED_MAX);
+    }
+
+    #[test]
+    fn from_version_10_on_the_parts_of_a_text_decide() {
+        let found = |version| mentioned_in_version(version, "`@ada` 请@bob看");
+        let users = |name| vec![UserName::new(name).expect("a name")];
+        assert_eq!([found(9), found(10)], [users("ada"), users("bob")]);
     }
 }

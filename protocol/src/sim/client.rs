@@ -219,9 +219,9 @@ impl Clients {
     }
 }
 
-/// The texts are `text 123` and `edit 123`.
+/// The texts are `text 123` and `edit 123`. No term fits a drawn file name or display name, which the oracle ignores.
 fn draw_terms(rng: &mut Rng, channel: ChannelName, user: Option<UserName>) -> Vec<Term> {
-    let words = ["text", "ed", "edit 1", "2", "there"][rng.usize(0..5)];
+    let words = ["text", "ed", "edit 1", "text 2", "there"][rng.usize(0..5)];
     let in_channel = (rng.u8(0..4) == 0).then_some(Term::In(channel));
     [Term::Words(words.into())].into_iter().chain(in_channel).chain(user.map(Term::From)).collect()
 }

@@ -1,5 +1,6 @@
 //! The conversations that an archive lists: public and private channels, and direct conversations.
 
+use super::markup::without_tokens;
 use super::people::label;
 use super::walk::Walk;
 use super::{OURS, strings, text};
@@ -21,6 +22,8 @@ pub const LISTS: [(&str, Kind); 4] = [
     ("dms.json", Kind::Direct),
 ];
 
+type Names = BTreeMap<String, String>;
+
 /// A conversation of the archive.
 #[derive(Clone, Debug)]
 pub struct Source {
@@ -41,13 +44,16 @@ pub struct Source {
 /// Reads all lists of conversations. Of two records with one id, a private one counts, and else the first one.
 pub fn read(walk: &mut Walk) -> Vec<Source> {
     let (mut sources, mut places) = (Vec::<Source>::new(), BTreeMap::new());
+    let listed = walk.lists.first().into_iter().flatten().filter(|channel| channel["is_private"] != true);
+    let public: Names =
+        listed.map(|channel| (text(channel, "id").to_owned(), text(channel, "name").to_owned())).collect();
     for ((path, kind), list) in LISTS.into_iter().zip(std::mem::take(&mut walk.lists)) {
         for (number, channel) in (1..).zip(list) {
             let place = format!("{path}, record {number}");
             // Some tools write private conversations into `channels.json`.
             let is_private = ["is_private", "is_im", "is_mpim"].iter().any(|flag| channel[flag] == true);
             let kind = if kind == Kind::Public && is_private { Kind::Private } else { kind };
-            let Some(source) = source(walk, kind, &channel, &place) else {
+            let Some(source) = source(walk, kind, &channel, &public, &place) else {
                 walk.report.lose("conversation without an id", &place);
                 continue;
             };
@@ -62,7 +68,7 @@ pub fn read(walk: &mut Walk) -> Vec<Source> {
     sources
 }
 
-fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<Source> {
+fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, place: &str) -> Option<Source> {
     let (id, name) = (Some(text(channel, "id")).filter(|id| !id.is_empty())?, text(channel, "name"));
     // In Lockstep's exports, channels with the same name have the same id in every cluster. So the creation time
     // identifies a channel instead.
@@ -78,7 +84,7 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<S
     members.dedup();
     let details = Details {
         title: label(text(&channel[OURS], "title")),
-        topic: topic(walk, channel, place),
+        topic: topic(walk, channel, public, place),
         is_archived: channel["is_archived"] == true,
         retention_us: None,
     };
@@ -99,12 +105,41 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<S
     })
 }
 
-/// The topic, or else the purpose, on one line.
-fn topic(walk: &mut Walk, channel: &Value, place: &str) -> Option<Topic> {
+/// The topic, or else the purpose, on one line. `public` has Slack's names of its public channels, by id.
+fn topic(walk: &mut Walk, channel: &Value, public: &Names, place: &str) -> Option<Topic> {
     let given = ["topic", "purpose"].map(|name| text(&channel[name], "value").trim());
-    let line = given.iter().find(|text| !text.is_empty())?.replace(char::is_control, " ");
+    let mut line = given.iter().find(|text| !text.is_empty())?.replace(char::is_control, " ");
+    // The ids in Lockstep's own exports need no translation.
+    if !channel[OURS].is_object() {
+        line = walk.ids.translate_ids(&with_channel_names(&without_tokens(&line), public));
+    }
     if line.chars().count() > TOPIC_CHARS_MAX {
         walk.report.lose("topic that was cut to 250 characters", place);
+        // A cut must not leave half of a link's markup.
+        line = lockstep_text::parse(&line).plain().replace(char::is_control, " ");
     }
     Topic::new(&line.chars().take(TOPIC_CHARS_MAX).collect::<String>()).ok()
+}
+
+/// Turns `<#C1>` into `<#C1|general>`. The channels have no names of ours yet when their topics are read.
+fn with_channel_names(line: &str, public: &Names) -> String {
+    let named = |piece: &str| {
+        let (id, rest) = piece.split_once('>')?;
+        Some(format!("{id}|{}>{rest}", public.get(id)?))
+    };
+    line.split("<#").map(|piece| named(piece).unwrap_or_else(|| piece.to_owned())).collect::<Vec<_>>().join("<#")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_channel_in_a_topic_gets_its_name() {
+        let public = [("C1".to_owned(), "general".to_owned())].into();
+        assert_eq!(
+            with_channel_names("see <#C1>, <#C1|old> and <#C2>", &public),
+            "see <#C1|general>, <#C1|old> and <#C2>"
+        );
+    }
 }

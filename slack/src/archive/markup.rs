@@ -58,28 +58,6 @@ impl Ids {
     }
 }
 
-/// Escapes each `&`, `<` and `>` that is not part of Slack's markup. A stored text may have these characters
-/// escaped or not. Existing escapes stay as they are.
-pub fn escaped(text: &str) -> String {
-    let (mut escaped, mut rest) = (String::with_capacity(text.len()), text);
-    while let Some(at) = rest.find(['&', '<', '>']) {
-        escaped.push_str(&rest[..at]);
-        rest = &rest[at..];
-        let begins = |all: &[&str]| all.iter().any(|beginning| rest.starts_with(beginning));
-        let is_markup = begins(&["<@", "<#", "<!", "<http://", "<https://", "<mailto:", "<tel:"]);
-        let (length, piece) = match is_markup.then(|| rest.find('>')).flatten() {
-            Some(end) => (end + 1, &rest[..=end]),
-            None if begins(&["&amp;", "&lt;", "&gt;"]) => (1, "&"),
-            None if begins(&["&"]) => (1, "&amp;"),
-            None if begins(&["<"]) => (1, "&lt;"),
-            None => (1, "&gt;"),
-        };
-        escaped.push_str(piece);
-        rest = &rest[length..];
-    }
-    escaped + rest
-}
-
 /// The text without Slack's secret tokens, which links to files have. With one, everybody could read the files.
 pub fn without_tokens(text: &str) -> Cow<'_, str> {
     const BEGINNING: &str = "xox";
@@ -133,11 +111,6 @@ mod tests {
         ] {
             assert_eq!(ids.translate_ids(theirs), ours);
         }
-    }
-
-    #[test]
-    fn typed_signs_are_escaped_and_markup_stays() {
-        assert_eq!(escaped("a<b> & <@U1> &lt; <https://x|y> <@"), "a&lt;b&gt; &amp; <@U1> &lt; <https://x|y> &lt;@");
     }
 
     #[test]

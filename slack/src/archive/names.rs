@@ -1,6 +1,7 @@
 //! Turns Slack's names into valid channel names and handles. One `Names` never returns the same name twice.
 
-use lockstep_protocol::operation::{CHANNEL_BYTES_MAX, ChannelName, HANDLE_BYTES_MAX, Invalid, UserName, fold};
+use lockstep_protocol::operation::{CHANNEL_BYTES_MAX, ChannelName, HANDLE_BYTES_MAX, Invalid, UserName};
+use lockstep_text::without_accents;
 use std::collections::BTreeSet;
 
 /// The number of characters of an id that distinguish duplicate names.
@@ -8,7 +9,7 @@ const ID_LETTERS: usize = 4;
 
 /// The name in lower-case ASCII without accents, and with `-` for every other character but those of `also`.
 fn plain(name: &str, also: &[char]) -> String {
-    fold(name).replace(|letter: char| !letter.is_ascii_alphanumeric() && !also.contains(&letter), "-")
+    without_accents(name).replace(|letter: char| !letter.is_ascii_alphanumeric() && !also.contains(&letter), "-")
 }
 
 /// The names that are already in use.

@@ -9,8 +9,9 @@ use super::report::Report;
 use super::survey::{days_by_folder, is_day};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, FILE_BYTES_DEFAULT, IMPORT_ITEMS_MAX, Import, ImportedMessage, ImportedPerson, UserName, fold,
+    ChannelName, FILE_BYTES_DEFAULT, IMPORT_ITEMS_MAX, Import, ImportedMessage, ImportedPerson, UserName,
 };
+use lockstep_text::without_accents;
 use serde_json::Value;
 use serde_json::value::RawValue;
 use std::collections::{BTreeMap, BTreeSet};
@@ -157,10 +158,10 @@ fn owners<'c>(
     let named: BTreeSet<_> = channels.iter().map(|(folder, _)| folder).collect();
     // macOS stores accents as characters of their own.
     let others = folders.keys().filter(|folder| !folder.is_ascii() && !named.contains(folder));
-    let others: Vec<_> = others.map(|folder| (fold(folder), folder)).collect();
+    let others: Vec<_> = others.map(|folder| (without_accents(folder), folder)).collect();
     let mut claims = BTreeMap::<&String, Vec<_>>::new();
     for (index, (name, channel)) in channels.iter().enumerate() {
-        let folded = fold(name);
+        let folded = without_accents(name);
         let alike = others.iter().filter(|(other, _)| *other == folded && !folders.contains_key(name));
         for folder in alike.map(|(_, folder)| *folder).chain([name]) {
             claims.entry(folder).or_default().push((index, channel.as_ref()));

@@ -5,7 +5,6 @@
 //! some data, such as deleted messages without replies, and the retention of channels.
 
 use super::channels::LISTS;
-use super::markup::escaped;
 use super::{OURS, UPLOADS};
 use crate::methods::content::current;
 use crate::methods::json::{Renderer, user};
@@ -17,6 +16,7 @@ use lockstep_protocol::operation::{
 };
 use lockstep_protocol::page::MessageRef;
 use lockstep_protocol::storage::kv::{ReadKv, TableError};
+use lockstep_text::{escaped, people_in_angles};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -183,8 +183,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         if json["text"] != message.text {
             json[OURS]["text"] = json!(message.text);
         }
-        let mentioned =
-            message.text.split("<@").skip(1).filter_map(|rest| slack::user_of(rest.split(['>', '|']).next()?));
+        let mentioned = people_in_angles(message.text).filter_map(|handle| UserName::new(&handle).ok());
         self.users.extend(message.starred_by.iter().cloned().chain(mentioned));
         json["ts"] = json!(ts.to_string());
         self.users.extend(UserName::new(message.user));

@@ -23,6 +23,7 @@ mod envelopes;
 mod events;
 mod history;
 pub mod json;
+mod markdown;
 mod marks;
 pub mod parameters;
 mod plain;

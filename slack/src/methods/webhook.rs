@@ -8,6 +8,7 @@
 use super::chat::posted;
 use super::content::Content;
 use super::discord;
+use super::markdown::{self, Sender};
 use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::request::{channel, key_of, write};
@@ -43,7 +44,10 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     if let Some(json) = sent.text("payload") {
         sent = Parameters::of_json(json)?;
     }
+    let is_of_discord = ["content", "embeds"].iter().any(|name| sent.0.contains_key(*name));
+    let is_markdown = is_of_discord || request.path().starts_with("/hooks/");
     let mut sent = Parameters(discord::read(sent.0));
+    markdown::convert(&mut sent.0, if is_markdown { Sender::OfMarkdown } else { Sender::OfSlack });
     // A name marks the message as a program's, so that bots do not answer it.
     sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
     // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.

@@ -50,6 +50,6 @@ export function emojiAt(line, at) {
   const end = at + whole.length;
   const goesOn = line[end] === ":" ? !matchAt(EMOJI, line, end) && isOfWord(letterAt(line, end + 1)) : false;
   const touched = Number(isOfWord(letterBefore(line, at))) + Number(goesOn || isOfWord(letterAt(line, end)));
-  const isLong = name === ":+1:" || (name.length >= 6 && /[g-z]/.test(name));
+  const isLong = name === ":+1:" || (name.length >= 5 && (/[g-z]/.test(name) || letterBefore(line, at) === " "));
   return touched > Number(isLong) ? null : span("emoji", whole, whole.slice(1, -1));
 }

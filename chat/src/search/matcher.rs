@@ -1,0 +1,110 @@
+//! Decides whether one message matches a search. It compares what people see, and not the stored markup.
+
+use crate::accounts;
+use crate::search::Term;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::names::{Label, UserName};
+use crate::types::notes::File;
+use lockstep_text::{contains_at_word_start, fold, has_markup, parse};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+/// The work of folding one byte that is not ASCII, of parsing one byte, and of looking one record up.
+const FOLD_WORK: usize = 16;
+const PARSE_WORK: usize = 16;
+pub(super) const LOOKUP_WORK: usize = 8 << 10;
+const PHRASE_BYTES_PER_UNIT: usize = 64;
+/// Stands between the texts of one message, so that no phrase runs from one into the next.
+const BETWEEN: &str = "\0";
+
+pub(super) struct Matcher<'m> {
+    store: &'m Overlay<'m>,
+    author: Vec<&'m UserName>,
+    /// Folded again, because a gateway of an earlier release folds less.
+    phrases: Vec<String>,
+    /// Caches the display name of each mentioned handle.
+    names: BTreeMap<String, Option<Label>>,
+    /// A unit is one byte of ASCII text, compared with one term.
+    pub(super) work: usize,
+}
+
+impl<'m> Matcher<'m> {
+    pub(super) fn new(store: &'m Overlay<'m>, terms: &'m [Term]) -> Self {
+        let mut matcher = Self { store, author: Vec::new(), phrases: Vec::new(), names: BTreeMap::new(), work: 0 };
+        for term in terms {
+            match term {
+                Term::Words(words) => matcher.phrases.push(fold(words)),
+                Term::From(user) => matcher.author.push(user),
+                Term::In(_) => {}
+            }
+        }
+        matcher
+    }
+
+    pub(super) fn has_phrases(&self) -> bool {
+        !self.phrases.is_empty()
+    }
+
+    /// The text as people see it. Mentioned people have both their handles and their display names.
+    fn seen<'t>(&mut self, text: &'t str) -> Result<Cow<'t, str>> {
+        if !has_markup(text) {
+            return Ok(text.into());
+        }
+        self.work += PARSE_WORK * text.len();
+        let parts = parse(text);
+        let handles = parts.mentions();
+        for handle in &handles {
+            if !self.names.contains_key(*handle)
+                && let Ok(user) = UserName::new(handle)
+            {
+                self.work += LOOKUP_WORK;
+                let name = accounts::find(self.store, &user)?.and_then(|account| account.display_name);
+                self.names.insert((*handle).to_owned(), name);
+            }
+        }
+        let name_of = |handle: &str| self.names.get(handle)?.as_ref().map(Label::as_str);
+        let mut seen = parts.plain();
+        if handles.iter().any(|handle| name_of(handle).is_some()) {
+            seen.extend([BETWEEN, &parts.plain_with_names(name_of)]);
+        }
+        seen.extend(parts.hidden_addresses().flat_map(|address| [BETWEEN, address]));
+        Ok(seen.into())
+    }
+
+    fn folded(&mut self, text: &str) -> String {
+        let folded = fold(text);
+        self.work += if text.is_ascii() { 0 } else { FOLD_WORK * folded.len().max(text.len()) };
+        folded
+    }
+
+    /// Whether the name of one of these files has one of the phrases.
+    pub(super) fn may_match_by_name(&mut self, files: &[File]) -> bool {
+        files.iter().any(|file| {
+            let name = self.folded(file.info.name.as_str());
+            self.phrases.iter().any(|words| contains_at_word_start(&name, words))
+        })
+    }
+
+    /// Whether a message matches all terms. A message without text and files never matches.
+    pub(super) fn matches(&mut self, user: &str, text: &str, files: &[File]) -> Result<bool> {
+        self.work += text.len();
+        let is_of_author = self.author.iter().all(|author| author.as_str().eq_ignore_ascii_case(user));
+        if !is_of_author || (text.is_empty() && files.is_empty()) {
+            return Ok(false);
+        }
+        if !self.has_phrases() {
+            return Ok(true);
+        }
+        let mut seen = self.seen(text)?;
+        for file in files {
+            seen.to_mut().extend([BETWEEN, file.info.name.as_str()]);
+        }
+        let folded = self.folded(&seen);
+        Ok(self.phrases.iter().all(|words| {
+            // Each word of the text may be compared with the whole phrase.
+            self.work += folded.len() * (1 + words.len() / PHRASE_BYTES_PER_UNIT);
+            contains_at_word_start(&folded, words)
+        }))
+    }
+}

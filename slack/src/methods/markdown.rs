@@ -1,0 +1,236 @@
+//! Converts the Markdown of Mattermost's and Discord's webhooks to Slack's markup.
+//!
+//! It edits only the places that Markdown gives a meaning. Lists, quotes and code are the same in both, and so is the
+//! markup in angle brackets that Mattermost also reads.
+
+use pulldown_cmark::{Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
+use serde_json::{Map, Value};
+use std::ops::Range;
+
+/// A longer text is cut anyway.
+const BYTES_MAX: usize = 256 << 10;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sender {
+    /// The address or the fields are Mattermost's or Discord's.
+    OfMarkdown,
+    /// Only a text with a heading of two or more `#` counts as Markdown. Scripts print comments with one.
+    OfSlack,
+}
+
+/// Converts the text of a webhook's message, and the texts of its attachments.
+pub fn convert(fields: &mut Map<String, Value>, sender: Sender) {
+    let convert_text = |value: Option<&mut Value>| {
+        if let Some(Value::String(text)) = value
+            && let Some(converted) = converted(text, sender)
+        {
+            *text = converted;
+        }
+    };
+    convert_text(fields.get_mut("text"));
+    for attachment in fields.get_mut("attachments").and_then(Value::as_array_mut).into_iter().flatten() {
+        convert_text(attachment.get_mut("pretext"));
+        convert_text(attachment.get_mut("text"));
+        for field in attachment.get_mut("fields").and_then(Value::as_array_mut).into_iter().flatten() {
+            convert_text(field.get_mut("value"));
+        }
+    }
+}
+
+/// A link or an image whose label is being read.
+struct Link {
+    range: Range<usize>,
+    address: String,
+    label: String,
+}
+
+#[derive(Default)]
+struct Edits<'t> {
+    text: &'t str,
+    all: Vec<(Range<usize>, String)>,
+    /// `*a*` is italic in Markdown, but bold for Slack. It changes only if other markup shows the text to be Markdown.
+    italics: Vec<(Range<usize>, String)>,
+    link: Option<Link>,
+    is_in_heading: bool,
+    has_deep_heading: bool,
+    /// The end of the last piece of text.
+    text_end: usize,
+}
+
+impl Edits<'_> {
+    fn replace(&mut self, range: Range<usize>, with: &str) {
+        self.all.push((range, with.to_owned()));
+    }
+
+    /// The source of an element, without the end of its line.
+    fn source(&self, range: &Range<usize>) -> &str {
+        self.text.get(range.clone()).unwrap_or_default().trim_end()
+    }
+
+    /// Replaces all that stands around `inner`, which begins `skipped` bytes after the start of the element.
+    fn replace_margins(&mut self, range: &Range<usize>, (skipped, inner): (usize, usize), with: &str) {
+        let end = range.start + self.source(range).len();
+        self.replace(range.start..range.start + skipped, with);
+        self.replace(range.start + skipped + inner..end, with);
+    }
+
+    fn heading(&mut self, level: HeadingLevel, range: &Range<usize>) {
+        let source = self.source(range);
+        let title = source.trim_start_matches('#').trim_start();
+        let bare = title.trim_end_matches('#');
+        let inner = if bare.ends_with(' ') { bare.trim_end() } else { title };
+        // A line above `---` is a heading, too. Programs draw such lines without meaning one.
+        if source.starts_with('#') && !inner.is_empty() && !source.contains('\n') {
+            self.replace_margins(range, (source.len() - title.len(), inner.len()), "*");
+            self.is_in_heading = true;
+            self.has_deep_heading |= level > HeadingLevel::H1;
+        }
+    }
+
+    fn row(&mut self, range: &Range<usize>) {
+        let source = self.source(range);
+        let cells = source.trim_start_matches([' ', '|']);
+        let inner = cells.trim_end_matches([' ', '|']);
+        self.replace_margins(range, (source.len() - cells.len(), inner.len()), "");
+    }
+
+    /// Whether these are stars at the edges of words. `2**3**4` and `__init__` stay as they are.
+    fn has_stars(&self, range: &Range<usize>) -> bool {
+        let is_word = |letter: char| letter.is_ascii_alphanumeric();
+        self.source(range).starts_with('*')
+            && !self.source(range).contains('\n')
+            && self.text.get(..range.start).is_some_and(|before| !before.ends_with(is_word))
+            && self.text.get(range.end..).is_some_and(|behind| !behind.starts_with(is_word))
+    }
+
+    fn start(&mut self, tag: Tag<'_>, range: Range<usize>) {
+        match tag {
+            Tag::Heading { level, .. } => self.heading(level, &range),
+            Tag::Strong if self.has_stars(&range) => {
+                let sign = if self.is_in_heading { "" } else { "*" };
+                self.replace_margins(&range, (2, range.len().saturating_sub(4)), sign);
+            }
+            Tag::Emphasis if self.has_stars(&range) => {
+                self.italics.extend([range.start, range.end - 1].map(|at| (at..at + 1, "_".to_owned())));
+            }
+            Tag::Link { link_type: LinkType::Inline, dest_url, .. }
+            | Tag::Image { link_type: LinkType::Inline, dest_url, .. }
+                if dest_url.starts_with("https://") || dest_url.starts_with("http://") =>
+            {
+                let address = escaped(&dest_url).replace('|', "%7C").replace(' ', "%20");
+                self.link = Some(Link { range, address, label: String::new() });
+            }
+            Tag::TableHead => {
+                self.row(&range);
+                let rule = self.text.get(range.end..).and_then(|rest| rest.split_inclusive('\n').next());
+                self.replace(range.end..range.end + rule.map_or(0, str::len), "");
+            }
+            Tag::TableRow => self.row(&range),
+            _ => {}
+        }
+    }
+
+    fn read_label(&mut self, mut link: Link, event: Event<'_>, range: &Range<usize>) {
+        match event {
+            Event::End(TagEnd::Link | TagEnd::Image) if *range == link.range => {
+                let bar = if link.label.is_empty() { "" } else { "|" };
+                return self.replace(link.range, &format!("<{}{bar}{}>", link.address, link.label));
+            }
+            Event::Text(text) | Event::InlineHtml(text) => link.label += &escaped(&text).replace('\n', " "),
+            Event::Code(code) => link.label += &format!("`{}`", escaped(&code)),
+            Event::SoftBreak | Event::HardBreak => link.label.push(' '),
+            _ => {}
+        }
+        self.link = Some(link);
+    }
+
+    fn read(&mut self, event: Event<'_>, range: Range<usize>) {
+        if let Some(link) = self.link.take() {
+            return self.read_label(link, event, &range);
+        }
+        match event {
+            Event::Start(tag) => self.start(tag, range),
+            Event::End(TagEnd::Heading(_)) => self.is_in_heading = false,
+            Event::Rule => self.replace(range.start..range.start + self.source(&range).len(), "———"),
+            Event::TaskListMarker(is_done) => self.replace(range, if is_done { "☑" } else { "☐" }),
+            Event::Text(text) => {
+                // Slack's markup has no escapes. So the backslash stays before a sign that could begin markup.
+                let is_escaped = range.start > self.text_end && self.text.as_bytes()[range.start - 1] == b'\\';
+                let is_in_word = self
+                    .text
+                    .get(..range.start.saturating_sub(1))
+                    .is_some_and(|before| before.ends_with(char::is_alphanumeric));
+                if is_escaped && (!text.starts_with(['*', '_', '~', '`']) || (is_in_word && text.starts_with('_'))) {
+                    self.replace(range.start - 1..range.start, "");
+                }
+                self.text_end = range.end;
+            }
+            _ => {}
+        }
+    }
+}
+
+fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+}
+
+/// The text in Slack's markup. `None` if it needs no change.
+fn converted(text: &str, sender: Sender) -> Option<String> {
+    if text.len() > BYTES_MAX || (sender == Sender::OfSlack && !text.contains("## ")) {
+        return None;
+    }
+    let mut edits = Edits { text, ..Edits::default() };
+    let options = Options::ENABLE_TABLES | Options::ENABLE_TASKLISTS;
+    Parser::new_ext(text, options).into_offset_iter().for_each(|(event, range)| edits.read(event, range));
+    let Edits { mut all, italics, has_deep_heading, .. } = edits;
+    if all.is_empty() || (sender == Sender::OfSlack && !has_deep_heading) {
+        return None;
+    }
+    all.extend(italics);
+    all.sort_by_key(|(range, _)| (range.start, range.end));
+    let (mut converted, mut done) = (String::with_capacity(text.len()), 0);
+    for (range, with) in all {
+        converted.extend([text.get(done..range.start)?, with.as_str()]);
+        done = range.end;
+    }
+    Some(converted + text.get(done..)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn markdown_becomes_slacks_markup() {
+        for (theirs, ours) in [
+            (
+                "#### Deploy\n**api** is *live*: [build 7](https://ci.example/7)",
+                "*Deploy*\n*api* is _live_: <https://ci.example/7|build 7>",
+            ),
+            (
+                "[a](https://ci.example/a)/[`b` <c>](https://ci.example/b?x&y \"t\")",
+                "<https://ci.example/a|a>/<https://ci.example/b?x&amp;y|`b` &lt;c&gt;>",
+            ),
+            (
+                "# **C#** #\n![](https://x.example/i.png) <https://x.example|a b> <@ada>",
+                "*C#*\n<https://x.example/i.png> <https://x.example|a b> <@ada>",
+            ),
+            (
+                "| job | state |\n| --- | --: |\n| ci | **ok** |\n\n---\n- [x] a\\_b 1\\.0",
+                "job | state\nci | *ok*\n\n———\n- ☑ a_b 1.0",
+            ),
+        ] {
+            assert_eq!(converted(theirs, Sender::OfMarkdown).as_deref(), Some(ours));
+        }
+    }
+
+    #[test]
+    fn slacks_markup_and_technical_text_stay() {
+        for text in ["*bold* _a_", "__init__.py 2**3**4", "```\n## a **b**\n```", "`[a](https://x.example)`", "a\n---"]
+        {
+            assert_eq!(converted(text, Sender::OfMarkdown).as_deref().unwrap_or(text), text);
+        }
+        assert_eq!(converted("# comment\n*a* **b**", Sender::OfSlack), None);
+        assert_eq!(converted("## Title", Sender::OfSlack).as_deref(), Some("*Title*"));
+    }
+}

@@ -1,0 +1,31 @@
+// Tests the cutting of long texts, and the warning for false links.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import { parse } from "../../text/parse.js";
+import { hostWarning } from "./link.js";
+import { portionsOf, slices } from "./portions.js";
+
+const spansOf = (blocks) => blocks.flatMap((block) => block.spans);
+const textOf = (blocks) => spansOf(blocks).map((span) => span.text).join("");
+
+test("portions are small, and lose nothing", () => {
+  for (const piece of ["x", "a ", "*a* ", "a\n", "😀", "x😀", "- @a\n", "```a```"]) {
+    const blocks = parse(piece.repeat(40_000 / piece.length));
+    const portions = portionsOf(blocks);
+    assert.equal(textOf(portions.flat()), textOf(blocks));
+    for (const one of portions) {
+      assert.ok(one.length <= 40 && spansOf(one).length <= 300 && textOf(one).length <= 4000, piece);
+      assert.ok(textOf(one).isWellFormed());
+    }
+  }
+  assert.deepEqual(slices("a\nb\nc", 2), ["a\nb\n", "c"]);
+});
+
+test("a label that looks like another host gets the real one, and a file name does not", () => {
+  const warning = (label) => hostWarning(label, "https://www.files.example/x");
+  for (const label of ["bank.com", "https://setup.py", "setup.py/x", "10.0.0.1", "ban\u200bk.com now"]) {
+    assert.equal(warning(label), " (files.example)", label);
+  }
+  for (const label of ["01.js", "README.md", "v1.2", "files.example/x", "the plan"]) assert.equal(warning(label), "");
+});
