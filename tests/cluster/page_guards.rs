@@ -7,6 +7,7 @@ mod drawing;
 mod files;
 mod list;
 mod reading;
+mod texts;
 
 use super::accounts::operator;
 use super::browser::{Browser, LAPTOP, PHONE};
