@@ -12,7 +12,7 @@ const RUNS = ["*", "**", "***", "_", "~", "~~"];
 const STYLES = [BOLD, BOLD, BOLD | ITALIC, ITALIC, STRUCK, STRUCK];
 const UNDERSCORE = 3;
 /** The characters at which markup can begin. */
-const SIGN = /[*_~`<[@＠#:]|https?:/gi;
+const SIGN = /[*_~`<[@＠#:]|h(?=ttps?:)/gi;
 
 /**
  * A stretch of the line that is not plain text. `run` is the index of a paired run of signs, or -1.
@@ -167,10 +167,10 @@ export function spansOf(line, isLabel = false) {
   let scanner;
   for (let at = 0;;) {
     SIGN.lastIndex = at;
-    const found = SIGN.exec(line);
-    if (!found) break;
+    if (!SIGN.test(line)) break;
+    const sign = SIGN.lastIndex - 1;
     scanner ??= new Scanner(line, isLabel);
-    at = scanner.read(found.index) || found.index + 1;
+    at = scanner.read(sign) || sign + 1;
   }
   return scanner ? styled(line, scanner.tokens) : line ? [span("text", unescaped(line))] : [];
 }
@@ -196,7 +196,8 @@ function styled(line, tokens) {
     if (token.spans) token.spans.forEach(push);
     else {
       active ^= 1 << token.run;
-      style = STYLES.reduce((sum, one, run) => active & (1 << run) ? sum | one : sum, 0);
+      style = 0;
+      for (let run = 0; active >> run; run++) if (active & (1 << run)) style |= STYLES[run];
     }
   }
   if (done < line.length) push(span("text", unescaped(line.slice(done))));

@@ -8,10 +8,13 @@ const UNSPACED = /[\u0e00-\u109f\u1780-\u17ff\u3040-\u30ff\u3400-\u9fff\u{20000}
 const ATTACHED = /[\uac00-\ud7a3]|\ufe0f|\u20e3/;
 
 /** @param {string} letter */
-export const isLetter = (letter) => LETTER.test(letter);
+export function isLetter(letter) {
+  if (letter > "z") return LETTER.test(letter);
+  return letter >= "a" || (letter >= "A" && letter <= "Z") || (letter >= "0" && letter <= "9");
+}
 
 /** @param {string} letter */
-export const isBlank = (letter) => letter === " " || BLANK.test(letter);
+export const isBlank = (letter) => letter === " " || ((letter < " " || letter > "~") && BLANK.test(letter));
 
 /** @param {string} letter */
 export const isUnspaced = (letter) => UNSPACED.test(letter);
@@ -20,7 +23,8 @@ export const isUnspaced = (letter) => UNSPACED.test(letter);
  * Whether a sign beside this character stands within a word.
  * @param {string} letter
  */
-export const isOfWord = (letter) => isLetter(letter) && !isUnspaced(letter) && !ATTACHED.test(letter);
+export const isOfWord = (letter) =>
+  isLetter(letter) && (letter <= "z" || !(isUnspaced(letter) || ATTACHED.test(letter)));
 
 /**
  * The character at an index. The end of the text counts as a blank.

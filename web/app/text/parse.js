@@ -29,6 +29,9 @@ const RULE = /^[-*](?: |$)/;
  * @param {string} source
  */
 function addLine(parsed, source) {
+  if (!source) {
+    return void parsed.blocks.push({ kind: "line", quoted: parsed.quotesRest, indent: 0, label: "", spans: [] });
+  }
   const rest = parsed.quotesRest ? null : QUOTE_REST.exec(source);
   const sign = rest ?? QUOTE.exec(source);
   parsed.quotesRest ||= rest !== null;

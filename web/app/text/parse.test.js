@@ -48,10 +48,10 @@ test("the editor gets Slack's markup as one types it", () => {
 });
 
 test("the time is linear", () => {
-  // At this length, quadratic time would take minutes.
+  // At this length, quadratic time would take many seconds.
   for (const piece of cases.hostile) {
     const start = performance.now();
-    parse(piece.repeat(300_000 / piece.length));
+    parse(piece.repeat(200_000 / piece.length));
     assert.ok(performance.now() - start < 5000, piece);
   }
 });

@@ -25,6 +25,7 @@ function plan() {
 export function useGrowing(total) {
   const [count, setCount] = useState(1);
   useEffect(() => {
+    if (count > total) setCount(Math.max(total, 1));
     if (count >= total) return;
     const grow = () => setCount(count + 1);
     waiting.add(grow);

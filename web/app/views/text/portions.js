@@ -5,6 +5,14 @@
 export const LINES_MAX = 40;
 const LENGTH_MAX = 4000;
 const SPANS_MAX = 300;
+/** A letter that runs left to right, behind one that runs right to left. A browser lays each such turn out like a span. */
+const TURN = /[\u0590-\u08ff\ufb1d-\ufefc][^\u0590-\u08ff\ufb1d-\ufefca-z0-9\n]*[a-z0-9]/gi;
+const TURNS_MAX = 75;
+/** Even a short code block has a frame and a button. */
+const CODE_SHARE_MIN = 1 / 16;
+
+/** @param {string} text */
+const turnsOf = (text) => /[^\0-\u058f]/.test(text) ? [...text.matchAll(TURN)] : [];
 
 /**
  * An index at or before `max` at which to cut: behind a line or a word if there is one, and never within a character.
@@ -19,7 +27,7 @@ function cutAt(text, max) {
 }
 
 /**
- * A text in pieces of at most `lines` lines and `LENGTH_MAX` characters.
+ * A text in pieces of at most `lines` lines, `LENGTH_MAX` characters and `TURNS_MAX` turns.
  * @param {string} text
  * @param {number} lines
  */
@@ -27,7 +35,8 @@ export function slices(text, lines) {
   const all = [];
   for (let rest = text; rest;) {
     const most = rest.slice(0, LENGTH_MAX + 1).split("\n", lines).join("\n").length + 1;
-    const end = most <= LENGTH_MAX ? most : cutAt(rest, LENGTH_MAX);
+    const fitting = most <= LENGTH_MAX ? most : cutAt(rest, LENGTH_MAX);
+    const end = turnsOf(rest.slice(0, fitting))[TURNS_MAX]?.index ?? fitting;
     all.push(rest.slice(0, end));
     rest = rest.slice(end);
   }
@@ -37,54 +46,68 @@ export function slices(text, lines) {
 /** @param {Block} block */
 export const linesOf = (block) => block.kind === "code" ? block.spans[0].text.split("\n").length : 1;
 
-/** @param {Span[]} spans */
-const lengthOf = (spans) => spans.reduce((sum, span) => sum + span.text.length, 0);
+/**
+ * The share of a portion that some spans fill, by their length or by their number.
+ * @param {Span[]} spans
+ */
+function shareOf(spans) {
+  let share = 0;
+  for (const { text } of spans) {
+    share += Math.max(text.length / LENGTH_MAX, 1 / SPANS_MAX, turnsOf(text).length / TURNS_MAX);
+  }
+  return share;
+}
 
 /**
- * The block, or several if it is a line that exceeds a portion. Code stays whole, because its view has slices.
- * @param {Block} block
- * @returns {Block[]}
+ * The blocks, with each line broken that exceeds a portion. Code stays whole, because its view has slices.
+ * @param {Block[]} blocks
+ * @returns {Generator<Block>}
  */
-function broken(block) {
-  if (block.kind === "code" || (block.spans.length <= SPANS_MAX && lengthOf(block.spans) <= LENGTH_MAX)) return [block];
-  /** @type {Block[]} */
-  const all = [{ ...block, spans: [] }];
-  let length = 0;
-  for (const span of block.spans) {
-    for (const text of span.text.length > LENGTH_MAX ? slices(span.text, 1) : [span.text]) {
-      const { spans } = all[all.length - 1];
-      if (spans.length === SPANS_MAX || (spans.length && length + text.length > LENGTH_MAX)) {
-        all.push({ ...block, kind: "line", spans: [] });
-        length = 0;
-      }
-      all[all.length - 1].spans.push(text === span.text ? span : { ...span, text });
-      length += text.length;
+function* broken(blocks) {
+  for (const block of blocks) {
+    if (block.kind === "code") {
+      yield block;
+      continue;
     }
+    /** @type {Block} */
+    let piece = { ...block, spans: [] };
+    let share = 0;
+    for (const span of block.spans) {
+      for (const text of span.text.length > TURNS_MAX ? slices(span.text, 1) : [span.text]) {
+        const own = text === span.text ? span : { ...span, text };
+        share += shareOf([own]);
+        if (share > 1 && piece.spans.length) {
+          yield piece;
+          piece = { ...block, kind: "line", spans: [] };
+          share = shareOf([own]);
+        }
+        piece.spans.push(own);
+      }
+    }
+    yield piece;
   }
-  return all;
 }
 
 /**
  * @param {Block[]} blocks
+ * @param {number} [max] Only the first portions are wanted.
  * @returns {Block[][]} At least one portion.
  */
-export function portionsOf(blocks) {
+export function portionsOf(blocks, max = Infinity) {
   /** @type {Block[][]} */
   const portions = [[]];
-  let [lines, length, spans] = [0, 0, 0];
-  for (const block of blocks.flatMap(broken)) {
+  let [lines, share] = [0, 0];
+  for (const block of broken(blocks)) {
     const isCode = block.kind === "code";
-    const own = lengthOf(block.spans);
-    const isFull = lines >= LINES_MAX || length + (isCode ? 1 : own) > LENGTH_MAX ||
-      spans + block.spans.length > SPANS_MAX;
-    if (isFull) {
+    const own = Math.max(shareOf(block.spans), isCode ? CODE_SHARE_MIN : 0);
+    if (lines >= LINES_MAX || (lines > 0 && share + (isCode ? CODE_SHARE_MIN : own) > 1)) {
+      if (portions.length === max) break;
       portions.push([]);
-      lines = length = spans = 0;
+      lines = share = 0;
     }
     portions[portions.length - 1].push(block);
     lines += linesOf(block);
-    length += own;
-    spans += block.spans.length;
+    share += own;
   }
   return portions;
 }

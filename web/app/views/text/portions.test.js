@@ -10,7 +10,7 @@ const spansOf = (blocks) => blocks.flatMap((block) => block.spans);
 const textOf = (blocks) => spansOf(blocks).map((span) => span.text).join("");
 
 test("portions are small, and lose nothing", () => {
-  for (const piece of ["x", "a ", "*a* ", "a\n", "😀", "x😀", "- @a\n", "```a```"]) {
+  for (const piece of ["x", "a ", "*a* ", "a\n", "😀", "x😀", "א a ", "- @a\n", "```a```"]) {
     const blocks = parse(piece.repeat(40_000 / piece.length));
     const portions = portionsOf(blocks);
     assert.equal(textOf(portions.flat()), textOf(blocks));

@@ -1,11 +1,11 @@
 // Draws a stored text: a whole message, or one line such as a topic.
 
 /** @import { Child } from "../../lib/dom.js" */
-/** @import { Block } from "../../text/parts.js" */
+/** @import { Block, Span } from "../../text/parts.js" */
 /** @import { Options } from "./spans.js" */
 import { emojiOf } from "../../emoji/emoji.js";
 import { h, memo } from "../../lib/dom.js";
-import { useMemo, useState } from "../../lib/hooks.js";
+import { useErrorBoundary, useMemo, useState } from "../../lib/hooks.js";
 import { partsOf } from "../../text/parse.js";
 import { span } from "../../text/parts.js";
 import { markerOf } from "../../text/plain.js";
@@ -28,32 +28,26 @@ function isOnlyEmoji([first, second]) {
   return shown.length <= LARGE_LENGTH_MAX && shown.trim() !== "" && PICTURES.test(shown);
 }
 
-/**
- * A part that fails to draw is shown as plain text.
- * @param {Block[]} blocks
- * @param {() => Child} draw
- */
-function orPlain(blocks, draw) {
-  try {
-    return draw();
-  } catch (error) {
-    console.error(error);
-    const lines = blocks.map((block) => markerOf(block) + block.spans.map(({ text }) => text).join(""));
-    return h("span", { class: "lines" }, lines.join("\n"));
-  }
-}
-
 /** @param {{ blocks: Block[], isFolded: boolean } & Options} props */
-const portion = ({ blocks, ...options }) => orPlain(blocks, () => drawBlocks(blocks, options));
+const portion = ({ blocks, ...options }) => drawBlocks(blocks, options);
 const Portion = memo(portion);
+
+/**
+ * Shows the stored text if its children fail to draw. Give it the text as its key, so that an edit tries again.
+ * @param {{ text: string, children?: Child }} props
+ */
+function OrPlain({ text, children }) {
+  const [error] = useErrorBoundary();
+  return error ? h("span", { class: "lines" }, text) : children;
+}
 
 /** @param {string} text */
 function layout(text) {
   const blocks = partsOf(text);
-  const portions = portionsOf(blocks);
+  const portions = portionsOf(blocks, 2);
   const last = portions[0].at(-1);
   const isLong = portions.length > 1 || (last?.kind === "code" && foldedCode(portions[0], last) !== last.spans[0].text);
-  return { blocks, portions, isLong, lines: blocks.reduce((sum, block) => sum + linesOf(block), 0) };
+  return { blocks, first: portions[0], isLong, lines: blocks.reduce((sum, block) => sum + linesOf(block), 0) };
 }
 
 /**
@@ -61,10 +55,11 @@ function layout(text) {
  * @param {{ text: string, after?: Child, testid?: string | null } & Options} props
  */
 export function Text({ text, after, testid = "text", words, inert }) {
-  const { blocks, portions, isLong, lines } = useMemo(() => layout(text), [text]);
+  const { blocks, first, isLong, lines } = useMemo(() => layout(text), [text]);
   const [isOpen, setOpen] = useState(false);
   const isFolded = isLong && !isOpen;
-  const shown = portions.slice(0, useGrowing(isFolded ? 1 : portions.length));
+  const portions = useMemo(() => isOpen ? portionsOf(blocks) : [first], [first, isOpen]);
+  const shown = portions.slice(0, useGrowing(portions.length));
   const label = isOpen ? "Show less" : lines > LINES_MAX ? `Show all ${lines} lines` : "Show more";
   const onClick = () => setOpen(!isOpen);
   return h(
@@ -73,7 +68,7 @@ export function Text({ text, after, testid = "text", words, inert }) {
     h(
       "div",
       { class: "parts", "data-testid": testid },
-      shown.map((blocks) => h(Portion, { blocks, isFolded, words, inert })),
+      h(OrPlain, { key: text, text }, shown.map((blocks) => h(Portion, { blocks, isFolded, words, inert }))),
     ),
     isLong &&
       h(
@@ -85,17 +80,24 @@ export function Text({ text, after, testid = "text", words, inert }) {
   );
 }
 
+/** @param {{ spans: Span[] } & Options} props */
+const Spans = ({ spans, ...options }) => drawSpans(spans, options);
+
 /**
  * The beginning of a text on one line, for a topic, a title or a preview.
  * @param {{ text: string } & Options} props
  */
 export function Line({ text, ...options }) {
-  const [blocks] = useMemo(() => portionsOf(partsOf(text)), [text]);
+  const [blocks] = useMemo(() => portionsOf(partsOf(text), 1), [text]);
   const spans = blocks.flatMap((block, place) => [
     span("text", (place ? " " : "") + markerOf(block)),
     ...block.kind === "code" ? [span("code", foldedCode(blocks, block))] : block.spans,
   ]);
-  return h("span", { class: "text-line", dir: "auto" }, orPlain(blocks, () => drawSpans(spans, options)));
+  return h(
+    "span",
+    { class: "text-line", dir: "auto" },
+    h(OrPlain, { key: text, text }, h(Spans, { spans, ...options })),
+  );
 }
 
 /**
@@ -103,6 +105,6 @@ export function Line({ text, ...options }) {
  * @param {string} text
  */
 export function spokenText(text) {
-  const [blocks] = portionsOf(partsOf(text));
+  const [blocks] = portionsOf(partsOf(text), 1);
   return blocks.map((block) => markerOf(block) + block.spans.map(shownOf).join("")).join("\n");
 }
