@@ -4,13 +4,13 @@ use super::{Best, LOOKUP_NAMES_MAX, Matches, Rank, Window, Words};
 use crate::channels::reads::{DescribedChannel, ReadChannels};
 use crate::channels::{self, conversations, renames};
 use crate::request::read::{Cost, Read, Reader, Target};
-use crate::search::fold;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::table::{keys, scan};
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, Label, Purpose, Topic, UserName};
+use lockstep_text::fold;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

@@ -8,9 +8,9 @@ mod users;
 pub use channels::*;
 pub use users::*;
 
-use crate::search::fold;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::Label;
+use lockstep_text::fold;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -6,13 +6,13 @@ use crate::accounts::reads::ReadAccounts;
 use crate::accounts::{self, Token};
 use crate::channels::{self, conversations};
 use crate::request::read::{Cost, Read, Reader, Target};
-use crate::search::fold;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::time::Timestamp;
+use lockstep_text::fold;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
