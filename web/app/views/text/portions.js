@@ -5,9 +5,11 @@
 export const LINES_MAX = 40;
 const LENGTH_MAX = 4000;
 const SPANS_MAX = 300;
+/** A link or a pill takes as long to draw as this many other spans. */
+const CONTROL_WEIGHT = 4;
 /** A letter that runs left to right, behind one that runs right to left. A browser lays each such turn out like a span. */
 const TURN = /[\u0590-\u08ff\ufb1d-\ufefc][^\u0590-\u08ff\ufb1d-\ufefca-z0-9\n]*[a-z0-9]/gi;
-const TURNS_MAX = 75;
+const TURNS_MAX = 50;
 /** Even a short code block has a frame and a button. */
 const CODE_SHARE_MIN = 1 / 16;
 
@@ -52,8 +54,9 @@ export const linesOf = (block) => block.kind === "code" ? block.spans[0].text.sp
  */
 function shareOf(spans) {
   let share = 0;
-  for (const { text } of spans) {
-    share += Math.max(text.length / LENGTH_MAX, 1 / SPANS_MAX, turnsOf(text).length / TURNS_MAX);
+  for (const { kind, text, link } of spans) {
+    const weight = link || kind === "mention" || kind === "channel" ? CONTROL_WEIGHT : 1;
+    share += Math.max(text.length / LENGTH_MAX, weight / SPANS_MAX, turnsOf(text).length / TURNS_MAX);
   }
   return share;
 }
@@ -65,7 +68,7 @@ function shareOf(spans) {
  */
 function* broken(blocks) {
   for (const block of blocks) {
-    if (block.kind === "code") {
+    if (block.kind === "code" || !block.spans.length) {
       yield block;
       continue;
     }

@@ -67,7 +67,7 @@ export function Text({ text, after, testid = "text", words, inert }) {
     { class: isOnlyEmoji(blocks) ? "text large" : "text" },
     h(
       "div",
-      { class: "parts", "data-testid": testid },
+      { class: isLong ? "parts long" : "parts", "data-testid": testid },
       h(OrPlain, { key: text, text }, shown.map((blocks) => h(Portion, { blocks, isFolded, words, inert }))),
     ),
     isLong &&
