@@ -96,10 +96,7 @@ impl Oracle {
                 visible(channel)?;
                 Ok(Found::Members { members: self.access.members(channel, at), has_more: false })
             }
-            Query::Joined(ReadJoined { user }) => {
-                let joined = self.access.joined(user, at).filter(|channel| self.has_channel(channel, at));
-                Ok(Vec::from_iter(joined.filter_map(|channel| self.conversation(user, channel, at))).into())
-            }
+            Query::Joined(ReadJoined { user }) => Ok(self.joined(user, at)),
             // No client draws these (`draw_query` in `sim/client.rs`). If one did, its answer would be a violation.
             Query::Access(_)
             | Query::Token(_)
@@ -122,6 +119,11 @@ impl Oracle {
             | Query::Webhooks(_)
             | Query::Imports(_) => Err(OperationError::UpgradeUnfinished),
         }
+    }
+
+    fn joined(&self, user: &UserName, at: Index) -> Found {
+        let joined = self.access.joined(user, at).filter(|channel| self.has_channel(channel, at));
+        Vec::from_iter(joined.filter_map(|channel| self.conversation(user, channel, at))).into()
     }
 
     fn page_of_all(&self, page: Page, at: Index, wanted: impl Fn(&Posted) -> bool) -> Found {
