@@ -21,7 +21,7 @@ fn url(gateway: SocketAddr) -> String {
     format!("http://{gateway}")
 }
 
-/// Signs in, opens a channel, and waits until events are live.
+/// Signs in to an open cluster, joins and opens a channel, and waits until events are live.
 pub fn enter(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &str) {
     sign_in(browser, gateway, user, channel);
     browser.until("live events", LIVE);
@@ -41,6 +41,11 @@ fn sign_in(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &str
     );
     browser.type_keys(&format!("{user}{ENTER}"));
     browser.until("a name", r#"return document.querySelector("[data-testid=me]")?.innerText"#);
+    browser.until("a screen", r#"return location.pathname !== "/""#);
+    browser.run(&format!(
+        r#"const name = "lockstep:joined:{user}";
+        localStorage.setItem(name, JSON.stringify([...JSON.parse(localStorage.getItem(name)) ?? [], "{channel}"]))"#
+    ));
     browser.open(&format!("{}/c/{channel}", url(gateway)));
 }
 
@@ -172,7 +177,7 @@ fn what_happens_while_the_page_opens_is_shown() {
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn only_the_focused_message_has_a_toolbar() {
     const WITH_TOOLBAR: &str = r#"return [...document.querySelectorAll("[data-testid=message]")]
-        .map((one) => one.querySelector(".toolbar").checkVisibility())"#;
+        .map((one) => one.querySelector(".toolbar")?.checkVisibility() ?? false)"#;
     const IS_AT_REACT: &str = r#"return document.activeElement.textContent === "React""#;
     let cluster = Cluster::ready(DEMO);
     for text in ["one", "two"] {
@@ -306,6 +311,7 @@ fn every_screen_fits_its_window_and_asks_nobody_else() {
                 "cluster",
                 "settings",
                 "c/none",
+                "people",
                 "users",
                 "invite",
             ] {

@@ -4,7 +4,7 @@ use super::accounts::operator;
 use super::browser::{Browser, ENTER, LAPTOP};
 use super::harness::{Cluster, DEMO, Plan};
 use super::page::{LIVE, pictures, say, wait_for};
-use super::people_page::{accept, click, sign_in_again};
+use super::people_page::{accept, click, sign_in_again, wait_for_membership};
 use serde_json::json;
 
 /// Records notifications instead of showing them.
@@ -39,6 +39,9 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
     let [mut ada, mut phone, mut bob] = [(); 3].map(|()| Browser::start(LAPTOP));
     accept(&mut ada, &links[0], "ada");
     accept(&mut bob, &links[1], "bob");
+    for browser in [&mut ada, &mut bob] {
+        wait_for_membership(browser, "general");
+    }
     ada.open(&url("/c/general"));
     ada.until("live events", LIVE);
     say(&mut ada, "lunch?");
@@ -57,7 +60,7 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
     say(&mut bob, "perhaps @Ada, perhaps @adam");
     for browser in [&mut ada, &mut phone] {
         general(browser, true, 1);
-        notices(browser, &["bob in #general: perhaps @Ada, perhaps @adam"]);
+        notices(browser, &["bob in #general: perhaps @ada, perhaps @adam"]);
         browser.until("the title", r#"return document.title.startsWith("(1) ")"#);
     }
     ada.picture(&pictures().join("mentions.png"));
@@ -71,14 +74,18 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
     click(&mut bob, "the thread", THREAD_OF_LUNCH);
     bob.until("the composer", r#"const one = document.querySelector("[data-testid=thread] [data-testid=composer]"); one?.focus(); return Boolean(one)"#);
     bob.type_keys(&format!("at noon{ENTER}"));
-    notices(&mut phone, &["bob in #general: perhaps @Ada, perhaps @adam", "bob in #general: at noon"]);
+    notices(&mut phone, &["bob in #general: perhaps @ada, perhaps @adam", "bob in #general: at noon"]);
     assert_eq!(phone.run("return document.title.startsWith('(')"), json!(false), "no mention");
 
-    bob.run(r#"fetch("/v1/channels/general/messages", { method: "POST", body: JSON.stringify({ text: "<@UADAZ9Z9Z9>" }) })"#);
-    phone.until("a mention in Slack's form", "return window.notices.length === 3");
+    bob.run(
+        r#"const body = JSON.stringify({ text: "<@UADAZ9Z9Z9> *FIRING* <https://x.example|Errors> :fire:", extras: { username: "Alerts" } });
+        fetch("/v1/channels/general/messages", { method: "POST", body })"#,
+    );
+    let last = phone.until("a mention in Slack's form", "return window.notices[2]");
+    assert_eq!(last, "Alerts (bob) in #general: @ada FIRING Errors 🔥");
 }
 
 /// The button beside the message that begins the thread.
 const THREAD_OF_LUNCH: &str = r#"[...document.querySelectorAll("[data-testid=message]")]
     .find((one) => one.querySelector("[data-testid=text]").innerText === "lunch?")
-    ?.querySelectorAll(".toolbar button")[1]"#;
+    ?.querySelector(".toolbar button[title^='Reply in thread']")"#;
