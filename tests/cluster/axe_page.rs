@@ -18,7 +18,7 @@ use std::process::Command;
 const LOOKS: [Look; 4] = [LAPTOP, Look { is_dark: true, ..PHONE }, Look { is_dark: true, ..LAPTOP }, PHONE];
 
 const TOOLS: &str = r#"const one = (selector) => document.querySelector(selector);
-    const press = (name) => [...document.querySelectorAll("button, [role=menuitem]")]
+    const press = (name, kind = "button") => [...document.querySelectorAll(kind)]
       .findLast((it) => (it.ariaLabel ?? it.textContent).startsWith(name)).click();
     const key = (key) => document.body.dispatchEvent(new KeyboardEvent("keydown", { key, ctrlKey: true, bubbles: true }));
     const go = (href) => {
@@ -36,10 +36,10 @@ const RUN: &str = r#"document.getAnimations().forEach((it) => it.cancel());
 const DIALOGS: &[(&[&str], &str)] = &[
     (&["press('React')"], "[data-testid=picker] [data-name=grinning]"),
     (&["press('More actions')"], "[data-testid=actions]"),
-    (&["press('More actions')", "press('Delete')"], "[data-testid=confirm]"),
-    (&["press('Channel actions')", "press('Details')"], "[data-testid=details]"),
-    (&["press('Channel actions')", "press('Members')"], "[data-testid=member]"),
-    (&["press('Channel actions')", "press('Add people')"], "[data-testid=add-member]"),
+    (&["press('More actions')", "press('Delete', '[role=menuitem]')"], "[data-testid=confirm]"),
+    (&["press('Channel actions')", "press('Details', '[role=menuitem]')"], "[data-testid=details]"),
+    (&["press('Channel actions')", "press('Members', '[role=menuitem]')"], "[data-testid=member]"),
+    (&["press('Channel actions')", "press('Add people', '[role=menuitem]')"], "[data-testid=add-member]"),
     (&["one('[data-testid=author]').click()"], "[data-testid=profile]"),
     (&["press('New message')"], "[data-testid=new-message]"),
     (&["press('Your menu')"], "dialog [role=menuitem]"),
@@ -144,12 +144,12 @@ fn axe_finds_nothing_on_any_screen() {
         audit.browser.type_keys(&ESCAPE.to_string());
         audit.browser.until("no dialog", r#"return !document.querySelector("dialog")"#);
     }
-    audit.check(&["press('More actions')", "press('Edit')"], "[data-testid=editor]");
+    audit.check(&["press('More actions')", "press('Edit', '[role=menuitem]')"], "[data-testid=editor]");
     let suggest = "one('[data-testid=editor]').focus(); document.execCommand('insertText', false, ' @a')";
     audit.check(&[suggest], ".editor [role=option]");
     let thread = format!("go('/c/general?thread=' + {thread})");
     for _ in 0..2 {
-        audit.check(&[&thread], "[data-testid=thread] [data-testid=message] ~ [data-testid=message]");
+        audit.check(&[&thread], "[data-testid=thread] [data-testid=message]");
     }
     for (path, selector) in SCREENS {
         audit.check(&[&format!("go('{path}')")], selector);

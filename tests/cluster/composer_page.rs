@@ -56,7 +56,7 @@ fn the_composer_sends_what_was_meant() {
     operator(&cluster, &["user", "add", "tom"]);
     operator(&cluster, &["user", "add", "anna.tomlin"]);
     for channel in ["general", "random"] {
-        assert_eq!(cluster.post(channel, "first").status, 201);
+        assert_eq!(cluster.post(channel, channel).status, 201);
     }
     let mut browser = Browser::start(LAPTOP);
     enter(&mut browser, cluster.client_ports[0], "ada", "general");
