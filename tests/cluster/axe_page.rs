@@ -110,7 +110,7 @@ fn talk(browser: &mut Browser) -> Value {
              const {{ id }} = (await post({{ text: {} }})).message;
              await post({{ text: "Thanks", thread: id }});
              for (const mark of ["star", "reactions?name=tada"]) await ask("PUT", `messages/${{id}}/${{mark}}`);
-             await ask("PUT", "channels/general/read?id=" + id);
+             await ask("POST", "channels/general/members", {{ handle: "ada" }});
              return id;
            }})()"#,
         json!(text)
