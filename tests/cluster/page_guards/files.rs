@@ -49,9 +49,9 @@ fn listed(team: &mut Team, count: usize) -> String {
 fn a_draft_keeps_its_files(team: &mut Team) {
     team.say("general", "hello");
     team.say("random", "hi");
-    team.open("/c/random");
+    team.join("random");
     eventually("the membership", || team.membership("random").is_object().then_some(()));
-    team.open("/c/general");
+    team.join("general");
     attach(&mut team.ada, &text_file("plan.pdf"));
     listed(team, 1);
 
@@ -96,7 +96,7 @@ const TURNED_PHOTO: &str = r#"const canvas = Object.assign(document.createElemen
 
 fn a_picture_stays_in_its_box(team: &mut Team) {
     team.say("photos", "hello");
-    team.open("/c/photos");
+    team.join("photos");
     // Release 0.2.0 stored sizes without the rotation, and sizes of any magnitude.
     team.ada.run(
         r#"const parse = JSON.parse;
