@@ -55,6 +55,7 @@ mod people_page;
 mod relay;
 mod rights;
 mod search_page;
+mod shell_page;
 mod slack;
 mod threads_page;
 mod tls;
