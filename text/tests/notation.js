@@ -1,4 +1,4 @@
-// Writes the page's parts of a text in the notation of `cases.json`. `main.rs` does the same for the server's parts.
+// Writes the page's parts of a text in the notation of `cases.json`. `parser.rs` does the same for the server.
 // As a program, it reads a JSON list of texts, and prints all that both sides must agree on.
 
 import { fold } from "../../web/app/text/found.js";
