@@ -1,7 +1,7 @@
 // One stored message in a list.
 
 import { h, memo } from "../../lib/dom.js";
-import { useEffect, useState } from "../../lib/hooks.js";
+import { useEffect, useErrorBoundary, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showClock, showWhole } from "../../lib/time.js";
 import { message as messageOf } from "../../store/messages.js";
@@ -104,19 +104,20 @@ function body(message, { reader, isContinued, isLastOwn, isEdited }) {
   );
 }
 
-/** One odd message must not hide the others, and an admin must be able to delete it. @param {Message} message @param {Props} props */
+/** One odd message must not hide the others, and an admin must be able to delete it. @param {Message} message */
+function plainParts(message) {
+  const text = h("div", { class: "text plain", "data-testid": "text", dir: "auto" }, message.text);
+  return { isForYou: false, label: message.user, body: h("div", { class: "body" }, h(MessageHead, { message }), text) };
+}
+
+/** @param {Message} message @param {Props} props */
 function partsOf(message, props) {
   try {
     const isForYou = message.user !== me() && mentions(message.text, me());
     return { isForYou, label: labelOf(message), body: body(message, props) };
   } catch (error) {
     reportError(error);
-    const text = h("div", { class: "text", "data-testid": "text", dir: "auto" }, message.text);
-    return {
-      isForYou: false,
-      label: message.user,
-      body: h("div", { class: "body" }, h(MessageHead, { message }), text),
-    };
+    return plainParts(message);
   }
 }
 
@@ -125,8 +126,10 @@ export const MessageRow = memo((/** @type {Props} */ props) => {
   // Most rows never meet the pointer or the focus, so they do without the toolbar's icons.
   const [isMet, setMet] = useState(false);
   const message = messageOf(id);
+  const [error, forgetError] = useErrorBoundary();
+  useEffect(() => forgetError, [message, isEdited]);
   if (!message) return null;
-  const { isForYou, label, body } = partsOf(message, props);
+  const { isForYou, label, body } = error ? plainParts(message) : partsOf(message, props);
   const classes = ["message", isContinued && "continued", isForYou && "for-you", id === reader.marked && "target"];
   const meet = isMet ? undefined : () => setMet(true);
   return h(
