@@ -55,6 +55,15 @@ impl Team {
         reply.json
     }
 
+    /// A request with ada's session, of which her page knows nothing.
+    fn ask_as_ada(&mut self, method: &str, path: &str, body: &Value) {
+        let request =
+            json!({ "method": method, "headers": { "Content-Type": "application/json" }, "body": body.to_string() });
+        let refusal =
+            self.ada.run(&format!("return fetch({path:?}, {request}).then((it) => it.ok ? null : it.text())"));
+        assert_eq!(refusal, Value::Null);
+    }
+
     /// A post of bob. Returns its id.
     fn post(&self, channel: &str, body: &Value) -> String {
         let posted = self.ask("POST", &format!("/v1/channels/{channel}/messages"), body);
@@ -79,8 +88,7 @@ impl Team {
 
     /// Joins a public channel, and opens it.
     fn join(&mut self, channel: &str) {
-        let request = r#"{ method: "POST", body: '{"handle": "ada"}' }"#;
-        self.ada.run(&format!(r#"return fetch("/v1/channels/{channel}/members", {request}).then(() => null)"#));
+        self.ask_as_ada("POST", &format!("/v1/channels/{channel}/members"), &json!({ "handle": "ada" }));
         self.open(&format!("/c/{channel}"));
     }
 

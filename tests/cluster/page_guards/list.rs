@@ -19,7 +19,7 @@ fn the_list_serves_visitors_keyboards_and_fingers() {
     a_message_can_be_marked_as_unread(&mut team, &ids);
     a_mention_offers_to_add_an_absent_person(&mut team);
     a_tap_reaches_a_link_and_a_long_press_opens_the_sheet(&mut team);
-    team.ada.run(r#"fetch("/v1/channels/old", { method: "PATCH", body: '{"archived": true}' })"#);
+    team.ask_as_ada("PATCH", "/v1/channels/old", &json!({ "archived": true }));
     team.until("the archived channel", r#"return one("archived") && one("composer").readOnly"#);
 }
 
