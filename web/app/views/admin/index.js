@@ -28,6 +28,6 @@ export function Admin({ route: { screen: name, parts: [tab] } }) {
   const links = TABS.map((one) =>
     h("a", { href: `/admin/${one.name}`, "aria-current": one === current ? "page" : null }, one.label)
   );
-  const tabs = h("nav", { class: "tabs admin-tabs", "aria-label": "Admin" }, links);
+  const tabs = h("nav", { class: "tabs", "aria-label": "Admin" }, links);
   return h(Screen, { name, title: "Admin", tabs, wide: true }, h(current.View, null));
 }
