@@ -43,7 +43,7 @@ impl Writer {
     /// Waits until the newest message of a channel has this stored text.
     fn sent(&self, channel: &str, text: &str) {
         eventually(text, || {
-            let page = self.cluster.client(1).get(&format!("/v1/channels/{channel}/messages?order=asc")).ok()?.json;
+            let page = self.cluster.client(0).get(&format!("/v1/channels/{channel}/messages?order=asc")).ok()?.json;
             (page["messages"].as_array()?.last()?["text"] == text).then_some(())
         });
     }

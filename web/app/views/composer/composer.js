@@ -17,7 +17,7 @@ import { apply } from "./apply.js";
 import { isTouch, lengthProblem, TextField } from "./field.js";
 import { appendLines, codeBlock } from "./format.js";
 import { Formats, tool } from "./formats.js";
-import { emojiButton, insert } from "./tools.js";
+import { emojiButton, insert, keepSelection } from "./tools.js";
 
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Place } from "../../store/drafts.js" */
@@ -73,6 +73,15 @@ function leave(event, onUp) {
 
 /** A phone has no room for the row of buttons. @param {HTMLElement} button @param {FieldRef} field */
 async function openMore(button, field) {
+  const restore = keepSelection(field);
+  const mention = () => {
+    restore();
+    insert(field, "@");
+  };
+  const toggle = () => {
+    restore();
+    showsFormats.value = !showsFormats.value;
+  };
   const { openMenu } = await import("../ui/menu.js");
   const files = /** @type {HTMLElement | null | undefined} */ (button.parentElement?.querySelector("[type=file]"));
   const formats = showsFormats.value ? "Hide formatting" : "Show formatting";
@@ -80,8 +89,8 @@ async function openMore(button, field) {
     label: "Attach or format",
     items: [
       { label: "Attach files", icon: "attach", run: () => files?.click() },
-      { label: "Mention somebody", icon: "at", run: () => insert(field, "@") },
-      { label: formats, icon: "format", run: () => showsFormats.value = !showsFormats.value },
+      { label: "Mention somebody", icon: "at", run: mention },
+      { label: formats, icon: "format", run: toggle },
     ],
   });
 }
