@@ -190,8 +190,12 @@ fn only_the_focused_message_has_a_toolbar() {
     assert_eq!(ada.run(WITH_TOOLBAR), json!([true, false]));
     ada.picture(&pictures().join("toolbar.png"));
 
-    ada.type_keys(&TAB.to_string());
-    ada.until("the focus in the toolbar", IS_AT_REACT);
+    // The controls of the message's header come before its toolbar.
+    let is_reached = (0..4).any(|_| {
+        ada.type_keys(&TAB.to_string());
+        ada.run(IS_AT_REACT) == true
+    });
+    assert!(is_reached, "Tab leads to the toolbar");
     ada.type_keys(&ENTER.to_string());
     ada.until("the picker", r#"return document.querySelector("[data-testid=picker]") !== null"#);
     ada.type_keys(&ESCAPE.to_string());
