@@ -174,13 +174,22 @@ fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
+/// The parser fills each short row of a table with empty cells. So a few signs can stand for very many cells.
+fn has_few_cells(text: &str) -> bool {
+    const CELLS_MAX: usize = 20_000;
+    let lines = || text.split(['\n', '\r']).filter(|line| !line.is_empty());
+    let columns = lines().map(|line| line.matches('|').count() + 1).max().unwrap_or_default();
+    columns.saturating_mul(lines().count()) <= CELLS_MAX
+}
+
 /// The text in Slack's markup. `None` if it needs no change.
 fn converted(text: &str, sender: Sender) -> Option<String> {
     if text.len() > BYTES_MAX || (sender == Sender::OfSlack && !text.contains("## ")) {
         return None;
     }
     let mut edits = Edits { text, ..Edits::default() };
-    let options = Options::ENABLE_TABLES | Options::ENABLE_TASKLISTS;
+    let mut options = Options::ENABLE_TASKLISTS;
+    options.set(Options::ENABLE_TABLES, has_few_cells(text));
     Parser::new_ext(text, options).into_offset_iter().for_each(|(event, range)| edits.read(event, range));
     let Edits { mut all, italics, has_deep_heading, .. } = edits;
     if all.is_empty() || (sender == Sender::OfSlack && !has_deep_heading) {
@@ -232,5 +241,11 @@ mod tests {
         }
         assert_eq!(converted("# comment\n*a* **b**", Sender::OfSlack), None);
         assert_eq!(converted("## Title", Sender::OfSlack).as_deref(), Some("*Title*"));
+    }
+
+    #[test]
+    fn a_wide_table_with_many_short_rows_is_no_table() {
+        let table = |size: usize| format!("{}|\n{}|\n{}", "|a".repeat(size), "|-".repeat(size), "a\r".repeat(size));
+        assert!(has_few_cells(&table(100)) && !has_few_cells(&table(200)));
     }
 }
