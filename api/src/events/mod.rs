@@ -142,7 +142,13 @@ impl Events {
                 let private = self.0.authorize(&caller, through.index).await?;
                 let follower = Follower::after(after.unwrap_or(through));
                 let news = if channels.is_empty() { news } else { self.0.join_group(&channels) };
-                return Ok(Subscription::new(slot, follower, (caller, private, channels), news, budget.claim(0)));
+                return Ok(Subscription::new(
+                    slot,
+                    (follower, through.index),
+                    (caller, private, channels),
+                    news,
+                    budget.claim(0),
+                ));
             }
             if !matches!(timeout_at(deadline, news.changed()).await, Ok(Ok(()))) {
                 return Err(operation_error(OperationError::NotPrimary { view: ViewNumber(0), primary: None }));

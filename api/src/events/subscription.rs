@@ -49,6 +49,8 @@ pub struct Subscription {
     private: Memberships,
     /// This entry may have changed the caller's rights. They must be checked before the caller gets more events.
     recheck_at: Option<Index>,
+    /// The client asked to begin at this entry, beyond the first check of its rights. It skips the events until then.
+    unchecked_start: Option<Index>,
     /// The pending result of the check of rights.
     checked: Option<oneshot::Receiver<Option<Memberships>>>,
     /// The fetch of `read`, until its events are passed on. A busy socket cancels `read` often, and must not restart it.
@@ -75,13 +77,14 @@ enum Blocked {
 impl Subscription {
     pub(super) fn new(
         slot: StreamSlot,
-        follower: Follower,
+        (follower, checked_through): (Follower, Index),
         (caller, private, channels): (Caller<'static>, Memberships, BTreeSet<ChannelName>),
         news: watch::Receiver<Wakeup>,
         claim: Claim,
     ) -> Self {
         Self {
             session_end: slot.0.service.clone().until_session_ends(caller.proof).boxed_local().shared(),
+            unchecked_start: Some(follower.position().index).filter(|start| *start > checked_through),
             slot,
             follower,
             caller,
@@ -194,6 +197,11 @@ impl Subscription {
     fn take(&mut self, items: &mut Vec<StreamItem>) -> Blocked {
         let now = self.slot.0.now();
         let state = self.slot.0.state();
+        let is_reached = |start: &mut Index| state.buffer.through().is_some_and(|through| through.index >= *start);
+        if let Some(start) = self.unchecked_start.take_if(is_reached) {
+            self.recheck_at = Some(start);
+            return Blocked::NeedsAccessCheck;
+        }
         if !self.channels.is_empty() {
             let all = self.channels.iter().chain([&*ACCOUNTS]);
             let newest = all.filter_map(|channel| state.newest.get(channel).copied());
@@ -234,7 +242,7 @@ impl Subscription {
         let feed = self.fetch.get_or_insert_with(|| gateway.feed(Some(after), Duration::ZERO).shared()).clone().await;
         if let Some(Feed::Page(page)) = &feed {
             let mut changes = page.events.iter().filter_map(|feed_event| feed_event.event.change.account());
-            let needs_recheck = changes.any(|change| self.is_about_caller(change));
+            let needs_recheck = self.unchecked_start.is_some() || changes.any(|change| self.is_about_caller(change));
             if needs_recheck && !self.recheck_access(page.through.index, items).await {
                 return;
             }

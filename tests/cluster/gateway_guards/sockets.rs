@@ -232,3 +232,18 @@ fn calls_about_accounts_work_on_a_socket_and_have_receipts() {
     }
     assert_eq!(ask("DELETE", "/v1/session", Value::Null)["body"]["detail"], "this call works over HTTP only");
 }
+
+#[test]
+fn a_socket_that_begins_in_the_future_does_not_outlive_its_token() {
+    let (cluster, tokens) = closed(SMALL);
+    let admin = [("Authorization", tokens["admin"].as_str())];
+    let post = || send(&cluster, ("POST", "/v1/channels/general/messages"), &json!({ "text": "secret" }), &admin);
+    let posted = post();
+    let [view, index] = ["lockstep-view", "lockstep-index"].map(|name| posted.header(name).expect("a receipt"));
+    let path = format!("/v1/socket?after={view}-{}", index.parse::<u64>().expect("a number") + 10);
+    let mut wire = Wire::open(cluster.client_ports[0], &path, &[("Authorization", &tokens["read"])]);
+    wire.hear("hello");
+    revoke(&cluster, "read");
+    (0..20).for_each(|_| assert_eq!(post().status, 201));
+    wire.hear("signed_out");
+}
