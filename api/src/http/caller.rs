@@ -101,3 +101,10 @@ pub fn count_for(request: &HttpRequest, user: Option<&str>) {
         request.extensions_mut().insert(Holder::User(user.to_owned()));
     }
 }
+
+/// Comes before memory that the primary has not agreed to. Otherwise a revoked token could use up its owner's budget.
+pub async fn confirm_token(api: &ClientApi, request: &HttpRequest) {
+    if let Some((hash, _)) = token(api, request.headers()) {
+        Box::pin(api.service.forget_if_revoked(hash)).await; // Boxed to keep the usual future small.
+    }
+}

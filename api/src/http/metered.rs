@@ -30,7 +30,7 @@ pub fn hold(api: &ClientApi, request: &HttpRequest, bytes: usize) -> Result<(), 
 }
 
 /// The body, counted while it arrives, up to `bytes_max`. It counts twice, because its parsed form is a copy.
-pub fn payload(
+pub async fn payload(
     api: &web::Data<ClientApi>,
     request: &HttpRequest,
     payload: web::Payload,
@@ -39,6 +39,7 @@ pub fn payload(
     if announced_bytes(request) <= FREE_BYTES as u64 / 2 && !request.headers().contains_key(TRANSFER_ENCODING) {
         return Ok(payload);
     }
+    caller::confirm_token(api, request).await;
     let (api, owner) = (api.clone(), request.clone());
     let counted: LocalBoxStream<'static, _> = Box::pin(payload.map(move |part| {
         let bytes = part.as_ref().map_or(0, Bytes::len).min(bytes_max);

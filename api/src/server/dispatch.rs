@@ -131,7 +131,7 @@ async fn answer(
     }
     let is_upload = found.route.call().is_some_and(|call| call.body_bytes_max.is_some());
     let bytes_held = if is_upload { metered::UPLOAD_BYTES_HELD } else { usize::MAX };
-    let payload = metered::payload(&site.api, request, payload, bytes_held)?;
+    let payload = metered::payload(&site.api, request, payload, bytes_held).await?;
     match &found.route.handler {
         Handler::Call(call) => run(site, request, found, call, payload).await,
         Handler::Foreign(foreign) => {

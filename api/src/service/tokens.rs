@@ -125,6 +125,13 @@ impl ClientService {
         self.tokens.cached().get(hash).map(|known| known.token.user.clone())
     }
 
+    /// Asks the primary about a cached token, and forgets it if it is revoked.
+    pub async fn forget_if_revoked(&self, hash: TokenHash) {
+        if self.has_seen(&hash) && self.valid_token(hash).await.is_err_and(|failure| failure.is_unauthenticated()) {
+            self.tokens.cached().remove(&hash);
+        }
+    }
+
     /// Reads a valid token from the cluster, and caches it. If the token was not cached, a background task records its
     /// use. Needs an actix thread.
     pub async fn token(&self, hash: TokenHash) -> Result<Token, Failure> {

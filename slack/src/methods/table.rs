@@ -18,6 +18,7 @@ pub type Answer = Result<Value, SlackError>;
 pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload: web::Payload) -> Answer {
     let parameters = Parameters::of(api, request, payload).await?;
     if method == "api.test" {
+        caller::confirm_token(api, request).await;
         return Ok(test(&parameters));
     }
     let asked = SlackRequest::of(api, request, parameters).await?;

@@ -38,7 +38,8 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     let hash = secrets::hash(&format!("{TOKEN_PREFIX}{secret}"));
     let token = api.service.resolve_token(hash).await?;
     let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
-    caller::count_for(request, Some(token.user.as_str()));
+    // Webhooks share one account, so each gets a budget of its own. No user's name has a space.
+    caller::count_for(request, Some(&format!("{} {}", token.user, token.id)));
     caller::budget(api, request).check()?;
     let mut sent = Parameters::of(api, request, payload).await?;
     if let Some(json) = sent.text("payload") {

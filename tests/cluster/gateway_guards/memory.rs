@@ -89,3 +89,17 @@ fn unfinished_messages_on_many_sockets_count_together() {
     });
     assert!(growth < 160, "{growth} MiB");
 }
+
+#[test]
+fn a_revoked_token_takes_no_room_from_its_owner() {
+    let (cluster, ada, _) = closed();
+    let made = operator(&cluster, &["token", "create", "ada", "stolen"]);
+    let bearer = format!("Bearer {}", made["token"].as_str().expect("a token"));
+    assert_eq!(get(&cluster, "/v1/me", &[("Authorization", &bearer)]).status, 200);
+    operator(&cluster, &["token", "revoke", "ada", made["id"].as_str().expect("an id")]);
+    let head = format!("POST {MESSAGES} HTTP/1.1\r\nAuthorization: {bearer}\r\nContent-Length: {MIB}");
+    let mut status = [0; 12];
+    stall(&cluster, &head, b"text=").read_exact(&mut status).expect("an answer before the body's end");
+    assert!(status.ends_with(b"401"), "{}", String::from_utf8_lossy(&status));
+    post_long(&cluster, &ada, "x");
+}
