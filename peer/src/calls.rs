@@ -269,6 +269,13 @@ impl NodePort for CallClient {
         self.send(question, ASK_TIMEOUT, of, read)
     }
 
+    fn leading_as_stranger(&self, of: &Address) -> LocalBoxFuture<'static, Result<Leading, CallFailed>> {
+        let question = self.shared.client.get(peer_http::url(of, &format!("leading?known={}", u64::MAX)));
+        // Nodes keep no record of the callers with this name.
+        let question = question.insert_header((crate::server::FROM_HEADER, "health"));
+        self.send(question, ASK_TIMEOUT, of, |body| postcard::from_bytes(body).ok())
+    }
+
     fn announce_refresh(&mut self, refresh: Duration) {
         self.refresh = Some(refresh);
     }

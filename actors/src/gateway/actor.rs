@@ -67,6 +67,11 @@ pub trait NodePort: 'static {
     /// Asks whether the node leads.
     fn leading(&self, of: &Address, known: ViewNumber) -> NodeFuture<Leading>;
 
+    /// Like `leading`, for a node of another cluster. That node must not count this gateway as one that serves it.
+    fn leading_as_stranger(&self, of: &Address) -> NodeFuture<Leading> {
+        self.leading(of, ViewNumber(u64::MAX))
+    }
+
     fn report(&self, of: &Address) -> NodeFuture<NodeReport>;
 
     /// Asks for the events after a position. The node waits up to `wait` for new ones.
@@ -168,7 +173,9 @@ impl Shared {
         let mut rounds = 0;
         loop {
             let known = self.follow.borrow().view_number();
-            match timeout(PROBE_TIMEOUT, self.port.leading(&node, known)).await {
+            let is_foreign = self.follow.borrow().is_foreign(&node);
+            let asked = if is_foreign { self.port.leading_as_stranger(&node) } else { self.port.leading(&node, known) };
+            match timeout(PROBE_TIMEOUT, asked).await {
                 Ok(Ok(leading)) => self.update(|follow| follow.on_leading(&node, &leading)),
                 Ok(Err(_)) => self.update(|follow| follow.on_leading(&node, &Leading::default())),
                 Err(_) => {} // A slow node may be alive. Another probe will find a new primary.

@@ -37,6 +37,11 @@ impl Follow {
         &self.nodes
     }
 
+    /// Whether the node belonged to another cluster when it last named one.
+    pub fn is_foreign(&self, node: &Address) -> bool {
+        self.foreign.contains(node)
+    }
+
     pub fn view(&self) -> Option<&Arc<View>> {
         self.view.as_ref()
     }
@@ -78,6 +83,9 @@ impl Follow {
         {
             return self.on_foreign_node(address, ours, other);
         }
+        if leading.cluster.is_some() {
+            self.foreign.remove(address);
+        }
         if let Some(view) = &leading.view {
             self.on_view(view);
         }
@@ -92,8 +100,10 @@ impl Follow {
     fn on_foreign_node(&mut self, address: &Address, ours: ClusterId, other: ClusterId) {
         if self.foreign.insert(address.clone()) {
             log::error!(
-                "{address} belongs to cluster {other}, but this gateway serves {ours}. Remove the address from the \
-                 settings. To serve {other} instead, restart the gateway with an empty witness directory"
+                "{address} belongs to cluster {other}, but this gateway serves {ours}. If that node has lost its data, \
+                 restore a backup. If the address is wrong, remove it from the settings. To serve {other} instead, \
+                 restart the gateway with an empty witness directory. A new cluster is open to everybody, so run \
+                 `lockstep auth on` first"
             );
         }
     }

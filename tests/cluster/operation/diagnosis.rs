@@ -129,3 +129,15 @@ fn a_command_finds_exactly_the_named_account_or_else_one_in_another_case() {
     }
     site.operate(&["user", "disable", "bob1"]).is(1, &["there is no user bob1"]);
 }
+
+#[test]
+fn a_gateway_of_an_earlier_cluster_counts_as_missing() {
+    let mut site = Site::new(&[1], &[1]);
+    site.start(&["node-1", "gateway-1"]);
+    site.wait_for(&["channels", "--gateway", &format!("http://{}:8080", site.host(1))], 0, &[]);
+    site.kill(&["node-1"]);
+    std::fs::remove_dir_all(site.path("cluster/node-1/data")).expect("a lost disk");
+    site.start(&["node-1"]);
+    site.wait_for_line("gateway-1", &["belongs to cluster", "restore a backup", "lockstep auth on"]);
+    site.wait_for(STATUS, 1, &["degraded", "silent for"]);
+}
