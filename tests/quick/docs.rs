@@ -85,6 +85,7 @@ fn is_source_path(word: &str) -> bool {
     let is_code = [".rs", ".sh", ".js", ".md"].iter().any(|ending| word.len() > ending.len() && word.ends_with(ending));
     match word.split_once('/') {
         _ if !is_plain => false,
+        Some(("text", "plain" | "event-stream")) => false, // Media types.
         Some(("" | "." | "target" | "lockstep-data", _)) => false,
         Some((first, _)) => is_code || root().join(first).is_dir(),
         None => is_code,

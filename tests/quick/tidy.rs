@@ -103,7 +103,7 @@ fn protocol_depends_on_nothing_that_does() {
     let of_chat = dependencies("chat/Cargo.toml", "[dependencies]");
     assert!(
         of_chat.iter().all(|name| pure.contains(&name.as_str())
-            || ["icu_normalizer", "serde_json", "smol_str"].contains(&name.as_str())),
+            || ["lockstep-text", "serde_json", "smol_str"].contains(&name.as_str())),
         "`chat` knows nothing but its domain: {of_chat:?}"
     );
 }

@@ -172,7 +172,7 @@ impl Server {
         let mut bytes = Vec::new();
         let read = stream.read_to_end(&mut bytes);
         let _ = tokio::time::timeout(Duration::from_secs(20), read).await.expect("an answer within 20 s");
-        let text = String::from_utf8(bytes).expect("text");
+        let text = String::from_utf8_lossy(&bytes).into_owned();
         let (head, body) = text.split_once("\r\n\r\n").unwrap_or_else(|| panic!("no answer but {text:?}"));
         let mut lines = head.lines();
         let status = lines.next().and_then(|line| line.split(' ').nth(1)).expect("a status line");

@@ -1,4 +1,4 @@
-// What the page offers the user to do with a channel. The server has the last word.
+// The actions on a channel that the page offers to the user. The server has the last word.
 
 import { channel, isDirect, isPrivate } from "../../store/channels.js";
 import { isJoined } from "../../store/joined.js";
