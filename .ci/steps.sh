@@ -137,7 +137,7 @@ lint_python() {
 # The format, the lints, the types and the unit tests of the page.
 lint_javascript() (
   cd web || exit
-  export DENO_NO_UPDATE_CHECK=1 DENO_DIR="$scratch/deno" NO_COLOR=1 RUST_BACKTRACE=0 PATH="$tools/bin:$PATH"
+  export DENO_NO_UPDATE_CHECK=1 DENO_DIR="$scratch/deno" NO_COLOR=1 RUST_BACKTRACE=0
   linter deno task check
 )
 
