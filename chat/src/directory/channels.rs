@@ -63,18 +63,29 @@ impl FindChannels {
     }
 }
 
-/// The rank of a channel that fits, and its shown name.
+/// How many bytes of titles and descriptions one read folds. Users choose these texts, and one character can fold to 33
+/// bytes. ASCII counts a sixteenth, because it folds much faster.
+const WORK_MAX: usize = 1 << 20;
+
+/// The rank of a channel that fits, and its shown name. Only the names count once `work` has reached its limit.
 fn ranked(
     words: &Words,
+    work: &mut usize,
     DescribedChannel { channel, details, attributes }: &DescribedChannel,
 ) -> Option<(Rank, String)> {
     let shown = attributes.name.as_ref().unwrap_or(&channel.name).as_str();
     let title = details.as_ref().and_then(|details| details.title.as_ref()).map_or("", Label::as_str);
-    let names = [shown, channel.name.as_str(), title];
-    let rank = words.rank(&names.map(fold)).or_else(|| {
+    let mut fold_free = |text: &str| {
+        let folded = if *work < WORK_MAX { fold(text) } else { String::new() };
+        *work += if text.is_ascii() { folded.len() / 16 } else { folded.len() };
+        folded
+    };
+    let names = [fold(shown), fold(channel.name.as_str()), fold_free(title)];
+    let rank = words.rank(&names).or_else(|| {
         let topic = details.as_ref().and_then(|details| details.topic.as_ref()).map_or("", Topic::as_str);
         let purpose = attributes.purpose.as_ref().map_or("", Purpose::as_str);
-        words.rank(&[shown, title, topic, purpose].map(fold)).map(|_| Rank::Description)
+        let [shown, _, title] = names;
+        words.rank(&[shown, title, fold_free(topic), fold_free(purpose)]).map(|_| Rank::Description)
     });
     Some((rank?, shown.to_owned()))
 }
@@ -90,10 +101,11 @@ impl Read for FindChannels {
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Matches<FoundChannel>, Failure> {
         let (words, mut best) = (Words::of(self.words.as_ref()), Best::of(self.window));
+        let mut work = 0;
         self.visit_candidates(store, reader, |described| {
             let is_archived = described.details.as_ref().is_some_and(|details| details.is_archived);
             if self.is_archived.is_none_or(|wanted| wanted == is_archived)
-                && let Some(key) = ranked(&words, &described)
+                && let Some(key) = ranked(&words, &mut work, &described)
             {
                 best.add(key, described);
             }

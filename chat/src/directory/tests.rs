@@ -104,3 +104,19 @@ fn the_directory_shows_a_private_channel_only_to_its_members() {
     let members = FindUsers { channel: Some(secret.clone()), ..users("") };
     assert_eq!(cluster.read("ada", members), Err(Refusal::ChannelNotFound(secret)));
 }
+
+#[test]
+fn costly_descriptions_end_the_search_in_descriptions_and_not_that_in_names() {
+    let mut cluster = Cluster::team(10);
+    let topic = |name: &str, text: &str| ChangeChannel {
+        channel: channel(name),
+        change: ChannelChange::Topic(Topic::new(text).ok()).into(),
+    };
+    cluster.by("ada", create("x-ops")).expect("created");
+    cluster.by("ada", topic("general", "Ops talk")).expect("changed");
+    for name in (0..130).map(|number| format!("a{number}")) {
+        cluster.by("eve", create(&name)).expect("created");
+        cluster.by("eve", topic(&name, &"\u{fdfa}".repeat(250))).expect("changed");
+    }
+    assert_eq!(keys(&cluster, "bob", channels("ops")), ["x-ops"]);
+}
