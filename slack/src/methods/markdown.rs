@@ -179,12 +179,22 @@ fn has_few_cells(text: &str) -> bool {
     const CELLS_MAX: usize = 20_000;
     let lines = || text.split(['\n', '\r']).filter(|line| !line.is_empty());
     let columns = lines().map(|line| line.matches('|').count() + 1).max().unwrap_or_default();
-    columns.saturating_mul(lines().count()) <= CELLS_MAX
+    columns.saturating_mul(lines().count()) <= CELLS_MAX.min(2 * text.len())
+}
+
+/// The parser visits all open quotes and lists for each line. Each of them needs a `>` or white space before a line's text.
+fn is_nested_deeply(text: &str) -> bool {
+    const DEPTH_MAX: usize = 100;
+    let depth = |line: &str| -> usize {
+        let signs = line.bytes().take_while(|sign| sign.is_ascii_digit() || b"> \t-*+.)".contains(sign));
+        signs.map(|sign| usize::from(b"> ".contains(&sign)) + 2 * usize::from(sign == b'\t')).sum()
+    };
+    text.split(['\n', '\r']).any(|line| depth(line) > DEPTH_MAX)
 }
 
 /// The text in Slack's markup. `None` if it needs no change.
 fn converted(text: &str, sender: Sender) -> Option<String> {
-    if text.len() > BYTES_MAX || (sender == Sender::OfSlack && !text.contains("## ")) {
+    if text.len() > BYTES_MAX || (sender == Sender::OfSlack && !text.contains("## ")) || is_nested_deeply(text) {
         return None;
     }
     let mut edits = Edits { text, ..Edits::default() };
@@ -246,6 +256,15 @@ mod tests {
     #[test]
     fn a_wide_table_with_many_short_rows_is_no_table() {
         let table = |size: usize| format!("{}|\n{}|\n{}", "|a".repeat(size), "|-".repeat(size), "a\r".repeat(size));
-        assert!(has_few_cells(&table(100)) && !has_few_cells(&table(200)));
+        assert!(has_few_cells(&table(8)) && !has_few_cells(&table(100)));
+    }
+
+    #[test]
+    fn a_text_with_very_deep_quotes_or_lists_stays_as_it_is() {
+        for opening in [">", "- ", "1.\t"] {
+            let is_converted =
+                |depth| converted(&format!("## a\n{} b", opening.repeat(depth)), Sender::OfSlack).is_some();
+            assert_eq!([3, 200].map(is_converted), [true, false], "{opening}");
+        }
     }
 }
