@@ -101,7 +101,6 @@ fn a_second_browser_shows_the_channels_that_the_first_one_joined() {
     let (mut first, mut second) = (Browser::start(LAPTOP), Browser::start(LAPTOP));
     // The cluster is still open, so this browser keeps the list.
     enter(&mut first, cluster.client_ports[0], "ada", "random");
-    click(&mut first, "the way in", &button("Join"));
     wait_for_sidebar(&mut first, &["general", "random"]);
     operator(&cluster, &["auth", "on"]);
     // The page reloads itself now, which would cancel the next navigation.
