@@ -32,8 +32,19 @@ pub fn unused_parameters(spec: &Spec, call: &Erased, query: &str, has_body: bool
     }
     match ignored.first().filter(|_| !spec.is_lenient) {
         Some(name) => Err(Invalid::new(name, "is unknown to this call; leave it out")),
-        None => Ok(ignored),
+        None => Ok(shortened(ignored)),
     }
+}
+
+/// The names that fill the header, and no more. They stay in memory while their request waits.
+pub fn shortened(names: BTreeSet<String>) -> BTreeSet<String> {
+    let mut bytes = 0;
+    let kept = names.iter().map_while(|name| {
+        let kept = (bytes <= BYTES_MAX + ", ".len()).then(|| name.chars().take(BYTES_MAX + 1).collect());
+        bytes += name.len() + ", ".len();
+        kept
+    });
+    kept.collect()
 }
 
 /// The header's value. None when nothing was ignored. A list that is too long ends with `...`.
@@ -68,5 +79,15 @@ mod tests {
         assert_eq!(listed(&["user", "a, b\r\n", "user", "\u{fc}"]).as_deref(), Some("a%2C%20b%0D%0A, user, %C3%BC"));
         let long = "x".repeat(BYTES_MAX + 1);
         assert_eq!(listed(&["user", &long, "z"]).as_deref(), Some("user, ..."));
+    }
+
+    #[test]
+    fn a_shortened_list_gives_the_same_header() {
+        let many: BTreeSet<_> = (0..5_000).map(|number| number.to_string()).collect();
+        for names in [many, BTreeSet::from(["x".repeat(1 << 20)])] {
+            let short = shortened(names.clone());
+            assert!(short.iter().map(String::len).sum::<usize>() < 2 * BYTES_MAX);
+            assert_eq!(header(&short), header(&names));
+        }
     }
 }

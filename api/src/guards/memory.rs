@@ -92,9 +92,9 @@ impl Budget {
         claim
     }
 
-    /// Whether the client must read or finish something before it gets more.
+    /// Whether the client must read or finish something before it gets more. This comes before `check` refuses it.
     pub fn is_full(&self) -> bool {
-        self.0.held.load(Relaxed) > self.0.bytes_max || self.is_total_exceeded(0)
+        self.0.held.load(Relaxed) > self.0.bytes_max / 8 * 7 || self.is_total_exceeded(0)
     }
 
     /// Refuses a client that holds more than its own limit.

@@ -7,7 +7,7 @@ use crate::http::caller;
 use crate::state::ClientApi;
 use actix_web::body::{BodySize, BoxBody, MessageBody};
 use actix_web::error::PayloadError;
-use actix_web::http::header::TRANSFER_ENCODING;
+use actix_web::http::header::{TRANSFER_ENCODING, UPGRADE};
 use actix_web::{FromRequest, HttpMessage, HttpRequest, HttpResponse, dev, web};
 use bytes::Bytes;
 use futures_util::StreamExt;
@@ -36,7 +36,9 @@ pub async fn payload(
     payload: web::Payload,
     mut bytes_max: usize,
 ) -> Result<web::Payload, ApiError> {
-    if announced_bytes(request) <= FREE_BYTES as u64 / 2 && !request.headers().contains_key(TRANSFER_ENCODING) {
+    // With `Upgrade`, the HTTP library reads a body until the connection ends, whatever length it announces.
+    let is_open_ended = [TRANSFER_ENCODING, UPGRADE].iter().any(|name| request.headers().contains_key(name));
+    if announced_bytes(request) <= FREE_BYTES as u64 / 2 && !is_open_ended {
         return Ok(payload);
     }
     caller::confirm_token(api, request).await;

@@ -131,7 +131,9 @@ async fn answer(
     }
     let is_upload = found.route.call().is_some_and(|call| call.body_bytes_max.is_some());
     let bytes_held = if is_upload { metered::UPLOAD_BYTES_HELD } else { usize::MAX };
-    let payload = metered::payload(&site.api, request, payload, bytes_held).await?;
+    // A web socket counts its messages itself.
+    let is_socket = found.route.spec.opens_socket() || found.route.spec.rights == Rights::Ticket;
+    let payload = if is_socket { payload } else { metered::payload(&site.api, request, payload, bytes_held).await? };
     match &found.route.handler {
         Handler::Call(call) => run(site, request, found, call, payload).await,
         Handler::Foreign(foreign) => {

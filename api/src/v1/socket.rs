@@ -41,6 +41,8 @@ use utoipa::openapi::Content;
 const REQUESTS_MAX: usize = 1_000;
 /// The same limit, in bytes of requests.
 const REQUESTS_BYTES_MAX: usize = 2 << 20;
+/// About the memory of a request in flight, beside its text.
+const WAITING_BYTES: usize = 6 << 10;
 /// How often a socket without events checks its caller. Each of its requests is checked anyway.
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -214,7 +216,7 @@ impl Socket {
     fn ask(&mut self, text: String) {
         let client = self.client.clone();
         self.request_bytes += text.len();
-        let claim = client.budget.claim(text.len());
+        let claim = client.budget.claim(text.len() + WAITING_BYTES);
         self.in_flight.push(Box::pin(async move { client.answer(&text, claim).await }));
     }
 

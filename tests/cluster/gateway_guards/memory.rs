@@ -46,6 +46,7 @@ fn bodies_of_strangers_that_never_end_hold_little_and_people_still_sign_in() {
     let growth = growth_mib(&cluster, || {
         for path in [MESSAGES, "/v1/session", "/api/chat.postMessage"].repeat(70) {
             let head = format!("POST {path} HTTP/1.1\r\nContent-Type: application/json\r\nContent-Length: {MIB}");
+            let head = if held.len() % 2 == 0 { head } else { head + "\r\nUpgrade: websocket" };
             held.push(stall(&cluster, &head, &vec![b' '; MIB - 1]));
         }
         post_long(&cluster, &ada, "x");

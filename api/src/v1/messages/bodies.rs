@@ -3,6 +3,7 @@
 
 use crate::call::bodies::{Source, json_body};
 use crate::call::document::Schemas;
+use crate::call::ignored::shortened;
 use crate::call::{Body, Context};
 use crate::error::ApiError;
 use crate::parse::post_options::{OF_EDIT, OF_POST};
@@ -90,7 +91,7 @@ async fn read(context: &Context<'_>, source: Source<'_>, fields: &[&str]) -> Res
     let posted = posted::parse(source.bytes(context).await?, kind, context.api.limits.body_bytes_max).await;
     let mut posted = posted.map_err(|error| headers.and_then(encoding_error).unwrap_or(error))?;
     posted.keep(fields);
-    context.ignored.borrow_mut().append(&mut posted.ignored);
+    context.ignored.borrow_mut().append(&mut shortened(std::mem::take(&mut posted.ignored)));
     Ok(posted)
 }
 
