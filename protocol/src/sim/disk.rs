@@ -212,7 +212,9 @@ impl ReadKv for SimDisk {
     }
 
     fn scan(&self, table: Table, range: &KeyRange, direction: Direction, visit: Visit<'_>) -> Result<(), TableError> {
-        visit_range(self.disk().table(table), range, direction, visit)
+        // The lock must be free during the visits, because a search reads other records from there.
+        let pairs = Arc::clone(self.disk().table(table));
+        visit_range(&pairs, range, direction, visit)
     }
 }
 
