@@ -10,7 +10,8 @@ use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::client::percent_encoded;
 use lockstep_fuzz::port::Port;
 use lockstep_fuzz::team::{ADA, BOB, general, private};
-use lockstep_protocol::operation::{ChannelName, fold};
+use lockstep_protocol::operation::ChannelName;
+use lockstep_text::fold;
 use serde_json::{Value, json};
 
 /// The text of a message that a search for other words must not find.
