@@ -120,6 +120,7 @@ fn no_route(site: &Site, request: &HttpRequest) -> Result<HttpResponse, ApiError
     Err(ApiError::MethodNotAllowed { allow })
 }
 
+/// Counts the body in its client's budget. A web socket counts its messages itself.
 async fn answer(
     site: &web::Data<Site>,
     request: &HttpRequest,
@@ -131,7 +132,6 @@ async fn answer(
     }
     let is_upload = found.route.call().is_some_and(|call| call.body_bytes_max.is_some());
     let bytes_held = if is_upload { metered::UPLOAD_BYTES_HELD } else { usize::MAX };
-    // A web socket counts its messages itself.
     let is_socket = found.route.spec.opens_socket() || found.route.spec.rights == Rights::Ticket;
     let payload = if is_socket { payload } else { metered::payload(&site.api, request, payload, bytes_held).await? };
     match &found.route.handler {
