@@ -141,12 +141,15 @@ lint_javascript() (
   linter deno task check
 )
 
-# The lints of all languages. Cargo locks its directory during a build, so clippy has its own.
-lints() {
+lint_scripts() {
   step linters
   step lint_shell
   step lint_python
   step lint_javascript
+}
+
+# Cargo locks its directory during a build, so clippy has its own.
+lint_rust() {
   export CARGO_TARGET_DIR="$PWD/target/checks"
   step cargo clippy --workspace --all-targets --locked -- -D warnings
 }

@@ -9,6 +9,7 @@
 # nightly toolchain: no target has unsafe code of its own, so no sanitizer is asked for.
 set -euo pipefail
 cd "$(dirname "$0")"
+cp ../Cargo.lock . # The targets must test the versions that the product has.
 
 seconds=60 keep=''
 targets=()

@@ -21,33 +21,19 @@ fi
 folder="$PWD/target/release-$release"
 binary="$folder/lockstep"
 
-# Release 2 has nearly our dependencies, so its build begins with a copy of ours. Cargo compiles those that differ.
-# A shared directory would be unsafe: the old crates have our names, and would replace our binary.
-copy_dependencies() {
-  local ours="${CARGO_TARGET_DIR:-target}"
-  [[ -d "$ours/debug/deps" ]] || return 0
-  mkdir "$folder/target"
-  # The format posix keeps the fractions of times, which cargo compares.
-  (cd "$ours" && find debug/{.fingerprint,build,deps} -mindepth 1 -maxdepth 1 ! -name '*lockstep*' \
-    \( -type d -o -name '*.rlib' -o -name '*.rmeta' -o -name '*.so' \) | tar --create --format=posix --files-from=-) |
-    tar --extract --directory "$folder/target"
-}
-
 build() {
   local options
   if ((release == 1)); then
-    # Optimised dependencies and debug information would more than double the time of this build.
-    options=(--config 'profile.dev.package."*".opt-level=0' --config profile.dev.debug=false)
+    # Optimised dependencies would double the time of this build.
+    options=(--config 'profile.dev.package."*".opt-level=0')
   else
-    copy_dependencies
+    # Release 2 has nearly our dependencies. A shared directory would be unsafe: the old crates have our names.
+    tests/copy-dependencies.sh "$folder/target"
     # An example turns on the features that the tests need of the dependencies, so that the copies fit.
     options=(--workspace --example seeds --config profile.dev.package.lockstep-protocol.opt-level=0)
-    for crate in lockstep{,-actors,-chat,-client,-lab,-protocol}; do
-      options+=(--config "profile.dev.package.$crate.debug=false")
-    done
   fi
   CARGO_INCREMENTAL=0 cargo build --locked --manifest-path "$folder/Cargo.toml" --target-dir "$folder/target" \
-    --bin lockstep "${options[@]}" >&2
+    --bin lockstep --config profile.dev.debug=false "${options[@]}" >&2
 }
 
 if [[ ! -x "$binary" ]]; then
