@@ -5,7 +5,7 @@
 //! Not here: the form of the files (`lockstep_slack::archive::writer`).
 
 use super::backup::{LAST_RESORT, Source};
-use super::import::progress::{Phase, on_interruption};
+use super::import::progress::{INTERRUPTED, Phase, on_interruption};
 use super::private_channels::{self, Candidate};
 use super::restore::Installer;
 use super::settings_file::SettingsFile;
@@ -13,22 +13,21 @@ use super::terminal::{print, safe};
 use super::{Failure, block_on};
 use crate::backup::folder_of;
 use clap::{Args, Subcommand};
-use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::operation::export::{ExportedConversation, list};
 use lockstep_protocol::operation::{Act, UserName};
 use lockstep_protocol::storage::StorageError;
-use lockstep_slack::archive::writer::{ExportError, Writer, lines};
+use lockstep_slack::archive::writer::{ExportError, Progress, Writer, lines};
 use serde_json::json;
 use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::sync::Mutex;
 use tempfile::{NamedTempFile, TempDir};
+use tokio_util::sync::CancellationToken;
 
 #[derive(Debug, Args)]
 pub struct Export {
@@ -66,7 +65,13 @@ struct ExportArguments {
 
 impl From<ExportError> for Failure {
     fn from(error: ExportError) -> Self {
-        Self::new(error.to_string())
+        match error {
+            ExportError::Stopped => Self {
+                text: "the export was interrupted, and its temporary files are removed".to_owned(),
+                exit_code: INTERRUPTED,
+            },
+            error => Self::new(error.to_string()),
+        }
     }
 }
 
@@ -76,13 +81,14 @@ pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
     if wanted.file.symlink_metadata().is_ok() {
         return Err(taken());
     }
+    // The export ends itself. A signal's thread could not remove the folder, because the engine would create it again.
+    let stop = CancellationToken::new();
+    let signalled = stop.clone();
+    on_interruption(move || signalled.cancel())?;
     let folder = work_folder(&wanted.file)?;
-    let written = NamedTempFile::new_in(folder.path()).and_then(|file| Ok((file.reopen()?, file)));
-    let written = written
-        .map_err(|error| Failure::from(ExportError::File(error)))
-        .and_then(|(opened, file)| Ok((write(&arguments.what, wanted, (&folder.path().join("store"), opened))?, file)));
-    claim_end();
-    let ((channels, messages), file) = written?;
+    let file = NamedTempFile::new_in(folder.path()).map_err(ExportError::File)?;
+    let opened = file.reopen().map_err(ExportError::File)?;
+    let (channels, messages) = write(&arguments.what, wanted, (&folder.path().join("store"), opened), &stop)?;
     // The file gets its name only when it is whole.
     file.persist_noclobber(&wanted.file).map_err(|failed| match failed.error.kind() {
         ErrorKind::AlreadyExists => taken(),
@@ -93,58 +99,58 @@ pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Only one thread may end the process: the export's, or the one that handles a signal. The second one waits for ever.
-/// Otherwise the export would report the files that the signal removes as damage.
-fn claim_end() {
-    static END: Mutex<()> = Mutex::new(());
-    std::mem::forget(END.lock());
-}
-
-/// A private folder for the copy of the store and the unfinished file. A signal removes it, and ends the process.
+/// A private folder for the copy of the store and the unfinished file. It is beside the file, because the system's
+/// folder for temporary files is often in memory.
 fn work_folder(file: &Path) -> Result<TempDir, Failure> {
-    let (sender, made) = std::sync::mpsc::channel::<PathBuf>();
-    on_interruption(move || {
-        let Ok(path) = made.recv() else { return };
-        claim_end();
-        // The engine can add files meanwhile.
-        while fs::remove_dir_all(&path).is_err_and(|error| error.kind() == ErrorKind::DirectoryNotEmpty) {}
-        complain("lockstep: the export was interrupted, and its temporary files are removed");
-    })?;
-    // Beside the file, because the system's folder for temporary files is often in memory.
     let mut folder = tempfile::Builder::new();
     let folder = folder.prefix("lockstep-export-").permissions(fs::Permissions::from_mode(0o700));
     let folder = folder.tempdir_in(folder_of(file));
-    let folder = folder.map_err(|error| Failure::new(format!("{}: {error}; choose another name", file.display())))?;
-    let _ = sender.send(folder.path().to_owned());
-    Ok(folder)
+    folder.map_err(|error| Failure::new(format!("{}: {error}; choose another name", file.display())))
 }
 
-fn write(what: &ExportCommand, wanted: &ExportArguments, (copy, file): (&Path, File)) -> Result<(usize, u64), Failure> {
+struct Writing<'s> {
+    phase: Phase,
+    stop: &'s CancellationToken,
+}
+
+impl Progress for Writing<'_> {
+    fn conversation_done(&self) {
+        self.phase.advance(1);
+    }
+
+    fn go_on(&self) -> Result<(), ExportError> {
+        if self.stop.is_cancelled() { Err(ExportError::Stopped) } else { Ok(()) }
+    }
+}
+
+fn write(
+    what: &ExportCommand,
+    wanted: &ExportArguments,
+    (copy, file): (&Path, File),
+    stop: &CancellationToken,
+) -> Result<(usize, u64), Failure> {
     fs::create_dir(copy).map_err(ExportError::File)?;
-    let mut installer = copy_to(copy, wanted)?;
+    let mut installer = block_on(stop.run_until_cancelled(copy_to(copy, wanted))).ok_or(ExportError::Stopped)??;
     let kv = installer.storage.kv_mut().freeze();
     let mut channels = list(&kv, false).map_err(StorageError::from)?;
     if wanted.private {
         channels.extend(list(&kv, true).map_err(StorageError::from)?);
     }
     let channels = chosen(channels, wanted)?;
-    let phase = Phase::of("exporting conversations", channels.len());
-    let done = || phase.advance(1);
+    let progress = Writing { phase: Phase::of("exporting conversations", channels.len()), stop };
     let messages = match what {
-        ExportCommand::Slack(_) => Writer::new(&kv, file, UserName::operator()).write(&channels, &done)?,
-        ExportCommand::Jsonl(_) => lines(&kv, file, &channels, &done)?,
+        ExportCommand::Slack(_) => Writer::new(&kv, file, UserName::operator(), &progress).write(&channels)?,
+        ExportCommand::Jsonl(_) => lines(&kv, file, &channels, &progress)?,
     };
     Ok((channels.len(), messages))
 }
 
-fn copy_to(directory: &Path, wanted: &ExportArguments) -> Result<Installer, Failure> {
+async fn copy_to(directory: &Path, wanted: &ExportArguments) -> Result<Installer, Failure> {
     let (config, act) = (wanted.config.find()?, Act::Export { with_private: wanted.private });
     let mut installer = Installer::begin(directory, Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())?;
+    let source = Source::freeze(&config, act, wanted.last_resort).await?;
     let phase = Phase::open("copying the store", "parts");
-    let (end, _) = block_on(async {
-        let source = Source::freeze(&config, act, wanted.last_resort).await?;
-        source.pairs(&mut |record| installer.put(record).inspect(|_| phase.advance(1))).await
-    })?;
+    let (end, _) = source.pairs(&mut |record| installer.put(record).inspect(|_| phase.advance(1))).await?;
     installer.end(end)?;
     Ok(installer)
 }

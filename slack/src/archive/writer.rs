@@ -36,6 +36,15 @@ pub enum ExportError {
     File(#[from] io::Error),
     #[error(transparent)]
     Table(#[from] TableError),
+    #[error("the export was stopped")]
+    Stopped,
+}
+
+/// The caller's side of a long export.
+pub trait Progress {
+    fn conversation_done(&self);
+    /// Asked before each message and file. An error ends the export.
+    fn go_on(&self) -> Result<(), ExportError>;
 }
 
 impl From<zip::result::ZipError> for ExportError {
@@ -46,6 +55,7 @@ impl From<zip::result::ZipError> for ExportError {
 
 pub struct Writer<'k, K> {
     kv: &'k K,
+    progress: &'k dyn Progress,
     zip: ZipWriter<BufWriter<File>>,
     /// The users that the archive names so far.
     users: BTreeSet<UserName>,
@@ -90,8 +100,8 @@ fn walk<K: ReadKv>(
 }
 
 impl<'k, K: ReadKv> Writer<'k, K> {
-    pub fn new(kv: &'k K, file: File, me: UserName) -> Self {
-        Self { kv, zip: ZipWriter::new(BufWriter::new(file)), users: BTreeSet::new(), me, messages: 0 }
+    pub fn new(kv: &'k K, file: File, me: UserName, progress: &'k dyn Progress) -> Self {
+        Self { kv, progress, zip: ZipWriter::new(BufWriter::new(file)), users: BTreeSet::new(), me, messages: 0 }
     }
 
     fn put(&mut self, path: &str, json: &impl serde::Serialize) -> Result<(), ExportError> {
@@ -106,8 +116,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     }
 
     /// Writes these channels with their messages, and then the lists. Returns the number of messages.
-    /// Calls `done` after each channel.
-    pub fn write(mut self, channels: &[ExportedConversation], done: &dyn Fn()) -> Result<u64, ExportError> {
+    pub fn write(mut self, channels: &[ExportedConversation]) -> Result<u64, ExportError> {
         let exported_at = lockstep_api::parse::instants::now().to_string();
         let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());
@@ -128,7 +137,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
             json.as_object_mut().map(|fields| fields.remove("user")); // It depends on the caller.
             self.channel(&channel.name)?;
             lists.entry(list).or_default().push(json);
-            done();
+            self.progress.conversation_done();
         }
         for (path, list) in &lists {
             self.put(path, list)?;
@@ -172,6 +181,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         message: MessageRef<'_>,
         notes: &[Note],
     ) -> Result<(), ExportError> {
+        self.progress.go_on()?;
         let ts = self.ts(channel.name, message.id, notes)?;
         let Some(mut json) = (Renderer { me: &self.me, url: "" }).message(message, notes) else { return Ok(()) };
         if ts.0 / DAY_US > channel.day || channel.messages.len() > DAY_BYTES_MAX {
@@ -219,6 +229,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     /// Writes the contents of a message's files. `shown` lists them with Slack's ids.
     fn contents(&mut self, files: &[Attached], shown: &Value) -> Result<(), ExportError> {
         for (position, Attached { id, info }) in files.iter().enumerate() {
+            self.progress.go_on()?;
             let mut content = Vec::new();
             while let Ok(part) = export::read(self.kv, &ReadFilePart { id: *id, offset: content.len() as u32 })? {
                 content.extend(part.0);
@@ -276,18 +287,19 @@ pub fn lines<K: ReadKv>(
     kv: &K,
     file: File,
     channels: &[ExportedConversation],
-    done: &dyn Fn(),
+    progress: &dyn Progress,
 ) -> Result<u64, ExportError> {
     let (mut out, mut count) = (BufWriter::new(file), 0);
     for ExportedConversation { channel, .. } in channels {
         let query = |page| Query::History(ReadHistory { channel: channel.name.clone(), page });
         walk(kv, query, |message, notes| {
+            progress.go_on()?;
             out.write_all(&lockstep_api::json::messages::line(message, notes).map_err(io::Error::from)?)?;
             out.write_all(b"\n")?;
             count += 1;
             Ok(())
         })?;
-        done();
+        progress.conversation_done();
     }
     out.into_inner().map_err(io::IntoInnerError::into_error)?.sync_all()?;
     Ok(count)

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 const PAUSE: Duration = Duration::from_secs(3);
 /// The exit code of a shell for Ctrl-C.
-const INTERRUPTED: i32 = 130;
+pub const INTERRUPTED: u8 = 130;
 
 /// Makes the present line of a phase.
 type Line = dyn Fn() -> Option<String> + Send + Sync;
@@ -67,8 +67,8 @@ fn show(line: &Weak<Line>) {
     line.upgrade().and_then(|line| line()).into_iter().for_each(complain);
 }
 
-/// From now on, Ctrl-C, SIGTERM and SIGHUP run `last_words` on another thread, and then end the process.
-pub fn on_interruption(last_words: impl FnOnce() + Send + 'static) -> Result<(), Failure> {
+/// From now on, Ctrl-C, SIGTERM and SIGHUP run `react` on another thread, once. They do not end the process.
+pub fn on_interruption(react: impl FnOnce() + Send + 'static) -> Result<(), Failure> {
     let (sender, installed) = channel();
     // The caller may be within a runtime, and may block it.
     std::thread::spawn(move || {
@@ -79,8 +79,7 @@ pub fn on_interruption(last_words: impl FnOnce() + Send + 'static) -> Result<(),
             };
             drop(sender);
             stops.next().await;
-            last_words();
-            std::process::exit(INTERRUPTED);
+            react();
         });
     });
     installed.recv().map_or(Ok(()), |failure| Err(failure.into()))
@@ -95,5 +94,6 @@ pub fn report_interruption(command: &'static str) -> Result<(), Failure> {
             "lockstep: the {command} was interrupted, and is not complete.{lines}\n\
              Its writes so far stay. Run the same command again: it continues where it was."
         ));
+        std::process::exit(INTERRUPTED.into());
     })
 }
