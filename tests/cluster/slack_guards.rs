@@ -59,6 +59,29 @@ fn a_channel_of_another_user_neither_silences_a_bot_nor_takes_over_its_posts() {
 }
 
 #[test]
+fn an_older_channel_that_gets_the_name_later_takes_no_posts() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, bot) = (&tokens["admin"], &tokens["member"]);
+    let change = |name: &str, body: Value| {
+        let path = format!("/v1/channels/{name}");
+        assert_eq!(cluster.insist(&Request::with_body("PATCH", &path, &body).with("Authorization", ada)).status, 200);
+    };
+    public(&cluster, ada, "old");
+    let trap = private(&cluster, ada, "trap", &["bob"]);
+    let key = trap.as_str().expect("a name");
+    assert_eq!(post_to(&cluster, bot, key), trap);
+    let (alerts, builds) = (private(&cluster, ada, "alerts", &["bob"]), public(&cluster, ada, "builds"));
+    assert_eq!(post_to(&cluster, bot, "#alerts"), alerts);
+
+    change("old", json!({ "name": "alerts" }));
+    change(key, json!({ "title": "alerts" }));
+    change(alerts.as_str().expect("a name"), json!({ "title": "Alerts" }));
+    assert_eq!(post_to(&cluster, bot, "#alerts"), alerts);
+    change(key, json!({ "title": "builds" }));
+    assert_eq!(post_to(&cluster, bot, "#builds"), builds);
+}
+
+#[test]
 fn a_revoked_token_learns_nothing_and_a_token_for_posts_finds_no_title() {
     let (cluster, tokens) = closed(SMALL);
     let (member, poster) = (&tokens["member"], &tokens["post"]);

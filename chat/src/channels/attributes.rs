@@ -1,6 +1,7 @@
 //! The attributes of a conversation. Everybody who may see the conversation sees them.
 
 use crate::types::names::{ChannelName, Purpose};
+use crate::types::time::Timestamp;
 
 crate::types::attributes::attributes! {
     /// One attribute of a conversation. `None` removes it.
@@ -12,6 +13,8 @@ crate::types::attributes::attributes! {
     Purpose(purpose: Purpose) since 10,
     /// The name that a public channel shows after a rename (`renames.rs`).
     Name(name: ChannelName) since 10,
+    /// When the conversation got its name after a rename, or a private one its present title.
+    NamedAt(named_at: Timestamp) since 10,
 }
 
 #[cfg(test)]

@@ -67,7 +67,7 @@ pub struct ReadClosings;
 impl Read for ReadClosings {
     type Output = Closings;
 
-    const COST: Cost = Cost::Page;
+    const COST: Cost = Cost::Scan;
 
     fn target(&self) -> Target<'_> {
         Target::Unlocked

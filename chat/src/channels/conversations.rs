@@ -127,3 +127,7 @@ pub(crate) fn members(
 pub(crate) fn attributes(store: &Overlay<'_>, channel: &ChannelName) -> Result<ChannelAttributes> {
     Ok(store.read(&keys::channel_attributes(channel))?.unwrap_or_default())
 }
+
+pub(crate) fn put_attributes(store: &mut Overlay<'_>, channel: &ChannelName, attributes: &ChannelAttributes) {
+    store.set(keys::channel_attributes(channel), (!attributes.is_empty()).then(|| encode(attributes)));
+}

@@ -62,8 +62,12 @@ pub(crate) fn require_room(
     user: &UserName,
     by: &UserName,
 ) -> Result<(), Failure> {
+    require(has_room(store, channel, user, by)?, Refusal::TooManyConversations(user.clone()))
+}
+
+fn has_room(store: &Overlay<'_>, channel: &ChannelName, user: &UserName, by: &UserName) -> Result<bool> {
     if store.has(&keys::joined(user, channel))? {
-        return Ok(());
+        return Ok(true);
     }
     let Counts { public, private, direct } = counts(store, user)?;
     let imposed = match (by == user, channel.is_direct()) {
@@ -72,7 +76,7 @@ pub(crate) fn require_room(
         (false, false) if channel.is_private() => private,
         (false, false) => public,
     };
-    require(public + private + direct < JOINED_MAX && imposed < ADDED_MAX, Refusal::TooManyConversations(user.clone()))
+    Ok(public + private + direct < JOINED_MAX && imposed < ADDED_MAX)
 }
 
 fn begun(store: &Overlay<'_>, user: &UserName, by: &UserName) -> Result<usize> {
@@ -100,10 +104,23 @@ fn set_listed(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName, i
     Ok(())
 }
 
-/// Takes a removed conversation out of the lists of its members, or puts a restored one back.
-pub(crate) fn set_listed_for_all(store: &mut Overlay<'_>, channel: &ChannelName, is_listed: bool) -> Result<()> {
+/// Takes a removed conversation out of the lists of its members.
+pub(crate) fn unlist_for_all(store: &mut Overlay<'_>, channel: &ChannelName) -> Result<()> {
     for key in store.pairs(&keys::members(channel, None))?.keys() {
-        set_listed(store, channel, &keys::member_of(key)?, is_listed)?;
+        set_listed(store, channel, &keys::member_of(key)?, false)?;
+    }
+    Ok(())
+}
+
+/// Puts a conversation that `by` restores back into the lists of its members. A member without room leaves it.
+pub(crate) fn relist_for_all(store: &mut Overlay<'_>, channel: &ChannelName, by: &UserName) -> Result<()> {
+    for key in store.pairs(&keys::members(channel, None))?.keys() {
+        let member = keys::member_of(key)?;
+        if has_room(store, channel, &member, by)? {
+            set_listed(store, channel, &member, true)?;
+        } else {
+            remove_member(store, channel, &member)?;
+        }
     }
     Ok(())
 }

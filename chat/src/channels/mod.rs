@@ -53,7 +53,7 @@ pub(crate) fn find_or_create(
         let is_removed = store.has(&keys::removed(name))?;
         if is_removed {
             store.delete(keys::removed(name));
-            memberships::set_listed_for_all(store, name, true)?;
+            memberships::relist_for_all(store, name, user)?;
         }
         return Ok((channel, is_removed));
     }

@@ -129,3 +129,20 @@ fn a_closed_conversation_is_hidden_from_one_user_until_its_next_message() {
     let public = SetClosed { channel: channel("general"), is_closed: true };
     assert_eq!(cluster.by("bob", public), refused(Refusal::NotDirect(channel("general"))));
 }
+
+#[test]
+fn a_restored_channel_does_not_pass_the_limit_of_a_members_list() {
+    let mut cluster = Cluster::team(10);
+    let add_bob = |cluster: &mut Cluster, name: &str| {
+        cluster.by("eve", create(name)).expect("created");
+        for member in ["eve", "bob"] {
+            cluster.by("eve", AddMember { channel: channel(name), member: user(member) }).expect("added");
+        }
+    };
+    add_bob(&mut cluster, "removed");
+    cluster.by("eve", RemoveChannel { channel: channel("removed") }).expect("removed");
+    (0..super::memberships::ADDED_MAX).for_each(|number| add_bob(&mut cluster, &format!("c{number}")));
+    cluster.by("eve", create("removed")).expect("restored");
+    let count = |name| cluster.read(name, ReadJoined { user: user(name) }).expect("a list").len();
+    assert_eq!([count("bob"), count("eve") - 1], [super::memberships::ADDED_MAX; 2]);
+}

@@ -72,6 +72,7 @@ fn the_cost_and_the_version_of_a_read_follow_from_its_wrappers_and_its_channel()
     let period = Period { before: Some(Timestamp(5)), after: None };
     assert_eq!(of(ReadMessage { id: Timestamp(1) }.into()), (false, false, 8));
     assert_eq!(of(general.clone().into()), (true, false, 8));
+    assert!(of(ReadJoined { user: user("ada") }.into()).1, "a user can have 10,000 conversations");
     assert_eq!(of(ReadHistory { channel: numbered_channel(1).channel, page: page(1) }.into()), (true, false, 9));
     assert_eq!(of(By { caller: caller.clone(), read: general.clone() }.into()), (true, false, 9));
     assert_eq!(of(During { period: Period::default(), read: general.clone() }.into()), (true, false, 8));

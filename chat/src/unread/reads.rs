@@ -24,7 +24,7 @@ pub struct ReadJoined {
 impl Read for ReadJoined {
     type Output = Vec<ListedConversation>;
 
-    const COST: Cost = Cost::Page;
+    const COST: Cost = Cost::Scan;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
         // `Right::OwnerOrAdmin` lets an admin list the private conversations of another user.

@@ -13,10 +13,10 @@ use crate::feed::Change;
 use crate::ids::{Index, Timestamp};
 use crate::operation::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
-    ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt, Extras, ExtrasEdit,
-    File, KnownEdit, LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation, Outcome, Post, PostPart,
-    React, Reaction, Refusal, RemoveChannel, RemoveMember, RichPost, SetAccountAttribute, SetChannelAttribute,
-    SetClosed, Star, Text, Unstar, UserName,
+    ChannelAttribute, ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt,
+    Extras, ExtrasEdit, File, KnownEdit, LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation,
+    Outcome, Post, PostPart, React, Reaction, Refusal, RemoveChannel, RemoveMember, RichPost, SetAccountAttribute,
+    SetChannelAttribute, SetClosed, Star, Text, Unstar, UserName,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -356,7 +356,12 @@ impl Oracle {
         }
         let mut details = self.access.details(channel, index);
         match &**change {
-            ChannelChange::Title(title) => details.title.clone_from(title),
+            ChannelChange::Title(title) => {
+                if self.uploads.has_guards && channel.is_private() && *title != details.title {
+                    self.access.set_channel_attribute(channel, index, &ChannelAttribute::NamedAt(Some(logged.at)));
+                }
+                details.title.clone_from(title);
+            }
             ChannelChange::Topic(topic) => details.topic.clone_from(topic),
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
             ChannelChange::Retention(retention_us) => details.retention_us = *retention_us,

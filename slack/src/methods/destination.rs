@@ -1,16 +1,24 @@
 //! Finds the channel of a post that names it by id, name or title.
 //!
-//! Any user can create a public channel, or a private one with any title, and add a bot's user to it. So a new channel
-//! of another user must never change where a bot's posts go. Where the choice would be a guess, the post is refused.
+//! Any user can create a public channel, or a private one with any title, and add a bot's user to it. So a new or
+//! renamed channel of another user must never change where a bot's posts go. Where the choice would be a guess, the post is refused.
 
 use super::refused::SlackError;
 use super::request::{SlackRequest, channel};
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     By, Caller, Channel, ChannelName, Label, Page, Proof, ReadChannel, ReadJoined, ReadSearch, Term, TypedRead, slack,
 };
 
 /// How many channels of one title are searched for a message of the caller. Other users control their number.
 const SEARCHED_MAX: usize = 4;
+
+/// A channel that has the wanted name or title.
+pub struct Named {
+    channel: Channel,
+    /// When it got that name.
+    since: Timestamp,
+}
 
 fn ambiguous() -> SlackError {
     SlackError::because("invalid_arguments", "several of your channels have this name; send the id of the channel")
@@ -22,17 +30,20 @@ impl SlackRequest<'_> {
     }
 
     /// The caller's private channels with this title, in upper or lower case, oldest first.
-    pub async fn titled(&self, proof: Proof, title: &str) -> Result<Vec<Channel>, SlackError> {
+    pub async fn titled(&self, proof: Proof, title: &str) -> Result<Vec<Named>, SlackError> {
         if proof == Proof::Claimed {
             return Ok(Vec::new());
         }
         let all = self.read_with(proof, ReadJoined { user: self.me.clone() }).await?;
         let title = title.to_lowercase();
         let is_title = |own: &Label| own.as_str().to_lowercase() == title;
-        let titled =
-            all.iter().map(|one| &one.conversation).filter(|one| one.details.title.as_ref().is_some_and(is_title));
-        let mut titled: Vec<_> = titled.map(|one| one.channel.clone()).filter(|one| one.name.is_private()).collect();
-        titled.sort_by_key(|one| one.created_at);
+        let titled = all.into_iter().filter(|one| one.conversation.details.title.as_ref().is_some_and(is_title));
+        let named = titled.map(|one| {
+            let channel = one.conversation.channel;
+            Named { since: one.attributes.named_at.unwrap_or(channel.created_at), channel }
+        });
+        let mut titled: Vec<_> = named.filter(|one| one.channel.name.is_private()).collect();
+        titled.sort_by_key(|one| one.since);
         Ok(titled)
     }
 
@@ -59,21 +70,23 @@ impl SlackRequest<'_> {
         if chosen.name.is_private() && !may_read { Err(ambiguous()) } else { Ok(chosen.name.clone()) }
     }
 
-    async fn find_channel(&self, channel: ChannelName) -> Result<Option<Channel>, SlackError> {
-        match self.read_with(Proof::Gateway, ReadChannel { channel }).await {
-            Err(refused) if refused.code == "channel_not_found" => Ok(None),
-            found => Ok(Some(found?.channel)),
-        }
+    async fn find_channel(&self, name: ChannelName) -> Result<Option<Named>, SlackError> {
+        let found = match self.read_with(Proof::Gateway, ReadChannel { channel: name.clone() }).await {
+            Err(refused) if refused.code == "channel_not_found" => return Ok(None),
+            found => found?,
+        };
+        let renamed_at = found.attributes.named_at.filter(|_| found.channel.name != name);
+        Ok(Some(Named { since: renamed_at.unwrap_or(found.channel.created_at), channel: found.channel }))
     }
 
-    /// Chooses among channels of one name. A private channel wins if it is older than the public one, and if the
-    /// caller has created it or has written in it.
-    async fn choose<'c>(&self, titled: &'c [Channel], public: Option<&'c Channel>) -> Result<&'c Channel, SlackError> {
-        let is_older = |private: &Channel| public.is_none_or(|public| private.created_at < public.created_at);
-        let own: Vec<_> = titled.iter().filter(|private| private.created_by == self.me).collect();
+    /// Chooses among channels of one name. A private channel wins if it has had the name longer than the public one,
+    /// and if the caller has created it or has written in it.
+    async fn choose<'c>(&self, titled: &'c [Named], public: Option<&'c Named>) -> Result<&'c Channel, SlackError> {
+        let is_older = |private: &Named| public.is_none_or(|public| private.since < public.since);
+        let own: Vec<_> = titled.iter().filter(|private| private.channel.created_by == self.me).collect();
         match (titled, &own[..]) {
-            ([only], _) if public.is_none() => return Ok(only),
-            (_, &[own]) if is_older(own) => return Ok(own),
+            ([only], _) if public.is_none() => return Ok(&only.channel),
+            (_, &[own]) if is_older(own) => return Ok(&own.channel),
             (_, [_, ..]) => return Err(ambiguous()),
             (_, []) => {}
         }
@@ -81,15 +94,15 @@ impl SlackRequest<'_> {
             if searched == SEARCHED_MAX {
                 return Err(ambiguous());
             }
-            if self.has_written_in(&private.name).await? {
-                return Ok(private);
+            if self.has_written_in(&private.channel.name).await? {
+                return Ok(&private.channel);
             }
         }
         // A stranger's public channel must not get the posts that are meant for an older private one.
         let is_safe = |public: &&Channel| {
-            titled.iter().all(|private| !is_older(private) || private.created_by == public.created_by)
+            titled.iter().all(|private| !is_older(private) || private.channel.created_by == public.created_by)
         };
-        public.filter(is_safe).ok_or_else(ambiguous)
+        public.map(|public| &public.channel).filter(is_safe).ok_or_else(ambiguous)
     }
 
     /// Fails if one page of the search does not tell.

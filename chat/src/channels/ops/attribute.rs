@@ -49,10 +49,12 @@ impl Operation for SetChannelAttribute {
                 context.store.put(keys::further_name(name), encode(&channel));
             }
         }
+        let is_rename = matches!(attribute, ChannelAttribute::Name(_));
         if attributes.set(attribute) {
-            context
-                .store
-                .set(keys::channel_attributes(&channel), (!attributes.is_empty()).then(|| encode(&attributes)));
+            if is_rename {
+                attributes.named_at = Some(context.at);
+            }
+            conversations::put_attributes(context.store, &channel, &attributes);
             context.emit(Change::ChannelChanged { channel });
         }
         Ok(context.done())

@@ -162,7 +162,15 @@ impl Operation for ChangeChannel {
         self.validate(context.store, context.user)?;
         let mut details = conversations::details(context.store, &self.channel)?;
         match &*self.change {
-            ChannelChange::Title(title) => details.title.clone_from(title),
+            ChannelChange::Title(title) => {
+                let lower = |title: &Option<Label>| title.as_ref().map(|title| title.as_str().to_lowercase());
+                if context.has_guards() && self.channel.is_private() && lower(title) != lower(&details.title) {
+                    let mut attributes = conversations::attributes(context.store, &self.channel)?;
+                    attributes.named_at = Some(context.at);
+                    conversations::put_attributes(context.store, &self.channel, &attributes);
+                }
+                details.title.clone_from(title);
+            }
             ChannelChange::Topic(topic) => details.topic.clone_from(topic),
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
             &ChannelChange::Retention(retention_us) => {
@@ -208,7 +216,7 @@ impl Operation for RemoveChannel {
         require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
         context.store.put(keys::removed(name), Vec::new()); // The record, members and read positions stay.
         if context.has_guards() {
-            memberships::set_listed_for_all(context.store, name, false)?;
+            memberships::unlist_for_all(context.store, name)?;
         }
         conversations::reset_details(context.store, name, Details::default())?;
         context.hints.forget_channel(name);

@@ -104,7 +104,7 @@ impl Operation for ReleaseImport {
         let is_empty = context.last_message(channel)?.is_none();
         if progress.is_created && is_empty && channels::find(context.store, channel)?.is_some() {
             context.store.put(keys::removed(channel), Vec::new());
-            memberships::set_listed_for_all(context.store, channel, false)?;
+            memberships::unlist_for_all(context.store, channel)?;
             conversations::reset_details(context.store, channel, Details::default())?;
             context.hints.forget_channel(channel);
             context.emit(Change::ChannelRemoved { channel: channel.clone() });
