@@ -30,6 +30,7 @@ fn directory_finds_people_and_a_new_one_is_in_the_default_channels() {
     assert_eq!(team(json!({ "name": " Acme " })).json, json!({ "name": "Acme", "default_channels": ["general"] }));
     assert!(events.any(|event| event["type"] == "team_changed"));
     assert_eq!(cluster.insist(&Request::new("GET", "/v1/session")).json["team"], "Acme");
+    assert_eq!(ask(&cluster, bob, ("POST", "/api/team.info")).json["team"]["name"], "Acme");
     operator(&cluster, &["user", "add", "tom", "--display-name", "Tom Bobbin"]);
     assert!(events.any(|event| event["type"] == "member_added" && event["member"] == "tom"));
 

@@ -8,6 +8,7 @@
 
 use crate::error::ApiError;
 use ipnet::IpNet;
+use lockstep_protocol::operation::TokenHash;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
@@ -27,6 +28,8 @@ const FORGET_AT_MIN: usize = 1_024;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Holder {
     User(String),
+    /// Webhooks share one account, so each has a budget of its own.
+    Webhook(TokenHash),
     /// A client of a closed cluster without a known token.
     Stranger(Option<IpNet>),
     /// A client of an open cluster. It needs no token, so it gets as much as a user.
@@ -74,7 +77,7 @@ impl Memory {
             accounts.forget_at = FORGET_AT_MIN.max(2 * accounts.by_holder.len());
         }
         let (bytes_max, total) = match holder {
-            Holder::User(_) => (USER_BYTES_MAX, None),
+            Holder::User(_) | Holder::Webhook(_) => (USER_BYTES_MAX, None),
             Holder::Stranger(_) => (STRANGER_BYTES_MAX, Some(self.of_addresses.clone())),
             Holder::Unproven(_) => (USER_BYTES_MAX, Some(self.of_addresses.clone())),
         };

@@ -72,34 +72,48 @@ pub fn sender(api: &ClientApi, request: &HttpRequest) -> Sender {
     if let Some((token, _)) = token(api, request.headers()).filter(|(token, _)| api.service.has_seen(token)) {
         return Sender::Token(token);
     }
-    let named = request.headers().get(USER_HEADER).filter(|_| api.proxies.signs_in(request));
-    match named.and_then(|name| name.to_str().ok()) {
+    match named_by_proxy(api, request) {
         Some(name) => Sender::User(name.to_owned()),
         None => Sender::Address(api.proxies.client(request).map(subscriber)),
     }
 }
 
-/// The budget that the request's memory counts in. A handler that finds a token elsewhere calls `count_for`.
+/// The budget that the request's memory counts in.
 pub fn budget(api: &ClientApi, request: &HttpRequest) -> Budget {
-    let address = || api.proxies.client(request).map(subscriber);
     let known = request.extensions().get::<Holder>().cloned();
-    let user = || match sender(api, request) {
-        Sender::Token(hash) => api.service.seen_user(&hash).map(|user| user.as_str().to_owned()),
-        Sender::User(name) => Some(name),
-        Sender::Address(_) => None,
-    };
-    api.memory.budget(match known.or_else(|| user().map(Holder::User)) {
-        Some(holder) => holder,
-        None if api.service.is_closed() => Holder::Stranger(address()),
-        None => Holder::Unproven(address()),
-    })
+    api.memory.budget(known.unwrap_or_else(|| holder(api, request)))
 }
 
-/// Lets the request's further memory count for the user, if the caller has proven to be one.
-pub fn count_for(request: &HttpRequest, user: Option<&str>) {
-    if let Some(user) = user {
-        request.extensions_mut().insert(Holder::User(user.to_owned()));
+fn holder(api: &ClientApi, request: &HttpRequest) -> Holder {
+    let of_token = token(api, request.headers()).and_then(|(hash, _)| api.service.seen_user(&hash));
+    match of_token.as_ref().map(|user| user.as_str()).or_else(|| named_by_proxy(api, request)) {
+        Some(user) => Holder::User(user.to_owned()),
+        None => address_holder(api, request),
     }
+}
+
+fn address_holder(api: &ClientApi, request: &HttpRequest) -> Holder {
+    let address = api.proxies.client(request).map(subscriber);
+    if api.service.is_closed() { Holder::Stranger(address) } else { Holder::Unproven(address) }
+}
+
+/// The budget for an answer that needs no token. Nobody has checked the request's token, which may be revoked.
+pub fn public_budget(api: &ClientApi, request: &HttpRequest) -> Budget {
+    api.memory.budget(address_holder(api, request))
+}
+
+fn named_by_proxy<'a>(api: &ClientApi, request: &'a HttpRequest) -> Option<&'a str> {
+    request.headers().get(USER_HEADER).filter(|_| api.proxies.signs_in(request))?.to_str().ok()
+}
+
+/// Refuses a client that holds too much memory. `proven` is a client that the handler found outside of the headers:
+/// the request's further memory counts for it.
+pub fn admit(api: &ClientApi, request: &HttpRequest, proven: Option<Holder>) -> Result<Budget, ApiError> {
+    if let Some(holder) = proven {
+        request.extensions_mut().insert(holder);
+    }
+    let budget = budget(api, request);
+    budget.check().map(|()| budget)
 }
 
 /// Comes before memory that the primary has not agreed to. Otherwise a revoked token could use up its owner's budget.

@@ -9,7 +9,7 @@
 use crate::error::ApiError;
 use crate::parse::json_guard;
 use crate::parse::media_type::MediaType;
-use crate::parse::plain_bytes::{characters, unpacked};
+use crate::parse::plain_bytes::characters;
 use crate::parse::post_options::{EXTRAS, PostOptions};
 use bytes::Bytes;
 use futures_util::stream::once;
@@ -45,9 +45,8 @@ impl Posted {
     }
 }
 
-/// Parses the body of a post. `bytes_max` limits its size after decompression.
-pub async fn parse(body: Bytes, kind: MediaType<'_>, bytes_max: usize) -> Result<Posted, ApiError> {
-    let body = unpacked(body, bytes_max)?;
+/// Parses the body of a post. It must not be compressed.
+pub async fn parse(body: Bytes, kind: MediaType<'_>) -> Result<Posted, ApiError> {
     if kind.is("multipart/form-data") && !is_object(&body) {
         return Box::pin(parts(body, kind)).await; // Boxed: this future is large and rarely needed.
     }

@@ -43,7 +43,9 @@ async fn serve(site: web::Data<Site>, request: HttpRequest, body: web::Payload) 
     };
     // A refusal must not hide that a write took effect. `answer` stops the writes of a client that holds too much.
     let may_refuse = route.is_some_and(|route| route.spec.is_read() && route.call().is_some());
-    let budget = || caller::budget(&site.api, &request);
+    let is_public = route.is_none_or(|route| route.spec.rights == Rights::Everybody);
+    let budget =
+        || if is_public { caller::public_budget(&site.api, &request) } else { caller::budget(&site.api, &request) };
     let answered = answered.and_then(|response| metered::response(response, budget, may_refuse));
     let mut response = answered.unwrap_or_else(|error| refusal(route, error));
     site.calls.answered(found.map(|found| found.index), response.status(), begun);
@@ -127,12 +129,13 @@ async fn answer(
     found: Match<'_>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
-    if is_counted(found.route.spec.path) {
-        caller::budget(&site.api, request).check()?;
+    // A foreign handler checks the budget itself, because its token may be in the path or the body.
+    if found.route.call().is_some() && is_counted(found.route.spec.path) {
+        caller::admit(&site.api, request, None)?;
     }
     let is_upload = found.route.call().is_some_and(|call| call.body_bytes_max.is_some());
     let bytes_held = if is_upload { metered::UPLOAD_BYTES_HELD } else { usize::MAX };
-    let is_socket = found.route.spec.opens_socket() || found.route.spec.rights == Rights::Ticket;
+    let is_socket = found.route.spec.opens_socket();
     let payload = if is_socket { payload } else { metered::payload(&site.api, request, payload, bytes_held).await? };
     match &found.route.handler {
         Handler::Call(call) => run(site, request, found, call, payload).await,

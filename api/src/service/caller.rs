@@ -2,6 +2,7 @@
 
 use super::ClientService;
 use crate::error::{ApiError, Failure};
+use crate::guards::memory::Holder;
 use crate::parse::names;
 use lockstep_protocol::operation::{
     By, Caller as QueryCaller, Found, OperationError, Proof, Query, ReadAccess, Refusal, TokenHash, TokenKind,
@@ -49,6 +50,11 @@ impl Caller<'_> {
     /// The user, if the caller has a proof.
     pub fn proven(&self) -> Option<&str> {
         self.user.as_deref().filter(|_| self.proof != Proof::Claimed)
+    }
+
+    /// The client that the caller's memory counts for, if the caller has a proof.
+    pub fn holder(&self) -> Option<Holder> {
+        self.proven().map(|user| Holder::User(user.to_owned()))
     }
 
     /// Attaches the caller to a read. Without a proof the read stays unchanged, so that unauthenticated callers can

@@ -81,12 +81,14 @@ impl SlackRequest<'_> {
         query: impl Fn(Page) -> R,
     ) -> Result<(Vec<Value>, Option<String>), SlackError> {
         let (mut shown, limit, mut bytes) = (Vec::new(), page.limit as usize, 0);
+        let mut claim = self.budget.claim(0);
         loop {
             let found = self.read(query(page)).await?;
             for one in found.messages.iter() {
                 let notes = found.notes_of(one.id);
                 shown.extend(self.renderer().message(one, notes));
                 bytes += one.text.len() + notes.iter().map(rendered_bytes).sum::<usize>();
+                claim.try_set(bytes)?;
                 if bytes >= PAGE_BYTES_MAX && (found.has_more || found.messages.last() != Some(one.id)) {
                     return Ok((shown, Some(one.id.to_string())));
                 }

@@ -44,6 +44,7 @@ use refused::SlackError;
 
 /// The id of the only team.
 pub const TEAM: &str = lockstep_protocol::operation::slack::TEAM;
+/// For a team that has chosen no name.
 const TEAM_NAME: &str = "Lockstep";
 
 pub fn routes() -> Vec<Route> {

@@ -5,6 +5,7 @@ use super::parameters::Parameters;
 use super::refused::SlackError;
 use actix_web::HttpRequest;
 use lockstep_api::error::Failure;
+use lockstep_api::guards::memory::Budget;
 use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
 use lockstep_api::http::caller;
 use lockstep_api::parse::names::{self, KEY_HEADER, fresh_key, single};
@@ -33,6 +34,8 @@ pub struct SlackRequest<'a> {
     pub key: Option<String>,
     /// The header `Host`, for the URL of a web socket. None for a post over a socket.
     pub host: Option<String>,
+    /// The caller's memory.
+    pub budget: Budget,
 }
 
 /// The key for the retry of an aborted write, because the old key stays aborted. A repeated request derives the same
@@ -96,7 +99,8 @@ impl<'a> SlackRequest<'a> {
         let caller = caller_of(api, request, &parameters).await?;
         let (me, key) = (names::user(caller.user.as_deref())?, single(request.headers(), KEY_HEADER)?);
         let host = single(request.headers(), "Host")?.map(str::to_owned);
-        Ok(Self { api, parameters, caller, me, key: key.map(str::to_owned), host })
+        let budget = caller::admit(api, request, caller.holder())?;
+        Ok(Self { api, parameters, caller, me, key: key.map(str::to_owned), host, budget })
     }
 
     pub fn renderer(&self) -> Renderer<'_> {

@@ -16,7 +16,7 @@ use lockstep_api::error::ApiError;
 use lockstep_api::events::{StreamItem, Subscription};
 use lockstep_api::guards::memory::{Budget, Claim};
 use lockstep_api::guards::rates::Sender;
-use lockstep_api::http::caller::{budget, count_for, sender};
+use lockstep_api::http::caller::{admit, sender};
 use lockstep_api::http::queue::{self, Closed};
 use lockstep_api::http::websocket::{self, Incoming, Reader, Writer};
 use lockstep_api::parse::instants::now;
@@ -81,9 +81,7 @@ pub async fn open(
     body: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
     let (me, caller, kind) = caller_of(api, ticket)?;
-    count_for(request, caller.proven());
-    let budget = budget(api, request);
-    budget.check()?;
+    let budget = admit(api, request, caller.holder())?;
     let events = api.events.follow(caller.clone(), None, BTreeSet::new(), &budget).await?;
     let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max, &budget)?;
     let sender = if let Proof::Token(hash) = caller.proof { Sender::Token(hash) } else { sender(api, request) };
@@ -118,13 +116,13 @@ async fn post_all(
     mut queue: queue::Receiver<(String, Claim)>,
     writer: Writer,
 ) {
-    while let Some((text, _claim)) = queue.recv().await {
+    while let Some((text, claim)) = queue.recv().await {
         let Ok(Numbered { id }) = serde_json::from_str(&text) else { continue };
         let id: Value = id
             .filter(|id| id.get().len() <= ID_BYTES_MAX)
             .and_then(|id| json_guard::tree(id.get()))
             .unwrap_or_default();
-        let posted = post(&api, (&caller, &me, &sender), &text).await;
+        let posted = post(&api, (&caller, &me, &sender), &text, claim.budget()).await;
         let answer = match posted {
             Ok(json) => {
                 json!({ "ok": true, "reply_to": id, "ts": json["ts"], "text": json["message"]["text"] })
@@ -137,13 +135,28 @@ async fn post_all(
     }
 }
 
-async fn post(api: &Api, (caller, me, sender): (&Caller<'static>, &UserName, &Sender), text: &str) -> Answer {
+async fn post(
+    api: &Api,
+    (caller, me, sender): (&Caller<'static>, &UserName, &Sender),
+    text: &str,
+    budget: &Budget,
+) -> Answer {
     if api.rates.is_on(api.service.is_closed()) {
         api.rates.count(sender.clone(), Instant::now())?;
     }
     api.service.note_use(caller.proof).await?;
     let parameters = Parameters::of_json(text)?;
-    SlackRequest { api, parameters, caller: caller.clone(), me: me.clone(), key: None, host: None }.post().await
+    SlackRequest {
+        api,
+        parameters,
+        caller: caller.clone(),
+        me: me.clone(),
+        key: None,
+        host: None,
+        budget: budget.clone(),
+    }
+    .post()
+    .await
 }
 
 impl Socket {

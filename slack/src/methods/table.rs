@@ -9,8 +9,9 @@ use actix_web::{HttpRequest, web};
 use lockstep_api::error::ApiError;
 use lockstep_api::http::caller;
 use lockstep_api::parse::instants::now;
+use lockstep_api::parse::json_guard;
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::operation::{Caller, ReadAccess, slack};
+use lockstep_protocol::operation::{Caller, ReadAccess, ReadTeamName, slack};
 use serde_json::{Map, Value, json};
 
 pub type Answer = Result<Value, SlackError>;
@@ -19,13 +20,15 @@ pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload:
     let parameters = Parameters::of(api, request, payload).await?;
     if method == "api.test" {
         caller::confirm_token(api, request).await;
+        caller::admit(api, request, None)?;
         return Ok(test(&parameters));
     }
     let asked = SlackRequest::of(api, request, parameters).await?;
-    // A token among the parameters was not known before.
-    caller::count_for(request, asked.caller.proven());
-    caller::budget(api, request).check()?;
     let mut json = asked.answer(method).await?;
+    // Lists are the only large answers. They write nothing, so a refusal hides no effect.
+    if json.get("response_metadata").is_some_and(|about| about.get("next_cursor").is_some()) {
+        asked.budget.claim(0).try_set(json_guard::bytes_of(&json))?;
+    }
     json["ok"] = json!(true);
     Ok(json)
 }
@@ -90,7 +93,7 @@ impl SlackRequest<'_> {
         self.check_token().await?;
         Ok(json!({
             "url": format!("{}/", self.api.url),
-            "team": TEAM_NAME,
+            "team": self.team_name().await,
             "team_id": TEAM,
             "user": self.me.as_str(),
             "user_id": slack::user_id(self.me.as_str()),
@@ -110,14 +113,19 @@ impl SlackRequest<'_> {
         Ok(json!({
             "url": format!("{scheme}://{host}/rtm/{ticket}"),
             "self": { "id": slack::user_id(self.me.as_str()), "name": self.me.as_str() },
-            "team": { "id": TEAM, "name": TEAM_NAME, "domain": "lockstep" },
+            "team": { "id": TEAM, "name": self.team_name().await, "domain": "lockstep" },
         }))
     }
 
     async fn team(&self) -> Answer {
         self.read_own(ReadAccess).await?;
-        Ok(
-            json!({ "team": { "id": TEAM, "name": TEAM_NAME, "domain": "lockstep", "url": format!("{}/", self.api.url) } }),
-        )
+        let (name, url) = (self.team_name().await, format!("{}/", self.api.url));
+        Ok(json!({ "team": { "id": TEAM, "name": name, "domain": "lockstep", "url": url } }))
+    }
+
+    /// A cluster that has not finished its upgrade cannot tell a name.
+    async fn team_name(&self) -> String {
+        let name = self.api.service.read(ReadTeamName).await.ok().flatten();
+        name.map_or_else(|| TEAM_NAME.to_owned(), |name| name.to_string())
     }
 }

@@ -15,6 +15,7 @@ use super::request::{channel, key_of, write};
 use actix_web::http::StatusCode;
 use actix_web::http::header::RETRY_AFTER;
 use actix_web::{HttpRequest, HttpResponse, web};
+use lockstep_api::guards::memory::Holder;
 use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
 use lockstep_api::http::caller;
 use lockstep_api::parse::names::{KEY_HEADER, single};
@@ -38,9 +39,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     let hash = secrets::hash(&format!("{TOKEN_PREFIX}{secret}"));
     let token = api.service.resolve_token(hash).await?;
     let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
-    // Webhooks share one account, so each gets a budget of its own. No user's name has a space.
-    caller::count_for(request, Some(&format!("{} {}", token.user, token.id)));
-    caller::budget(api, request).check()?;
+    caller::admit(api, request, Some(Holder::Webhook(hash)))?;
     let mut sent = Parameters::of(api, request, payload).await?;
     if let Some(json) = sent.text("payload") {
         sent = Parameters::of_json(json)?;

@@ -6,6 +6,8 @@ use super::{PASSWORD, SMALL, admin, get, send};
 use crate::accounts::operator;
 use crate::gate::{WIDE, eventually};
 use crate::harness::Cluster;
+use flate2::Compression;
+use flate2::write::GzEncoder;
 use serde_json::json;
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -19,6 +21,7 @@ fn closed() -> (Cluster, String, String) {
     let (ada, eve) = (admin(&cluster, "ada"), admin(&cluster, "eve"));
     assert_eq!(cluster.post("general", "welcome").status, 201);
     operator(&cluster, &["auth", "on"]);
+    assert_eq!(get(&cluster, MESSAGES, &[]).status, 401, "the gateway learns that the cluster is closed");
     for cookie in [&ada, &eve] {
         assert_eq!(get(&cluster, "/v1/me", &[("Cookie", cookie)]).status, 200);
     }
@@ -103,4 +106,60 @@ fn a_revoked_token_takes_no_room_from_its_owner() {
     stall(&cluster, &head, b"text=").read_exact(&mut status).expect("an answer before the body's end");
     assert!(status.ends_with(b"401"), "{}", String::from_utf8_lossy(&status));
     post_long(&cluster, &ada, "x");
+}
+
+#[test]
+fn slacks_history_counts_in_the_budget_while_it_is_collected() {
+    let (cluster, _, eve) = closed();
+    let made = operator(&cluster, &["token", "create", "eve", "bot"]);
+    (0..200).for_each(|_| post_long(&cluster, &eve, "x"));
+    let token = made["token"].as_str().expect("a token");
+    let head = format!("GET /api/conversations.history?channel=general&limit=999&token={token} HTTP/1.1");
+    let mut held: Vec<_> = (0..20).map(|_| stall(&cluster, &head, &[])).collect();
+    let is_served = |stream: &mut TcpStream| {
+        let mut status = [0; 12];
+        stream.read_exact(&mut status).expect("a status");
+        status.ends_with(b"200")
+    };
+    let served = held.iter_mut().map(is_served).filter(|is_served| *is_served).count();
+    assert!((1..=16).contains(&served), "{served} answers of 8 MB wait");
+}
+
+/// Fills the budget of this address without a token, and returns when it is over its limit.
+fn fill_the_address(cluster: &Cluster) -> Vec<TcpStream> {
+    let head = |framing: &str| format!("POST {MESSAGES} HTTP/1.1\r\nContent-Type: application/json\r\n{framing}");
+    let large = |_| stall(cluster, &head(&format!("Content-Length: {MIB}")), &vec![b' '; MIB - MIB / 64]);
+    let mut held: Vec<_> = (0..4).map(large).collect();
+    eventually("a full budget", || {
+        // A small body is never refused, so it passes the limit.
+        held.push(stall(cluster, &head("Transfer-Encoding: chunked"), format!("1000\r\n{:4096}\r\n", "").as_bytes()));
+        (get(cluster, "/v1/session", &[]).status == 429).then_some(())
+    });
+    held
+}
+
+#[test]
+fn a_stranger_at_its_address_does_not_stop_a_webhook() {
+    let (cluster, _, _) = closed();
+    let made = operator(&cluster, &["webhook", "create", "general"]);
+    let path = format!("/hooks/{}", made["url"].as_str().and_then(|url| url.rsplit('/').next()).expect("a secret"));
+    let _held = fill_the_address(&cluster);
+    assert_eq!(send(&cluster, ("POST", &path), &json!({ "text": "alert" }), &[]).status, 200);
+}
+
+#[test]
+fn a_compressed_post_counts_with_its_whole_size() {
+    let (cluster, _, _) = closed();
+    let mut packer = GzEncoder::new(Vec::new(), Compression::best());
+    packer.write_all(format!(r#"{{"text": "hello"{}}}"#, " ".repeat(MIB - 20)).as_bytes()).expect("memory");
+    let packed = packer.finish().expect("memory");
+    let head = |bytes| format!("POST {MESSAGES} HTTP/1.1\r\nContent-Type: application/json\r\nContent-Length: {bytes}");
+    let mut held = Vec::new();
+    eventually("a refusal", || {
+        // These fill the stranger's budget until less than 1 MiB is left.
+        held.push(stall(&cluster, &head(MIB), &vec![b' '; MIB / 4]));
+        let mut status = [0; 12];
+        stall(&cluster, &head(packed.len()), &packed).read_exact(&mut status).expect("an answer");
+        status.ends_with(b"429").then_some(())
+    });
 }
