@@ -11,7 +11,8 @@ use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
 use lockstep_api::v1::webhooks::USER;
 use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
-    AddUser, ChannelName, CreateChannel, CreateToken, FindUsers, ReadJoined, TokenKind, UserFilter, UserName, Window,
+    AccountAttribute, AccountKind, AddUser, ChannelName, CreateChannel, CreateToken, FindUsers, ReadJoined,
+    SetAccountAttribute, TokenKind, UserFilter, UserName, Window,
 };
 use serde_json::json;
 use std::process::ExitCode;
@@ -58,6 +59,9 @@ pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
             // Nobody learns this link.
             let link = secrets::hash(&draw()?).into();
             write(&operator, AddUser { user: user.clone(), is_admin: false, link }).await?;
+            // Only the page's lists need the mark, and a cluster with an unfinished upgrade refuses it.
+            let attribute = AccountAttribute::Kind(Some(AccountKind::Bot)).into();
+            let _ = write(&operator, SetAccountAttribute { user: user.clone(), attribute }).await;
         }
         let kind = TokenKind::Webhook { channel: channel.clone() }.into();
         let create = CreateToken { user: user.clone(), token: secrets::hash(&token).into(), kind };
