@@ -1,9 +1,10 @@
 //! Unread messages, mentions and notifications on the web page.
 
 use super::accounts::operator;
-use super::browser::{Browser, ENTER, LAPTOP};
+use super::browser::{Browser, ENTER, LAPTOP, Look, PHONE};
 use super::harness::{Cluster, DEMO, Plan};
-use super::page::{LIVE, pictures, say, wait_for};
+use super::http::Request;
+use super::page::{LIVE, enter, pictures, say, wait_for};
 use super::people_page::{accept, click, sign_in_again, wait_for_membership};
 use serde_json::json;
 
@@ -57,6 +58,10 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
     bob.open(&url("/c/general"));
     bob.until("live events", LIVE);
     say(&mut bob, "no idea");
+    bob.type_keys("@ad");
+    let note = r#"document.querySelector("[role=option][data-name=ada]").innerText"#;
+    bob.until("ada as a member", &format!(r#"return !{note}.includes("Not in channel")"#));
+    bob.type_keys(&"\u{e003}".repeat(3)); // Backspace
     say(&mut bob, "perhaps @Ada, perhaps @adam");
     for browser in [&mut ada, &mut phone] {
         general(browser, true, 1);
@@ -83,6 +88,26 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
     );
     let last = phone.until("a mention in Slack's form", "return window.notices[2]");
     assert_eq!(last, "Alerts (bob) in #general: @ada FIRING Errors 🔥");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn turning_the_phone_keeps_the_readers_place() {
+    let cluster = Cluster::ready(Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO });
+    let post = |_| cluster.insist(&Request::post("/v1/channels/general/messages", &"some more words ".repeat(30)));
+    let id = (0..60).map(post).collect::<Vec<_>>()[8].json["message"]["id"].clone();
+    let mut ada = Browser::start(PHONE);
+    enter(&mut ada, cluster.client_ports[0], "ada", "general");
+    ada.open(&format!("http://{}/c/general/{}", cluster.client_ports[0], id.as_str().expect("an id")));
+    let is_shown = format!(
+        r#"await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+           const {{ top, bottom }} = document.querySelector('[data-id={id}]').getBoundingClientRect();
+           return document.querySelectorAll("[data-testid=message]").length === 60 && bottom > 0 && top < innerHeight"#
+    );
+    for look in [PHONE, Look { width: 700, ..PHONE }, PHONE] {
+        ada.look_like(look);
+        ada.until("the same message", &format!("return (async () => {{ {is_shown} }})()"));
+    }
 }
 
 /// The button beside the message that begins the thread.

@@ -3,13 +3,13 @@
 import { guarded } from "../lib/dom.js";
 import { channels, isPrivate, learnChannel, patchChannel, refreshChannel, reloadChannel } from "./channels.js";
 import { resets } from "./connection.js";
-import { isJoined, loadJoined, setJoined } from "./joined.js";
+import { isJoined, isJoinedCurrent, loadJoined, reloadJoined, setJoined } from "./joined.js";
 import { mentionsMe } from "./mentions.js";
 import { hearOfChange, isInChannel } from "./messages.js";
 import { learnPerson, refreshPeople } from "./people.js";
 import { isShared, loadTeam, me, restart } from "./session.js";
 import { addMessage, dropTimelines, resetTimelines } from "./timelines.js";
-import { hearOfMention, hearOfNewest, hearOfRead, markRead } from "./unread.js";
+import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead } from "./unread.js";
 /** @import { Channel, Event, Message } from "../api/types.js" */
 
 /** An import adds thousands of messages a second. */
@@ -33,12 +33,13 @@ function hearPost(message) {
   if (thread) hearOfChange(thread);
   // The event of a new private conversation can come before the list that has it.
   const isOwn = isJoined(key) || isPrivate(key);
+  const wasRead = !isOwn || (isJoinedCurrent() && !hasUnread(key));
   if (isOwn && user !== me() && mentionsMe(message)) hearOfMention(key, id);
   if (isInChannel(message)) {
     hearOfNewest(key, id);
     if (channels.peek(key)?.closed) patchChannel({ name: key, closed: false });
   }
-  if (isOwn && user === me() && !thread) markRead(key, id);
+  if (wasRead && user === me() && !thread) markRead(key, id);
 }
 
 /** @param {Event} event @param {string} key */
@@ -94,7 +95,7 @@ export function hearEvent(event) {
 /** Events may have been missed, so all that is shown is read again. */
 export function hearReset() {
   resetTimelines();
-  loadJoined();
+  reloadJoined();
   refreshPeople();
   channels.keys().forEach(refreshChannel);
   resets.value += 1;

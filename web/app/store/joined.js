@@ -60,6 +60,18 @@ export const loadJoined = coalesced(async () => {
   for (const key of earlier) join(key).catch(() => {});
 });
 
+/** The reads of `reloadJoined` that are under way. */
+let reloads = 0;
+
+/** Whether the unread states lack no message that came before the last event. */
+export const isJoinedCurrent = () => reloads === 0;
+
+/** Loads the list after events may have been missed. */
+export async function reloadJoined() {
+  reloads += 1;
+  await loadJoined().finally(() => reloads -= 1);
+}
+
 /** Joins a public channel. It shows at once, and throws an `ApiError` if it is refused. @param {string} key */
 export async function join(key) {
   if (isJoined(key) || isPrivate(key)) return;

@@ -8,7 +8,7 @@ import { read, write } from "./keep.js";
 import { lastIds, peekMessage } from "./messages.js";
 import { confirmed, me } from "./session.js";
 import { addMessage } from "./timelines.js";
-import { hearOfNewest, markRead } from "./unread.js";
+import { markKnownRead } from "./unread.js";
 /** @import { Timeline } from "./timeline.js" */
 
 /** `text` is as the API takes it, and `files` are ids. */
@@ -53,6 +53,8 @@ function change(id, fields) {
 export function send(post) {
   const key = newKey();
   store(key, { ...post, id: key, key, at: Date.now(), user: me(), state: "sending" });
+  // The message may be stored much later, behind others that the user has not seen.
+  if (!post.thread) markKnownRead(post.channel);
   run(post.channel);
 }
 
@@ -105,6 +107,9 @@ async function run(channel) {
   busy.delete(channel);
 }
 
+/** Several tabs may send one entry, so all must come to the same next key. @param {string} key */
+const keyAfter = (key) => key.replace(/.{8}$/, (end) => ((parseInt(end, 16) + 1) >>> 0).toString(16).padStart(8, "0"));
+
 /** @param {string} id */
 async function deliver(id) {
   for (let failures = 1, entry; (entry = entryOf(id)) && entry.state !== "failed"; failures += 1) {
@@ -123,7 +128,7 @@ async function deliver(id) {
     if (answer && answer.status < 300 && answer.body.message) return stored(id, answer.body.message, answer.copies);
     if (answer?.body.code === "aborted") {
       // It never took effect, and never will under this key.
-      change(id, { key: newKey() });
+      change(id, { key: keyAfter(key) });
       if (failures === 1) continue;
     } else if (answer && answer.status >= 400 && answer.status !== 401 && !isPassing(answer)) {
       return change(id, { state: "failed", reason: sentence(answer.body.detail ?? "the server refused it.") });
@@ -137,10 +142,7 @@ async function deliver(id) {
 function stored(id, message, copies) {
   store(id, null);
   addMessage(message, { copies, storedAt: Date.now() });
-  if (message.thread) return;
-  hearOfNewest(message.channel, message.id);
-  markRead(message.channel, message.id);
-  join(message.channel).catch(() => {});
+  if (!message.thread) join(message.channel).catch(() => {});
 }
 
 /** @param {string} id */

@@ -2,8 +2,11 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Gateway, settle } from "../../tools/gateway.js";
 import { endPauses } from "../api/client.js";
+import { hearEvent } from "./events.js";
+import { setJoined } from "./joined.js";
 import { read, write } from "./keep.js";
 import { discard, outbox, resumeOutbox, send, stopTrying, tryAgain } from "./outbox.js";
+import { hasUnread } from "./unread.js";
 
 const states = () => outbox.peek().map(({ text, state }) => `${text} ${state}`);
 const stored = (gateway) => gateway.messages.map(({ text }) => text);
@@ -31,6 +34,17 @@ test("a message is saved before its first request, and a lost answer stores it o
   assert.deepEqual([stored(gateway), states(), read("outbox", [])], [["once"], [], []]);
 });
 
+test("a message that is stored late does not mark the messages before it as read", async () => {
+  setJoined("general", true);
+  for (const isOvertaken of [false, true]) {
+    const gateway = await sending("late");
+    if (isOvertaken) gateway.post("bob", { text: "meanwhile" });
+    await gateway.requests[0].answer();
+    gateway.events.forEach(hearEvent);
+    assert.equal(hasUnread("general"), isOvertaken);
+  }
+});
+
 test("only the code `aborted` gives a new key", async () => {
   const gateway = await sending("again");
   const { key } = gateway.requests[0];
@@ -39,7 +53,8 @@ test("only the code `aborted` gives a new key", async () => {
   assert.equal(gateway.requests[0].key, key);
   await gateway.requests[0].answer({ status: 409, body: { code: "aborted" } });
   await retry();
-  assert.notEqual(gateway.requests[0].key, key);
+  const next = gateway.requests[0].key;
+  assert.equal(parseInt(next.slice(-8), 16), (parseInt(key.slice(-8), 16) + 1) % 2 ** 32, "the same in every tab");
   await gateway.requests[0].answer();
 });
 

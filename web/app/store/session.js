@@ -78,7 +78,7 @@ export async function signOut() {
   // The socket may hear of the sign-out before the answer comes.
   link.onUnauthorized = () => {};
   const answer = await askOverHttp("DELETE", "/v1/session").catch(() => null);
-  if (!answer || answer.status >= 500) {
+  if (!answer || (answer.status >= 400 && answer.status !== 401)) {
     link.onUnauthorized = onUnauthorized;
     throw new Error("You are still signed in: the cluster does not answer. Try again.");
   }

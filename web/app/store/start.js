@@ -5,7 +5,7 @@ import { Socket } from "../api/socket.js";
 import { guarded } from "../lib/dom.js";
 import { connection, isPageOld, loadCluster } from "./connection.js";
 import { hearEvent, hearReset, onEvent } from "./events.js";
-import { loadJoined } from "./joined.js";
+import { reloadJoined } from "./joined.js";
 import { resumeOutbox } from "./outbox.js";
 import { learnPerson } from "./people.js";
 import { loadSession, me, restart, session } from "./session.js";
@@ -58,7 +58,7 @@ export function startStore(version) {
     learnPerson({ handle: user, display_name, picture });
     connect(version);
     loadPositions();
-    loadJoined();
+    reloadJoined();
     resumeOutbox();
     keepSnapshots();
     setInterval(() => document.hidden || connection.peek().state !== "live" || loadCluster(), CLUSTER_EVERY_MS);

@@ -84,11 +84,17 @@ function put(key, id) {
   write(keptName(), Object.fromEntries([...keptPositions(), [key, id]]));
 }
 
-/** Sets the read position, which may move back ("Mark as unread"). @param {string} key @param {string} id */
-export function moveRead(key, id) {
+/** @param {string} key @param {string} id */
+function moveRead(key, id) {
   put(key, id);
   movedAt.set(key, Date.now());
   tell(key);
+}
+
+/** Moves the position back. @param {string} key @param {string} id @param {number} mentions those behind it */
+export function markUnread(key, id, mentions) {
+  moveRead(key, id);
+  change(key, { mentions });
 }
 
 /** The user has seen everything up to this message. @param {string} key @param {string} id */
@@ -100,6 +106,11 @@ export function markRead(key, id) {
 /** Marks up to the newest message, also if it is not loaded. @param {string} key */
 export async function markAllRead(key) {
   if (!unread.peek(key)?.newest) await findNewest(key);
+  markKnownRead(key);
+}
+
+/** Marks up to the newest message that this browser has heard of. @param {string} key */
+export function markKnownRead(key) {
   const newest = unread.peek(key)?.newest;
   if (newest) markRead(key, newest);
 }

@@ -126,7 +126,7 @@ export function People() {
     h(
       "div",
       { class: "row admin-filters" },
-      h(Filter, { label: "Filter by name or username", class: "s", value: typed, onInput: setTyped }),
+      h(Filter, { label: "Filter by name", class: "s", value: typed, onInput: setTyped }),
       h("button", filter, FILTERS[show], icon("down", "s")),
       h(
         "span",

@@ -7,7 +7,7 @@ import { pictureIn, withTone } from "../../emoji/table.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { Table } from "../../lib/signal.js";
-import { channels, isPrivate, searchChannels } from "../../store/channels.js";
+import { channels, isDirect, isPrivate, searchChannels } from "../../store/channels.js";
 import { isJoined } from "../../store/joined.js";
 import { peekMessage } from "../../store/messages.js";
 import { people, searchPeople } from "../../store/people.js";
@@ -61,7 +61,7 @@ const words = (
 function personChoices(typed, channel) {
   const { ids } = timelineOf(channel).window.peek();
   const recency = new Map(ids.map((id, index) => [peekMessage(id)?.user, (index + 1) / (ids.length + 1)]));
-  const members = channels.get(channel)?.members;
+  const members = isDirect(channel) ? channels.get(channel)?.members : undefined;
   const candidates = people.values().filter((one) => !one.disabled).map(({ handle, display_name }) => {
     const isMember = members?.includes(handle) ?? memberships.get(`${channel} ${handle}`);
     const nearness = handle === me() ? -1 : Number(isMember ?? false) + (recency.get(handle) ?? 0);

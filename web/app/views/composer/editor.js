@@ -4,9 +4,8 @@ import { ApiError, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { editMessage } from "../../store/actions.js";
-import { read, write } from "../../store/keep.js";
+import { keepEdit, unsavedEdit } from "../../store/edits.js";
 import { peekMessage, reread } from "../../store/messages.js";
-import { me } from "../../store/session.js";
 import { escape, typed } from "../../text/escape.js";
 import { ownText } from "../cards/content.js";
 import { lengthProblem, TextField } from "./field.js";
@@ -19,18 +18,16 @@ const MEANWHILE = "The message was changed in another window. Save again to repl
 
 /** The text of an edit, and the way to save it. @param {Message} message @param {() => void} onClose */
 function useEdit(message, onClose) {
-  const name = `edit:${me()}:${message.id}`;
   const [first] = useState(() => typed(ownText(message)));
-  // `known` is the last edit that the typed text has seen. The server refuses to replace a later one.
-  const [edit, setEdit] = useState(() => read(name, { text: first, known: message.edited_at ?? null }));
+  const [edit, setEdit] = useState(() => unsavedEdit(message.id) ?? { text: first, known: message.edited_at ?? null });
   const [error, setError] = useState("");
   const [isSaving, setSaving] = useState(false);
   const change = (/** @type {typeof edit} */ next) => {
     setEdit(next);
-    write(name, next.text === first ? undefined : next);
+    keepEdit(message.id, next.text === first ? undefined : next);
   };
   const end = () => {
-    write(name, undefined);
+    keepEdit(message.id, undefined);
     onClose();
   };
   const tooLong = lengthProblem(edit.text);

@@ -82,7 +82,10 @@ export class Anchor {
   settle() {
     const { scrollTop, scrollHeight, clientHeight } = this.scroller;
     if (clientHeight) {
-      const scrolled = this.#wasHidden ? 0 : scrollTop - this.#scrollTop;
+      // The browser moves the position if the list has become too short for it, as when a phone is turned.
+      const top = clientHeight - scrollHeight;
+      const isForced = this.#scrollTop < top && scrollTop < top + 1;
+      const scrolled = this.#wasHidden || isForced ? 0 : scrollTop - this.#scrollTop;
       // Setting `scrollTop` would end a swipe, so mere scrolling is never corrected.
       const isChanged = this.#wasHidden || this.#sizes !== `${scrollHeight} ${clientHeight}`;
       if (isChanged && (!this.isFollowing || !scrolled)) this.#restore(scrolled);

@@ -10,6 +10,8 @@ import { Avatar } from "../ui/avatar.js";
 /** @typedef {{ user: string, posted_at: string, extras?: any }} Authored */
 
 const ALIAS_MAX = 80;
+/** The account that webhooks share. Only admins create them, so its name adds nothing. */
+const WEBHOOKS = "webhook";
 
 /** The name under which a program posts, if it chose one. @param {Authored} message @returns {string} */
 export const aliasOf = ({ extras, user }) =>
@@ -57,7 +59,7 @@ export function MessageHead({ message, children }) {
     null,
     alias ? h("bdi", { class: "author cut", "data-testid": "alias" }, alias) : account,
     isApp(message) && h("span", { class: "tag", "data-testid": "bot" }, "App"),
-    alias && account,
+    alias && user !== WEBHOOKS && account,
     children ?? h(Clock, { at: message.posted_at }),
   );
 }

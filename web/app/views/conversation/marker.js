@@ -2,9 +2,10 @@
 
 import { signal } from "../../lib/signal.js";
 import { isJoined } from "../../store/joined.js";
+import { mentionsMe } from "../../store/mentions.js";
 import { peekMessage } from "../../store/messages.js";
 import { me } from "../../store/session.js";
-import { markAllRead, markRead, moveRead, NOTHING_READ, readUpTo } from "../../store/unread.js";
+import { markAllRead, markRead, markUnread, NOTHING_READ, readUpTo } from "../../store/unread.js";
 import { Seen } from "./seen.js";
 /** @import { Timeline } from "../../store/timeline.js" */
 
@@ -85,7 +86,8 @@ export class Marker {
     this.#isHeld = true;
     this.hasUnreadAbove.value = false;
     this.#seen.forget();
-    moveRead(this.key, ids[ids.indexOf(id) - 1] ?? NOTHING_READ);
+    const later = ids.filter((other) => other >= id && !isOwn(other)).flatMap((other) => peekMessage(other) ?? []);
+    markUnread(this.key, ids[ids.indexOf(id) - 1] ?? NOTHING_READ, later.filter(mentionsMe).length);
     this.begin();
   }
 

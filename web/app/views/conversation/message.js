@@ -4,6 +4,7 @@ import { h, memo } from "../../lib/dom.js";
 import { useEffect, useErrorBoundary, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showClock, showWhole } from "../../lib/time.js";
+import { hasUnsavedEdit } from "../../store/edits.js";
 import { message as messageOf } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { me } from "../../store/session.js";
@@ -84,6 +85,12 @@ function content(message, isLastOwn) {
   return hasCards(message) ? h(Cards, { message, after }) : h(Text, { text, after });
 }
 
+/** @param {Message} message @param {Reader} reader */
+function unsavedNote({ id }, reader) {
+  const open = h("button", { type: "button", class: "link", onClick: () => reader.editing.value = id }, "Continue");
+  return h("p", { class: "status" }, icon("edit"), h("span", null, "Your edit is not saved. ", open));
+}
+
 /** @typedef {{ id: string, reader: Reader, isContinued: boolean, isLastOwn: boolean, isEdited: boolean }} Props */
 
 /** @param {Message} message @param {Props} props */
@@ -99,6 +106,7 @@ function body(message, { reader, isContinued, isLastOwn, isEdited }) {
     !isContinued && h(MessageHead, { message }),
     message.thread && !isInThread && h(Origin, { message }),
     isEdited && !message.deleted_at ? h(Editor, { message, onClose }) : content(message, isLastOwn),
+    !isEdited && !message.deleted_at && hasUnsavedEdit(message.id) && unsavedNote(message, reader),
     message.files?.length ? h(Attachments, { files: message.files }) : null,
     h(Under, { message, isInThread }),
   );

@@ -25,8 +25,7 @@ function waiting(entry) {
     "p",
     { class: "status" },
     icon("clock"),
-    `${entry.reason}. It is safe on this device.`,
-    entry.canStop && stop,
+    h("span", { class: "grow" }, `${entry.reason}. It is safe on this device. `, entry.canStop && stop),
   );
 }
 

@@ -23,6 +23,7 @@ const Card = ({ file, note }) =>
 
 /** @param {{ file: Attached, all: Attached[] }} props */
 function Picture({ file, all }) {
+  const [hasFailed, setFailed] = useState(false);
   const { width, height } = fit(file, BOX);
   const href = contentPath(file.id);
   /** @param {MouseEvent} event */
@@ -32,12 +33,14 @@ function Picture({ file, all }) {
     const images = all.filter((other) => kindOf(other) === "image");
     import("./viewer.js").then(({ openViewer }) => openViewer(images, file), () => window.open(href));
   };
+  if (hasFailed) return h(Card, { file });
+  const [src, onError] = [thumbnailPath(file.id), () => setFailed(true)];
   // The box stays even if the image has another shape: release 0.2.0 stored the size of a photo without its rotation.
   const style = { aspectRatio: `${width} / ${height}` };
   return h(
     "a",
     { class: "picture", href, target: "_blank", rel: "noopener", "aria-haspopup": "dialog", onClick: open },
-    h("img", { loading: "lazy", decoding: "async", src: thumbnailPath(file.id), alt: file.name, width, height, style }),
+    h("img", { loading: "lazy", decoding: "async", src, alt: file.name, width, height, style, onError }),
   );
 }
 

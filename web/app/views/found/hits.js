@@ -19,6 +19,7 @@ import { excerpt, isLong } from "./excerpt.js";
 /** @import { Message } from "../../store/messages.js" */
 
 const PAGE = 20;
+const TITLE_MAX = 40;
 
 /** The gateway may return a short page after a long scan, so this reads on until it has a whole one. @param {string} path @param {Record<string, string | undefined>} query */
 export const useMessages = (path, query) =>
@@ -46,12 +47,25 @@ function content(found, words) {
   return h("div", { class: "text", dir: "auto", "data-testid": "text" }, marked);
 }
 
+/** @param {string} id of the thread's first message */
+function threadWords(id) {
+  const start = plainText(message(id)?.text.slice(0, 200) ?? "", nameOf).trim().split("\n")[0];
+  const signs = [...start];
+  return start
+    ? `in the thread “${signs.slice(0, TITLE_MAX).join("")}${signs.length > TITLE_MAX ? "…" : ""}”`
+    : "in a thread";
+}
+
 /** @param {{ id: string, words: string[] }} props */
 function Hit({ id, words }) {
   const found = message(id);
   if (!found) return null;
   const { channel: key, thread, posted_at, reply_count, files, deleted_at } = found;
-  const about = [showDay(posted_at), thread && "in a thread", reply_count && counted(reply_count, "reply", "replies")];
+  const about = [
+    showDay(posted_at),
+    thread && threadWords(thread),
+    reply_count && counted(reply_count, "reply", "replies"),
+  ];
   const way = thread ? "thread" : isDirect(key) ? "conversation" : "channel";
   return h(
     "li",

@@ -5,6 +5,7 @@ import { icon } from "../../lib/icons.js";
 import { iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
 import { hasDraft } from "../../store/drafts.js";
 import { setClosed } from "../../store/joined.js";
+import { nameOf } from "../../store/people.js";
 import { channelPath, go, openChannel, route } from "../../store/router.js";
 import { hasUnread, mentionsIn } from "../../store/unread.js";
 import { Avatar } from "../ui/avatar.js";
@@ -16,6 +17,12 @@ export function signOf(key) {
   const partners = isDirect(key) ? partnersOf(key) : [];
   if (partners.length > 1) return h("span", { class: "avatar xs group", "aria-hidden": true }, partners.length);
   return partners.length ? h(Avatar, { handle: partners[0], size: "xs" }) : icon(iconOf(key));
+}
+
+/** A row has no room for the full names of a group. @param {string} key */
+function shortTitleOf(key) {
+  const names = isDirect(key) ? partnersOf(key).map((handle) => nameOf(handle).split(" ")[0]) : [];
+  return names.length > 1 ? names.join(", ") : titleOf(key);
 }
 
 /** @param {string} key @param {Event} event */
@@ -40,13 +47,14 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
     {
       class: isUnread ? "nav unread" : "nav",
       href: channelPath(key),
+      title: isDirect(key) ? title : null,
       "aria-label": [title, ...notes].filter(Boolean).join(", "),
       "aria-current": isOpen ? "page" : null,
       "data-unread": isUnread,
       "data-mentions": mentions,
     },
     signOf(key),
-    h("span", { class: "cut" }, h("bdi", null, title)),
+    h("span", { class: "cut" }, h("bdi", null, shortTitleOf(key))),
     isDrafted && icon("edit", "s"),
     mentions > 0 && h("span", { class: "count" }, mentions > 99 ? "99+" : mentions),
   );

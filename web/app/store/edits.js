@@ -1,0 +1,26 @@
+// The messages whose edit was begun, and neither saved nor cancelled. The browser keeps the typed texts.
+
+import { kept, read, write } from "./keep.js";
+import { me } from "./session.js";
+
+/** `known` is the last edit that the text has seen. The server refuses to replace a later one. */
+/** @typedef {{ text: string, known: string | null }} Edit */
+
+/** @param {string} id */
+const nameOf = (id) => `edit:${me()}:${id}`;
+
+const begun = kept("edits", /** @type {string[]} */ ([]));
+
+/** @param {string} id */
+export const hasUnsavedEdit = (id) => begun.value.includes(nameOf(id));
+
+/** @param {string} id */
+export const unsavedEdit = (id) => read(nameOf(id), /** @type {Edit | null} */ (null));
+
+/** @param {string} id @param {Edit | undefined} edit */
+export function keepEdit(id, edit) {
+  const name = nameOf(id);
+  write(name, edit);
+  if (hasUnsavedEdit(id) === Boolean(edit)) return;
+  begun.value = edit ? [...begun.value, name] : begun.value.filter((other) => other !== name);
+}
