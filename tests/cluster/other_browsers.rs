@@ -58,7 +58,9 @@ fn journey(cluster: &Cluster, mut browser: Browser, name: &str) {
     let url = format!("http://{}", cluster.client_ports[0]);
     ada.ask("POST", "/window/rect", &json!({ "width": 1_280, "height": 900 }));
     accept(ada, &link, "ada");
-    ada.ask("DELETE", "/cookie", &Value::Null);
+    ada.until("live events", LIVE);
+    ada.run(r#"fetch("/v1/session", { method: "DELETE" })"#);
+    until(ada, "the sign-out", r#"return Boolean(one("signin"))"#);
     sign_in_again(ada, &format!("{url}/c/general"), "ada");
     ada.until("live events", LIVE);
     ada.run(

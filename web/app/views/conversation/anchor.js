@@ -19,6 +19,7 @@ export class Anchor {
   #marks = [];
   #scrollTop = 0;
   #sizes = "";
+  #width = 0;
   #wasHidden = false;
 
   /** @param {HTMLElement} scroller */
@@ -58,6 +59,7 @@ export class Anchor {
     const { scrollTop, scrollHeight, clientHeight } = this.scroller;
     if (!clientHeight) return;
     this.#scrollTop = scrollTop;
+    this.#width = this.scroller.clientWidth;
     this.#sizes = `${scrollHeight} ${clientHeight}`;
     this.isFollowing = this.reachesEnd && scrollTop > -END_PX;
     // The oldest row loses its header when an earlier message of its author loads, so it is a poor mark.
@@ -80,12 +82,10 @@ export class Anchor {
 
   /** After scrolling, and after a change of size that no drawing of the list caused. */
   settle() {
-    const { scrollTop, scrollHeight, clientHeight } = this.scroller;
+    const { scrollTop, scrollHeight, clientHeight, clientWidth } = this.scroller;
     if (clientHeight) {
-      // The browser moves the position if the list has become too short for it, as when a phone is turned.
-      const top = clientHeight - scrollHeight;
-      const isForced = this.#scrollTop < top && scrollTop < top + 1;
-      const scrolled = this.#wasHidden || isForced ? 0 : scrollTop - this.#scrollTop;
+      // At a new width, as when a phone is turned, the browser may change the position itself.
+      const scrolled = this.#wasHidden || this.#width !== clientWidth ? 0 : scrollTop - this.#scrollTop;
       // Setting `scrollTop` would end a swipe, so mere scrolling is never corrected.
       const isChanged = this.#wasHidden || this.#sizes !== `${scrollHeight} ${clientHeight}`;
       if (isChanged && (!this.isFollowing || !scrolled)) this.#restore(scrolled);

@@ -57,9 +57,10 @@ export function Header({ reader }) {
     h(Names, { channel: key }),
     h(
       "a",
-      { class: "tool", href: starsPath(key), title: "Starred messages", "aria-label": "Starred messages" },
+      { class: "tool wide-only", href: starsPath(key), title: "Starred messages", "aria-label": "Starred messages" },
       icon("star"),
     ),
+    h("a", { class: "tool phone-only", href: "/search", "aria-label": "Search" }, icon("search")),
     !isDirect(key) && h(Members, { channel: key }),
     h("span", { class: "divider wide-only" }),
     h("button", {
