@@ -6,6 +6,8 @@
 //!
 //! An event stream, a web socket or a download is one long answer. Each part that is sent counts as activity.
 
+use super::paced::Pace;
+use actix_http::Request;
 use actix_http::body::{BodySize, MessageBody};
 use bytes::Bytes;
 use std::cell::{Cell, RefCell};
@@ -46,6 +48,7 @@ pub(super) struct Connection {
     has_request_in_progress: Cell<bool>,
     has_streamed: Cell<bool>,
     is_trusted: Cell<bool>,
+    pub(super) pace: Rc<Pace>,
 }
 
 tokio::task_local! {
@@ -57,8 +60,8 @@ impl Connection {
     pub(super) fn begins(open: &Rc<Open>, address: Option<IpAddr>) -> Rc<Self> {
         open.count.set(open.count.get() + 1);
         *open.addresses.borrow_mut().entry(address).or_default() += 1;
-        let (activity, has_request_in_progress, has_streamed, is_trusted) = Default::default();
-        Rc::new(Self { open: open.clone(), address, activity, has_request_in_progress, has_streamed, is_trusted })
+        let (activity, has_request_in_progress, has_streamed, is_trusted, pace) = Default::default();
+        Rc::new(Self { open: open.clone(), address, activity, has_request_in_progress, has_streamed, is_trusted, pace })
     }
 
     /// Runs `serve_connection` in a new task until it ends or the connection falls silent. Its result concerns only
@@ -111,6 +114,11 @@ impl Drop for Connection {
         }
         self.open.released.notify_one();
     }
+}
+
+/// Lets this task's connection read on, behind the head of this request.
+pub(super) fn begin_request(request: &mut Request) {
+    CONNECTION.with(|connection| connection.pace.begin(request));
 }
 
 /// A guard for a request in progress. While it exists, the connection is not silent, and a graceful stop waits. The

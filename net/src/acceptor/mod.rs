@@ -10,6 +10,7 @@
 //! Not here: the answers (`api`, `peer/server.rs`, `metrics/server.rs`).
 
 mod connection;
+mod paced;
 pub mod tls;
 
 pub use connection::{Serving, count_activity, keep_alive, trust};
@@ -19,9 +20,10 @@ use actix_http::body::{BoxBody, MessageBody};
 use actix_http::{HttpService, Request, Response};
 use actix_rt::Arbiter;
 use actix_rt::net::{TcpListener, TcpStream};
-use actix_service::{IntoServiceFactory, Service, ServiceFactory, map_config};
+use actix_service::{IntoServiceFactory, Service, ServiceFactory, apply_fn_factory, map_config};
 use actix_web::dev::{AppConfig, Extensions};
-use connection::{Connection, Open};
+use connection::{Connection, Open, begin_request};
+use paced::Paced;
 use std::cell::Cell;
 use std::convert::Infallible;
 use std::fmt::Debug;
@@ -148,9 +150,13 @@ where
     B: MessageBody + 'static,
 {
     let Port { listener, limits, connections, tls, is_closed } = port;
+    let app = apply_fn_factory(app, |mut request: Request, app: &S::Service| {
+        begin_request(&mut request);
+        app.call(request)
+    });
     let service = HttpService::build()
         .keep_alive(limits.idle_timeout)
-        .on_connect_ext(move |_: &Io, data: &mut Extensions| connections.count(data))
+        .on_connect_ext(move |_: &Paced<Io>, data: &mut Extensions| connections.count(data))
         .client_request_timeout(limits.header_timeout)
         .client_disconnect_timeout(DISCONNECT_TIMEOUT)
         .h1(map_config(app, |()| AppConfig::default()));
@@ -166,7 +172,7 @@ struct Acceptor<S> {
     tls: Option<Arc<Tls>>,
 }
 
-impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
+impl<S: Service<(Paced<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
     async fn serve(
         &self,
         listener: TcpListener,
@@ -230,13 +236,14 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
             return;
         }
         let (service, tls, patience) = (self.service.clone(), self.tls.clone(), self.limits.header_timeout);
+        let pace = connection.pace.clone();
         let serve_connection = async move {
             let _ = stream.set_nodelay(true); // A client that has gone is noticed by the first read.
             let io = match tls {
                 Some(tls) => tls.accept(stream, patience).await.ok()?,
                 None => Either::Left(stream),
             };
-            Some(service.call((io, address)).await)
+            Some(service.call((Paced::new(io, pace), address)).await)
         };
         connection.spawn(serve_connection, self.limits.silence_max);
     }

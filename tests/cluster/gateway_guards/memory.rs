@@ -125,6 +125,26 @@ fn slacks_history_counts_in_the_budget_while_it_is_collected() {
     assert!((1..=16).contains(&served), "{served} answers of 8 MB wait");
 }
 
+#[test]
+fn pipelined_requests_wait_in_the_network_and_are_all_answered() {
+    let cluster = Cluster::ready(SMALL);
+    let head = |path: &str| format!("GET {path} HTTP/1.1\r\nHost: a\r\n\r\n");
+    let many = head("/v1/openapi.json").repeat(60) + &head("/healthz").repeat(2_000);
+    let mut held = Vec::new();
+    let growth = growth_mib(&cluster, || {
+        held.extend((0..20).map(|_| stall(&cluster, "GET /healthz HTTP/1.1", many.as_bytes())));
+        held.iter_mut().for_each(|stream| stream.read_exact(&mut [0; 1_000]).expect("the first answers"));
+    });
+    assert!(growth < 40, "{growth} MiB");
+    let post = format!("POST {MESSAGES} HTTP/1.1\r\nHost: a\r\nContent-Type: text/plain\r\n");
+    let sized = format!("{post}Content-Length: 4\r\n\r\na\n\nb");
+    let chunked = format!("{post}Transfer-Encoding: chunked\r\nConnection: close\r\n\r\n4\r\nc\n\nd\r\n0\r\n\r\n");
+    let mut answers = String::new();
+    let mut stream = stall(&cluster, "GET /healthz HTTP/1.1", (sized.repeat(40) + &chunked).as_bytes());
+    stream.read_to_string(&mut answers).expect("all answers");
+    assert_eq!(answers.matches("HTTP/1.1 201").count(), 41);
+}
+
 /// Fills the budget of this address without a token, and returns when it is over its limit.
 fn fill_the_address(cluster: &Cluster) -> Vec<TcpStream> {
     let head = |framing: &str| format!("POST {MESSAGES} HTTP/1.1\r\nContent-Type: application/json\r\n{framing}");
