@@ -78,8 +78,9 @@ fn copies(browser: &mut Browser) -> Value {
 
 /// The console entries, except those about an unreachable server.
 fn faults(browser: &mut Browser) -> Vec<String> {
-    let is_outage =
-        |entry: &String| entry.contains("WebSocket connection to") || entry.contains("Failed to load resource");
+    // The last one is the browser's own look for a newer service worker.
+    let signs = ["WebSocket connection to", "Failed to load resource", "when fetching the script"];
+    let is_outage = |entry: &String| signs.iter().any(|sign| entry.contains(sign));
     browser.console().into_iter().filter(|entry| !is_outage(entry)).collect()
 }
 

@@ -106,6 +106,13 @@ impl Bench {
         self.report(what, longest, 50.0, "ms");
     }
 
+    /// Returns the message's id.
+    fn post(&self, text: &str) -> Value {
+        let mut posted = self.cluster.insist(&Request::post("/v1/channels/long/messages", text));
+        assert_eq!(posted.status, 201);
+        posted.json["message"]["id"].take()
+    }
+
     fn wait_for_last(&mut self, text: &str) {
         let last = r#"[...document.querySelectorAll("[data-testid=text]")].at(-1)"#;
         self.browser.until(text, &format!("return {last}.innerText === {text:?}"));
@@ -194,7 +201,7 @@ impl Bench {
             }
         });
         println!("{:.0} new messages a second", f64::from(100 * FLOOD_SECONDS) / begun.elapsed().as_secs_f64());
-        self.cluster.post("long", "the last one");
+        self.post("the last one");
         self.wait_for_last("the last one");
         self.report_longest_task("longest task while they arrive");
     }
@@ -217,9 +224,8 @@ impl Bench {
         ];
         let code = format!("```js\n{}```", "let a = f(1, \"b\");\n".repeat(2_100));
         for text in pieces.map(|piece| piece.repeat(40_000 / piece.len())).into_iter().chain([code]) {
-            let posted = self.cluster.post("long", &text);
-            assert_eq!(posted.status, 201);
-            let row = format!(r#"document.querySelector('[data-id={}]')"#, posted.json["message"]["id"]);
+            let id = self.post(&text);
+            let row = format!(r#"document.querySelector('[data-id={id}]')"#);
             self.browser.until("the message", &format!(r#"{row}.querySelector(".unfold")?.click(); return true"#));
             // The rest of a long text is drawn in portions.
             sleep(Duration::from_secs(2));
@@ -243,10 +249,8 @@ fn bar_the_page_stays_small_and_quick() {
     browser.devtools("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": PROBE }));
     enter(&mut browser, cluster.client_ports[0], "ada", "other");
     let mut bench = Bench { browser, cluster, missed: Vec::new() };
-    for channel in ["other", "long"] {
-        bench.visit(channel);
-        click(&mut bench.browser, "Join", &button("Join"));
-    }
+    bench.visit("long");
+    click(&mut bench.browser, "Join", &button("Join"));
     bench.first_visit();
     // The developer tools would keep all answers.
     bench.browser.devtools("Network.disable", &json!({}));

@@ -44,6 +44,7 @@ impl Team {
         team.ada.open(&format!("http://{}/c/random", team.cluster.client_ports[0]));
         team.ada.until("live events", LIVE);
         wait_for(&mut team.ada, &["welcome"]);
+        team.until(r#"document.querySelector("[data-testid=sidebar] a[href='/c/random']").dataset.unread === "false""#);
         team
     }
 

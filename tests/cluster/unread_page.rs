@@ -5,6 +5,7 @@ use super::browser::{Browser, ENTER, LAPTOP, Look, PHONE};
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::Request;
 use super::page::{LIVE, enter, pictures, say, wait_for};
+use super::page_bars::fill;
 use super::people_page::{accept, click, sign_in_again, wait_for_membership};
 use serde_json::json;
 
@@ -108,6 +109,26 @@ fn turning_the_phone_keeps_the_readers_place() {
         ada.look_like(look);
         ada.until("the same message", &format!("return (async () => {{ {is_shown} }})()"));
     }
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_new_members_first_visit_reads_only_what_it_shows() {
+    let cluster = Cluster::ready(Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO });
+    let link = operator(&cluster, &["user", "add", "ada", "--admin"]);
+    fill(&cluster, "long", 130, |number| json!({ "text": number.to_string() }));
+    operator(&cluster, &["auth", "on"]);
+    let mut ada = Browser::start(LAPTOP);
+    accept(&mut ada, &link, "ada");
+    ada.until("live events", LIVE);
+    ada.run(
+        r#"const headers = { "Content-Type": "application/json" };
+        fetch("/v1/channels/long/members", { method: "POST", headers, body: '{"handle": "ada"}' })"#,
+    );
+    let row = r#"document.querySelector("[data-testid=sidebar] a[href='/c/long']")"#;
+    click(&mut ada, "the channel", row);
+    ada.until("the bar", r#"return document.querySelector(".unread-above") !== null"#);
+    assert_eq!(ada.run(&format!("return {row}.dataset.unread")), "true");
 }
 
 /// The button beside the message that begins the thread.

@@ -4,7 +4,7 @@
 import { ask, askOverHttp, channelApi, isPassing, newKey, pause, pauseAfter, sentence } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 import { join } from "./joined.js";
-import { read, write } from "./keep.js";
+import { onOtherTab, read, write } from "./keep.js";
 import { lastIds, peekMessage } from "./messages.js";
 import { confirmed, me } from "./session.js";
 import { addMessage } from "./timelines.js";
@@ -142,7 +142,7 @@ async function deliver(id) {
 function stored(id, message, copies) {
   store(id, null);
   addMessage(message, { copies, storedAt: Date.now() });
-  if (!message.thread) join(message.channel).catch(() => {});
+  join(message.channel).catch(() => {});
 }
 
 /** @param {string} id */
@@ -155,8 +155,21 @@ async function wait(id) {
   if (isLeaderless && entryOf(id)?.state === "waiting") change(id, { reason: "Waiting for a new primary" });
 }
 
+const savedEntries = () => read(NAME, /** @type {Entry[]} */ ([])).filter(({ user }) => user === me());
+
+// All tabs have one list, so that their messages keep their order. An entry that is under way here stays until its answer.
+onOtherTab((name) => {
+  if (name !== NAME) return;
+  const saved = savedEntries();
+  const isUnderWay = (/** @type {Entry} */ { id, channel, state }) =>
+    busy.has(channel) && state !== "failed" && !saved.some((entry) => entry.id === id);
+  outbox.value = [...outbox.peek().filter(isUnderWay), ...saved].sort((a, b) => a.at - b.at);
+  // The other tab may be closed before the connection is back.
+  for (const { channel, state } of saved) if (state === "waiting") run(channel);
+});
+
 /** Sends what an earlier visit has left. Several tabs may do so: the key makes that harmless. */
 export function resumeOutbox() {
-  outbox.value = read(NAME, /** @type {Entry[]} */ ([])).filter(({ user }) => user === me());
+  outbox.value = savedEntries();
   for (const { channel } of outbox.peek()) run(channel);
 }

@@ -45,6 +45,24 @@ test("a message that is stored late does not mark the messages before it as read
   }
 });
 
+test("the messages of two tabs are stored in the order in which they were written", async () => {
+  const gateway = await sending("first");
+  const other = {
+    channel: "general",
+    text: "second",
+    id: "b",
+    key: "b",
+    at: Date.now(),
+    user: "ada",
+    state: "sending",
+  };
+  write("outbox", [...read("outbox", []), other]);
+  dispatchEvent(Object.assign(new Event("storage"), { key: "lockstep:outbox" }));
+  send({ channel: "general", text: "third" });
+  while (gateway.requests.length) await gateway.requests[0].answer();
+  assert.deepEqual(stored(gateway), ["first", "second", "third"]);
+});
+
 test("only the code `aborted` gives a new key", async () => {
   const gateway = await sending("again");
   const { key } = gateway.requests[0];

@@ -35,7 +35,7 @@ export const route = signal(current());
 
 /** The functions that close the open overlays, the topmost last. @type {(() => void)[]} */
 const overlays = [];
-/** A guard has the `id` of the step that it guards. @type {{ id: number, isGuard?: boolean }} */
+/** A guard has the `id` of the step that it guards. @type {{ id: number, isGuard?: boolean, isChanged?: boolean }} */
 let step = history.state ?? { id: Math.random() };
 history.replaceState(step, "");
 
@@ -54,7 +54,8 @@ function closeOverlays() {
 export function go(address) {
   closeOverlays();
   if (address !== route.peek().address) {
-    const method = step.isGuard ? "replaceState" : "pushState";
+    // The guarded step lacks a change of the address that came later, such as a filter of the search.
+    const method = step.isGuard && !step.isChanged ? "replaceState" : "pushState";
     step = { id: Math.random() };
     history[method](step, "", address);
   }
@@ -63,6 +64,7 @@ export function go(address) {
 
 /** Changes the address without a step in the history. @param {string} address */
 export function replace(address) {
+  if (step.isGuard) step = { ...step, isChanged: true };
   history.replaceState(step, "", address);
   route.value = current();
 }

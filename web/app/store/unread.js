@@ -3,7 +3,6 @@
 
 import { ask, channelApi, getOrNull, userHeaders } from "../api/client.js";
 import { Table } from "../lib/signal.js";
-import { isDirect } from "./channels.js";
 import { onOtherTab, read, write } from "./keep.js";
 import { readPage } from "./messages.js";
 import { isShared, me } from "./session.js";
@@ -33,8 +32,8 @@ function change(key, fields) {
   if (JSON.stringify(next) !== JSON.stringify(old)) unread.set(key, next);
 }
 
-/** Without a position, all of a direct conversation is new. The history of a channel is not. @param {string} key */
-export const readUpTo = (key) => unread.get(key)?.read ?? (isDirect(key) ? NOTHING_READ : null);
+/** @param {string} key */
+export const readUpTo = (key) => unread.get(key)?.read ?? NOTHING_READ;
 
 /** @param {string} key */
 export const hasUnread = (key) => (unread.get(key)?.newest ?? "") > (unread.get(key)?.read ?? "");

@@ -59,7 +59,8 @@ function rows(reader, messages, entries, first) {
 }
 
 /** The first message of a thread, and the rule below it. @param {Reader} reader @param {Message} first */
-const threadStart = (reader, { id, reply_count: count }) => [
+const threadStart = (reader, { id, reply_count: count, posted_at }) => [
+  showDay(posted_at) !== "Today" && h(Day, { at: Date.parse(posted_at), name: showDay(posted_at) }),
   h(MessageRow, { id, reader, isContinued: false, isLastOwn: false, isEdited: id === reader.editing.value }),
   h("div", { class: "rule" }, count ? counted(count, "reply", "replies") : "No replies yet"),
 ];

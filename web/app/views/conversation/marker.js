@@ -67,7 +67,7 @@ export class Marker {
     const window = this.timeline.window.peek();
     const isWaiting = this.#seen.look(isWatching() ? visible : [], performance.now());
     // A stale window may lack messages between those that it has.
-    const next = this.timeline.isStale ? undefined : this.#seen.advance(window, this.position, isOwn);
+    const next = this.timeline.isStale ? undefined : this.#seen.advance(window, readUpTo(this.key), isOwn);
     if (next) markRead(this.key, next);
     // The newest message of the conversation may be one that the list does not show.
     const isAllSeen = window.isAtEnd && isWatching() && !isWaiting && visible.includes(window.ids.at(-1) ?? "");

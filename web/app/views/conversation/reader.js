@@ -1,8 +1,10 @@
 // The reader of one list: where the list opens, which messages are drawn, when more are loaded, and the jumps.
 
 import { signal } from "../../lib/signal.js";
+import { isDirect } from "../../store/channels.js";
 import { peekMessage } from "../../store/messages.js";
 import { openTimeline, timelineOf } from "../../store/timelines.js";
+import { NOTHING_READ } from "../../store/unread.js";
 import { Anchor } from "./anchor.js";
 import { isWatching, Marker } from "./marker.js";
 import { widen } from "./span.js";
@@ -52,10 +54,10 @@ export class Reader {
   open(scroller) {
     const anchor = this.anchor = new Anchor(scroller);
     const tabStop = this.#tabStop = new TabStop(/** @type {HTMLElement} */ (scroller.querySelector("[role=feed]")));
-    const { isShown, loaded, close } = openTimeline(this.timeline, {
-      target: this.target,
-      readUpTo: this.marker.begin(),
-    });
+    const read = this.marker.begin();
+    // A new member's first visit must not begin years back. The bar "Unread messages above" leads there.
+    const readUpTo = read === NOTHING_READ && !isDirect(this.place.channel) ? null : read;
+    const { isShown, loaded, close } = openTimeline(this.timeline, { target: this.target, readUpTo });
     const goal = this.target ? "target" : "new";
     if (isShown) this.#aim(goal);
     this.#jump(goal, loaded);

@@ -23,13 +23,12 @@ export class Seen {
 
   /**
    * The new read position, if it advances.
-   * @param {{ ids: string[], isAtStart: boolean, isAtEnd: boolean }} window
-   * @param {string | null} read Without one, only the newest message sets it: old history is no place for it.
+   * @param {{ ids: string[], isAtStart: boolean }} window
+   * @param {string} read
    * @param {(id: string) => boolean} isOwn
    */
-  advance({ ids, isAtStart, isAtEnd }, read, isOwn) {
-    this.#seen = new Set(ids.filter((id) => id > (read ?? "") && this.#seen.has(id)));
-    if (!read) return ids.slice(-1).find((id) => isAtEnd && this.#seen.has(id));
+  advance({ ids, isAtStart }, read, isOwn) {
+    this.#seen = new Set(ids.filter((id) => id > read && this.#seen.has(id)));
     if (!isAtStart && ids[0] > read) return undefined;
     const unread = ids.filter((id) => id > read);
     const gap = unread.findIndex((id) => !this.#seen.has(id) && !isOwn(id));

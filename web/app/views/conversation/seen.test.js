@@ -30,9 +30,3 @@ test("messages that are not loaded are a gap, and the user's own are none", () =
   assert.equal(seen.advance({ ids: ["c", "d", "e"], isAtStart: false, isAtEnd: true }, "a", nobody), undefined);
   assert.equal(seen.advance(whole, "a", (id) => id === "b"), "e");
 });
-
-test("old history sets no first position", () => {
-  assert.equal(after([0, "ab"], [500, "ab"]).advance(whole, null, nobody), undefined);
-  assert.equal(after([0, "de"], [500, "de"]).advance({ ...whole, isAtEnd: false }, null, nobody), undefined);
-  assert.equal(after([0, "de"], [500, "de"]).advance(whole, null, nobody), "e");
-});

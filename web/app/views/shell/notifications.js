@@ -42,7 +42,7 @@ function isForUser(message) {
 /** @param {Message} message */
 function isSeen(message) {
   const { channel, id, thread } = message;
-  if ((readUpTo(channel) ?? "") >= id) return true;
+  if (readUpTo(channel) >= id) return true;
   if (openChannel() !== channel || !document.hasFocus() || isSidebarOpen.value) return false;
   return (isInChannel(message) && timelineOf(channel).isFollowing) ||
     (Boolean(thread) && route.value.query.get("thread") === thread);

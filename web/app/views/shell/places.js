@@ -15,8 +15,8 @@ import { signOf } from "./rows.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 
-/** The `id` begins with `#` for a channel, `@` for people, and `/` for a screen. */
-/** @typedef {{ id: string, sign: Child, title: string, note?: string | false, names: string[], count?: number, open: () => unknown }} Place */
+/** The `id` begins with `#` for a channel, `@` for people, and `/` for a screen. `begin` creates a conversation. */
+/** @typedef {{ id: string, sign: Child, title: string, note?: string | false, names: string[], count?: number, open?: () => unknown, begin?: () => Promise<string> }} Place */
 
 const PLACES_MAX = 12;
 /** @type {[string, string, IconName][]} */
@@ -56,7 +56,7 @@ const someone = ({ handle, display_name }) => ({
   title: display_name || handle,
   note: Boolean(display_name) && handle,
   names: [handle, display_name || handle],
-  open: () => attempt(openConversation([handle]).then((key) => go(channelPath(key)))),
+  begin: () => openConversation([handle]),
 });
 
 /** @returns {Place[]} */

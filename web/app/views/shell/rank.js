@@ -1,10 +1,11 @@
 // Ranks the places of the switcher by how well their names fit the typed text.
 
+import { fold } from "../../text/found.js";
+
 export const NO_MATCH = 4;
 
 /** Case, accents and the signs between words do not count. @param {string} text */
-export const wordsOf = (text) =>
-  text.normalize("NFKD").replace(/[\u0300-\u036f]/g, "").toLowerCase().split(/[\s_.,#@-]+/).filter(Boolean);
+export const wordsOf = (text) => fold(text).split(/[\s_.,#@-]+/).filter(Boolean);
 
 /**
  * The best rank of the names: 0 is the whole name, 1 its beginning, 2 the beginnings of words, and 3 any part.

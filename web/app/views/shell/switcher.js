@@ -2,9 +2,12 @@
 // It is part of the first script, because keys that are typed while it loads would land in the composer.
 
 import { h } from "../../lib/dom.js";
-import { useEffect, useState } from "../../lib/hooks.js";
+import { useEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { draft, setDraft } from "../../store/drafts.js";
+import { channelPath, go } from "../../store/router.js";
 import { openDialog } from "../ui/dialog.js";
+import { attempt } from "../ui/toast.js";
 import { askServer, placesFor } from "./places.js";
 import { rank } from "./rank.js";
 /** @import { Place } from "./places.js" */
@@ -41,19 +44,39 @@ const Option = ({ place, id, isActive, choose }) =>
     Boolean(place.count) && h("span", { class: "count end" }, place.count),
   );
 
+/**
+ * People type on while the server creates a conversation. The field takes that text, and it becomes the draft.
+ * @param {() => Promise<string>} begin @param {HTMLInputElement} field
+ */
+async function beginWhileTyping(begin, field) {
+  field.value = "";
+  const channel = await begin();
+  if (field.value) setDraft({ channel }, { text: draft({ channel }).text + field.value });
+  if (field.isConnected) go(channelPath(channel));
+}
+
 /** @param {{ close: () => void }} props */
 function Switcher({ close }) {
   const [text, setText] = useState("");
   // The selection stays with its place when the server's places arrive.
   const [chosen, setChosen] = useState("");
   const [isEntered, setEntered] = useState(false);
+  const [opening, setOpening] = useState("");
+  const field = useRef(/** @type {HTMLInputElement | null} */ (null));
   const typed = text.trim();
   const [found, isComplete] = useFound(typed);
   const places = placesFor(typed, found);
   const active = Math.max(0, places.findIndex(({ id }) => id === chosen));
   const choose = (/** @type {Place} */ place) => {
-    close();
-    place.open();
+    if (opening) return;
+    if (!place.begin || !field.current) {
+      close();
+      return void place.open?.();
+    }
+    setEntered(false);
+    setOpening(place.title);
+    field.current.focus();
+    attempt(beginWhileTyping(place.begin, field.current)).then(() => setOpening(""));
   };
   // Enter can come before the answer of the server, which may have a better place.
   const isSure = isComplete || chosen !== "" || rank(places[0].names, typed) <= 1;
@@ -63,10 +86,12 @@ function Switcher({ close }) {
     const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
     if (event.isComposing || (!step && event.key !== "Enter")) return;
     event.preventDefault();
+    if (opening) return;
     if (step) setChosen(places[(active + step + places.length) % places.length].id);
     else setEntered(true);
   };
   const onInput = (/** @type {Event} */ event) => {
+    if (opening) return;
     setText(/** @type {HTMLInputElement} */ (event.target).value);
     setChosen("");
     setEntered(false);
@@ -78,7 +103,8 @@ function Switcher({ close }) {
     "aria-controls": "places",
     "aria-autocomplete": "list",
     "aria-activedescendant": `place-${active}`,
-    placeholder: "Search or go to",
+    ref: field,
+    placeholder: opening ? `Message ${opening}` : "Search or go to",
     autocomplete: "off",
     autocapitalize: "none",
     autofocus: true,
