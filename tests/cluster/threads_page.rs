@@ -61,7 +61,8 @@ fn a_thread_is_live_on_both_sides_and_after_a_reload() {
     ada.reload();
     ada.until("the same after a reload", &texts("[data-testid=thread]", &all));
     ada.until("live events", LIVE);
-    ada.type_keys(&ESCAPE.to_string());
+    ada.type_keys(&format!("unsent{ESCAPE}"));
+    ada.until("a sign of the draft", r#"return document.querySelector("main [data-testid=draft-reply]") !== null"#);
     ada.until("no thread", r#"return !document.querySelector("[data-testid=thread]")"#);
     wait_for(&mut ada, &shown);
     ada.run("history.back()");

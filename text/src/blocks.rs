@@ -22,10 +22,12 @@ fn without_one_blank(text: &str) -> &str {
     text.strip_prefix(' ').unwrap_or(text)
 }
 
-/// The line behind the sign of a quote. `>>` and `>=` are technical text.
+/// The line behind the sign of a quote. `>>`, `>=` and `>5` are technical text, and `>.<` and `>_>` are faces.
 fn quoted(line: &str) -> Option<&str> {
     let rest = line.strip_prefix('>').or_else(|| line.strip_prefix("&gt;"))?;
-    (!rest.starts_with(['>', '=']) && !rest.starts_with("&gt;")).then(|| without_one_blank(rest))
+    let is_text = rest.starts_with(|sign| matches!(sign, '>' | '=' | '.' | '$' | '0'..='9'))
+        || ["&gt;", "_>", "_<", "_&"].iter().any(|signs| rest.starts_with(signs));
+    (!is_text).then(|| without_one_blank(rest))
 }
 
 /// The kind and the content of an item.

@@ -1,7 +1,7 @@
 // Unsent text and files. Each conversation and each thread has its own draft, which the browser keeps.
 
-import { Table } from "../lib/signal.js";
-import { onOtherTab, read, write } from "./keep.js";
+import { signal, Table } from "../lib/signal.js";
+import { names, onOtherTab, read, write } from "./keep.js";
 import { me } from "./session.js";
 
 /** @typedef {{ channel: string, thread?: string | null }} Place */
@@ -11,14 +11,27 @@ const SAVE_AFTER_MS = 200;
 
 /** @type {Table<Draft>} */
 const drafts = new Table();
+/** The names of the threads' drafts that are not empty. */
+const replies = signal(/** @type {ReadonlySet<string>} */ (new Set()));
 /** Another tab may have a newer draft, so only the changes of this tab are saved. @type {Set<string>} */
 const unsaved = new Set();
 
 /** @param {Place} place */
 const nameOf = ({ channel, thread }) => ["draft", me(), channel, ...thread ? [thread] : []].join(":");
 
+/** @param {Draft} draft */
+const isFilled = ({ text, files }) => Boolean(text.trim() || files.length);
+
+/** @param {string} name @param {Draft} draft */
+function put(name, draft) {
+  drafts.set(name, draft);
+  const isReply = /:\d+\.\d+$/.test(name) && isFilled(draft);
+  if (isReply === replies.peek().has(name)) return;
+  replies.value = new Set(isReply ? [...replies.peek(), name] : [...replies.peek()].filter((other) => other !== name));
+}
+
 /** @param {string} name */
-const load = (name) => drafts.set(name, { text: read(name, ""), files: read(`${name}:files`, []) });
+const load = (name) => put(name, { text: read(name, ""), files: read(`${name}:files`, []) });
 
 /** @param {Place} place */
 export function draft(place) {
@@ -28,13 +41,16 @@ export function draft(place) {
 }
 
 /** @param {Place} place */
-export const hasDraft = (place) => Boolean(draft(place).text.trim() || draft(place).files.length);
+export const hasDraft = (place) => isFilled(draft(place));
+
+/** For a message's row. It loads nothing for the many messages without a draft. @param {Place} place */
+export const hasDraftReply = (place) => replies.value.has(nameOf(place));
 
 /** @param {Place} place @param {Partial<Draft>} fields */
 export function setDraft(place, fields) {
   const name = nameOf(place);
   const next = { ...draft(place), ...fields };
-  drafts.set(name, next);
+  put(name, next);
   if (!unsaved.size) setTimeout(save, SAVE_AFTER_MS);
   unsaved.add(name);
   // A text that was just sent must not come back after a crash.
@@ -51,7 +67,12 @@ function save() {
 }
 
 addEventListener("pagehide", save);
-onOtherTab((changed) => {
-  const name = changed.replace(/:files$/, "");
-  if (drafts.peek(name) && !unsaved.has(name)) load(name);
-});
+
+/** @param {string} stored the name of a value in the browser's storage */
+function loadIfDraft(stored) {
+  const name = stored.replace(/:files$/, "");
+  if (name.startsWith("draft:") && !unsaved.has(name)) load(name);
+}
+
+names().forEach(loadIfDraft);
+onOtherTab(loadIfDraft);

@@ -31,6 +31,15 @@ export function write(name, value) {
   }
 }
 
+/** The names of the stored values. */
+export function names() {
+  try {
+    return Object.keys(localStorage).filter((key) => key.startsWith(PREFIX)).map((key) => key.slice(PREFIX.length));
+  } catch {
+    return [];
+  }
+}
+
 /** Ends all writing, so that a tab which is about to close brings nothing back. */
 export function seal() {
   isSealed = true;
@@ -38,11 +47,7 @@ export function seal() {
 
 export function forgetAll() {
   seal();
-  try {
-    for (const name of Object.keys(localStorage)) if (name.startsWith(PREFIX)) localStorage.removeItem(name);
-  } catch {
-    // The storage is disabled.
-  }
+  for (const name of names()) localStorage.removeItem(PREFIX + name);
 }
 
 /** Calls `hear` with the name of each value that another tab changes. @param {(name: string) => void} hear */

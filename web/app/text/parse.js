@@ -14,8 +14,8 @@ const LANGUAGES = new Set(
     "r rb rs ruby rust scala scss sh shell sql svg swift terraform text tf toml ts tsx txt typescript xml yaml yml " +
     "zig zsh").split(" "),
 );
-/** `>>` and `>=` are technical text. */
-const QUOTE = /^(?:>|&gt;)(?![>=]|&gt;) ?/;
+/** `>>`, `>=` and `>5` are technical text, and `>.<` and `>_>` are faces. */
+const QUOTE = /^(?:>|&gt;)(?![>=.$\d]|&gt;|_[<>&]) ?/;
 /** Slack's sign for "quote all the rest". It is always escaped, unlike a typed prompt of Python. */
 const QUOTE_REST = /^&gt;&gt;&gt; ?/;
 const ITEM = /^([ \t]*)(?:[-*•◦▪]\ufe0e?|([1-9]\d{0,2})\.) +(?=[^ ])/;

@@ -6,6 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { showSince } from "../../lib/time.js";
 import { emojiOf } from "../../emoji/emoji.js";
 import { toggleReaction } from "../../store/actions.js";
+import { hasDraftReply } from "../../store/drafts.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
@@ -88,11 +89,19 @@ export function Under({ message, isInThread }) {
   const hasReplies = Boolean(message.reply_count) && !isInThread;
   const reactions = message.deleted_at ? [] : message.reactions;
   const hasStars = !message.deleted_at && message.starred_by.length > 0;
-  return (hasReplies || hasStars || reactions.length > 0) && h(
+  const isDrafted = !isInThread && hasDraftReply({ channel: message.channel, thread: message.id });
+  const draft = {
+    type: "button",
+    class: "replies",
+    "data-testid": "draft-reply",
+    onClick: () => openThread(message.id),
+  };
+  return (hasReplies || isDrafted || hasStars || reactions.length > 0) && h(
     "div",
     { class: "under" },
     reactions.map((one) => reaction(message, one)),
     hasStars && stars(message),
     hasReplies && h(Replies, { message }),
+    isDrafted && h("button", draft, icon("edit", "s"), h("b", null, "Draft reply")),
   );
 }
