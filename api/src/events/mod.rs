@@ -211,8 +211,10 @@ impl Shared {
     /// Queries the primary until its answer includes `entry`. A replica may report an entry just before the primary
     /// applies it.
     async fn ask<R: TypedRead>(&self, read: R, entry: Index) -> Result<(R::Answer, Index), ApiError> {
+        let query = read.into();
+        let _turn = self.service.turns().take(&query).await;
         loop {
-            match self.gateway.call(ClientCall::Read(read.clone().into())).await {
+            match self.gateway.call(ClientCall::Read(query.clone())).await {
                 Answer::Read(found, receipt) if receipt.index >= entry => {
                     return Ok((R::decode(found).ok_or(BROKEN_PEER)?, receipt.index));
                 }

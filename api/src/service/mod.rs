@@ -10,6 +10,7 @@ pub mod pages;
 pub mod positions;
 mod renames;
 pub mod tokens;
+mod turns;
 
 pub use caller::{Asked, Caller};
 
@@ -94,6 +95,11 @@ impl ClientService {
     /// Like `read`, with the receipt.
     pub async fn fetch<R: TypedRead>(&self, read: R) -> Result<Reading<R>, Failure> {
         self.share_by_any_name(read.into()).await.map(Reading::new)
+    }
+
+    /// For a read that does not go through this service.
+    pub(crate) fn turns(&self) -> &turns::Turns {
+        &self.pages.turns
     }
 
     async fn share(&self, query: Query) -> ReadResult {

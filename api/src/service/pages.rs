@@ -8,6 +8,7 @@
 //! A slow read delays later requests by 50 ms at most.
 
 use super::BROKEN_PEER;
+use super::turns::Turns;
 use crate::error::{ApiError, Failure};
 use bytes::Bytes;
 use lockstep_protocol::operation::{Found, Query, Receipt, TypedRead};
@@ -71,7 +72,10 @@ type Waiters = Vec<oneshot::Sender<ReadResult>>;
 
 /// The pages that are being read now. A page is a list or a part of a file (`Query::is_page`).
 #[derive(Debug, Default)]
-pub(super) struct Pages(Mutex<HashMap<Query, Waiters>>);
+pub(super) struct Pages {
+    waiters: Mutex<HashMap<Query, Waiters>>,
+    pub(super) turns: Turns,
+}
 
 impl Pages {
     /// The result of a `read` of this query that begins after this call. Needs an actix thread.
@@ -89,7 +93,7 @@ impl Pages {
 
     /// Adds a request. Returns whether the page is not being read yet, so that the caller must start.
     fn ask(&self, query: &Query, sender: oneshot::Sender<ReadResult>) -> bool {
-        let mut read = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut read = self.waiters.lock().unwrap_or_else(PoisonError::into_inner);
         match read.get_mut(query) {
             Some(waiters) => {
                 waiters.push(sender);
@@ -102,9 +106,14 @@ impl Pages {
     /// Reads the page again and again, until no request waits for it.
     async fn read_for_all(self: Arc<Self>, query: Query, read: impl AsyncFn(Query) -> ReadResult + 'static) {
         let read = Rc::new(read);
-        while let Some(waiters) = self.next(&query) {
-            let (read, query) = (read.clone(), query.clone());
+        while let Some(mut waiters) = self.next(&query) {
+            let (pages, read, query) = (self.clone(), read.clone(), query.clone());
             let reading = actix_rt::spawn(async move {
+                let _turn = tokio::select! {
+                    biased;
+                    turn = pages.turns.take(&query) => turn,
+                    () = all_gone(&mut waiters) => return,
+                };
                 let result = read(query).await;
                 for waiter in waiters {
                     let _ = waiter.send(result.clone()); // Its client may have gone.
@@ -116,7 +125,7 @@ impl Pages {
 
     /// The requests that the next read answers. Without any, the page is forgotten.
     fn next(&self, query: &Query) -> Option<Waiters> {
-        let mut read = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut read = self.waiters.lock().unwrap_or_else(PoisonError::into_inner);
         let waiters = read.get_mut(query)?;
         waiters.retain(|waiter| !waiter.is_closed());
         if waiters.is_empty() {
@@ -124,6 +133,12 @@ impl Pages {
             return None;
         }
         Some(take(waiters))
+    }
+}
+
+async fn all_gone(waiters: &mut Waiters) {
+    for waiter in waiters {
+        waiter.closed().await;
     }
 }
 
@@ -208,7 +223,7 @@ mod tests {
         assert_eq!(cluster.readings.borrow().len(), 1, "one reading for both");
         cluster.answer(true).await;
         assert_eq!((result_of(second), result_of(third)), (Some(Ok(reading(2))), Some(Ok(reading(2)))));
-        assert!(pages.0.lock().expect("nobody panicked").is_empty(), "the page is forgotten");
+        assert!(pages.waiters.lock().expect("nobody panicked").is_empty(), "the page is forgotten");
     }
 
     #[actix_rt::test]

@@ -9,6 +9,8 @@ use std::ops::Range;
 
 /// A longer text is cut anyway.
 const BYTES_MAX: usize = 256 << 10;
+/// Each emphasis is searched for a line break. Without this limit, nested ones would take quadratic time.
+const EMPHASIS_BYTES_MAX: usize = 2 << 10;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sender {
@@ -97,7 +99,8 @@ impl Edits<'_> {
     /// Whether these are stars at the edges of words. `2**3**4` and `__init__` stay as they are.
     fn has_stars(&self, range: &Range<usize>) -> bool {
         let is_word = |letter: char| letter.is_ascii_alphanumeric();
-        self.source(range).starts_with('*')
+        range.len() <= EMPHASIS_BYTES_MAX
+            && self.source(range).starts_with('*')
             && !self.source(range).contains('\n')
             && self.text.get(..range.start).is_some_and(|before| !before.ends_with(is_word))
             && self.text.get(range.end..).is_some_and(|behind| !behind.starts_with(is_word))
@@ -251,6 +254,13 @@ mod tests {
         }
         assert_eq!(converted("# comment\n*a* **b**", Sender::OfSlack), None);
         assert_eq!(converted("## Title", Sender::OfSlack).as_deref(), Some("*Title*"));
+    }
+
+    #[test]
+    fn a_very_long_emphasis_stays_as_it_is() {
+        let bold = |bytes| format!("**{}**", "a".repeat(bytes));
+        let is_kept = |text: String| converted(&text, Sender::OfMarkdown).is_none_or(|ours| ours == text);
+        assert_eq!([100, EMPHASIS_BYTES_MAX].map(bold).map(is_kept), [false, true]);
     }
 
     #[test]

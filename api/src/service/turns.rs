@@ -1,0 +1,50 @@
+//! Limits how many large reads of one user are on their way to the primary.
+//!
+//! The reads of all users share one queue to a data node. So a user's further reads wait here, where they delay nobody.
+
+use lockstep_protocol::operation::{Proof, Query, UserName};
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// A user has this many pages under way, or a quarter as many long queries.
+const PAGES_MAX: u32 = 8;
+const PAGES_PER_LONG_QUERY: u32 = 4;
+
+/// Has an entry for each account that has read a page.
+#[derive(Debug, Default)]
+pub(crate) struct Turns(Mutex<HashMap<UserName, Arc<Semaphore>>>);
+
+impl Turns {
+    /// Waits until the query may be sent. Keep the result until its answer. Callers without a proof never wait, because
+    /// nothing tells them apart.
+    pub(crate) async fn take(&self, query: &Query) -> Option<OwnedSemaphorePermit> {
+        let caller = query.split().0.filter(|caller| caller.proof != Proof::Claimed && query.is_page())?;
+        let own = {
+            let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            all.entry(caller.user.clone()).or_insert_with(|| Arc::new(Semaphore::new(PAGES_MAX as usize))).clone()
+        };
+        own.acquire_many_owned(if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 }).await.ok()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures_util::FutureExt;
+    use lockstep_protocol::operation::{By, Caller, ReadJoined};
+
+    #[test]
+    fn the_third_long_query_of_a_user_waits_and_that_of_another_user_does_not() {
+        let turns = Turns::default();
+        let take = |name| {
+            let user = UserName::new(name).expect("a name");
+            let caller = Caller { user: user.clone(), proof: Proof::Gateway };
+            turns.take(&By { caller, read: ReadJoined { user } }.into()).now_or_never()
+        };
+        let [first, second, third, other] = ["eve", "eve", "eve", "ada"].map(take);
+        assert_eq!([&first, &second, &third, &other].map(Option::is_some), [true, true, false, true]);
+        drop(first);
+        assert!(take("eve").is_some());
+    }
+}
