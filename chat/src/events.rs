@@ -26,6 +26,8 @@ pub use crate::types::events::{ACCOUNTS, Change, Event, SINCE};
 
 /// How many messages are read ahead. A channel's messages are stored together, and events are mostly read in sequence.
 const READ_AHEAD: u32 = 100;
+/// After this much, messages are read one by one. Else events of many channels would each read and keep a full page.
+const READ_AHEAD_BYTES_MAX: usize = 2 << 20;
 
 /// The object that an event refers to, in its state when the event was read. See [`Subject::as_of`] for exceptions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -87,13 +89,8 @@ impl Subject {
 
     /// The approximate memory use of the texts and lists in the subject.
     pub fn bytes(&self) -> usize {
-        const STAR_BYTES: usize = 24;
         match self {
-            Self::Message(message, notes) => {
-                message.text.as_str().len()
-                    + STAR_BYTES * message.starred_by.len()
-                    + notes.iter().map(Note::bytes).sum::<usize>()
-            }
+            Self::Message(message, notes) => message_bytes(message, notes),
             Self::WithDetails(_, details) => details.bytes(),
             Self::DescribedChannel(described) => encode(described).len(),
             Self::Profile(profile) => encode(profile).len(),
@@ -122,16 +119,23 @@ impl Subject {
     }
 }
 
+fn message_bytes(message: &Message, notes: &[Note]) -> usize {
+    const STAR_BYTES: usize = 24;
+    message.text.as_str().len() + STAR_BYTES * message.starred_by.len() + notes.iter().map(Note::bytes).sum::<usize>()
+}
+
 /// Reads the subjects of events from one state of the table.
 pub struct Subjects<'k> {
     kv: &'k dyn ReadKv,
     /// Messages that were read ahead, oldest first.
     ahead: BTreeMap<ChannelName, VecDeque<(Message, Vec<Note>)>>,
+    /// The size of all that `read_ahead` has returned.
+    read_bytes: usize,
 }
 
 impl<'k> Subjects<'k> {
     pub fn of(kv: &'k dyn ReadKv) -> Self {
-        Self { kv, ahead: BTreeMap::new() }
+        Self { kv, ahead: BTreeMap::new(), read_bytes: 0 }
     }
 
     /// The event must come from this table. Returns `None` if its message has expired.
@@ -179,6 +183,7 @@ impl<'k> Subjects<'k> {
         let next = self.ahead.get(channel).and_then(VecDeque::front);
         if next.is_none_or(|(message, _)| message.id != id) {
             let ahead = self.read_ahead(channel, id)?;
+            self.read_bytes += ahead.iter().map(|(message, notes)| message_bytes(message, notes)).sum::<usize>();
             self.ahead.insert(channel.clone(), ahead);
         }
         let next = self.ahead.get_mut(channel).and_then(|ahead| ahead.pop_front_if(|(message, _)| message.id == id));
@@ -188,7 +193,8 @@ impl<'k> Subjects<'k> {
     /// Reads up to `READ_AHEAD` messages, starting at `id`.
     fn read_ahead(&self, channel: &ChannelName, id: Timestamp) -> Result<VecDeque<(Message, Vec<Note>)>> {
         let after = id.0.checked_sub(1).map(Timestamp);
-        let page = Page { limit: READ_AHEAD, before: None, after, ascending: true };
+        let limit = if self.read_bytes < READ_AHEAD_BYTES_MAX { READ_AHEAD } else { 1 };
+        let page = Page { limit, before: None, after, ascending: true };
         let found = export::read(self.kv, &ReadHistory { channel: channel.clone(), page })?;
         // The undo of an import can remove a channel whose other messages have expired.
         let Ok(MessagePage { messages, mut notes, .. }) = found else { return Ok(VecDeque::new()) };
@@ -201,6 +207,21 @@ impl<'k> Subjects<'k> {
 mod tests {
     use super::*;
     use crate::testing::prelude::*;
+
+    #[test]
+    fn events_of_many_channels_read_little_ahead() {
+        let (mut cluster, mut firsts, long) = (Cluster::open(), Vec::new(), "x".repeat(40_000));
+        for (at, name) in (1..=20).map(|number| (100 * number, format!("c{number}"))) {
+            cluster.run(at, vec![posting("ada", &name, "first")]);
+            firsts.extend(cluster.events.clone());
+            cluster.run(at + 1, vec![posting("ada", &name, &long); 10]);
+        }
+        let mut subjects = Subjects::of(&cluster.disk);
+        for event in &firsts {
+            assert!(subjects.read(event).expect("reads").is_some());
+        }
+        assert!((1 << 20..2 * READ_AHEAD_BYTES_MAX).contains(&subjects.read_bytes), "{}", subjects.read_bytes);
+    }
 
     #[test]
     fn a_private_event_shows_no_extras_of_a_later_edit() {

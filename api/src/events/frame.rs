@@ -85,7 +85,9 @@ impl Frame {
     pub fn with_message_from(&self, later: &Self) -> Self {
         let FeedEvent { id, event, .. } = self.0.0.clone();
         let subject = later.0.0.subject.clone().as_of(&event);
-        Self::of(FeedEvent { id, event, subject })
+        // Thousands of events can show one message. Measuring its text for each would block the gateway.
+        let bytes = if subject.bytes() == later.0.0.subject.bytes() { later.bytes() } else { bytes_of(&subject) };
+        Self(Arc::new((FeedEvent { id, event, subject }, OnceLock::new(), bytes)))
     }
 
     pub fn of(feed_event: FeedEvent) -> Self {
