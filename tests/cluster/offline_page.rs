@@ -2,7 +2,9 @@
 
 use super::browser::{Browser, LAPTOP};
 use super::harness::{Cluster, DEMO, Plan};
-use super::page::{enter, say, wait_for};
+use super::page::{LIVE, enter, say, wait_for};
+use super::page_bars::fill;
+use super::people_page::click;
 use serde_json::json;
 
 #[test]
@@ -26,4 +28,19 @@ fn the_installed_page_opens_without_a_gateway_and_sends_later() {
     ada.until("the unsent message", r#"return document.body.innerText.includes("written in a tunnel")"#);
     cluster.gateways[0].start();
     wait_for(&mut ada, &["welcome", "written in a tunnel"]);
+
+    // The browser keeps fewer messages than are unread.
+    let link = |path| format!(r#"document.querySelector("[data-testid=sidebar] a[href='{path}']")"#);
+    ada.until("live events", LIVE);
+    click(&mut ada, "another screen", &link("/stars"));
+    fill(&cluster, "general", 60, |number| json!({ "text": number.to_string() }));
+    assert_eq!(cluster.post("general", "newest").status, 201);
+    ada.until(
+        "the copy",
+        r#"dispatchEvent(new Event("pagehide")); return localStorage["lockstep:snapshot"].includes('"text":"newest"')"#,
+    );
+    cluster.gateways[0].kill();
+    ada.reload();
+    click(&mut ada, "the channel", &link("/c/general"));
+    ada.until("the kept messages", r#"return document.querySelector("[role=feed]").innerText.includes("newest")"#);
 }

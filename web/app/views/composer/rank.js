@@ -14,6 +14,8 @@ import { fold } from "../../text/found.js";
 // Scripts without spaces have a mention right behind a letter.
 const NAME =
   /(?:^|[\s([{"'*_~\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}、。，])([@＠#])([\p{L}\p{M}\p{N}_.-]*)$/u;
+// A first name and the beginning of a surname.
+const FULL_NAME = /(?:^|\s)(@)([\p{L}\p{M}-]+ [\p{L}\p{M}-]+)$/u;
 // Two characters in lower case, so that `:D`, `:p` and `:DD` stay.
 const EMOJI = /(?:^|[\s([{])(:)([a-z0-9+-][a-z0-9_+-]+)$/;
 const TOKEN_LENGTH_MAX = 80;
@@ -21,7 +23,7 @@ const TOKEN_LENGTH_MAX = 80;
 /** The name that is being typed at the caret. @param {string} before @returns {Token | undefined} */
 export function tokenAtEnd(before) {
   const end = before.slice(-TOKEN_LENGTH_MAX);
-  const [, sign, typed = ""] = end.match(NAME) ?? end.match(EMOJI) ?? [];
+  const [, sign, typed = ""] = end.match(NAME) ?? end.match(EMOJI) ?? end.match(FULL_NAME) ?? [];
   if (!sign) return undefined;
   const isInCode = before.slice(before.lastIndexOf("\n") + 1).replaceAll("```", "").split("`").length % 2 === 0;
   if (isInCode || isInCodeBlock(before)) return undefined;
@@ -37,7 +39,7 @@ function matchOf({ name, title = "" }, typed) {
   if (texts[0] === typed) return MATCH.exact;
   const words = texts.flatMap((text) => [text, ...text.split(/[\s._-]+/)]);
   if (words.some((word) => word.startsWith(typed))) return MATCH.beginning;
-  return texts.some((text) => text.includes(typed)) ? MATCH.inside : MATCH.none;
+  return !typed.includes(" ") && texts.some((text) => text.includes(typed)) ? MATCH.inside : MATCH.none;
 }
 
 /**

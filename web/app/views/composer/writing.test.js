@@ -36,6 +36,12 @@ test("a list continues, and an empty item ends it", () => {
   assert.equal(edited("-1 from me«»", continueList), undefined);
 });
 
+test("a surname narrows the suggestions, and other words end them", () => {
+  const people = [{ name: "bk", title: "Bob King", nearness: 0 }, { name: "bm", title: "Bob Müller", nearness: 0 }];
+  const found = (text) => ranked(people, tokenAtEnd(text).typed).map(({ name }) => name);
+  assert.deepEqual([found("hi @Bob Mu"), found("hi @bob see"), tokenAtEnd("hi @bob ")], [["bm"], [], undefined]);
+});
+
 test("pasted rich text keeps its links, and nothing else changes", () => {
   const html = '<style>a{}</style><p>here or <a class=x href="https://a.example/?a=1&amp;b=(2)"><b>here</b></a></p>';
   assert.equal(pasted("here or here", html, ""), "here or [here](https://a.example/?a=1&b=%282%29)");

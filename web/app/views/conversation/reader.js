@@ -17,6 +17,8 @@ const SCREENS_AHEAD = 2;
 const LOOK_EVERY_MS = 130;
 /** The cluster's read position may arrive this long after the browser's, and the list then opens there. */
 const OPENING_MS = 3_000;
+/** After this time without the first unread message, the list shows the messages that the browser has. */
+const PATIENCE_MS = 500;
 
 export class Reader {
   /** The message that is being edited. */
@@ -61,6 +63,8 @@ export class Reader {
     const goal = this.target ? "target" : "new";
     if (isShown) this.#aim(goal);
     this.#jump(goal, loaded);
+    const showKept = () => this.#isLoading && !this.#span && !this.target && this.#aim("end");
+    const patience = setTimeout(showKept, PATIENCE_MS);
     const ended = new AbortController();
     const options = { signal: ended.signal, passive: true };
     const moved = () => {
@@ -76,6 +80,7 @@ export class Reader {
     for (const type of ["focus", "blur", "visibilitychange"]) addEventListener(type, () => this.#look(), options);
     return () => {
       this.anchor = undefined;
+      clearTimeout(patience);
       ended.abort();
       sizes.disconnect();
       tabStop.close();
