@@ -122,14 +122,14 @@ fn no_route(site: &Site, request: &HttpRequest) -> Result<HttpResponse, ApiError
     Err(ApiError::MethodNotAllowed { allow })
 }
 
-/// Counts the body in its client's budget. A web socket counts its messages itself.
+/// Counts the body in its client's budget. A web socket counts its messages itself. A foreign handler checks the
+/// budget itself, because its token may be in the path or the body.
 async fn answer(
     site: &web::Data<Site>,
     request: &HttpRequest,
     found: Match<'_>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
-    // A foreign handler checks the budget itself, because its token may be in the path or the body.
     if found.route.call().is_some() && is_counted(found.route.spec.path) {
         caller::admit(&site.api, request, None)?;
     }
