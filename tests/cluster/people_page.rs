@@ -32,10 +32,12 @@ pub fn button(label: &str) -> String {
     )
 }
 
-/// Chooses an action in the menu of the open channel.
+/// Opens the details or the members of the open channel, through its menu.
 pub fn channel_action(browser: &mut Browser, label: &str) {
     click(browser, "the channel's menu", &button("Channel actions"));
     click(browser, label, &button(label));
+    // The dialog loads on demand, and the page behind it has buttons of the same names.
+    browser.until("the dialog", r#"return document.querySelector("[data-testid=details]") !== null"#);
 }
 
 /// Types a name into the people picker of a form, takes the first match, and sends the form.
