@@ -206,7 +206,7 @@ impl Bench {
         self.report_longest_task("longest task while they arrive");
     }
 
-    /// Each text arrives at the end of the list, and is then unfolded.
+    /// Each text arrives at the end of the list, and is then unfolded. It is folded again, because the bar is for one.
     fn longest_messages(&mut self) {
         let pieces = [
             "word ",
@@ -229,6 +229,7 @@ impl Bench {
             self.browser.until("the message", &format!(r#"{row}.querySelector(".unfold")?.click(); return true"#));
             // The rest of a long text is drawn in portions.
             sleep(Duration::from_secs(2));
+            self.browser.run(&format!(r#"{row}.querySelector(".unfold")?.click()"#));
             self.browser.run(r#"document.querySelector("[data-testid=jump-newest]").click()"#);
             println!("{:?}: tasks over 50 ms so far: {}", &text[..12], self.browser.run("return tasks"));
         }
