@@ -23,8 +23,12 @@ pub(crate) fn named(name: ChannelName, (created_at, created_by): (Timestamp, Use
     Channel { name, created_at, created_by }
 }
 
+fn read(store: &Overlay<'_>, name: &ChannelName, key: fn(&ChannelName) -> Vec<u8>) -> Result<Option<Channel>> {
+    Ok(store.read(&key(name))?.map(|record| named(name.clone(), record)))
+}
+
 pub(crate) fn find(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Channel>> {
-    let known = find_including_removed(store, name)?;
+    let known = read(store, name, keys::channel)?;
     let is_removed = known.is_some() && store.has(&keys::removed(name))?;
     Ok(known.filter(|_| !is_removed))
 }
@@ -39,7 +43,16 @@ pub(crate) fn require_known(store: &Overlay<'_>, name: &ChannelName) -> Result<C
 
 /// Also finds a removed channel, because the answer to a repeated request may refer to it.
 pub(crate) fn find_including_removed(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Channel>> {
-    Ok(store.read(&keys::channel(name))?.map(|record| named(name.clone(), record)))
+    match read(store, name, keys::channel)? {
+        None => read(store, name, keys::former_channel),
+        known => Ok(known),
+    }
+}
+
+/// Moves the record out of the list of channels. Must not be called before `GUARDS_SINCE`.
+pub(crate) fn set_aside(store: &mut Overlay<'_>, Channel { name, created_at, created_by }: &Channel) {
+    store.delete(keys::channel(name));
+    store.put(keys::former_channel(name), encode(&(created_at, created_by)));
 }
 
 /// Returns the channel, and whether it was missing. A removed channel is restored with its old record.
@@ -49,7 +62,7 @@ pub(crate) fn find_or_create(
     user: &UserName,
     at: Timestamp,
 ) -> Result<(Channel, bool)> {
-    if let Some(channel) = find_including_removed(store, name)? {
+    if let Some(channel) = read(store, name, keys::channel)? {
         let is_removed = store.has(&keys::removed(name))?;
         if is_removed {
             store.delete(keys::removed(name));
@@ -57,7 +70,12 @@ pub(crate) fn find_or_create(
         }
         return Ok((channel, is_removed));
     }
-    let record = (at, user.clone());
+    let former = store.read(&keys::former_channel(name))?;
+    if former.is_some() {
+        store.delete(keys::former_channel(name));
+        memberships::relist_for_all(store, name, user)?;
+    }
+    let record = former.unwrap_or_else(|| (at, user.clone()));
     store.put(keys::channel(name), encode(&record));
     Ok((named(name.clone(), record), true))
 }

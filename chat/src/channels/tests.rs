@@ -303,3 +303,14 @@ fn api_channels_are_listed_by_name() {
     assert_eq!(list(2, Some("a-b")), ("b c".into(), false));
     assert_eq!(list(1, Some("a")), ("a-b".into(), true));
 }
+
+#[test]
+fn a_list_of_channels_has_no_removed_ones_to_skip() {
+    let mut cluster = Cluster::team(10);
+    let records = |cluster: &Cluster| [b'c', b'l'].map(|letter| cluster.count(letter));
+    let before = records(&cluster);
+    let created = cluster.by("eve", create("brief")).expect("created");
+    cluster.by("eve", RemoveChannel { channel: channel("brief") }).expect("removed");
+    assert_eq!(records(&cluster), before);
+    assert_eq!(cluster.by("eve", create("brief")), Ok(created));
+}

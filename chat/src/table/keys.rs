@@ -19,7 +19,7 @@
 //! | `h` channel, id | nothing: the channel has or had messages in the segment that begins with this id |
 //! | `i` id | the segment and blocks of the messages of one log entry, under the newest id |
 //! | `j` number | an entry of the audit trail; the number of the newest one is under `j` alone |
-//! | `l` channel | nothing: the channel was removed |
+//! | `l` channel | nothing: the channel was removed, by an undo or before cluster version 10 |
 //! | `m` segment, channel, id | a block of messages, without stars, under the oldest id |
 //! | `o` channel, id | notes about the message: `types/notes.rs` |
 //! | `p` user | the user's account |
@@ -65,6 +65,7 @@
 //! | `G` | the team's name and default channels |
 //! | `G` `n`, name | the key of the public channel that got this name by a rename |
 //! | `G` `c`, user, channel | when the user closed this direct conversation |
+//! | `G` `r`, channel | the former record of a removed channel, which lists then need not skip |
 //! | `J` id | a profile picture |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |
@@ -194,6 +195,10 @@ pub(crate) fn titled_channels(after: Option<&ChannelName>) -> KeyRange {
 
 pub(crate) fn removed(name: &ChannelName) -> Vec<u8> {
     compose(b'l', &[name.as_str()], None)
+}
+
+pub(crate) fn former_channel(name: &ChannelName) -> Vec<u8> {
+    compose(b'G', &["r", name.as_str()], None)
 }
 
 /// The marks of removed channels after this one, by name.

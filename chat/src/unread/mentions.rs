@@ -87,7 +87,7 @@ pub(crate) fn count_unread(
     channel: &ChannelName,
     after: Option<Timestamp>,
 ) -> Result<u32> {
-    // The record of a mention stays when its message is deleted, and an old one also when it expires.
+    // The record of a mention from before `GUARDS_SINCE` stays when its message is deleted, or expires.
     let Some(oldest) = blocks::oldest(kv, channel)? else { return Ok(0) };
     let after = after.max(oldest.0.checked_sub(1).map(Timestamp));
     // The limit of this page is not used.

@@ -55,3 +55,12 @@ fn unread_mentions_are_counted_behind_the_read_position() {
     let refused = Err(Refusal::ChannelNotFound(channel("none")));
     assert_eq!(cluster.try_it("ada", ADA, nowhere), refused);
 }
+
+#[test]
+fn a_deleted_message_leaves_no_mention_that_a_count_must_skip() {
+    let mut cluster = Cluster::team(10);
+    let id = cluster.calls(&["ada", "eve"]);
+    assert_eq!(cluster.count(b'M'), 2);
+    cluster.by("bob", DeleteMessage { id }).expect("deleted");
+    assert_eq!(cluster.count(b'M'), 0);
+}

@@ -214,9 +214,12 @@ impl Operation for RemoveChannel {
         let channel = conversations::require_visible(context.store, name, context.user)?;
         let is_used = context.messages.last(name).is_some() || blocks::ever_had_messages(context.store.kv(), name)?;
         require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
-        context.store.put(keys::removed(name), Vec::new()); // The record, members and read positions stay.
+        // The members and their read positions stay.
         if context.has_guards() {
+            channels::set_aside(context.store, &channel);
             memberships::unlist_for_all(context.store, name)?;
+        } else {
+            context.store.put(keys::removed(name), Vec::new());
         }
         conversations::reset_details(context.store, name, Details::default())?;
         context.hints.forget_channel(name);

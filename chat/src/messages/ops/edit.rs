@@ -18,6 +18,7 @@ use crate::types::names::{Extras, Text, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
+use crate::unread::mentions;
 use crate::{accounts, files, reactions};
 use serde::{Deserialize, Serialize};
 
@@ -189,6 +190,7 @@ impl Operation for DeleteMessage {
             notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
             context.store.delete(keys::extras(channel, id));
             reactions::clear(context.store, (channel, id))?;
+            mentions::remove(context.store, (channel, id))?;
             notes.retain(|note| !note.is_content() && !matches!(note, Note::EditedAt(_)));
             notes.push(Note::DeletedAt(context.at));
             notes::put(context.store, channel, id, notes);
