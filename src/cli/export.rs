@@ -5,7 +5,8 @@
 //! Not here: the form of the files (`lockstep_slack::archive::writer`).
 
 use super::backup::{LAST_RESORT, Source};
-use super::import::progress::{INTERRUPTED, Phase, on_interruption};
+use super::import::progress::Phase;
+use super::interruption::{INTERRUPTED, on_interruption};
 use super::private_channels::{self, Candidate};
 use super::restore::Installer;
 use super::settings_file::SettingsFile;

@@ -27,6 +27,7 @@ mod import;
 mod init;
 mod inspector;
 mod install;
+mod interruption;
 mod manual;
 mod operator;
 mod post;

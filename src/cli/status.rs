@@ -4,6 +4,7 @@ mod screen;
 
 use super::Failure;
 use super::inspector::{Inspector, Way};
+use super::interruption::INTERRUPTED;
 use super::terminal::{field, print};
 use clap::Args;
 use lockstep_console::output::{self, complain};
@@ -16,9 +17,6 @@ use terminal_size::{Width, terminal_size_of};
 
 /// Clears a terminal, and moves the cursor to the top left.
 const CLEAR: &str = "\u{1b}[2J\u{1b}[H";
-
-/// The exit code after Ctrl-C, if no screen was shown yet. Shells report the same code for SIGINT.
-const INTERRUPTED: u8 = 130;
 
 #[derive(Debug, Args)]
 pub struct Arguments {

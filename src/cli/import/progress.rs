@@ -2,7 +2,7 @@
 //! Also tells how far an interrupted command came.
 
 use crate::cli::Failure;
-use lockstep_console::Stops;
+use crate::cli::interruption::{INTERRUPTED, on_interruption};
 use lockstep_console::output::complain;
 use std::fmt::Display;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -11,8 +11,6 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
 const PAUSE: Duration = Duration::from_secs(3);
-/// The exit code of a shell for Ctrl-C.
-pub const INTERRUPTED: u8 = 130;
 
 /// Makes the present line of a phase.
 type Line = dyn Fn() -> Option<String> + Send + Sync;
@@ -65,24 +63,6 @@ impl Phase {
 
 fn show(line: &Weak<Line>) {
     line.upgrade().and_then(|line| line()).into_iter().for_each(complain);
-}
-
-/// From now on, Ctrl-C, SIGTERM and SIGHUP run `react` on another thread, once. They do not end the process.
-pub fn on_interruption(react: impl FnOnce() + Send + 'static) -> Result<(), Failure> {
-    let (sender, installed) = channel();
-    // The caller may be within a runtime, and may block it.
-    std::thread::spawn(move || {
-        actix_rt::System::new().block_on(async {
-            let mut stops = match Stops::new() {
-                Ok(stops) => stops,
-                Err(failure) => return drop(sender.send(failure)),
-            };
-            drop(sender);
-            stops.next().await;
-            react();
-        });
-    });
-    installed.recv().map_or(Ok(()), |failure| Err(failure.into()))
 }
 
 /// For a command whose writes are safe to repeat: an interruption says how far it came, and how it continues.
