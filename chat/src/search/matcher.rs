@@ -8,6 +8,7 @@ use crate::types::names::{Label, UserName};
 use crate::types::notes::File;
 use lockstep_text::{contains_at_word_start, fold, has_markup, parse};
 use std::borrow::Cow;
+use std::cell::Cell;
 use std::collections::BTreeMap;
 
 /// The work of folding one byte that is not ASCII, of parsing one byte, and of looking one record up.
@@ -15,6 +16,8 @@ const FOLD_WORK: usize = 16;
 const PARSE_WORK: usize = 16;
 pub(super) const LOOKUP_WORK: usize = 8 << 10;
 const PHRASE_BYTES_PER_UNIT: usize = 64;
+/// Later mentions of a text keep their handles, because a display name can be hundreds of times as long.
+const NAMES_MAX: usize = 100;
 /// Stands between the texts of one message, so that no phrase runs from one into the next.
 const BETWEEN: &str = "\0";
 
@@ -66,7 +69,9 @@ impl<'m> Matcher<'m> {
         let name_of = |handle: &str| self.names.get(handle)?.as_ref().map(Label::as_str);
         let mut seen = parts.plain();
         if handles.iter().any(|handle| name_of(handle).is_some()) {
-            seen.extend([BETWEEN, &parts.plain_with_names(name_of)]);
+            let left = Cell::new(NAMES_MAX);
+            let is_allowed = |_: &_| left.replace(left.get().saturating_sub(1)) > 0;
+            seen.extend([BETWEEN, &parts.plain_with_names(|handle| name_of(handle).filter(is_allowed))]);
         }
         seen.extend(parts.hidden_addresses().flat_map(|address| [BETWEEN, address]));
         Ok(seen.into())
@@ -106,5 +111,21 @@ impl<'m> Matcher<'m> {
             self.work += folded.len() * (1 + words.len() / PHRASE_BYTES_PER_UNIT);
             contains_at_word_start(&folded, words)
         }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::prelude::*;
+
+    #[test]
+    fn a_long_display_name_does_not_multiply_a_text() {
+        let mut cluster = Cluster::team(10);
+        let change = UserChange::DisplayName(Label::new(&"\u{fdfa}".repeat(80)).ok()).into();
+        cluster.by("eve", ChangeUser { user: user("eve"), change }).expect("renamed");
+        let (store, text) = (Overlay::new(&cluster.disk), "@eve ".repeat(8_000));
+        let seen = Matcher::new(&store, &[]).seen(&text).expect("reads").len();
+        assert!((2 * text.len()..3 * text.len()).contains(&seen), "{seen} bytes");
     }
 }
