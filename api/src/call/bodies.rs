@@ -25,7 +25,7 @@ pub enum Source<'a> {
 impl Source<'_> {
     pub async fn bytes(self, context: &Context<'_>) -> Result<Bytes, ApiError> {
         match self {
-            Self::Http(_, payload) => body::read(payload, &context.api.limits).await,
+            Self::Http(request, payload) => body::read_plain(context.api, request, payload).await,
             Self::Socket(json) => Ok(Bytes::copy_from_slice(json.as_bytes())),
         }
     }

@@ -12,6 +12,7 @@ use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICAT
 use actix_web::{HttpResponse, ResponseError};
 use lockstep_protocol::operation::{IdempotencyKey, Invalid, OperationError, Refusal};
 use serde::Serialize;
+use std::borrow::Cow;
 use std::fmt;
 use utoipa::ToSchema;
 
@@ -219,9 +220,9 @@ impl ApiError {
             r#type: format!("urn:lockstep:error:{code}"),
             title,
             status: status.as_u16(),
-            detail: self.detail(),
+            detail: brief(&self.detail()).into_owned(),
             code,
-            field: self.field(),
+            field: self.field().map(brief),
             idempotency_key: self.key_to_retry_with(),
         };
         serde_json::to_string(&problem).unwrap_or_default()
@@ -356,6 +357,12 @@ impl From<Invalid> for ApiError {
     }
 }
 
+/// Cuts the text of an error, which may quote the request. No budget refuses an error, so it must stay small.
+pub fn brief(text: &str) -> Cow<'_, str> {
+    const CHARS_MAX: usize = 1_000;
+    text.char_indices().nth(CHARS_MAX).map_or(text.into(), |(end, _)| format!("{}…", &text[..end]).into())
+}
+
 /// An error, as RFC 9457 defines it.
 #[derive(Serialize, ToSchema)]
 pub struct Problem<'a> {
@@ -369,7 +376,8 @@ pub struct Problem<'a> {
     code: &'a str,
     /// With `invalid_argument`: the invalid part of the request.
     #[serde(skip_serializing_if = "Option::is_none")]
-    field: Option<&'a str>,
+    #[schema(value_type = Option<String>)]
+    field: Option<Cow<'a, str>>,
     /// With `outcome_unknown`: the key for a retry.
     #[serde(skip_serializing_if = "Option::is_none")]
     idempotency_key: Option<&'a str>,

@@ -4,7 +4,11 @@
 
 use crate::error::ApiError;
 use crate::guards::limits::ClientLimits;
+use crate::guards::memory::FREE_BYTES;
+use crate::http::{caller, metered};
 use crate::parse::media_type::MediaType;
+use crate::parse::plain_bytes::{is_packed, unpacked};
+use crate::state::ClientApi;
 use actix_web::error::PayloadError;
 use actix_web::http::header::CONTENT_TYPE;
 use actix_web::{HttpRequest, web};
@@ -20,6 +24,29 @@ pub async fn read(body: web::Payload, limits: &ClientLimits) -> Result<Bytes, Ap
     let limit = Duration::from_millis(limits.body_timeout_ms);
     let bytes = tokio::time::timeout(limit, read_all(body, limits.body_bytes_max)).await;
     bytes.unwrap_or(Err(ApiError::BodyTimeout))
+}
+
+/// Reads a body for a parser, and unpacks it. A large one waits for its client's turn.
+pub async fn read_plain(api: &ClientApi, request: &HttpRequest, body: web::Payload) -> Result<Bytes, ApiError> {
+    let body = read(body, &api.limits).await?;
+    if body.len() <= FREE_BYTES && !is_packed(&body) {
+        return Ok(body);
+    }
+    Box::pin(in_turn(api, request, body)).await // Boxed to keep the usual future small.
+}
+
+async fn in_turn(api: &ClientApi, request: &HttpRequest, body: Bytes) -> Result<Bytes, ApiError> {
+    let (was_packed, bytes_max) = (is_packed(&body), api.limits.body_bytes_max);
+    if was_packed {
+        caller::confirm_token(api, request).await;
+    }
+    let turn = caller::budget(api, request).turn().await;
+    let plain = unpacked(body, bytes_max);
+    let bytes = plain.as_ref().map_or(bytes_max, Bytes::len);
+    // The parsed body stays in memory while the cluster works.
+    let plain = plain.and_then(|plain| metered::hold(api, request, if was_packed { bytes } else { 0 }).map(|()| plain));
+    turn.pause_for(bytes).await;
+    plain
 }
 
 /// A long body, in parts of one length. The last one may be shorter. The total size is not limited here.
@@ -74,5 +101,5 @@ async fn read_all(mut body: web::Payload, bytes_max: usize) -> Result<Bytes, Api
 
 fn unreadable(error: &PayloadError) -> ApiError {
     let cut_short = || ApiError::Malformed(format!("the body was cut short or cannot be read: {error}"));
-    super::metered::refusal(error).unwrap_or_else(cut_short)
+    metered::refusal(error).unwrap_or_else(cut_short)
 }

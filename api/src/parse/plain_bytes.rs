@@ -10,10 +10,14 @@ use std::io::Read;
 /// The magic bytes of gzip. No text begins with them.
 const GZIP: &[u8] = &[0x1f, 0x8b];
 
-/// Decompresses a gzip body, up to `bytes_max`. The first bytes decide, because clients do not always send
-/// `Content-Encoding`.
+/// The first bytes decide, because clients do not always send `Content-Encoding`.
+pub fn is_packed(body: &[u8]) -> bool {
+    body.starts_with(GZIP)
+}
+
+/// Decompresses a gzip body, up to `bytes_max`.
 pub fn unpacked(body: Bytes, bytes_max: usize) -> Result<Bytes, ApiError> {
-    if !body.starts_with(GZIP) {
+    if !is_packed(&body) {
         return Ok(body);
     }
     let mut unpacked = Vec::new();

@@ -8,7 +8,7 @@ use futures_util::stream::once;
 use lockstep_api::http::{body, metered};
 use lockstep_api::parse::json_guard;
 use lockstep_api::parse::media_type::MediaType;
-use lockstep_api::parse::plain_bytes::{characters, unpacked};
+use lockstep_api::parse::plain_bytes::characters;
 use lockstep_api::state::ClientApi;
 use multer::Multipart;
 use serde::de::DeserializeOwned;
@@ -46,10 +46,10 @@ pub struct Parameters(pub Map<String, Value>);
 impl Parameters {
     pub async fn of(api: &ClientApi, request: &HttpRequest, payload: web::Payload) -> Result<Self, SlackError> {
         let kind = body::media_type(request);
-        let body = unpacked(body::read(payload, &api.limits).await?, api.limits.body_bytes_max)?;
+        let body = body::read_plain(api, request, payload).await?;
         let mut all = Self::of_form(request.query_string().as_bytes());
         all.0.extend(Self::of_body(body, kind).await?.0);
-        // The parameters stay in memory while the cluster works, and may be far larger than a compressed body.
+        // The parameters stay in memory while the cluster works, and may be far larger than their JSON.
         metered::hold(api, request, all.0.iter().map(|(name, value)| name.len() + json_guard::bytes_of(value)).sum())?;
         Ok(all)
     }
@@ -93,9 +93,8 @@ impl Parameters {
         let boundary = multer::parse_boundary(kind.0).map_err(unreadable)?;
         let mut parts = Multipart::new(once(ready(Ok::<_, multer::Error>(body))), boundary);
         let mut all = Map::new();
-        while all.len() < FIELDS_MAX
-            && let Some(part) = parts.next_field().await.map_err(unreadable)?
-        {
+        for _ in 0..FIELDS_MAX {
+            let Some(part) = parts.next_field().await.map_err(unreadable)? else { break };
             let name = part.name().unwrap_or_default().to_owned();
             all.insert(name, Value::String(part.text().await.map_err(unreadable)?));
         }

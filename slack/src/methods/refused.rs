@@ -2,8 +2,7 @@
 
 use actix_web::HttpResponse;
 use actix_web::http::header::RETRY_AFTER;
-use lockstep_api::error::ApiError;
-use lockstep_api::error::Failure;
+use lockstep_api::error::{ApiError, Failure, brief};
 use lockstep_protocol::operation::{Invalid, OperationError, Refusal};
 use serde_json::json;
 
@@ -22,7 +21,7 @@ impl SlackError {
     }
 
     pub fn because(code: &'static str, detail: impl Into<String>) -> Self {
-        Self { detail: Some(detail.into()), ..Self::new(code) }
+        Self { detail: Some(brief(&detail.into()).into_owned()), ..Self::new(code) }
     }
 
     /// Replaces the code `code` with `replacement`. Some of Slack's codes depend on the method.
@@ -86,7 +85,7 @@ impl From<ApiError> for SlackError {
             _ => "internal_error",
         };
         let retry_after_s = error.retry_after_s().filter(|_| code == "ratelimited");
-        Self { code, detail: Some(error.detail()), retry_after_s }
+        Self { retry_after_s, ..Self::because(code, error.detail()) }
     }
 }
 

@@ -37,6 +37,12 @@ fn stall(cluster: &Cluster, head: &str, body: &[u8]) -> TcpStream {
     stream
 }
 
+fn gzip(text: &str) -> Vec<u8> {
+    let mut packer = GzEncoder::new(Vec::new(), Compression::best());
+    packer.write_all(text.as_bytes()).expect("memory");
+    packer.finish().expect("memory")
+}
+
 fn post_long(cluster: &Cluster, cookie: &str, letter: &str) {
     let body = json!({ "text": letter.repeat(40_000) });
     assert_eq!(send(cluster, ("POST", MESSAGES), &body, &[("Cookie", cookie)]).status, 201);
@@ -170,9 +176,7 @@ fn a_stranger_at_its_address_does_not_stop_a_webhook() {
 #[test]
 fn a_compressed_post_counts_with_its_whole_size() {
     let (cluster, _, _) = closed();
-    let mut packer = GzEncoder::new(Vec::new(), Compression::best());
-    packer.write_all(format!(r#"{{"text": "hello"{}}}"#, " ".repeat(MIB - 20)).as_bytes()).expect("memory");
-    let packed = packer.finish().expect("memory");
+    let packed = gzip(&format!(r#"{{"text": "hello"{}}}"#, " ".repeat(MIB - 20)));
     let head = |bytes| format!("POST {MESSAGES} HTTP/1.1\r\nContent-Type: application/json\r\nContent-Length: {bytes}");
     let mut held = Vec::new();
     eventually("a refusal", || {
@@ -182,4 +186,35 @@ fn a_compressed_post_counts_with_its_whole_size() {
         stall(&cluster, &head(packed.len()), &packed).read_exact(&mut status).expect("an answer");
         status.ends_with(b"429").then_some(())
     });
+}
+
+#[test]
+fn an_error_quotes_little_of_its_request() {
+    let (cluster, ada, _) = closed();
+    let cut_short = format!("--b\r\nContent-Disposition: form-data; name=\"{}\"\r\n\r\nx", "\u{80}".repeat(100_000));
+    let long_text = json!({ "members": "\u{80}".repeat(100_000) }).to_string();
+    let (form, json) = ("multipart/form-data; boundary=b", "application/json");
+    for (path, kind, body) in
+        [("/api/auth.test", form, &cut_short), (MESSAGES, form, &cut_short), ("/v1/conversations", json, &long_text)]
+    {
+        let (body, mut answer) = (gzip(body), String::new());
+        let head = format!(
+            "POST {path} HTTP/1.1\r\nCookie: {ada}\r\nConnection: close\r\nContent-Type: {kind}\r\nContent-Length: {}",
+            body.len()
+        );
+        stall(&cluster, &head, &body).read_to_string(&mut answer).expect("an answer");
+        assert!(answer.contains('…') && answer.len() < 8 << 10, "{path}: {} bytes: {answer:.400}", answer.len());
+    }
+}
+
+#[test]
+fn a_strangers_costly_bodies_take_turns_with_the_posts_of_a_user() {
+    let (cluster, ada, _) = closed();
+    let body = gzip(&format!(r#"{{"$":"{}"}}"#, "\u{1}".repeat(MIB - 20)));
+    let head = format!("POST /api/auth.test HTTP/1.1\r\nContent-Length: {}", body.len());
+    let mut held: Vec<_> = (0..150).map(|_| stall(&cluster, &head, &body)).collect();
+    held[0].read_exact(&mut [0; 12]).expect("a status");
+    post_long(&cluster, &ada, "x");
+    let waits = |stream: &TcpStream| stream.set_nonblocking(true).is_ok() && stream.peek(&mut [0]).is_err();
+    assert!(held.iter().any(waits), "the post waited for all of them");
 }

@@ -6,8 +6,6 @@ use crate::call::document::Schemas;
 use crate::call::ignored::shortened;
 use crate::call::{Body, Context};
 use crate::error::ApiError;
-use crate::http::metered;
-use crate::parse::plain_bytes::unpacked;
 use crate::parse::post_options::{OF_EDIT, OF_POST};
 use crate::parse::posted::{self, Posted};
 use actix_web::HttpRequest;
@@ -92,14 +90,7 @@ async fn read(context: &Context<'_>, source: Source<'_>, fields: &[&str]) -> Res
     if let Some(headers) = headers {
         context.api.origins.check(headers, kind)?;
     }
-    let body = source.bytes(context).await?;
-    let sent_bytes = body.len();
-    let body = unpacked(body, context.api.limits.body_bytes_max)?;
-    if let Some(request) = request.filter(|_| body.len() > sent_bytes) {
-        // The parsed body stays in memory while the cluster works.
-        metered::hold(context.api, request, body.len())?;
-    }
-    let posted = posted::parse(body, kind).await;
+    let posted = posted::parse(source.bytes(context).await?, kind).await;
     let mut posted = posted.map_err(|error| headers.and_then(encoding_error).unwrap_or(error))?;
     posted.keep(fields);
     context.ignored.borrow_mut().append(&mut shortened(std::mem::take(&mut posted.ignored)));
