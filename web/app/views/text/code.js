@@ -10,7 +10,7 @@ import { slices } from "./portions.js";
 import { marked } from "./spans.js";
 
 const COPIED_MS = 2000;
-const SLICE_LINES = 200;
+const SLICE_LINES = 80;
 
 /**
  * Plain HTTP has no `navigator.clipboard`. There, the browser copies the selection.

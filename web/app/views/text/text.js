@@ -28,8 +28,9 @@ function isOnlyEmoji([first, second]) {
   return shown.length <= LARGE_LENGTH_MAX && shown.trim() !== "" && PICTURES.test(shown);
 }
 
-/** @param {{ blocks: Block[], isFolded: boolean } & Options} props */
-const portion = ({ blocks, ...options }) => drawBlocks(blocks, options);
+/** @param {{ blocks: Block[], isLater: boolean, isFolded: boolean } & Options} props */
+const portion = ({ blocks, isLater, ...options }) =>
+  isLater ? h("div", { class: "portion" }, drawBlocks(blocks, options)) : drawBlocks(blocks, options);
 const Portion = memo(portion);
 
 /**
@@ -68,7 +69,11 @@ export function Text({ text, after, testid = "text", words, inert }) {
     h(
       "div",
       { class: isLong ? "parts long" : "parts", "data-testid": testid },
-      h(OrPlain, { key: text, text }, shown.map((blocks) => h(Portion, { blocks, isFolded, words, inert }))),
+      h(
+        OrPlain,
+        { key: text, text },
+        shown.map((blocks, place) => h(Portion, { blocks, isLater: place > 0, isFolded, words, inert })),
+      ),
     ),
     isLong &&
       h(
