@@ -4,6 +4,7 @@ use super::TEAM;
 use lockstep_api::parse::json_guard;
 use lockstep_api::parse::names::fresh_key;
 use serde_json::{Value, json};
+use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 /// How long a client may take for an acknowledgement.
@@ -12,6 +13,8 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 const TRIES_MAX: u32 = 4;
 
 struct Envelope {
+    /// Envelopes are resent in their first order.
+    number: u64,
     json: Value,
     sent_at: Instant,
     tries: u32,
@@ -20,7 +23,11 @@ struct Envelope {
 
 /// The envelopes of one socket that wait for an acknowledgement.
 #[derive(Default)]
-pub struct Envelopes(Vec<Envelope>);
+pub struct Envelopes {
+    by_id: HashMap<String, Envelope>,
+    bytes: usize,
+    count: u64,
+}
 
 impl Envelopes {
     /// Puts an event in an envelope. `user_id` is the app's own user.
@@ -44,24 +51,28 @@ impl Envelopes {
             "retry_attempt": 0, "retry_reason": "",
         });
         let text = json.to_string();
-        self.0.push(Envelope { bytes: json_guard::bytes_of(&json), json, sent_at: now, tries: 1 });
+        let bytes = json_guard::bytes_of(&json);
+        (self.bytes, self.count) = (self.bytes + bytes, self.count + 1);
+        self.by_id.insert(id, Envelope { number: self.count, bytes, json, sent_at: now, tries: 1 });
         text
     }
 
     /// The approximate memory use.
     pub fn bytes(&self) -> usize {
-        self.0.iter().map(|envelope| envelope.bytes).sum()
+        self.bytes
     }
 
     pub fn acknowledge(&mut self, id: &str) {
-        self.0.retain(|envelope| envelope.json["envelope_id"] != id);
+        self.bytes -= self.by_id.remove(id).map_or(0, |envelope| envelope.bytes);
     }
 
     /// The envelopes to resend now.
     pub fn overdue(&mut self, now: Instant) -> Vec<String> {
-        self.0.retain(|envelope| envelope.tries < TRIES_MAX || now < envelope.sent_at + TIMEOUT);
-        let overdue = self.0.iter_mut().filter(|envelope| now >= envelope.sent_at + TIMEOUT);
-        let again = overdue.map(|envelope| {
+        self.by_id.retain(|_, envelope| envelope.tries < TRIES_MAX || now < envelope.sent_at + TIMEOUT);
+        self.bytes = self.by_id.values().map(|envelope| envelope.bytes).sum();
+        let mut overdue = Vec::from_iter(self.by_id.values_mut().filter(|envelope| now >= envelope.sent_at + TIMEOUT));
+        overdue.sort_unstable_by_key(|envelope| envelope.number);
+        let again = overdue.into_iter().map(|envelope| {
             envelope.json["retry_attempt"] = json!(envelope.tries);
             envelope.json["retry_reason"] = json!("timeout");
             (envelope.sent_at, envelope.tries) = (now, envelope.tries + 1);
@@ -91,6 +102,6 @@ mod tests {
             assert_eq!((&again["envelope_id"], &again["retry_attempt"]), (&first["envelope_id"], &json!(n)));
         }
         assert!(envelopes.overdue(begun + TRIES_MAX * TIMEOUT).is_empty());
-        assert!(envelopes.0.is_empty());
+        assert_eq!(envelopes.bytes(), 0);
     }
 }
