@@ -4,6 +4,8 @@
 //! buffers answers without a body beyond any limit. So the next head is passed on only when the last request has begun,
 //! and while the client reads its answers. The framework's own parser tells how long a body is.
 //!
+//! The framework also queues each chunk of a body, and limits only their bytes. So tiny chunks have a limit here.
+//!
 //! Source: RFC 9112, sections 2.2, 6.3 and 7.1.
 
 use actix_http::header::{CONTENT_LENGTH, UPGRADE};
@@ -15,6 +17,25 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker, ready};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+
+/// After this many chunks, other connections get their turn.
+const CHUNKS_PER_TURN: usize = 64;
+/// A connection is closed when its chunks have lacked this many bytes to `CHUNK_BYTES_MIN`. Longer ones make up for it.
+const CHUNKS_LACK_MAX: u64 = 16 << 10;
+const CHUNK_BYTES_MIN: u64 = 8;
+
+#[derive(Default)]
+struct Chunks {
+    in_turn: usize,
+    lack: u64,
+}
+
+impl Chunks {
+    fn count(&mut self, bytes: u64) {
+        self.in_turn += 1;
+        self.lack = (self.lack + CHUNK_BYTES_MIN).saturating_sub(bytes);
+    }
+}
 
 /// The part of a request that the next byte belongs to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -60,9 +81,9 @@ impl Part {
     const FIRST_CHUNK: Self = Self::ChunkSize { bytes: 0, has_all_digits: false };
 
     /// Advances over these bytes, up to the end of a head. Returns how many may pass.
-    fn pass(&mut self, bytes: &[u8]) -> usize {
+    fn pass(&mut self, bytes: &[u8], chunks: &mut Chunks) -> usize {
         let mut passed = 0;
-        while let Some(&byte) = bytes.get(passed) {
+        while let Some(&byte) = bytes.get(passed).filter(|_| chunks.in_turn < CHUNKS_PER_TURN) {
             let rest = (bytes.len() - passed) as u64;
             let (next, step) = match *self {
                 Self::Queued => break,
@@ -74,6 +95,9 @@ impl Part {
                 Self::Gap | Self::Head { .. } => (self.in_head(byte), 1),
                 Self::ChunkSize { bytes, has_all_digits } => (Self::in_chunk_size(bytes, has_all_digits, byte), 1),
             };
+            if let (Self::ChunkSize { bytes, .. }, Self::Chunk { .. }) = (*self, next) {
+                chunks.count(bytes);
+            }
             *self = next;
             passed += step as usize;
         }
@@ -123,11 +147,12 @@ pub(super) struct Paced<T> {
     /// Read, and not passed on yet.
     early: Bytes,
     is_write_blocked: bool,
+    chunks: Chunks,
 }
 
 impl<T> Paced<T> {
     pub(super) fn new(stream: T, pace: Rc<Pace>) -> Self {
-        Self { stream, pace, early: Bytes::new(), is_write_blocked: false }
+        Self { stream, pace, early: Bytes::new(), is_write_blocked: false, chunks: Chunks::default() }
     }
 
     fn note_write<R>(&mut self, result: Poll<R>) -> Poll<R> {
@@ -146,14 +171,22 @@ impl<T: AsyncRead + Unpin> AsyncRead for Paced<T> {
             this.pace.held.set(Some(context.waker().clone()));
             return Poll::Pending;
         }
+        if this.chunks.lack > CHUNKS_LACK_MAX {
+            return Poll::Ready(Err(io::Error::new(io::ErrorKind::InvalidData, "the body has too many tiny chunks")));
+        }
+        if this.chunks.in_turn == CHUNKS_PER_TURN {
+            this.chunks.in_turn = 0;
+            context.waker().wake_by_ref();
+            return Poll::Pending;
+        }
         if this.early.is_empty() {
             let before = buffer.filled().len();
             ready!(Pin::new(&mut this.stream).poll_read(context, buffer))?;
-            let end = before + part.pass(&buffer.filled()[before..]);
+            let end = before + part.pass(&buffer.filled()[before..], &mut this.chunks);
             this.early = Bytes::copy_from_slice(&buffer.filled()[end..]);
             buffer.set_filled(end);
         } else {
-            let passed = part.pass(&this.early[..this.early.len().min(buffer.remaining())]);
+            let passed = part.pass(&this.early[..this.early.len().min(buffer.remaining())], &mut this.chunks);
             buffer.put_slice(&this.early[..passed]);
             this.early.advance(passed);
         }
@@ -204,7 +237,7 @@ mod tests {
         ];
         for ((first, body), step) in bodies.into_iter().flat_map(|body| [1, 2, 7, 100].map(|step| (body, step))) {
             let (mut part, all) = (first, [body, head, next].concat());
-            let passed: usize = all.as_bytes().chunks(step).map(|piece| part.pass(piece)).sum();
+            let passed: usize = all.as_bytes().chunks(step).map(|piece| part.pass(piece, &mut Chunks::default())).sum();
             assert_eq!((passed, part), (body.len() + head.len(), Part::Queued), "{body:?} in steps of {step}");
         }
     }
