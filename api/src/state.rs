@@ -2,16 +2,19 @@
 
 use crate::events::Events;
 use crate::guards::limits::ClientLimits;
-use crate::guards::memory::Memory;
+use crate::guards::memory::{Holder, Memory};
 use crate::guards::origins::Origins;
 use crate::guards::passwords::Passwords;
 use crate::guards::proxies::Proxies;
 use crate::guards::rates::Rates;
+use crate::guards::shares::Shares;
 use crate::guards::tickets::Tickets;
 use crate::service::ClientService;
 use crate::service::tokens::SessionLimits;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_net::Connections;
+use std::future::ready;
+use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -34,6 +37,7 @@ pub struct ClientApi {
     pub passwords: Passwords,
     pub rates: Rates,
     pub memory: Memory,
+    shares: Shares,
     pub proxies: Proxies,
     pub tickets: Tickets,
     /// The URL at which browsers reach this gateway. Links begin with it. With `https`, cookies are `Secure`.
@@ -72,6 +76,7 @@ impl ClientApi {
             passwords: Passwords::default(),
             rates: Rates::new(options.requests_per_second_max),
             memory: Memory::default(),
+            shares: Shares::default(),
             tickets: Tickets::new(&options.secret),
             proxies: options.proxies,
             url: options.url.trim_end_matches('/').into(),
@@ -81,6 +86,19 @@ impl ClientApi {
             rules: options.rules,
             origins: options.origins,
         }
+    }
+
+    /// `None` if clients have no limit on their rate. They then have none on their time either.
+    pub fn shares(&self) -> Option<&Shares> {
+        self.rates.is_on(self.service.is_closed()).then_some(&self.shares)
+    }
+
+    /// Runs the task of a socket within its client's share of time. Needs an actix thread.
+    pub fn spawn_for(&self, holder: Holder, task: impl Future<Output = ()> + 'static) {
+        match self.shares().cloned() {
+            Some(shares) => actix_rt::spawn(async move { shares.run(|| holder.clone(), ready(()), pin!(task)).await }),
+            None => actix_rt::spawn(task),
+        };
     }
 
     /// Whether browsers reach this gateway with TLS, its own or a proxy's.

@@ -4,8 +4,6 @@
 //! for one connection do not bound that, because a client opens many. Strangers also share one total, so that many
 //! addresses cannot fill the memory either. They never use a user's budget.
 //!
-//! A client's large bodies also take turns. One thread parses all bodies, so many at once would stall the others.
-//!
 //! Not here: where the bytes are counted (`http/metered.rs`, `http/websocket.rs`, `events/subscription.rs`).
 
 use crate::error::ApiError;
@@ -14,8 +12,6 @@ use lockstep_protocol::operation::TokenHash;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
-use std::time::Duration;
-use tokio::sync::OwnedMutexGuard;
 
 /// Room for about ten of the largest pages.
 const USER_BYTES_MAX: usize = 64 << 20;
@@ -25,8 +21,6 @@ const STRANGER_BYTES_MAX: usize = 8 << 20;
 const ADDRESSES_MAX: usize = 8;
 /// A body or an answer of this size is never refused. So people sign in while strangers have used up their total.
 pub const FREE_BYTES: usize = 16 << 10;
-/// The pause before a large body is parsed: 31 ms for 1 MiB. That is about the time that the worst body takes.
-const PAUSE_NS_PER_BYTE: u64 = 30;
 /// At this many tracked clients, those that hold nothing are forgotten.
 const FORGET_AT_MIN: usize = 1_024;
 
@@ -60,22 +54,6 @@ struct Account {
     bytes_max: usize,
     /// The total that an address also counts in.
     total: Option<Arc<AtomicUsize>>,
-    /// `None` for a client of an open cluster, which has no limit on its rate either.
-    turn: Option<Arc<tokio::sync::Mutex<()>>>,
-}
-
-/// A client's turn to unpack and parse a large body.
-pub struct Turn {
-    held: Option<(OwnedMutexGuard<()>, Budget)>,
-}
-
-impl Turn {
-    /// Lets other clients run, for longer before a larger body. The client's next turn begins afterwards.
-    pub async fn pause_for(self, bytes: usize) {
-        if self.held.is_some() && bytes > FREE_BYTES {
-            tokio::time::sleep(Duration::from_nanos(PAUSE_NS_PER_BYTE * bytes as u64)).await;
-        }
-    }
 }
 
 /// The budget of one client.
@@ -103,8 +81,7 @@ impl Memory {
             Holder::Stranger(_) => (STRANGER_BYTES_MAX, Some(self.of_addresses.clone())),
             Holder::Unproven(_) => (USER_BYTES_MAX, Some(self.of_addresses.clone())),
         };
-        let turn = (!matches!(holder, Holder::Unproven(_))).then(Arc::default);
-        let account = Arc::new(Account { held: AtomicUsize::new(0), bytes_max, total, turn });
+        let account = Arc::new(Account { held: AtomicUsize::new(0), bytes_max, total });
         accounts.by_holder.insert(holder, Arc::downgrade(&account));
         Budget(account)
     }
@@ -116,12 +93,6 @@ impl Budget {
         let mut claim = Claim { budget: self.clone(), bytes: 0 };
         claim.set(bytes);
         claim
-    }
-
-    /// Waits for the client's earlier turns.
-    pub async fn turn(self) -> Turn {
-        let Some(turn) = self.0.turn.clone() else { return Turn { held: None } };
-        Turn { held: Some((turn.lock_owned().await, self)) }
     }
 
     /// Whether the client must read or finish something before it gets more. This comes before `check` refuses it.

@@ -7,5 +7,6 @@ pub mod passwords;
 pub mod proxies;
 pub mod rates;
 pub mod secrets;
+pub mod shares;
 pub mod tickets;
 pub mod tries;

@@ -10,6 +10,7 @@ use crate::guards::proxies::subscriber;
 use crate::guards::tries::{Guesser, Tries};
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
+use futures_util::future::OptionFuture;
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
 use lockstep_protocol::operation::{Invalid, Password, UserName};
 use std::borrow::Cow;
@@ -18,7 +19,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, oneshot};
 
 const CHARS_MIN: usize = 10;
 const CHARS_MAX: usize = 200;
@@ -83,7 +84,7 @@ impl Passwords {
         }
         let mut salt = [0; 16];
         getrandom::fill(&mut salt).map_err(|_| FAILED)?;
-        let hashed = self.compute(move || hashed(&password, &salt)).await?.ok_or(FAILED)?;
+        let hashed = self.compute(None, move || hashed(&password, &salt)).await?.ok_or(FAILED)?;
         Password::new(&hashed).map_err(|_| FAILED)
     }
 
@@ -93,10 +94,9 @@ impl Passwords {
             Guesser { user: attempt.user.as_str().to_ascii_lowercase(), address: attempt.address.map(subscriber) };
         self.refuse_during_pause(&guesser)?;
         let lane = BuildHasherDefault::<DefaultHasher>::default().hash_one(guesser.address) % LANES as u64;
-        let _turn = self.lanes[lane as usize].acquire().await.map_err(|_| FAILED)?;
         let passwords = self.clone();
         // The thread counts the try, so neither a burst nor a client that disconnects can outrun the count.
-        self.compute(move || passwords.judge(&guesser, &attempt)).await?
+        self.compute(Some(lane as usize), move || passwords.judge(&guesser, &attempt)).await?
     }
 
     fn judge(&self, guesser: &Guesser, attempt: &Attempt) -> Result<Verdict, ApiError> {
@@ -121,14 +121,26 @@ impl Passwords {
         self.tries.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The thread keeps its permit until the work is done, even if the request is cancelled.
-    async fn compute<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, ApiError> {
-        let permit = self.threads.clone().acquire_owned().await.map_err(|_| FAILED)?;
-        let done = tokio::task::spawn_blocking(move || {
-            let _permit = permit;
-            work()
+    /// A task of its own waits for the permits, because `shares.rs` may pause the request. The thread keeps its permit
+    /// until the work is done, even if the request is cancelled.
+    async fn compute<T: Send + 'static>(
+        &self,
+        lane: Option<usize>,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let (Self { threads, lanes, .. }, (mut sender, result)) = (self.clone(), oneshot::channel());
+        tokio::spawn(async move {
+            let computed = async {
+                let _turn = OptionFuture::from(lane.map(|lane| lanes[lane].acquire())).await;
+                let permit = threads.acquire_owned().await.ok()?;
+                tokio::task::spawn_blocking(move || (work(), permit).0).await.ok()
+            };
+            tokio::select! {
+                () = sender.closed() => {}
+                computed = computed => drop(sender.send(computed)),
+            }
         });
-        done.await.map_err(|_| FAILED)
+        result.await.ok().flatten().ok_or(FAILED)
     }
 }
 

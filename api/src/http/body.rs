@@ -4,7 +4,6 @@
 
 use crate::error::ApiError;
 use crate::guards::limits::ClientLimits;
-use crate::guards::memory::FREE_BYTES;
 use crate::http::{caller, metered};
 use crate::parse::media_type::MediaType;
 use crate::parse::plain_bytes::{is_packed, unpacked};
@@ -26,27 +25,16 @@ pub async fn read(body: web::Payload, limits: &ClientLimits) -> Result<Bytes, Ap
     bytes.unwrap_or(Err(ApiError::BodyTimeout))
 }
 
-/// Reads a body for a parser, and unpacks it. A large one waits for its client's turn.
+/// Reads a body for a parser, and unpacks it.
 pub async fn read_plain(api: &ClientApi, request: &HttpRequest, body: web::Payload) -> Result<Bytes, ApiError> {
     let body = read(body, &api.limits).await?;
-    if body.len() <= FREE_BYTES && !is_packed(&body) {
+    if !is_packed(&body) {
         return Ok(body);
     }
-    Box::pin(in_turn(api, request, body)).await // Boxed to keep the usual future small.
-}
-
-async fn in_turn(api: &ClientApi, request: &HttpRequest, body: Bytes) -> Result<Bytes, ApiError> {
-    let (was_packed, bytes_max) = (is_packed(&body), api.limits.body_bytes_max);
-    if was_packed {
-        caller::confirm_token(api, request).await;
-    }
-    let turn = caller::budget(api, request).turn().await;
-    let plain = unpacked(body, bytes_max);
-    let bytes = plain.as_ref().map_or(bytes_max, Bytes::len);
+    caller::confirm_token(api, request).await;
+    let plain = unpacked(body, api.limits.body_bytes_max)?;
     // The parsed body stays in memory while the cluster works.
-    let plain = plain.and_then(|plain| metered::hold(api, request, if was_packed { bytes } else { 0 }).map(|()| plain));
-    turn.pause_for(bytes).await;
-    plain
+    metered::hold(api, request, plain.len()).map(|()| plain)
 }
 
 /// A long body, in parts of one length. The last one may be shorter. The total size is not limited here.

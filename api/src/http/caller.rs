@@ -80,11 +80,18 @@ pub fn sender(api: &ClientApi, request: &HttpRequest) -> Sender {
 
 /// The budget that the request's memory counts in.
 pub fn budget(api: &ClientApi, request: &HttpRequest) -> Budget {
-    let known = request.extensions().get::<Holder>().cloned();
-    api.memory.budget(known.unwrap_or_else(|| holder(api, request)))
+    api.memory.budget(holder(api, request, false))
 }
 
-fn holder(api: &ClientApi, request: &HttpRequest) -> Holder {
+/// The client that the request's memory and time count for. Nobody checks the token of a public route, so it may be
+/// revoked, and does not count there.
+pub fn holder(api: &ClientApi, request: &HttpRequest, is_public: bool) -> Holder {
+    if let Some(proven) = request.extensions().get::<Holder>() {
+        return proven.clone();
+    }
+    if is_public {
+        return address_holder(api, request);
+    }
     let of_token = token(api, request.headers()).and_then(|(hash, _)| api.service.seen_user(&hash));
     match of_token.as_ref().map(|user| user.as_str()).or_else(|| named_by_proxy(api, request)) {
         Some(user) => Holder::User(user.to_owned()),
@@ -95,11 +102,6 @@ fn holder(api: &ClientApi, request: &HttpRequest) -> Holder {
 fn address_holder(api: &ClientApi, request: &HttpRequest) -> Holder {
     let address = api.proxies.client(request).map(subscriber);
     if api.service.is_closed() { Holder::Stranger(address) } else { Holder::Unproven(address) }
-}
-
-/// The budget for an answer that needs no token. Nobody has checked the request's token, which may be revoked.
-pub fn public_budget(api: &ClientApi, request: &HttpRequest) -> Budget {
-    api.memory.budget(address_holder(api, request))
 }
 
 fn named_by_proxy<'a>(api: &ClientApi, request: &'a HttpRequest) -> Option<&'a str> {

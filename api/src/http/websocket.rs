@@ -6,7 +6,7 @@
 //! Not here: what the messages mean (`socket.rs`, `slack/socket.rs`).
 
 use crate::error::ApiError;
-use crate::guards::memory::{Budget, Claim, FREE_BYTES};
+use crate::guards::memory::{Budget, Claim};
 use crate::http::queue::{self, Closed};
 use actix_codec::{Decoder, Encoder};
 use actix_http::ws::{self, CloseCode, Codec, Frame, Item, Message, ProtocolError};
@@ -18,7 +18,6 @@ use futures_util::{Stream, StreamExt, stream};
 use lockstep_net::acceptor;
 use std::mem::take;
 use std::task::Poll;
-use tokio::task::JoinHandle;
 
 /// The most fragments of one message. Empty fragments would never reach the limit in bytes.
 const FRAGMENTS_MAX: usize = 65_536;
@@ -36,16 +35,6 @@ pub enum Incoming {
     Binary(Vec<u8>),
     Ping(Bytes),
     Close,
-}
-
-impl Incoming {
-    fn bytes(&self) -> usize {
-        match self {
-            Self::Text(text) => text.len(),
-            Self::Binary(bytes) => bytes.len(),
-            Self::Ping(_) | Self::Close => 0,
-        }
-    }
 }
 
 /// Turns the bytes of a client into messages. It does no I/O.
@@ -143,34 +132,14 @@ pub struct Reader {
     payload: web::Payload,
     assembler: Assembler,
     claim: Claim,
-    /// A large message, and the task that waits for its turn. A future here would keep the turn while nobody polls it.
-    waiting: Option<(Incoming, JoinHandle<()>)>,
 }
 
 impl Reader {
     /// The next message, or the code with which to close the socket. Cancel-safe.
     pub async fn next(&mut self) -> Result<Incoming, CloseCode> {
-        if self.waiting.is_none() {
-            let incoming = self.next_whole().await?;
-            let (bytes, budget) = (incoming.bytes(), self.claim.budget());
-            if bytes <= FREE_BYTES {
-                self.claim.set(self.assembler.bytes());
-                return Ok(incoming);
-            }
-            let turn = budget.clone().turn();
-            self.waiting = Some((incoming, actix_rt::spawn(async move { turn.await.pause_for(bytes).await })));
-            self.claim.set(self.assembler.bytes() + bytes);
-        }
-        if let Some((_, turn)) = &mut self.waiting {
-            let _ = turn.await; // The task cannot fail.
-        }
-        self.claim.set(self.assembler.bytes());
-        Ok(self.waiting.take().map_or(Incoming::Close, |(incoming, _)| incoming))
-    }
-
-    async fn next_whole(&mut self) -> Result<Incoming, CloseCode> {
         loop {
             if let Some(incoming) = self.assembler.pop()? {
+                self.claim.set(self.assembler.bytes());
                 return Ok(incoming);
             }
             self.claim.try_set(self.assembler.bytes()).map_err(|_| CloseCode::Again)?;
@@ -224,7 +193,7 @@ pub fn accept(
     let (sender, receiver) = queue::channel(OUTGOING_BYTES_MAX);
     let body = acceptor::keep_alive(BodyStream::new(encoded(receiver)));
     let response = HttpResponse::from(response.finish().set_body(body)).map_into_boxed_body();
-    let reader = Reader { payload, assembler: Assembler::new(bytes_max), claim: budget.claim(0), waiting: None };
+    let reader = Reader { payload, assembler: Assembler::new(bytes_max), claim: budget.claim(0) };
     Ok((response, Writer(sender, budget.clone()), reader))
 }
 

@@ -23,6 +23,7 @@ use actix_web::http::{ConnectionType, Method, Version};
 use actix_web::{HttpRequest, HttpResponse, ResponseError, web};
 use lockstep_net::acceptor::Serving;
 use lockstep_protocol::operation::Receipt;
+use std::pin::pin;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
@@ -36,16 +37,22 @@ async fn serve(site: web::Data<Site>, request: HttpRequest, body: web::Payload) 
     let (_serving, begun) = (Serving::begins(), Instant::now());
     let found = site.routes.find(request.method(), request.path());
     let route = found.map(|found| found.route);
+    let is_public = route.is_none_or(|route| route.spec.rights == Rights::Everybody);
+    let holder = || caller::holder(&site.api, &request, is_public);
     let answered = match (admit(&site.api, &request, route).await, found) {
-        (Ok(()), Some(found)) => answer(&site, &request, found, body).await,
+        (Ok(()), Some(found)) => {
+            let work = pin!(answer(&site, &request, found, body));
+            match site.api.shares().filter(|_| is_counted(found.route.spec.path)) {
+                Some(shares) => shares.run(holder, caller::confirm_token(&site.api, &request), work).await,
+                None => work.await,
+            }
+        }
         (Ok(()), None) => no_route(&site, &request),
         (Err(error), _) => Err(error),
     };
     // A refusal must not hide that a write took effect. `answer` stops the writes of a client that holds too much.
     let may_refuse = route.is_some_and(|route| route.spec.is_read() && route.call().is_some());
-    let is_public = route.is_none_or(|route| route.spec.rights == Rights::Everybody);
-    let budget =
-        || if is_public { caller::public_budget(&site.api, &request) } else { caller::budget(&site.api, &request) };
+    let budget = || site.api.memory.budget(holder());
     let answered = answered.and_then(|response| metered::response(response, budget, may_refuse));
     let mut response = answered.unwrap_or_else(|error| refusal(route, error));
     site.calls.answered(found.map(|found| found.index), response.status(), begun);
@@ -73,7 +80,7 @@ fn refusal(route: Option<&Route>, error: ApiError) -> HttpResponse {
     }
 }
 
-/// The limits of rate and memory apply to these paths. Health checks must always be answered.
+/// The limits of rate, time and memory apply to these paths. Health checks must always be answered.
 const COUNTED: [&str; 4] = ["/v1/", "/api/", "/services/", "/hooks/"];
 
 fn is_counted(path: &str) -> bool {

@@ -18,7 +18,7 @@ use std::mem::take;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
-use tokio::sync::oneshot;
+use tokio::sync::{OwnedSemaphorePermit, oneshot};
 use tokio::time::timeout;
 
 /// How long later requests wait for a running read. Then their own read starts in parallel.
@@ -67,8 +67,11 @@ impl<R: TypedRead> Reading<R> {
 
 pub(super) type ReadResult = Result<Arc<QueryResult>, Failure>;
 
+/// A result keeps its user's turn until the request takes it. Otherwise pages would pile up for paused requests.
+type Delivery = (ReadResult, Option<Arc<OwnedSemaphorePermit>>);
+
 /// The requests that wait for the next read of a page.
-type Waiters = Vec<oneshot::Sender<ReadResult>>;
+type Waiters = Vec<oneshot::Sender<Delivery>>;
 
 /// The pages that are being read now. A page is a list or a part of a file (`Query::is_page`).
 #[derive(Debug, Default)]
@@ -88,11 +91,11 @@ impl Pages {
         if self.ask(&query, sender) {
             actix_rt::spawn(self.clone().read_for_all(query, read));
         }
-        result.await.unwrap_or(Err(Failure::Internal("the read of a page was cancelled")))
+        result.await.map_or(Err(Failure::Internal("the read of a page was cancelled")), |(result, _turn)| result)
     }
 
     /// Adds a request. Returns whether the page is not being read yet, so that the caller must start.
-    fn ask(&self, query: &Query, sender: oneshot::Sender<ReadResult>) -> bool {
+    fn ask(&self, query: &Query, sender: oneshot::Sender<Delivery>) -> bool {
         let mut read = self.waiters.lock().unwrap_or_else(PoisonError::into_inner);
         match read.get_mut(query) {
             Some(waiters) => {
@@ -109,14 +112,14 @@ impl Pages {
         while let Some(mut waiters) = self.next(&query) {
             let (pages, read, query) = (self.clone(), read.clone(), query.clone());
             let reading = actix_rt::spawn(async move {
-                let _turn = tokio::select! {
+                let turn = tokio::select! {
                     biased;
-                    turn = pages.turns.take(&query) => turn,
+                    turn = pages.turns.take(&query) => turn.map(Arc::new),
                     () = all_gone(&mut waiters) => return,
                 };
                 let result = read(query).await;
                 for waiter in waiters {
-                    let _ = waiter.send(result.clone()); // Its client may have gone.
+                    let _ = waiter.send((result.clone(), turn.clone())); // Its client may have gone.
                 }
             });
             let _ = timeout(TIMEOUT, reading).await; // A slow read continues by itself.

@@ -16,7 +16,7 @@ use lockstep_api::error::ApiError;
 use lockstep_api::events::{StreamItem, Subscription};
 use lockstep_api::guards::memory::{Budget, Claim};
 use lockstep_api::guards::rates::Sender;
-use lockstep_api::http::caller::{admit, sender};
+use lockstep_api::http::caller::{admit, holder, sender};
 use lockstep_api::http::queue::{self, Closed};
 use lockstep_api::http::websocket::{self, Incoming, Reader, Writer};
 use lockstep_api::parse::instants::now;
@@ -86,10 +86,11 @@ pub async fn open(
     let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max, &budget)?;
     let sender = if let Proof::Token(hash) = caller.proof { Sender::Token(hash) } else { sender(api, request) };
     let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
-    actix_rt::spawn(post_all(api.clone(), (caller, me.clone(), sender), queue, writer.clone()));
+    let holder = holder(api, request, false);
+    api.spawn_for(holder.clone(), post_all(api.clone(), (caller, me.clone(), sender), queue, writer.clone()));
     let envelopes = (kind == Kind::App).then(Envelopes::default);
     let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, budget, groups: HashMap::new() };
-    actix_rt::spawn(socket.serve(reader));
+    api.spawn_for(holder, socket.serve(reader));
     Ok(response)
 }
 

@@ -218,3 +218,46 @@ fn a_strangers_costly_bodies_take_turns_with_the_posts_of_a_user() {
     let waits = |stream: &TcpStream| stream.set_nonblocking(true).is_ok() && stream.peek(&mut [0]).is_err();
     assert!(held.iter().any(waits), "the post waited for all of them");
 }
+
+#[test]
+fn a_users_costly_sockets_take_turns_with_the_posts_of_another_user() {
+    let (cluster, ada, eve) = closed();
+    let bearer = format!(
+        "Bearer {}",
+        operator(&cluster, &["token", "create", "eve", "bot"])["token"].as_str().expect("a token")
+    );
+    let open = |_| {
+        let url =
+            send(&cluster, ("POST", "/api/rtm.connect"), &json!({}), &[("Authorization", &bearer)]).json["url"].take();
+        let ticket = url.as_str().and_then(|url| url.rsplit_once('/')).expect("a ticket").1;
+        let mut wire = Wire::open(cluster.client_ports[0], &format!("/rtm/{ticket}"), &[]);
+        wire.hear("hello");
+        wire
+    };
+    let mut wires: Vec<_> = (0..200).map(open).collect();
+    let costly = json!({ "text": "x", "extras": { "attachments": vec![0; 15_000] } });
+    assert_eq!(send(&cluster, ("POST", MESSAGES), &costly, &[("Cookie", &eve)]).status, 201);
+    let has_news = |wire: &Wire| {
+        let stream = wire.writer();
+        stream.set_nonblocking(true).is_ok() && stream.peek(&mut [0; 8]).is_ok_and(|bytes| bytes == 8)
+    };
+    eventually("the first event", || wires.iter().any(has_news).then_some(()));
+    assert_eq!(get(&cluster, "/v1/limits", &[("Cookie", &ada)]).status, 200);
+    wires.retain(|wire| !has_news(wire));
+    assert!(!wires.is_empty(), "the request waited for all sockets");
+}
+
+#[test]
+fn a_body_may_have_many_chunks_but_not_many_tiny_ones() {
+    let cluster = Cluster::ready(SMALL);
+    let head = format!(
+        "POST {MESSAGES} HTTP/1.1\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\nConnection: close"
+    );
+    for (chunk, count, is_posted) in
+        [("1\r\nx\r\n", 2_000, true), ("8\r\neight xs\r\n", 4_000, true), ("1\r\nx\r\n", 4_000, false)]
+    {
+        let mut answer = String::new();
+        let _ = stall(&cluster, &head, (chunk.repeat(count) + "0\r\n\r\n").as_bytes()).read_to_string(&mut answer);
+        assert_eq!(answer.starts_with("HTTP/1.1 201"), is_posted, "{count} times {chunk:?}: {answer:.100}");
+    }
+}

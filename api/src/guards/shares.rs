@@ -1,0 +1,111 @@
+//! Limits each client to half of the time of the gateway's thread, over all its requests and sockets.
+//!
+//! One thread serves all clients. A request can cost a thousand times as much as another, so a limit on their number
+//! does not protect the others. This guard measures the time itself, whatever the work is.
+//!
+//! Work that waits here is not polled. So it must hold nothing that other clients need (see `passwords.rs`).
+
+use crate::guards::memory::Holder;
+use std::collections::HashMap;
+use std::future::poll_fn;
+use std::pin::{Pin, pin};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::Poll;
+use std::time::{Duration, Instant};
+
+/// A shorter step is not counted. Ordinary requests then need no lookup of their client.
+const STEP_FREE: Duration = Duration::from_micros(250);
+/// A client may be this far ahead of its share.
+const BURST: Duration = Duration::from_millis(100);
+/// The longest pause for one step. The whole process may have been stopped during that step.
+const PAUSE_MAX: Duration = Duration::from_secs(1);
+
+struct Debt {
+    /// When the client has waited as long as it has worked.
+    paid_at: Instant,
+    /// The waiting work, in the order of its arrival. Only the first has a timer.
+    queue: Arc<tokio::sync::Mutex<()>>,
+}
+
+/// The shares of one gateway. Clones share the state.
+#[derive(Clone, Default)]
+pub struct Shares(Arc<Mutex<HashMap<Holder, Debt>>>);
+
+impl Shares {
+    /// Runs `work`, and pauses it while its client is over its share. `before_pause` runs once, before the first pause.
+    pub async fn run<T>(
+        &self,
+        holder: impl Fn() -> Holder,
+        before_pause: impl Future<Output = ()>,
+        mut work: Pin<&mut impl Future<Output = T>>,
+    ) -> T {
+        let mut before_pause = Some(pin!(before_pause));
+        loop {
+            let stepped = poll_fn(|context| {
+                let begun = Instant::now();
+                if self.blocked_until(&holder, begun).is_some() {
+                    return Poll::Ready(None);
+                }
+                let polled = work.as_mut().poll(context);
+                self.count(&holder, begun, begun.elapsed());
+                polled.map(Some)
+            });
+            match (stepped.await, before_pause.take()) {
+                (Some(output), _) => return output,
+                (None, Some(first)) => first.await,
+                (None, None) => Box::pin(self.pause(holder())).await,
+            }
+        }
+    }
+
+    fn debts(&self) -> MutexGuard<'_, HashMap<Holder, Debt>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn blocked_until(&self, holder: impl Fn() -> Holder, now: Instant) -> Option<Instant> {
+        let debts = self.debts();
+        let is_over = |debt: &Debt| debt.paid_at > now + BURST;
+        if !debts.values().any(is_over) {
+            return None;
+        }
+        debts.get(&holder()).filter(|debt| is_over(debt))?.paid_at.checked_sub(BURST)
+    }
+
+    /// The debts stay few, because one thread cannot work long for many clients within `BURST`.
+    fn count(&self, holder: impl Fn() -> Holder, begun: Instant, spent: Duration) {
+        if spent > STEP_FREE {
+            let mut debts = self.debts();
+            debts.retain(|_, debt| debt.paid_at > begun || Arc::strong_count(&debt.queue) > 1);
+            let debt = debts.entry(holder()).or_insert_with(|| Debt { paid_at: begun, queue: Arc::default() });
+            debt.paid_at = debt.paid_at.max(begun) + spent + spent.min(PAUSE_MAX);
+        }
+    }
+
+    async fn pause(&self, holder: Holder) {
+        let Some(queue) = self.debts().get(&holder).map(|debt| debt.queue.clone()) else { return };
+        let _first = queue.lock().await;
+        while let Some(until) = self.blocked_until(|| holder.clone(), Instant::now()) {
+            tokio::time::sleep_until(until.into()).await;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_client_waits_as_long_as_it_has_worked_and_others_do_not() {
+        let (shares, begun, second) = (Shares::default(), Instant::now(), Duration::from_secs(1));
+        let (eve, ada) = (|| Holder::User("eve".into()), || Holder::User("ada".into()));
+        (0..1_000).for_each(|_| shares.count(ada, begun, STEP_FREE));
+        shares.count(eve, begun, second);
+        let ended = begun + second;
+        assert_eq!(
+            [shares.blocked_until(eve, ended), shares.blocked_until(ada, ended)],
+            [Some(ended + second - BURST), None]
+        );
+        shares.count(ada, ended + second, BURST);
+        assert_eq!(shares.debts().len(), 1, "a paid debt is forgotten");
+    }
+}
