@@ -95,6 +95,7 @@ impl ClientApi {
 
     /// Runs the task of a socket within its client's share of time. Needs an actix thread.
     pub fn spawn_for(&self, holder: Holder, task: impl Future<Output = ()> + 'static) {
+        let holder = holder.whole();
         match self.shares().cloned() {
             Some(shares) => actix_rt::spawn(async move { shares.run(|| holder.clone(), ready(()), pin!(task)).await }),
             None => actix_rt::spawn(task),

@@ -4,6 +4,9 @@
 //! for one connection do not bound that, because a client opens many. Strangers also share one total, so that many
 //! addresses cannot fill the memory either. They never use a user's budget.
 //!
+//! One token holds at most half of what its user may hold. So a revoked token that reads nothing cannot lock its owner
+//! out while its connections last.
+//!
 //! Not here: where the bytes are counted (`http/metered.rs`, `http/websocket.rs`, `events/subscription.rs`).
 
 use crate::error::ApiError;
@@ -14,7 +17,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 /// Room for about ten of the largest pages.
-const USER_BYTES_MAX: usize = 64 << 20;
+const CLIENT_BYTES_MAX: usize = 64 << 20;
 /// Room for the largest body, also when it is parsed.
 const STRANGER_BYTES_MAX: usize = 8 << 20;
 /// The total of all addresses, as a multiple of what one of them may hold.
@@ -27,13 +30,23 @@ const FORGET_AT_MIN: usize = 1_024;
 /// The client that memory counts for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Holder {
+    /// A user without a token, or all tokens of a user together.
     User(String),
+    Token(String, TokenHash),
     /// Webhooks share one account, so each has a budget of its own.
     Webhook(TokenHash),
     /// A client of a closed cluster without a known token.
     Stranger(Option<IpNet>),
     /// A client of an open cluster. It needs no token, so it gets as much as a user.
     Unproven(Option<IpNet>),
+}
+
+impl Holder {
+    /// The same client, whichever of its tokens it uses.
+    #[must_use]
+    pub fn whole(self) -> Self {
+        if let Self::Token(user, _) = self { Self::User(user) } else { self }
+    }
 }
 
 /// The budgets of one gateway. Clones share the state.
@@ -54,6 +67,8 @@ struct Account {
     bytes_max: usize,
     /// The total that an address also counts in.
     total: Option<Arc<AtomicUsize>>,
+    /// The budget that a token also counts in.
+    user: Option<Budget>,
 }
 
 /// The budget of one client.
@@ -68,6 +83,7 @@ pub struct Claim {
 
 impl Memory {
     pub fn budget(&self, holder: Holder) -> Budget {
+        let user = matches!(holder, Holder::Token(..)).then(|| self.budget(holder.clone().whole()));
         let mut accounts = self.accounts.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(account) = accounts.by_holder.get(&holder).and_then(Weak::upgrade) {
             return Budget(account);
@@ -77,11 +93,12 @@ impl Memory {
             accounts.forget_at = FORGET_AT_MIN.max(2 * accounts.by_holder.len());
         }
         let (bytes_max, total) = match holder {
-            Holder::User(_) | Holder::Webhook(_) => (USER_BYTES_MAX, None),
+            Holder::User(_) => (2 * CLIENT_BYTES_MAX, None),
+            Holder::Token(..) | Holder::Webhook(_) => (CLIENT_BYTES_MAX, None),
             Holder::Stranger(_) => (STRANGER_BYTES_MAX, Some(self.of_addresses.clone())),
-            Holder::Unproven(_) => (USER_BYTES_MAX, Some(self.of_addresses.clone())),
+            Holder::Unproven(_) => (CLIENT_BYTES_MAX, Some(self.of_addresses.clone())),
         };
-        let account = Arc::new(Account { held: AtomicUsize::new(0), bytes_max, total });
+        let account = Arc::new(Account { held: AtomicUsize::new(0), bytes_max, total, user });
         accounts.by_holder.insert(holder, Arc::downgrade(&account));
         Budget(account)
     }
@@ -97,12 +114,16 @@ impl Budget {
 
     /// Whether the client must read or finish something before it gets more. This comes before `check` refuses it.
     pub fn is_full(&self) -> bool {
-        self.0.held.load(Relaxed) > self.0.bytes_max / 8 * 7 || self.is_total_exceeded(0)
+        let is_nearly_full = self.0.held.load(Relaxed) > self.0.bytes_max / 8 * 7;
+        is_nearly_full || self.is_total_exceeded(0) || self.0.user.as_ref().is_some_and(Self::is_full)
     }
 
     /// Refuses a client that holds more than its own limit.
     pub fn check(&self) -> Result<(), ApiError> {
-        if self.0.held.load(Relaxed) > self.0.bytes_max { Err(self.refusal()) } else { Ok(()) }
+        if self.0.held.load(Relaxed) > self.0.bytes_max {
+            return Err(self.refusal());
+        }
+        self.0.user.as_ref().map_or(Ok(()), Self::check)
     }
 
     fn is_total_exceeded(&self, more: usize) -> bool {
@@ -126,12 +147,14 @@ impl Claim {
     /// Like `set`, but refuses bytes that the budget has no room for. A client's only claim may exceed its limit,
     /// because an operator may allow larger bodies.
     pub fn try_set(&mut self, bytes: usize) -> Result<(), ApiError> {
-        let (account, more) = (&self.budget.0, bytes.saturating_sub(self.bytes));
-        let others = account.held.load(Relaxed).saturating_sub(self.bytes);
-        let is_over =
-            (others > FREE_BYTES && others + bytes > account.bytes_max) || self.budget.is_total_exceeded(more);
-        if is_over && more > 0 && bytes > FREE_BYTES {
-            return Err(self.budget.refusal());
+        let more = bytes.saturating_sub(self.bytes);
+        let is_over = |budget: &&Budget| {
+            let others = budget.0.held.load(Relaxed).saturating_sub(self.bytes);
+            (others > FREE_BYTES && others + bytes > budget.0.bytes_max) || budget.is_total_exceeded(more)
+        };
+        let over = std::iter::once(&self.budget).chain(&self.budget.0.user).find(is_over);
+        if let Some(budget) = over.filter(|_| more > 0 && bytes > FREE_BYTES) {
+            return Err(budget.refusal());
         }
         self.set(bytes);
         Ok(())
@@ -141,7 +164,9 @@ impl Claim {
         // The difference wraps around if it is negative, and so does the addition.
         let difference = bytes.wrapping_sub(std::mem::replace(&mut self.bytes, bytes));
         let account = &self.budget.0;
-        for counter in std::iter::once(&account.held).chain(account.total.as_deref()).filter(|_| difference != 0) {
+        let of_user = account.user.as_ref().map(|user| &user.0.held);
+        let counters = [Some(&account.held), account.total.as_deref(), of_user];
+        for counter in counters.into_iter().flatten().filter(|_| difference != 0) {
             counter.fetch_add(difference, Relaxed);
         }
     }
@@ -168,17 +193,21 @@ mod tests {
         std::iter::from_fn(|| take(memory, holder, MIB)).take(1_000).collect()
     }
 
+    fn token(user: &str, number: u8) -> Holder {
+        Holder::Token(user.into(), TokenHash([number; 32]))
+    }
+
     fn stranger(number: u8) -> Holder {
         Holder::Stranger(format!("192.0.2.{number}/32").parse().ok())
     }
 
     #[test]
     fn a_user_who_holds_too_much_harms_no_other_and_gets_the_room_back() {
-        let (memory, eve) = (Memory::default(), Holder::User("eve".into()));
-        let held = all_of(&memory, &eve);
-        assert_eq!([held.len(), all_of(&memory, &Holder::User("ada".into())).len()], [64, 64]);
+        let memory = Memory::default();
+        let held = [("eve", 1), ("eve", 2), ("eve", 3), ("ada", 4)].map(|(user, n)| all_of(&memory, &token(user, n)));
+        assert_eq!(held.each_ref().map(Vec::len), [64, 64, 0, 64], "one token leaves room for another one");
         drop(held);
-        assert!(take(&memory, &eve, 100 * MIB).is_some(), "a single claim may be larger");
+        assert!(take(&memory, &token("eve", 1), 100 * MIB).is_some(), "a single claim may be larger");
     }
 
     #[test]
@@ -188,6 +217,6 @@ mod tests {
         assert_eq!((held[0].len(), held.iter().map(Vec::len).sum()), (8, 64));
         assert!(take(&memory, &stranger(99), FREE_BYTES).is_some());
         assert_eq!(memory.budget(stranger(99)).check(), Ok(()));
-        assert_eq!(all_of(&memory, &Holder::User("ada".into())).len(), 64);
+        assert_eq!(all_of(&memory, &token("ada", 1)).len(), 64);
     }
 }

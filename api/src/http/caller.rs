@@ -80,26 +80,21 @@ pub fn sender(api: &ClientApi, request: &HttpRequest) -> Sender {
 
 /// The budget that the request's memory counts in.
 pub fn budget(api: &ClientApi, request: &HttpRequest) -> Budget {
-    api.memory.budget(holder(api, request, false))
+    let proven = request.extensions().get::<Holder>().cloned();
+    api.memory.budget(proven.unwrap_or_else(|| holder(api, request)))
 }
 
-/// The client that the request's memory and time count for. Nobody checks the token of a public route, so it may be
-/// revoked, and does not count there.
-pub fn holder(api: &ClientApi, request: &HttpRequest, is_public: bool) -> Holder {
-    if let Some(proven) = request.extensions().get::<Holder>() {
-        return proven.clone();
-    }
-    if is_public {
-        return address_holder(api, request);
-    }
-    let of_token = token(api, request.headers()).and_then(|(hash, _)| api.service.seen_user(&hash));
-    match of_token.as_ref().map(|user| user.as_str()).or_else(|| named_by_proxy(api, request)) {
-        Some(user) => Holder::User(user.to_owned()),
-        None => address_holder(api, request),
-    }
+/// The client that the headers name. A token in the path or the body does not count, because the work of finding it
+/// comes first, and `confirm_token` does not know it.
+pub fn holder(api: &ClientApi, request: &HttpRequest) -> Holder {
+    let of_token = token(api, request.headers())
+        .and_then(|(hash, _)| Some(Holder::Token(api.service.seen_user(&hash)?.as_str().to_owned(), hash)));
+    let named = || Some(Holder::User(named_by_proxy(api, request)?.to_owned()));
+    of_token.or_else(named).unwrap_or_else(|| address_holder(api, request))
 }
 
-fn address_holder(api: &ClientApi, request: &HttpRequest) -> Holder {
+/// The client of a request that needs no token. Nobody has checked its token, which may be revoked.
+pub fn address_holder(api: &ClientApi, request: &HttpRequest) -> Holder {
     let address = api.proxies.client(request).map(subscriber);
     if api.service.is_closed() { Holder::Stranger(address) } else { Holder::Unproven(address) }
 }

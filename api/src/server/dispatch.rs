@@ -38,7 +38,10 @@ async fn serve(site: web::Data<Site>, request: HttpRequest, body: web::Payload) 
     let found = site.routes.find(request.method(), request.path());
     let route = found.map(|found| found.route);
     let is_public = route.is_none_or(|route| route.spec.rights == Rights::Everybody);
-    let holder = || caller::holder(&site.api, &request, is_public);
+    let holder = || match is_public {
+        true => caller::address_holder(&site.api, &request),
+        false => caller::holder(&site.api, &request).whole(),
+    };
     let answered = match (admit(&site.api, &request, route).await, found) {
         (Ok(()), Some(found)) => {
             let work = pin!(answer(&site, &request, found, body));
@@ -52,7 +55,7 @@ async fn serve(site: web::Data<Site>, request: HttpRequest, body: web::Payload) 
     };
     // A refusal must not hide that a write took effect. `answer` stops the writes of a client that holds too much.
     let may_refuse = route.is_some_and(|route| route.spec.is_read() && route.call().is_some());
-    let budget = || site.api.memory.budget(holder());
+    let budget = || if is_public { site.api.memory.budget(holder()) } else { caller::budget(&site.api, &request) };
     let answered = answered.and_then(|response| metered::response(response, budget, may_refuse));
     let mut response = answered.unwrap_or_else(|error| refusal(route, error));
     site.calls.answered(found.map(|found| found.index), response.status(), begun);

@@ -54,7 +54,8 @@ impl Caller<'_> {
 
     /// The client that the caller's memory counts for, if the caller has a proof.
     pub fn holder(&self) -> Option<Holder> {
-        self.proven().map(|user| Holder::User(user.to_owned()))
+        let user = self.proven()?.to_owned();
+        Some(if let Proof::Token(hash) = self.proof { Holder::Token(user, hash) } else { Holder::User(user) })
     }
 
     /// Attaches the caller to a read. Without a proof the read stays unchanged, so that unauthenticated callers can

@@ -114,7 +114,7 @@ impl Call for Open {
             ready: VecDeque::new(),
             request_bytes: 0,
         };
-        context.api.spawn_for(caller::holder(context.api, &request, false), socket.serve(reader));
+        context.api.spawn_for(caller::holder(context.api, &request), socket.serve(reader));
         Ok(Reply::raw(response))
     }
 }

@@ -86,7 +86,7 @@ pub async fn open(
     let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max, &budget)?;
     let sender = if let Proof::Token(hash) = caller.proof { Sender::Token(hash) } else { sender(api, request) };
     let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
-    let holder = holder(api, request, false);
+    let holder = caller.holder().unwrap_or_else(|| holder(api, request));
     api.spawn_for(holder.clone(), post_all(api.clone(), (caller, me.clone(), sender), queue, writer.clone()));
     let envelopes = (kind == Kind::App).then(Envelopes::default);
     let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, budget, groups: HashMap::new() };

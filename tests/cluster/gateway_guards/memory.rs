@@ -80,6 +80,11 @@ fn a_user_who_reads_no_answers_is_refused_and_others_are_served() {
     });
     assert!(is_refused, "60 pages of 6 MiB wait");
     assert_eq!(get(&cluster, MESSAGES, &[("Cookie", &ada)]).status, 200);
+    let other = format!(
+        "Bearer {}",
+        operator(&cluster, &["token", "create", "eve", "bot"])["token"].as_str().expect("a token")
+    );
+    assert_eq!(get(&cluster, MESSAGES, &[("Authorization", &other)]).status, 200, "her other token has room");
     drop(held);
     eventually("room", || (get(&cluster, MESSAGES, &[("Cookie", &eve)]).status == 200).then_some(()));
 }
@@ -210,8 +215,13 @@ fn an_error_quotes_little_of_its_request() {
 #[test]
 fn a_strangers_costly_bodies_take_turns_with_the_posts_of_a_user() {
     let (cluster, ada, _) = closed();
-    let body = gzip(&format!(r#"{{"$":"{}"}}"#, "\u{1}".repeat(MIB - 20)));
-    let head = format!("POST /api/auth.test HTTP/1.1\r\nContent-Length: {}", body.len());
+    // The token is in the body, and ada has revoked it. So the work must count for the stranger's address.
+    let made = operator(&cluster, &["token", "create", "ada", "stolen"]);
+    let token = made["token"].as_str().expect("a token");
+    assert_eq!(get(&cluster, "/v1/me", &[("Authorization", &format!("Bearer {token}"))]).status, 200);
+    operator(&cluster, &["token", "revoke", "ada", made["id"].as_str().expect("an id")]);
+    let body = gzip(&format!(r#"{{"token":"{token}","$":"{}"}}"#, "\u{1}".repeat(MIB - 200)));
+    let head = format!("POST /api/no.such HTTP/1.1\r\nContent-Length: {}", body.len());
     let mut held: Vec<_> = (0..150).map(|_| stall(&cluster, &head, &body)).collect();
     held[0].read_exact(&mut [0; 12]).expect("a status");
     post_long(&cluster, &ada, "x");
