@@ -93,7 +93,6 @@ pub fn holder(api: &ClientApi, request: &HttpRequest) -> Holder {
     of_token.or_else(named).unwrap_or_else(|| address_holder(api, request))
 }
 
-/// The client of a request that needs no token. Nobody has checked its token, which may be revoked.
 pub fn address_holder(api: &ClientApi, request: &HttpRequest) -> Holder {
     let address = api.proxies.client(request).map(subscriber);
     if api.service.is_closed() { Holder::Stranger(address) } else { Holder::Unproven(address) }

@@ -11,6 +11,7 @@ use crate::call::site::Match;
 use crate::call::{Context, Rights, Route, Site, Spec};
 use crate::error::ApiError;
 use crate::guards::limits::announced_bytes;
+use crate::guards::memory::Budget;
 use crate::http::{caller, hosts, metered};
 use crate::parse::names::{KEY_HEADER, single};
 use crate::service::Caller;
@@ -23,7 +24,7 @@ use actix_web::http::{ConnectionType, Method, Version};
 use actix_web::{HttpRequest, HttpResponse, ResponseError, web};
 use lockstep_net::acceptor::Serving;
 use lockstep_protocol::operation::Receipt;
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
@@ -37,30 +38,46 @@ async fn serve(site: web::Data<Site>, request: HttpRequest, body: web::Payload) 
     let (_serving, begun) = (Serving::begins(), Instant::now());
     let found = site.routes.find(request.method(), request.path());
     let route = found.map(|found| found.route);
-    let is_public = route.is_none_or(|route| route.spec.rights == Rights::Everybody);
-    let holder = || match is_public {
-        true => caller::address_holder(&site.api, &request),
-        false => caller::holder(&site.api, &request).whole(),
-    };
     let answered = match (admit(&site.api, &request, route).await, found) {
         (Ok(()), Some(found)) => {
-            let work = pin!(answer(&site, &request, found, body));
-            match site.api.shares().filter(|_| is_counted(found.route.spec.path)) {
-                Some(shares) => shares.run(holder, caller::confirm_token(&site.api, &request), work).await,
-                None => work.await,
-            }
+            in_share(&site.api, &request, found.route, pin!(answer(&site, &request, found, body))).await
         }
         (Ok(()), None) => no_route(&site, &request),
         (Err(error), _) => Err(error),
     };
     // A refusal must not hide that a write took effect. `answer` stops the writes of a client that holds too much.
     let may_refuse = route.is_some_and(|route| route.spec.is_read() && route.call().is_some());
-    let budget = || if is_public { site.api.memory.budget(holder()) } else { caller::budget(&site.api, &request) };
+    let budget = || budget(&site.api, &request, route);
     let answered = answered.and_then(|response| metered::response(response, budget, may_refuse));
     let mut response = answered.unwrap_or_else(|error| refusal(route, error));
     site.calls.answered(found.map(|found| found.index), response.status(), begun);
     add_headers(&site.api, &request, &mut response);
     response
+}
+
+/// Nobody checks the token of such a request, so it may be revoked. The request counts for its address.
+fn is_public(route: &Route) -> bool {
+    route.spec.rights == Rights::Everybody
+}
+
+fn budget(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Budget {
+    match route.is_none_or(is_public) {
+        true => api.memory.budget(caller::address_holder(api, request)),
+        false => caller::budget(api, request),
+    }
+}
+
+/// Runs the work of a request within its client's share of time.
+async fn in_share<T>(
+    api: &ClientApi,
+    request: &HttpRequest,
+    route: &Route,
+    work: Pin<&mut impl Future<Output = T>>,
+) -> T {
+    let Some(shares) = api.shares().filter(|_| is_counted(route.spec.path)) else { return work.await };
+    let holder =
+        || if is_public(route) { caller::address_holder(api, request) } else { caller::holder(api, request).whole() };
+    shares.run(holder, caller::confirm_token(api, request), work).await
 }
 
 /// The checks that come before any work for a request.
