@@ -87,7 +87,7 @@ impl<'m> Matcher<'m> {
     pub(super) fn may_match_by_name(&mut self, files: &[File]) -> bool {
         files.iter().any(|file| {
             let name = self.folded(file.info.name.as_str());
-            self.phrases.iter().any(|words| contains_at_word_start(&name, words))
+            self.phrases.iter().any(|words| has(&name, words, &mut self.work))
         })
     }
 
@@ -106,12 +106,14 @@ impl<'m> Matcher<'m> {
             seen.to_mut().extend([BETWEEN, file.info.name.as_str()]);
         }
         let folded = self.folded(&seen);
-        Ok(self.phrases.iter().all(|words| {
-            // Each word of the text may be compared with the whole phrase.
-            self.work += folded.len() * (1 + words.len() / PHRASE_BYTES_PER_UNIT);
-            contains_at_word_start(&folded, words)
-        }))
+        Ok(self.phrases.iter().all(|words| has(&folded, words, &mut self.work)))
     }
+}
+
+fn has(folded: &str, words: &str, work: &mut usize) -> bool {
+    // Each word of the text may be compared with the whole phrase.
+    *work += folded.len() * (1 + words.len() / PHRASE_BYTES_PER_UNIT);
+    contains_at_word_start(folded, words)
 }
 
 #[cfg(test)]

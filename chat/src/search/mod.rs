@@ -83,14 +83,17 @@ impl Walk<'_> {
     }
 
     /// Adds the messages of a step that the name of a file could make a hit. The blocks do not hold these names.
+    /// Once its budget is spent, it adds every message with files, because the page can end at any candidate.
     fn scan_files(&mut self, before: Option<Timestamp>, step: &mut Step) -> Result<()> {
         let after = step.last.map_or(self.after, |last| last.0.checked_sub(1).map(Timestamp));
         let page = Page { limit: PAGE_MAX, before, after, ascending: false };
+        let work_max = self.matcher.work + WORK_MAX;
         for channel in step.channels.iter().filter(|_| self.matcher.has_phrases()).cloned().collect::<Vec<_>>() {
             self.matcher.work += LOOKUP_WORK;
             let read = |key: &[u8], value: &[u8]| Ok((keys::id_of(key)?, decode::<Vec<Note>>(key, value)?));
             for (id, own) in scan::all(self.store.kv(), &keys::all_notes(&channel, &page), read)? {
-                if self.matcher.may_match_by_name(notes::files(&own)) {
+                let files = notes::files(&own);
+                if !files.is_empty() && (self.matcher.work >= work_max || self.matcher.may_match_by_name(files)) {
                     step.found.push(Candidate { id, channel: channel.clone(), is_match: false });
                 }
             }

@@ -137,3 +137,25 @@ fn search_finds_a_message_by_the_names_of_its_files() {
     cluster.try_it("ada", Proof::Claimed, DeleteMessage { id: Timestamp(message) }).expect("deleted");
     assert!(found(&cluster, &[words("budget")]).is_empty());
 }
+
+#[test]
+fn costly_file_names_end_a_page_early_and_the_next_pages_miss_nothing() {
+    let mut cluster = Cluster::open();
+    cluster.try_it("ada", Proof::Claimed, rich_post("general", "first", Vec::new())).expect("posted");
+    let costly = "\u{fdfa}".repeat(255);
+    for name in std::iter::once("needle.txt").chain(std::iter::repeat_n(costly.as_str(), 130)) {
+        let mut upload = |_| {
+            let (name, kind) = (FileName::new(name).expect("a name"), MimeType::new("text/csv").expect("a type"));
+            let info = FileInfo { name, kind, bytes: 1, pixels: None }.into();
+            let begin = BeginFile { channel: channel("general"), info, bytes_max: 1 << 30 };
+            let id = cluster.done("ada", Proof::Claimed, begin);
+            cluster.done("ada", Proof::Claimed, AddPart { id, offset: 0, part: Packed(vec![7]).into() });
+            id
+        };
+        let files = PostPart::Files((0..FILES_MAX).map(&mut upload).collect());
+        cluster.try_it("ada", Proof::Claimed, rich_post("general", "files", vec![files])).expect("posted");
+    }
+    let terms = [words("needle")];
+    let Ok(Found::ScanStoppedAt(_, last)) = cluster.ask(search(&terms, page(10))) else { panic!("an early end") };
+    assert_eq!(cluster.ids(search(&terms, Page { before: Some(last), ..page(10) })).0.len(), 1);
+}
