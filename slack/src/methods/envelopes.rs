@@ -1,7 +1,6 @@
 //! Socket Mode: each event is in an envelope. The client acknowledges it, or gets it up to three more times.
 
 use super::TEAM;
-use lockstep_api::parse::json_guard;
 use lockstep_api::parse::names::fresh_key;
 use serde_json::{Value, json};
 use std::collections::HashMap;
@@ -11,14 +10,29 @@ use std::time::{Duration, Instant};
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// The most attempts to send one event.
 const TRIES_MAX: u32 = 4;
+const OVERHEAD_BYTES: usize = 200;
 
 struct Envelope {
     /// Envelopes are resent in their first order.
     number: u64,
-    json: Value,
+    /// As text, because parsed JSON can take a hundred times as much memory.
+    payload: String,
     sent_at: Instant,
     tries: u32,
-    bytes: usize,
+}
+
+impl Envelope {
+    fn bytes(&self) -> usize {
+        OVERHEAD_BYTES + self.payload.capacity()
+    }
+
+    fn text(&self, id: &str) -> String {
+        let (payload, retries) = (&self.payload, self.tries - 1);
+        let reason = if retries > 0 { "timeout" } else { "" };
+        format!(
+            r#"{{"type":"events_api","envelope_id":"{id}","accepts_response_payload":false,"payload":{payload},"retry_attempt":{retries},"retry_reason":"{reason}"}}"#
+        )
+    }
 }
 
 /// The envelopes of one socket that wait for an acknowledgement.
@@ -46,14 +60,10 @@ impl Envelopes {
             "is_ext_shared_channel": false,
             "event": event,
         });
-        let json = json!({
-            "type": "events_api", "envelope_id": id, "accepts_response_payload": false, "payload": payload,
-            "retry_attempt": 0, "retry_reason": "",
-        });
-        let text = json.to_string();
-        let bytes = json_guard::bytes_of(&json);
-        (self.bytes, self.count) = (self.bytes + bytes, self.count + 1);
-        self.by_id.insert(id, Envelope { number: self.count, bytes, json, sent_at: now, tries: 1 });
+        let envelope = Envelope { number: self.count, payload: payload.to_string(), sent_at: now, tries: 1 };
+        let text = envelope.text(&id);
+        (self.bytes, self.count) = (self.bytes + envelope.bytes(), self.count + 1);
+        self.by_id.insert(id, envelope);
         text
     }
 
@@ -63,20 +73,18 @@ impl Envelopes {
     }
 
     pub fn acknowledge(&mut self, id: &str) {
-        self.bytes -= self.by_id.remove(id).map_or(0, |envelope| envelope.bytes);
+        self.bytes -= self.by_id.remove(id).map_or(0, |envelope| envelope.bytes());
     }
 
     /// The envelopes to resend now.
     pub fn overdue(&mut self, now: Instant) -> Vec<String> {
         self.by_id.retain(|_, envelope| envelope.tries < TRIES_MAX || now < envelope.sent_at + TIMEOUT);
-        self.bytes = self.by_id.values().map(|envelope| envelope.bytes).sum();
-        let mut overdue = Vec::from_iter(self.by_id.values_mut().filter(|envelope| now >= envelope.sent_at + TIMEOUT));
-        overdue.sort_unstable_by_key(|envelope| envelope.number);
-        let again = overdue.into_iter().map(|envelope| {
-            envelope.json["retry_attempt"] = json!(envelope.tries);
-            envelope.json["retry_reason"] = json!("timeout");
+        self.bytes = self.by_id.values().map(Envelope::bytes).sum();
+        let mut overdue = Vec::from_iter(self.by_id.iter_mut().filter(|(_, one)| now >= one.sent_at + TIMEOUT));
+        overdue.sort_unstable_by_key(|(_, envelope)| envelope.number);
+        let again = overdue.into_iter().map(|(id, envelope)| {
             (envelope.sent_at, envelope.tries) = (now, envelope.tries + 1);
-            envelope.json.to_string()
+            envelope.text(id)
         });
         again.collect()
     }
@@ -103,5 +111,12 @@ mod tests {
         }
         assert!(envelopes.overdue(begun + TRIES_MAX * TIMEOUT).is_empty());
         assert_eq!(envelopes.bytes(), 0);
+    }
+
+    #[test]
+    fn an_envelope_takes_about_the_memory_of_its_text() {
+        let mut envelopes = Envelopes::default();
+        let text = envelopes.wrap(&json!({ "metadata": vec![json!({ "": 0 }); 1_400] }), "U1", Instant::now());
+        assert!(envelopes.bytes() < 3 * text.len(), "{} for {}", envelopes.bytes(), text.len());
     }
 }

@@ -184,14 +184,19 @@ impl Socket {
                     Err(code) => return Ok(Some(code)),
                 },
                 () = self.events.next(&mut items) => for item in items.drain(..) {
+                    unacknowledged.set(self.envelopes.as_ref().map_or(0, Envelopes::bytes));
                     if let Some(code) = self.tell(item).await? {
                         return Ok(Some(code));
                     }
                 },
                 _ = ping.tick() => self.writer.ping().await?,
-                _ = look.tick() => for again in self.overdue() {
-                    self.writer.text(again).await?;
-                },
+                _ = look.tick() => {
+                    let overdue = self.overdue();
+                    let _copies = self.budget.claim(overdue.iter().map(String::len).sum());
+                    for again in overdue {
+                        self.writer.text(again).await?;
+                    }
+                }
             }
         }
     }
@@ -247,11 +252,13 @@ impl Socket {
             StreamItem::Event(frame) => {
                 let is_group = self.is_group(frame.feed_event().event.change.channel()).await;
                 let renderer = Renderer { me: &self.me, url: &self.api.url };
-                for event in events::of(renderer, frame.feed_event(), is_group) {
-                    let text = match &mut self.envelopes {
-                        Some(envelopes) => envelopes.wrap(&event, &slack::user_id(self.me.as_str()), Instant::now()),
-                        None => event.to_string(),
-                    };
+                let text_of = |event: Value| match &mut self.envelopes {
+                    Some(envelopes) => envelopes.wrap(&event, &slack::user_id(self.me.as_str()), Instant::now()),
+                    None => event.to_string(),
+                };
+                // No parsed event waits for a client that does not read.
+                let texts = Vec::from_iter(events::of(renderer, frame.feed_event(), is_group).into_iter().map(text_of));
+                for text in texts {
                     self.writer.text(text).await?;
                 }
             }
