@@ -10,12 +10,11 @@ use crate::guards::proxies::subscriber;
 use crate::guards::tries::{Guesser, Tries};
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
-use futures_util::future::OptionFuture;
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
 use lockstep_protocol::operation::{Invalid, Password, UserName};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
@@ -35,7 +34,7 @@ const COMMON: &str = include_str!("passwords/common.txt");
 
 /// How many hashes are computed at a time.
 const AT_ONCE: usize = 2;
-/// Addresses share this many queues.
+/// Addresses and users share this many queues.
 const LANES: usize = 256;
 
 const FAILED: ApiError = ApiError::Internal("the password cannot be hashed");
@@ -44,7 +43,8 @@ const FAILED: ApiError = ApiError::Internal("the password cannot be hashed");
 #[derive(Clone, Debug)]
 pub struct Passwords {
     threads: Arc<Semaphore>,
-    /// The checks of one address wait for each other. So they hold up other addresses by one hash at most.
+    /// The checks of one address wait for each other, and so do the new passwords of one user. So they hold up the others
+    /// by one hash at most.
     lanes: Arc<[Semaphore; LANES]>,
     tries: Arc<Mutex<Tries>>,
 }
@@ -75,6 +75,10 @@ impl Default for Passwords {
     }
 }
 
+fn lane_of(owner: impl Hash) -> usize {
+    (BuildHasherDefault::<DefaultHasher>::default().hash_one(owner) % LANES as u64) as usize
+}
+
 impl Passwords {
     /// Hashes a new password in its composed form (NFC), as RFC 8265 recommends.
     pub async fn hash(&self, user: &UserName, typed: &str) -> Result<Password, ApiError> {
@@ -84,7 +88,7 @@ impl Passwords {
         }
         let mut salt = [0; 16];
         getrandom::fill(&mut salt).map_err(|_| FAILED)?;
-        let hashed = self.compute(None, move || hashed(&password, &salt)).await?.ok_or(FAILED)?;
+        let hashed = self.compute(lane_of(user), move || hashed(&password, &salt)).await?.ok_or(FAILED)?;
         Password::new(&hashed).map_err(|_| FAILED)
     }
 
@@ -93,10 +97,9 @@ impl Passwords {
         let guesser =
             Guesser { user: attempt.user.as_str().to_ascii_lowercase(), address: attempt.address.map(subscriber) };
         self.refuse_during_pause(&guesser)?;
-        let lane = BuildHasherDefault::<DefaultHasher>::default().hash_one(guesser.address) % LANES as u64;
         let passwords = self.clone();
         // The thread counts the try, so neither a burst nor a client that disconnects can outrun the count.
-        self.compute(Some(lane as usize), move || passwords.judge(&guesser, &attempt)).await?
+        self.compute(lane_of(guesser.address), move || passwords.judge(&guesser, &attempt)).await?
     }
 
     fn judge(&self, guesser: &Guesser, attempt: &Attempt) -> Result<Verdict, ApiError> {
@@ -125,13 +128,13 @@ impl Passwords {
     /// until the work is done, even if the request is cancelled.
     async fn compute<T: Send + 'static>(
         &self,
-        lane: Option<usize>,
+        lane: usize,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, ApiError> {
         let (Self { threads, lanes, .. }, (mut sender, result)) = (self.clone(), oneshot::channel());
         tokio::spawn(async move {
             let computed = async {
-                let _turn = OptionFuture::from(lane.map(|lane| lanes[lane].acquire())).await;
+                let _turn = lanes[lane].acquire().await;
                 let permit = threads.acquire_owned().await.ok()?;
                 tokio::task::spawn_blocking(move || (work(), permit).0).await.ok()
             };
