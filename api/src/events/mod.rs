@@ -67,6 +67,8 @@ struct State {
     /// The position of each channel's newest event, even if the buffer has dropped the event. It lets a client skip the
     /// events of busy channels that it does not follow.
     newest: HashMap<ChannelName, Position>,
+    /// The last entry that changed each account.
+    accounts: HashMap<String, Index>,
     /// Whether the cluster version supports events. None while no data node has said so.
     has_events: Option<bool>,
     /// The clients that follow some channels only, by these channels. Events in other channels do not wake them, except
@@ -93,6 +95,7 @@ impl Events {
         let state = State {
             buffer,
             newest,
+            accounts: HashMap::new(),
             groups: HashMap::new(),
             has_events: None,
             is_followed: false,
@@ -280,7 +283,7 @@ impl Shared {
             Feed::Reset | Feed::Behind => {}
         }
         let is_news = state.has_events != had_events;
-        let State { buffer, newest, .. } = &mut *state;
+        let State { buffer, newest, accounts, .. } = &mut *state;
         let mut changed = HashMap::new();
         let heard = buffer.on_feed(now, feed, |feed_event| {
             let id = feed_event.id;
@@ -288,6 +291,9 @@ impl Shared {
             match newest.get_mut(frame.channel()) {
                 Some(newest) => *newest = id,
                 None => drop(newest.insert(frame.channel().clone(), id)),
+            }
+            if let Some(user) = frame.change().account().and_then(|change| change.user()) {
+                accounts.insert(user.as_str().to_owned(), id.index);
             }
             if let Change::MessageEdited { id, .. } | Change::MessageDeleted { id, .. } = frame.change() {
                 changed.insert(*id, frame.clone());

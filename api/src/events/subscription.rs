@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 use std::future::pending;
 use std::time::{Duration, Instant};
 use tokio::sync::{oneshot, watch};
+use tokio::task::JoinHandle;
 use tokio::time::{sleep, sleep_until};
 
 /// After about this time without an event, the client gets its position as a keep-alive.
@@ -53,6 +54,10 @@ pub struct Subscription {
     unchecked_start: Option<Index>,
     /// The pending result of the check of rights.
     checked: Option<oneshot::Receiver<Option<Memberships>>>,
+    /// The caller could still read after this entry.
+    allowed_at: Index,
+    /// The pending result of `is_still_allowed`, with its entry.
+    allowed: Option<(Index, JoinHandle<bool>)>,
     /// The fetch of `read`, until its events are passed on. A busy socket cancels `read` often, and must not restart it.
     fetch: Option<Shared<BoxFuture<'static, Option<Feed>>>>,
     /// Completes when the caller's session has ended. No event announces that.
@@ -91,6 +96,8 @@ impl Subscription {
             private,
             recheck_at: None,
             checked: None,
+            allowed_at: checked_through,
+            allowed: None,
             fetch: None,
             channels,
             news,
@@ -138,6 +145,9 @@ impl Subscription {
                 sleep(RETRY).await;
                 continue;
             }
+            if !self.is_still_allowed().await {
+                return items.push(StreamItem::SignedOut);
+            }
             let blocked = if self.fetch.is_some() { Blocked::BehindBuffer } else { self.take(items) };
             match blocked {
                 Blocked::CaughtUp => {}
@@ -181,6 +191,26 @@ impl Subscription {
                 items.push(StreamItem::SignedOut);
                 false
             }
+        }
+    }
+
+    /// Checks the caller as soon as the gateway has heard of a change of its account. A client that is far behind would
+    /// otherwise get its backlog, with texts that were edited after its token was revoked. Survives cancellation.
+    async fn is_still_allowed(&mut self) -> bool {
+        loop {
+            let (shared, caller) = (&self.slot.0, &self.caller);
+            let changed_at = caller.proven().and_then(|user| shared.state().accounts.get(user).copied());
+            let Some(entry) = changed_at.filter(|entry| *entry > self.allowed_at) else { return true };
+            let (entry, check) = self.allowed.get_or_insert_with(|| {
+                let (shared, caller) = (shared.clone(), caller.clone());
+                (entry, actix_rt::spawn(async move { shared.check(&caller, entry).await.is_some() }))
+            });
+            let (entry, is_allowed) = (*entry, check.await.unwrap_or(false));
+            self.allowed = None;
+            if !is_allowed {
+                return false;
+            }
+            self.allowed_at = entry;
         }
     }
 
@@ -241,6 +271,9 @@ impl Subscription {
         let (gateway, after) = (&self.slot.0.gateway, self.position());
         let feed = self.fetch.get_or_insert_with(|| gateway.feed(Some(after), Duration::ZERO).shared()).clone().await;
         if let Some(Feed::Page(page)) = &feed {
+            if !self.is_still_allowed().await {
+                return items.push(StreamItem::SignedOut);
+            }
             let mut changes = page.events.iter().filter_map(|feed_event| feed_event.event.change.account());
             let needs_recheck = self.unchecked_start.is_some() || changes.any(|change| self.is_about_caller(change));
             if needs_recheck && !self.recheck_access(page.through.index, items).await {

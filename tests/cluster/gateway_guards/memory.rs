@@ -271,3 +271,23 @@ fn a_body_may_have_many_chunks_but_not_many_tiny_ones() {
         assert_eq!(answer.starts_with("HTTP/1.1 201"), is_posted, "{count} times {chunk:?}: {answer:.100}");
     }
 }
+
+#[test]
+fn a_stream_that_is_far_behind_ends_with_its_token_and_shows_no_later_edit() {
+    let (cluster, ada, eve) = closed();
+    let made = operator(&cluster, &["token", "create", "eve", "stolen"]);
+    let head = format!("GET /v1/events HTTP/1.0\r\nAuthorization: Bearer {}", made["token"].as_str().expect("a token"));
+    let (mut stream, mut rest) = (stall(&cluster, &head, &[]), String::new());
+    stream.read_exact(&mut [0; 12]).expect("a status");
+    // Each has 240 kB as JSON, so together they exceed the buffers of the connection.
+    (0..80).for_each(|_| post_long(&cluster, &eve, "\u{1}"));
+    let posted = send(&cluster, ("POST", MESSAGES), &json!({ "text": "old" }), &[("Cookie", &ada)]).json;
+    let mut watcher = Wire::open(cluster.client_ports[0], "/v1/socket", &[("Cookie", &ada)]);
+    watcher.hear("hello");
+    operator(&cluster, &["token", "revoke", "eve", made["id"].as_str().expect("an id")]);
+    let path = format!("/v1/messages/{}", posted["message"]["id"].as_str().expect("an id"));
+    assert_eq!(send(&cluster, ("PATCH", &path), &json!({ "text": "secret" }), &[("Cookie", &ada)]).status, 200);
+    watcher.hear("message_edited");
+    stream.read_to_string(&mut rest).expect("the end of the stream");
+    assert!(rest.contains("signed_out") && !rest.contains("secret"));
+}
