@@ -5,6 +5,7 @@
 
 pub mod audit;
 mod caller;
+mod echoes;
 pub mod operator;
 pub mod pages;
 pub mod positions;
@@ -15,6 +16,7 @@ mod turns;
 pub use caller::{Asked, Caller};
 
 use crate::error::Failure;
+use crate::service::echoes::Echoes;
 use crate::service::pages::{Pages, QueryResult, ReadResult, Reading};
 use crate::service::positions::Positions;
 use crate::service::tokens::{SessionLimits, Tokens};
@@ -38,6 +40,7 @@ pub struct ClientService {
     is_closed: Arc<AtomicBool>,
     pub(crate) tokens: Tokens,
     pub(crate) positions: Positions,
+    echoes: Echoes,
 }
 
 /// A data node of a fitting version never causes this.
@@ -57,6 +60,7 @@ impl ClientService {
             is_closed: Arc::default(),
             tokens: Tokens::new(sessions),
             positions: Positions::default(),
+            echoes: Echoes::default(),
         }
     }
 
@@ -67,7 +71,12 @@ impl ClientService {
         proof: Proof,
         write: W,
     ) -> Result<(W::Answer, Receipt), Failure> {
-        let (outcome, receipt) = self.execute_by_any_name(Operation::new(owner, write).with_proof(proof)).await?;
+        let operation = Operation::new(owner, write).with_proof(proof);
+        let place = self.echoes.place_for(&operation).await;
+        let (outcome, receipt) = self.execute_by_any_name(operation).await?;
+        if let Some(place) = place {
+            echoes::release(place, &outcome);
+        }
         Ok((W::decode(outcome).ok_or(BROKEN_PEER)?, receipt))
     }
 

@@ -1,0 +1,81 @@
+//! Limits how many bytes of events the writes of one user cause.
+//!
+//! An event carries its whole message, so a small request for a star can cause a large event. All events reach a gateway
+//! through one feed. Without this limit, one user could delay the events of everybody.
+
+use lockstep_protocol::operation::{Note, Operation, Outcome, Proof, UserName};
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// A user has this many such writes under way.
+const WRITES_MAX: usize = 8;
+/// A lighter write never waits. Every change of a stored message has at least this weight.
+const WEIGHT_MIN: usize = 4 << 10;
+/// A write keeps its place this long for each byte of its message. That gives a user about 4 MB a second.
+const HELD_PER_BYTE: Duration = Duration::from_micros(2);
+
+/// Has an entry for each account that has made such a write.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Echoes(Arc<Mutex<HashMap<UserName, Arc<Semaphore>>>>);
+
+impl Echoes {
+    /// Waits until the operation may be sent. Callers without a proof never wait, because nothing tells them apart.
+    pub(super) async fn place_for(&self, operation: &Operation) -> Option<OwnedSemaphorePermit> {
+        if operation.proof == Proof::Claimed || operation.action.weight() < WEIGHT_MIN {
+            return None;
+        }
+        let own = {
+            let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            all.entry(operation.owner.user.clone()).or_insert_with(|| Arc::new(Semaphore::new(WRITES_MAX))).clone()
+        };
+        own.acquire_owned().await.ok()
+    }
+}
+
+fn bytes_of(outcome: &Outcome) -> usize {
+    let notes = if let Outcome::WithNotes(_, notes) = outcome { notes.iter().map(Note::bytes).sum() } else { 0 };
+    let stars = |stars: &[UserName]| stars.iter().map(|user| user.as_str().len()).sum::<usize>();
+    notes + outcome.message().map_or(0, |message| message.text.as_str().len() + stars(&message.starred_by))
+}
+
+/// Gives the place back, later for a large message. The answer does not wait for that.
+pub(super) fn release(place: OwnedSemaphorePermit, outcome: &Outcome) {
+    let bytes = bytes_of(outcome);
+    if bytes >= WEIGHT_MIN {
+        tokio::spawn(async move {
+            tokio::time::sleep(HELD_PER_BYTE.saturating_mul(u32::try_from(bytes).unwrap_or(u32::MAX))).await;
+            drop(place);
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures_util::FutureExt;
+    use lockstep_protocol::ids::Timestamp;
+    use lockstep_protocol::operation::{ChannelName, Message, ScopedKey, Star, Text};
+
+    #[test]
+    fn stars_of_large_messages_wait_for_each_other_and_not_for_another_user() {
+        actix_rt::System::new().block_on(async {
+            let (echoes, id) = (Echoes::default(), Timestamp(1));
+            let star = |name| {
+                Operation::new(ScopedKey::new(name, "key").expect("a key"), Star { id }).with_proof(Proof::Gateway)
+            };
+            let place = |name| echoes.place_for(&star(name)).now_or_never().flatten();
+            let (channel, user) = (ChannelName::new("general").expect("a name"), UserName::anonymous());
+            for (length, is_free) in [(1, true), (40_000, false)] {
+                let text = Text::new(&"x".repeat(length)).expect("a text");
+                let message =
+                    Message { id, channel: channel.clone(), user: user.clone(), text, starred_by: Vec::new() };
+                (0..WRITES_MAX)
+                    .for_each(|_| release(place("eve").expect("a place"), &Outcome::Message(message.clone())));
+                assert_eq!([place("eve").is_some(), place("ada").is_some()], [is_free, true]);
+            }
+            assert!(echoes.place_for(&star("eve")).await.is_some(), "the places come back");
+        });
+    }
+}
