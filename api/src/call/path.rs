@@ -20,6 +20,10 @@ impl<'a> Variables<'a> {
 
     /// The decoded value. None if the pattern has no such variable.
     pub fn get(&self, name: &str) -> Option<Cow<'a, str>> {
+        // Most names are those of the query, and a walk for each would cost more than the search for the route.
+        if !self.pattern.contains(name) {
+            return None;
+        }
         let mut found = None;
         walk(self.pattern, self.path, |known, value| found = found.or((known == name).then_some(value)))?;
         found.map(decoded)

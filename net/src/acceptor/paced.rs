@@ -92,6 +92,9 @@ impl Part {
                 Self::Body { left } => (Self::Gap, left),
                 Self::Chunk { left } if left > rest => (Self::Chunk { left: left - rest }, rest),
                 Self::Chunk { left } => (Self::FIRST_CHUNK, left),
+                Self::Head { is_line_empty: false } if byte != b'\n' => {
+                    (*self, bytes[passed..].iter().position(|byte| *byte == b'\n').map_or(rest, |end| end as u64))
+                }
                 Self::Gap | Self::Head { .. } => (self.in_head(byte), 1),
                 Self::ChunkSize { bytes, has_all_digits } => (Self::in_chunk_size(bytes, has_all_digits, byte), 1),
             };
