@@ -37,6 +37,19 @@ const keyOf = ({ channel, thread }) => `${channel} ${thread ?? ""}`;
 /** @param {Place} place */
 export const focusComposer = (place) => fields.get(keyOf(place))?.current?.focus();
 
+/** @type {FieldRef | undefined} */
+let newest;
+
+/** The focus needs a layout, so it waits until the messages are drawn. The last new field gets it. @param {FieldRef} field */
+function focusSoon(field) {
+  const before = document.activeElement;
+  newest = field;
+  queueMicrotask(() => {
+    const isFree = [before, document.body].includes(document.activeElement);
+    if (newest === field && isFree) field.current?.focus({ preventScroll: true });
+  });
+}
+
 /** Adds lines to the end of a draft. @param {Place} place @param {string} lines As a person would type them. */
 export function insertText(place, lines) {
   const { text } = draft(place);
@@ -131,7 +144,7 @@ function Box({ channel, thread, onSent, onUp }) {
   useLayoutEffect(() => {
     fields.set(keyOf(place), field);
     field.current?.setSelectionRange(field.current.value.length, field.current.value.length);
-    if (!isTouch()) field.current?.focus({ preventScroll: true });
+    if (!isTouch()) focusSoon(field);
     return () => fields.delete(keyOf(place));
   }, []);
   const { text } = draft(place);
