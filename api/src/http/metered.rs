@@ -12,6 +12,7 @@ use actix_web::{FromRequest, HttpMessage, HttpRequest, HttpResponse, dev, web};
 use bytes::Bytes;
 use futures_util::StreamExt;
 use futures_util::stream::LocalBoxStream;
+use lockstep_protocol::operation::PART_BYTES_MAX;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
@@ -83,11 +84,16 @@ pub fn response(
     }
     let (mut claim, (head, body)) = (budget().claim(0), response.into_parts());
     let (part, rest) = body.try_into_bytes().map_or_else(|stream| (Bytes::new(), stream), |all| (all, ().boxed()));
+    // A stream of a known size is a file. Each of its parts needs room before it is read.
+    let reserved = match size {
+        BodySize::Sized(bytes) if part.is_empty() => bytes.min(PART_BYTES_MAX as u64) as usize,
+        _ => 0,
+    };
     if may_refuse {
-        claim.try_set(part.len())?;
+        claim.try_set(part.len().max(reserved))?;
     }
-    claim.set(part.len());
-    Ok(head.set_body(Metered { size, part, rest, claim }.boxed()))
+    claim.set(part.len().max(reserved));
+    Ok(head.set_body(Metered { size, part, rest, claim, reserved }.boxed()))
 }
 
 struct Metered {
@@ -96,6 +102,7 @@ struct Metered {
     part: Bytes,
     rest: BoxBody,
     claim: Claim,
+    reserved: usize,
 }
 
 impl MessageBody for Metered {
@@ -109,10 +116,10 @@ impl MessageBody for Metered {
         let this = &mut *self;
         while this.part.is_empty() {
             this.part = Bytes::new();
-            this.claim.set(0);
+            this.claim.set(this.reserved);
             let Some(part) = ready!(Pin::new(&mut this.rest).poll_next(context)) else { return Poll::Ready(None) };
             this.part = part?;
-            this.claim.set(this.part.len());
+            this.claim.set(this.part.len().max(this.reserved));
         }
         Poll::Ready(Some(Ok(this.part.split_to(PART_BYTES.min(this.part.len())))))
     }

@@ -142,6 +142,9 @@ fn parts(
         let part = Bytes::from(read.await.map_err(|error| io::Error::other(error.to_string()))?.0);
         let next = offset.saturating_add(u32::try_from(part.len()).unwrap_or(u32::MAX)).min(end);
         let first = Some(offset.max(start)).filter(|first| *first < next).ok_or(io::ErrorKind::UnexpectedEof)?;
-        Ok(Some((part.slice((first - offset) as usize..(next - offset) as usize), (service, caller, next))))
+        let wanted = (first - offset) as usize..(next - offset) as usize;
+        // A slice would keep the whole part in memory, and the budget would count only the slice.
+        let sent = if wanted.len() == part.len() { part } else { Bytes::copy_from_slice(&part[wanted]) };
+        Ok(Some((sent, (service, caller, next))))
     })
 }

@@ -291,3 +291,22 @@ fn a_stream_that_is_far_behind_ends_with_its_token_and_shows_no_later_edit() {
     stream.read_to_string(&mut rest).expect("the end of the stream");
     assert!(rest.contains("signed_out") && !rest.contains("secret"));
 }
+
+#[test]
+fn downloads_that_begin_at_once_need_room_for_their_parts() {
+    let (cluster, _, eve) = closed();
+    let head = format!("POST /v1/channels/general/files?name=a.bin HTTP/1.1\r\nCookie: {eve}\r\nConnection: close");
+    let (size, mut answer) = (24 * MIB, String::new());
+    let mut upload = stall(&cluster, &format!("{head}\r\nContent-Length: {size}"), &vec![7; size]);
+    upload.read_to_string(&mut answer).expect("an answer");
+    let id = answer.split(r#""id":""#).nth(1).and_then(|rest| rest.split('"').next()).expect(&answer);
+    let head = format!("GET /v1/files/{id} HTTP/1.1\r\nCookie: {eve}");
+    let mut held: Vec<_> = (0..160).map(|_| stall(&cluster, &head, &[])).collect();
+    let is_served = |stream: &mut TcpStream| {
+        let mut status = [0; 12];
+        stream.read_exact(&mut status).expect("a status");
+        status.ends_with(b"200")
+    };
+    let served = held.iter_mut().map(is_served).filter(|is_served| *is_served).count();
+    assert!((1..=128).contains(&served), "{served} downloads hold 512 KiB each");
+}
