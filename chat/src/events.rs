@@ -175,7 +175,7 @@ impl<'k> Subjects<'k> {
             Change::UserChanged { user } => {
                 Profile::find(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?.public().into()
             }
-            Change::Account(_) | Change::TeamChanged => Subject::Account,
+            Change::Account(_) | Change::TeamChanged | Change::InboxChanged { .. } => Subject::Account,
         }))
     }
 

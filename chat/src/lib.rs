@@ -17,7 +17,7 @@
 //! 1. The base: [`types`], [`table`], [`request`].
 //! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
-//! 4. Features that find something: [`unread`], [`search`], [`directory`].
+//! 4. Features that find something: [`inbox`], [`unread`], [`search`], [`directory`].
 //! 5. Whole messages: [`messages`], [`imports`], [`retention`].
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`events`].
 //!
@@ -38,6 +38,7 @@ pub mod events;
 pub mod export;
 pub mod files;
 pub mod imports;
+pub mod inbox;
 pub mod messages;
 pub mod ops;
 pub mod prelude;

@@ -11,6 +11,9 @@ pub use crate::files::{FILE_BYTES_DEFAULT, FILES_MAX, PART_BYTES_MAX, SMALL_FILE
 pub use crate::imports::listed_files::{LISTED_FILES_MAX, ListedFile};
 pub use crate::imports::records::{EMPTIED, ImportProgress, ImportedArchive, ImportedPerson};
 pub use crate::imports::update::Difference;
+pub use crate::inbox::choices::Level;
+pub use crate::inbox::mentions::{Called, mentioned};
+pub use crate::inbox::rules::{Item, Reason};
 pub use crate::ops::*;
 pub use crate::reactions::{NAMES_BYTES_MAX, USERS_BYTES_MAX};
 pub use crate::reads::*;
@@ -23,5 +26,4 @@ pub use crate::types::names::*;
 pub use crate::types::notes::{File, FileInfo, Note, Notes, Reaction};
 pub use crate::types::refusal::Refusal;
 pub use crate::types::slack;
-pub use crate::unread::mentions::mentioned;
 pub use lockstep_text::fold;

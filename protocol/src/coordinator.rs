@@ -45,7 +45,7 @@ use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Input, Limits, Machine, Note, Setup, Timing, misrouted};
 use crate::message::PeerMessage as P;
 use crate::operation::{
-    Action, Answer, LoggedOperation, Operation, OperationError, Outcome, PostPart, Proof, Receipt, RichPost, ScopedKey,
+    Answer, LoggedOperation, Operation, OperationError, Outcome, Proof, Receipt, RichPost, ScopedKey,
 };
 use crate::status::{NodeStatus, Role};
 use crate::storage::{StorageEvent, StorageRequest, Verdict};
@@ -54,7 +54,6 @@ use crate::version::UNQUOTED_SINCE;
 use crate::view::View;
 use flight::{Flight, Stage};
 use leaving::Leaving;
-use lockstep_chat::unread::mentions::mentioned_in_version;
 use queue::{Clients, Pending, Queue};
 use slow::Laggard;
 use std::collections::VecDeque;
@@ -280,7 +279,9 @@ impl Coordinator {
             let at = self.next_timestamp(now, pending.operation.action.id_count());
             // Drop the proof, so that this entry equals the entry that other replicas decode.
             let mut operation = pending.operation.clone().with_proof(Proof::Claimed);
-            self.enrich_post(&mut operation.action, at, now.wall);
+            // Ids only grow, so they can be ahead of the wall clock, for example after it was set back.
+            let is_ahead = at.0 > now.wall.0.saturating_add(AHEAD_US_MAX);
+            operation.action.enrich(self.upgrade.version, is_ahead.then_some(now.wall));
             logged.push(LoggedOperation { operation, channel: channel.clone(), at });
         }
         let keys_at = self.keys_clock(now);
@@ -299,33 +300,6 @@ impl Coordinator {
         let max = if self.upgrade.version >= RichPost::SINCE { TIMESTAMP_MAX } else { DECIMAL_TIMESTAMP_MAX };
         self.last_timestamp = Timestamp(at.min(max.0));
         self.last_timestamp
-    }
-
-    /// Adds to a post the facts that only the primary can log: the mentioned users and the wall time.
-    ///
-    /// Ids only grow, so they can be ahead of the wall clock, for example after it was set back. Beyond
-    /// `AHEAD_US_MAX`, a message stores the wall time beside its id, unless it already has a time.
-    fn enrich_post(&self, action: &mut Action, at: Timestamp, wall: Timestamp) {
-        let (text, is_dated) = match &*action {
-            Action::Post(post) => (&post.text, false),
-            Action::RichPost(rich) => (&rich.post.text, rich.posted_at().is_some()),
-            _ => return,
-        };
-        if self.upgrade.version < RichPost::SINCE {
-            return;
-        }
-        let is_ahead = !is_dated && at.0 > wall.0.saturating_add(AHEAD_US_MAX);
-        let users = mentioned_in_version(self.upgrade.version, text.as_str());
-        let time = is_ahead.then_some(PostPart::PostedAt(wall));
-        let added: Vec<PostPart> =
-            time.into_iter().chain((!users.is_empty()).then_some(PostPart::Mentions(users))).collect();
-        match action {
-            Action::RichPost(rich) => rich.with.extend(added),
-            Action::Post(post) if !added.is_empty() => {
-                *action = RichPost { post: Box::new(post.clone()), with: added }.into();
-            }
-            _ => {} // A plain post is logged as in the first release.
-        }
     }
 
     /// Section 4: the clock of the idempotency keys. It continues from the log's value, and advances while this node

@@ -57,6 +57,12 @@ impl Parts {
         found
     }
 
+    /// Whether the text calls all members. Slack's user groups do not.
+    pub fn calls_everyone(&self) -> bool {
+        let is_call = |target: &str| matches!(target, "here" | "channel" | "everyone" | "group");
+        self.spans().any(|span| span.kind == SpanKind::Group && is_call(&span.target))
+    }
+
     /// The text without its markup.
     pub fn plain(&self) -> String {
         self.plain_with_names(|_| None)

@@ -7,9 +7,10 @@
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, encode};
+use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// How many conversations a user can have. A list shows no more.
@@ -133,4 +134,10 @@ pub(crate) fn add_member(store: &mut Overlay<'_>, channel: &ChannelName, user: &
 pub(crate) fn remove_member(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<()> {
     store.delete(keys::member(channel, user));
     set_listed(store, channel, user, false)
+}
+
+/// When the user became a member, or 0 if that is unknown. `None` if the user is no member.
+pub(crate) fn joined_at(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<Option<Timestamp>> {
+    let key = keys::member(channel, user);
+    store.get(&key)?.map(|record| if record.is_empty() { Ok(Timestamp(0)) } else { decode(&key, &record) }).transpose()
 }

@@ -6,6 +6,7 @@ pub(crate) mod history;
 pub mod ops;
 pub mod reads;
 
+use crate::inbox::arrivals;
 use crate::messages::answers::{MessagePage, NotedMessage};
 use crate::reactions::{self, USERS_BYTES_MAX, USERS_SHOWN_MAX};
 use crate::table::blocks::{self, BlockRef};
@@ -18,7 +19,6 @@ use crate::types::names::{Extras, UserName};
 use crate::types::notes::{Note, Notes};
 use crate::types::page::{MessageRef, Messages};
 use crate::types::time::Timestamp;
-use crate::unread::mentions;
 use crate::{files, stars, threads};
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -110,7 +110,9 @@ pub(crate) fn notes_of_page(kv: &dyn ReadKv, messages: &Messages) -> Result<Opti
 
 /// Removes the records that belong to a message. The caller removes the message from its block.
 pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
-    for note in notes::of(store, channel, id)? {
+    let notes = notes::of(store, channel, id)?;
+    let thread = notes::thread(&notes).map(|(thread, _)| thread);
+    for note in notes {
         match note {
             Note::Files(all) => all.iter().try_for_each(|file| files::remove(store, file.id))?,
             Note::Thread { first, .. } => {
@@ -120,7 +122,7 @@ pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<
             _ => {} // The records of other notes, if any, are removed below.
         }
     }
-    mentions::remove(store, (channel, id))?;
+    arrivals::removed(store, (channel, id), thread)?;
     reactions::clear(store, (channel, id))?;
     stars::clear(store, (channel, id))?;
     for key in [keys::notes(channel, id), keys::text(channel, id), keys::extras(channel, id)] {

@@ -1,8 +1,9 @@
 //! Applies the operations of one log entry. The result depends only on the table and the operations, so all replicas
 //! agree.
 
-use crate::ops::Action;
+use crate::inbox::arrivals;
 use crate::ops::outcome::Outcome;
+use crate::ops::{Action, PostPart};
 use crate::request::context::Context;
 use crate::table::blocks::{NewMessages, Segment};
 use crate::table::failure::Failure;
@@ -55,11 +56,18 @@ impl<'e> Applier<'e> {
     }
 }
 
-/// The folder `accounts` lies below `team`, so the default channels of a new account are added here.
+/// Also runs the steps that one feature adds to the operations of another.
 fn apply<'e>(action: &'e Action, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
     let outcome = action.apply(context)?;
-    if let Action::AddUser(added) = action {
-        team::welcome(context, &added.user)?;
+    match action {
+        Action::AddUser(added) => team::welcome(context, &added.user)?,
+        Action::Post(post) if context.has_guards() && post.channel.is_direct() => {
+            arrivals::posted(context, &post.channel, false)?;
+        }
+        Action::RichPost(rich) if context.has_guards() => {
+            arrivals::posted(context, &rich.post.channel, rich.with.contains(&PostPart::Everyone))?;
+        }
+        _ => {}
     }
     Ok(outcome)
 }

@@ -4,6 +4,8 @@ use crate::channels::attributes::ChannelAttribute;
 use crate::channels::conversations::ChannelChange;
 use crate::channels::ops::{ChangeChannel, CreateChannel, RemoveChannel, SetChannelAttribute};
 use crate::files::ops::{AddPart, BeginFile};
+use crate::inbox::choices::Level;
+use crate::inbox::ops::{FollowThread, Mark, MarkItems, MarkThreadRead, SetLevel};
 use crate::messages::ops::Post;
 use crate::messages::ops::{DeleteMessage, EditMessage, ExtrasEdit, KnownEdit};
 use crate::messages::ops::{PostPart, RichPost};
@@ -62,12 +64,12 @@ draws! {
         Unstar: 1 => |rng, targets| Some(Unstar { id: (targets.message)(rng) }.into()),
         CreateChannel: 1 => |_, targets| Some(CreateChannel { channel: targets.channel.clone() }.into()),
         RemoveChannel: 1 => |_, targets| Some(RemoveChannel { channel: targets.channel.clone() }.into()),
-        RichPost: 3 => rich_post,
+        RichPost: 6 => rich_post,
         ChangeChannel: 1 => change_channel,
         EditMessage: 2 => edit_message,
         DeleteMessage: 1 => |rng, targets| Some(DeleteMessage { id: (targets.message)(rng) }.into()),
         React: 2 => react,
-        MarkRead: 1 => |rng, targets| {
+        MarkRead: 2 => |rng, targets| {
             Some(MarkRead { channel: targets.channel.clone(), id: (targets.message)(rng) }.into())
         },
         BeginFile: 1 => begin_file,
@@ -79,11 +81,28 @@ draws! {
             Some(ExpireAt { channel: targets.channel.clone(), now }.into())
         },
         SetChannelAttribute: 1 => set_purpose,
+        MarkThreadRead: 2 => |rng, targets| {
+            let thread = (targets.message)(rng);
+            Some(MarkThreadRead { thread, id: if rng.bool() { thread } else { (targets.message)(rng) } }.into())
+        },
+        FollowThread: 1 => |rng, targets| {
+            Some(FollowThread { thread: (targets.message)(rng), is_followed: rng.bool() }.into())
+        },
+        SetLevel: 1 => |rng, targets| {
+            let level = [Level::Mentions, Level::All, Level::Mute][rng.usize(0..3)];
+            Some(SetLevel { channel: targets.channel.clone(), level }.into())
+        },
+        MarkItems: 1 => |rng, targets| {
+            let ids = (0..rng.u8(1..3)).map(|_| (targets.message)(rng)).collect();
+            Some(MarkItems { ids, mark: Mark::Done, is_on: rng.u8(0..3) > 0 }.into())
+        },
     }
     not_drawn {
         // These need accounts, so `protocol/src/sim/access.rs` draws them.
         CloseCluster, AddUser, ChangeUser, SetAccountAttribute, OpenConversation, AddMember, AddMemberAsOperator,
         RemoveMember, SetClosed,
+        // The primary makes it from an `EditMessage`.
+        RichEdit,
         // Each replaces a few records, and changes no conversation. The tests of their folders cover them.
         SetPicture, ChangeTeam,
         // The simulator has no passwords and no tokens.
@@ -126,9 +145,13 @@ fn rich_post(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
 }
 
 fn post(rng: &mut Rng, targets: &Targets<'_>) -> Option<Post> {
-    let mention = if rng.u8(0..4) == 0 { " @u1" } else { "" };
-    let text = Text::new(&format!("text {}{mention}", rng.u32(..))).ok()?;
+    let text = Text::new(&format!("text {}{}", rng.u32(..), call(rng))).ok()?;
     Some(Post { channel: targets.channel.clone(), text, create_channel: rng.u8(0..8) > 0 })
+}
+
+/// The end of a text.
+fn call(rng: &mut Rng) -> &'static str {
+    [" @u1", " @u1", " @u2 @u1", " @channel"].get(rng.usize(0..9)).copied().unwrap_or_default()
 }
 
 fn change_channel(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
@@ -146,7 +169,7 @@ fn set_purpose(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
 }
 
 fn edit_message(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
-    let text = Text::new(&format!("edit {}", rng.u32(..))).ok()?.into();
+    let text = Text::new(&format!("edit {}{}", rng.u32(..), call(rng))).ok()?.into();
     let known_edit = if rng.u8(0..4) == 0 { KnownEdit::Never } else { KnownEdit::Any };
     let extras = match rng.u8(0..8) {
         0 => ExtrasEdit::Set(Extras::new(&format!(r#"{{"edit":{}}}"#, rng.u32(..))).ok()?),

@@ -15,6 +15,7 @@ pub use crate::channels::closing::SetClosed;
 pub use crate::channels::ops::*;
 pub use crate::files::ops::*;
 pub use crate::imports::ops::*;
+pub use crate::inbox::ops::*;
 pub use crate::messages::ops::*;
 pub use crate::reactions::ops::*;
 pub use crate::request::operation::Done;
@@ -24,6 +25,7 @@ pub use crate::team::ChangeTeam;
 pub use crate::unread::ops::*;
 pub use outcome::{Outcome, WrittenMessage};
 
+use crate::inbox::mentions::Called;
 use crate::ops::outcome::Output;
 use crate::request::context::{Context, GUARDS_SINCE};
 use crate::request::operation::{Operation, Validated};
@@ -33,6 +35,7 @@ use crate::table::hints::Hints;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::fmt::Debug;
 
@@ -179,6 +182,11 @@ operations! {
     SetClosed since 10,
     ChangeTeam since 10,
     AddThumbnail since 10,
+    RichEdit since 10,
+    MarkThreadRead since 10,
+    FollowThread since 10,
+    SetLevel since 10,
+    MarkItems since 10,
 }
 
 impl Action {
@@ -194,9 +202,33 @@ impl Action {
             | Self::SetChannelAttribute(SetChannelAttribute { channel, .. })
             | Self::MarkRead(MarkRead { channel, .. })
             | Self::BeginFile(BeginFile { channel, .. })
+            | Self::SetLevel(SetLevel { channel, .. })
             | Self::SetClosed(SetClosed { channel, .. }) => Some(channel),
             Self::RichPost(rich) => Some(&mut rich.post.channel),
             _ => None,
+        }
+    }
+
+    /// Adds what only the primary can log: whom a text calls, and `wall` as the time of a post that has none.
+    pub fn enrich(&mut self, version: u16, wall: Option<Timestamp>) {
+        let (text, wall) = match &*self {
+            Self::Post(post) if version >= RichPost::SINCE => (&post.text, wall),
+            Self::RichPost(rich) => (&rich.post.text, wall.filter(|_| rich.posted_at().is_none())),
+            Self::EditMessage(edit) if version >= RichEdit::SINCE => {
+                let called = Called::by(edit.text.as_str(), version).into();
+                *self = RichEdit { edit: edit.clone().into(), called }.into();
+                return;
+            }
+            _ => return,
+        };
+        let Called { users, is_everyone } = Called::by(text.as_str(), version);
+        let mentions = (!users.is_empty()).then_some(PostPart::Mentions(users));
+        let added = [wall.map(PostPart::PostedAt), mentions, is_everyone.then_some(PostPart::Everyone)];
+        let with = Vec::from_iter(added.into_iter().flatten());
+        match self {
+            Self::RichPost(rich) => rich.with.extend(with),
+            Self::Post(post) if !with.is_empty() => *self = RichPost { post: Box::new(post.clone()), with }.into(),
+            _ => {} // A plain post is logged as in the first release.
         }
     }
 
@@ -216,7 +248,6 @@ impl Action {
 mod tests {
     use super::*;
     use crate::types::names::Text;
-    use crate::types::time::Timestamp;
 
     fn channel() -> ChannelName {
         ChannelName::new("general").expect("a name")

@@ -15,9 +15,11 @@ use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, 
 use crate::directory::{FoundChannel, FoundUser, Matches};
 use crate::files::reads::FileState;
 use crate::imports::reads::ImportAnswer;
+use crate::inbox::reads::{Summary, ThreadState};
+use crate::inbox::rules::Reason;
 use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 use crate::messages::history;
-use crate::request::read::Selection;
+use crate::request::read::{Annotated, Selection};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::team::Team;
@@ -99,6 +101,12 @@ pub enum Found {
     Picture(Picture),
     Team(Team),
     TeamName(Option<Label>),
+    Summary(Summary),
+    /// Wraps a page with the reason of each message.
+    Inbox(Box<Self>, BTreeMap<Timestamp, Reason>),
+    /// Wraps a page with the state of each thread.
+    Threads(Box<Self>, BTreeMap<Timestamp, ThreadState>),
+    ThreadState(ThreadState),
 }
 
 impl Found {
@@ -261,6 +269,39 @@ plain_answers! {
     Picture(Picture),
     Team(Team),
     TeamName(Option<Label>),
+    Summary(Summary),
+    ThreadState(ThreadState),
+}
+
+/// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.
+macro_rules! annotated_answers {
+    ($($variant:ident($value:ty),)*) => {$(
+        impl From<Annotated<MessagePage, $value>> for Found {
+            fn from(Annotated { page, by_id }: Annotated<MessagePage, $value>) -> Self {
+                Self::$variant(Box::new(page.into()), by_id)
+            }
+        }
+
+        impl WireAnswer for Annotated<MessagePage, $value> {
+            fn decode(found: Found) -> Option<Self> {
+                let Found::$variant(page, by_id) = found else { return None };
+                Some(Self { page: MessagePage::decode(*page)?, by_id })
+            }
+        }
+
+        impl Complete for Annotated<Selection, $value> {
+            type Answer = Annotated<MessagePage, $value>;
+
+            fn complete(self, store: &Overlay<'_>) -> Result<Self::Answer> {
+                Ok(Annotated { page: self.page.complete(store)?, by_id: self.by_id })
+            }
+        }
+    )*};
+}
+
+annotated_answers! {
+    Inbox(Reason),
+    Threads(ThreadState),
 }
 
 impl From<ImportAnswer> for Found {

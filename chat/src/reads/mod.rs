@@ -15,9 +15,10 @@ pub use crate::channels::renames::ReadChannelKey;
 pub use crate::directory::*;
 pub use crate::files::reads::*;
 pub use crate::imports::reads::*;
+pub use crate::inbox::reads::*;
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 pub use crate::messages::reads::*;
-pub use crate::request::read::Target;
+pub use crate::request::read::{Annotated, Target};
 pub use crate::retention::reads::*;
 pub use crate::search::reads::*;
 pub use crate::stars::reads::*;
@@ -196,6 +197,11 @@ reads! {
     TeamName(ReadTeamName) since 10,
     Webhooks(ReadWebhooks) since 10,
     Thumbnail(ReadThumbnail) since 10,
+    Summary(ReadSummary) since 10,
+    Inbox(ReadInbox) since 10,
+    Marked(ReadMarked) since 10,
+    Threads(ReadThreads) since 10,
+    ThreadState(ReadThreadState) since 10,
 }
 
 impl Query {

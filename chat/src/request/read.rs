@@ -10,6 +10,7 @@ use crate::types::model::Page;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
+use std::collections::BTreeMap;
 
 /// One kind of read.
 pub trait Read {
@@ -83,6 +84,13 @@ impl Selection {
         let (messages, has_more) = scan::page(store.kv(), range, (page.limit, keys::direction(page)), entry)?;
         Ok(Self { channel: Some(channel.clone()), messages, has_more, stopped_at: None })
     }
+}
+
+/// A page of messages, with one more value for each of them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Annotated<P, T> {
+    pub page: P,
+    pub by_id: BTreeMap<Timestamp, T>,
 }
 
 /// Decides which conversations a caller may see.

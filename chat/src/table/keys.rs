@@ -25,19 +25,20 @@
 //! | `p` user | the user's account |
 //! | `D` user | the account's attributes; absent if it has none |
 //! | `q` user, id | the hash of one of the user's tokens |
-//! | `r` `m`, channel, user | nothing: the user is a member of the channel |
-//! | `r` `j`, user, channel | the same, by user |
+//! | `r` `m`, channel, user | the user is a member: the time of joining, or nothing if it is unknown |
+//! | `r` `j`, user, channel | nothing: the same, by user |
 //! | `s` channel, id | the bitmap of current stars (`stars`); absent if empty |
 //! | `u` channel, user, id | nothing: this user stars it |
 //! | `w` channel, id, part | some of the users who ever starred it, in order (`user_list.rs`) |
 //! | `R` channel, id | the message's reactions: a bitmap of users for each name |
 //! | `W` channel, id, part | some of the users who ever reacted to it, in order |
 //! | `T` channel, id | the message's text after an edit |
-//! | `A` channel, first id, id | nothing: this message is a reply in the thread of the first one |
+//! | `A` channel, first id, id | a reply in the thread of the first message: its author, or nothing (`inbox/follows.rs`) |
 //! | `H` channel, id | for a hidden reply, the oldest reply of its run (`threads`) |
 //! | `B` channel, id | the newest reply of the run that begins with this id |
 //! | `L` user, channel | the last message of the conversation that the user has read |
-//! | `M` user, channel, id | nothing: the message mentions the user |
+//! | `M` user, channel, id | the message mentions the user: one byte, or nothing before cluster version 10 |
+//! | `N` | the inbox: `inbox/keys.rs` |
 //! | `E` channel, id | the extras of the message: a JSON object |
 //! | `I` `f`, name | the local channel that imports this source channel |
 //! | `I` `o`, channel | the name of its source channel |
@@ -417,6 +418,16 @@ pub(crate) fn mentions(user: &UserName, channel: &ChannelName, page: &Page) -> K
 }
 
 /// How far a user has read a conversation.
+/// The mentions of a user in the channels after this one.
+pub(crate) fn mentions_after(user: &UserName, channel: Option<&ChannelName>) -> KeyRange {
+    let after = channel.map(|channel| end_of(&compose(b'M', &[user.as_str(), channel.as_str()], None)));
+    under(&compose(b'M', &[user.as_str()], None), after)
+}
+
+pub(crate) fn channel_of_mention(key: &[u8]) -> Result<ChannelName> {
+    name_of(&key[..key.len().saturating_sub(ID_BYTES)], 1, ChannelName::new)
+}
+
 pub(crate) fn read_position(user: &UserName, channel: &ChannelName) -> Vec<u8> {
     compose(b'L', &[user.as_str(), channel.as_str()], None)
 }
@@ -497,7 +508,7 @@ pub(crate) fn id_of(key: &[u8]) -> Result<Timestamp> {
 }
 
 /// The keys under a prefix whose ids lie strictly between the page's bounds.
-fn ids(prefix: Vec<u8>, page: &Page) -> KeyRange {
+pub(crate) fn ids(prefix: Vec<u8>, page: &Page) -> KeyRange {
     let with = |last: u64| [prefix.as_slice(), &last.to_be_bytes()].concat();
     let to = match page.after {
         Some(after) => with(newest_first(after)),

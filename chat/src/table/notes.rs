@@ -28,3 +28,10 @@ pub(crate) fn posted_at(id: Timestamp, notes: &[Note]) -> Timestamp {
 pub(crate) fn files(notes: &[Note]) -> &[File] {
     notes.iter().find_map(|note| if let Note::Files(all) = note { Some(&all[..]) } else { None }).unwrap_or_default()
 }
+
+/// For a reply: its thread, and whether the channel shows it, too.
+pub(crate) fn thread(notes: &[Note]) -> Option<(Timestamp, bool)> {
+    notes
+        .iter()
+        .find_map(|note| if let Note::Thread { first, is_shown } = note { Some((*first, *is_shown)) } else { None })
+}

@@ -30,9 +30,7 @@ pub(crate) fn first(
     to: Timestamp,
 ) -> Result<Timestamp, Failure> {
     require(Reader::user(user).require_message(store, to)?.channel == *channel, Refusal::ThreadElsewhere(to))?;
-    let notes = notes::of(store, channel, to)?;
-    let first = notes.iter().find_map(|note| if let Note::Thread { first, .. } = note { Some(*first) } else { None });
-    let Some(first) = first else { return Ok(to) };
+    let Some((first, _)) = notes::thread(&notes::of(store, channel, to)?) else { return Ok(to) };
     // The first message may have expired while its replies still exist.
     require(blocks::find_block(store, first)?.is_some(), Refusal::MessageNotFound(first))?;
     Ok(first)

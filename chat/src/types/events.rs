@@ -98,6 +98,10 @@ pub enum Change {
     },
     /// The team's name or its default channels changed.
     TeamChanged,
+    /// The user has read, followed, marked or muted something. Sent only to this user.
+    InboxChanged {
+        user: UserName,
+    },
 }
 
 /// The pseudo-channel of account events.
@@ -111,7 +115,9 @@ impl Change {
     /// The only user who may get the event, if it is personal.
     pub fn only_for(&self) -> Option<&UserName> {
         match self {
-            Self::ConversationRead { reader: user, .. } | Self::ConversationClosed { by: user, .. } => Some(user),
+            Self::ConversationRead { reader: user, .. }
+            | Self::ConversationClosed { by: user, .. }
+            | Self::InboxChanged { user } => Some(user),
             _ => None,
         }
     }
@@ -139,6 +145,7 @@ impl Change {
             Self::ConversationClosed { is_closed: true, .. } => "conversation_closed",
             Self::ConversationClosed { is_closed: false, .. } => "conversation_reopened",
             Self::TeamChanged => "team_changed",
+            Self::InboxChanged { .. } => "inbox_changed",
         }
     }
 
@@ -159,7 +166,7 @@ impl Change {
             | Self::MessagesImported { channel }
             | Self::ConversationClosed { channel, .. }
             | Self::ConversationRead { channel, .. } => channel,
-            Self::Account(_) | Self::UserChanged { .. } | Self::TeamChanged => &ACCOUNTS,
+            Self::Account(_) | Self::UserChanged { .. } | Self::TeamChanged | Self::InboxChanged { .. } => &ACCOUNTS,
         }
     }
 }

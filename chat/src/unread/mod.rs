@@ -1,6 +1,5 @@
 //! A user's unread messages: read positions, mentions, and the list of conversations that shows them.
 
-pub mod mentions;
 pub mod ops;
 pub mod reads;
 

@@ -1,6 +1,7 @@
 //! Record how far a user has read a conversation.
 
 use crate::channels::conversations;
+use crate::inbox::mentions;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
 use crate::table::failure::Failure;
@@ -36,7 +37,11 @@ impl Operation for MarkRead {
         let Self { channel, id } = self;
         self.validate(context.store, context.user)?;
         let key = keys::read_position(context.user, channel);
-        if context.store.read(&key)? != Some(*id) {
+        let before = context.store.read(&key)?;
+        if before != Some(*id) {
+            if context.has_guards() {
+                mentions::keep_old_replies(context.store, (context.user, channel), (before, *id))?;
+            }
             context.store.put(key, encode(id));
             context.emit(Change::ConversationRead { channel: channel.clone(), reader: context.user.clone(), id: *id });
         }

@@ -3,6 +3,7 @@
 use crate::channels::conversations::{self, Conversation};
 use crate::channels::memberships::JOINED_MAX;
 use crate::channels::reads::ListedConversation;
+use crate::inbox::mentions;
 use crate::request::read::{Cost, Read, Reader, Target};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -11,7 +12,6 @@ use crate::table::overlay::Overlay;
 use crate::table::{keys, scan};
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, UserName};
-use crate::unread::mentions;
 use crate::{channels, threads};
 use serde::{Deserialize, Serialize};
 

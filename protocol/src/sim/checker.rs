@@ -145,6 +145,9 @@ impl Checker {
                 self.version = self.version.max(*version);
                 self.oracle.is_upgraded = true;
                 self.oracle.uploads.has_guards = self.version >= lockstep_chat::GUARDS_SINCE;
+                if self.oracle.uploads.has_guards {
+                    self.oracle.inboxes.since.get_or_insert(entry.index);
+                }
                 self.events.begin(entry.index);
                 Ok(())
             }

@@ -19,9 +19,10 @@ use crate::ids::{RequestId, Timestamp, ViewNumber, Voter};
 use crate::invariant::Checked;
 use crate::machine::Limits;
 use crate::operation::{
-    Action, Answer, Caller, ChannelName, Operation, OperationError, PAGE_MAX, Page, Post, Proof, Query, ReadChannel,
-    ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadJoined, ReadMembers, ReadMessage, ReadReplies, ReadSearch,
-    ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, ScopedKey, Term, Text, UserName,
+    Action, AddMember, Answer, Caller, ChannelName, Operation, OperationError, PAGE_MAX, Page, Post, Proof, Query,
+    ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage,
+    ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, ScopedKey, Term,
+    Text, UserName,
 };
 use crate::operator::OperatorCall;
 use crate::route::{self, Delivery};
@@ -121,6 +122,9 @@ impl Clients {
         let (mut rng, access) = (Rng::with_seed(plan.calls[call].dice), &oracle.access);
         let has_accounts = plan.has_accounts && version > FIRST;
         if rng.u32(0..1_000) >= plan.writes_permille {
+            if version > FIRST && rng.u8(0..6) == 0 {
+                return Some(CallKind::Read(self.draw_inbox(&mut rng, has_accounts)));
+            }
             let query = self.draw_query(&mut rng, oracle)?;
             return Some(CallKind::Read(if has_accounts { self.draw_reader(&mut rng, query) } else { query }));
         }
@@ -129,7 +133,7 @@ impl Clients {
         } else {
             let user = self.users.get(rng.usize(0..self.users.len()))?.clone();
             let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
-            let action = self.draw_action(&mut rng, (version, oracle))?;
+            let action = self.draw_action(&mut rng, &user, (version, oracle))?;
             (user, if action.right() == Right::Operator { Proof::Operator } else { proof }, action)
         };
         // A reused key is certain to be refused only if no key expires in this run.
@@ -169,8 +173,23 @@ impl Clients {
         Query::By(Caller { user, proof: Proof::Gateway }, Box::new(query))
     }
 
-    fn draw_action(&self, rng: &mut Rng, (version, oracle): (u16, &Oracle)) -> Option<Action> {
+    /// A user asks what is new (S7).
+    fn draw_inbox(&self, rng: &mut Rng, has_accounts: bool) -> Query {
+        let user = self.users[rng.usize(0..self.users.len())].clone();
+        let caller = Caller { user: user.clone(), proof: if has_accounts { Proof::Gateway } else { Proof::Claimed } };
+        if rng.bool() {
+            return Query::Summary(ReadSummary { user }).by(caller);
+        }
+        let reasons = if rng.u8(0..4) == 0 { vec![Reason::Reply, Reason::Everyone] } else { Vec::new() };
+        let before = (rng.u8(0..4) == 0).then(|| self.draw_id(rng));
+        Query::Inbox(ReadInbox { user, reasons, limit: rng.u32(1..6), before }).by(caller)
+    }
+
+    fn draw_action(&self, rng: &mut Rng, user: &UserName, (version, oracle): (u16, &Oracle)) -> Option<Action> {
         let channel = self.channels.get(rng.usize(0..self.channels.len() - 1))?.clone();
+        if version > FIRST && rng.u8(0..16) == 0 {
+            return Some(AddMember { channel, member: user.clone() }.into());
+        }
         let channel_of = |id| oracle.channel_of(id).cloned();
         let (message, file) = (|rng: &mut Rng| self.draw_id(rng), |rng: &mut Rng| oracle.uploads.draw(rng));
         let targets = Targets { channel, message: &message, channel_of: &channel_of, file: &file };

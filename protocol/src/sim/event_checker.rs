@@ -175,7 +175,7 @@ impl Checker {
         let until = if is_news { item.id.sort_key() } else { (as_of, u32::MAX) };
         let is_removed = is_news && matches!(change, Change::MemberRemoved { member, .. } if member == user);
         let channel = change.channel();
-        let is_foreign = matches!(change, Change::ConversationRead { reader: one, .. } | Change::ConversationClosed { by: one, .. } if one != user);
+        let is_foreign = matches!(change, Change::ConversationRead { reader: one, .. } | Change::ConversationClosed { by: one, .. } | Change::InboxChanged { user: one } if one != user);
         let is_readable = !channel.is_private() || is_removed || self.events.is_member(channel, user, until);
         let may_know = is_readable && !is_foreign;
         let rule = if may_know { Invariant::Missed } else { Invariant::WrongAnswer };

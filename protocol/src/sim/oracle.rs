@@ -5,6 +5,7 @@
 //!
 //! Not here: the decisions (`checker.rs`), and idempotency keys (`invariant.rs`).
 
+mod inbox;
 mod query;
 
 use super::access::{Access, holds, value_at};
@@ -15,8 +16,8 @@ use crate::operation::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
     ChannelAttribute, ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt,
     Extras, ExtrasEdit, File, KnownEdit, LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation,
-    Outcome, Post, PostPart, React, Reaction, Refusal, RemoveChannel, RemoveMember, RichPost, SetAccountAttribute,
-    SetChannelAttribute, SetClosed, Star, Text, Unstar, UserName,
+    Outcome, Post, PostPart, React, Reaction, Refusal, RemoveChannel, RemoveMember, RichEdit, RichPost,
+    SetAccountAttribute, SetChannelAttribute, SetClosed, Star, Text, Unstar, UserName,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,6 +31,8 @@ struct Posted {
     thread: Option<(Timestamp, bool)>,
     /// The other users whom it mentions, if they can read it.
     mentions: Vec<UserName>,
+    /// Whether it has `@channel`, after the post and after each edit of cluster version 10.
+    calls_everyone: Vec<(Index, bool)>,
     /// The extras after each change, the first ones with the index of the post.
     extras: Vec<(Index, Option<Extras>)>,
     files: Vec<File>,
@@ -163,6 +166,7 @@ pub struct Oracle {
     pub(super) change: Option<Change>,
     pub(super) access: Access,
     pub(super) uploads: Uploads,
+    pub(super) inboxes: inbox::Inboxes,
     /// How far users have read conversations.
     reads: BTreeMap<(UserName, ChannelName), Vec<(Index, Timestamp)>>,
     /// The direct conversations that users have closed and not reopened themselves.
@@ -190,25 +194,23 @@ impl Oracle {
             Action::Unstar(Unstar { id }) => self.star(index, *id, user, false),
             Action::ChangeStar(change) => self.change_star(index, user, change),
             Action::EditMessage(edit) => self.edit((index, logged), edit.id, Some(edit)),
+            Action::RichEdit(rich) => self.rich_edit(index, logged, rich),
+            action @ (Action::MarkThreadRead(_)
+            | Action::FollowThread(_)
+            | Action::SetLevel(_)
+            | Action::MarkItems(_)) => done_if(self.change_inbox((index, logged.at), user, action)),
             Action::React(react) => self.react(index, user, react),
             Action::DeleteMessage(DeleteMessage { id }) => self.edit((index, logged), *id, None),
             Action::CreateChannel(CreateChannel { channel }) => self.create_channel(index, logged, channel),
             Action::RemoveChannel(RemoveChannel { channel }) => Some(self.remove_channel(index, channel, user)),
             Action::CloseCluster(_) => Some(self.close(index, logged.at)),
-            Action::AddUser(AddUser { user, is_admin, .. }) => {
-                let added = AccountChange::Added { user: user.clone(), is_admin: *is_admin };
-                self.change = self.access.add(user, index).then_some(Change::Account(added));
-                done_if(self.change.is_some())
-            }
+            Action::AddUser(added) => done_if(self.add_user(index, added)),
             Action::OpenConversation(open) => self.open(index, logged, open),
-            Action::AddMember(AddMember { channel, member }) => {
-                let may = self.access.has_account(member, index) && self.access.sees(channel, user, index);
-                done_if(may && self.set_member(index, channel, member, true))
-            }
+            Action::AddMember(added) => done_if(self.add_member((index, logged.at), user, added)),
             Action::RemoveMember(RemoveMember { channel, member }) => {
                 let created_by = self.channels.get(channel).map(|known| &known.channel.created_by);
                 let may = (member == user || created_by == Some(user)) && self.access.sees(channel, user, index);
-                done_if(may && self.set_member(index, channel, member, false))
+                done_if(may && self.set_member((index, logged.at), channel, member, false))
             }
             Action::Expire(Expire { channel }) => Some(self.expire(index, logged.at, channel, None)),
             Action::ExpireAt(ExpireAt { channel, now }) => Some(self.expire(index, logged.at, channel, Some(*now))),
@@ -246,9 +248,34 @@ impl Oracle {
             Action::ChangeUser(ChangeUser { user, .. }) => done_if(self.change_user(index, user)),
             Action::AddMemberAsOperator(AddMemberAsOperator { channel, member }) => {
                 let may = self.access.has_account(member, index) && self.has_channel(channel, index);
-                done_if(may && self.set_member(index, channel, member, true))
+                done_if(may && self.set_member((index, logged.at), channel, member, true))
             }
         }
+    }
+
+    fn rich_edit(&mut self, index: Index, logged: &LoggedOperation, rich: &RichEdit) -> Option<Outcome> {
+        let outcome = self.edit((index, logged), rich.edit.id, Some(&rich.edit))?;
+        if outcome != Outcome::Aborted {
+            self.call_after_edit((index, logged.at), rich.edit.id, &rich.called)?;
+        }
+        Some(outcome)
+    }
+
+    /// Returns false if the operation is aborted.
+    fn add_user(&mut self, index: Index, AddUser { user, is_admin, .. }: &AddUser) -> bool {
+        let added = AccountChange::Added { user: user.clone(), is_admin: *is_admin };
+        self.change = self.access.add(user, index).then_some(Change::Account(added));
+        self.change.is_some()
+    }
+
+    /// Clients add only themselves to a public channel. Returns false if the operation is aborted.
+    fn add_member(&mut self, (index, at): (Index, Timestamp), user: &UserName, added: &AddMember) -> bool {
+        let AddMember { channel, member } = added;
+        let may = match channel.is_private() {
+            true => self.access.has_account(member, index) && self.access.sees(channel, user, index),
+            false => self.has_channel(channel, index),
+        };
+        may && self.set_member((index, at), channel, member, true)
     }
 
     fn close(&mut self, index: Index, at: Timestamp) -> Outcome {
@@ -408,12 +435,19 @@ impl Oracle {
     }
 
     /// Adds or removes a member. Returns false if the channel's members are fixed.
-    fn set_member(&mut self, index: Index, channel: &ChannelName, member: &UserName, is: bool) -> bool {
+    fn set_member(
+        &mut self,
+        (index, at): (Index, Timestamp),
+        channel: &ChannelName,
+        member: &UserName,
+        is: bool,
+    ) -> bool {
         if channel.is_direct() {
             return false;
         }
         let (channel, member) = (channel.clone(), member.clone());
         if self.access.set_member(&channel, &member, index, is) {
+            self.inboxes.joined(&member, &channel, (index, at));
             let added = Change::MemberAdded { channel: channel.clone(), member: member.clone() };
             self.change = Some(if is { added } else { Change::MemberRemoved { channel, member } });
         }
@@ -433,11 +467,12 @@ impl Oracle {
             return Some(Outcome::Aborted);
         }
         let (mut posted_at, mut thread, mut mentions, mut extras) = (None, None, Vec::new(), None);
-        let mut files = Vec::new();
+        let (mut files, mut calls_everyone) = (Vec::new(), Vec::new());
         for part in with {
             match part {
                 PostPart::PostedAt(at) => posted_at = Some(*at),
                 PostPart::Mentions(users) => mentions.clone_from(users),
+                PostPart::Everyone => calls_everyone.push((index, true)),
                 PostPart::Extras(added) => extras = Some(added.clone()),
                 PostPart::Files(ids) => {
                     let taken = self.uploads.take(index, (channel, &logged.operation.owner.user), ids);
@@ -454,10 +489,7 @@ impl Oracle {
                 }
             }
         }
-        mentions.retain(|user| {
-            let is_there = !self.access.is_closed(index) || self.access.has_account(user, index);
-            *user != logged.operation.owner.user && is_there && self.access.sees(channel, user, index)
-        });
+        mentions.retain(|user| self.can_be_named(user, (&logged.operation.owner.user, channel), index));
         let is_first = self.create(index, channel, logged);
         let (id, channel, user, text) = (logged.at, channel.clone(), logged.operation.owner.user.clone(), text.clone());
         let message = Message { id, channel, user, text, starred_by: Vec::new() };
@@ -467,6 +499,7 @@ impl Oracle {
             posted_at,
             thread,
             mentions,
+            calls_everyone,
             extras: vec![(index, extras)],
             files,
             replies: Vec::new(),
@@ -480,6 +513,7 @@ impl Oracle {
         let is_new = self.messages.insert(id, posted).is_none();
         if let Some((first, _)) = thread {
             self.messages.get_mut(&first)?.replies.push((index, posted_at.unwrap_or(id)));
+            self.follow_after_reply(index, id)?;
         }
         self.change = Some(Change::MessagePosted { channel: message.channel.clone(), is_first });
         let outcome =

@@ -15,7 +15,7 @@ use crate::ids::{Hash, RequestId, Voter};
 use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::operation::{
     Caller, Found, PAGE_MAX, Page, Proof, Query, ReadChannels, ReadHistory, ReadSearch, ReadStars, ReadStarsOf,
-    ReadWithoutHiddenReplies, Term,
+    ReadSummary, ReadWithoutHiddenReplies, Term,
 };
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::store::VIEWS_MAX;
@@ -237,7 +237,7 @@ impl World {
         Ok(())
     }
 
-    /// S1: checks every channel and message of a replica against the decided log.
+    /// S1, S7: checks every channel, message and inbox of a replica against the decided log.
     fn compare_with_oracle(&mut self, index: usize, view: &View) -> Checked {
         let page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
         let mut queries: Vec<Query> = vec![Query::Channels(ReadChannels { limit: PAGE_MAX, after: None })];
@@ -247,6 +247,10 @@ impl World {
             queries.push(Query::Stars(ReadStars { channel: channel.clone(), user: None, page }));
         }
         queries.extend(self.clients.users.iter().map(|user| Query::StarsOf(ReadStarsOf { user: user.clone(), page })));
+        for user in self.clients.users.iter().cloned() {
+            let caller = Caller { user: user.clone(), proof: Proof::Claimed };
+            queries.push(Query::Summary(ReadSummary { user }).by(caller));
+        }
         let terms = vec![Term::Words("text".into())];
         queries.push(Query::Search(ReadSearch { terms, page: Page { ascending: false, ..page } }));
         if let Some(user) = self.clients.users.first().filter(|_| self.plan.has_accounts) {

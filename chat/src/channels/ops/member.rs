@@ -6,8 +6,9 @@ use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
+use crate::table::keys;
 use crate::table::kv::Result;
-use crate::table::overlay::Overlay;
+use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
 use crate::types::names::{ChannelName, UserName};
@@ -135,6 +136,9 @@ pub(crate) fn admit(
             memberships::keep_counts(context.store, member)?;
         }
         memberships::add_member(context.store, channel, member)?;
+        if context.has_guards() {
+            context.store.put(keys::member(channel, member), encode(&context.at));
+        }
         context.emit(Change::MemberAdded { channel: channel.clone(), member: member.clone() });
     }
     Ok(context.done())

@@ -5,6 +5,8 @@
 
 use crate::accounts::audit;
 use crate::channels::conversations;
+use crate::inbox::arrivals;
+use crate::inbox::mentions::Called;
 use crate::messages::extras::without_content;
 use crate::request::context::Context;
 use crate::request::operation::{ChangedMessage, MessageToChange, Operation, Validated};
@@ -18,11 +20,10 @@ use crate::types::names::{Extras, Text, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::unread::mentions;
 use crate::{accounts, files, reactions};
 use serde::{Deserialize, Serialize};
 
-/// Only the author may edit a message. An edit does not change whom the message mentions.
+/// Only the author may edit a message. From cluster version 10 on, the primary logs a [`RichEdit`] instead.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct EditMessage {
     pub id: Timestamp,
@@ -156,6 +157,37 @@ impl Operation for EditMessage {
     }
 }
 
+/// An edit that also changes whom the message calls.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct RichEdit {
+    /// Boxed to keep `Action` small.
+    pub edit: Box<EditMessage>,
+    /// Added by the primary.
+    pub called: Box<Called>,
+}
+
+impl Operation for RichEdit {
+    type Output = ChangedMessage;
+
+    fn text_bytes(&self) -> usize {
+        self.edit.text_bytes()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        self.edit.request_identity()
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        self.edit.validate(store, user)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
+        let changed = self.edit.apply(context)?;
+        arrivals::edited(context, (&changed.block.channel, changed.id), &self.called)?;
+        Ok(changed)
+    }
+}
+
 /// Removes the content of a message, and leaves a placeholder. Allowed for the author, and for admins who may read the
 /// channel. Idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -190,7 +222,7 @@ impl Operation for DeleteMessage {
             notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
             context.store.delete(keys::extras(channel, id));
             reactions::clear(context.store, (channel, id))?;
-            mentions::remove(context.store, (channel, id))?;
+            arrivals::deleted(context.store, (channel, id))?;
             notes.retain(|note| !note.is_content() && !matches!(note, Note::EditedAt(_)));
             notes.push(Note::DeletedAt(context.at));
             notes::put(context.store, channel, id, notes);

@@ -1,7 +1,8 @@
 //! Post a message with more than a text.
 
+use crate::inbox::mentions;
 use crate::messages::ops::{Post, PostedMessage};
-use crate::request::context::Context;
+use crate::request::context::{Context, GUARDS_SINCE};
 use crate::request::operation::{Operation, Validated};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -12,7 +13,6 @@ use crate::threads::{self, Visibility};
 use crate::types::names::{Extras, UserName};
 use crate::types::notes::{File, Note};
 use crate::types::time::Timestamp;
-use crate::unread::mentions;
 use crate::{files, messages};
 use serde::{Deserialize, Serialize};
 
@@ -41,6 +41,8 @@ pub enum PostPart {
     Extras(Extras),
     /// The ids of files that the author has uploaded to the channel.
     Files(Vec<Timestamp>),
+    /// The text calls all members. Added by the primary, from cluster version 10 on.
+    Everyone,
 }
 
 impl PostPart {
@@ -48,7 +50,7 @@ impl PostPart {
     fn is_from_client(&self) -> bool {
         match self {
             Self::Reply { .. } | Self::Extras(_) | Self::Files(_) => true,
-            Self::PostedAt(_) | Self::Mentions(_) => false,
+            Self::PostedAt(_) | Self::Mentions(_) | Self::Everyone => false,
         }
     }
 }
@@ -70,7 +72,7 @@ impl RichPost {
                     resolved.thread = Some((threads::first(store, channel_and_user, *to)?, *is_shown))
                 }
                 PostPart::Files(ids) => resolved.files = files::attachable(store, channel_and_user, ids)?,
-                PostPart::PostedAt(_) | PostPart::Mentions(_) | PostPart::Extras(_) => {}
+                PostPart::PostedAt(_) | PostPart::Mentions(_) | PostPart::Extras(_) | PostPart::Everyone => {}
             }
         }
         Ok(resolved)
@@ -88,6 +90,10 @@ impl RichPost {
 
 impl Operation for RichPost {
     type Output = PostedMessage;
+
+    fn content_since(&self) -> u16 {
+        if self.with.contains(&PostPart::Everyone) { GUARDS_SINCE } else { 0 }
+    }
 
     fn text_bytes(&self) -> usize {
         self.post.text_bytes() + self.extras().map_or(0, |extras| extras.as_str().len())

@@ -3,6 +3,7 @@
 use super::*;
 use crate::member::{Member, Members};
 use crate::operation::Action;
+use crate::operation::PostPart;
 use crate::operator::{OperatorAnswer, OperatorRefusal};
 use crate::testing::witness;
 use crate::version::{FIRST, KnownVersions, NEWEST};

@@ -4,8 +4,9 @@ use super::{Oracle, Posted};
 use crate::ids::Index;
 use crate::operation::{
     Channel, ChannelName, ChannelPage, Conversation, Found, ListedConversation, Message, Notes, OperationError, Page,
-    Proof, Query, ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadJoined, ReadMembers, ReadMessage,
-    ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, Refusal, Term, UserName,
+    Proof, Query, ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers,
+    ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Refusal, Term,
+    UserName,
 };
 use crate::page::Messages;
 use crate::sim::access::value_at;
@@ -22,6 +23,10 @@ fn has_all(message: &Message, terms: &[Term]) -> bool {
         Term::In(channel) => message.channel == *channel,
     };
     text.len() > 1 && terms.iter().all(has)
+}
+
+fn channel_of_term(term: &Term) -> Option<&ChannelName> {
+    if let Term::In(channel) = term { Some(channel) } else { None }
 }
 
 impl Oracle {
@@ -74,11 +79,7 @@ impl Oracle {
                 }))
             }
             Query::Search(ReadSearch { terms, page }) => {
-                for term in terms {
-                    if let Term::In(channel) = term {
-                        visible(channel)?;
-                    }
-                }
+                terms.iter().filter_map(channel_of_term).try_for_each(|channel| visible(channel).map(drop))?;
                 Ok(self.page_of_all(*page, at, |posted| is_seen(posted) && has_all(&posted.at(at), terms)))
             }
             Query::StarsOf(ReadStarsOf { user, page }) => {
@@ -97,6 +98,8 @@ impl Oracle {
                 Ok(Found::Members { members: self.access.members(channel, at), has_more: false })
             }
             Query::Joined(ReadJoined { user }) => Ok(self.joined(user, at)),
+            Query::Summary(ReadSummary { user }) => Ok(self.summary(user, at).into()),
+            Query::Inbox(read) => Ok(self.inbox(read, at)),
             // No client draws these (`draw_query` in `sim/client.rs`). If one did, its answer would be a violation.
             Query::Access(_)
             | Query::Token(_)
@@ -117,6 +120,9 @@ impl Oracle {
             | Query::Team(_)
             | Query::TeamName(_)
             | Query::Webhooks(_)
+            | Query::Marked(_)
+            | Query::Threads(_)
+            | Query::ThreadState(_)
             | Query::Imports(_) => Err(OperationError::UpgradeUnfinished),
         }
     }
@@ -124,6 +130,14 @@ impl Oracle {
     fn joined(&self, user: &UserName, at: Index) -> Found {
         let joined = self.access.joined(user, at).filter(|channel| self.has_channel(channel, at));
         Vec::from_iter(joined.filter_map(|channel| self.conversation(user, channel, at))).into()
+    }
+
+    fn inbox(&self, ReadInbox { user, reasons, limit, before }: &ReadInbox, at: Index) -> Found {
+        let items = self.items(user, at).filter(|item| reasons.is_empty() || reasons.contains(&item.reason));
+        let items = Vec::from_iter(items.filter(|item| before.is_none_or(|before| item.id < before)));
+        let page = Page { limit: *limit, before: *before, after: None, ascending: false };
+        let page = self.page_of_all(page, at, |posted| items.iter().any(|item| item.id == posted.message.id));
+        Found::Inbox(page.into(), items.iter().take(*limit as usize).map(|item| (item.id, item.reason)).collect())
     }
 
     fn page_of_all(&self, page: Page, at: Index, wanted: impl Fn(&Posted) -> bool) -> Found {
@@ -138,7 +152,12 @@ impl Oracle {
         let reads = self.reads.get(&(user.clone(), name.clone()));
         let read = reads.and_then(|reads| value_at(reads, at)).copied();
         let unread = posted().filter(|posted| read.is_none_or(|read| posted.message.id > read));
-        let mentions = unread.filter(|posted| posted.mentions.contains(user) && !posted.is_deleted(at));
+        let mentions = unread.filter(|posted| {
+            let inboxes = &self.inboxes;
+            inboxes.is_named_by_post(user, posted, at)
+                && !inboxes.is_seen_in_thread(user, posted, at)
+                && !posted.is_deleted(at)
+        });
         let conversation = Conversation {
             channel: self.channels.get(name)?.channel.clone(),
             details: self.access.details(name, at),

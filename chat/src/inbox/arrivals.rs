@@ -1,0 +1,103 @@
+//! Changes the records of the inbox for a post, an edit and a removal.
+
+use super::follows::{self, Followers};
+use super::keys::{self, between};
+use super::marks::{self, Pending};
+use super::mentions::{self, Called};
+use crate::request::context::Context;
+use crate::table::keys::{id_of, member_of, members, replies};
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{blocks, notes};
+use crate::types::model::MessageKey;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::Note;
+use crate::types::time::Timestamp;
+use std::collections::BTreeSet;
+
+/// In a thread from an import or an earlier cluster version, the authors of this many last replies follow.
+const EARLIER_REPLIES_MAX: usize = 50;
+
+/// Runs after a post of cluster version 10. A plain post to a channel needs nothing.
+pub(crate) fn posted(context: &mut Context<'_, '_, '_>, channel: &ChannelName, calls_everyone: bool) -> Result<()> {
+    let (store, author, id) = (&mut *context.store, context.user, context.at);
+    let thread = notes::thread(&notes::of(store, channel, id)?);
+    if (calls_everyone || channel.is_direct()) && thread.is_none_or(|(_, is_shown)| is_shown) {
+        store.put(keys::for_all(channel).key(id), encode(author));
+    }
+    thread.map_or(Ok(()), |(thread, _)| replied(store, author, (channel, thread), id))
+}
+
+fn replied(store: &mut Overlay<'_>, author: &UserName, place: MessageKey<'_>, id: Timestamp) -> Result<()> {
+    let (channel, thread) = place;
+    follows::sign_reply(store, author, place, id);
+    let Followers { is_set_up, resting } = store.read(&keys::followers(thread))?.unwrap_or_default();
+    let mut woken = BTreeSet::from_iter(resting);
+    woken.extend(mentions::named_by(store, (channel, id))?.into_iter().flatten());
+    if channel.is_direct() {
+        for key in store.pairs(&members(channel, None))?.keys() {
+            woken.insert(member_of(key)?);
+        }
+    }
+    for user in if is_set_up { Vec::new() } else { earlier_people(store, place)? } {
+        if follows::of(store, &user, thread)?.ended_at == Timestamp(0) {
+            woken.insert(user);
+        }
+    }
+    woken.insert(author.clone());
+    woken.iter().try_for_each(|user| follows::wake(store, user, place, id))?;
+    store.put(keys::followers(thread), encode(&Followers { is_set_up: true, resting: Vec::new() }));
+    follows::settle(store, author, place)
+}
+
+/// The authors of a thread's messages, and the users whom its first message names.
+fn earlier_people(store: &Overlay<'_>, (channel, thread): MessageKey<'_>) -> Result<Vec<UserName>> {
+    let mut people = mentions::named_by(store, (channel, thread))?.unwrap_or_default();
+    // The newest reply is the one that is being posted. It has no block yet.
+    let last = store.first_pairs(&replies(channel, thread, &between(None, None)), EARLIER_REPLIES_MAX + 1)?;
+    for id in last.keys().skip(1).map(|key| id_of(key)).chain([Ok(thread)]) {
+        let id = id?;
+        if let Some(block) = blocks::find_block(store, id)? {
+            people.push(blocks::read_at(store, &block, id)?.user);
+        }
+    }
+    Ok(people)
+}
+
+/// Runs after an edit. `called` is what the new text says.
+pub(crate) fn edited(context: &mut Context<'_, '_, '_>, (channel, id): MessageKey<'_>, called: &Called) -> Result<()> {
+    let added = mentions::replace(context, (channel, id), &called.users)?;
+    let store = &mut *context.store;
+    let notes = notes::of(store, channel, id)?;
+    let reply = notes::thread(&notes);
+    let has_replies = notes.iter().any(|note| matches!(note, Note::Replies { .. }));
+    for user in &added {
+        marks::set_done(store, user, id, false)?;
+        marks::set_pending(store, user, id, Some(Pending::Edit))?;
+        if let Some(thread) = reply.map(|(thread, _)| thread).or(has_replies.then_some(id)) {
+            follows::wake(store, user, (channel, thread), context.at)?;
+            follows::settle(store, user, (channel, thread))?;
+        }
+    }
+    let key = keys::for_all(channel).key(id);
+    if !channel.is_direct() && reply.is_none_or(|(_, is_shown)| is_shown) && called.is_everyone != store.has(&key)? {
+        store.set(key, called.is_everyone.then(|| encode(context.user)));
+    }
+    Ok(())
+}
+
+/// Runs when a message is deleted. Its placeholder stays, and so do the lists that have it.
+pub(crate) fn deleted(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
+    let key = keys::for_all(channel).key(id);
+    if store.has(&key)? {
+        store.delete(key);
+    }
+    mentions::remove(store, (channel, id))
+}
+
+/// Runs when a message goes for good, after it has left the index of its thread.
+pub(crate) fn removed(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, thread: Option<Timestamp>) -> Result<()> {
+    deleted(store, (channel, id))?;
+    marks::clear(store, id)?;
+    follows::forget(store, (channel, thread.unwrap_or(id)), id)
+}

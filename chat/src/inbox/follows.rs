@@ -1,0 +1,157 @@
+//! The followers of a thread, and how far each one has read it.
+//!
+//! A followed thread is either *watched* or *resting*. A read of the inbox visits only the user's watched threads. A
+//! follower who has nothing new rests in the thread's own record, and the next reply wakes all who rest there. So a
+//! user can follow any number of threads, and a reply still writes a bounded number of records.
+
+use super::keys::{self, between};
+use super::marks;
+use crate::table::keys::{id_of, replies, reply, under};
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, damaged, encode};
+use crate::table::{blocks, notes};
+use crate::types::model::MessageKey;
+use crate::types::names::UserName;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// Further followers of a thread stay watched.
+pub(super) const RESTING_MAX: usize = 100;
+/// A follower with more replies behind the read position stays watched, also if none of them is new.
+const CHECKED_MAX: usize = 100;
+
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Follow {
+    /// Later replies count. `None` if the user does not follow.
+    pub(super) after: Option<Timestamp>,
+    pub(super) read: Timestamp,
+    /// When the user last unfollowed. This dismisses all earlier replies.
+    pub(super) ended_at: Timestamp,
+    /// When the user began to follow, replied, or was woken.
+    pub(super) active_at: Timestamp,
+}
+
+impl Follow {
+    pub(crate) fn covers(&self, id: Timestamp) -> bool {
+        id <= self.read.max(self.ended_at)
+    }
+
+    /// The id behind which replies can be new.
+    pub(super) fn new_after(&self) -> Option<Timestamp> {
+        self.after.map(|after| after.max(self.read))
+    }
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct Followers {
+    /// Whether the people who were there before the first reply of cluster version 10 follow.
+    pub(super) is_set_up: bool,
+    pub(super) resting: Vec<UserName>,
+}
+
+pub(crate) fn of(store: &Overlay<'_>, user: &UserName, thread: Timestamp) -> Result<Follow> {
+    Ok(store.read(&keys::follows(user).key(thread))?.unwrap_or_default())
+}
+
+pub(super) fn change(
+    store: &mut Overlay<'_>,
+    (user, thread): (&UserName, Timestamp),
+    change: impl FnOnce(&mut Follow),
+) -> Result<()> {
+    let mut follow = of(store, user, thread)?;
+    if follow.after.is_some() {
+        store.delete(keys::activity(user).key(follow.active_at));
+    } else {
+        store.put([&keys::participants(thread), user.as_str().as_bytes()].concat(), Vec::new());
+    }
+    change(&mut follow);
+    if follow.after.is_some() {
+        store.put(keys::activity(user).key(follow.active_at), encode(&thread));
+    }
+    store.put(keys::follows(user).key(thread), encode(&follow));
+    Ok(())
+}
+
+/// Lets the user follow from the operation `at` on, or go on following. The thread is then watched.
+pub(super) fn wake(
+    store: &mut Overlay<'_>,
+    user: &UserName,
+    (channel, thread): MessageKey<'_>,
+    at: Timestamp,
+) -> Result<()> {
+    store.put(keys::watched(user).key(thread), encode(channel));
+    change(store, (user, thread), |follow| {
+        follow.after.get_or_insert(Timestamp(at.0.saturating_sub(1)));
+        follow.active_at = at;
+    })
+}
+
+/// Decides again whether the thread is watched for this user.
+pub(super) fn settle(store: &mut Overlay<'_>, user: &UserName, (channel, thread): MessageKey<'_>) -> Result<()> {
+    let mut followers: Followers = store.read(&keys::followers(thread))?.unwrap_or_default();
+    followers.resting.retain(|other| other != user);
+    let mut is_watched = false;
+    if let Some(after) = of(store, user, thread)?.new_after() {
+        is_watched = followers.resting.len() >= RESTING_MAX || may_have_news(store, user, (channel, thread), after)?;
+        followers.resting.extend((!is_watched).then(|| user.clone()));
+    }
+    store.set(keys::watched(user).key(thread), is_watched.then(|| encode(channel)));
+    store.put(keys::followers(thread), encode(&followers));
+    Ok(())
+}
+
+fn may_have_news(
+    store: &Overlay<'_>,
+    user: &UserName,
+    (channel, thread): MessageKey<'_>,
+    after: Timestamp,
+) -> Result<bool> {
+    let later = store.first_pairs(&replies(channel, thread, &between(Some(after), None)), CHECKED_MAX + 1)?;
+    for key in later.keys() {
+        let id = id_of(key)?;
+        if is_foreign_reply(store, user, (channel, thread), id)?
+            && !marks::is_done(store, user, id)?
+            && !notes::is_deleted(&notes::of(store, channel, id)?)
+        {
+            return Ok(true);
+        }
+    }
+    Ok(later.len() > CHECKED_MAX)
+}
+
+/// Puts the author into the thread's index. Imported replies and those of earlier cluster versions have none.
+pub(super) fn sign_reply(store: &mut Overlay<'_>, author: &UserName, (channel, thread): MessageKey<'_>, id: Timestamp) {
+    store.put(reply(channel, thread, id), author.as_str().into());
+}
+
+/// Whether another user has signed this reply.
+pub(super) fn is_foreign_reply(
+    store: &Overlay<'_>,
+    user: &UserName,
+    (channel, thread): MessageKey<'_>,
+    id: Timestamp,
+) -> Result<bool> {
+    let author = store.get(&reply(channel, thread, id))?.unwrap_or_default();
+    Ok(!author.is_empty() && author != user.as_str().as_bytes())
+}
+
+/// Removes the records of a thread once its last message has gone. `removed` is the one that goes now.
+pub(super) fn forget(store: &mut Overlay<'_>, (channel, thread): MessageKey<'_>, removed: Timestamp) -> Result<()> {
+    if !store.has(&keys::followers(thread))?
+        || !store.first_pairs(&replies(channel, thread, &between(None, None)), 1)?.is_empty()
+        || (removed != thread && blocks::find_block(store, thread)?.is_some())
+    {
+        return Ok(());
+    }
+    let prefix = keys::participants(thread);
+    for key in store.pairs(&under(&prefix, None))?.into_keys() {
+        let user = UserName::new(&String::from_utf8_lossy(&key[prefix.len()..]));
+        let user = user.map_err(|invalid| damaged(&key, invalid))?;
+        store.delete(keys::activity(&user).key(of(store, &user, thread)?.active_at));
+        store.delete(keys::follows(&user).key(thread));
+        store.delete(keys::watched(&user).key(thread));
+        store.delete(key);
+    }
+    store.delete(keys::followers(thread));
+    Ok(())
+}

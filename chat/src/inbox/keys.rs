@@ -1,0 +1,94 @@
+//! The keys of the inbox. All begin with `N`. A thread is named by the id of its first message.
+//!
+//! | key | value |
+//! | --- | --- |
+//! | `a` channel, id | the author of a message for all members: a direct one, or one with `@channel` |
+//! | `b` id, key | nothing: this key of the kind `d`, `e` or `s` goes with the message |
+//! | `c` user, channel | the user's `Choice` |
+//! | `d` user, id | the user is done with the message; the value is its former record `e`, if any |
+//! | `e` user, id | a `Pending` mention |
+//! | `f` user, thread | the user's `Follow` |
+//! | `g` thread, user | nothing: the user has a record `f` |
+//! | `o` user, time | a followed thread, under the time of its last activity |
+//! | `s` user, id | nothing: the user has saved the message |
+//! | `t` thread | the thread's `Followers` |
+//! | `u` user, thread | the channel of a watched thread |
+
+use crate::table::keys::{compose, ids, under};
+use crate::table::kv::KeyRange;
+use crate::types::model::Page;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
+
+/// The records of one kind and one owner, newest first.
+pub(super) struct List(Vec<u8>);
+
+impl List {
+    fn of(kind: &str, owner: &str) -> Self {
+        Self(compose(b'N', &[kind, owner], None))
+    }
+
+    pub(super) fn key(mut self, id: Timestamp) -> Vec<u8> {
+        self.0.extend((!id.0).to_be_bytes());
+        self.0
+    }
+
+    pub(super) fn range(self, page: &Page) -> KeyRange {
+        ids(self.0, page)
+    }
+
+    pub(super) fn all(self) -> KeyRange {
+        under(&self.0, None)
+    }
+}
+
+/// The bounds of a scan, newest first. Both are exclusive.
+pub(super) fn between(after: Option<Timestamp>, before: Option<Timestamp>) -> Page {
+    Page { limit: 0, before, after, ascending: false }
+}
+
+pub(super) fn for_all(channel: &ChannelName) -> List {
+    List::of("a", channel.as_str())
+}
+
+pub(super) fn done(user: &UserName) -> List {
+    List::of("d", user.as_str())
+}
+
+pub(super) fn pending(user: &UserName) -> List {
+    List::of("e", user.as_str())
+}
+
+pub(super) fn follows(user: &UserName) -> List {
+    List::of("f", user.as_str())
+}
+
+pub(super) fn activity(user: &UserName) -> List {
+    List::of("o", user.as_str())
+}
+
+pub(super) fn saved(user: &UserName) -> List {
+    List::of("s", user.as_str())
+}
+
+pub(super) fn watched(user: &UserName) -> List {
+    List::of("u", user.as_str())
+}
+
+pub(super) fn choice(user: &UserName, channel: &ChannelName) -> Vec<u8> {
+    compose(b'N', &["c", user.as_str(), channel.as_str()], None)
+}
+
+pub(super) fn followers(thread: Timestamp) -> Vec<u8> {
+    compose(b'N', &["t"], Some(thread.0))
+}
+
+/// The prefix of the records `b` of a message.
+pub(super) fn links(id: Timestamp) -> Vec<u8> {
+    compose(b'N', &["b"], Some(id.0))
+}
+
+/// The prefix of the records `g` of a thread.
+pub(super) fn participants(thread: Timestamp) -> Vec<u8> {
+    compose(b'N', &["g"], Some(thread.0))
+}

@@ -1,0 +1,255 @@
+//! Finds the users whom a text mentions, stores these mentions, and counts the unread ones.
+
+use super::follows;
+use super::keys::between;
+use super::marks::{self, Pending};
+use crate::accounts;
+use crate::channels::conversations;
+use crate::channels::memberships::JOINED_MAX;
+use crate::request::context::{Context, GUARDS_SINCE};
+use crate::table::kv::{Direction, ReadKv, Result, Table};
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{blocks, keys, notes, scan};
+use crate::types::model::MessageKey;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::Note;
+use crate::types::slack;
+use crate::types::time::Timestamp;
+use lockstep_text::{MENTIONED_MAX, has_markup, parse};
+use serde::{Deserialize, Serialize};
+
+/// The cap on a conversation's mention count.
+const COUNTED_MAX: u32 = 100;
+/// The count covers only this many of the newest mentions, also if they were seen in their threads.
+const EXAMINED_MAX: usize = 1_000;
+/// The most old mentions that one move of a read position keeps.
+const KEPT_MAX: usize = 1_000;
+
+/// Whom a text calls. The primary finds this out and logs it, so that replicas with another parser agree.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Called {
+    pub users: Vec<UserName>,
+    /// The text has `@channel`, `@here` or `@everyone`.
+    pub is_everyone: bool,
+}
+
+impl Called {
+    pub fn by(text: &str, version: u16) -> Self {
+        if version < GUARDS_SINCE {
+            return Self { users: mentioned_in_version_9(text), is_everyone: false };
+        }
+        if !has_markup(text) {
+            return Self::default();
+        }
+        let parts = parse(text);
+        let users = parts.mentions().into_iter().filter_map(|handle| UserName::new(handle).ok()).collect();
+        Self { users, is_everyone: parts.calls_everyone() }
+    }
+}
+
+/// The users whom a text mentions.
+pub fn mentioned(text: &str) -> Vec<UserName> {
+    Called::by(text, GUARDS_SINCE).users
+}
+
+/// There, `@ada` counts anywhere but within a word.
+fn mentioned_in_version_9(text: &str) -> Vec<UserName> {
+    let mut found = Vec::new();
+    for (at, sign) in text.match_indices('@') {
+        found.extend(named(&text[..at], &text[at + sign.len()..]).filter(|user| !found.contains(user)));
+        if found.len() == MENTIONED_MAX {
+            break;
+        }
+    }
+    found
+}
+
+/// The user whom the sign `@` between these two texts mentions.
+fn named(before: &str, after: &str) -> Option<UserName> {
+    // An id has only letters and digits. A search for `>` would read the rest of the text again for each `<@`.
+    let (id, rest) = after.split_at(after.bytes().take_while(u8::is_ascii_alphanumeric).count());
+    if before.ends_with('<')
+        && (rest.is_empty() || rest.starts_with(['>', '|']))
+        && let Some(user) = slack::user_of(id)
+    {
+        return Some(user);
+    }
+    let is_of_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
+    let name = after.split(|c| !is_of_name(c)).next()?.trim_end_matches(['.', '-']);
+    let is_within_word = before.ends_with(char::is_alphanumeric);
+    UserName::new(&name.to_ascii_lowercase()).ok().filter(|_| !is_within_word)
+}
+
+/// The record of a mention.
+pub(super) enum Stored {
+    /// From before `GUARDS_SINCE`. The record is empty, and stays when its message goes.
+    Old,
+    Current,
+}
+
+pub(super) fn stored(store: &Overlay<'_>, user: &UserName, (channel, id): MessageKey<'_>) -> Result<Option<Stored>> {
+    let record = store.get(&keys::mention(user, channel, id))?;
+    Ok(record.map(|record| if record.is_empty() { Stored::Old } else { Stored::Current }))
+}
+
+/// The users whom a message mentions now. `None` if it has no mention and no edit since `GUARDS_SINCE`.
+pub(super) fn named_by(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<Option<Vec<UserName>>> {
+    store.read(&keys::mentioned_by(channel, id))
+}
+
+/// Those of the users who can read the caller's message.
+fn readers(context: &Context<'_, '_, '_>, channel: &ChannelName, users: &[UserName]) -> Result<Vec<UserName>> {
+    let (is_open, mut readers) = (!accounts::is_closed(context.store)?, Vec::new());
+    for user in users.iter().filter(|user| *user != context.user) {
+        let is_there = is_open || accounts::find_active(context.store, user)?.is_some();
+        if is_there && conversations::may_see(context.store, channel, user)? {
+            readers.push(user.clone());
+        }
+    }
+    Ok(readers)
+}
+
+/// Stores a mention for each of the users who can read the new message.
+pub(crate) fn put(context: &mut Context<'_, '_, '_>, channel: &ChannelName, users: &[UserName]) -> Result<()> {
+    let readers = readers(context, channel, users)?;
+    let record = if context.has_guards() { vec![1] } else { Vec::new() };
+    for user in &readers {
+        context.store.put(keys::mention(user, channel, context.at), record.clone());
+    }
+    if context.has_guards() && !readers.is_empty() {
+        context.store.put(keys::mentioned_by(channel, context.at), encode(&readers));
+    }
+    Ok(())
+}
+
+fn forget(store: &mut Overlay<'_>, user: &UserName, (channel, id): MessageKey<'_>) -> Result<()> {
+    store.delete(keys::mention(user, channel, id));
+    marks::set_pending(store, user, id, None)
+}
+
+/// Lets an edited message mention these users. Returns those that it did not mention before.
+pub(super) fn replace(
+    context: &mut Context<'_, '_, '_>,
+    message: MessageKey<'_>,
+    users: &[UserName],
+) -> Result<Vec<UserName>> {
+    let (before, mut named) = (named_by(context.store, message)?, Vec::new());
+    let (readers, mut added) = (readers(context, message.0, users)?, Vec::new());
+    for user in users {
+        let was_named = match &before {
+            Some(before) => before.contains(user),
+            None => stored(context.store, user, message)?.is_some(),
+        };
+        if !was_named && readers.contains(user) {
+            forget(context.store, user, message)?;
+            added.push(user.clone());
+        }
+        // A user who has lost access may get it back.
+        named.extend((was_named || readers.contains(user)).then(|| user.clone()));
+    }
+    for user in before.iter().flatten().filter(|user| !named.contains(user)) {
+        forget(context.store, user, message)?;
+    }
+    // Also an empty list is stored, because it ends the old mentions, which cannot be found from here.
+    context.store.put(keys::mentioned_by(message.0, message.1), encode(&named));
+    Ok(added)
+}
+
+/// Removes the mentions of a message. Those from before `GUARDS_SINCE` cannot be found, and stay.
+pub(super) fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
+    if let Some(users) = named_by(store, (channel, id))? {
+        users.iter().try_for_each(|user| forget(store, user, (channel, id)))?;
+        store.delete(keys::mentioned_by(channel, id));
+    }
+    Ok(())
+}
+
+/// Keeps the old mentions in hidden replies new, when a conversation's position moves from `from` to `to`.
+pub(crate) fn keep_old_replies(
+    store: &mut Overlay<'_>,
+    (user, channel): (&UserName, &ChannelName),
+    (from, to): (Option<Timestamp>, Timestamp),
+) -> Result<()> {
+    let (range, mut old) =
+        (keys::mentions(user, channel, &between(from, to.0.checked_add(1).map(Timestamp))), Vec::new());
+    store.kv().scan(Table::Store, &range, Direction::Reverse, &mut |key, record| {
+        old.extend(record.is_empty().then(|| keys::id_of(key)).transpose()?);
+        Ok(scan::stop_if(!record.is_empty() || old.len() == KEPT_MAX))
+    })?;
+    for id in old {
+        let is_hidden = notes::thread(&notes::of(store, channel, id)?).is_some_and(|(_, is_shown)| !is_shown);
+        if is_hidden && marks::pending(store, user, id)?.is_none() {
+            marks::set_pending(store, user, id, Some(Pending::OldReply))?;
+        }
+    }
+    Ok(())
+}
+
+/// The conversations in which the user was ever mentioned, up to `JOINED_MAX`.
+pub(super) fn channels(kv: &dyn ReadKv, user: &UserName) -> Result<Vec<ChannelName>> {
+    let mut found: Vec<ChannelName> = Vec::new();
+    while found.len() < JOINED_MAX {
+        let rest = keys::mentions_after(user, found.last());
+        let Some(next) = scan::first(kv, &rest, Direction::Forward, |key, _| keys::channel_of_mention(key))? else {
+            break;
+        };
+        found.push(next);
+    }
+    Ok(found)
+}
+
+/// Whether a stored mention still holds, and the user has not seen it in its thread.
+fn counts(store: &Overlay<'_>, user: &UserName, (channel, id): MessageKey<'_>) -> Result<bool> {
+    let notes = notes::of(store, channel, id)?;
+    let follow = notes::thread(&notes).map(|(thread, _)| follows::of(store, user, thread)).transpose()?;
+    let is_edited = notes.iter().any(|note| matches!(note, Note::EditedAt(_)));
+    let is_named = !is_edited || named_by(store, (channel, id))?.is_none_or(|named| named.contains(user));
+    Ok(is_named && !notes::is_deleted(&notes) && !follow.is_some_and(|follow| follow.covers(id)))
+}
+
+/// How many messages after this one mention a user.
+pub(crate) fn count_unread(
+    kv: &dyn ReadKv,
+    user: &UserName,
+    channel: &ChannelName,
+    after: Option<Timestamp>,
+) -> Result<u32> {
+    // The record of a mention from before `GUARDS_SINCE` stays when its message is deleted, or expires.
+    let Some(oldest) = blocks::oldest(kv, channel)? else { return Ok(0) };
+    let after = after.max(oldest.0.checked_sub(1).map(Timestamp));
+    let range = keys::mentions(user, channel, &between(after, None));
+    let mut count = 0;
+    for id in scan::take(kv, &range, (EXAMINED_MAX, Direction::Forward), |key, _| keys::id_of(key))? {
+        count += u32::from(counts(&Overlay::new(kv), user, (channel, id))?);
+        if count == COUNTED_MAX {
+            break;
+        }
+    }
+    Ok(count)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn in_version_9_a_mention_is_a_handle_behind_a_sign_and_not_within_a_word() {
+        let found =
+            |text: &str| mentioned_in_version_9(text).iter().map(|user| user.as_str().to_owned()).collect::<Vec<_>>();
+        assert_eq!(found("@ada, ask (@Bob.b) and @eve-1. @ada!"), ["ada", "bob.b", "eve-1"]);
+        for plain in ["ada@example.org", "@", "@ ada", "a@b", "é@ada", "no sign"] {
+            assert!(found(plain).is_empty(), "{plain}");
+        }
+        assert_eq!(found("<@UADAZ9Z9Z9> and <@UBOBZ0BZ9|Bob>, <@ada> <!here>"), ["ada", "bob-b"]);
+        assert_eq!(found(&("<@U".repeat(13_000) + "<@UADAZ9Z9Z9>")), ["u", "ada"]);
+        let crowd: String = (0..60).map(|n| format!("@u{n} ")).collect();
+        assert_eq!(found(&crowd).len(), MENTIONED_MAX);
+    }
+
+    #[test]
+    fn from_version_10_on_the_parts_of_a_text_decide() {
+        let found = |version| Called::by("`@ada` 请@bob看", version).users;
+        let users = |name| vec![UserName::new(name).expect("a name")];
+        assert_eq!([found(9), found(10)], [users("ada"), users("bob")]);
+    }
+}

@@ -1,0 +1,18 @@
+//! The inbox: the messages that are meant for a user, until the user has seen or dismissed them (S7).
+//!
+//! No record says that a message is new. `rules.rs` decides that for each read, from positions and choices. So a post
+//! costs the same in a channel of any size. `docs/internals/inbox.md` has the design.
+
+pub(crate) mod arrivals;
+pub mod choices;
+pub(crate) mod follows;
+mod keys;
+pub(crate) mod marks;
+pub mod mentions;
+pub mod ops;
+pub mod reads;
+pub mod rules;
+mod sources;
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,184 @@
+//! The writes with which users read, dismiss and keep their items. Only the user learns of them.
+//!
+//! They lock the accounts instead of the conversation, so that posts need not wait.
+
+use super::choices::{self, Level};
+use super::{follows, marks};
+use crate::channels::conversations;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::read::Reader;
+use crate::table::failure::Failure;
+use crate::table::kv::Result;
+use crate::table::notes;
+use crate::table::overlay::Overlay;
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The most messages of one `MarkItems`.
+pub const MARKED_MAX: usize = 100;
+
+/// The conversation of a message, and its thread. A message that is no reply is its own thread.
+pub(super) fn thread_of(
+    store: &Overlay<'_>,
+    user: &UserName,
+    id: Timestamp,
+) -> Result<(ChannelName, Timestamp), Failure> {
+    let channel = Reader::user(user).require_message(store, id)?.channel;
+    let thread = notes::thread(&notes::of(store, &channel, id)?).map_or(id, |(thread, _)| thread);
+    Ok((channel, thread))
+}
+
+fn finish(context: &mut Context<'_, '_, '_>) -> Done {
+    context.emit(Change::InboxChanged { user: context.user.clone() });
+    context.done()
+}
+
+/// Sets the caller's read position in a thread. The position may move back, to mark replies as unread.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct MarkThreadRead {
+    /// Any message of the thread.
+    pub thread: Timestamp,
+    /// It never covers a later reply, also if it lies in the future.
+    pub id: Timestamp,
+}
+
+impl Operation for MarkThreadRead {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"MarkThreadRead", self)
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        thread_of(store, user, self.thread).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let (channel, thread) = thread_of(context.store, context.user, self.thread)?;
+        follows::change(context.store, (context.user, thread), |follow| follow.read = self.id.min(context.at))?;
+        follows::settle(context.store, context.user, (&channel, thread))?;
+        Ok(finish(context))
+    }
+}
+
+/// Follows a thread from now on, or unfollows it. Unfollowing dismisses its replies.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct FollowThread {
+    /// Any message of the thread.
+    pub thread: Timestamp,
+    pub is_followed: bool,
+}
+
+impl Operation for FollowThread {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"FollowThread", self)
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        thread_of(store, user, self.thread).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let (store, user, at) = (&mut *context.store, context.user, context.at);
+        let (channel, thread) = thread_of(store, user, self.thread)?;
+        match self.is_followed {
+            true => follows::wake(store, user, (&channel, thread), at)?,
+            false => follows::change(store, (user, thread), |follow| (follow.after, follow.ended_at) = (None, at))?,
+        }
+        follows::settle(store, user, (&channel, thread))?;
+        Ok(finish(context))
+    }
+}
+
+/// Chooses what the caller wants to hear of a conversation, from now on.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct SetLevel {
+    pub channel: ChannelName,
+    pub level: Level,
+}
+
+impl Operation for SetLevel {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"SetLevel", self)
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        conversations::require_visible(store, &self.channel, user).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        choices::set(context.store, (context.user, &self.channel), self.level, context.at)?;
+        Ok(finish(context))
+    }
+}
+
+/// Stored in the log: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Mark {
+    /// The message is not new for the user.
+    Done,
+    /// The user keeps the message for later. This does not change whether it is new.
+    Saved,
+}
+
+/// Puts messages on a list of the caller, or takes them off. It is refused only if the caller may read none of them.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct MarkItems {
+    /// Only the first `MARKED_MAX` count.
+    pub ids: Vec<Timestamp>,
+    pub mark: Mark,
+    pub is_on: bool,
+}
+
+impl MarkItems {
+    /// The messages that the user may read, each with its conversation and its thread.
+    fn found(&self, store: &Overlay<'_>, user: &UserName) -> Result<Vec<(Timestamp, ChannelName, Timestamp)>, Failure> {
+        let (mut found, mut refusal) = (Vec::new(), None);
+        for &id in self.ids.iter().take(MARKED_MAX) {
+            match Failure::separate_fatal(thread_of(store, user, id))? {
+                Ok((channel, thread)) => found.push((id, channel, thread)),
+                Err(refused) => refusal = Some(refused),
+            }
+        }
+        refusal.filter(|_| found.is_empty()).map_or(Ok(found), |refusal| Err(refusal.into()))
+    }
+}
+
+impl Operation for MarkItems {
+    type Output = Done;
+
+    /// Each mark weighs like a short text, because it writes several records.
+    fn text_bytes(&self) -> usize {
+        self.ids.len() << 10
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"MarkItems", self)
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        self.found(store, user).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let (store, user, mut threads) = (&mut *context.store, context.user, BTreeMap::new());
+        for (id, channel, thread) in self.found(store, user)? {
+            match self.mark {
+                Mark::Saved => marks::set_saved(store, user, id, self.is_on)?,
+                Mark::Done => marks::set_done(store, user, id, self.is_on)?,
+            }
+            threads.extend((self.mark == Mark::Done && thread != id).then_some((thread, channel)));
+        }
+        threads.iter().try_for_each(|(thread, channel)| follows::settle(store, user, (channel, *thread)))?;
+        Ok(finish(context))
+    }
+}

@@ -1,0 +1,122 @@
+//! Decides whether one message is new for one user, and why. These rules are promise S7.
+
+use super::choices::{self, Choice, Level};
+use super::marks::{self, Pending};
+use super::mentions::{self, Stored};
+use super::{follows, keys};
+use crate::channels::memberships;
+use crate::table::keys::{imported, read_position};
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::table::{blocks, notes};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::Note;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// Why a message is meant for a user. If several reasons hold, the first one counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Reason {
+    Mention,
+    Direct,
+    /// It is in a thread that the user follows.
+    Reply,
+    /// It has `@channel` or `@here`.
+    Everyone,
+    /// The user has chosen `Level::All`.
+    Channel,
+}
+
+/// A new message, without its content.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Item {
+    pub id: Timestamp,
+    pub channel: ChannelName,
+    pub reason: Reason,
+    /// For a reply: its thread, and whether the channel shows it, too.
+    pub thread: Option<(Timestamp, bool)>,
+    /// An edit added the mention, so no read position ends this item.
+    pub is_from_edit: bool,
+}
+
+/// One user's state in one conversation that the user may read.
+pub(super) struct Standing<'a> {
+    store: &'a Overlay<'a>,
+    user: &'a UserName,
+    pub(super) channel: ChannelName,
+    pub(super) read: Timestamp,
+    pub(super) choice: Choice,
+    /// `None` if the user is no member.
+    pub(super) joined_at: Option<Timestamp>,
+}
+
+impl<'a> Standing<'a> {
+    pub(super) fn of(store: &'a Overlay<'a>, user: &'a UserName, channel: ChannelName) -> Result<Self> {
+        let read = store.read(&read_position(user, &channel))?.unwrap_or_default();
+        let (choice, joined_at) = (choices::of(store, user, &channel)?, memberships::joined_at(store, &channel, user)?);
+        Ok(Self { store, user, channel, read, choice, joined_at })
+    }
+
+    /// The item of a message of this conversation, if it is new.
+    pub(super) fn item(&self, id: Timestamp) -> Result<Option<Item>> {
+        let Self { store, user, channel, .. } = self;
+        let notes = notes::of(store, channel, id)?;
+        if notes::is_deleted(&notes) || marks::is_done(store, user, id)? {
+            return Ok(None);
+        }
+        let is_named = mentions::named_by(store, (channel, id))?.is_none_or(|named| named.contains(user));
+        let pending = marks::pending(store, user, id)?.filter(|_| is_named);
+        let is_from_edit = pending == Some(Pending::Edit);
+        let reason = match is_from_edit {
+            true => Some(Reason::Mention),
+            false => self.reason(id, &notes, (is_named, pending.is_some()))?,
+        };
+        // A mention from before cluster version 10 outlasts its message.
+        let Some(reason) = reason else { return Ok(None) };
+        let item = Item { id, channel: channel.clone(), reason, thread: notes::thread(&notes), is_from_edit };
+        Ok(blocks::find_block(store, id)?.map(|_| item))
+    }
+
+    /// `None` if the message is not meant for the user, or if a position covers it.
+    fn reason(&self, id: Timestamp, notes: &[Note], (is_named, is_pending): (bool, bool)) -> Result<Option<Reason>> {
+        let Self { store, user, channel, choice, .. } = self;
+        let thread = notes::thread(notes);
+        let follow = thread.map(|(thread, _)| follows::of(store, user, thread)).transpose()?.unwrap_or_default();
+        let (is_shown, is_passed) = (thread.is_none_or(|(_, is_shown)| is_shown), id <= self.read);
+        if follow.covers(id) || (is_shown && is_passed) {
+            return Ok(None);
+        }
+        let is_mention = match mentions::stored(store, user, (channel, id))?.filter(|_| is_named) {
+            Some(Stored::Current) => true,
+            Some(Stored::Old) => is_pending || !is_passed,
+            None => false,
+        };
+        if is_mention || choice.level == Level::Mute || id <= choice.unmuted_at {
+            return Ok(is_mention.then_some(Reason::Mention));
+        }
+        let is_reply = match thread.filter(|_| follow.after.is_some_and(|after| id > after)) {
+            Some((thread, _)) => follows::is_foreign_reply(store, user, (channel, thread), id)?,
+            None => false,
+        };
+        let reaches_members = is_shown && self.joined_at.is_some_and(|joined_at| id > joined_at);
+        let caller = if reaches_members { store.read::<UserName>(&keys::for_all(channel).key(id))? } else { None };
+        let is_for_all = caller.is_some_and(|caller| caller != **user);
+        Ok(if channel.is_direct() {
+            (is_reply || is_for_all).then_some(Reason::Direct)
+        } else if is_reply {
+            Some(Reason::Reply)
+        } else if is_for_all {
+            Some(Reason::Everyone)
+        } else {
+            let is_chosen = reaches_members && choice.level == Level::All && id > choice.chosen_at;
+            (is_chosen && self.is_foreign_post(id, notes)?).then_some(Reason::Channel)
+        })
+    }
+
+    /// Whether another user wrote the message here, in contrast to an import.
+    fn is_foreign_post(&self, id: Timestamp, notes: &[Note]) -> Result<bool> {
+        let Some(block) = blocks::find_block(self.store, id)? else { return Ok(false) };
+        let is_imported = self.store.has(&imported(&self.channel, notes::posted_at(id, notes)))?;
+        Ok(!is_imported && blocks::read_at(self.store, &block, id)?.user != *self.user)
+    }
+}
