@@ -162,6 +162,17 @@ pub fn own_stars(page: &Page) -> Call<Messages> {
     Call::new("GET", "/v1/stars".to_owned()).with_page(page)
 }
 
+/// A page of the caller's inbox. `list` is `new`, `saved` or `done`.
+pub fn inbox(list: &str, limit: u32, cursor: Option<&str>) -> Call<Value> {
+    let call = Call::new("GET", "/v1/inbox".to_owned()).with("list", Some(list));
+    call.with("limit", Some(limit.to_string().as_str())).with("cursor", cursor)
+}
+
+/// Marks a message as done for the caller, or takes that back.
+pub fn done(id: &str, is_done: bool) -> Call<Value> {
+    Call::new(if is_done { "PUT" } else { "DELETE" }, format!("/v1/messages/{}/done", escaped(id)))
+}
+
 /// One message.
 pub fn message(id: &str) -> Call<OneMessage> {
     Call::new("GET", format!("/v1/messages/{}", escaped(id)))

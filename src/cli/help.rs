@@ -24,7 +24,7 @@ pub struct Group {
 pub const GROUPS: &[Group] = &[
     Group { title: "Start a cluster", names: &["demo", "init", "install", "node", "gateway"] },
     Group { title: "Write messages", names: &["post", "edit", "delete", "react", "star"] },
-    Group { title: "Read messages", names: &["history", "replies", "search", "stars", "tail"] },
+    Group { title: "Read messages", names: &["inbox", "history", "replies", "search", "stars", "tail"] },
     Group { title: "Manage channels", names: &["channels", "conversations", "retain"] },
     Group { title: "Manage access", names: &["auth", "user", "token", "webhook", "audit"] },
     Group { title: "Watch a cluster", names: &["status", "why", "health", "verify"] },

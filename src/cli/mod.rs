@@ -24,6 +24,7 @@ mod health;
 pub mod help;
 mod history;
 mod import;
+mod inbox;
 mod init;
 mod inspector;
 mod install;
@@ -177,6 +178,8 @@ enum Command {
     React(react::Arguments),
     /// Star a message, or take the star back
     Star(star::Arguments),
+    /// Show what is new for you: mentions, direct messages and replies
+    Inbox(inbox::Arguments),
     /// Show the starred messages of a channel, or all your stars
     Stars(stars::Arguments),
     /// List the channels, create one, or change one
@@ -244,6 +247,7 @@ pub fn main() -> ExitCode {
         Command::Delete(arguments) => block_on(edit::delete(arguments)),
         Command::React(arguments) => block_on(react::run(arguments)),
         Command::Star(arguments) => block_on(star::run(arguments)),
+        Command::Inbox(arguments) => block_on(inbox::run(arguments)),
         Command::Stars(arguments) => block_on(stars::run(arguments)),
         Command::Channels(arguments) => block_on(channels::run(arguments)),
         Command::Conversations(arguments) => block_on(conversations::run(arguments)),

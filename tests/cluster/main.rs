@@ -38,6 +38,7 @@ mod edits_page;
 mod files;
 mod files_page;
 mod followers;
+mod inbox;
 mod init;
 mod joins;
 mod leaving;

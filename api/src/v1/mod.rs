@@ -9,6 +9,7 @@ mod directory;
 mod downloads;
 mod events;
 mod health;
+mod inbox;
 mod limits;
 mod members;
 pub mod messages;
@@ -35,7 +36,7 @@ use crate::call::Route;
 /// All calls. The most used come first, because the table is searched from the top. The header `Allow` has this order,
 /// too. A call that is missing here is reported as dead code.
 pub fn routes() -> Vec<Route> {
-    vec![
+    let mut all = vec![
         Route::of::<messages::History>(),
         Route::of::<stars::ChannelStars>(),
         Route::of::<messages::PostMessage>(),
@@ -99,5 +100,7 @@ pub fn routes() -> Vec<Route> {
         Route::of::<health::Readyz>(),
         Route::of::<health::Metrics>(),
         Route::of::<openapi::GetDocument>(),
-    ]
+    ];
+    all.extend(inbox::routes());
+    all
 }

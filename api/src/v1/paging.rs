@@ -4,6 +4,7 @@
 //! others post. A cursor of another list is refused. A cursor replaces `before` and `after`. It also holds the order, and
 //! a different `order` is refused.
 
+use super::inbox::OwnList;
 use crate::call::parameters::Value;
 use crate::call::reply::ANSWER_BYTES;
 use crate::call::values::{Cursor, Limit};
@@ -101,6 +102,10 @@ pub enum Place {
         after: Option<Timestamp>,
         period: Period,
     },
+    Own {
+        list: OwnList,
+        before: Timestamp,
+    },
 }
 
 /// The list that a cursor belongs to. Add variants at the end.
@@ -158,7 +163,7 @@ impl Paging {
             Place::Dated { list: of, ascending, before, after, period } if of == *list => {
                 Some((Page { limit, before, after, ascending }, period))
             }
-            Place::Messages { .. } | Place::Dated { .. } | Place::Channels { .. } => None,
+            Place::Messages { .. } | Place::Dated { .. } | Place::Channels { .. } | Place::Own { .. } => None,
         })?;
         let (page, period) = at_cursor.unwrap_or((
             Page { limit, before: self.before.id, after: self.after.id, ascending: ascending.unwrap_or(false) },

@@ -130,6 +130,12 @@
 
 /**
  * @typedef {{
+ *   level: Level,
+ * }} Choice
+ */
+
+/**
+ * @typedef {{
  *   channel: string,
  *   closed: boolean,
  * }} ClosedState
@@ -260,6 +266,19 @@
  */
 
 /**
+ * @typedef {{
+ *   message: Message,
+ *   read?: Id | null,
+ * }} FollowedThread
+ */
+
+/**
+ * @typedef {{
+ *   following: boolean,
+ * }} Following
+ */
+
+/**
  * @typedef {Channel & {
  *   joined: boolean,
  *   member_count: number,
@@ -305,6 +324,29 @@
  */
 
 /**
+ * @typedef {{
+ *   message: Message,
+ *   reason?: string | null,
+ * }} InboxItem
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   items: Array<InboxItem>,
+ *   next?: string | null,
+ * }} InboxPage
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   items: Array<NewItem>,
+ *   levels: Record<string, any>,
+ * }} InboxSummary
+ */
+
+/**
  * @typedef {string} Instant
  */
 
@@ -313,6 +355,10 @@
  *   handle: string,
  *   link?: string | null,
  * }} Invitation
+ */
+
+/**
+ * @typedef {"all" | "mentions" | "mute"} Level
  */
 
 /**
@@ -329,6 +375,12 @@
  *   needed: Array<string>,
  *   text: string,
  * }} Machines
+ */
+
+/**
+ * @typedef {{
+ *   marked: boolean,
+ * }} Marked
  */
 
 /**
@@ -376,6 +428,12 @@
 
 /**
  * @typedef {{
+ *   ids: Array<string>,
+ * }} MessageIds
+ */
+
+/**
+ * @typedef {{
  *   has_more: boolean,
  *   messages: Array<Message>,
  *   next?: string | null,
@@ -395,6 +453,17 @@
  *   members?: Array<string>,
  *   title?: string | null,
  * }} NewConversation
+ */
+
+/**
+ * @typedef {{
+ *   broadcast?: boolean,
+ *   channel: string,
+ *   edited?: boolean,
+ *   id: Id,
+ *   reason: string,
+ *   thread?: Id | null,
+ * }} NewItem
  */
 
 /**
@@ -608,6 +677,27 @@
  *   default_channels?: Array<string> | null,
  *   name?: string | null,
  * }} TeamPatch
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: string | null,
+ *   threads: Array<FollowedThread>,
+ * }} ThreadPage
+ */
+
+/**
+ * @typedef {{
+ *   read: Id,
+ * }} ThreadPosition
+ */
+
+/**
+ * @typedef {{
+ *   following: boolean,
+ *   read?: Id | null,
+ * }} ThreadState
  */
 
 /**

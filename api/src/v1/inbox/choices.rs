@@ -1,0 +1,68 @@
+//! Stores what the caller wants to hear of a conversation. `summary.rs` shows the choices.
+
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::Code;
+use actix_web::http::Method;
+use lockstep_protocol::operation::{ChannelName, Level, SetLevel};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// `mentions` also has direct messages, followed threads and `@channel`. `mute` has only mentions by name.
+#[derive(Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[schema(as = Level)]
+pub(super) enum LevelJson {
+    All,
+    Mentions,
+    Mute,
+}
+
+impl From<Level> for LevelJson {
+    fn from(level: Level) -> Self {
+        match level {
+            Level::All => Self::All,
+            Level::Mentions => Self::Mentions,
+            Level::Mute => Self::Mute,
+        }
+    }
+}
+
+impl From<LevelJson> for Level {
+    fn from(level: LevelJson) -> Self {
+        match level {
+            LevelJson::All => Self::All,
+            LevelJson::Mentions => Self::Mentions,
+            LevelJson::Mute => Self::Mute,
+        }
+    }
+}
+
+parameters! {
+    /// Chooses which messages of a conversation reach the caller's inbox, from now on.
+    pub(super) struct Choose {
+        /// The conversation's name.
+        channel: ChannelName,
+    }
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+pub(super) struct Choice {
+    level: LevelJson,
+}
+
+impl JsonBody for Choice {
+    const EXAMPLE: &str = r#"{"level": "mute"}"#;
+}
+
+impl Call for Choose {
+    const SPEC: Spec = Spec::new("set_level", Method::PUT, "/v1/channels/{channel}/notifications", Rights::All)
+        .errors(&[Code::ChannelNotFound])
+        .answer_bytes(0);
+    type Body = Choice;
+    type Answer<'a> = Choice;
+
+    async fn handle(self, context: &Context<'_>, choice: Choice) -> Answered<Self> {
+        context.write(SetLevel { channel: self.channel, level: choice.level.into() }).await?;
+        Reply::of(&choice)
+    }
+}

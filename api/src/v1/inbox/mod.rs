@@ -1,0 +1,167 @@
+//! The inbox: reads what is new for the caller, and the caller's lists of saved and done messages.
+
+mod choices;
+mod marks;
+mod summary;
+mod threads;
+
+use super::paging::Place;
+use crate::call::parameters::Value;
+use crate::call::values::{Cursor, Limit};
+use crate::call::{Answered, Call, Context, Reply, Rights, Route, Spec, parameters};
+use crate::error::ApiError;
+use crate::json::messages::MessageJson;
+use actix_web::http::Method;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{Annotated, Invalid, Mark, MessagePage, ReadInbox, ReadMarked, Reason};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use utoipa::ToSchema;
+use utoipa::openapi::schema::{ObjectBuilder, Type};
+
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::of::<summary::GetSummary>(),
+        Route::of::<Inbox>(),
+        Route::of::<threads::SetThreadRead>(),
+        Route::of::<threads::ListThreads>(),
+        Route::of::<threads::GetFollow>(),
+        Route::of::<threads::Follow>(),
+        Route::of::<threads::Unfollow>(),
+        Route::of::<marks::AddDone>(),
+        Route::of::<marks::RemoveDone>(),
+        Route::of::<marks::AddManyDone>(),
+        Route::of::<marks::AddSaved>(),
+        Route::of::<marks::RemoveSaved>(),
+        Route::of::<choices::Choose>(),
+    ]
+}
+
+const REASONS: [Reason; 5] = [Reason::Mention, Reason::Direct, Reason::Reply, Reason::Everyone, Reason::Channel];
+
+fn reason_name(reason: Reason) -> &'static str {
+    match reason {
+        Reason::Mention => "mention",
+        Reason::Direct => "direct",
+        Reason::Reply => "reply",
+        Reason::Everyone => "everyone",
+        Reason::Channel => "channel",
+    }
+}
+
+impl Value for Reason {
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        let found = REASONS.into_iter().find(|reason| reason_name(*reason) == text);
+        found.ok_or_else(|| Invalid::new(name, "must be mention, direct, reply, everyone or channel").into())
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(REASONS.map(reason_name)))
+    }
+}
+
+/// One of the caller's lists. Cursors hold it, so add variants at the end.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum OwnList {
+    New,
+    Saved,
+    Done,
+    Threads,
+}
+
+impl OwnList {
+    fn before(self, cursor: &Cursor) -> Result<Option<Timestamp>, Invalid> {
+        cursor.decode(|text| match Place::decode(text)? {
+            Place::Own { list, before } if list == self => Some(before),
+            _ => None,
+        })
+    }
+
+    fn cursor(self, before: Option<Timestamp>) -> Option<String> {
+        Place::Own { list: self, before: before? }.encode()
+    }
+}
+
+impl Value for OwnList {
+    const DEFAULT: Option<Self> = Some(Self::New);
+
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        match text {
+            "new" => Ok(Self::New),
+            "saved" => Ok(Self::Saved),
+            "done" => Ok(Self::Done),
+            _ => Err(Invalid::new(name, "must be new, saved or done").into()),
+        }
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(["new", "saved", "done"]))
+    }
+}
+
+parameters! {
+    /// Reads the messages that are new for the caller, newest first, in pages.
+    pub(super) struct Inbox {
+        /// `saved` and `done` have the messages that the caller has marked so.
+        list: OwnList,
+        /// Only new messages with one of these reasons. Send it with each page.
+        reason: Vec<Reason>,
+        /// The most items on the page. A page of long messages has fewer.
+        limit: Limit,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = InboxItem)]
+struct ItemJson<'a> {
+    /// `mention`, `direct`, `reply`, `everyone` or `channel`. Null in the lists `saved` and `done`.
+    reason: Option<&'static str>,
+    message: MessageJson<'a>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct InboxPage<'a> {
+    items: Vec<ItemJson<'a>>,
+    /// The `cursor` of the next page, if there is one.
+    next: Option<String>,
+    /// It can be true although the page is short or empty.
+    has_more: bool,
+}
+
+impl Inbox {
+    async fn read(&self, context: &Context<'_>) -> Result<Annotated<MessagePage, Reason>, ApiError> {
+        let (user, Limit(limit), before) = (context.me()?, self.limit, self.list.before(&self.cursor)?);
+        let reasons = Vec::from_iter(REASONS.into_iter().filter(|reason| self.reason.contains(reason)));
+        let mark = match self.list {
+            OwnList::Saved => Mark::Saved,
+            OwnList::Done => Mark::Done,
+            OwnList::New | OwnList::Threads => {
+                return context.read_own(ReadInbox { user, reasons, limit, before }).await;
+            }
+        };
+        if !reasons.is_empty() {
+            return Err(Invalid::new("reason", "works only with the list `new`; leave one of the two out").into());
+        }
+        Ok(Annotated {
+            page: context.read_own(ReadMarked { user, mark, limit, before }).await?,
+            by_id: BTreeMap::new(),
+        })
+    }
+}
+
+impl Call for Inbox {
+    const SPEC: Spec = Spec::new("inbox", Method::GET, "/v1/inbox", Rights::Read);
+    type Body = ();
+    type Answer<'a> = InboxPage<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let Annotated { page, by_id } = self.read(context).await?;
+        let items = page.messages.iter().map(|message| ItemJson {
+            reason: by_id.get(&message.id).copied().map(reason_name),
+            message: MessageJson::new(message, page.notes_of(message.id)),
+        });
+        Reply::of(&InboxPage { items: items.collect(), next: self.list.cursor(page.next()), has_more: page.has_more })
+    }
+}

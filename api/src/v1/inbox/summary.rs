@@ -1,0 +1,70 @@
+//! Lists the caller's new items without their content. Clients count them for their badges.
+
+use super::choices::LevelJson;
+use super::reason_name;
+use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use crate::json::Id;
+use actix_web::http::Method;
+use lockstep_protocol::operation::{Item, ReadSummary};
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::ops::Not;
+use utoipa::ToSchema;
+
+parameters! {
+    /// Lists what is new for the caller, without the texts.
+    pub(super) struct GetSummary {}
+}
+
+#[derive(Serialize, ToSchema)]
+struct NewItem<'a> {
+    id: Id,
+    channel: &'a str,
+    /// `mention`, `direct`, `reply`, `everyone` or `channel`.
+    reason: &'static str,
+    /// For a reply: the first message of its thread.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    thread: Option<Id>,
+    /// For a reply: whether the channel shows it, too.
+    #[serde(skip_serializing_if = "Not::not")]
+    broadcast: bool,
+    /// An edit added the mention. No read position ends such an item: mark it as done.
+    #[serde(skip_serializing_if = "Not::not")]
+    edited: bool,
+}
+
+impl<'a> From<&'a Item> for NewItem<'a> {
+    fn from(Item { id, channel, reason, thread, is_from_edit }: &'a Item) -> Self {
+        Self {
+            id: Id(*id),
+            channel: channel.as_str(),
+            reason: reason_name(*reason),
+            thread: thread.map(|(thread, _)| Id(thread)),
+            broadcast: thread.is_some_and(|(_, is_shown)| is_shown),
+            edited: *is_from_edit,
+        }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct InboxSummary<'a> {
+    /// Newest first. Up to 100 of each thread and of each reason in a conversation, and 5,000 in all.
+    items: Vec<NewItem<'a>>,
+    /// Whether there may be more than these.
+    has_more: bool,
+    /// The caller's conversations whose level is not `mentions`.
+    levels: BTreeMap<&'a str, LevelJson>,
+}
+
+impl Call for GetSummary {
+    const SPEC: Spec = Spec::new("inbox_summary", Method::GET, "/v1/inbox/summary", Rights::Read);
+    type Body = ();
+    type Answer<'a> = InboxSummary<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let summary = context.read_own(ReadSummary { user: context.me()? }).await?;
+        let levels = summary.levels.iter().map(|(channel, level)| (channel.as_str(), (*level).into())).collect();
+        let items = summary.items.iter().map(NewItem::from).collect();
+        Reply::of(&InboxSummary { items, has_more: summary.has_more, levels })
+    }
+}

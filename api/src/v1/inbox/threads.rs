@@ -1,0 +1,150 @@
+//! The threads that the caller follows, and how far the caller has read them.
+
+use super::OwnList;
+use crate::call::values::{Cursor, Limit};
+use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use crate::error::Code;
+use crate::json::Id;
+use crate::json::messages::MessageJson;
+use actix_web::http::Method;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{Annotated, FollowThread, MarkThreadRead, ReadThreadState, ReadThreads};
+use serde::Serialize;
+use utoipa::ToSchema;
+
+const FOLLOW: &str = "/v1/messages/{thread}/follow";
+const ERRORS: &[Code] = &[Code::MessageNotFound];
+
+parameters! {
+    /// Lists the threads that the caller follows, in pages. The one that last needed the caller comes first.
+    pub(super) struct ListThreads {
+        /// The most threads on the page.
+        limit: Limit,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+
+    /// Tells whether the caller follows a thread, and how far the caller has read it.
+    pub(super) struct GetFollow {
+        /// The id of any message of the thread.
+        thread: Timestamp,
+    }
+
+    /// Follows a thread. Its replies reach the caller's inbox from now on.
+    pub(super) struct Follow {
+        /// The id of any message of the thread.
+        thread: Timestamp,
+    }
+
+    /// Unfollows a thread. Its replies leave the caller's inbox.
+    pub(super) struct Unfollow {
+        /// The id of any message of the thread.
+        thread: Timestamp,
+    }
+
+    /// Notes that the caller has read a thread up to a reply.
+    pub(super) struct SetThreadRead {
+        /// The id of any message of the thread.
+        thread: Timestamp,
+        /// The last reply that the caller has read. It may be older than the stored one.
+        id: Timestamp,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+struct FollowedThread<'a> {
+    /// The first message.
+    message: MessageJson<'a>,
+    /// The last reply that the caller has read.
+    read: Option<Id>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ThreadPage<'a> {
+    threads: Vec<FollowedThread<'a>>,
+    /// The `cursor` of the next page, if there is one.
+    next: Option<String>,
+    /// It can be true although the page is short or empty.
+    has_more: bool,
+}
+
+impl Call for ListThreads {
+    const SPEC: Spec = Spec::new("threads", Method::GET, "/v1/threads", Rights::Read);
+    type Body = ();
+    type Answer<'a> = ThreadPage<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let (Limit(limit), before) = (self.limit, OwnList::Threads.before(&self.cursor)?);
+        let Annotated { page, by_id } = context.read_own(ReadThreads { user: context.me()?, limit, before }).await?;
+        let threads = page.messages.iter().map(|message| FollowedThread {
+            read: by_id.get(&message.id).and_then(|state| state.read).map(Id),
+            message: MessageJson::new(message, page.notes_of(message.id)),
+        });
+        let last = page.messages.last().and_then(|last| Some(by_id.get(&last)?.active_at));
+        let next = OwnList::Threads.cursor(page.stopped_at.or(last).filter(|_| page.has_more));
+        Reply::of(&ThreadPage { threads: threads.collect(), next, has_more: page.has_more })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ThreadState {
+    following: bool,
+    /// The last reply that the caller has read.
+    read: Option<Id>,
+}
+
+impl Call for GetFollow {
+    const SPEC: Spec = Spec::new("thread_state", Method::GET, FOLLOW, Rights::Read).errors(ERRORS).answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = ThreadState;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let state = context.read_own(ReadThreadState { user: context.me()?, thread: self.thread }).await?;
+        Reply::of(&ThreadState { following: state.is_followed, read: state.read.map(Id) })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Following {
+    following: bool,
+}
+
+impl Call for Follow {
+    const SPEC: Spec = Spec::new("follow_thread", Method::PUT, FOLLOW, Rights::All).errors(ERRORS).answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = Following;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(FollowThread { thread: self.thread, is_followed: true }).await?;
+        Reply::of(&Following { following: true })
+    }
+}
+
+impl Call for Unfollow {
+    const SPEC: Spec = Spec::new("unfollow_thread", Method::DELETE, FOLLOW, Rights::All).errors(ERRORS).answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = Following;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(FollowThread { thread: self.thread, is_followed: false }).await?;
+        Reply::of(&Following { following: false })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ThreadPosition {
+    read: Id,
+}
+
+impl Call for SetThreadRead {
+    const SPEC: Spec = Spec::new("mark_thread_read", Method::PUT, "/v1/messages/{thread}/read", Rights::All)
+        .errors(ERRORS)
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = ThreadPosition;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let done = context.write(MarkThreadRead { thread: self.thread, id: self.id }).await?;
+        Reply::of(&ThreadPosition { read: Id(self.id.min(done.at)) })
+    }
+}
