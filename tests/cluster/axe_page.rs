@@ -52,6 +52,8 @@ const SCREENS: &[(&str, &str)] = &[
     ("/c/nowhere", "[data-testid=missing]"),
     ("/search?q=release", "[data-testid=search] [data-testid=result]"),
     ("/stars", "[data-testid=stars] [data-testid=result]"),
+    ("/inbox", "[data-testid=inbox] [data-testid=item] .message"),
+    ("/threads", "[data-testid=threads] [data-testid=item] .message"),
     ("/people", "[data-testid=person]"),
     ("/settings", "[data-testid=display-name]"),
     ("/cluster", "[data-testid=node]"),
@@ -151,6 +153,9 @@ fn axe_finds_nothing_on_any_screen() {
     for _ in 0..2 {
         audit.check(&[&thread], "[data-testid=thread] [data-testid=message]");
     }
+    let hook = operator(&cluster, &["webhook", "create", "news"]);
+    let path = format!("/hooks/{}", hook["url"].as_str().and_then(|url| url.rsplit('/').next()).expect("a secret"));
+    assert_eq!(cluster.insist(&Request::post(&path, "Look, @ada")).status, 200);
     for (path, selector) in SCREENS {
         audit.check(&[&format!("go('{path}')")], selector);
     }

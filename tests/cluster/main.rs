@@ -39,6 +39,7 @@ mod files;
 mod files_page;
 mod followers;
 mod inbox;
+mod inbox_page;
 mod init;
 mod joins;
 mod leaving;

@@ -86,7 +86,7 @@ fn news_during_a_click_does_not_lose_it(team: &mut Team) {
     let mouse = |kind| json!({ "type": kind, "x": place[0], "y": place[1], "button": "left", "clickCount": 1 });
     team.ada.devtools("Input.dispatchMouseEvent", &mouse("mousePressed"));
     team.say("general", "@ada look");
-    team.until(&format!(r#"{GENERAL}.ariaLabel === "general, unread, 1 mention""#));
+    team.until(&format!(r#"{GENERAL}.ariaLabel === "general, unread, 1 new for you""#));
     team.ada.devtools("Input.dispatchMouseEvent", &mouse("mouseReleased"));
     wait_for(&mut team.ada, &["welcome", "@ada look"]);
     team.until(&format!(r#"{GENERAL}.ariaLabel === "general""#));
@@ -120,7 +120,7 @@ fn the_switcher_finds_a_channel_by_its_words(team: &mut Team) {
 
 fn back_closes_the_sidebar_of_a_phone(team: &mut Team) {
     team.ada.look_like(PHONE);
-    click(&mut team.ada, "the sidebar", r#"document.querySelector("[aria-label='Conversations, 1 mention']")"#);
+    click(&mut team.ada, "the sidebar", r#"document.querySelector("[aria-label='Conversations, 1 new for you']")"#);
     team.until(&format!("{GENERAL}.checkVisibility()"));
     team.ada.run("history.back()");
     team.until(&format!(r#"!{GENERAL}.checkVisibility() && location.pathname === "/c/design-thinking""#));

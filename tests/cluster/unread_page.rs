@@ -81,7 +81,8 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
     bob.until("the composer", r#"const one = document.querySelector("[data-testid=thread] [data-testid=composer]"); one?.focus(); return Boolean(one)"#);
     bob.type_keys(&format!("at noon{ENTER}"));
     notices(&mut phone, &["bob in #general: perhaps @ada, perhaps @adam", "bob in #general: at noon"]);
-    assert_eq!(phone.run("return document.title.startsWith('(')"), json!(false), "no mention");
+    phone.until("the reply in the title", r#"return document.title.startsWith("(1) ")"#);
+    general(&mut phone, false, 0);
 
     bob.run(
         r#"const body = JSON.stringify({ text: "<@UADAZ9Z9Z9> *FIRING* <https://x.example|Errors> :fire:", extras: { username: "Alerts" } });

@@ -14,8 +14,21 @@ pub const WORKER: &str = "worker.js";
 const STYLE: &str = "style.css";
 
 /// Paths of screens. One that ends with a slash stands for all paths below it, except for `/` itself.
-pub const SCREENS: &[&str] =
-    &["/", "/c/", "/channels", "/people", "/search", "/stars", "/cluster", "/settings", "/users", "/admin/", "/invite"];
+pub const SCREENS: &[&str] = &[
+    "/",
+    "/c/",
+    "/channels",
+    "/people",
+    "/search",
+    "/stars",
+    "/inbox",
+    "/threads",
+    "/cluster",
+    "/settings",
+    "/users",
+    "/admin/",
+    "/invite",
+];
 
 /// The content of each file of the page's folder, by name.
 pub type Sources = BTreeMap<String, Bytes>;

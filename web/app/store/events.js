@@ -3,8 +3,9 @@
 import { guarded } from "../lib/dom.js";
 import { channels, isPrivate, learnChannel, patchChannel, refreshChannel, reloadChannel } from "./channels.js";
 import { resets } from "./connection.js";
+import { loadInbox, summary } from "./inbox.js";
 import { isJoined, isJoinedCurrent, loadJoined, reloadJoined, setJoined } from "./joined.js";
-import { mentionsMe } from "./mentions.js";
+import { mayBeForMe, mentionsMe } from "./mentions.js";
 import { hearOfChange, isInChannel } from "./messages.js";
 import { learnPerson, refreshPeople } from "./people.js";
 import { isShared, loadTeam, me, restart } from "./session.js";
@@ -76,6 +77,14 @@ function hearChannel(event, channel) {
 }
 
 /** @param {Event} event */
+function changesInbox({ type, message, member }) {
+  if (!message) return type === "inbox_changed" || type === "conversation_read" || member === me();
+  if (type === "message_posted") return mayBeForMe(message);
+  const isListed = summary.peek()?.items.some(({ id }) => id === message.id);
+  return type === "message_edited" ? isListed || mayBeForMe(message) : type === "message_deleted" && isListed;
+}
+
+/** @param {Event} event */
 export function hearEvent(event) {
   const { type, message, channel, account } = event;
   // The cluster was closed after the page was opened.
@@ -89,6 +98,7 @@ export function hearEvent(event) {
   } else if (account) learnPerson({ display_name: null, picture: undefined, kind: undefined, ...account });
   else if (type === "team_changed") loadTeam();
   else if (channel) hearChannel(event, channel);
+  if (changesInbox(event)) loadInbox();
   for (const hear of [...listeners]) guarded(() => hear(event));
 }
 
@@ -96,6 +106,7 @@ export function hearEvent(event) {
 export function hearReset() {
   resetTimelines();
   reloadJoined();
+  loadInbox();
   refreshPeople();
   channels.keys().forEach(refreshChannel);
   resets.value += 1;

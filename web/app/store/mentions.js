@@ -1,7 +1,15 @@
-// Decides whether a message mentions the user.
+// Decides whether a message mentions the user, and whether it can be in the user's inbox.
 
 import { mentions } from "../text/plain.js";
+import { isDirect } from "./channels.js";
+import { levelOf } from "./inbox.js";
 import { me } from "./session.js";
+/** @import { Message } from "../api/types.js" */
 
 /** @param {{ text: string }} message */
 export const mentionsMe = ({ text }) => mentions(text, me());
+
+/** The cluster decides. This only saves a read for most messages. @param {Message} message */
+export const mayBeForMe = ({ user, channel, thread, text }) =>
+  user !== me() && (Boolean(thread) || isDirect(channel) || levelOf(channel) === "all" ||
+    /[@＠!](channel|here|everyone|group)/i.test(text) || mentionsMe({ text }));

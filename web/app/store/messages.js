@@ -65,11 +65,15 @@ export function learnPosted(plain, receipt) {
   if (isOutdated) reread(plain.id);
 }
 
-/** Reads a page of messages, such as a search, and puts them into the store. @param {string} path @param {AbortSignal} [signal] */
+/**
+ * Reads a page of messages, such as a search, and puts them into the store. The inbox's lists wrap each message.
+ * @param {string} path @param {AbortSignal} [signal]
+ */
 export async function readMessages(path, signal) {
   const since = tick;
-  /** @type {MessagePage} */
+  /** @type {MessagePage & Record<"items" | "threads", { message: Plain }[] | undefined>} */
   const page = await get(path, { signal });
+  page.messages ??= (page.items ?? page.threads ?? []).map(({ message }) => message);
   for (const plain of page.messages) {
     const isOutdated = (changedAt.get(plain.id) ?? 0) > since;
     if (!isOutdated || !told.has(plain.id)) put(plain);

@@ -8,7 +8,7 @@ import { onOtherTab, read, write } from "./keep.js";
 import { lastIds, peekMessage } from "./messages.js";
 import { confirmed, me } from "./session.js";
 import { addMessage } from "./timelines.js";
-import { markKnownRead } from "./unread.js";
+import { skipUnread } from "./inbox.js";
 /** @import { Timeline } from "./timeline.js" */
 
 /** `text` is as the API takes it, and `files` are ids. */
@@ -54,7 +54,7 @@ export function send(post) {
   const key = newKey();
   store(key, { ...post, id: key, key, at: Date.now(), user: me(), state: "sending" });
   // The message may be stored much later, behind others that the user has not seen.
-  if (!post.thread) markKnownRead(post.channel);
+  if (!post.thread) skipUnread(post.channel, true);
   run(post.channel);
 }
 

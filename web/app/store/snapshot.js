@@ -3,6 +3,7 @@
 
 import { channels, isPrivate, patchChannel } from "./channels.js";
 import { gateways } from "./connection.js";
+import { summary } from "./inbox.js";
 import { isJoined, isJoinedKnown, joined } from "./joined.js";
 import { read, SNAPSHOT, write } from "./keep.js";
 import { learnPosted, peekMessage } from "./messages.js";
@@ -13,6 +14,7 @@ import { unread } from "./unread.js";
 
 const FORMAT = 1;
 const MESSAGES_MAX = 50;
+const ITEMS_MAX = 500;
 /** Browsers give a site about 5 million characters, and drafts and the outbox need room. */
 const CHARACTERS_MAX = 500_000;
 /** A browser that is rarely used must not show messages that were deleted long ago. */
@@ -51,6 +53,7 @@ function take() {
     channels: known,
     unread: keys.map((key) => ({ key, state: unread.peek(key) })),
     people: [...handles].flatMap((handle) => people.peek(handle) ?? []),
+    inbox: summary.value && { ...summary.value, items: summary.value.items.slice(0, ITEMS_MAX) },
     lists,
   };
 }
@@ -72,6 +75,7 @@ export function restoreSnapshot() {
     timeline.isStale = true;
   }
   gateways.value = kept.gateways;
+  summary.value = kept.inbox ?? null;
   joined.value = new Set(kept.joined);
   isJoinedKnown.value = true;
   setSession(kept.session);

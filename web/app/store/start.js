@@ -5,6 +5,7 @@ import { Socket } from "../api/socket.js";
 import { guarded } from "../lib/dom.js";
 import { connection, isPageOld, loadCluster } from "./connection.js";
 import { hearEvent, hearReset, onEvent } from "./events.js";
+import { loadInbox } from "./inbox.js";
 import { reloadJoined } from "./joined.js";
 import { resumeOutbox } from "./outbox.js";
 import { learnPerson } from "./people.js";
@@ -37,6 +38,7 @@ function connect(version) {
       if (user && user !== me()) return restart();
       isPageOld.value = Boolean(page) && page !== version;
       loadCluster();
+      loadInbox();
     },
   });
   link.carrier = (method, path, options) => line.carry(method, path, options);

@@ -22,6 +22,10 @@ const movedAt = new Map();
 /** The conversations whose position the cluster has not heard of yet. @type {Set<string>} */
 const untold = new Set();
 
+/** The id just before this one. @param {string} id */
+export const justBefore = (id) =>
+  id.replace(/([1-9])([0.]*)$/, (_, digit, zeros) => digit - 1 + zeros.replaceAll("0", "9"));
+
 const keptName = () => `read:${me()}`;
 const keptPositions = () => Object.entries(read(keptName(), /** @type {Record<string, string>} */ ({})));
 
@@ -105,11 +109,6 @@ export function markRead(key, id) {
 /** Marks up to the newest message, also if it is not loaded. @param {string} key */
 export async function markAllRead(key) {
   if (!unread.peek(key)?.newest) await findNewest(key);
-  markKnownRead(key);
-}
-
-/** Marks up to the newest message that this browser has heard of. @param {string} key */
-export function markKnownRead(key) {
   const newest = unread.peek(key)?.newest;
   if (newest) markRead(key, newest);
 }

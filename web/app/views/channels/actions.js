@@ -4,7 +4,7 @@ import { call, channelApi } from "../../api/client.js";
 import { isPrivate, labelOf, reloadChannel } from "../../store/channels.js";
 import { join, leave } from "../../store/joined.js";
 import { go, openChannel } from "../../store/router.js";
-import { markAllRead } from "../../store/unread.js";
+import { skipUnread } from "../../store/inbox.js";
 import { confirmed } from "../ui/dialog.js";
 import { attempt } from "../ui/toast.js";
 
@@ -35,4 +35,4 @@ export async function leaveChannel(key) {
 }
 
 /** The messages from before the user came are not unread. @param {string} key */
-export const joinChannel = (key) => attempt(join(key).then(() => markAllRead(key)));
+export const joinChannel = (key) => attempt(join(key).then(() => skipUnread(key)));

@@ -7,6 +7,7 @@ import { effect } from "../../lib/signal.js";
 import { canEdit } from "../../store/actions.js";
 import { channel, labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
+import { summary } from "../../store/inbox.js";
 import { isJoinedKnown } from "../../store/joined.js";
 import { isInChannel, message as messageOf, peekMessage } from "../../store/messages.js";
 import { channelPath, replace } from "../../store/router.js";
@@ -15,6 +16,7 @@ import { isTouch } from "../composer/field.js";
 import { dropZone } from "../files/drafts.js";
 import { Missing } from "../shell/missing.js";
 import { edit, openThread } from "./actions.js";
+import { Follow } from "./follow.js";
 import { Header } from "./header.js";
 import { List } from "./list.js";
 
@@ -76,6 +78,7 @@ function Thread({ channel: key, thread, reply }) {
     h("header", { class: "bar" }, [
       h("button", { ...close, class: "tool back phone-only" }, icon("back")),
       h("div", { class: "names" }, h("h2", null, "Thread"), h("p", { class: "topic cut" }, `in ${labelOf(key)}`)),
+      summary.value && first && h(Follow, { thread }),
       h("button", { ...close, class: "tool wide-only" }, icon("close")),
     ]),
     isMissing

@@ -110,7 +110,7 @@ function Jump({ reader }) {
 /** @param {{ reader: Reader }} props */
 function UnreadAbove({ reader }) {
   const { marker } = reader;
-  useEffect(() => reader.hearOfPosition(), [marker.position]);
+  useEffect(() => reader.hearOfPosition(), [marker.position, marker.items.length]);
   return marker.hasUnreadAbove.value && h(
     "div",
     { class: "over-start" },

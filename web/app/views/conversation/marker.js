@@ -1,11 +1,12 @@
-// The read position of an open conversation, and its line "New". A visitor who has not joined has neither.
+// The read position of an open conversation or thread, and its line "New". A visitor who has not joined has neither.
 
 import { signal } from "../../lib/signal.js";
+import { markDone, markThreadRead, mayBeCut, newItems } from "../../store/inbox.js";
 import { isJoined } from "../../store/joined.js";
 import { mentionsMe } from "../../store/mentions.js";
 import { peekMessage } from "../../store/messages.js";
 import { me } from "../../store/session.js";
-import { markAllRead, markRead, markUnread, NOTHING_READ, readUpTo } from "../../store/unread.js";
+import { justBefore, markAllRead, markRead, markUnread, NOTHING_READ, readUpTo } from "../../store/unread.js";
 import { Seen } from "./seen.js";
 /** @import { Timeline } from "../../store/timeline.js" */
 
@@ -23,6 +24,9 @@ export class Marker {
   /** After "Mark as unread", reading goes on only at the next visit. */
   #isHeld = false;
   #seen = new Seen();
+  #told = "";
+  /** The items whose "done" is under way, or was refused. @type {Set<string>} */
+  #marked = new Set();
 
   /** @param {Timeline} timeline */
   constructor(timeline) {
@@ -34,8 +38,20 @@ export class Marker {
     return !this.timeline.thread && isJoined(this.key);
   }
 
+  /** The new items that this list can show. */
+  get items() {
+    const { thread } = this.timeline;
+    return newItems.value.filter((one) => thread ? [one.thread, one.id].includes(thread) : one.channel === this.key);
+  }
+
+  /** A thread is read up to its oldest new reply. If the inbox lists only the newer ones, reading begins at the start. */
   get position() {
-    return this.isKept ? readUpTo(this.key) : null;
+    if (!this.timeline.thread) return this.isKept ? readUpTo(this.key) : null;
+    const replies = this.items.filter(({ thread, edited }) => thread && !edited);
+    if (!replies.length) return null;
+    return mayBeCut(({ thread }) => thread === this.timeline.thread)
+      ? NOTHING_READ
+      : justBefore(replies[replies.length - 1].id);
   }
 
   /** Puts the line at the read position, and gives that. */
@@ -63,9 +79,29 @@ export class Marker {
    * @returns {boolean} whether to look again soon
    */
   look(visible) {
-    if (!this.isKept || this.#isHeld) return false;
-    const window = this.timeline.window.peek();
+    if (this.#isHeld) return false;
     const isWaiting = this.#seen.look(isWatching() ? visible : [], performance.now());
+    if (this.isKept) this.#readConversation(visible, isWaiting);
+    else this.#readThread();
+    if (this.timeline.isStale) return isWaiting;
+    // No position covers an edit, a channel that the user has not joined, or a message behind a gap.
+    const seen = this.items.map(({ id }) => id).filter((id) => this.#seen.due.includes(id) && !this.#marked.has(id));
+    seen.forEach((id) => this.#marked.add(id));
+    if (seen.length) markDone(seen).then((isStored) => isStored && seen.forEach((id) => this.#marked.delete(id)));
+    return isWaiting;
+  }
+
+  #readThread() {
+    const { timeline: { thread, window, isStale }, position } = this;
+    const next = thread && position && !isStale && this.#seen.advance(window.peek(), position, isOwn);
+    // A refused write brings the items back, and must not be repeated without end.
+    if (next && next !== this.#told) markThreadRead(thread, this.#told = next);
+    this.known = this.position;
+  }
+
+  /** @param {string[]} visible @param {boolean} isWaiting */
+  #readConversation(visible, isWaiting) {
+    const window = this.timeline.window.peek();
     // A stale window may lack messages between those that it has.
     const next = this.timeline.isStale ? undefined : this.#seen.advance(window, readUpTo(this.key), isOwn);
     if (next) markRead(this.key, next);
@@ -77,7 +113,6 @@ export class Marker {
     const read = this.known = this.position;
     const isSkipped = (/** @type {string} */ id) => id > (read ?? id) && id < visible[0] && !isOwn(id);
     if (!isWaiting) this.hasUnreadAbove.value = window.ids.some(isSkipped);
-    return isWaiting;
   }
 
   /** @param {string} id the first message that is to be unread */
@@ -99,6 +134,8 @@ export class Marker {
     const last = this.timeline.window.peek().ids.at(-1);
     if (last) markRead(this.key, last);
     markAllRead(this.key);
+    const edited = this.items.filter((one) => one.edited);
+    if (edited.length) markDone(edited.map(({ id }) => id));
     this.known = this.position;
   }
 }

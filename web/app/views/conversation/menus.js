@@ -4,6 +4,7 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { canDelete, canEdit } from "../../store/actions.js";
 import { channel, isDirect, partnersOf } from "../../store/channels.js";
+import { levelOf, setLevel, summary } from "../../store/inbox.js";
 import { isJoined, setClosed } from "../../store/joined.js";
 import { channelPath, go } from "../../store/router.js";
 import { isShared, me } from "../../store/session.js";
@@ -13,6 +14,7 @@ import { ownText } from "../cards/content.js";
 import { leaveChannel } from "../channels/actions.js";
 import { mayAddPeople, mayChange } from "../channels/rights.js";
 import { quote } from "../composer/composer.js";
+import { save } from "../inbox/marks.js";
 import { Line } from "../text/text.js";
 
 import { isPhone } from "../ui/layer.js";
@@ -23,6 +25,9 @@ import { MessageAvatar, MessageHead } from "./author.js";
 import { addPeople, showDetails, starsPath } from "./ways.js";
 import { storedOn } from "./message.js";
 import { quickNames, quickReaction } from "./toolbar.js";
+/** @import { Level } from "../../api/types.js" */
+/** @import { IconName } from "../../lib/icons.js" */
+/** @import { Item } from "../ui/menu.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
 
@@ -71,6 +76,7 @@ export function openMessageMenu(button, message, reader) {
       !channel(place.channel).archived && { label: "Quote", icon: "reply", run: () => quote(place, message) },
       marker.isKept &&
       { label: "Mark as unread", icon: "unread", hint: hint("U"), run: () => marker.markUnread(message.id) },
+      summary.value && { label: "Save for later", icon: "clock", run: () => save([message.id]) },
       "-",
       isWhole && { label: star, icon: "star", run: () => toggleStar(message) },
       { label: "Copy text", icon: "copy", run: () => copyText(typed(ownText(message))) },
@@ -84,6 +90,25 @@ export function openMessageMenu(button, message, reader) {
 
 /** @param {HTMLElement} button @param {string} handle */
 const showProfile = async (button, handle) => (await import("../people/profile.js")).openProfile(button, handle);
+
+/** @param {string} key @returns {Item[]} */
+function levels(key) {
+  /** @type {(level: Level, label: string, sign: IconName) => Item} */
+  const item = (level, label, sign) => ({
+    label,
+    icon: sign,
+    hint: levelOf(key) === level && h("span", { role: "img", "aria-label": "(chosen)" }, icon("check", "s")),
+    run: () => setLevel(key, level),
+  });
+  if (isDirect(key)) {
+    return [levelOf(key) === "mute" ? item("mentions", "Unmute", "bell") : item("mute", "Mute", "mute")];
+  }
+  return [
+    item("all", "Notify of all messages", "bell"),
+    item("mentions", "Notify of mentions", "at"),
+    item("mute", "Mute", "mute"),
+  ];
+}
 
 /** @param {HTMLElement} button @param {Reader} reader */
 export function openConversationMenu(button, { place: { channel: key }, marker }) {
@@ -99,6 +124,8 @@ export function openConversationMenu(button, { place: { channel: key }, marker }
       isChannel && isShared() && { label: "Members", icon: "people", run: () => showDetails(key, "members") },
       mayAddPeople(key) && { label: "Add people", icon: "plus", run: () => addPeople(key) },
       partners.length === 1 && { label: "View profile", icon: "person", run: () => showProfile(button, partners[0]) },
+      "-",
+      ...summary.value && isJoined(key) ? levels(key) : [],
       "-",
       { label: "Starred messages", icon: "star", href: starsPath(key) },
       marker.isKept && hasUnread(key) && { label: "Mark as read", icon: "check", run: () => marker.markAllRead() },

@@ -9,7 +9,7 @@ import { onEvent } from "../../store/events.js";
 import { isJoined, isJoinedKnown, join } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
 import { isShared, me } from "../../store/session.js";
-import { markAllRead } from "../../store/unread.js";
+import { skipUnread } from "../../store/inbox.js";
 import { mentioned } from "../../text/plain.js";
 import { focusComposer } from "../composer/composer.js";
 import { attempt, toast } from "../ui/toast.js";
@@ -25,7 +25,7 @@ export function JoinOffer({ place }) {
   const accept = async () => {
     focusComposer(place);
     // The history before the user came is not unread, wherever the list stands.
-    if (await attempt(join(key))) markAllRead(key);
+    if (await attempt(join(key))) skipUnread(key);
   };
   return h(
     "div",

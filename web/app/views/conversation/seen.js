@@ -7,6 +7,8 @@ export class Seen {
   #since = new Map();
   /** Messages that were seen, beyond the read position. @type {Set<string>} */
   #seen = new Set();
+  /** The messages on the screen that have had their time. @type {string[]} */
+  due = [];
 
   /**
    * Notes what is on the screen.
@@ -16,7 +18,7 @@ export class Seen {
    */
   look(visible, now) {
     this.#since = new Map(visible.map((id) => [id, this.#since.get(id) ?? now]));
-    const due = visible.filter((id) => now - (this.#since.get(id) ?? now) >= SEEN_AFTER_MS);
+    const due = this.due = visible.filter((id) => now - (this.#since.get(id) ?? now) >= SEEN_AFTER_MS);
     for (const id of due) this.#seen.add(id);
     return due.length < visible.length;
   }

@@ -37,7 +37,7 @@ export const useMessages = (path, query) =>
   });
 
 /** Cards do not mark words, so a search shows the stored text, which holds them. @param {Message} found @param {string[]} words */
-function content(found, words) {
+export function content(found, words) {
   if (found.deleted_at) return h("p", { class: "muted" }, "This message was deleted");
   if (!words.length && hasCards(found)) return h(Cards, { message: found });
   if (!isLong(found.text)) return found.text && h(Text, { text: found.text, words });

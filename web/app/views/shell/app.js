@@ -3,10 +3,11 @@
 import { h, memo } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { summary } from "../../store/inbox.js";
 import { openChannel, route } from "../../store/router.js";
 import { me, session } from "../../store/session.js";
 import { Announcer } from "./announcer.js";
-import { allMentions, isSidebarOpen, mentionsText, openSidebar } from "./back.js";
+import { allNew, isSidebarOpen, newText, openSidebar } from "./back.js";
 import { ConnectionBar } from "./connection.js";
 import { Home, Visit } from "./home.js";
 import { Invitation, screenOf, SignIn } from "./routes.js";
@@ -27,9 +28,16 @@ function skip(event) {
 function Dock() {
   const here = isSidebarOpen.value ? "" : route.value.screen;
   if (here === "c") return null;
-  const count = allMentions.value;
+  const count = allNew.value > 0 &&
+    h("span", { class: "count", role: "img", "aria-label": newText(allNew.value) }, allNew.value);
   const link = (/** @type {string} */ screen, /** @type {IconName} */ sign, /** @type {string} */ label) =>
-    h("a", { href: `/${screen}`, "aria-current": here === screen ? "page" : null }, icon(sign), label);
+    h(
+      "a",
+      { href: `/${screen}`, "aria-current": here === screen ? "page" : null },
+      icon(sign),
+      label,
+      screen === "inbox" && count,
+    );
   return h(
     "nav",
     { class: "dock", "aria-label": "Main" },
@@ -38,8 +46,9 @@ function Dock() {
       { type: "button", "aria-current": here ? null : "page", onClick: openSidebar },
       icon("home"),
       "Home",
-      count > 0 && h("span", { class: "count", role: "img", "aria-label": mentionsText(count) }, count),
+      !summary.value && count,
     ),
+    summary.value && [link("inbox", "inbox", "Inbox"), link("threads", "thread", "Threads")],
     link("channels", "hash", "Channels"),
     link("people", "people", "People"),
     link("stars", "star", "Starred"),

@@ -3,16 +3,23 @@
 import { flush, h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { computed, signal } from "../../lib/signal.js";
+import { countIn, levelOf, newItems, summary } from "../../store/inbox.js";
 import { joined } from "../../store/joined.js";
 import { openChannel, overlay } from "../../store/router.js";
-import { hasUnread, mentionsIn } from "../../store/unread.js";
+import { hasUnread } from "../../store/unread.js";
 
 export const isSidebarOpen = signal(false);
 
-export const allMentions = computed(() => [...joined.value].reduce((sum, key) => sum + mentionsIn(key), 0));
+/** The number in the inbox, the tab's title and the icon's badge. */
+export const allNew = computed(() =>
+  summary.value ? newItems.value.length : [...joined.value].reduce((sum, key) => sum + countIn(key), 0)
+);
 
 /** @param {number} count */
-export const mentionsText = (count) => `${count} ${count === 1 ? "mention" : "mentions"}`;
+export const newText = (count) => `${count} new for you`;
+
+/** A muted conversation does not show that it has unread messages. @param {string} key */
+export const isBold = (key) => hasUnread(key) && levelOf(key) !== "mute";
 
 export function openSidebar() {
   if (isSidebarOpen.value) return;
@@ -32,9 +39,11 @@ export function openSidebar() {
 /** The first child of a screen's bar. It tells what waits in the other conversations. */
 export function BackButton() {
   const others = [...joined.value].filter((key) => key !== openChannel());
-  const count = others.reduce((sum, key) => sum + mentionsIn(key), 0);
-  const isUnread = others.some(hasUnread);
-  const news = count ? `, ${mentionsText(count)}` : isUnread ? ", unread messages" : "";
+  const count = summary.value
+    ? newItems.value.filter(({ channel }) => channel !== openChannel()).length
+    : others.reduce((sum, key) => sum + countIn(key), 0);
+  const isUnread = others.some(isBold);
+  const news = count ? `, ${newText(count)}` : isUnread ? ", unread messages" : "";
   return h(
     "button",
     { type: "button", class: "tool back phone-only", "aria-label": `Conversations${news}`, onClick: openSidebar },

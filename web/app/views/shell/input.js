@@ -1,9 +1,10 @@
 // Keys and clicks that work on every screen.
 
+import { countIn } from "../../store/inbox.js";
 import { sections } from "../../store/joined.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
 import { me } from "../../store/session.js";
-import { hasUnread, mentionsIn } from "../../store/unread.js";
+import { hasUnread } from "../../store/unread.js";
 import { attempt } from "../ui/toast.js";
 import { openSwitcher } from "./switcher.js";
 
@@ -14,7 +15,7 @@ export const showKeys = () => attempt(import("./keys.js").then(({ openKeys }) =>
 /** @param {number} step @param {boolean} isForUnread */
 function goToNeighbour(step, isForUnread) {
   const open = openChannel() ?? "";
-  const isWanted = (/** @type {string} */ key) => !isForUnread || key === open || hasUnread(key) || mentionsIn(key);
+  const isWanted = (/** @type {string} */ key) => !isForUnread || key === open || hasUnread(key) || countIn(key);
   const keys = [...sections.value.channels, ...sections.value.direct].filter(isWanted);
   const at = keys.indexOf(open);
   const next = keys.at(at < 0 ? Math.min(step, 0) : (at + step) % keys.length);

@@ -1,10 +1,11 @@
-// Notifications of the browser, while the page is open: direct messages, mentions, and replies in the user's threads.
+// Notifications of the browser, while the page is open: one for each new item of the inbox.
 
 import { loadEmoji } from "../../emoji/emoji.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
+import { loadInbox, newItems, summary } from "../../store/inbox.js";
 import { read } from "../../store/keep.js";
-import { mentionsMe } from "../../store/mentions.js";
+import { mayBeForMe, mentionsMe } from "../../store/mentions.js";
 import { isInChannel, peekMessage, readPage, reread } from "../../store/messages.js";
 import { loadPeople } from "../../store/people.js";
 import { channelPath, go, openChannel, route } from "../../store/router.js";
@@ -19,7 +20,7 @@ import { gistOf, senderOf } from "./spoken.js";
 const OLD_MS = 60_000;
 const THREADS_MAX = 1_000;
 
-/** Whether the user wrote in a thread. @type {Map<string, Promise<boolean>>} */
+/** Without an inbox: whether the user wrote in a thread. @type {Map<string, Promise<boolean>>} */
 const threads = new Map();
 
 /** The permission comes last, because reading it takes about half a millisecond. */
@@ -33,7 +34,8 @@ async function findPart(channel, thread) {
 
 /** @param {Message} message */
 function isForUser(message) {
-  const { channel, thread } = message;
+  const { id, channel, thread } = message;
+  if (summary.value) return mayBeForMe(message) && loadInbox().then(() => newItems.value.some((one) => one.id === id));
   if (isDirect(channel) || mentionsMe(message)) return true;
   if (thread && !threads.has(thread)) threads.set(thread, findPart(channel, thread));
   return thread && threads.get(thread);
@@ -42,7 +44,7 @@ function isForUser(message) {
 /** @param {Message} message */
 function isSeen(message) {
   const { channel, id, thread } = message;
-  if (readUpTo(channel) >= id) return true;
+  if (isInChannel(message) && readUpTo(channel) >= id) return true;
   if (openChannel() !== channel || !document.hasFocus() || isSidebarOpen.value) return false;
   return (isInChannel(message) && timelineOf(channel).isFollowing) ||
     (Boolean(thread) && route.value.query.get("thread") === thread);

@@ -3,11 +3,12 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { channels, isDirect, isPrivate, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
+import { countIn } from "../../store/inbox.js";
 import { isJoined, joined, openConversation, sections, setClosed } from "../../store/joined.js";
 import { searchPeople } from "../../store/people.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
 import { isAdmin, isShared } from "../../store/session.js";
-import { hasUnread, mentionsIn } from "../../store/unread.js";
+import { hasUnread } from "../../store/unread.js";
 import { Avatar } from "../ui/avatar.js";
 import { attempt } from "../ui/toast.js";
 import { NO_MATCH, rank, wordsOf } from "./rank.js";
@@ -21,6 +22,8 @@ import { signOf } from "./rows.js";
 const PLACES_MAX = 12;
 /** @type {[string, string, IconName][]} */
 const SCREENS = [
+  ["Inbox", "/inbox", "inbox"],
+  ["Threads", "/threads", "thread"],
   ["Browse channels", "/channels", "globe"],
   ["People", "/people", "people"],
   ["Starred", "/stars", "star"],
@@ -41,7 +44,7 @@ function conversation(key) {
     title,
     note: handle || (archived ? "Archived" : !isJoined(key) && "Not joined"),
     names: [title, current_name ?? "", ...partners, isPrivate(key) ? "" : key].filter(Boolean),
-    count: mentionsIn(key),
+    count: countIn(key),
     open() {
       if (closed) attempt(setClosed(key, false));
       go(channelPath(key));
@@ -77,7 +80,7 @@ export async function askServer(typed, signal) {
 /** The best first. Without a text, conversations with news come first. @param {string} typed @param {Place[]} found */
 export function placesFor(typed, found) {
   if (!typed) {
-    const weight = (/** @type {string} */ key) => (mentionsIn(key) ? 2 : Number(hasUnread(key)));
+    const weight = (/** @type {string} */ key) => (countIn(key) ? 2 : Number(hasUnread(key)));
     const keys = [...sections.value.channels, ...sections.value.direct].filter((key) => key !== openChannel());
     return [...keys.sort((a, b) => weight(b) - weight(a)).slice(0, PLACES_MAX).map(conversation), ...screens()].slice(
       0,

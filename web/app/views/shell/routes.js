@@ -34,6 +34,8 @@ const SCREENS = {
   invite: Invitation,
   admin: Admin,
   users: Admin,
+  inbox: onDemand(() => import("../inbox/inbox.js").then(({ Inbox }) => Inbox)),
+  threads: onDemand(() => import("../inbox/threads.js").then(({ Threads }) => Threads)),
   channels: onDemand(() => import("../channels/browse.js").then(({ Browse }) => Browse)),
   people: onDemand(() => import("../people/directory.js").then(({ Directory }) => Directory)),
   search: onDemand(() => import("../found/search.js").then(({ Search }) => Search)),

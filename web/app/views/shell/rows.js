@@ -4,13 +4,13 @@ import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
 import { hasDraft } from "../../store/drafts.js";
+import { countIn, levelOf } from "../../store/inbox.js";
 import { setClosed } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
 import { channelPath, go, openChannel, route } from "../../store/router.js";
-import { hasUnread, mentionsIn } from "../../store/unread.js";
 import { Avatar } from "../ui/avatar.js";
 import { attempt } from "../ui/toast.js";
-import { mentionsText } from "./back.js";
+import { isBold, newText } from "./back.js";
 
 /** The icon of a channel, the face of a person, or the size of a group. @param {string} key */
 export function signOf(key) {
@@ -33,19 +33,24 @@ function close(key, event) {
   if (openChannel() === key) go("/");
 }
 
+/** @param {number} count */
+export const badge = (count) => count > 0 && h("span", { class: "count" }, count > 99 ? "99+" : count);
+
 export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name: key, isOpen }) => {
-  const [title, isUnread, mentions] = [titleOf(key), hasUnread(key), mentionsIn(key)];
+  const [title, isUnread, mentions] = [titleOf(key), isBold(key), countIn(key)];
+  const isMuted = levelOf(key) === "mute";
   const isDrafted = !isOpen && hasDraft({ channel: key });
   const notes = [
     isPrivate(key) && !isDirect(key) && "private",
     isUnread && "unread",
-    mentions && mentionsText(mentions),
+    mentions && newText(mentions),
+    isMuted && "muted",
     isDrafted && "draft",
   ];
   const link = h(
     "a",
     {
-      class: isUnread ? "nav unread" : "nav",
+      class: isUnread ? "nav unread" : isMuted ? "nav quiet" : "nav",
       href: channelPath(key),
       title: isDirect(key) ? title : null,
       "aria-label": [title, ...notes].filter(Boolean).join(", "),
@@ -56,7 +61,8 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
     signOf(key),
     h("span", { class: "cut" }, h("bdi", null, shortTitleOf(key))),
     isDrafted && icon("edit", "s"),
-    mentions > 0 && h("span", { class: "count" }, mentions > 99 ? "99+" : mentions),
+    isMuted && icon("mute", "s"),
+    badge(mentions),
   );
   if (!isDirect(key)) return link;
   const onClick = (/** @type {Event} */ event) => close(key, event);
@@ -64,11 +70,17 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
   return h("div", { class: "closable" }, link, h("button", button, icon("close", "s")));
 });
 
-/** @param {{ screen: string, sign: import("../../lib/icons.js").IconName, label: string }} props */
-export const ScreenRow = ({ screen, sign, label }) =>
+/** @param {{ screen: string, sign: import("../../lib/icons.js").IconName, label: string, count?: number, isUnread?: boolean }} props */
+export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0 }) =>
   h(
     "a",
-    { class: "nav", href: `/${screen}`, "aria-current": route.value.screen === screen ? "page" : null },
+    {
+      class: isUnread ? "nav unread" : "nav",
+      href: `/${screen}`,
+      "aria-label": isUnread ? `${label}, ${count ? newText(count) : "unread"}` : null,
+      "aria-current": route.value.screen === screen ? "page" : null,
+    },
     icon(sign),
     h("span", { class: "cut" }, label),
+    badge(count),
   );

@@ -3,14 +3,14 @@
 import { h, memo } from "../../lib/dom.js";
 import { useRef } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
+import { countIn, newItems, summary } from "../../store/inbox.js";
 import { sections } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
 import { folded } from "../../store/preferences.js";
 import { openChannel } from "../../store/router.js";
 import { isShared, me, teamName } from "../../store/session.js";
-import { hasUnread, mentionsIn } from "../../store/unread.js";
 import { Avatar } from "../ui/avatar.js";
-import { isSidebarOpen } from "./back.js";
+import { isBold, isSidebarOpen } from "./back.js";
 import { HiddenUnread } from "./hidden.js";
 import { COMMAND } from "./input.js";
 import { clusterState, newMessage, openChannelsMenu, openOwnMenu, openTeamMenu } from "./menus.js";
@@ -29,7 +29,7 @@ const menuButton = (open) => ({
 function Section({ name, title, children }) {
   const isFolded = folded.value.includes(name);
   const open = openChannel();
-  const keys = sections.value[name].filter((key) => !isFolded || key === open || hasUnread(key) || mentionsIn(key));
+  const keys = sections.value[name].filter((key) => !isFolded || key === open || isBold(key) || countIn(key));
   const fold = () => folded.value = isFolded ? folded.value.filter((other) => other !== name) : [...folded.value, name];
   return h(
     "div",
@@ -39,6 +39,17 @@ function Section({ name, title, children }) {
     keys.map((key) => h(Row, { key, name: key, isOpen: key === open })),
   );
 }
+
+const InboxRows = () =>
+  summary.value && [
+    h(ScreenRow, { screen: "inbox", sign: "inbox", label: "Inbox", count: newItems.value.length }),
+    h(ScreenRow, {
+      screen: "threads",
+      sign: "thread",
+      label: "Threads",
+      isUnread: newItems.value.some((one) => one.thread),
+    }),
+  ];
 
 function Me() {
   const name = nameOf(me());
@@ -121,6 +132,7 @@ export const Sidebar = memo(() => {
         h(
           "div",
           { class: "wide-only" },
+          h(InboxRows),
           h(ScreenRow, { screen: "stars", sign: "star", label: "Starred" }),
           h(ScreenRow, { screen: "people", sign: "people", label: "People" }),
           h(ScreenRow, { screen: "channels", sign: "globe", label: "Browse channels" }),

@@ -7,7 +7,7 @@ import { theme } from "../../store/preferences.js";
 import { openChannel } from "../../store/router.js";
 import { me, teamName } from "../../store/session.js";
 import { toast } from "../ui/toast.js";
-import { allMentions } from "./back.js";
+import { allNew } from "./back.js";
 
 export const keepTheme = () => effect(() => document.documentElement.dataset.theme = theme.value);
 
@@ -20,8 +20,12 @@ export function keepTitle() {
   new MutationObserver(readHeading).observe(document.body, { childList: true, subtree: true });
   readHeading();
   effect(() => {
+    const count = allNew.value;
+    navigator.setAppBadge?.(count).catch(() => {});
+  });
+  effect(() => {
     const key = me() && openChannel();
-    const count = allMentions.value ? `(${allMentions.value}) ` : "";
+    const count = allNew.value ? `(${allNew.value}) ` : "";
     const title = count + [key ? labelOf(key) : heading.value, teamName()].filter(Boolean).join(" · ");
     if (document.title !== title) document.title = title;
   });

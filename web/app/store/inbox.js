@@ -1,0 +1,120 @@
+// The user's new items. The cluster lists them, and this browser hides those that it has seen since.
+// All counts come from this one list. An open cluster, and one with an unfinished upgrade, has no inbox.
+
+import { call, channelApi, getOrNull, pause, reasonOf, withQuery } from "../api/client.js";
+import { computed, signal, Table } from "../lib/signal.js";
+import { coalesced } from "./batch.js";
+import { notify } from "./notice.js";
+import { isShared } from "./session.js";
+import { findNewest, justBefore, markRead, mentionsIn, readUpTo, unread } from "./unread.js";
+/** @import { InboxPage, InboxSummary, Level, NewItem } from "../api/types.js" */
+
+/** The cluster lists this many items of one thread, and this many in all. */
+const LISTED_MAX = 100;
+const ITEMS_MAX = 5_000;
+const MARKED_MAX = 100;
+/** A busy channel causes no more reads than one in this time. */
+const PAUSE_MS = 400;
+
+/** Null without an inbox. */
+export const summary = signal(/** @type {InboxSummary | null} */ (null));
+/** The items that the user has dismissed here, until a read of the cluster confirms it. @type {Table<boolean>} */
+const hidden = new Table();
+
+let pausing = Promise.resolve();
+
+/** Hundreds of done messages can hide older items from the summary. The pages reach them. @param {NewItem[]} items */
+async function olderToo(items) {
+  const all = new Map(items.map((item) => [item.id, item]));
+  for (let cursor = ""; all.size < LISTED_MAX;) {
+    /** @type {InboxPage | null} */
+    const page = await getOrNull(withQuery("/v1/inbox", { cursor }));
+    for (const { reason, message: { id, channel, thread, broadcast } } of page?.items ?? []) {
+      if (reason && !all.has(id)) all.set(id, { id, channel, reason, thread, broadcast });
+    }
+    if (!(cursor = page?.next ?? "")) break;
+  }
+  return [...all.values()].sort((a, b) => a.id < b.id ? 1 : -1);
+}
+
+export const loadInbox = coalesced(async () => {
+  if (!isShared()) return;
+  await pausing;
+  /** @type {InboxSummary | null} */
+  const next = await getOrNull("/v1/inbox/summary");
+  if (next?.has_more && next.items.length < LISTED_MAX) next.items = await olderToo(next.items);
+  summary.value = next;
+  pausing = pause(PAUSE_MS);
+});
+
+/** @param {NewItem} item */
+const isNew = ({ id, channel, thread, broadcast, edited }) =>
+  !hidden.get(id) && (edited || (thread && !broadcast) || id > readUpTo(channel));
+
+/** Newest first. */
+export const newItems = computed(() => summary.value?.items.filter(isNew) ?? []);
+
+/** Followed threads and "all messages" put no number beside their channel. */
+const counts = computed(() => {
+  /** @type {Map<string, number>} */
+  const all = new Map();
+  for (const { channel, reason } of newItems.value) {
+    if (reason !== "reply" && reason !== "channel") all.set(channel, (all.get(channel) ?? 0) + 1);
+  }
+  return all;
+});
+
+/** The number beside a conversation. @param {string} key */
+export const countIn = (key) => summary.value ? counts.value.get(key) ?? 0 : mentionsIn(key);
+
+/** @param {string} key @returns {Level} */
+export const levelOf = (key) => summary.value?.levels[key] ?? "mentions";
+
+/**
+ * Hides items at once. If the write fails, they come back. Gives whether it succeeded.
+ * @param {string[]} ids
+ * @param {() => Promise<unknown>} write
+ */
+export async function dismissing(ids, write) {
+  ids.forEach((id) => hidden.set(id, true));
+  const isStored = await write().then(() => true, (error) => void notify(reasonOf(error)));
+  await loadInbox();
+  ids.forEach((id) => hidden.delete(id));
+  return Boolean(isStored);
+}
+
+/** @param {string[]} ids */
+export const markDone = (ids) =>
+  dismissing(ids, async () => {
+    for (let from = 0; from < ids.length; from += MARKED_MAX) {
+      await call("POST", "/v1/inbox/done", { ids: ids.slice(from, from + MARKED_MAX) });
+    }
+  });
+
+/** @param {string} thread @param {string} id the last reply that the user has seen */
+export function markThreadRead(thread, id) {
+  const seen = newItems.value.filter((item) => item.thread === thread && item.id <= id && !item.edited);
+  const write = () => call("PUT", `/v1/messages/${thread}/read?id=${id}`);
+  if (seen.length) dismissing(seen.map((item) => item.id), write);
+}
+
+/** Whether the summary may lack older ones of these items. @param {(item: NewItem) => boolean} isOne */
+export function mayBeCut(isOne) {
+  const { items = [], has_more } = summary.value ?? {};
+  return Boolean(has_more) && (items.length >= ITEMS_MAX || items.filter(isOne).length >= LISTED_MAX);
+}
+
+/** After a post or a join, earlier messages count as read. This stops before the first one that is meant for the user. @param {string} key */
+export async function skipUnread(key, isKnown = false) {
+  if (!isKnown && !unread.peek(key)?.newest) await findNewest(key);
+  const newest = unread.peek(key)?.newest;
+  if (!newest || newest <= readUpTo(key)) return;
+  if (summary.value) await loadInbox();
+  const isShown = (/** @type {NewItem} */ one) => one.channel === key && (!one.thread || Boolean(one.broadcast));
+  const first = newItems.value.findLast((one) => isShown(one) && !one.edited)?.id;
+  if (!mayBeCut(isShown)) markRead(key, first && first <= newest ? justBefore(first) : newest);
+}
+
+/** @param {string} key @param {Level} level */
+export const setLevel = (key, level) =>
+  dismissing([], () => call("PUT", `${channelApi(key)}/notifications`, { level }));

@@ -1,0 +1,41 @@
+// A list of cards that works by keyboard. When the card with the focus goes, the next one takes it.
+
+import { h } from "../../lib/dom.js";
+import { useLayoutEffect, useRef } from "../../lib/hooks.js";
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @type {Record<string, number>} */
+const STEPS = { ArrowDown: 1, j: 1, ArrowUp: -1, k: -1 };
+
+/** @param {{ hints: [string, string][], children?: Child }} props */
+export function Cards({ hints, children }) {
+  const list = useRef(/** @type {HTMLElement | null} */ (null));
+  const focused = useRef({ place: 0, card: /** @type {Element | null} */ (null), isFirst: true });
+  const cards = () => /** @type {HTMLElement[]} */ ([...list.current?.querySelectorAll(":scope > .item") ?? []]);
+  useLayoutEffect(() => {
+    const { place, card, isFirst } = focused.current;
+    const all = cards();
+    const isLost = card?.isConnected === false && document.activeElement === document.body;
+    if (isLost || (isFirst && all.length && !document.querySelector("dialog[open]"))) {
+      all[Math.min(place, all.length - 1)]?.focus({ preventScroll: isFirst });
+      focused.current.isFirst = false;
+    }
+  });
+  const onFocusIn = (/** @type {Event} */ { target }) => {
+    const card = /** @type {HTMLElement} */ (target).closest(".item");
+    focused.current = { place: cards().findIndex((one) => one === card), card, isFirst: false };
+  };
+  const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
+    const place = cards().findIndex((card) => card === event.target);
+    if (place < 0 || !STEPS[event.key] || event.altKey || event.ctrlKey || event.metaKey) return;
+    event.preventDefault();
+    cards()[place + STEPS[event.key]]?.focus();
+  };
+  const keys = [["↑ ↓", "Move"], ["R", "Reply"], ...hints, ["Enter", "Open"]];
+  return h(
+    "div",
+    { class: "inbox", ref: list, onFocusIn, onKeyDown },
+    children,
+    h("p", { class: "hints meta wide-only" }, keys.map(([key, words]) => h("span", null, h("kbd", null, key), words))),
+  );
+}

@@ -1,0 +1,21 @@
+// Joins the items of one direct conversation, one thread or one channel into one card.
+
+/** @typedef {{ id: string, channel: string, reason: string, thread?: string | null }} Listed */
+/** `ids` are oldest first. @typedef {{ key: string, ids: string[], channel: string, reason: string, thread?: string | null }} Group */
+
+/**
+ * A mention and an `@channel` each ask for an answer of their own, so they stand alone.
+ * @param {Listed[]} items newest first
+ * @returns {Group[]} by their newest items
+ */
+export function groupsOf(items) {
+  /** @type {Map<string, Group>} */
+  const groups = new Map();
+  for (const { id, channel, reason, thread } of items) {
+    const key = ["direct", "reply", "channel"].includes(reason) ? `${reason} ${thread ?? channel}` : id;
+    const group = groups.get(key) ?? { key, ids: [], channel, reason, thread };
+    group.ids.unshift(id);
+    groups.set(key, group);
+  }
+  return [...groups.values()];
+}
