@@ -32,9 +32,8 @@ pub async fn read_plain(api: &ClientApi, request: &HttpRequest, body: web::Paylo
         return Ok(body);
     }
     caller::confirm_token(api, request).await;
-    let plain = unpacked(body, api.limits.body_bytes_max)?;
-    // The parsed body stays in memory while the cluster works.
-    metered::hold(api, request, plain.len()).map(|()| plain)
+    // The parsed body stays in memory while the cluster works. Boxed to keep the usual future small.
+    Box::pin(unpacked(&body, api.limits.body_bytes_max, |bytes| metered::hold(api, request, bytes))).await
 }
 
 /// A long body, in parts of one length. The last one may be shorter. The total size is not limited here.
