@@ -95,8 +95,8 @@ fn news_during_a_click_does_not_lose_it(team: &mut Team) {
 fn a_pill_leads_to_news_out_of_sight(team: &mut Team) {
     team.ada.look_like(Look { height: 320, ..LAPTOP });
     team.say(&team.direct, "hello");
-    click(&mut team.ada, "the pill", &button("More unread below"));
-    team.until(&format!("document.activeElement === {} && !{}", team.direct_row(), button("More unread below")));
+    click(&mut team.ada, "the pill", &button("Mentions below"));
+    team.until(&format!("document.activeElement === {} && !{}", team.direct_row(), button("Mentions below")));
     team.ada.look_like(LAPTOP);
 }
 
@@ -107,7 +107,7 @@ fn a_closed_conversation_returns_with_a_message(team: &mut Team) {
         r#"fetch("/v1/me").then((answer) => answer.json()).then((me) => me.conversations.some((one) => one.closed))"#,
     );
     team.say(&team.direct, "@ada again");
-    team.until(&format!(r#"{}.dataset.mentions === "1""#, team.direct_row()));
+    team.until(&format!(r#"{}.dataset.mentions === "2""#, team.direct_row()));
 }
 
 fn the_switcher_finds_a_channel_by_its_words(team: &mut Team) {
@@ -115,12 +115,12 @@ fn the_switcher_finds_a_channel_by_its_words(team: &mut Team) {
     team.until(r#"document.getElementById(document.activeElement.getAttribute("aria-activedescendant")).innerText.includes("bob")"#);
     // Only the server knows this channel, and Enter comes before its answer.
     team.ada.type_keys(&format!("design thinking{ENTER}"));
-    team.until(r#"location.pathname === "/c/design-thinking" && document.title === "(1) #design-thinking · Lockstep""#);
+    team.until(r#"location.pathname === "/c/design-thinking" && document.title === "(2) #design-thinking · Lockstep""#);
 }
 
 fn back_closes_the_sidebar_of_a_phone(team: &mut Team) {
     team.ada.look_like(PHONE);
-    click(&mut team.ada, "the sidebar", r#"document.querySelector("[aria-label='Conversations, 1 new for you']")"#);
+    click(&mut team.ada, "the sidebar", r#"document.querySelector("[aria-label='Conversations, 2 new for you']")"#);
     team.until(&format!("{GENERAL}.checkVisibility()"));
     team.ada.run("history.back()");
     team.until(&format!(r#"!{GENERAL}.checkVisibility() && location.pathname === "/c/design-thinking""#));
