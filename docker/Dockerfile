@@ -21,6 +21,8 @@ COPY . .
 RUN if [ -n "$READY" ]; then cp "$READY" /lockstep; else \
       cargo build --release --locked --bin lockstep && strip --strip-debug -o /lockstep target/release/lockstep; \
     fi && chmod 755 /lockstep
+# Pushes and mails need the public authorities, which the base image lacks.
+RUN cp /etc/ssl/certs/ca-certificates.crt /authorities.pem || touch /authorities.pem
 
 # An empty volume inherits its owner and permissions from this directory.
 FROM ${BASE} AS directories
@@ -29,6 +31,7 @@ RUN install -d -o 10001 -g 10001 -m 700 /image/data /image/secret
 FROM ${BASE}
 COPY --from=directories --chown=10001:10001 /image/ /
 COPY --from=build /lockstep /usr/local/bin/lockstep
+COPY --from=build /authorities.pem /etc/ssl/certs/ca-certificates.crt
 USER 10001:10001
 WORKDIR /data
 STOPSIGNAL SIGTERM

@@ -13,7 +13,8 @@ use lockstep_api::call::{Route, Site};
 use lockstep_api::guards::limits::ClientLimits;
 use lockstep_api::guards::origins::{Origins, public_name};
 use lockstep_api::guards::proxies::Proxies;
-use lockstep_api::jobs::retention;
+use lockstep_api::jobs::{self, retention};
+use lockstep_api::outgoing::OutgoingOptions;
 use lockstep_api::parse::names::fresh_key;
 use lockstep_api::server::listener as client_server;
 use lockstep_api::service::ClientService;
@@ -25,6 +26,7 @@ use lockstep_peer::calls::CallClient;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::key::PeerKey;
 use lockstep_protocol::ids::ViewNumber;
+use lockstep_protocol::operation::Label;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -68,6 +70,7 @@ pub async fn run(plan: GatewayPlan, site: impl FnOnce(Arc<dyn GatewayHandle>) ->
     let certificates = Certificates::new(tls.clone(), &key);
     let reported_certificates = certificates.clone();
     let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
+    let holder = Label::new(&name).map_err(|invalid| invalid.to_string())?;
     let is_exposed = !listen.ip().is_loopback() || public_name(&url).is_some();
     let on_thread = move || {
         let port = Box::new(CallClient::new(&key, &name, Some(&url)).with_certificates(reported_certificates));
@@ -77,10 +80,12 @@ pub async fn run(plan: GatewayPlan, site: impl FnOnce(Arc<dyn GatewayHandle>) ->
     let others = Sources { node, gateway: None, certificates, started_at };
     let (site, sources) = with_metrics(site(handle), gateway_metrics, others);
     node::serve_metrics(metrics, sources)?;
-    let service = site.api.service.clone();
+    let (api, service) = (site.api.clone(), site.api.service.clone());
     site.api.proxies.log();
     let server = client_server::serve(listener, site, tls, on_thread).map_err(|error| format!("{listen}: {error}"))?;
     actix_rt::spawn(retention::run(service.clone()));
+    actix_rt::spawn(api.signals.clone().run(api.gateway.clone()));
+    actix_rt::spawn(async move { jobs::send_out(&api, &holder).await });
     actix_rt::spawn(warn_if_open(service, is_exposed));
     log::info!("the client port is {listen}");
     let stopped = tokio::select! {
@@ -109,16 +114,16 @@ pub fn routes() -> Vec<Route> {
     lockstep_api::v1::routes().into_iter().chain(lockstep_slack::methods::routes()).collect()
 }
 
-/// Mounts the APIs and the web page.
+/// Mounts the APIs and the web page, without mail.
 pub fn site(handle: Arc<dyn GatewayHandle>, settings: &Settings) -> Site {
-    mount(client_api(handle, settings))
+    mount(client_api(handle, settings, OutgoingOptions::default()))
 }
 
 pub fn mount(api: ClientApi) -> Site {
     Site::new(api, routes(), Page { version: lockstep_web::version(), answer: lockstep_web::answer })
 }
 
-pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings) -> ClientApi {
+pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing: OutgoingOptions) -> ClientApi {
     let (gateway, sessions) = (&settings.gateway, settings.sessions);
     let limits = ClientLimits {
         header_timeout_ms: gateway.header_timeout_ms,
@@ -145,6 +150,7 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings) -> Client
         files_bytes_max: settings.files.max_bytes,
         file_bytes_max: settings.files.max_file_bytes,
         rules: ChannelPolicy { creates: settings.channels.create_on_post, edits: settings.channels.edit },
+        outgoing,
     };
     ClientApi::new(handle, options)
 }
@@ -152,7 +158,8 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings) -> Client
 /// Makes the client port show `metrics`, `others` and its own counts at `/metrics`. Also returns all these sources.
 pub fn with_metrics(mut site: Site, metrics: Arc<GatewayMetrics>, others: Sources) -> (Site, Sources) {
     let (api, calls, clients) = (&site.api, site.calls.clone(), site.api.clients.clone());
-    let gateway = GatewaySource { handle: api.gateway.clone(), metrics, calls, clients, events: api.events.clone() };
+    let (events, deliveries) = (api.events.clone(), api.outgoing.counts.clone());
+    let gateway = GatewaySource { handle: api.gateway.clone(), metrics, calls, clients, events, deliveries };
     let sources = Sources { gateway: Some(gateway), ..others };
     let shown = sources.clone();
     site.metrics = Some(Box::new(move || {

@@ -14,7 +14,9 @@
 //! | [`call`] | the trait of a call, routes, and the OpenAPI document |
 //! | [`http`] | the caller, cookies and body of a request |
 //! | [`state`] | the state that all requests share |
+//! | [`outgoing`] | the settings and keys for pushes and mails |
 //! | [`events`] | the feed, and its subscribers |
+//! | [`signals`] | presence and typing, which are never stored |
 //! | [`service`] | typed reads and writes |
 //! | [`guards`] | limits, origins, proxies, passwords and secrets |
 //! | [`json`] | the JSON that answers and events share |
@@ -28,8 +30,10 @@ pub mod guards;
 pub mod http;
 pub mod jobs;
 pub mod json;
+pub mod outgoing;
 pub mod parse;
 pub mod server;
 pub mod service;
+pub mod signals;
 pub mod state;
 pub mod v1;

@@ -6,13 +6,18 @@ use crate::guards::memory::{Holder, Memory};
 use crate::guards::origins::Origins;
 use crate::guards::passwords::Passwords;
 use crate::guards::proxies::Proxies;
+use crate::guards::quotas::Quotas;
 use crate::guards::rates::Rates;
 use crate::guards::shares::Shares;
 use crate::guards::tickets::Tickets;
+use crate::outgoing::{Outgoing, OutgoingOptions};
 use crate::service::ClientService;
 use crate::service::tokens::SessionLimits;
+use crate::signals::Signals;
+use ipnet::IpNet;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_net::Connections;
+use lockstep_protocol::operation::UserName;
 use std::future::ready;
 use std::pin::pin;
 use std::sync::Arc;
@@ -42,6 +47,12 @@ pub struct ClientApi {
     pub tickets: Tickets,
     /// The URL at which browsers reach this gateway. Links begin with it. With `https`, cookies are `Secure`.
     pub url: Arc<str>,
+    pub signals: Signals,
+    pub outgoing: Outgoing,
+    /// For adding and testing devices.
+    pub device_quotas: Quotas<UserName>,
+    /// For the mails of lost passwords, by the client's address.
+    pub reset_quotas: Quotas<Option<IpNet>>,
 }
 
 /// The settings of a client port.
@@ -51,7 +62,7 @@ pub struct Options {
     pub sessions: SessionLimits,
     /// 0 selects the default.
     pub requests_per_second_max: u32,
-    /// Signs tickets. All gateways of a cluster need the same one.
+    /// Signs tickets and the links in mails. All gateways of a cluster need the same one.
     pub secret: String,
     pub proxies: Proxies,
     pub origins: Origins,
@@ -59,6 +70,7 @@ pub struct Options {
     pub files_bytes_max: u64,
     pub file_bytes_max: u32,
     pub rules: ChannelPolicy,
+    pub outgoing: OutgoingOptions,
 }
 
 impl ClientApi {
@@ -78,6 +90,10 @@ impl ClientApi {
             memory: Memory::default(),
             shares: Shares::default(),
             tickets: Tickets::new(&options.secret),
+            signals: Signals::default(),
+            outgoing: Outgoing::new(options.outgoing, &options.secret),
+            device_quotas: Quotas::new(30, Duration::from_secs(10)),
+            reset_quotas: Quotas::new(10, Duration::from_secs(60)),
             proxies: options.proxies,
             url: options.url.trim_end_matches('/').into(),
             gateway,

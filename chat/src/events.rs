@@ -175,7 +175,10 @@ impl<'k> Subjects<'k> {
             Change::UserChanged { user } => {
                 Profile::find(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?.public().into()
             }
-            Change::Account(_) | Change::TeamChanged | Change::InboxChanged { .. } => Subject::Account,
+            Change::Account(_)
+            | Change::TeamChanged
+            | Change::InboxChanged { .. }
+            | Change::PreferencesChanged { .. } => Subject::Account,
         }))
     }
 

@@ -15,9 +15,9 @@
 //! Each folder imports only those that are named before it. A feature's folder holds its records, `ops` and `reads`.
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
-//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`].
+//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`push`], [`mail`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
-//! 4. Features that find something: [`inbox`], [`unread`], [`search`], [`directory`].
+//! 4. Features that find something: [`inbox`], [`alerts`], [`unread`], [`search`], [`directory`].
 //! 5. Whole messages: [`messages`], [`imports`], [`retention`].
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`events`].
 //!
@@ -32,6 +32,7 @@
 
 pub mod access;
 pub mod accounts;
+pub mod alerts;
 pub mod channels;
 pub mod directory;
 pub mod events;
@@ -39,9 +40,12 @@ pub mod export;
 pub mod files;
 pub mod imports;
 pub mod inbox;
+pub mod jobs;
+pub mod mail;
 pub mod messages;
 pub mod ops;
 pub mod prelude;
+pub mod push;
 pub mod reactions;
 pub mod reads;
 pub mod recall;

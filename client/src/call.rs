@@ -229,6 +229,11 @@ pub fn cluster() -> Call<Cluster> {
     Call::new("GET", "/v1/cluster".to_owned())
 }
 
+/// The state of pushes and mails. Only admins may ask.
+pub fn jobs() -> Call<Value> {
+    Call::new("GET", "/v1/jobs".to_owned())
+}
+
 /// The last `limit` view changes (1 to 1,000), with their reasons.
 pub fn changes(limit: u32) -> Call<Changes> {
     Call::new("GET", "/v1/cluster/changes".to_owned()).with("limit", Some(limit))

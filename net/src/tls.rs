@@ -5,6 +5,9 @@
 
 mod expiry;
 pub mod faults;
+mod stream;
+
+pub use stream::ClientStream;
 
 use std::fmt::Display;
 use std::fs;
@@ -121,7 +124,7 @@ fn wrong(path: &Path, error: impl Display) -> String {
     format!("{}: {error}", path.display())
 }
 
-fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
+pub fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
     let found = CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>);
     let found = found.and_then(|found| if found.is_empty() { Err(pem::Error::NoItemsFound) } else { Ok(found) });
     found.map_err(|error| wrong(path, faults::of_pem(&error, "certificate")))
@@ -129,7 +132,7 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
 
 /// The provider is explicit, because another crate in the program may enable a second one.
 #[allow(deprecated, reason = "the other provider, aws-lc-rs, builds for minutes")]
-fn provider() -> CryptoProvider {
+pub fn provider() -> CryptoProvider {
     ring::default_provider()
 }
 

@@ -19,6 +19,7 @@ use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 use lockstep_actors::gateway::{
     CallFailed, CallReplies, CallReply, CallRequest, CertificateSeen, ClientCall, Leading, NodePort, NodeReport,
+    SignalCursor, SignalPage,
 };
 use lockstep_protocol::backup::{Copied, CopyFrom};
 use lockstep_protocol::change::Change;
@@ -310,6 +311,21 @@ impl NodePort for CallClient {
         let after = after.map(|after| format!("after={after}&")).unwrap_or_default();
         let what = format!("feed?{after}wait_ms={}", wait.as_millis());
         self.ask_within(ASK_TIMEOUT + wait, of, &what, |body| postcard::from_bytes(body).ok())
+    }
+
+    /// A node of an earlier release refuses both requests for signals. That is no reason for a warning.
+    fn send_signals(&self, to: &Address, packet: Vec<u8>) -> LocalBoxFuture<'static, Result<(), CallFailed>> {
+        let (client, url) = (self.shared.client.clone(), peer_http::url(to, "signals"));
+        let sent = async move { peer_http::post(&client, &url, packet.into(), ASK_TIMEOUT).await };
+        sent.map(|sent| sent.map(drop).map_err(|_| CallFailed::Lost)).boxed_local()
+    }
+
+    fn signals(&self, of: &Address, after: SignalCursor) -> LocalBoxFuture<'static, Result<SignalPage, CallFailed>> {
+        let url = peer_http::url(of, &format!("signals?run={}&next={}", after.run, after.next));
+        let answered = peer_http::get(self.shared.client.get(url), ASK_TIMEOUT);
+        answered
+            .map(|body| body.ok().and_then(|body| postcard::from_bytes(&body).ok()).ok_or(CallFailed::Lost))
+            .boxed_local()
     }
 
     fn view_changes(&self, of: &Address, limit: usize) -> LocalBoxFuture<'static, Result<Vec<Change>, CallFailed>> {

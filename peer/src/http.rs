@@ -6,7 +6,7 @@
 //! - **Silent**: connecting or the request timed out. The request counts as lost.
 
 use super::versions::{CLOCK_HEADER, CLUSTER_VERSION_HEADER, SPEAKS_HEADER, URL_HEADER, Versions};
-use crate::key::{PeerKey, PeerStream};
+use crate::key::PeerKey;
 use crate::server::{FROM_HEADER, SECRET_HEADER, VERSION_HEADER};
 use actix_rt::net::TcpStream;
 use actix_tls::connect::{ConnectError as TcpError, ConnectInfo, Connection, ConnectorService};
@@ -17,7 +17,7 @@ use awc::http::{StatusCode, Uri, header};
 use bytes::Bytes;
 use futures_util::StreamExt;
 use lockstep_actors::clock::wall_us;
-use lockstep_net::tls::faults;
+use lockstep_net::tls::{ClientStream, faults};
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::PROTOCOL_VERSION;
 use lockstep_protocol::version::{FIRST, NEWEST};
@@ -108,7 +108,7 @@ fn connecting_within(
 /// Connects with `TCP_NODELAY`: the end of a large message must not wait for the acknowledgement of earlier packets.
 fn connector(
     key: PeerKey,
-) -> impl Service<ConnectInfo<Uri>, Response = Connection<Uri, PeerStream>, Error = TcpError, Future: 'static>
+) -> impl Service<ConnectInfo<Uri>, Response = Connection<Uri, ClientStream>, Error = TcpError, Future: 'static>
 + Clone
 + 'static {
     let connector = ConnectorService::default();

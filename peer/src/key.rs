@@ -5,19 +5,15 @@
 //! `cluster.tls_required`, which forbids plain connections.
 
 use crate::http::Refusals;
-use actix_rt::net::{ActixStream, Ready, TcpStream};
+use actix_rt::net::TcpStream;
 use lockstep_net::acceptor::tls::{Plain, Tls};
-use lockstep_net::tls::{Reloadable, TlsFiles, faults, server_name};
+use lockstep_net::tls::{ClientStream, Reloadable, TlsFiles, faults, server_name};
 use lockstep_protocol::ids::Address;
 use std::collections::HashMap;
 use std::io::{self, Error, ErrorKind};
-use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_rustls::TlsConnector;
-use tokio_rustls::client::TlsStream;
 use tokio_rustls::rustls::ClientConfig;
 
 /// How long plain HTTP is used for a peer that does not speak TLS.
@@ -80,14 +76,14 @@ impl PeerKey {
         port: u16,
         stream: TcpStream,
         again: impl Future<Output = io::Result<TcpStream>>,
-    ) -> io::Result<PeerStream> {
+    ) -> io::Result<ClientStream> {
         let peer = format!("{host}:{port}");
         let Some(tls) = self.tls.as_ref().filter(|tls| !tls.speaks_plain(&peer)) else {
-            return Ok(PeerStream::Plain(stream));
+            return Ok(ClientStream::Plain(stream));
         };
         let name = server_name(host).map_err(|error| Error::new(ErrorKind::InvalidInput, error))?;
         match TlsConnector::from(tls.client.get()).connect(name, stream).await {
-            Ok(stream) => Ok(PeerStream::Tls(Box::new(stream))),
+            Ok(stream) => Ok(ClientStream::Tls(Box::new(stream))),
             Err(error) if tls.is_required || !faults::is_plain_answer(&error) => Err(error),
             Err(_) => {
                 let warning = "does not speak TLS, so it gets the cluster's secret and data in the clear. Give it a \
@@ -95,7 +91,7 @@ impl PeerKey {
                 tls.warnings.warn(&Address::new(&peer), warning);
                 let stream = again.await?;
                 tls.plain.lock().unwrap_or_else(PoisonError::into_inner).insert(peer, Instant::now());
-                Ok(PeerStream::Plain(stream))
+                Ok(ClientStream::Plain(stream))
             }
         }
     }
@@ -129,63 +125,5 @@ impl From<&Self> for PeerKey {
 impl std::fmt::Debug for PeerKey {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("PeerKey").field("has_tls", &self.tls.is_some()).finish_non_exhaustive()
-    }
-}
-
-/// A connection to a peer.
-#[derive(Debug)]
-pub enum PeerStream {
-    Plain(TcpStream),
-    Tls(Box<TlsStream<TcpStream>>),
-}
-
-impl PeerStream {
-    fn socket(&self) -> &TcpStream {
-        match self {
-            Self::Plain(stream) => stream,
-            Self::Tls(stream) => stream.get_ref().0,
-        }
-    }
-}
-
-impl ActixStream for PeerStream {
-    fn poll_read_ready(&self, context: &mut Context<'_>) -> Poll<io::Result<Ready>> {
-        ActixStream::poll_read_ready(self.socket(), context)
-    }
-
-    fn poll_write_ready(&self, context: &mut Context<'_>) -> Poll<io::Result<Ready>> {
-        ActixStream::poll_write_ready(self.socket(), context)
-    }
-}
-
-impl AsyncRead for PeerStream {
-    fn poll_read(self: Pin<&mut Self>, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        match self.get_mut() {
-            Self::Plain(stream) => Pin::new(stream).poll_read(context, buffer),
-            Self::Tls(stream) => Pin::new(stream).poll_read(context, buffer),
-        }
-    }
-}
-
-impl AsyncWrite for PeerStream {
-    fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        match self.get_mut() {
-            Self::Plain(stream) => Pin::new(stream).poll_write(context, bytes),
-            Self::Tls(stream) => Pin::new(stream).poll_write(context, bytes),
-        }
-    }
-
-    fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        match self.get_mut() {
-            Self::Plain(stream) => Pin::new(stream).poll_flush(context),
-            Self::Tls(stream) => Pin::new(stream).poll_flush(context),
-        }
-    }
-
-    fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        match self.get_mut() {
-            Self::Plain(stream) => Pin::new(stream).poll_shutdown(context),
-            Self::Tls(stream) => Pin::new(stream).poll_shutdown(context),
-        }
     }
 }

@@ -14,5 +14,6 @@ pub mod lanes;
 pub mod outbox;
 pub mod quorum;
 pub mod server;
+mod signals;
 pub mod upkeep;
 pub mod versions;

@@ -12,6 +12,8 @@
 //! | `POST /peer/v1/upkeep` | JSON, `Notice` | 204 |
 //! | `GET /peer/v1/changes?limit=` | | postcard, `Vec<Change>`: why views changed |
 //! | `GET /peer/v1/feed?after=&wait_ms=` | | postcard, `Feed`: events after a position, as soon as there are some |
+//! | `POST /peer/v1/signals` | a packet of a gateway's signals | 204 |
+//! | `GET /peer/v1/signals?run=&next=` | | postcard, `SignalPage`: the packets of all gateways, as soon as there are some |
 //! | `GET /peer/v1/freeze?at=&wait_ms=` | | postcard, `FreezeAnswer`: freezes a snapshot at one index |
 //! | `GET /peer/v1/scan?ticket=` | | postcard, `ScanAnswer`, after the node has read the whole snapshot |
 //! | `GET /peer/v1/copy?ticket=&from=` | | postcard, `Copied`: a part of the snapshot, for a backup or export |
@@ -30,6 +32,7 @@ use crate::certificates::{Certificates, HeardCertificates};
 use crate::disk::{disk_usage, used_bytes};
 use crate::http::Refusals;
 use crate::key::PeerKey;
+use crate::signals::Relay;
 use crate::upkeep::{Notice, UpkeepRecord};
 use actix_rt::time::timeout;
 use actix_web::body::MessageBody;
@@ -45,7 +48,7 @@ use data_encoding::HEXLOWER_PERMISSIVE;
 use futures_util::stream::unfold;
 use futures_util::{Stream, StreamExt};
 use lockstep_actors::Node;
-use lockstep_actors::gateway::{CallRequest, DiskReport};
+use lockstep_actors::gateway::{CallRequest, DiskReport, SignalCursor};
 use lockstep_net::Connections;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
 use lockstep_protocol::feed::ParsePositionError;
@@ -144,6 +147,7 @@ pub struct PeerApi {
     data_dir: Arc<Path>,
     certificates: Arc<HeardCertificates>,
     warnings: Arc<Refusals>,
+    signals: Arc<Relay>,
     pub upkeep: Arc<UpkeepRecord>,
     pub connections: Connections,
 }
@@ -163,6 +167,7 @@ impl PeerApi {
             data_dir: data_dir.into(),
             certificates: Arc::default(),
             warnings: Arc::default(),
+            signals: Arc::new(Relay::new()),
             upkeep: Arc::new(UpkeepRecord::read(data_dir)),
             connections: Connections::default(),
         }
@@ -372,6 +377,19 @@ async fn feed(api: web::Data<PeerApi>, query: web::Query<FeedAfter>) -> Result<H
     encoded(&api.node()?.feed(after, Duration::from_millis(query.wait_ms)).await)
 }
 
+async fn add_signals(
+    api: web::Data<PeerApi>,
+    request: HttpRequest,
+    body: web::Payload,
+) -> actix_web::Result<HttpResponse> {
+    api.signals.add(read(&request, body).await?.into());
+    Ok(HttpResponse::NoContent().finish())
+}
+
+async fn signals(api: web::Data<PeerApi>, after: web::Query<SignalCursor>) -> Result<HttpResponse, PeerRefused> {
+    encoded(&api.signals.after(*after).await)
+}
+
 #[derive(Deserialize)]
 struct FreezeAt {
     at: u64,
@@ -447,6 +465,8 @@ pub fn configure(config: &mut web::ServiceConfig) {
             .route("/upkeep", web::post().to(notice))
             .route("/changes", web::get().to(changes))
             .route("/feed", web::get().to(feed))
+            .route("/signals", web::post().to(add_signals))
+            .route("/signals", web::get().to(signals))
             .route("/freeze", web::get().to(freeze))
             .route("/scan", web::get().to(scan))
             .route("/copy", web::get().to(copy))

@@ -3,6 +3,7 @@
 //! These commands use the peer ports and the cluster's secret, as `operator.rs` does. So they also work before there is
 //! any admin, and after the last password was lost.
 
+use super::invitations::{Link, add_user, set_email};
 use super::operator::Operator;
 use super::settings_file::SettingsFile;
 use super::terminal::{field, moment, print};
@@ -11,7 +12,7 @@ use clap::{Args, Subcommand, ValueEnum};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_api::guards::secrets;
 use lockstep_api::parse::instants::DAY_US;
-use lockstep_api::parse::names::page_of_account;
+use lockstep_api::parse::names::{self, page_of_account};
 use lockstep_api::service::operator as as_operator;
 use lockstep_api::v1::audit::AuditList;
 use lockstep_api::v1::tokens::TokenList;
@@ -21,8 +22,8 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, AccountPage, Act, Action, AddMemberAsOperator, AddUser, Answer, ChangeChannel, ChangeUser, ChannelChange,
     CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Invalid, Label, OperationError, Outcome, PAGE_MAX,
-    Profile, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens, RecordAct, Refusal, RevokeToken, Scope, TokenHash,
-    TokenKind, TypedRead, UserChange, UserName,
+    Profile, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens, RecordAct, Refusal, RevokeToken, Scope, TokenKind,
+    TypedRead, UserChange, UserName,
 };
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -82,6 +83,9 @@ enum UserCommand {
         /// The name that people see, in any script
         #[arg(long, value_name = "NAME")]
         display_name: Option<String>,
+        /// The user's address. It counts as confirmed, and the link is mailed there
+        #[arg(long, value_name = "ADDRESS")]
+        email: Option<String>,
     },
     /// List the users
     List,
@@ -94,8 +98,11 @@ enum UserCommand {
     Reset {
         /// The handle
         handle: String,
+        /// Also mail the link to the user's address
+        #[arg(long)]
+        mail: bool,
     },
-    /// Change a user's display name, or make the user an admin
+    /// Change a user's display name or address, or make the user an admin
     #[command(group(clap::ArgGroup::new("change").required(true)))]
     Change {
         /// The handle
@@ -103,6 +110,9 @@ enum UserCommand {
         /// The name that people see, in any script. An empty text takes it away
         #[arg(long, value_name = "NAME", group = "change")]
         display_name: Option<String>,
+        /// The user's address. It counts as confirmed. An empty text takes it away
+        #[arg(long, value_name = "ADDRESS", group = "change")]
+        email: Option<String>,
         /// Whether the user manages users and tokens
         #[arg(long, value_name = "BOOL", group = "change", action = clap::ArgAction::Set)]
         admin: Option<bool>,
@@ -199,11 +209,12 @@ pub fn auth(arguments: &Auth) -> Result<ExitCode, Failure> {
 
 pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
     let User { what, target } = arguments;
-    let name = match what {
-        UserCommand::Add { display_name, .. } | UserCommand::Change { display_name, .. } => {
-            label(display_name.as_deref())?
+    let (name, address) = match what {
+        UserCommand::Add { display_name, email, .. } | UserCommand::Change { display_name, email, .. } => {
+            let email = email.as_deref().filter(|text| !text.trim().is_empty());
+            (label(display_name.as_deref())?, email.map(names::email).transpose()?)
         }
-        _ => None,
+        _ => (None, None),
     };
     let (answer, lines) = block_on(async {
         let operator = &target.operator()?;
@@ -211,27 +222,26 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
             UserCommand::Add { handle, admin, earlier, .. } => {
                 let handle = handle.trim_start_matches('@');
                 let user = if *earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
-                add_user(operator, user, *admin, name).await
+                add_user(operator, (user, *admin), (name, address)).await
             }
-            UserCommand::Reset { handle } => {
+            UserCommand::Reset { handle, mail } => {
                 let user = account(operator, handle).await?.user;
-                let create = |link: TokenHash| CreatePasswordLink { user: user.clone(), link: link.into() }.into();
-                Ok(link_output(&user, &link(operator, &user, create).await?))
+                let create = |link| CreatePasswordLink { user: user.clone(), link };
+                Ok(Link::create(operator, &user, create).await?.finish(operator, *mail).await)
             }
             UserCommand::Disable { handle } => disable_user(operator, account(operator, handle).await?.user).await,
-            UserCommand::Change { handle, admin, .. } => {
+            UserCommand::Change { handle, admin, email, .. } => {
                 // A disabled user can lose the admin role, because the account may be enabled again.
                 let user = if *admin == Some(false) {
                     account(operator, handle).await?.user
                 } else {
                     active(operator, handle).await?
                 };
-                let name = UserChange::DisplayName(name);
-                write(
-                    operator,
-                    ChangeUser { user: user.clone(), change: admin.map_or(name, UserChange::Admin).into() },
-                )
-                .await?;
+                let change = admin.map_or(UserChange::DisplayName(name), UserChange::Admin).into();
+                match email {
+                    Some(_) => write(operator, set_email(&user, address)).await?,
+                    None => write(operator, ChangeUser { user: user.clone(), change }).await?,
+                };
                 Ok((json!({ "handle": user.as_str() }), vec![format!("{user} is changed")]))
             }
             UserCommand::Admit { handle, channel } => {
@@ -260,32 +270,10 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
 }
 
 /// The answer of a command, as JSON and as lines.
-type Output = (Value, Vec<String>);
+pub(super) type Output = (Value, Vec<String>);
 
 fn label(name: Option<&str>) -> Result<Option<Label>, Failure> {
     Ok(name.map(str::trim).filter(|name| !name.is_empty()).map(Label::new).transpose()?)
-}
-
-fn link_output(user: &UserName, link: &str) -> Output {
-    (
-        json!({ "handle": user.as_str(), "link": link }),
-        vec![format!("{user} sets a password here, within a week:\n{link}")],
-    )
-}
-
-async fn add_user(operator: &Operator, user: UserName, is_admin: bool, name: Option<Label>) -> Result<Output, Failure> {
-    let link = link(operator, &user, |link| AddUser { user: user.clone(), is_admin, link: link.into() }.into()).await?;
-    if name.is_some() {
-        let named =
-            write(operator, ChangeUser { user: user.clone(), change: UserChange::DisplayName(name).into() }).await;
-        // The link is shown only once, so this failure must not end the command.
-        if let Err(failure) = named {
-            complain(format_args!(
-                "lockstep: {user} has no display name yet; set it with `lockstep user change`: {failure}"
-            ));
-        }
-    }
-    Ok(link_output(&user, &link))
 }
 
 async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, Failure> {
@@ -460,8 +448,9 @@ impl Target {
 /// Adds the first admin, and then closes the cluster. Returns the admin's password link, or None if the user exists.
 pub async fn close_with_first_admin(operator: &Operator, admin: &str) -> Result<Option<String>, Failure> {
     let user = UserName::handle(admin)?;
-    let add = |link: TokenHash| AddUser { user: user.clone(), is_admin: true, link: link.into() }.into();
-    let link = if is_known(operator, &user).await? { None } else { Some(link(operator, &user, add).await?) };
+    let add = |link| AddUser { user: user.clone(), is_admin: true, link };
+    let link =
+        if is_known(operator, &user).await? { None } else { Some(Link::create(operator, &user, add).await?.address) };
     write(operator, CloseCluster {}).await?;
     Ok(link)
 }
@@ -521,17 +510,6 @@ pub(super) async fn try_read<R: TypedRead>(operator: &Operator, read: R) -> Resu
         Answer::Failed(OperationError::ChannelNotFound { .. } | OperationError::UpgradeUnfinished) => Ok(None),
         answer => decoded::<R>(answer).map(Some),
     }
-}
-
-/// Creates a link with which the user sets a password.
-async fn link(
-    operator: &Operator,
-    user: &UserName,
-    action: impl FnOnce(TokenHash) -> Action,
-) -> Result<String, Failure> {
-    let secret = secrets::generate_link_secret().map_err(|error| Failure::new(error.to_string()))?;
-    write(operator, action(secrets::hash(&secret))).await?;
-    Ok(secrets::link(&gateway_url(operator).await, user, &secret))
 }
 
 /// The URL of a gateway that runs, or else a placeholder.

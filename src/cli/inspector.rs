@@ -3,22 +3,26 @@
 //! A closed cluster without a quorum cannot check tokens, and its gateways may be down. The peer ports need only the
 //! cluster's secret. Both ways give the JSON of the client API.
 
-use super::Failure;
 use super::api::Target;
 use super::operator::Operator;
 use super::settings_file::{self, Wanted};
+use super::{Failure, accounts};
 use clap::Args;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_api::v1::cluster::change_json::ChangesJson;
 use lockstep_api::v1::cluster::state_json::ClusterJson;
+use lockstep_api::v1::jobs::JobList;
 use lockstep_client::{Client, Error, call};
 use lockstep_console::typed_path;
+use lockstep_protocol::operation::ReadJobs;
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::time::Duration;
+use tokio::time::timeout;
 
 /// How long the peer ports are asked by default while no data node answers.
 const PATIENCE_S: u64 = 1;
+const JOBS_TIMEOUT: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Args)]
 pub struct Way {
@@ -54,6 +58,19 @@ impl Inspector {
                 Ok(json!(ClusterJson::from(&report)))
             }
         }
+    }
+
+    /// The list of `GET /v1/jobs`. `None` if the caller is no admin, or if the cluster gives no answer at once.
+    pub async fn jobs(&self) -> Option<Value> {
+        let asked = async {
+            match self {
+                Self::Gateways(client) => client.ask(&call::jobs()).await.ok(),
+                Self::PeerPorts(operator) => {
+                    Some(json!(JobList::from(&accounts::read(operator, ReadJobs).await.ok()?)))
+                }
+            }
+        };
+        timeout(JOBS_TIMEOUT, asked).await.ok()??.get_mut("jobs").map(Value::take)
     }
 
     /// As `GET /v1/cluster/changes`.

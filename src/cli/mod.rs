@@ -29,6 +29,8 @@ mod init;
 mod inspector;
 mod install;
 mod interruption;
+mod invitations;
+mod mail;
 mod manual;
 mod operator;
 mod post;
@@ -138,6 +140,8 @@ enum Command {
     Token(accounts::Token),
     /// Create a URL to which programs post, such as build servers
     Webhook(webhook::Webhook),
+    /// Test the settings for mail
+    Mail(mail::Arguments),
     /// Show sign-ins, and changes to users and tokens
     Audit(accounts::Audit),
     /// Set for how many days a channel keeps its messages
@@ -247,6 +251,7 @@ pub fn main() -> ExitCode {
         Command::Delete(arguments) => block_on(edit::delete(arguments)),
         Command::React(arguments) => block_on(react::run(arguments)),
         Command::Star(arguments) => block_on(star::run(arguments)),
+        Command::Mail(arguments) => block_on(mail::run(arguments)),
         Command::Inbox(arguments) => block_on(inbox::run(arguments)),
         Command::Stars(arguments) => block_on(stars::run(arguments)),
         Command::Channels(arguments) => block_on(channels::run(arguments)),

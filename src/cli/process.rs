@@ -1,7 +1,7 @@
 //! `lockstep node` and `lockstep gateway`: settings, the logger, the pid file, and then the process itself.
 
 use super::{Failure, block_on};
-use crate::gateway::GatewayPlan;
+use crate::gateway::{self, GatewayPlan};
 use crate::node::{EXIT_REMOVED, NodePlan, Stopped};
 use crate::settings::{Role, Settings};
 use crate::system::raise_open_files_max;
@@ -50,7 +50,9 @@ pub fn node(arguments: &Arguments) -> Result<ExitCode, Failure> {
 pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let (settings, _pid_file) = begin(arguments, Role::Gateway)?;
     let plan = gateway_plan(&settings)?;
-    let stopped = block_on(crate::gateway::run(plan, |handle| crate::gateway::site(handle, &settings)));
+    let outgoing = settings.outgoing()?;
+    let stopped =
+        block_on(gateway::run(plan, |handle| gateway::mount(gateway::client_api(handle, &settings, outgoing))));
     Ok(exit_code(stopped.map_err(Failure::new)?))
 }
 

@@ -48,6 +48,8 @@ pub enum Wanted {
     Process,
     /// Those of the only data node of this machine.
     DataNode,
+    /// Those of the only gateway of this machine.
+    Gateway,
 }
 
 pub fn is_variable_set() -> bool {
@@ -93,6 +95,7 @@ impl Places<'_> {
             Wanted::Cluster => found = found.into_iter().take(1).chain(self.demo()).collect(),
             Wanted::Process => {}
             Wanted::DataNode => found.retain(|file| is_of_data_node(file)),
+            Wanted::Gateway => found.retain(|file| !is_of_data_node(file)),
         }
         let next = format!("Name the file with --config FILE, or in {VARIABLE}");
         match &found[..] {
@@ -115,6 +118,7 @@ impl Places<'_> {
             Wanted::Cluster => format!("there is no {installed}/*/{SETTINGS_FILE}, and no demo of yours in {demo}"),
             Wanted::Process => format!("there is no {installed}/*/{SETTINGS_FILE}"),
             Wanted::DataNode => format!("there is no {installed}/node-*/{SETTINGS_FILE}"),
+            Wanted::Gateway => format!("there is no {installed}/gateway-*/{SETTINGS_FILE}"),
         }
     }
 

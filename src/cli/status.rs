@@ -108,7 +108,7 @@ fn not_serving(failure: &Failure) -> ExitCode {
 
 /// One screen, and its exit code.
 async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode, Failure> {
-    let answer = match inspector.cluster().await {
+    let mut answer = match inspector.cluster().await {
         Ok(answer) => answer,
         Err(failure) => {
             output::write(clear);
@@ -116,6 +116,11 @@ async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode
         }
     };
     let health = Health::of(&answer);
+    if health != Health::NotServing
+        && let Some((jobs, all)) = inspector.jobs().await.zip(answer.as_object_mut())
+    {
+        all.insert("jobs".to_owned(), jobs);
+    }
     output::write(clear);
     let width = terminal_size_of(std::io::stdout()).map(|(Width(columns), _)| usize::from(columns));
     print(json, &answer, screen::screen(&answer, health, width));

@@ -15,6 +15,7 @@ use lockstep_actors::gateway::{GatewayHandle, GatewayMetrics};
 use lockstep_actors::metrics::{Counter, GROUPS, StorageMetrics};
 use lockstep_api::call::metrics::CallMetrics;
 use lockstep_api::events::Events;
+use lockstep_api::outgoing::Counts;
 use lockstep_net::Connections;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::disk::{DiskUsage, disk_usage};
@@ -23,10 +24,12 @@ use lockstep_peer::upkeep::UpkeepRecord;
 use lockstep_protocol::change::KINDS;
 use lockstep_protocol::ids::{Millis, Voter};
 use lockstep_protocol::message::PROTOCOL_VERSION;
+use lockstep_protocol::operation::JobName;
 use lockstep_protocol::status::{NodeStatus, Role};
 use lockstep_protocol::tally::{Tally, VOTES};
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The metric sources of a data node or a witness.
 #[derive(Clone)]
@@ -48,6 +51,7 @@ pub struct GatewaySource {
     /// Connections at its client port.
     pub clients: Connections,
     pub events: Events,
+    pub deliveries: Arc<[Counts; JobName::ALL.len()]>,
 }
 
 /// All metric sources of one process.
@@ -195,10 +199,24 @@ fn add_envelopes(page: &mut Page, envelopes: &LaneMetrics) {
     page.each(names::LETTERS, all.map(sample));
 }
 
+fn add_deliveries(page: &mut Page, all: &[Counts]) {
+    let (jobs, value) = (
+        || JobName::ALL.map(JobName::as_str).into_iter().zip(all),
+        |count: &AtomicU64| count.load(Ordering::Relaxed) as f64,
+    );
+    let outcomes = jobs().flat_map(|(job, Counts { sent, failed, given_up, .. })| {
+        let named = [("sent", sent), ("failed", failed), ("given_up", given_up)];
+        named.map(|(outcome, count)| (vec![("medium", job), ("outcome", outcome)], value(count)))
+    });
+    page.each(names::DELIVERIES, outcomes);
+    page.each(names::RETRYING, jobs().map(|(job, counts)| (vec![("medium", job)], value(&counts.retrying))));
+}
+
 fn add_gateway(page: &mut Page, source: &GatewaySource, is_ready: bool) {
     let metrics = &source.metrics;
     page.one(names::READY, flag(is_ready));
     page.one(names::RETENTION_FAILURES, lockstep_api::jobs::retention::failures() as f64);
+    add_deliveries(page, &*source.deliveries);
     page.one(names::STREAMS, source.events.streams() as f64);
     page.distributions(names::REQUESTS, 1e6, source.calls.read());
     page.one(names::UNDER_WAY, metrics.under_way.get() as f64);

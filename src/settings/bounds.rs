@@ -3,7 +3,9 @@
 //! With a number out of range, a process would start and fail later, far from the typing error.
 
 use super::layers::Layers;
-use super::{Role, SettingsError};
+use super::{Role, SettingsError, outgoing};
+use lockstep_outgoing::mail::is_sender;
+use std::net::IpAddr;
 
 /// The inclusive range of one number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,6 +77,9 @@ pub const BOUNDS: &[Bound] = &[
     // The last use of a session is recorded only about once an hour.
     bound("sessions.idle_hours", 2, 100 * 365 * 24, "hours"),
     bound("sessions.lifetime_hours", 1, 100 * 365 * 24, "hours"),
+    bound("mail.port", 0, 65_535, "a port; 0 for the usual one"),
+    bound("mail.delay_s", 1, 86_400, "seconds"),
+    bound("mail.spacing_s", 1, 7 * 86_400, "seconds"),
 ];
 
 /// The longest name of a gateway.
@@ -135,10 +140,35 @@ fn check_gateway(layers: &Layers) -> Result<(), SettingsError> {
         "a name that is not only digits: a number is the id of a data node",
     )?;
     all_or_none(layers, &["gateway.tls_certificate", "gateway.tls_key"])?;
+    check_mail(layers)?;
     if layers.is_empty("gateway.data_nodes") {
         must_be_set(layers, "cluster.seeds", "the peer addresses of data nodes, or set `gateway.data_nodes`")?;
     }
     must_be_set(layers, "cluster.secret_file", "a file with the cluster's secret")
+}
+
+fn check_mail(layers: &Layers) -> Result<(), SettingsError> {
+    let is_known = outgoing::security(&layers.text("mail.security")).is_some();
+    refuse_unless(is_known, layers, "mail.security", "one of starttls, tls, none")?;
+    if layers.is_empty("mail.host") {
+        return Ok(());
+    }
+    let host = layers.text("mail.host");
+    let is_host =
+        host.parse::<IpAddr>().is_ok() || host.bytes().all(|b| b.is_ascii_alphanumeric() || b"-._".contains(&b));
+    refuse_unless(
+        is_host,
+        layers,
+        "mail.host",
+        "a host such as \"smtp.example.org\"; its port belongs in `mail.port`",
+    )?;
+    let sender = "the sender of the mails, such as \"Acme chat <chat@example.org>\"";
+    refuse_unless(is_sender(&layers.text("mail.from")), layers, "mail.from", sender)?;
+    match (layers.is_empty("mail.user"), layers.is_empty("mail.password_file")) {
+        (false, true) => must_be_set(layers, "mail.password_file", "a file with the password of `mail.user`"),
+        (true, false) => must_be_set(layers, "mail.user", "the user for the password in `mail.password_file`"),
+        (true, true) | (false, false) => Ok(()),
+    }
 }
 
 /// TLS needs all of its files.

@@ -36,6 +36,8 @@ pub(super) enum Form {
 const FORMS: &[(&str, Form)] = &[
     ("*.data_dir", Form::Path),
     ("*.secret_file", Form::Path),
+    ("mail.password_file", Form::Path),
+    ("outgoing.allowed_hosts", Form::Addresses),
     ("*.listen", Form::Listen),
     ("*.address", Form::Address),
     ("cluster.seeds", Form::Addresses),

@@ -16,6 +16,7 @@ mod bounds;
 mod error;
 mod forms;
 mod layers;
+mod outgoing;
 mod paths;
 mod schema;
 mod secret;
@@ -29,8 +30,9 @@ pub use error::SettingsError;
 pub use secret::{SECRET_BYTES_MAX, SECRET_BYTES_MIN, Secret};
 pub use tables::{
     BatchSettings, ChannelSettings, ClusterSettings, ElectionSettings, GatewaySettings, HeartbeatSettings,
-    IdempotencySettings, LockSettings, LogSettings, LoggerSettings, MetricsSettings, NodeSettings, QueueSettings,
-    ReplicationSettings, SessionSettings, Settings, SlowReplicaSettings, SyncSettings, WitnessSettings,
+    IdempotencySettings, LockSettings, LogSettings, LoggerSettings, MailSettings, MetricsSettings, NodeSettings,
+    OutgoingSettings, QueueSettings, ReplicationSettings, SessionSettings, Settings, SlowReplicaSettings, SyncSettings,
+    WitnessSettings,
 };
 
 use std::io::Write;
@@ -82,7 +84,10 @@ impl Settings {
         let layers = layers::Layers::read(file, variables)?;
         bounds::check(&layers, role)?;
         let mut settings = layers.into_settings()?;
-        settings.warnings.extend(secret::permission_warning(&settings.cluster.secret_file));
+        settings.warnings.extend(secret::permission_warning(&settings.cluster.secret_file, "the cluster's secret"));
+        settings
+            .warnings
+            .extend(secret::permission_warning(&settings.mail.password_file, "the mail server's password"));
         if !settings.gateway.trusted_proxies.is_empty() {
             settings.warnings.push(TRUSTED_PROXIES.to_owned());
         }

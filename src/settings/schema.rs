@@ -109,6 +109,8 @@ fn variable(key: &str) -> String {
 fn distance(wrong: &str, known: &str) -> usize {
     let (wrong_table, wrong_name) = wrong.rsplit_once('.').unwrap_or(("", wrong));
     let (table, name) = known.rsplit_once('.').unwrap_or(("", known));
+    // People call the key `listen` a port. Without this, they would be sent to `mail.port`.
+    let wrong_name = if (wrong_name, name) == ("port", "listen") { name } else { wrong_name };
     let apart = strsim::damerau_levenshtein(wrong_name, name);
     let named = if name.starts_with(wrong_name) { apart.min(1) } else { apart };
     2 * named + strsim::damerau_levenshtein(wrong_table, table)

@@ -48,11 +48,11 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// A warning if the secret's file has one of the permission bits `OTHERS`. A missing file is an error later.
-pub(super) fn permission_warning(path: &Path) -> Option<String> {
+/// A warning if a secret's file has one of the permission bits `OTHERS`. A missing file is an error later.
+pub(super) fn permission_warning(path: &Path, content: &str) -> Option<String> {
     let mode = std::fs::metadata(path).ok()?.permissions().mode() & 0o777;
     let shown = path.display();
     (mode & OTHERS != 0).then(|| {
-        format!("{shown}: every user of this machine can open the cluster's secret (mode {mode:o}). Run: chmod 600 {shown:?}")
+        format!("{shown}: every user of this machine can open {content} (mode {mode:o}). Run: chmod 600 {shown:?}")
     })
 }

@@ -217,6 +217,33 @@ pub struct SessionSettings {
     pub lifetime_hours: u64,
 }
 
+/// The `[mail]` table: the SMTP server of a gateway.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MailSettings {
+    /// Empty turns mail off.
+    pub host: String,
+    /// 0 selects the usual port of `security`.
+    pub port: u16,
+    pub security: String,
+    pub user: String,
+    pub password_file: PathBuf,
+    pub from: String,
+    /// How long an item must be new before it is mailed.
+    pub delay_s: u64,
+    /// The shortest time between two mails about a user's missed messages.
+    pub spacing_s: u64,
+}
+
+/// The `[outgoing]` table: a gateway's connections to other servers.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct OutgoingSettings {
+    /// These `host:port` may be private, and may use plain HTTP.
+    pub allowed_hosts: Vec<String>,
+    pub tls_authority: PathBuf,
+}
+
 /// The `[witness]` table: a gateway's vote.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -266,6 +293,8 @@ pub struct Settings {
     pub files: FileSettings,
     pub gateway: GatewaySettings,
     pub sessions: SessionSettings,
+    pub mail: MailSettings,
+    pub outgoing: OutgoingSettings,
     pub witness: WitnessSettings,
     pub metrics: MetricsSettings,
     pub logger: LoggerSettings,

@@ -185,3 +185,23 @@ impl Drop for Process {
         }
     }
 }
+
+/// Another program that a test needs. It is killed on drop.
+pub struct Helper(Child);
+
+impl Helper {
+    /// Returns when the program listens at all `ports`.
+    pub fn start(mut command: Command, ports: &[std::net::SocketAddr]) -> Self {
+        let child = command.stdin(Stdio::null()).stdout(Stdio::null()).spawn();
+        let helper = Self(child.unwrap_or_else(|error| panic!("{command:?}: {error}")));
+        let listens = || ports.iter().all(|port| std::net::TcpStream::connect(port).is_ok());
+        super::gate::eventually(&format!("{command:?} listens"), || listens().then_some(()));
+        helper
+    }
+}
+
+impl Drop for Helper {
+    fn drop(&mut self) {
+        let _ = self.0.kill().and_then(|()| self.0.wait()); // It may have ended already.
+    }
+}

@@ -59,8 +59,16 @@ impl Parts {
 
     /// Whether the text calls all members. Slack's user groups do not.
     pub fn calls_everyone(&self) -> bool {
-        let is_call = |target: &str| matches!(target, "here" | "channel" | "everyone" | "group");
-        self.spans().any(|span| span.kind == SpanKind::Group && is_call(&span.target))
+        self.has_group(&["here"]) || self.calls_absent()
+    }
+
+    /// Whether the text also calls the members who are away.
+    pub fn calls_absent(&self) -> bool {
+        self.has_group(&["channel", "everyone", "group"])
+    }
+
+    fn has_group(&self, names: &[&str]) -> bool {
+        self.spans().any(|span| span.kind == SpanKind::Group && names.contains(&span.target.as_str()))
     }
 
     /// The text without its markup.

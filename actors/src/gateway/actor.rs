@@ -12,6 +12,7 @@ use super::judge::{Next, Outcome, Tries};
 use super::metrics::GatewayMetrics;
 use super::{
     CallFailed, CallReply, CertificateSeen, ClientCall, ClusterReport, GatewayHandle, Leading, NodeAnswer, NodeReport,
+    SIGNAL_WAIT, SignalCursor, SignalPage,
 };
 use actix::{Actor, Addr, Context, Handler, Message, ResponseFuture};
 use actix_rt::time::{Instant, sleep, sleep_until, timeout};
@@ -79,6 +80,14 @@ pub trait NodePort: 'static {
 
     /// Asks for the records of the last view changes.
     fn view_changes(&self, of: &Address, limit: usize) -> NodeFuture<Vec<Change>>;
+
+    fn send_signals(&self, _to: &Address, _packet: Vec<u8>) -> NodeFuture<()> {
+        std::future::ready(Err(CallFailed::Unreached)).boxed_local()
+    }
+
+    fn signals(&self, _of: &Address, _after: SignalCursor) -> NodeFuture<SignalPage> {
+        std::future::ready(Err(CallFailed::Unreached)).boxed_local()
+    }
 
     /// The certificates of this process.
     fn certificates(&self) -> Vec<CertificateSeen> {
@@ -207,7 +216,14 @@ impl Shared {
         // The gateway's own queries do not count as reads of clients.
         let is_own = match &call {
             ClientCall::Read(query) => {
-                matches!(query.split().1, Query::Access(ReadAccess) | Query::Token(_) | Query::Password(_))
+                matches!(
+                    query.split().1,
+                    Query::Access(ReadAccess)
+                        | Query::Token(_)
+                        | Query::Password(_)
+                        | Query::Jobs(_)
+                        | Query::LinkMails(_)
+                )
             }
             _ => false, // All writes come from clients.
         };
@@ -323,6 +339,12 @@ impl Shared {
         feed
     }
 
+    /// Asks the primary once, and waits for none.
+    async fn ask_primary<T>(self: Rc<Self>, ask: impl FnOnce(&dyn NodePort, &Address) -> NodeFuture<T>) -> Option<T> {
+        let primary = self.target.borrow().as_ref()?.address.clone();
+        timeout(SIGNAL_WAIT + PROBE_TIMEOUT, ask(&*self.port, &primary)).await.ok()?.ok()
+    }
+
     /// Asks the primary. If no primary answers, uses the node with the latest view and the fullest record of it.
     async fn view_changes(self: Rc<Self>, limit: usize) -> Option<Vec<Change>> {
         let primary = self.target.borrow().as_ref().map(|target| target.address.clone());
@@ -389,6 +411,14 @@ impl GatewayHandle for Gateway {
 
     fn feed(&self, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>> {
         self.ask(move |shared| shared.feed(after, wait)).map(Option::flatten).boxed()
+    }
+
+    fn send_signals(&self, packet: Vec<u8>) -> BoxFuture<'static, ()> {
+        self.ask(move |shared| shared.ask_primary(move |port, to| port.send_signals(to, packet))).map(drop).boxed()
+    }
+
+    fn signals(&self, after: SignalCursor) -> BoxFuture<'static, Option<SignalPage>> {
+        self.ask(move |shared| shared.ask_primary(move |port, of| port.signals(of, after))).map(Option::flatten).boxed()
     }
 
     fn ready(&self) -> BoxFuture<'static, bool> {

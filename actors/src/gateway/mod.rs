@@ -26,6 +26,7 @@ use lockstep_protocol::version::FIRST;
 use lockstep_protocol::view::View;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -292,6 +293,24 @@ impl ClusterReport {
     }
 }
 
+/// A place in the signals that one process of a data node has relayed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SignalCursor {
+    /// Differs after each start of the node.
+    pub run: u64,
+    pub next: u64,
+}
+
+/// The packets of signals after a cursor. Only gateways know their content.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SignalPage {
+    pub packets: Vec<Vec<u8>>,
+    pub cursor: SignalCursor,
+}
+
+/// A node answers a poll for signals after this time at the latest.
+pub const SIGNAL_WAIT: Duration = Duration::from_secs(1);
+
 /// The cluster, as the handlers of the client port use it. Cheap to call from any thread.
 pub trait GatewayHandle: Send + Sync {
     /// Sends a call to the primary. Without a primary, holds the call and retries with the same key until
@@ -311,4 +330,14 @@ pub trait GatewayHandle: Send + Sync {
 
     /// Whether a primary with a confirmed view is known.
     fn ready(&self) -> BoxFuture<'static, bool>;
+
+    /// Passes a packet of signals to all gateways, through the primary. It may be lost.
+    fn send_signals(&self, _packet: Vec<u8>) -> BoxFuture<'static, ()> {
+        Box::pin(ready(()))
+    }
+
+    /// Waits for the packets after a cursor. `None` if no primary answers.
+    fn signals(&self, _after: SignalCursor) -> BoxFuture<'static, Option<SignalPage>> {
+        Box::pin(ready(None))
+    }
 }

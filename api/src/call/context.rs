@@ -8,7 +8,7 @@ use crate::parse::names;
 use crate::service::Caller;
 use crate::state::ClientApi;
 use actix_web::web;
-use lockstep_protocol::operation::{By, Proof, Receipt, TypedRead, TypedWrite, UserName};
+use lockstep_protocol::operation::{By, ChannelName, CheckWriter, Proof, Receipt, TypedRead, TypedWrite, UserName};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -69,6 +69,11 @@ impl<'a> Context<'a> {
     pub async fn read_own<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
         let read: By<R> = self.caller.asks_as(&self.me()?, read);
         self.read_as_it_is(read).await
+    }
+
+    /// Fails unless the caller may write, into this conversation if there is one. Returns its key.
+    pub async fn check_writer(&self, channel: Option<ChannelName>) -> Result<ChannelName, ApiError> {
+        self.read_own(CheckWriter { channel: channel.unwrap_or_else(ChannelName::accounts) }).await
     }
 
     async fn read_as_it_is<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {

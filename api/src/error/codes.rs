@@ -47,6 +47,7 @@ codes! {
     UserNotFound: NOT_FOUND, "user_not_found", "No active account has this handle.";
     TokenNotFound: NOT_FOUND, "token_not_found", "The caller has no such token. It may be revoked already.";
     PictureNotFound: NOT_FOUND, "picture_not_found", "The picture was replaced or removed. Read the account again.";
+    DeviceNotFound: NOT_FOUND, "device_not_found", "The caller has no such device. Its session may have ended.";
     MethodNotAllowed: METHOD_NOT_ALLOWED, "method_not_allowed", "The header `Allow` lists the methods of this path.";
     RequestTimeout: REQUEST_TIMEOUT, "request_timeout", "The body did not come in time.";
     Aborted: CONFLICT, "aborted",
@@ -55,6 +56,7 @@ codes! {
     UserExists: CONFLICT, "user_exists", "Choose another handle, or make a new link for this user.";
     HandleReserved: CONFLICT, "handle_reserved", "`operator` stands for the command line. Choose another handle.";
     NameTaken: CONFLICT, "name_taken", "Another channel has or had this name. Choose another one.";
+    EmailTaken: CONFLICT, "email_taken", "Another account has this e-mail address.";
     BodyTooLarge: PAYLOAD_TOO_LARGE, "too_large", "The body is larger than the limit.";
     UnsupportedMediaType: UNSUPPORTED_MEDIA_TYPE, "unsupported_media_type",
         "The call cannot read a body of this type, or a page of another website sent it.";
@@ -79,13 +81,17 @@ codes! {
     NotDirect: UNPROCESSABLE_ENTITY, "not_direct", "Only a direct conversation can be closed. Leave a channel instead.";
     ClusterOpen: UNPROCESSABLE_ENTITY, "cluster_open", "Private conversations need a closed cluster.";
     DeadLink: UNPROCESSABLE_ENTITY, "dead_link",
-        "The link for a password was used, replaced, or is older than a week. An admin can make a new one.";
+        "The link was used or replaced, or is too old. Ask for a new one.";
+    MailOff: UNPROCESSABLE_ENTITY, "mail_off", "This gateway sends no mail. An operator turns it on with `mail.host`.";
+    NoEmail: UNPROCESSABLE_ENTITY, "no_email", "The account has no e-mail address.";
+    AccountInUse: UNPROCESSABLE_ENTITY, "account_in_use", "Only the user or an operator sets the address of an account that was used.";
     LastAdmin: UNPROCESSABLE_ENTITY, "last_admin", "Add another admin first.";
     TooManyTokens: UNPROCESSABLE_ENTITY, "too_many_tokens", "Revoke a token first.";
     TooManyRequests: TOO_MANY_REQUESTS, "too_many_requests",
         "This client sends too many requests. Try again after `Retry-After` seconds.";
     TooManyTries: TOO_MANY_REQUESTS, "too_many_tries",
         "Too many wrong passwords came for this user or from this address. Try again after `Retry-After` seconds.";
+    TooManyMails: TOO_MANY_REQUESTS, "too_many_mails", "The account has asked for three such mails lately. Try again in 20 minutes.";
     HeaderTooLarge: REQUEST_HEADER_FIELDS_TOO_LARGE, "too_large", "The header is larger than the limit.";
     Internal: INTERNAL_SERVER_ERROR, "internal", "The gateway failed. A write may have taken effect.";
     NoPrimary: SERVICE_UNAVAILABLE, "no_primary",

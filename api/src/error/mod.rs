@@ -96,6 +96,13 @@ pub enum ApiError {
     TooMuchMemory {
         bytes_max: usize,
     },
+    /// The caller has used up the quota of this call, and must wait for `seconds`.
+    TooOften {
+        seconds: u64,
+    },
+    /// This gateway has no mail server.
+    MailOff,
+    DeviceNotFound,
     /// The link for a new password is unknown, too old, used or replaced.
     DeadLink,
     /// The author's name is not verified, and the gateway does not allow edits or deletions in that case.
@@ -134,6 +141,9 @@ impl ApiError {
             Self::TooManyTries { .. } => (Code::TooManyTries, "Too many wrong passwords"),
             Self::TooManyRequests { .. } => (Code::TooManyRequests, "This client sends too many requests"),
             Self::TooMuchMemory { .. } => (Code::TooManyRequests, "This client has too much data under way"),
+            Self::TooOften { .. } => (Code::TooManyRequests, "This client has made this call too often"),
+            Self::MailOff => (Code::MailOff, "This gateway sends no mail"),
+            Self::DeviceNotFound => (Code::DeviceNotFound, "There is no such device"),
             Self::DeadLink => (Code::DeadLink, "This link cannot be used any more"),
             Self::EditsOff => (Code::EditsOff, "Messages cannot be edited or deleted at this gateway"),
             Self::JoinForOther => (Code::UserNotFound, "This user cannot be added"),
@@ -173,7 +183,9 @@ impl ApiError {
                 format!("you have {streams} streams and web sockets at this busy gateway; close some, or try another gateway")
             }
             Self::WrongPassword => "the handle or the password is wrong; an admin can make a link for a new password".to_owned(),
-            Self::TooManyTries { seconds } => format!("try again in {seconds} s"),
+            Self::MailOff => "this server sends no mail; ask an admin. An operator turns mail on with the setting mail.host".to_owned(),
+            Self::DeviceNotFound => "you have no such device; turn notifications on there again".to_owned(),
+            Self::TooManyTries { seconds } | Self::TooOften { seconds } => format!("try again in {seconds} s"),
             Self::TooManyRequests { max } => {
                 format!("at most {max} a second are answered; the setting gateway.requests_per_second_max changes that")
             }
@@ -181,7 +193,7 @@ impl ApiError {
                 "unfinished requests and unread answers may hold {} MiB of this gateway; finish or close some, and try again",
                 bytes_max >> 20
             ),
-            Self::DeadLink => "the link was used, replaced, or is older than a week; ask an admin for a new one".to_owned(),
+            Self::DeadLink => "the link was used, replaced, or is too old; ask for a new one".to_owned(),
             Self::EditsOff => "this cluster is open, so nobody checks the names of authors; the setting `channels.edit = true` of the \
                                gateway allows it all the same"
                 .to_owned(),
@@ -207,7 +219,7 @@ impl ApiError {
 
     pub fn retry_after_s(&self) -> Option<u64> {
         match self {
-            Self::TooManyTries { seconds } => Some(*seconds),
+            Self::TooManyTries { seconds } | Self::TooOften { seconds } => Some(*seconds),
             Self::TooManyRequests { .. } | Self::TooMuchMemory { .. } => Some(RETRY_AFTER_S),
             _ => (self.status() == StatusCode::SERVICE_UNAVAILABLE).then_some(RETRY_AFTER_S),
         }
@@ -295,6 +307,12 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::NameTaken(_) => Code::NameTaken,
         Refusal::NotDirect(_) => Code::NotDirect,
         Refusal::PictureNotFound(_) => Code::PictureNotFound,
+        Refusal::LeaseLost => Code::Aborted,
+        Refusal::EmailTaken => Code::EmailTaken,
+        Refusal::EmailNotRequested => Code::DeadLink,
+        Refusal::NoEmail(_) => Code::NoEmail,
+        Refusal::AccountInUse(_) => Code::AccountInUse,
+        Refusal::TooManyMails => Code::TooManyMails,
     }
 }
 

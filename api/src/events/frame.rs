@@ -6,6 +6,7 @@ use crate::json::channels::ChannelJson;
 use crate::json::messages::MessageJson;
 use crate::json::plain_json::{self, PlainStr};
 use crate::json::{Id, Instant};
+use crate::signals::Notice;
 use bytes::Bytes;
 use bytestring::ByteString;
 use lockstep_protocol::feed::{Change, FeedEvent, Subject};
@@ -193,6 +194,14 @@ impl StreamItem {
                 json!({ "type": "position", "position": position.to_string() }).to_string().into()
             }
             Self::Reset(position) => json!({ "type": "reset", "position": position.to_string() }).to_string().into(),
+            Self::Signal(Notice::Presence { user, is_active }) => {
+                json!({ "type": "presence", "user": user, "active": is_active }).to_string().into()
+            }
+            Self::Signal(Notice::Typing { user, channel, thread }) => {
+                json!({ "type": "typing", "user": user, "conversation": channel, "thread": thread.map(Id) })
+                    .to_string()
+                    .into()
+            }
             Self::Stopping => json!({ "type": "stopping" }).to_string().into(),
             Self::SignedOut => json!({ "type": "signed_out" }).to_string().into(),
         }
@@ -205,7 +214,7 @@ impl StreamItem {
             // Browsers remember the id, and fire no event.
             Self::Position(position) => format!("id: {position}\n:\n\n").into(),
             Self::Reset(position) => server_sent(&position.to_string(), self.message().as_bytes()),
-            Self::Stopping | Self::SignedOut => format!("data: {}\n\n", self.message()).into(),
+            Self::Signal(_) | Self::Stopping | Self::SignedOut => format!("data: {}\n\n", self.message()).into(),
         }
     }
 }

@@ -4,7 +4,8 @@ use super::{StreamSlot, Wakeup};
 use crate::events::Frame;
 use crate::guards::memory::Claim;
 use crate::service::Caller;
-use futures_util::future::{BoxFuture, FutureExt, LocalBoxFuture, Shared};
+use crate::signals::{Listener, Notice};
+use futures_util::future::{BoxFuture, FutureExt, LocalBoxFuture, OptionFuture, Shared};
 use lockstep_protocol::feed::{ACCOUNTS, Feed, Follower, Memberships, Position, Step};
 use lockstep_protocol::ids::Index;
 use lockstep_protocol::operation::{AccountChange, ChannelName};
@@ -36,6 +37,8 @@ pub enum StreamItem {
     Position(Position),
     /// The client missed events and must reload its pages. The stream continues from this position.
     Reset(Position),
+    /// It has no position.
+    Signal(Notice),
     /// The gateway is stopping. Ends the stream.
     Stopping,
     /// The client may no longer read. Ends the stream.
@@ -69,6 +72,7 @@ pub struct Subscription {
     leaves_at: Option<Instant>,
     /// Counts the items that `next` gave last, or the fetch.
     claim: Claim,
+    signals: Option<Listener>,
 }
 
 /// Why `take` stopped reading the buffer.
@@ -104,6 +108,25 @@ impl Subscription {
             last_sent_at: Instant::now(),
             leaves_at: None,
             claim,
+            signals: None,
+        }
+    }
+
+    pub fn add_signals(&mut self, listener: Listener) {
+        self.signals = Some(listener);
+    }
+
+    /// Waits until the feed moves, or appends a signal. The client has caught up, so its rights are current.
+    async fn wait(&mut self, items: &mut Vec<StreamItem>) {
+        let signal = OptionFuture::from(self.signals.as_mut().map(Listener::next));
+        tokio::select! {
+            biased;
+            Ok(()) = self.news.changed() => {}
+            Some(Some(notice)) = signal => match &notice {
+                Notice::Typing { channel, .. } if !self.private.has(channel) => {}
+                Notice::Typing { .. } | Notice::Presence { .. } => items.push(StreamItem::Signal(notice)),
+            },
+            else => pending().await, // The gateway is gone, and this connection with it.
         }
     }
 
@@ -162,8 +185,9 @@ impl Subscription {
                 self.last_sent_at = Instant::now();
                 return;
             }
-            if self.news.changed().await.is_err() {
-                pending::<()>().await; // The gateway is gone, and this connection with it.
+            self.wait(items).await;
+            if !items.is_empty() {
+                return;
             }
         }
     }

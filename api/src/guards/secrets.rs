@@ -24,7 +24,11 @@ pub fn generate_token() -> Result<String, ApiError> {
 /// The secret of a password link ends with the time of its creation. The link's id cannot tell its age, because ids
 /// stay ahead after a wrong clock. The stored hash covers the time, so nobody can change it.
 pub fn generate_link_secret() -> Result<String, ApiError> {
-    Ok(format!("{}{:016x}", generate_token()?, now().0))
+    Ok(link_secret(&random()?, now()))
+}
+
+pub(super) fn link_secret(random: &[u8; TOKEN_BYTES], created_at: Timestamp) -> String {
+    format!("{TOKEN_PREFIX}{}{:016x}", HEXLOWER.encode(random), created_at.0)
 }
 
 /// The time in the secret of a link. None for a link of version 0.2.0.

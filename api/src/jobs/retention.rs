@@ -5,11 +5,9 @@
 
 use crate::error::Failure;
 use crate::parse::instants::{DAY_US, now};
-use crate::service::{ClientService, operator};
+use crate::service::ClientService;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    By, ChannelName, Expire, ExpireAt, OperationError, ReadDue, ReadExpired, TypedRead,
-};
+use lockstep_protocol::operation::{ChannelName, Expire, ExpireAt, OperationError, ReadDue, ReadExpired};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
@@ -74,7 +72,7 @@ pub async fn check(service: &ClientService, now: Option<Timestamp>) {
 
 async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
     for _ in 0..ROUNDS_MAX {
-        let channels = match due(service, ReadDue { now }).await {
+        let channels = match service.read_as_operator(ReadDue { now }).await {
             Err(Failure::Operation(OperationError::UpgradeUnfinished)) => {
                 return remove_old_in_version_9(service, now).await;
             }
@@ -93,7 +91,7 @@ async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), Failu
 /// `Expire` trusts the clock of ids. So it is first sent for no channel, which shows whether that clock is ahead.
 async fn remove_old_in_version_9(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
     for _ in 0..ROUNDS_MAX {
-        let channels = due(service, ReadExpired { now }).await?;
+        let channels = service.read_as_operator(ReadExpired { now }).await?;
         if channels.is_empty() {
             break;
         }
@@ -104,10 +102,6 @@ async fn remove_old_in_version_9(service: &ClientService, now: Timestamp) -> Res
         }
     }
     Ok(())
-}
-
-async fn due<R: TypedRead>(service: &ClientService, read: R) -> Result<R::Answer, Failure> {
-    service.read(By { caller: operator::caller(), read }).await
 }
 
 #[cfg(test)]

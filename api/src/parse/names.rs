@@ -4,7 +4,7 @@ use crate::error::ApiError;
 use actix_web::http::header::HeaderMap;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, IdempotencyKey, Invalid, ReadAccounts, ScopedKey, USER_BYTES_MAX, UserName,
+    ChannelName, EmailAddress, IdempotencyKey, Invalid, ReadAccounts, ScopedKey, USER_BYTES_MAX, UserName,
 };
 use uuid::Uuid;
 
@@ -47,6 +47,13 @@ pub fn user(name: Option<&str>) -> Result<UserName, ApiError> {
 pub fn handle(text: &str) -> Result<UserName, ApiError> {
     let user = UserName::new(text.trim().trim_start_matches('@'));
     user.map_err(|invalid| Invalid::new("handle", invalid.reason).into())
+}
+
+/// Parses an e-mail address. The domain may be in any script.
+pub fn email(text: &str) -> Result<EmailAddress, Invalid> {
+    let (local, domain) = text.trim().rsplit_once('@').unwrap_or_default();
+    let domain = Some(domain).filter(|domain| domain.len() < 1_000).and_then(|domain| url::Host::parse(domain).ok());
+    EmailAddress::new(&format!("{local}@{}", domain.map(|domain| domain.to_string()).unwrap_or_default()))
 }
 
 /// Parses a title, a topic or a display name. Null or an empty text gives None, which removes the old value.

@@ -4,7 +4,9 @@
 use super::{BROKEN_PEER, ClientService};
 use crate::error::Failure;
 use crate::parse::names::fresh_key;
-use lockstep_protocol::operation::{Action, Caller, IdempotencyKey, Operation, Proof, ScopedKey, TypedWrite, UserName};
+use lockstep_protocol::operation::{
+    Action, By, Caller, IdempotencyKey, Operation, Proof, Receipt, ScopedKey, TypedRead, TypedWrite, UserName,
+};
 
 /// The caller of the operator's reads.
 pub fn caller() -> Caller {
@@ -21,5 +23,15 @@ pub fn operation(action: impl Into<Action>) -> Operation {
 impl ClientService {
     pub async fn write_as_operator<W: TypedWrite>(&self, write: W) -> Result<W::Answer, Failure> {
         W::decode(self.execute(operation(write)).await?.0).ok_or(BROKEN_PEER)
+    }
+
+    pub async fn read_as_operator<R: TypedRead>(&self, read: R) -> Result<R::Answer, Failure> {
+        Ok(self.fetch_as_operator(read).await?.0)
+    }
+
+    pub(crate) async fn fetch_as_operator<R: TypedRead>(&self, read: R) -> Result<(R::Answer, Receipt), Failure> {
+        let reading = self.fetch(By { caller: caller(), read }).await?;
+        let receipt = reading.receipt();
+        Ok((reading.answer()?, receipt))
     }
 }

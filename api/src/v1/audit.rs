@@ -82,6 +82,8 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
             | AccountChange::Closed
             | AccountChange::Added { .. }
             | AccountChange::Linked { .. }
+            | AccountChange::EmailChanged { .. }
+            | AccountChange::ResetRequested { .. }
             | AccountChange::Disabled { .. }
             | AccountChange::PasswordSet { .. }
             | AccountChange::RoleChanged { .. } => {}

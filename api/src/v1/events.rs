@@ -10,6 +10,7 @@ use crate::error::{ApiError, Code};
 use crate::events::{EventJson, StreamItem, Subscription};
 use crate::guards::memory::Budget;
 use crate::http::caller;
+use crate::signals::ClientId;
 use actix_web::HttpResponse;
 use actix_web::body::{self, BodyStream};
 use actix_web::http::Method;
@@ -50,6 +51,8 @@ parameters! {
         after: Option<Position>,
         /// Only events of this channel. It may be repeated.
         channel: Vec<ChannelName>,
+        /// A client id, as in `PUT /v1/me/clients/{client}`. The stream then also has the signals of this client.
+        signals: Option<ClientId>,
     }
 }
 
@@ -62,7 +65,12 @@ impl Filter {
         budget: &Budget,
     ) -> Result<Subscription, ApiError> {
         let caller = context.named()?.clone().into_owned();
-        context.api.events.follow(caller, last.or(self.after), self.channel.into_iter().collect(), budget).await
+        let mut subscription =
+            context.api.events.follow(caller, last.or(self.after), self.channel.into_iter().collect(), budget).await?;
+        if let Some(client) = self.signals {
+            subscription.add_signals(context.api.signals.listen(context.me()?, client));
+        }
+        Ok(subscription)
     }
 }
 

@@ -5,11 +5,15 @@ mod channels;
 mod closing;
 pub mod cluster;
 pub mod conversations;
+mod devices;
 mod directory;
 mod downloads;
+mod email;
 mod events;
 mod health;
 mod inbox;
+mod invitations;
+pub mod jobs;
 mod limits;
 mod members;
 pub mod messages;
@@ -17,9 +21,11 @@ mod openapi;
 mod paging;
 mod passwords;
 mod pictures;
+mod preferences;
 mod reactions;
 mod search;
 mod session;
+mod signals;
 mod socket;
 mod stars;
 mod team;
@@ -102,5 +108,26 @@ pub fn routes() -> Vec<Route> {
         Route::of::<openapi::GetDocument>(),
     ];
     all.extend(inbox::routes());
+    all.extend(notification_routes());
     all
+}
+
+fn notification_routes() -> Vec<Route> {
+    vec![
+        Route::of::<signals::SetClient>(),
+        Route::of::<signals::Type>(),
+        Route::of::<preferences::Change>(),
+        Route::of::<devices::GetKey>(),
+        Route::of::<devices::List>(),
+        Route::of::<devices::Add>(),
+        Route::of::<devices::Remove>(),
+        Route::of::<devices::Test>(),
+        Route::of::<email::Request>(),
+        Route::of::<email::Confirm>(),
+        Route::of::<email::Remove>(),
+        Route::of::<email::Forgotten>(),
+        Route::of::<email::Unsubscribe>(),
+        Route::of::<email::OfferUnsubscribe>(),
+        Route::of::<jobs::ListJobs>(),
+    ]
 }

@@ -20,6 +20,7 @@ use lockstep_protocol::operation::{
     Access, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadTeamName, RevokeToken, TokenKind, UserName,
 };
 use serde::{Deserialize, Serialize};
+use std::ops::Not;
 use std::time::Duration;
 use utoipa::ToSchema;
 
@@ -54,6 +55,9 @@ pub(super) struct Session<'a> {
     /// The team's name, also before the sign-in.
     #[serde(skip_serializing_if = "Option::is_none")]
     team: Option<&'a str>,
+    /// Whether this gateway sends mail.
+    #[serde(skip_serializing_if = "Not::not")]
+    mail: bool,
     #[serde(flatten)]
     attributes: AttributesJson,
 }
@@ -73,6 +77,7 @@ impl<'a> Session<'a> {
             edits: is_closed || has_account || context.api.rules.edits,
             cluster: if is_closed { "closed" } else { "open" },
             team: None,
+            mail: context.api.outgoing.mail.is_some(),
             attributes: profile.map(|profile| (&profile.attributes).into()).unwrap_or_default(),
         }
     }

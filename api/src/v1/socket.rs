@@ -196,7 +196,7 @@ impl Socket {
                         match item {
                             StreamItem::Stopping => return self.drain().await,
                             StreamItem::SignedOut => return Ok(Some(CloseCode::Policy)),
-                            StreamItem::Event(_) | StreamItem::Position(_) | StreamItem::Reset(_) => {}
+                            StreamItem::Event(_) | StreamItem::Position(_) | StreamItem::Reset(_) | StreamItem::Signal(_) => {}
                         }
                     }
                 }

@@ -1,4 +1,4 @@
-//! The team's name and its default channels. `GET /v1/session` also has the name.
+//! The team's settings. `GET /v1/session` also has the name.
 
 use crate::call::bodies::{malformed, present};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
@@ -15,16 +15,18 @@ pub(super) struct TeamJson {
     name: Option<String>,
     /// The public channels that a new account is in.
     default_channels: Vec<String>,
+    /// Whether pushes show the author, the conversation and the text.
+    push_text: bool,
 }
 
 async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
     let team = context.read(ReadTeam).await?;
     let default_channels = team.default_channels.iter().map(ToString::to_string).collect();
-    Ok(TeamJson { name: team.name.map(|name| name.to_string()), default_channels })
+    Ok(TeamJson { name: team.name.map(|name| name.to_string()), default_channels, push_text: !team.hides_push_text })
 }
 
 parameters! {
-    /// Reads the team's name and its default channels.
+    /// Reads the team's settings.
     pub(super) struct GetTeam {}
 
     /// Changes one setting of the team.
@@ -51,10 +53,20 @@ pub(super) struct TeamPatch {
     name: Option<Option<String>>,
     /// Up to 20 public channels. Existing accounts keep their channels.
     default_channels: Option<Vec<String>>,
+    /// With false, a push says only that a message came.
+    push_text: Option<bool>,
 }
 
 impl JsonBody for TeamPatch {
     const EXAMPLE: &str = r#"{"name": "Acme"}"#;
+}
+
+fn default_channels(all: &[String]) -> Result<TeamChange, ApiError> {
+    if all.len() > DEFAULT_CHANNELS_MAX {
+        let reason = format!("has {DEFAULT_CHANNELS_MAX} channels at most; leave some out");
+        return Err(Invalid::new("default_channels", reason).into());
+    }
+    Ok(TeamChange::DefaultChannels(all.iter().map(|name| names::channel(name)).collect::<Result<_, _>>()?))
 }
 
 impl Call for Change {
@@ -64,15 +76,10 @@ impl Call for Change {
     type Answer<'a> = TeamJson;
 
     async fn handle(self, context: &Context<'_>, patch: TeamPatch) -> Answered<Self> {
-        let change = match (patch.name, patch.default_channels) {
-            (Some(name), None) => TeamChange::Name(names::line("name", name.as_deref(), Label::new)?),
-            (None, Some(all)) if all.len() > DEFAULT_CHANNELS_MAX => {
-                let reason = format!("has {DEFAULT_CHANNELS_MAX} channels at most; leave some out");
-                return Err(Invalid::new("default_channels", reason).into());
-            }
-            (None, Some(all)) => {
-                TeamChange::DefaultChannels(all.iter().map(|name| names::channel(name)).collect::<Result<_, _>>()?)
-            }
+        let change = match (patch.name, patch.default_channels, patch.push_text) {
+            (Some(name), None, None) => TeamChange::Name(names::line("name", name.as_deref(), Label::new)?),
+            (None, Some(all), None) => default_channels(&all)?,
+            (None, None, Some(has_text)) => TeamChange::HidesPushText(!has_text),
             _ => return Err(malformed::<TeamPatch>("one field at a time")),
         };
         context.write(ChangeTeam { change: change.into() }).await?;

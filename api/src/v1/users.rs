@@ -2,20 +2,19 @@
 //!
 //! Not here: permissions. The primary checks them.
 
+use super::invitations::{Invitation, Mailing, invite};
 use super::passwords::confirm_admin;
-use super::tokens::is_stored;
 use crate::call::bodies::{malformed, present};
 use crate::call::values::{Cursor, Limit};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
-use crate::guards::secrets;
 use crate::json::Instant;
 use crate::json::accounts::{AttributesJson, KindJson};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::operation::{
     Account, AccountAttribute, AccountPage, AddUser, ChangeUser, CreatePasswordLink, DisableUser, Label, Profile,
-    ReadAccounts, SetAccountAttribute, TokenHash, TypedWrite, UserChange, UserName,
+    ReadAccounts, SetAccountAttribute, TokenHash, UserChange, UserName,
 };
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -101,6 +100,8 @@ pub(super) struct NewUser {
     /// Accepts 1 to 80 visible ASCII characters as the handle, for a user who posted before the cluster had accounts.
     #[serde(default)]
     earlier: bool,
+    /// The user's address. The link is mailed there.
+    email: Option<String>,
     /// The caller's own password. Only a browser's session needs it.
     password: Option<String>,
 }
@@ -126,11 +127,10 @@ impl Call for Add {
     async fn handle(self, context: &Context<'_>, new: NewUser) -> Answered<Self> {
         let handle = new.handle.trim().trim_start_matches('@');
         let user = if new.earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
+        let address = new.email.as_deref().map(names::email).transpose()?;
         confirm_admin(context, new.password).await?;
-        Reply::of(
-            &invite(context, &user, |link| AddUser { user: user.clone(), is_admin: new.admin, link: link.into() })
-                .await?,
-        )
+        let add = |link: TokenHash| AddUser { user: user.clone(), is_admin: new.admin, link: link.into() };
+        Reply::of(&invite(context, (&user, Mailing { is_wanted: address.is_some(), address }), add).await?)
     }
 }
 
@@ -142,8 +142,11 @@ parameters! {
     }
 }
 
-#[derive(Deserialize, ToSchema)]
+#[derive(Default, Deserialize, ToSchema)]
 pub(super) struct Confirmation {
+    /// Whether the link is also mailed to the account's address.
+    #[serde(default)]
+    mail: bool,
     /// The caller's own password. Only a browser's session needs it.
     password: Option<String>,
 }
@@ -161,28 +164,11 @@ impl Call for Link {
     type Answer<'a> = Invitation;
 
     async fn handle(self, context: &Context<'_>, sent: Option<Confirmation>) -> Answered<Self> {
-        confirm_admin(context, sent.and_then(|sent| sent.password)).await?;
-        let user = self.handle;
-        Reply::of(&invite(context, &user, |link| CreatePasswordLink { user: user.clone(), link: link.into() }).await?)
+        let (Confirmation { mail, password }, user) = (sent.unwrap_or_default(), self.handle);
+        confirm_admin(context, password).await?;
+        let create = |link: TokenHash| CreatePasswordLink { user: user.clone(), link: link.into() };
+        Reply::of(&invite(context, (&user, Mailing { address: None, is_wanted: mail }), create).await?)
     }
-}
-
-#[derive(Serialize, ToSchema)]
-pub(super) struct Invitation {
-    handle: String,
-    /// Null in the answer to a repeated request, because only the first answer has the secret.
-    link: Option<String>,
-}
-
-async fn invite<W: TypedWrite>(
-    context: &Context<'_>,
-    user: &UserName,
-    write: impl FnOnce(TokenHash) -> W,
-) -> Result<Invitation, ApiError> {
-    let secret = secrets::generate_link_secret()?;
-    context.write(write(secrets::hash(&secret))).await?;
-    let link = is_stored(context, secrets::hash(&secret)).await.then(|| secrets::link(&context.api.url, user, &secret));
-    Ok(Invitation { handle: user.as_str().to_owned(), link })
 }
 
 parameters! {
@@ -220,6 +206,10 @@ pub(super) struct UserPatch {
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<String>, max_length = 80)]
     display_name: Option<Option<String>>,
+    /// A short text beside the name. Null or an empty text removes it.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>, max_length = 80)]
+    status: Option<Option<String>>,
     /// Only an admin may change this.
     admin: Option<bool>,
     /// Only an admin may change this. Null removes it.
@@ -240,7 +230,7 @@ pub(super) struct ChangedUser {
 }
 
 async fn change(context: &Context<'_>, user: UserName, patch: UserPatch) -> Result<ChangedUser, ApiError> {
-    if [patch.display_name.is_some(), patch.admin.is_some(), patch.kind.is_some()]
+    if [patch.display_name.is_some(), patch.status.is_some(), patch.admin.is_some(), patch.kind.is_some()]
         .iter()
         .filter(|is_sent| **is_sent)
         .count()
@@ -254,6 +244,8 @@ async fn change(context: &Context<'_>, user: UserName, patch: UserPatch) -> Resu
         context
             .write(change(UserChange::DisplayName(names::line("display_name", name.as_deref(), Label::new)?)))
             .await?;
+    } else if let Some(status) = patch.status {
+        context.write(set(AccountAttribute::Status(names::line("status", status.as_deref(), Label::new)?))).await?;
     } else if let Some(is_admin) = patch.admin {
         // A new admin could make the links that this session may not make.
         if is_admin {

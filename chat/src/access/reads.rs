@@ -2,15 +2,16 @@
 
 use crate::accounts::attributes::Profile;
 use crate::accounts::{self, Token};
+use crate::channels::{self, conversations, renames};
 use crate::request::read::{Cost, Read, Reader, Target};
 use crate::request::right::Right;
-use crate::table::failure::Failure;
+use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::{Direction, Result, Table};
 use crate::table::overlay::{Overlay, decode};
 use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::model::PAGE_MAX;
-use crate::types::names::{Password, UserName};
+use crate::types::names::{ChannelName, Password, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -45,6 +46,37 @@ impl Read for ReadAccess {
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Access, Failure> {
         let profile = if let Reader::User(Some(user)) = reader { Profile::find(store, user)? } else { None };
         Ok(Access { is_closed: accounts::is_closed(store)?, profile })
+    }
+}
+
+/// Checks that the caller may write, for a signal, which never reaches the log. Answers with the key of `channel`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct CheckWriter {
+    /// `ChannelName::accounts` for no conversation.
+    pub channel: ChannelName,
+}
+
+impl Read for CheckWriter {
+    type Output = ChannelName;
+
+    const COST: Cost = Cost::Record;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Write)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<ChannelName, Failure> {
+        let key = renames::key_of(store, &self.channel)?;
+        if key != ChannelName::accounts() {
+            let is_visible = channels::find(store, &key)?.is_some() && reader.may_see(store, &key)?;
+            require(is_visible, Refusal::ChannelNotFound(key.clone()))?;
+            conversations::require_unarchived(store, &key)?;
+        }
+        Ok(key)
     }
 }
 

@@ -1,10 +1,12 @@
 //! The attributes of an account. A new one needs a line in the list, and its rules.
 
 use crate::accounts::{self, Account};
+use crate::request::context::Context;
 use crate::table::keys;
 use crate::table::kv::Result;
-use crate::table::overlay::Overlay;
-use crate::types::names::UserName;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::events::Change;
+use crate::types::names::{EmailAddress, Label, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -18,6 +20,27 @@ crate::types::attributes::attributes! {
     Kind(kind: AccountKind) since 10,
     /// The id of the profile picture. Only `SetPicture` sets it.
     Picture(picture: Timestamp) since 10,
+    /// A short text beside the name, such as "On holiday until Monday".
+    Status(status: Label) since 10,
+    /// The user gets no notification before this time.
+    PausedUntil(paused_until: Timestamp) since 10,
+    QuietHours(quiet_hours: QuietHours) since 10,
+    /// The confirmed address. Only `ChangeEmail` and the import set it.
+    Email(email: EmailAddress) since 10,
+    /// The address that waits for its confirmation.
+    NewEmail(new_email: EmailAddress) since 10,
+    /// Whether the user wants mails about missed messages. The default is yes.
+    MissedMail(missed_mail: bool) since 10,
+}
+
+/// The hours of each day in which the user gets no notification. They may span midnight.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct QuietHours {
+    /// In minutes after midnight. `to` is exclusive.
+    pub from: u16,
+    pub to: u16,
+    /// A name of the IANA database, such as `Europe/Berlin`.
+    pub zone: Label,
 }
 
 /// Stored on disk: add new variants at the end.
@@ -39,9 +62,36 @@ impl AccountAttribute {
     pub(crate) fn rules(&self) -> Rules {
         match self {
             Self::Kind(_) => Rules { needs_admin: true, is_public: true },
-            Self::Picture(_) => Rules { needs_admin: false, is_public: true },
+            Self::Picture(_) | Self::Status(_) => Rules { needs_admin: false, is_public: true },
+            Self::PausedUntil(_) | Self::QuietHours(_) | Self::Email(_) | Self::NewEmail(_) | Self::MissedMail(_) => {
+                Rules { needs_admin: false, is_public: false }
+            }
         }
     }
+
+    /// Whether the attribute changes together with other records, so that `SetAccountAttribute` must not set it.
+    pub(crate) fn has_own_operation(&self) -> bool {
+        matches!(self, Self::Picture(_) | Self::Email(_) | Self::NewEmail(_))
+    }
+}
+
+pub(crate) fn of(store: &Overlay<'_>, user: &UserName) -> Result<AccountAttributes> {
+    Ok(store.read(&keys::account_attributes(user))?.unwrap_or_default())
+}
+
+/// Only the user learns of a change of a private attribute.
+pub(crate) fn set(
+    context: &mut Context<'_, '_, '_>,
+    user: &UserName,
+    changes: impl IntoIterator<Item = AccountAttribute>,
+) -> Result<()> {
+    let mut attributes = of(context.store, user)?;
+    let changed = changes.into_iter().filter(|change| attributes.set(change.clone()));
+    let Some(is_public) = changed.map(|change| change.rules().is_public).max() else { return Ok(()) };
+    context.store.set(keys::account_attributes(user), (!attributes.is_empty()).then(|| encode(&attributes)));
+    let user = user.clone();
+    context.emit(if is_public { Change::UserChanged { user } } else { Change::PreferencesChanged { user } });
+    Ok(())
 }
 
 /// An account with its attributes.
@@ -55,7 +105,7 @@ impl Profile {
     /// Includes the attributes that only the owner may see.
     pub(crate) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Self>> {
         let Some(account) = accounts::find_account(store, user)? else { return Ok(None) };
-        Ok(Some(Self { account, attributes: store.read(&keys::account_attributes(user))?.unwrap_or_default() }))
+        Ok(Some(Self { account, attributes: of(store, user)? }))
     }
 
     /// The profile as other users see it.

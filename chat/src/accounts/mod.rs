@@ -11,7 +11,7 @@ pub mod ops;
 pub mod pictures;
 pub mod reads;
 
-use crate::table::failure::Failure;
+use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
@@ -64,6 +64,13 @@ pub struct Account {
     pub seen_at: Option<Timestamp>,
 }
 
+impl Account {
+    /// False for an account that was only added or imported.
+    pub fn was_used(&self) -> bool {
+        self.has_password || self.seen_at.is_some()
+    }
+}
+
 /// Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum UserChange {
@@ -98,6 +105,10 @@ impl Record {
 /// Whether callers must authenticate.
 pub(crate) fn is_closed(store: &Overlay<'_>) -> Result<bool> {
     store.has(keys::CLOSED)
+}
+
+pub(crate) fn require_closed(store: &Overlay<'_>) -> Result<(), Failure> {
+    require(is_closed(store)?, Refusal::ClusterOpen)
 }
 
 pub(crate) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Record>> {

@@ -2,7 +2,7 @@
 //! reaches it. An account has at most one.
 
 use crate::accounts;
-use crate::accounts::attributes::{AccountAttribute, AccountAttributes};
+use crate::accounts::attributes::{self, AccountAttribute};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::read::{Cost, Read, Reader, Target};
@@ -11,7 +11,6 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::events::Change;
 use crate::types::names::{ChannelName, MimeType, UserName};
 use crate::types::packed::Packed;
 use crate::types::refusal::Refusal;
@@ -61,18 +60,14 @@ impl Operation for SetPicture {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         context.require_newest()?;
-        let key = keys::account_attributes(&self.user);
-        let mut attributes: AccountAttributes = context.store.read(&key)?.unwrap_or_default();
-        if let Some(old) = attributes.picture {
+        if let Some(old) = attributes::of(context.store, &self.user)?.picture {
             context.store.delete(keys::picture(old));
         }
         if let Some(picture) = &self.picture {
             context.store.put(keys::picture(context.at), encode(picture));
         }
-        if attributes.set(AccountAttribute::Picture(self.picture.is_some().then_some(context.at))) {
-            context.store.set(key, (!attributes.is_empty()).then(|| encode(&attributes)));
-            context.emit(Change::UserChanged { user: self.user.clone() });
-        }
+        let id = self.picture.is_some().then_some(context.at);
+        attributes::set(context, &self.user, [AccountAttribute::Picture(id)])?;
         Ok(context.done())
     }
 }

@@ -6,7 +6,7 @@ use crate::table::keys::{compose, under};
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::Overlay;
 use crate::types::model::MessageKey;
-use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
 use crate::types::notes::Note;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -30,6 +30,7 @@ pub struct ImportedPerson {
     pub name: Option<Label>,
     /// Whether the person gets a disabled account.
     pub is_disabled: bool,
+    pub email: Option<EmailAddress>,
 }
 
 /// How far a conversation follows its source.

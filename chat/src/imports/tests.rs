@@ -68,6 +68,21 @@ fn reply_here(cluster: &mut Cluster, to: u64) -> u64 {
 }
 
 #[test]
+fn an_imported_address_reaches_only_an_unused_account_and_moves_with_its_person() {
+    let (mut cluster, email) = (Cluster::team(10), EmailAddress::new("grace@example.org").ok());
+    let mut import_as = |name: &str| {
+        let source = Label::new("T1/U1").expect("a name");
+        let person = ImportedPerson { source, user: user(name), name: None, is_disabled: false, email: email.clone() };
+        cluster.operate(ImportPeople { people: vec![person] });
+        let address = |name| cluster.read(name, ReadAccess).ok()?.profile?.attributes.email;
+        ["bob", "grace", "hopper"].map(|name| address(name).is_some())
+    };
+    assert_eq!(import_as("bob"), [false, false, false]);
+    assert_eq!(import_as("grace"), [false, true, false]);
+    assert_eq!(import_as("hopper"), [false, false, true]);
+}
+
+#[test]
 fn imports_add_each_message_once_and_keep_the_threads() {
     let mut cluster = Cluster::open();
     assert_eq!(cluster.begun("general", "slack:T1:C1"), (channel("general"), true));
@@ -208,7 +223,7 @@ fn only_operators_ask_about_imports_and_nobody_is_imported_as_the_operator() {
     assert_eq!(ask(Proof::Gateway), Err(Refusal::AdminNeeded));
     assert_eq!(cluster.try_it("ada", Proof::Gateway, undo(&[1])), refused(Refusal::AdminNeeded));
     let source = Label::new("T1/U1").expect("a label");
-    let people = vec![ImportedPerson { source, user: user("operator"), name: None, is_disabled: false }];
+    let people = vec![ImportedPerson { source, user: user("operator"), name: None, is_disabled: false, email: None }];
     let outcome = cluster.try_it("operator", Proof::Operator, ImportPeople { people });
     assert_eq!(outcome, refused(Refusal::HandleReserved(user("operator"))));
 }

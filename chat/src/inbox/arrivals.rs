@@ -3,7 +3,7 @@
 use super::follows::{self, Followers};
 use super::keys::{self, between};
 use super::marks::{self, Pending};
-use super::mentions::{self, Called};
+use super::mentions::{self, Call, Called};
 use crate::request::context::Context;
 use crate::table::keys::{id_of, member_of, members, replies};
 use crate::table::kv::Result;
@@ -19,11 +19,15 @@ use std::collections::BTreeSet;
 const EARLIER_REPLIES_MAX: usize = 50;
 
 /// Runs after a post of cluster version 10. A plain post to a channel needs nothing.
-pub(crate) fn posted(context: &mut Context<'_, '_, '_>, channel: &ChannelName, calls_everyone: bool) -> Result<()> {
+/// `call` is set if the text calls all members, and says whether it alerts only the active ones.
+pub(crate) fn posted(context: &mut Context<'_, '_, '_>, channel: &ChannelName, call: Option<bool>) -> Result<()> {
     let (store, author, id) = (&mut *context.store, context.user, context.at);
     let thread = notes::thread(&notes::of(store, channel, id)?);
-    if (calls_everyone || channel.is_direct()) && thread.is_none_or(|(_, is_shown)| is_shown) {
-        store.put(keys::for_all(channel).key(id), encode(author));
+    if (call.is_some() || channel.is_direct()) && thread.is_none_or(|(_, is_shown)| is_shown) {
+        store.put(
+            keys::for_all(channel).key(id),
+            encode(&Call { author: author.clone(), is_for_active: call == Some(true) }),
+        );
     }
     thread.map_or(Ok(()), |(thread, _)| replied(store, author, (channel, thread), id))
 }
@@ -73,15 +77,16 @@ pub(crate) fn edited(context: &mut Context<'_, '_, '_>, (channel, id): MessageKe
     let has_replies = notes.iter().any(|note| matches!(note, Note::Replies { .. }));
     for user in &added {
         marks::set_done(store, user, id, false)?;
-        marks::set_pending(store, user, id, Some(Pending::Edit))?;
+        marks::set_pending(store, user, id, Some(Pending::Edit(context.at)))?;
         if let Some(thread) = reply.map(|(thread, _)| thread).or(has_replies.then_some(id)) {
             follows::wake(store, user, (channel, thread), context.at)?;
             follows::settle(store, user, (channel, thread))?;
         }
     }
     let key = keys::for_all(channel).key(id);
-    if !channel.is_direct() && reply.is_none_or(|(_, is_shown)| is_shown) && called.is_everyone != store.has(&key)? {
-        store.set(key, called.is_everyone.then(|| encode(context.user)));
+    let call = called.is_everyone.then(|| Call { author: context.user.clone(), is_for_active: called.is_for_active });
+    if !channel.is_direct() && reply.is_none_or(|(_, is_shown)| is_shown) && call != store.read(&key)? {
+        store.set(key, call.as_ref().map(encode));
     }
     Ok(())
 }

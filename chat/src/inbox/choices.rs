@@ -40,6 +40,7 @@ pub(super) fn set(
     if old.level != level {
         let unmuted_at = if old.level == Level::Mute { at } else { old.unmuted_at };
         store.put(keys::choice(user, channel), encode(&Choice { level, chosen_at: at, unmuted_at }));
+        store.set(keys::listeners(channel).key(user), (level == Level::All).then(Vec::new));
     }
     Ok(())
 }

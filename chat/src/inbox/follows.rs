@@ -6,9 +6,9 @@
 
 use super::keys::{self, between};
 use super::marks;
-use crate::table::keys::{id_of, replies, reply, under};
+use crate::table::keys::{id_of, replies, reply};
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, damaged, encode};
+use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, notes};
 use crate::types::model::MessageKey;
 use crate::types::names::UserName;
@@ -62,7 +62,7 @@ pub(super) fn change(
     if follow.after.is_some() {
         store.delete(keys::activity(user).key(follow.active_at));
     } else {
-        store.put([&keys::participants(thread), user.as_str().as_bytes()].concat(), Vec::new());
+        store.put(keys::participants(thread).key(user), Vec::new());
     }
     change(&mut follow);
     if follow.after.is_some() {
@@ -143,10 +143,9 @@ pub(super) fn forget(store: &mut Overlay<'_>, (channel, thread): MessageKey<'_>,
     {
         return Ok(());
     }
-    let prefix = keys::participants(thread);
-    for key in store.pairs(&under(&prefix, None))?.into_keys() {
-        let user = UserName::new(&String::from_utf8_lossy(&key[prefix.len()..]));
-        let user = user.map_err(|invalid| damaged(&key, invalid))?;
+    let participants = keys::participants(thread);
+    for key in store.pairs(&participants.range(None))?.into_keys() {
+        let user = participants.user_of(&key)?;
         store.delete(keys::activity(&user).key(of(store, &user, thread)?.active_at));
         store.delete(keys::follows(&user).key(thread));
         store.delete(keys::watched(&user).key(thread));

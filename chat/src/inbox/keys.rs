@@ -2,20 +2,23 @@
 //!
 //! | key | value |
 //! | --- | --- |
-//! | `a` channel, id | the author of a message for all members: a direct one, or one with `@channel` |
+//! | `a` channel, id | the `Call` of a message for all members: a direct one, or one with `@channel` |
 //! | `b` id, key | nothing: this key of the kind `d`, `e` or `s` goes with the message |
 //! | `c` user, channel | the user's `Choice` |
 //! | `d` user, id | the user is done with the message; the value is its former record `e`, if any |
 //! | `e` user, id | a `Pending` mention |
 //! | `f` user, thread | the user's `Follow` |
 //! | `g` thread, user | nothing: the user has a record `f` |
+//! | `l` channel, user | nothing: the user has chosen `Level::All` |
 //! | `o` user, time | a followed thread, under the time of its last activity |
 //! | `s` user, id | nothing: the user has saved the message |
 //! | `t` thread | the thread's `Followers` |
 //! | `u` user, thread | the channel of a watched thread |
 
 use crate::table::keys::{compose, ids, under};
-use crate::table::kv::KeyRange;
+use crate::table::kv::{Direction, KeyRange, ReadKv, Result};
+use crate::table::overlay::damaged;
+use crate::table::scan;
 use crate::types::model::Page;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
@@ -88,7 +91,32 @@ pub(super) fn links(id: Timestamp) -> Vec<u8> {
     compose(b'N', &["b"], Some(id.0))
 }
 
-/// The prefix of the records `g` of a thread.
-pub(super) fn participants(thread: Timestamp) -> Vec<u8> {
-    compose(b'N', &["g"], Some(thread.0))
+/// The records of one kind that end with the name of a user.
+pub(crate) struct Users(Vec<u8>);
+
+impl Users {
+    pub(super) fn key(&self, user: &UserName) -> Vec<u8> {
+        [&self.0, user.as_str().as_bytes()].concat()
+    }
+
+    pub(super) fn range(&self, after: Option<&UserName>) -> KeyRange {
+        under(&self.0, after.map(|user| self.key(user)))
+    }
+
+    pub(super) fn user_of(&self, key: &[u8]) -> Result<UserName> {
+        let name = String::from_utf8_lossy(key.get(self.0.len()..).unwrap_or_default());
+        UserName::new(&name).map_err(|invalid| damaged(key, invalid))
+    }
+
+    pub(crate) fn users(&self, kv: &dyn ReadKv, after: Option<&UserName>, limit: usize) -> Result<Vec<UserName>> {
+        scan::take(kv, &self.range(after), (limit, Direction::Forward), |key, _| self.user_of(key))
+    }
+}
+
+pub(crate) fn participants(thread: Timestamp) -> Users {
+    Users(compose(b'N', &["g"], Some(thread.0)))
+}
+
+pub(crate) fn listeners(channel: &ChannelName) -> Users {
+    Users(compose(b'N', &["l", channel.as_str()], None))
 }

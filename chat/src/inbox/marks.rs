@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 /// A mention that a conversation's read position does not cover. Stored: add new variants at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Pending {
-    /// An edit added it. The user may have seen only the earlier text, so no position covers it.
-    Edit,
+    /// An edit added it at this time. The user may have seen only the earlier text, so no position covers it.
+    Edit(Timestamp),
     /// It is in a hidden reply from before cluster version 10, whose thread the user does not follow.
     OldReply,
 }

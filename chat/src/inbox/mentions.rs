@@ -31,19 +31,29 @@ pub struct Called {
     pub users: Vec<UserName>,
     /// The text has `@channel`, `@here` or `@everyone`.
     pub is_everyone: bool,
+    /// Of these, the text has only `@here`.
+    pub is_for_active: bool,
+}
+
+/// The record of a message for all members.
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Call {
+    pub(super) author: UserName,
+    pub(super) is_for_active: bool,
 }
 
 impl Called {
     pub fn by(text: &str, version: u16) -> Self {
         if version < GUARDS_SINCE {
-            return Self { users: mentioned_in_version_9(text), is_everyone: false };
+            return Self { users: mentioned_in_version_9(text), ..Self::default() };
         }
         if !has_markup(text) {
             return Self::default();
         }
         let parts = parse(text);
         let users = parts.mentions().into_iter().filter_map(|handle| UserName::new(handle).ok()).collect();
-        Self { users, is_everyone: parts.calls_everyone() }
+        let is_everyone = parts.calls_everyone();
+        Self { users, is_everyone, is_for_active: is_everyone && !parts.calls_absent() }
     }
 }
 
@@ -93,7 +103,7 @@ pub(super) fn stored(store: &Overlay<'_>, user: &UserName, (channel, id): Messag
 }
 
 /// The users whom a message mentions now. `None` if it has no mention and no edit since `GUARDS_SINCE`.
-pub(super) fn named_by(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<Option<Vec<UserName>>> {
+pub(crate) fn named_by(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<Option<Vec<UserName>>> {
     store.read(&keys::mentioned_by(channel, id))
 }
 

@@ -6,13 +6,13 @@
 pub(crate) mod arrivals;
 pub mod choices;
 pub(crate) mod follows;
-mod keys;
+pub(crate) mod keys;
 pub(crate) mod marks;
 pub mod mentions;
 pub mod ops;
 pub mod reads;
 pub mod rules;
-mod sources;
+pub(crate) mod sources;
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

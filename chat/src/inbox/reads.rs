@@ -5,15 +5,14 @@ use super::follows;
 use super::keys::{self, between};
 use super::ops::Mark;
 use super::rules::{Item, Reason};
-use super::sources::{self, Collected, Wanted};
-use crate::channels::conversations;
+use super::sources::{self, Collected, Wanted, readable};
 use crate::request::read::{Annotated, Cost, Read, Reader, Selection, Target};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys::id_of;
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode};
-use crate::table::{blocks, scan};
+use crate::table::scan;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
@@ -26,12 +25,6 @@ pub const SUMMARY_ITEMS_MAX: usize = 5_000;
 
 fn own<'r>(caller: Option<&UserName>, user: &UserName) -> Option<Right<'r>> {
     Some(if caller == Some(user) { Right::Read } else { Right::Operator })
-}
-
-/// The conversation of a message that exists, and that the user may read.
-fn readable(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<Option<ChannelName>> {
-    let Some(block) = blocks::find_block(store, id)? else { return Ok(None) };
-    Ok(conversations::may_see(store, &block.channel, user)?.then_some(block.channel))
 }
 
 /// The new items without their content. All counts come from it.
@@ -64,8 +57,7 @@ impl Read for ReadSummary {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Summary, Failure> {
-        let wanted =
-            Wanted { before: None, reasons: &[], of_each_source: SUMMARY_SOURCE_MAX, in_all: SUMMARY_ITEMS_MAX };
+        let wanted = Wanted::newest(SUMMARY_SOURCE_MAX, SUMMARY_ITEMS_MAX);
         let Collected { items, complete_from, levels } = sources::collect(store, &self.user, wanted)?;
         let has_more = complete_from.is_some() || items.len() == SUMMARY_ITEMS_MAX;
         Ok(Summary { items: items.into_values().rev().collect(), has_more, levels })
@@ -97,8 +89,8 @@ impl Read for ReadInbox {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
         let limit = self.limit.clamp(1, PAGE_MAX) as usize;
-        let wanted =
-            Wanted { before: self.before, reasons: &self.reasons, of_each_source: limit + 1, in_all: limit + 1 };
+        let keeps = |item: &Item| Ok(self.reasons.is_empty() || self.reasons.contains(&item.reason));
+        let wanted = Wanted { before: self.before, keeps: &keeps, ..Wanted::newest(limit + 1, limit + 1) };
         let Collected { mut items, complete_from, .. } = sources::collect(store, &self.user, wanted)?;
         items.retain(|id, _| Some(*id) >= complete_from);
         let is_full = items.len() > limit;

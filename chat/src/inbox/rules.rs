@@ -2,7 +2,7 @@
 
 use super::choices::{self, Choice, Level};
 use super::marks::{self, Pending};
-use super::mentions::{self, Stored};
+use super::mentions::{self, Call, Stored};
 use super::{follows, keys};
 use crate::channels::memberships;
 use crate::table::keys::{imported, read_position};
@@ -39,6 +39,21 @@ pub struct Item {
     pub is_from_edit: bool,
 }
 
+impl Item {
+    /// The time of the post, or of the edit that added the mention.
+    pub(crate) fn arrived_at(&self, store: &Overlay<'_>, user: &UserName) -> Result<Timestamp> {
+        let pending = if self.is_from_edit { marks::pending(store, user, self.id)? } else { None };
+        Ok(if let Some(Pending::Edit(at)) = pending { at } else { self.id })
+    }
+
+    /// Whether `@here` is the only reason.
+    pub(crate) fn is_for_active_only(&self, store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+        Ok(self.reason == Reason::Everyone
+            && store.read::<Call>(&keys::for_all(&self.channel).key(self.id))?.is_some_and(|call| call.is_for_active)
+            && choices::of(store, user, &self.channel)?.level != Level::All)
+    }
+}
+
 /// One user's state in one conversation that the user may read.
 pub(super) struct Standing<'a> {
     store: &'a Overlay<'a>,
@@ -66,7 +81,7 @@ impl<'a> Standing<'a> {
         }
         let is_named = mentions::named_by(store, (channel, id))?.is_none_or(|named| named.contains(user));
         let pending = marks::pending(store, user, id)?.filter(|_| is_named);
-        let is_from_edit = pending == Some(Pending::Edit);
+        let is_from_edit = matches!(pending, Some(Pending::Edit(_)));
         let reason = match is_from_edit {
             true => Some(Reason::Mention),
             false => self.reason(id, &notes, (is_named, pending.is_some()))?,
@@ -99,8 +114,8 @@ impl<'a> Standing<'a> {
             None => false,
         };
         let reaches_members = is_shown && self.joined_at.is_some_and(|joined_at| id > joined_at);
-        let caller = if reaches_members { store.read::<UserName>(&keys::for_all(channel).key(id))? } else { None };
-        let is_for_all = caller.is_some_and(|caller| caller != **user);
+        let call = if reaches_members { store.read::<Call>(&keys::for_all(channel).key(id))? } else { None };
+        let is_for_all = call.is_some_and(|call| call.author != **user);
         Ok(if channel.is_direct() {
             (is_reply || is_for_all).then_some(Reason::Direct)
         } else if is_reply {

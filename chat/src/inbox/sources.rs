@@ -2,7 +2,7 @@
 
 use super::choices::Level;
 use super::keys::{self, between};
-use super::rules::{Item, Reason, Standing};
+use super::rules::{Item, Standing};
 use super::{follows, mentions};
 use crate::channels::conversations;
 use crate::channels::memberships::JOINED_MAX;
@@ -24,21 +24,34 @@ const WORK_MAX: usize = 20_000;
 /// A text of this size counts as one more id.
 const BYTES_PER_ID: usize = 1 << 10;
 /// Older watched threads follow once the user has read newer ones.
-const WATCHED_MAX: usize = 10_000;
+const WATCHED_MAX: usize = 2_000;
 
 /// The items that a read wants.
-pub(super) struct Wanted<'a> {
-    pub(super) before: Option<Timestamp>,
-    /// Empty for all reasons.
-    pub(super) reasons: &'a [Reason],
-    pub(super) of_each_source: usize,
+pub(crate) struct Wanted<'a> {
+    /// Pending mentions ignore this bound.
+    pub(crate) after: Timestamp,
+    pub(crate) before: Option<Timestamp>,
+    /// Empty for all conversations.
+    pub(crate) channels: &'a [ChannelName],
+    pub(crate) keeps: &'a dyn Fn(&Item) -> Result<bool>,
+    pub(crate) of_each_source: usize,
     /// The newest ones are kept.
-    pub(super) in_all: usize,
+    pub(crate) in_all: usize,
+}
+
+impl Wanted<'_> {
+    pub(super) fn newest(of_each_source: usize, in_all: usize) -> Self {
+        Self { after: Timestamp(0), before: None, channels: &[], keeps: &|_| Ok(true), of_each_source, in_all }
+    }
+
+    fn covers(&self, channel: &ChannelName) -> bool {
+        self.channels.is_empty() || self.channels.contains(channel)
+    }
 }
 
 #[derive(Default)]
-pub(super) struct Collected {
-    pub(super) items: BTreeMap<Timestamp, Item>,
+pub(crate) struct Collected {
+    pub(crate) items: BTreeMap<Timestamp, Item>,
     /// Items before this id may be missing.
     pub(super) complete_from: Option<Timestamp>,
     /// The levels of the user's conversations, without the default.
@@ -56,10 +69,10 @@ struct Collector<'a> {
     found: Collected,
 }
 
-pub(super) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) -> Result<Collected> {
+pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) -> Result<Collected> {
     let mut collector = Collector { store, user, wanted, work_left: WORK_MAX, found: Collected::default() };
     collector.pending()?;
-    for (channel, watched) in by_conversation(store, user)? {
+    for (channel, watched) in by_conversation(store, user, &collector.wanted)? {
         if conversations::may_see(store, &channel, user)? {
             collector.conversation(&Standing::of(store, user, channel)?, &watched)?;
         }
@@ -67,15 +80,31 @@ pub(super) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) 
     Ok(collector.found)
 }
 
-fn by_conversation(store: &Overlay<'_>, user: &UserName) -> Result<BTreeMap<ChannelName, Vec<Watched>>> {
+/// The conversation of a message that exists, and that the user may read.
+pub(super) fn readable(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<Option<ChannelName>> {
+    let Some(block) = blocks::find_block(store, id)? else { return Ok(None) };
+    Ok(conversations::may_see(store, &block.channel, user)?.then_some(block.channel))
+}
+
+fn by_conversation(
+    store: &Overlay<'_>,
+    user: &UserName,
+    wanted: &Wanted<'_>,
+) -> Result<BTreeMap<ChannelName, Vec<Watched>>> {
     let (kv, mut all) = (store.kv(), BTreeMap::<_, Vec<_>>::new());
-    let joined = |key: &[u8], _: &[u8]| Ok((name_of(key, 2, ChannelName::new)?, Vec::new()));
-    all.extend(scan::take(kv, &all_joined(user), (JOINED_MAX, Direction::Forward), joined)?);
-    all.extend(mentions::channels(kv, user)?.into_iter().map(|channel| (channel, Vec::new())));
+    let mut channels = wanted.channels.to_vec();
+    if channels.is_empty() {
+        let joined = |key: &[u8], _: &[u8]| name_of(key, 2, ChannelName::new);
+        channels = scan::take(kv, &all_joined(user), (JOINED_MAX, Direction::Forward), joined)?;
+        channels.extend(mentions::channels(kv, user)?);
+    }
+    all.extend(channels.into_iter().map(|channel| (channel, Vec::new())));
     let watched = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode(key, value)?));
     for (thread, channel) in scan::take(kv, &keys::watched(user).all(), (WATCHED_MAX, Direction::Forward), watched)? {
-        let after = follows::of(store, user, thread)?.new_after();
-        all.entry(channel).or_default().extend(after.map(|after| (thread, after)));
+        if wanted.covers(&channel) {
+            let after = follows::of(store, user, thread)?.new_after();
+            all.entry(channel).or_default().extend(after.map(|after| (thread, after)));
+        }
     }
     Ok(all)
 }
@@ -84,11 +113,9 @@ impl Collector<'_> {
     fn pending(&mut self) -> Result<()> {
         let (store, user) = (self.store, self.user);
         let (ids, has_more) = self.listed(Timestamp(0), |page| keys::pending(user).range(page))?;
-        self.judge(&ids, has_more, |id| match blocks::find_block(store, id)? {
-            Some(block) if conversations::may_see(store, &block.channel, user)? => {
-                Standing::of(store, user, block.channel)?.item(id)
-            }
-            _ => Ok(None),
+        self.judge(&ids, has_more, |id| match readable(store, user, id)? {
+            Some(channel) => Standing::of(store, user, channel)?.item(id),
+            None => Ok(None),
         })
     }
 
@@ -109,7 +136,7 @@ impl Collector<'_> {
         let Some(after) = standing.joined_at.map(|at| at.max(*read).max(choice.unmuted_at)) else { return Ok(()) };
         self.index(standing, after, |page| keys::for_all(channel).range(page))?;
         if choice.level == Level::All && !channel.is_direct() {
-            self.history(standing, after.max(choice.chosen_at))?;
+            self.history(standing, after.max(choice.chosen_at).max(self.wanted.after))?;
         }
         Ok(())
     }
@@ -139,7 +166,7 @@ impl Collector<'_> {
         after: Timestamp,
         range: impl FnOnce(&Page) -> KeyRange,
     ) -> Result<()> {
-        let (ids, has_more) = self.listed(after, range)?;
+        let (ids, has_more) = self.listed(after.max(self.wanted.after), range)?;
         self.judge(&ids, has_more, |id| standing.item(id))
     }
 
@@ -169,8 +196,8 @@ impl Collector<'_> {
         let (Self { wanted, found, work_left, .. }, mut taken) = (self, 0);
         for (place, &id) in ids.iter().enumerate() {
             *work_left = work_left.saturating_sub(1);
-            if let Some(item) =
-                item_of(id)?.filter(|item| wanted.reasons.is_empty() || wanted.reasons.contains(&item.reason))
+            if let Some(item) = item_of(id)?.filter(|item| wanted.covers(&item.channel))
+                && (wanted.keeps)(&item)?
             {
                 found.items.insert(id, item);
                 taken += 1;

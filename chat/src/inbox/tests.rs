@@ -8,7 +8,7 @@ use crate::testing::prelude::*;
 use Reason::{Channel, Direct, Everyone, Mention, Reply};
 
 /// Ada, bob and eve are members of `general`.
-fn team(version: u16) -> Cluster {
+pub(crate) fn team(version: u16) -> Cluster {
     let mut cluster = Cluster::team(version);
     for name in ["ada", "bob", "eve"] {
         cluster.by(name, AddMember { channel: channel("general"), member: user(name) }).expect("joined");
@@ -24,15 +24,15 @@ impl Cluster {
         self.by(by, action).expect("written").message().expect("a message").id
     }
 
-    fn posts_text(&mut self, by: &str, words: &str) -> Timestamp {
+    pub(crate) fn posts_text(&mut self, by: &str, words: &str) -> Timestamp {
         self.enriched(by, rich_post("general", words, Vec::new()))
     }
 
-    fn replies(&mut self, by: &str, to: Timestamp, words: &str) -> Timestamp {
+    pub(crate) fn replies(&mut self, by: &str, to: Timestamp, words: &str) -> Timestamp {
         self.enriched(by, rich_post("general", words, vec![PostPart::Reply { to, is_shown: false }]))
     }
 
-    fn edits(&mut self, by: &str, id: Timestamp, words: &str) {
+    pub(crate) fn edits(&mut self, by: &str, id: Timestamp, words: &str) {
         self.enriched(by, EditMessage::new(id, text(words)));
     }
 
@@ -40,11 +40,11 @@ impl Cluster {
         assert!(matches!(self.by(by, action), Ok(Outcome::Done(_))));
     }
 
-    fn reads_general(&mut self, by: &str, id: Timestamp) {
+    pub(crate) fn reads_general(&mut self, by: &str, id: Timestamp) {
         self.does(by, MarkRead { channel: channel("general"), id });
     }
 
-    fn chooses(&mut self, by: &str, level: Level) {
+    pub(crate) fn chooses(&mut self, by: &str, level: Level) {
         self.does(by, SetLevel { channel: channel("general"), level });
     }
 

@@ -62,10 +62,12 @@ fn apply<'e>(action: &'e Action, context: &mut Context<'_, '_, 'e>) -> Result<Ou
     match action {
         Action::AddUser(added) => team::welcome(context, &added.user)?,
         Action::Post(post) if context.has_guards() && post.channel.is_direct() => {
-            arrivals::posted(context, &post.channel, false)?;
+            arrivals::posted(context, &post.channel, None)?;
         }
         Action::RichPost(rich) if context.has_guards() => {
-            arrivals::posted(context, &rich.post.channel, rich.with.contains(&PostPart::Everyone))?;
+            let is_for_active = rich.with.contains(&PostPart::ForActive);
+            let call = rich.with.contains(&PostPart::Everyone).then_some(is_for_active);
+            arrivals::posted(context, &rich.post.channel, call)?;
         }
         _ => {}
     }

@@ -107,6 +107,9 @@ draws! {
         SetPicture, ChangeTeam,
         // The simulator has no passwords and no tokens.
         CreatePasswordLink, UsePasswordLink, SetPassword, DisableUser, CreateToken, RevokeToken, RecordTokenUse,
+        // The simulator has no gateway that sends pushes and mails. They change no conversation.
+        TakeLease, SaveProgress, AddDevice, RemoveDevice, ProposePushKey, ChangeEmail, MailInvitation, RequestReset,
+        FinishLinkMail,
         // The simulator has no images.
         AddThumbnail,
         // Only operators' commands send these.

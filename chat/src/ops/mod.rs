@@ -16,7 +16,11 @@ pub use crate::channels::ops::*;
 pub use crate::files::ops::*;
 pub use crate::imports::ops::*;
 pub use crate::inbox::ops::*;
+pub use crate::jobs::{SaveProgress, TakeLease};
+pub use crate::mail::addresses::ChangeEmail;
+pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
+pub use crate::push::{AddDevice, ProposePushKey, RemoveDevice};
 pub use crate::reactions::ops::*;
 pub use crate::request::operation::Done;
 pub use crate::retention::ops::*;
@@ -187,6 +191,15 @@ operations! {
     FollowThread since 10,
     SetLevel since 10,
     MarkItems since 10,
+    TakeLease since 10,
+    SaveProgress since 10,
+    AddDevice since 10,
+    RemoveDevice since 10,
+    ProposePushKey since 10,
+    ChangeEmail since 10,
+    MailInvitation since 10,
+    RequestReset since 10,
+    FinishLinkMail since 10,
 }
 
 impl Action {
@@ -221,10 +234,11 @@ impl Action {
             }
             _ => return,
         };
-        let Called { users, is_everyone } = Called::by(text.as_str(), version);
+        let Called { users, is_everyone, is_for_active } = Called::by(text.as_str(), version);
         let mentions = (!users.is_empty()).then_some(PostPart::Mentions(users));
-        let added = [wall.map(PostPart::PostedAt), mentions, is_everyone.then_some(PostPart::Everyone)];
-        let with = Vec::from_iter(added.into_iter().flatten());
+        let calls = [is_everyone.then_some(PostPart::Everyone), is_for_active.then_some(PostPart::ForActive)];
+        let added = [wall.map(PostPart::PostedAt), mentions].into_iter().chain(calls);
+        let with = Vec::from_iter(added.flatten());
         match self {
             Self::RichPost(rich) => rich.with.extend(with),
             Self::Post(post) if !with.is_empty() => *self = RichPost { post: Box::new(post.clone()), with }.into(),

@@ -8,6 +8,8 @@ use crate::accounts::audit::AuditEntry;
 use crate::accounts::pictures::Picture;
 use crate::accounts::reads::{AccountPage, AuditPage};
 use crate::accounts::{Account, Token};
+use crate::alerts::audience::Audience;
+use crate::alerts::news::News;
 use crate::channels::attributes::ChannelAttributes;
 use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
@@ -17,8 +19,11 @@ use crate::files::reads::FileState;
 use crate::imports::reads::ImportAnswer;
 use crate::inbox::reads::{Summary, ThreadState};
 use crate::inbox::rules::Reason;
+use crate::jobs::{Job, JobName, Receiver, Waiting};
+use crate::mail::links::LinkMail;
 use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 use crate::messages::history;
+use crate::push::{Device, PushKey};
 use crate::request::read::{Annotated, Selection};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
@@ -107,6 +112,13 @@ pub enum Found {
     /// Wraps a page with the state of each thread.
     Threads(Box<Self>, BTreeMap<Timestamp, ThreadState>),
     ThreadState(ThreadState),
+    Jobs(BTreeMap<JobName, Job>),
+    Waiting(Vec<(Receiver, Waiting)>),
+    Devices(Vec<Device>),
+    PushKey(Option<PushKey>),
+    LinkMails(Vec<(LinkMail, bool)>),
+    Audience(Vec<Audience>),
+    News(Option<Box<News>>),
 }
 
 impl Found {
@@ -271,6 +283,13 @@ plain_answers! {
     TeamName(Option<Label>),
     Summary(Summary),
     ThreadState(ThreadState),
+    Jobs(BTreeMap<JobName, Job>),
+    Waiting(Vec<(Receiver, Waiting)>),
+    Devices(Vec<Device>),
+    PushKey(Option<PushKey>),
+    LinkMails(Vec<(LinkMail, bool)>),
+    Audience(Vec<Audience>),
+    News(Option<Box<News>>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

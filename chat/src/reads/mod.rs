@@ -9,6 +9,8 @@ mod period;
 pub use crate::access::reads::*;
 pub use crate::accounts::pictures::ReadPicture;
 pub use crate::accounts::reads::*;
+pub use crate::alerts::audience::{Audience, CIRCLES_MAX, Circle, ReadAudience};
+pub use crate::alerts::news::{Excerpt, Missed, News, ReadNews};
 pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
 pub use crate::channels::renames::ReadChannelKey;
@@ -16,8 +18,11 @@ pub use crate::directory::*;
 pub use crate::files::reads::*;
 pub use crate::imports::reads::*;
 pub use crate::inbox::reads::*;
+pub use crate::jobs::{ReadJobs, ReadWaiting};
+pub use crate::mail::links::ReadLinkMails;
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 pub use crate::messages::reads::*;
+pub use crate::push::{ReadDevices, ReadPushKey};
 pub use crate::request::read::{Annotated, Target};
 pub use crate::retention::reads::*;
 pub use crate::search::reads::*;
@@ -202,6 +207,14 @@ reads! {
     Marked(ReadMarked) since 10,
     Threads(ReadThreads) since 10,
     ThreadState(ReadThreadState) since 10,
+    Jobs(ReadJobs) since 10,
+    Waiting(ReadWaiting) since 10,
+    Devices(ReadDevices) since 10,
+    PushKey(ReadPushKey) since 10,
+    LinkMails(ReadLinkMails) since 10,
+    Audience(ReadAudience) since 10,
+    News(ReadNews) since 10,
+    Writer(CheckWriter) since 10,
 }
 
 impl Query {

@@ -39,6 +39,9 @@
 //! | `L` user, channel | the last message of the conversation that the user has read |
 //! | `M` user, channel, id | the message mentions the user: one byte, or nothing before cluster version 10 |
 //! | `N` | the inbox: `inbox/keys.rs` |
+//! | `S` `j`, job | its lease and progress; `S` `w`, job, user, device is a receiver that waits (`jobs`) |
+//! | `S` `d`, user | the user's devices; `S` `k` is the cluster's key for them (`push`) |
+//! | `S` `a`, `l`, `q` or `r` | addresses, and mails with a link: `mail/mod.rs` |
 //! | `E` channel, id | the extras of the message: a JSON object |
 //! | `I` `f`, name | the local channel that imports this source channel |
 //! | `I` `o`, channel | the name of its source channel |

@@ -1,4 +1,4 @@
-//! The settings of the whole team: its name, and the channels that new accounts are in.
+//! The settings of the whole team: its name, the channels that new accounts are in, and the content of pushes.
 
 use crate::channels::ops::admit;
 use crate::channels::{self, conversations, renames};
@@ -22,9 +22,11 @@ pub struct Team {
     pub name: Option<Label>,
     /// The keys of public channels.
     pub default_channels: Vec<ChannelName>,
+    /// Whether pushes say only that a message came.
+    pub hides_push_text: bool,
 }
 
-fn stored(store: &Overlay<'_>) -> Result<Team> {
+pub(crate) fn stored(store: &Overlay<'_>) -> Result<Team> {
     Ok(store.read(keys::TEAM)?.unwrap_or_default())
 }
 
@@ -34,6 +36,7 @@ pub enum TeamChange {
     Name(Option<Label>),
     /// Any name of each channel. Only the first `DEFAULT_CHANNELS_MAX` count.
     DefaultChannels(Vec<ChannelName>),
+    HidesPushText(bool),
 }
 
 /// Idempotent. Existing accounts keep their channels.
@@ -48,6 +51,7 @@ impl ChangeTeam {
         let mut team = stored(store)?;
         match &*self.change {
             TeamChange::Name(name) => team.name.clone_from(name),
+            TeamChange::HidesPushText(hides) => team.hides_push_text = *hides,
             TeamChange::DefaultChannels(names) => {
                 team.default_channels.clear();
                 for name in names.iter().take(DEFAULT_CHANNELS_MAX) {

@@ -9,7 +9,6 @@ pub(crate) mod prelude {
     pub(crate) use super::{Cluster, Request};
     pub(crate) use crate::prelude::*;
     pub(crate) use crate::types::events::Change;
-    pub(crate) use crate::types::packed::Packed;
     pub(crate) use crate::types::time::Timestamp;
 }
 

@@ -56,6 +56,13 @@ pub enum AccountChange {
         retention_us: Option<u64>,
     },
     Reported(Act),
+    EmailChanged {
+        user: UserName,
+    },
+    /// Somebody asked for a mail with a password link.
+    ResetRequested {
+        user: UserName,
+    },
 }
 
 /// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
@@ -99,6 +106,8 @@ impl AccountChange {
             Self::RoleChanged { is_admin: false, .. } => "admin_ended",
             Self::Admitted { .. } => "member_admitted",
             Self::RetentionSet { .. } => "retention_set",
+            Self::EmailChanged { .. } => "email_changed",
+            Self::ResetRequested { .. } => "password_mail_requested",
             Self::Reported(Act::Backup) => "backup_started",
             Self::Reported(Act::Export { with_private: false }) => "export_started",
             Self::Reported(Act::Export { with_private: true }) => "private_export_started",
@@ -119,6 +128,8 @@ impl AccountChange {
             Self::Reported(Act::SignInPause { user, .. }) => user.as_ref(),
             Self::Added { user, .. }
             | Self::Linked { user }
+            | Self::EmailChanged { user }
+            | Self::ResetRequested { user }
             | Self::Disabled { user }
             | Self::PasswordSet { user }
             | Self::TokenCreated { user, .. }

@@ -102,6 +102,10 @@ pub enum Change {
     InboxChanged {
         user: UserName,
     },
+    /// A private attribute of the account changed. Sent only to this user.
+    PreferencesChanged {
+        user: UserName,
+    },
 }
 
 /// The pseudo-channel of account events.
@@ -117,7 +121,8 @@ impl Change {
         match self {
             Self::ConversationRead { reader: user, .. }
             | Self::ConversationClosed { by: user, .. }
-            | Self::InboxChanged { user } => Some(user),
+            | Self::InboxChanged { user }
+            | Self::PreferencesChanged { user } => Some(user),
             _ => None,
         }
     }
@@ -146,6 +151,7 @@ impl Change {
             Self::ConversationClosed { is_closed: false, .. } => "conversation_reopened",
             Self::TeamChanged => "team_changed",
             Self::InboxChanged { .. } => "inbox_changed",
+            Self::PreferencesChanged { .. } => "preferences_changed",
         }
     }
 
@@ -166,7 +172,11 @@ impl Change {
             | Self::MessagesImported { channel }
             | Self::ConversationClosed { channel, .. }
             | Self::ConversationRead { channel, .. } => channel,
-            Self::Account(_) | Self::UserChanged { .. } | Self::TeamChanged | Self::InboxChanged { .. } => &ACCOUNTS,
+            Self::Account(_)
+            | Self::UserChanged { .. }
+            | Self::TeamChanged
+            | Self::InboxChanged { .. }
+            | Self::PreferencesChanged { .. } => &ACCOUNTS,
         }
     }
 }

@@ -165,6 +165,22 @@ checked_text! {
     error: ("type", "must be a type such as image/png"),
 }
 
+checked_text! {
+    /// An e-mail address in ASCII, without quotes and comments. So every server takes it, and it is safe in a header.
+    EmailAddress,
+    valid: |text| text.len() <= 254 && text.split_once('@').is_some_and(|(local, domain)| {
+        local.len() <= 64 && is_dotted(local, b"!#$%&'*+-/=?^_`{|}~") && is_dotted(domain, b"-")
+    }),
+    error: ("email", "must be an address such as ada@example.org, without a name and without accents before the @"),
+}
+
+checked_text! {
+    /// The address at which a push service takes the pushes for one device.
+    Endpoint,
+    valid: |text| is_visible_ascii(text, 2_048),
+    error: ("endpoint", "must be the address from the browser's subscription, at most 2,048 characters long"),
+}
+
 pub const EXTRAS_BYTES_MAX: usize = 32 << 10;
 pub const FILE_NAME_CHARS_MAX: usize = 255;
 pub const MIME_TYPE_BYTES_MAX: usize = 100;
@@ -180,6 +196,12 @@ fn is_slug(text: &str, bytes_max: usize, punctuation: &[u8]) -> bool {
     text.len() <= bytes_max
         && text.bytes().next().is_some_and(is_plain)
         && text.bytes().all(|b| is_plain(b) || punctuation.contains(&b))
+}
+
+/// Whether a text consists of ASCII letters, digits and `signs`, with single dots between them.
+fn is_dotted(text: &str, signs: &[u8]) -> bool {
+    text.split('.')
+        .all(|part| !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || signs.contains(&b)))
 }
 
 fn is_line_in_chars(text: &str, chars_max: usize) -> bool {

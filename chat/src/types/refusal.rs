@@ -91,6 +91,19 @@ pub enum Refusal {
     NotDirect(ChannelName),
     #[error("there is no picture {0}; read the account again for its current picture")]
     PictureNotFound(Timestamp),
+    /// Only gateways see this refusal.
+    #[error("another gateway has taken the lease")]
+    LeaseLost,
+    #[error("another account has this e-mail address; remove it there, or choose another one")]
+    EmailTaken,
+    #[error("the account has asked for another address since this link was sent; use the newest mail")]
+    EmailNotRequested,
+    #[error("{0} has no e-mail address; pass the link on yourself")]
+    NoEmail(UserName),
+    #[error("{0} has signed in before, so only this user or an operator can set the address")]
+    AccountInUse(UserName),
+    #[error("too many such mails were asked for lately; try again in 20 minutes")]
+    TooManyMails,
 }
 
 impl Refusal {
@@ -129,6 +142,12 @@ impl Refusal {
             Self::NameTaken(_) => "name_taken",
             Self::NotDirect(_) => "not_direct",
             Self::PictureNotFound(_) => "picture_not_found",
+            Self::LeaseLost => "aborted",
+            Self::EmailTaken => "email_taken",
+            Self::EmailNotRequested => "dead_link",
+            Self::NoEmail(_) => "no_email",
+            Self::AccountInUse(_) => "account_in_use",
+            Self::TooManyMails => "too_many_mails",
         }
     }
 }

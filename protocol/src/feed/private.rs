@@ -24,6 +24,11 @@ impl Memberships {
         Self { user: Some(user), channels: channels.filter(ChannelName::is_private).collect(), as_of }
     }
 
+    /// Whether the client may see this conversation, as of the last event that was passed.
+    pub fn has(&self, channel: &ChannelName) -> bool {
+        !channel.is_private() || self.channels.contains(channel)
+    }
+
     /// Whether the client may see this event. Only one user sees a personal event, also in a public channel.
     /// Events must be passed in log order.
     pub fn admits(&mut self, entry: Index, change: &Change) -> bool {

@@ -7,6 +7,7 @@
 
 mod inbox;
 mod query;
+mod undrawn;
 
 use super::access::{Access, holds, value_at};
 use super::uploads::Uploads;
@@ -223,28 +224,7 @@ impl Oracle {
             Action::SetChannelAttribute(set) => done_if(self.set_channel_attribute(index, user, set)),
             Action::SetAccountAttribute(set) => done_if(self.set_account_attribute(index, set)),
             Action::SetClosed(set) => done_if(self.set_closed(index, user, set)),
-            // No client draws these (`chat/src/ops/draw.rs`).
-            Action::CreatePasswordLink(_)
-            | Action::DisableUser(_)
-            | Action::SetPassword(_)
-            | Action::UsePasswordLink(_)
-            | Action::CreateToken(_)
-            | Action::RevokeToken(_)
-            | Action::BeginImport(_)
-            | Action::Import(_)
-            | Action::ImportFile(_)
-            | Action::AddThumbnail(_)
-            | Action::RecordAct(_)
-            | Action::RecordImport(_)
-            | Action::ImportPeople(_)
-            | Action::ImportConversation(_)
-            | Action::UpdateImported(_)
-            | Action::MarkImportRead(_)
-            | Action::UndoImport(_)
-            | Action::ReleaseImport(_)
-            | Action::SetPicture(_)
-            | Action::ChangeTeam(_)
-            | Action::RecordTokenUse(_) => None,
+            undrawn::operations!() => None,
             Action::ChangeUser(ChangeUser { user, .. }) => done_if(self.change_user(index, user)),
             Action::AddMemberAsOperator(AddMemberAsOperator { channel, member }) => {
                 let may = self.access.has_account(member, index) && self.has_channel(channel, index);
@@ -473,6 +453,7 @@ impl Oracle {
                 PostPart::PostedAt(at) => posted_at = Some(*at),
                 PostPart::Mentions(users) => mentions.clone_from(users),
                 PostPart::Everyone => calls_everyone.push((index, true)),
+                PostPart::ForActive => {}
                 PostPart::Extras(added) => extras = Some(added.clone()),
                 PostPart::Files(ids) => {
                     let taken = self.uploads.take(index, (channel, &logged.operation.owner.user), ids);

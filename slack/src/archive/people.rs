@@ -6,7 +6,7 @@ use super::names::Names;
 use super::walk::Walk;
 use super::{OURS, text};
 use crate::methods::TEAM;
-use lockstep_protocol::operation::{Account, ImportedPerson, LABEL_CHARS_MAX, Label, UserName};
+use lockstep_protocol::operation::{Account, EmailAddress, ImportedPerson, LABEL_CHARS_MAX, Label, UserName};
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
 
@@ -108,8 +108,9 @@ impl Walk {
         };
         let is_guest = record["is_restricted"] == true || record["is_ultra_restricted"] == true;
         let has_left = record["deleted"] == true;
+        let email = EmailAddress::new(text(profile, "email").trim()).ok().filter(|_| !has_left);
         let person =
-            ImportedPerson { source, name: display_name(name, &user), user, is_disabled: has_left || is_guest };
+            ImportedPerson { source, name: display_name(name, &user), user, is_disabled: has_left || is_guest, email };
         if known.as_ref() != Some(&person.user) {
             self.match_account(&person, is_chosen);
             self.people.reassigned.extend(known.map(|old| (id.to_owned(), old, person.user.clone())));
@@ -183,7 +184,11 @@ impl Walk {
                 break user;
             }
         };
-        Some(self.add(id, handle, ImportedPerson { source, name: display_name(name, &user), user, is_disabled: true }))
+        Some(self.add(
+            id,
+            handle,
+            ImportedPerson { source, name: display_name(name, &user), user, is_disabled: true, email: None },
+        ))
     }
 
     /// The user with this id. A user that `users.json` lacks gets a placeholder, named by `profile` or by the id.

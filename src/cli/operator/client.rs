@@ -7,6 +7,7 @@ use crate::cli::terminal::safe;
 use crate::settings::Settings;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle};
+use lockstep_api::guards::mail_keys::MailKeys;
 use lockstep_console::output::complain;
 use lockstep_peer::calls::CallClient;
 use lockstep_peer::upkeep::Notice;
@@ -33,6 +34,7 @@ pub struct Operator {
     pub port: CallClient,
     pub files_bytes_max: u64,
     pub file_bytes_max: u32,
+    pub mail_keys: MailKeys,
     pub(super) patience: Duration,
 }
 
@@ -59,6 +61,7 @@ impl Operator {
             port: CallClient::new(&key, "operator", None),
             files_bytes_max: settings.files.max_bytes,
             file_bytes_max: settings.files.max_file_bytes,
+            mail_keys: MailKeys::new(settings.secret()?.as_str()),
             patience,
         })
     }

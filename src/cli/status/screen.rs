@@ -70,6 +70,7 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     lines.extend(backup(cluster, Timestamp::now()));
     lines.extend(certificates(cluster, Timestamp::now()));
     lines.extend(optional_tls(cluster));
+    lines.extend(list(cluster, "jobs").iter().map(job));
     lines.push(String::new());
     lines
 }
@@ -125,6 +126,20 @@ fn backup(cluster: &Value, now: Timestamp) -> Option<String> {
     let Some(at) = at.as_str() else { return Some("Last backup: none is known".to_owned()) };
     let age_s = now.duration_since(at.parse().ok()?).as_secs().try_into().unwrap_or(0);
     Some(format!("Last backup: {} ago, at {} UTC", span(age_s), moment(at)))
+}
+
+fn job(job: &Value) -> String {
+    let name = if job["name"] == "push" { "Push" } else { "Mail" };
+    let (gateway, trouble) = (or_none(&field(job, "gateway")), &job["trouble"]);
+    if trouble.is_null() {
+        return format!("{name}: sent by {gateway}");
+    }
+    let [at, host, cause] = ["at", "host", "cause"].map(|name| field(trouble, name));
+    let retrying = field(job, "retrying");
+    format!(
+        "{name}: FAILS at {gateway}; receivers that wait for a retry: {retrying}. At {} UTC, {host}: {cause}",
+        moment(&at)
+    )
 }
 
 /// Formats a time in its largest unit that gives at least 2.

@@ -49,7 +49,11 @@ fn api() -> ClientApi {
 fn answering_after(pause: Duration) -> ClientApi {
     let variables = [("GATEWAY__NAME", "test"), ("CLUSTER__SEEDS", "127.0.0.1:1"), ("CLUSTER__SECRET_FILE", "none")];
     let variables = variables.map(|(name, value)| (format!("LOCKSTEP__{name}"), value.to_owned()));
-    client_api(Arc::new(Nobody(pause)), &Settings::from_layers(None, Role::Gateway, variables).expect("settings"))
+    client_api(
+        Arc::new(Nobody(pause)),
+        &Settings::from_layers(None, Role::Gateway, variables).expect("settings"),
+        Default::default(),
+    )
 }
 
 async fn ask(stream: &mut TcpStream, path: &str) -> String {

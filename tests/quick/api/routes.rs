@@ -66,7 +66,8 @@ fn only_calls_with_bytes_a_stream_or_cookies_need_http() {
             "set_password",
             "picture",
             "set_picture",
-            "metrics"
+            "metrics",
+            "offer_unsubscribe"
         ]
     );
 }

@@ -3,8 +3,20 @@
 
 /**
  * @typedef {{
+ *   accepted: boolean,
+ * }} Accepted
+ */
+
+/**
+ * @typedef {{
+ *   email?: string | null,
  *   kind?: AccountKind | null,
+ *   missed_mail?: boolean | null,
+ *   new_email?: string | null,
+ *   paused_until?: Instant | null,
  *   picture?: string | null,
+ *   quiet_hours?: QuietHours | null,
+ *   status?: string | null,
  * }} AccountAttributes
  */
 
@@ -136,6 +148,14 @@
 
 /**
  * @typedef {{
+ *   active: boolean,
+ *   channel?: string | null,
+ *   people?: Array<string>,
+ * }} ClientState
+ */
+
+/**
+ * @typedef {{
  *   channel: string,
  *   closed: boolean,
  * }} ClosedState
@@ -161,6 +181,7 @@
 
 /**
  * @typedef {{
+ *   mail?: boolean,
  *   password?: string | null,
  * }} Confirmation
  */
@@ -225,6 +246,28 @@
 
 /**
  * @typedef {{
+ *   added_at: Instant,
+ *   id: Id,
+ *   name: string,
+ *   service: string,
+ * }} Device
+ */
+
+/**
+ * @typedef {{
+ *   auth: string,
+ *   p256dh: string,
+ * }} DeviceKeys
+ */
+
+/**
+ * @typedef {{
+ *   devices: Array<Device>,
+ * }} DeviceList
+ */
+
+/**
+ * @typedef {{
  *   has_more: boolean,
  *   next?: string | null,
  *   total: number,
@@ -247,6 +290,12 @@
 
 /**
  * @typedef {Record<string, any>} Document
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ * }} EmailCode
  */
 
 /**
@@ -354,7 +403,24 @@
  * @typedef {{
  *   handle: string,
  *   link?: string | null,
+ *   mail_error?: string | null,
+ *   mailed?: boolean,
  * }} Invitation
+ */
+
+/**
+ * @typedef {{
+ *   gateway?: string | null,
+ *   name: string,
+ *   retrying: number,
+ *   trouble?: Trouble | null,
+ * }} Job
+ */
+
+/**
+ * @typedef {{
+ *   jobs: Array<Job>,
+ * }} JobList
  */
 
 /**
@@ -366,6 +432,12 @@
  *   file_bytes_max: number,
  *   files_max: number,
  * }} Limits
+ */
+
+/**
+ * @typedef {{
+ *   email: string,
+ * }} LostPassword
  */
 
 /**
@@ -457,6 +529,21 @@
 
 /**
  * @typedef {{
+ *   endpoint: string,
+ *   keys: DeviceKeys,
+ *   name?: string | null,
+ * }} NewDevice
+ */
+
+/**
+ * @typedef {{
+ *   email: string,
+ *   password?: string | null,
+ * }} NewEmail
+ */
+
+/**
+ * @typedef {{
  *   broadcast?: boolean,
  *   channel: string,
  *   edited?: boolean,
@@ -502,6 +589,7 @@
  * @typedef {{
  *   admin?: boolean,
  *   earlier?: boolean,
+ *   email?: string | null,
  *   handle: string,
  *   password?: string | null,
  * }} NewUser
@@ -579,6 +667,20 @@
 
 /**
  * @typedef {{
+ *   missed_mail?: boolean | null,
+ *   paused_until?: string | null,
+ *   quiet_hours?: QuietHours | null,
+ * }} PreferencesPatch
+ */
+
+/**
+ * @typedef {{
+ *   active: Array<string>,
+ * }} Presence
+ */
+
+/**
+ * @typedef {{
  *   code: string,
  *   detail: string,
  *   field?: string | null,
@@ -587,6 +689,28 @@
  *   title: string,
  *   type: string,
  * }} Problem
+ */
+
+/**
+ * @typedef {{
+ *   key: string,
+ * }} PushKey
+ */
+
+/**
+ * @typedef {{
+ *   cause?: string | null,
+ *   sent: boolean,
+ *   step?: string | null,
+ * }} PushTest
+ */
+
+/**
+ * @typedef {{
+ *   from: string,
+ *   time_zone: string,
+ *   to: string,
+ * }} QuietHours
  */
 
 /**
@@ -616,6 +740,12 @@
 /**
  * @typedef {{
  *   id: Id,
+ * }} RemovedDevice
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
  *   revoked: boolean,
  * }} RevokedToken
  */
@@ -634,6 +764,7 @@
  *   cluster: string,
  *   display_name?: string | null,
  *   edits: boolean,
+ *   mail?: boolean,
  *   team?: string | null,
  *   user?: string | null,
  * }} Session
@@ -669,6 +800,7 @@
  * @typedef {{
  *   default_channels: Array<string>,
  *   name?: string | null,
+ *   push_text: boolean,
  * }} Team
  */
 
@@ -676,6 +808,7 @@
  * @typedef {{
  *   default_channels?: Array<string> | null,
  *   name?: string | null,
+ *   push_text?: boolean | null,
  * }} TeamPatch
  */
 
@@ -725,6 +858,20 @@
 
 /**
  * @typedef {{
+ *   at: Instant,
+ *   cause: string,
+ *   host: string,
+ * }} Trouble
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ * }} Typing
+ */
+
+/**
+ * @typedef {{
  *   file: Attachment,
  * }} UploadedFile
  */
@@ -755,6 +902,7 @@
  *   display_name?: string | null,
  *   kind?: AccountKind | null,
  *   password?: string | null,
+ *   status?: string | null,
  * }} UserPatch
  */
 

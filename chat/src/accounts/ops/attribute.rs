@@ -1,15 +1,13 @@
 //! Set or remove an attribute of an account.
 
 use crate::accounts;
-use crate::accounts::attributes::{AccountAttribute, AccountAttributes};
+use crate::accounts::attributes::{self, AccountAttribute};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
-use crate::table::keys;
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, encode};
-use crate::types::events::Change;
+use crate::table::overlay::Overlay;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
@@ -40,19 +38,14 @@ impl Operation for SetAccountAttribute {
     /// The account may be disabled, as the accounts of imported bots are.
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         accounts::require_known(store, &self.user)?;
-        // The id of a picture changes only with its record. No gateway sends it, so it has no refusal of its own.
-        require(!matches!(*self.attribute, AccountAttribute::Picture(_)), Refusal::AdminNeeded)?;
+        // No gateway sends such an attribute, so it has no refusal of its own.
+        require(!self.attribute.has_own_operation(), Refusal::AdminNeeded)?;
         Ok(ChannelName::accounts())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
-        let key = keys::account_attributes(&self.user);
-        let mut attributes: AccountAttributes = context.store.read(&key)?.unwrap_or_default();
-        if attributes.set((*self.attribute).clone()) {
-            context.store.set(key, (!attributes.is_empty()).then(|| encode(&attributes)));
-            context.emit(Change::UserChanged { user: self.user.clone() });
-        }
+        attributes::set(context, &self.user, [(*self.attribute).clone()])?;
         Ok(context.done())
     }
 }

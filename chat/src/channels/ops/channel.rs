@@ -80,7 +80,7 @@ impl Operation for OpenConversation {
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         let (channel, members) = (self.channel.clone(), &self.opening.members);
-        require(accounts::is_closed(store)?, Refusal::ClusterOpen)?;
+        accounts::require_closed(store)?;
         for member in members {
             accounts::require_active(store, member)?;
         }

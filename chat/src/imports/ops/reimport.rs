@@ -2,12 +2,13 @@
 //!
 //! The command compares the archive with the cluster (`imports/reads.rs`), and sends only the differences.
 
-use crate::accounts::{self, Record, audit};
+use crate::accounts::{self, Record, attributes, audit};
 use crate::channels;
 use crate::channels::{conversations, memberships, renames};
 use crate::imports::ops::{Imported, ImportedMessage, Origin};
 use crate::imports::records::{self, ImportProgress, ImportedArchive, ImportedPerson};
 use crate::imports::{require_imported, update};
+use crate::mail::addresses;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::right::Right;
@@ -63,6 +64,29 @@ pub struct ImportPeople {
     pub people: Vec<ImportedPerson>,
 }
 
+/// An unused account follows the person's address, unless it has got another one here. An address can replace a
+/// password. So it leaves an account that was this person's by mistake.
+fn follow_address(
+    context: &mut Context<'_, '_, '_>,
+    before: Option<&ImportedPerson>,
+    person: &ImportedPerson,
+) -> Result<()> {
+    let is_unused = accounts::find_account(context.store, &person.user)?.is_some_and(|account| !account.was_used());
+    if let Some(ImportedPerson { user, email: Some(old), .. }) = before
+        && (*user != person.user || (is_unused && person.email.as_ref() != Some(old)))
+        && addresses::owner(context.store, old)?.as_ref() == Some(user)
+    {
+        addresses::set(context, user, None)?;
+    }
+    if let Some(new) = person.email.as_ref().filter(|_| is_unused)
+        && attributes::of(context.store, &person.user)?.email.is_none()
+        && addresses::owner(context.store, new)?.is_none()
+    {
+        addresses::set(context, &person.user, Some(new))?;
+    }
+    Ok(())
+}
+
 impl Operation for ImportPeople {
     type Output = Done;
 
@@ -87,7 +111,7 @@ impl Operation for ImportPeople {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         for person in self.people.iter().take(IMPORT_ITEMS_MAX) {
-            let ImportedPerson { source, user, name, is_disabled } = person;
+            let ImportedPerson { source, user, name, is_disabled, .. } = person;
             let before = context.store.read::<ImportedPerson>(&records::person(source))?;
             context.store.put(records::person(source), encode(person));
             let Some(mut account) = accounts::find(context.store, user)? else {
@@ -98,8 +122,10 @@ impl Operation for ImportPeople {
                 if *is_disabled {
                     audit::add_and_emit(context, AccountChange::Disabled { user: user.clone() })?;
                 }
+                follow_address(context, before.as_ref(), person)?;
                 continue;
             };
+            follow_address(context, before.as_ref(), person)?;
             if before.is_some_and(|before| before.name == account.display_name && before.name != *name) {
                 account.display_name.clone_from(name);
                 accounts::put(context.store, user, &account);

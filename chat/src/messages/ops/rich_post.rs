@@ -43,6 +43,8 @@ pub enum PostPart {
     Files(Vec<Timestamp>),
     /// The text calls all members. Added by the primary, from cluster version 10 on.
     Everyone,
+    /// The call of `Everyone` is only `@here`.
+    ForActive,
 }
 
 impl PostPart {
@@ -50,7 +52,7 @@ impl PostPart {
     fn is_from_client(&self) -> bool {
         match self {
             Self::Reply { .. } | Self::Extras(_) | Self::Files(_) => true,
-            Self::PostedAt(_) | Self::Mentions(_) | Self::Everyone => false,
+            Self::PostedAt(_) | Self::Mentions(_) | Self::Everyone | Self::ForActive => false,
         }
     }
 }
@@ -72,7 +74,11 @@ impl RichPost {
                     resolved.thread = Some((threads::first(store, channel_and_user, *to)?, *is_shown))
                 }
                 PostPart::Files(ids) => resolved.files = files::attachable(store, channel_and_user, ids)?,
-                PostPart::PostedAt(_) | PostPart::Mentions(_) | PostPart::Extras(_) | PostPart::Everyone => {}
+                PostPart::PostedAt(_)
+                | PostPart::Mentions(_)
+                | PostPart::Extras(_)
+                | PostPart::Everyone
+                | PostPart::ForActive => {}
             }
         }
         Ok(resolved)

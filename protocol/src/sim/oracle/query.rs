@@ -100,30 +100,7 @@ impl Oracle {
             Query::Joined(ReadJoined { user }) => Ok(self.joined(user, at)),
             Query::Summary(ReadSummary { user }) => Ok(self.summary(user, at).into()),
             Query::Inbox(read) => Ok(self.inbox(read, at)),
-            // No client draws these (`draw_query` in `sim/client.rs`). If one did, its answer would be a violation.
-            Query::Access(_)
-            | Query::Token(_)
-            | Query::Password(_)
-            | Query::Accounts(_)
-            | Query::Tokens(_)
-            | Query::Audit(_)
-            | Query::Thumbnail(_)
-            | Query::Expired(_)
-            | Query::Due(_)
-            | Query::PrivateChannels(_)
-            | Query::During(..)
-            | Query::FindUsers(_)
-            | Query::FindChannels(_)
-            | Query::ChannelKey(_)
-            | Query::Closings(_)
-            | Query::Picture(_)
-            | Query::Team(_)
-            | Query::TeamName(_)
-            | Query::Webhooks(_)
-            | Query::Marked(_)
-            | Query::Threads(_)
-            | Query::ThreadState(_)
-            | Query::Imports(_) => Err(OperationError::UpgradeUnfinished),
+            super::undrawn::reads!() => Err(OperationError::UpgradeUnfinished),
         }
     }
 

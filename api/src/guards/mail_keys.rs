@@ -1,0 +1,87 @@
+//! The secrets in mails. They follow from the cluster's secret, so every gateway can make and check them.
+
+use crate::error::ApiError;
+use crate::guards::secrets;
+use crate::parse::instants::{DAY_US, now};
+use blake3::{Hash, derive_key, keyed_hash};
+use data_encoding::BASE64URL_NOPAD as BASE64;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{EmailAddress, LinkKind, Nonce, UserName};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+/// Any password link lasts a week. One for a lost password is dated back by this time, so it lasts a day.
+const RESET_AGE_US: u64 = 6 * DAY_US;
+
+pub fn nonce() -> Result<Nonce, ApiError> {
+    Ok(Nonce { random: secrets::random()?, at: now() })
+}
+
+pub struct MailKeys([u8; 32]);
+
+impl MailKeys {
+    pub fn new(cluster_secret: &str) -> Self {
+        Self(derive_key("lockstep 2026-12 links in mails", cluster_secret.as_bytes()))
+    }
+
+    fn signature(&self, purpose: &str, content: &[u8]) -> Hash {
+        keyed_hash(&self.0, &[purpose.as_bytes(), b"\0", content].concat())
+    }
+
+    /// The secret of a password link.
+    pub fn link_secret(&self, kind: LinkKind, nonce: &Nonce) -> String {
+        let age = if kind == LinkKind::Reset { RESET_AGE_US } else { 0 };
+        secrets::link_secret(
+            self.signature("link", &nonce.random).as_bytes(),
+            Timestamp(nonce.at.0.saturating_sub(age)),
+        )
+    }
+
+    fn seal(&self, purpose: &str, content: impl Serialize) -> String {
+        let content = postcard::to_stdvec(&content).unwrap_or_default();
+        BASE64.encode(&[self.signature(purpose, &content).as_bytes(), &content[..]].concat())
+    }
+
+    fn open<T: DeserializeOwned>(&self, purpose: &str, code: &str) -> Option<T> {
+        let bytes = BASE64.decode(code.trim().as_bytes()).ok()?;
+        let (signature, content) = bytes.split_first_chunk()?;
+        (self.signature(purpose, content) == *signature).then(|| postcard::from_bytes(content).ok())?
+    }
+
+    pub fn confirmation_code(&self, user: &UserName, address: &EmailAddress, at: Timestamp) -> String {
+        self.seal("confirm", (user, address, at))
+    }
+
+    /// The address of a code for this user that is at most a day old.
+    pub fn confirmed(&self, user: &UserName, code: &str, now: Timestamp) -> Option<EmailAddress> {
+        let (owner, address, at): (UserName, _, Timestamp) = self.open("confirm", code)?;
+        (owner == *user && now.0.saturating_sub(at.0) <= DAY_US).then_some(address)
+    }
+
+    /// It never ends, because people also unsubscribe through an old mail.
+    pub fn unsubscribe_code(&self, user: &UserName) -> String {
+        self.seal("unsubscribe", user)
+    }
+
+    pub fn unsubscriber(&self, code: &str) -> Option<UserName> {
+        self.open("unsubscribe", code)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_code_serves_one_user_one_purpose_and_one_cluster() {
+        let (keys, ada, at) = (MailKeys::new("secret"), UserName::anonymous(), Timestamp(5));
+        let address = EmailAddress::new("ada@example.org").expect("an address");
+        let code = keys.confirmation_code(&ada, &address, at);
+        assert_eq!(keys.confirmed(&ada, &code, at), Some(address));
+        assert_eq!(keys.confirmed(&UserName::operator(), &code, at), None);
+        assert_eq!(keys.confirmed(&ada, &code, Timestamp(6 + DAY_US)), None);
+        assert_eq!(MailKeys::new("other").confirmed(&ada, &code, at), None);
+        assert_eq!([&code, "", "AAAA"].map(|code| keys.unsubscriber(code)), [None, None, None]);
+        assert_eq!(keys.unsubscriber(&keys.unsubscribe_code(&ada)), Some(ada));
+    }
+}

@@ -1,0 +1,112 @@
+//! Sends the mails with a link that wait in the store.
+
+use super::CONNECTIONS_MAX;
+use super::content::{self, Part};
+use crate::guards::secrets;
+use crate::jobs::lease::Lease;
+use crate::jobs::retries::{RETRIED_FOR, Retry};
+use crate::parse::instants::now;
+use crate::state::ClientApi;
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
+use lockstep_outgoing::mail::{Mail, Mailer};
+use lockstep_protocol::ids::Index;
+use lockstep_protocol::operation::{FinishLinkMail, LinkKind, LinkMail, PAGE_MAX, ReadLinkMails, ReadTeamName};
+use std::collections::{HashMap, HashSet};
+use std::time::Duration;
+use tokio::time::{Instant, sleep_until};
+
+const POLL: Duration = Duration::from_secs(2);
+
+pub(super) async fn run(lease: &Lease<'_>, mailer: &Mailer) {
+    let (mut retries, mut under_way) = (HashMap::<LinkMail, Retry<'_>>::new(), HashSet::new());
+    let mut sending = FuturesUnordered::new();
+    loop {
+        let mut all = waiting(lease).await;
+        retries.retain(|mail, _| all.contains_key(mail));
+        all.retain(|mail, _| {
+            !under_way.contains(mail) && retries.get(mail).is_none_or(|one| one.due <= Instant::now())
+        });
+        for (mail, is_wanted) in all.into_iter().take(CONNECTIONS_MAX - under_way.len()) {
+            under_way.insert(mail.clone());
+            let retry = retries.remove(&mail);
+            sending.push(async move { (send(lease, mailer, (&mail, is_wanted), retry).await, mail) });
+        }
+        // A finished mail frees a connection, so the list is read again at once.
+        tokio::select! {
+            () = sleep_until(Instant::now() + POLL) => {}
+            Some((retry, mail)) = sending.next() => {
+                under_way.remove(&mail);
+                retries.extend(retry.map(|retry| (mail, retry)));
+            }
+        }
+    }
+}
+
+/// Each mail, and whether its account still wants it.
+async fn waiting(lease: &Lease<'_>) -> HashMap<LinkMail, bool> {
+    let (mut all, mut after) = (HashMap::new(), None);
+    loop {
+        let page = lease.read(ReadLinkMails { after }, Index(0)).await;
+        after = page.get(PAGE_MAX as usize - 1).map(|(last, _)| (last.user.clone(), last.kind));
+        all.extend(page);
+        if after.is_none() {
+            return all;
+        }
+    }
+}
+
+/// Returns the retry, or removes the mail from the store.
+async fn send<'a>(
+    lease: &'a Lease<'_>,
+    mailer: &Mailer,
+    (mail, is_wanted): (&LinkMail, bool),
+    retry: Option<Retry<'a>>,
+) -> Option<Retry<'a>> {
+    if is_wanted && Duration::from_micros(now().0.saturating_sub(mail.nonce.at.0)) < RETRIED_FOR {
+        let team = lease.read(ReadTeamName, Index(0)).await;
+        match mailer.send(compose(lease.api, mail, team.as_ref().map_or("Lockstep", |name| name.as_str()))).await {
+            Ok(()) => lease.record_success(mailer.host()),
+            Err(fault) => {
+                if let Some(retry) = Retry::after(retry, &fault, lease) {
+                    return Some(retry);
+                }
+            }
+        }
+    }
+    while lease.api.service.write_as_operator(FinishLinkMail { mail: mail.clone().into() }).await.is_err() {
+        tokio::time::sleep(POLL).await;
+    }
+    None
+}
+
+fn compose(api: &ClientApi, LinkMail { user, kind, address, nonce, inviter }: &LinkMail, team: &str) -> Mail {
+    let keys = &api.outgoing.mail_keys;
+    let password_link = || secrets::link(&api.url, user, &keys.link_secret(*kind, nonce));
+    let inviter = inviter.as_ref().map_or("An admin", |name| name.as_str());
+    let (subject, text, label, link, footer) = match kind {
+        LinkKind::Invitation => (
+            format!("Join {team}"),
+            format!("{inviter} invites you to the team chat of {team}. Your handle is @{user}."),
+            "Choose your password",
+            password_link(),
+            "The link works once, within a week.",
+        ),
+        LinkKind::Confirmation => (
+            format!("Confirm your address for {team}"),
+            format!("The account @{user} at {team} wants to use this address."),
+            "Confirm the address",
+            format!("{}/settings/notifications#{}", api.url, keys.confirmation_code(user, address, nonce.at)),
+            "The link works for a day. If this is not your account, ignore this mail.",
+        ),
+        LinkKind::Reset => (
+            format!("A new password for {team}"),
+            format!("Somebody has asked for a new password for your account @{user} at {team}."),
+            "Choose a new password",
+            password_link(),
+            "The link works once, within a day. If you did not ask for it, ignore this mail: your password stays.",
+        ),
+    };
+    let parts = [Part::Paragraph(text), Part::Button { label, link }, Part::Footer(footer, None)];
+    content::mail(address.as_str(), subject, &parts, &nonce.random)
+}

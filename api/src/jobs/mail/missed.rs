@@ -1,0 +1,94 @@
+//! Sends a user one mail for all items that have stayed new.
+
+use super::CONNECTIONS_MAX;
+use super::content::{self, Part};
+use crate::jobs::alerts::{Delivered, Medium, Span, Turn};
+use crate::jobs::quiet::is_quiet;
+use crate::outgoing::MailOptions;
+use crate::parse::instants::now;
+use crate::state::ClientApi;
+use lockstep_outgoing::Fault;
+use lockstep_outgoing::mail::Mail;
+use lockstep_protocol::operation::{Missed, News, Receiver};
+use std::time::Duration;
+use tokio::sync::Semaphore;
+
+/// How often the job asks whether a pause or quiet hours have ended.
+const QUIET_POLL: Duration = Duration::from_secs(300);
+const CONVERSATIONS_MAX: usize = 20;
+
+pub(super) struct MissedMail<'a> {
+    options: &'a MailOptions,
+    connections: Semaphore,
+}
+
+impl<'a> MissedMail<'a> {
+    pub(super) fn new(options: &'a MailOptions) -> Self {
+        Self { options, connections: Semaphore::new(CONNECTIONS_MAX) }
+    }
+}
+
+impl Medium for MissedMail<'_> {
+    const FEED_PAUSE: Duration = Duration::from_secs(1);
+
+    fn delay(&self, _: &Receiver) -> Duration {
+        self.options.delay
+    }
+
+    fn interval(&self) -> Duration {
+        self.options.interval
+    }
+
+    async fn deliver(&self, turn: &Turn<'_>, span: &mut Span) -> Result<Delivered, Fault> {
+        let Some(due) = turn.news(span).await.filter(|news| !news.missed.is_empty()) else {
+            return Ok(Delivered::Nothing);
+        };
+        if is_quiet(&due.profile.attributes, now()) {
+            return Ok(Delivered::Later(QUIET_POLL.min(self.options.delay)));
+        }
+        let _connection = self.connections.acquire().await;
+        // The mail also takes the younger items. Otherwise they would wait for the whole interval.
+        turn.widen(span);
+        let Some(mail) = turn.news(span).await.and_then(|news| compose(turn.lease.api, &news)) else {
+            return Ok(Delivered::Nothing);
+        };
+        self.options.mailer.send(mail).await?;
+        turn.lease.record_success(self.options.mailer.host());
+        Ok(Delivered::Sent)
+    }
+}
+
+fn subject(first: &Missed, others: usize) -> String {
+    let place = format!("{} {}", if first.channel.is_direct() { "from" } else { "in" }, first.title);
+    match (first.excerpts.len(), others) {
+        (1, 0) => format!("New message {place}"),
+        (_, 0) => format!("New messages {place}"),
+        (_, 1) => format!("New messages {place} and 1 other conversation"),
+        (_, _) => format!("New messages {place} and {others} other conversations"),
+    }
+}
+
+/// `None` without a new item.
+fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News) -> Option<Mail> {
+    let (url, team) = (&api.url, team.name.as_ref().map_or("Lockstep", |name| name.as_str()));
+    let subject = format!("[{team}] {}", subject(missed.first()?, missed.len() - 1));
+    let mut parts = vec![Part::Paragraph(format!("You have not seen these messages in {team} yet."))];
+    for Missed { channel, title, excerpts, has_more } in missed.iter().take(CONVERSATIONS_MAX) {
+        parts.push(Part::Heading(title.clone()));
+        parts.extend(has_more.then(|| Part::Paragraph("Your inbox has earlier ones, too.".to_owned())));
+        parts.extend(excerpts.iter().map(|item| Part::Message {
+            author: item.author.clone(),
+            text: item.text.clone(),
+            link: format!("{url}/c/{channel}/{}", item.id),
+        }));
+    }
+    let code = api.outgoing.mail_keys.unsubscribe_code(&profile.account.user);
+    parts.push(Part::Button { label: "Open your inbox", link: format!("{url}/inbox") });
+    parts.push(Part::Footer(
+        "Replies to this mail reach nobody.",
+        Some(("Unsubscribe", format!("{url}/unsubscribe#{code}"))),
+    ));
+    let arrivals = missed.iter().flat_map(|one| &one.excerpts).flat_map(|item| item.arrived_at.0.to_be_bytes());
+    let mail = content::mail(profile.attributes.email.as_ref()?.as_str(), subject, &parts, &Vec::from_iter(arrivals));
+    Some(Mail { unsubscribe: Some(format!("{url}/v1/mail/unsubscribe/{code}")), ..mail })
+}

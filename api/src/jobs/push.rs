@@ -1,0 +1,166 @@
+//! The push job: tells each device of the newest new item in each conversation.
+
+use super::alerts::{self, Delivered, Medium, Span, Turn};
+use super::lease::Lease;
+use super::quiet::is_quiet;
+use crate::parse::instants::now;
+use lockstep_outgoing::push::{PAYLOAD_BYTES_MAX, Pusher, Subscription};
+use lockstep_outgoing::{Fault, Next};
+use lockstep_protocol::operation::{Device, Excerpt, Missed, News, Receiver, RemoveDevice, Subscribed, Team};
+use serde_json::{Value, json};
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::rc::Rc;
+use std::time::Duration;
+use tokio::sync::Semaphore;
+use tokio::time::Instant;
+use url::Url;
+
+/// An active user has this long to see an item on an open page.
+const ACTIVE_DELAY: Duration = Duration::from_secs(60);
+const REQUESTS_PER_HOST_MAX: usize = 64;
+/// After this time, the items are read again before the next push. With the request's timeout, that is below 15 s.
+const FRESH_FOR: Duration = Duration::from_secs(2);
+
+struct Push<'a> {
+    lease: &'a Lease<'a>,
+    pusher: Pusher,
+    /// The places for requests to each push service.
+    hosts: RefCell<HashMap<String, Rc<Semaphore>>>,
+}
+
+pub(super) async fn run(lease: &Lease<'_>) {
+    let api = lease.api;
+    loop {
+        match api.outgoing.pusher(&api.service, &api.url).await {
+            Ok(pusher) => return alerts::run(lease, &Push { lease, pusher, hosts: RefCell::default() }).await,
+            Err(_) => tokio::time::sleep(FRESH_FOR).await,
+        }
+    }
+}
+
+pub fn host_of(Subscribed { endpoint, .. }: &Subscribed) -> String {
+    Url::parse(endpoint.as_str()).ok().and_then(|url| url.host_str().map(str::to_owned)).unwrap_or_default()
+}
+
+pub fn subscription(Subscribed { endpoint, public_key, secret, .. }: &Subscribed) -> Subscription<'_> {
+    Subscription { endpoint: endpoint.as_str(), public_key: &public_key.0, secret: &secret.0 }
+}
+
+/// The content of one notification.
+pub struct Notification<'a> {
+    pub title: &'a str,
+    pub body: &'a str,
+    /// A later notification with the same tag replaces this one.
+    pub tag: &'a str,
+    /// The screen that a tap opens.
+    pub path: &'a str,
+    pub data: Value,
+}
+
+impl Notification<'_> {
+    /// Apple's declarative form, which Safari shows even if the page's worker fails.
+    fn payload(&self, gateway_url: &str) -> Vec<u8> {
+        let Self { title, body, tag, path, data } = self;
+        let mut data = data.clone();
+        data["path"] = json!(path);
+        let navigate = format!("{gateway_url}{path}");
+        let payload = |chars_max: usize| {
+            let [title, body] = [title, body].map(|text| text.chars().take(chars_max).collect::<String>());
+            let shown = json!({ "title": title, "body": body, "tag": tag, "navigate": navigate, "data": data });
+            json!({ "web_push": 8030, "mutable": true, "notification": shown }).to_string().into_bytes()
+        };
+        // In JSON, a character has at most six bytes.
+        Some(payload(usize::MAX)).filter(|whole| whole.len() <= PAYLOAD_BYTES_MAX).unwrap_or_else(|| payload(200))
+    }
+
+    pub async fn send(&self, pusher: &Pusher, to: &Subscribed, gateway_url: &str) -> Result<(), Fault> {
+        // The push service sees the topic, and must not learn the conversation from it.
+        let mut topic = [0; 24];
+        blake3::Hasher::new().update(&to.secret.0).update(self.tag.as_bytes()).finalize_xof().fill(&mut topic);
+        pusher.send(&subscription(to), topic, &self.payload(gateway_url), now().0 / 1_000_000).await
+    }
+}
+
+/// The title and the body of a push.
+fn words(Missed { channel, title, .. }: &Missed, item: &Excerpt, team: &Team) -> (String, String) {
+    if team.hides_push_text {
+        return (team.name.as_ref().map_or("Lockstep", |name| name.as_str()).to_owned(), "New message".to_owned());
+    }
+    let is_author_alone = channel.is_direct() && *title == item.author;
+    (if is_author_alone { title.clone() } else { format!("{} in {title}", item.author) }, item.text.clone())
+}
+
+impl Push<'_> {
+    /// The news of a device that may get pushes now.
+    async fn news(&self, turn: &Turn<'_>, span: &Span) -> Option<(Device, Box<News>)> {
+        let mut news = turn.news(span).await.filter(|news| !news.missed.is_empty())?;
+        let (device, token) = news.device.take()?;
+        let has_ended = token.is_some_and(|token| self.lease.api.service.tokens.has_ended(&token));
+        (!has_ended && !is_quiet(&news.profile.attributes, now())).then_some((device, news))
+    }
+
+    fn places(&self, host: &str) -> Rc<Semaphore> {
+        let mut hosts = self.hosts.borrow_mut();
+        hosts.retain(|_, places| Rc::strong_count(places) > 1);
+        hosts.entry(host.to_owned()).or_insert_with(|| Semaphore::new(REQUESTS_PER_HOST_MAX).into()).clone()
+    }
+
+    async fn send(&self, device: &Device, missed: &Missed, team: &Team) -> Result<(), Fault> {
+        let Some(item) = missed.excerpts.last() else { return Ok(()) };
+        let ((title, body), channel) = (words(missed, item, team), missed.channel.as_str());
+        let data = json!({ "id": item.id.to_string(), "arrived": item.arrived_at.to_string() });
+        let notification =
+            Notification { title: &title, body: &body, tag: channel, path: &format!("/c/{channel}/{}", item.id), data };
+        notification.send(&self.pusher, &device.subscribed, &self.lease.api.url).await
+    }
+}
+
+impl Medium for Push<'_> {
+    const FEED_PAUSE: Duration = Duration::from_millis(30);
+
+    fn delay(&self, receiver: &Receiver) -> Duration {
+        if self.lease.api.signals.is_active(&receiver.user) { ACTIVE_DELAY } else { Duration::ZERO }
+    }
+
+    fn interval(&self) -> Duration {
+        Duration::ZERO
+    }
+
+    async fn deliver(&self, turn: &Turn<'_>, span: &mut Span) -> Result<Delivered, Fault> {
+        let Some((device, mut news)) = self.news(turn, span).await else { return Ok(Delivered::Nothing) };
+        let (mut read_at, host) = (Instant::now(), host_of(&device.subscribed));
+        let places = self.places(&host);
+        let _place = places.acquire().await;
+        while !news.missed.is_empty() {
+            span.channels = news.missed.iter().map(|missed| missed.channel.clone()).collect();
+            if read_at.elapsed() > FRESH_FOR {
+                let Some((_, fresh)) = self.news(turn, span).await else { break };
+                (news, read_at) = (fresh, Instant::now());
+            }
+            let Some(missed) = news.missed.pop() else { break };
+            match self.send(&device, &missed, &news.team).await {
+                Ok(()) => self.lease.record_success(&host),
+                Err(fault) if fault.next == Next::Forget => {
+                    let remove = RemoveDevice { user: turn.receiver.user.clone(), id: device.id };
+                    let _ = self.lease.api.service.write_as_operator(remove).await; // The next push tries again.
+                    break;
+                }
+                Err(fault) => return Err(fault),
+            }
+        }
+        Ok(Delivered::Nothing)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_notification_fits_into_a_push() {
+        let (long, path) = ("\u{1}".repeat(1_000), format!("/c/{}/1700000000.000001", "c".repeat(80)));
+        let notification = Notification { title: &long, body: &long, tag: &path, path: &path, data: json!({}) };
+        assert!(notification.payload(&"h".repeat(300)).len() <= PAYLOAD_BYTES_MAX);
+    }
+}

@@ -1,0 +1,74 @@
+//! The state that calls and jobs share for pushes and mails: the settings, the keys, and the counts.
+
+use crate::error::Failure;
+use crate::guards::mail_keys::MailKeys;
+use crate::service::ClientService;
+use lockstep_outgoing::http::{Client, Policy};
+use lockstep_outgoing::mail::Mailer;
+use lockstep_outgoing::push::{Pusher, SigningKey};
+use lockstep_protocol::operation::{JobName, Packed, ProposePushKey, PushKey, ReadPushKey};
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::time::Duration;
+use tokio::sync::OnceCell;
+
+pub struct MailOptions {
+    pub mailer: Mailer,
+    /// How long an item must be new before it is mailed.
+    pub delay: Duration,
+    /// The shortest time between two mails about a user's missed messages.
+    pub interval: Duration,
+}
+
+#[derive(Default)]
+pub struct OutgoingOptions {
+    pub policy: Arc<Policy>,
+    /// `None` turns mail off at this gateway.
+    pub mail: Option<MailOptions>,
+}
+
+/// The deliveries of one job at this gateway.
+#[derive(Debug, Default)]
+pub struct Counts {
+    pub sent: AtomicU64,
+    /// Each try counts.
+    pub failed: AtomicU64,
+    pub given_up: AtomicU64,
+    /// The receivers that wait for a retry now.
+    pub retrying: AtomicU64,
+}
+
+pub struct Outgoing {
+    pub policy: Arc<Policy>,
+    pub mail: Option<MailOptions>,
+    pub mail_keys: MailKeys,
+    /// In the order of `JobName::ALL`.
+    pub counts: Arc<[Counts; JobName::ALL.len()]>,
+    push_key: OnceCell<PushKey>,
+}
+
+impl Outgoing {
+    pub(crate) fn new(OutgoingOptions { policy, mail }: OutgoingOptions, secret: &str) -> Self {
+        Self { policy, mail, mail_keys: MailKeys::new(secret), counts: Arc::default(), push_key: OnceCell::new() }
+    }
+
+    /// The first gateway that needs the key makes it.
+    pub async fn push_key(&self, service: &ClientService) -> Result<SigningKey, Failure> {
+        let read = async || loop {
+            if let Some(key) = service.read_as_operator(ReadPushKey).await? {
+                return Ok::<_, Failure>(key);
+            }
+            let key = SigningKey::generate().ok_or(Failure::Internal("the system's random number generator failed"))?;
+            service.write_as_operator(ProposePushKey { key: PushKey(Packed(key)) }).await?;
+        };
+        let PushKey(Packed(key)) = self.push_key.get_or_try_init(read).await?;
+        SigningKey::read(key).ok_or(Failure::Internal("the stored key for pushes is damaged"))
+    }
+
+    /// `url` is the gateway's.
+    pub async fn pusher(&self, service: &ClientService, url: &str) -> Result<Pusher, Failure> {
+        // Push services take no contact with `http:`.
+        let contact = url.replacen("http:", "https:", 1);
+        Ok(Pusher::new(Client::new(self.policy.clone()), self.push_key(service).await?, contact))
+    }
+}

@@ -1,0 +1,254 @@
+//! Signals: presence, "is typing", and the heartbeats of leases. They pass between gateways in memory, and may be lost.
+//!
+//! Not here: the rights of a receiver (`events/subscription.rs`), and the relay (`lockstep_peer::signals`).
+
+mod clients;
+
+pub use clients::{ClientId, Interest, Notice};
+
+use clients::Clients;
+use lockstep_actors::gateway::{GatewayHandle, SIGNAL_WAIT, SignalCursor};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{ChannelName, JobName, UserName};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+use tokio::sync::{Notify, mpsc};
+use tokio::time::sleep;
+
+/// A client repeats its state every 30 s.
+const ACTIVE_FOR: Duration = Duration::from_secs(75);
+/// The shortest time between two packets of a gateway, and between two polls.
+const PAUSE: Duration = Duration::from_millis(50);
+const RETRY: Duration = Duration::from_millis(250);
+const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
+
+/// Sent between gateways: add new variants at the end.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+enum Signal {
+    /// Whether the user is active at the sending gateway.
+    Active(UserName, bool),
+    Typing(UserName, ChannelName, Option<Timestamp>),
+    Holds(JobName, Timestamp),
+}
+
+/// A packet has only the last signal of each topic. So no user can flood the gateways.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Topic {
+    Active(UserName),
+    Typing(UserName),
+    Holds(JobName),
+}
+
+impl Signal {
+    fn topic(&self) -> Topic {
+        match self {
+            Self::Active(user, _) => Topic::Active(user.clone()),
+            Self::Typing(user, ..) => Topic::Typing(user.clone()),
+            Self::Holds(job, _) => Topic::Holds(*job),
+        }
+    }
+}
+
+#[derive(Default)]
+struct State {
+    unsent: BTreeMap<Topic, Signal>,
+    clients: Clients,
+    /// For each active user: the gateways that say so, and when they last did.
+    active: HashMap<UserName, BTreeMap<u64, Instant>>,
+    /// How long this gateway has been able to hear signals. A failover does not count.
+    listened: Duration,
+    /// The last heartbeat of each job: its lease, and `listened` at that moment.
+    heartbeats: BTreeMap<JobName, (Timestamp, Duration)>,
+}
+
+impl State {
+    fn hear(&mut self, gateway: u64, signal: Signal, now: Instant) {
+        match signal {
+            Signal::Active(user, is_active) => {
+                let was_active = self.active.contains_key(&user);
+                let mut gateways = self.active.remove(&user).unwrap_or_default();
+                gateways.remove(&gateway);
+                gateways.extend(is_active.then_some((gateway, now)));
+                let is_active = !gateways.is_empty();
+                self.active.extend(is_active.then(|| (user.clone(), gateways)));
+                if is_active != was_active {
+                    self.clients.tell(&Notice::Presence { user, is_active });
+                }
+            }
+            Signal::Typing(user, channel, thread) => self.clients.tell(&Notice::Typing { user, channel, thread }),
+            Signal::Holds(job, lease) => drop(self.heartbeats.insert(job, (lease, self.listened))),
+        }
+    }
+
+    fn sweep(&mut self, now: Instant) {
+        let inactive = self.clients.expire(now).into_iter().map(|user| Signal::Active(user, false));
+        self.unsent.extend(inactive.map(|signal| (signal.topic(), signal)));
+        let all = self.active.iter().flat_map(|(user, all)| all.iter().map(move |(gateway, at)| (user, gateway, at)));
+        let old = all.filter(|(.., at)| now.duration_since(**at) > ACTIVE_FOR);
+        for (user, gateway) in Vec::from_iter(old.map(|(user, gateway, _)| (user.clone(), *gateway))) {
+            self.hear(gateway, Signal::Active(user, false), now);
+        }
+    }
+}
+
+/// The signals of one gateway. Clones share the state.
+#[derive(Clone)]
+pub struct Signals(Arc<Shared>);
+
+struct Shared {
+    /// Names this process among the gateways.
+    id: u64,
+    state: Mutex<State>,
+    has_unsent: Notify,
+}
+
+impl Default for Signals {
+    fn default() -> Self {
+        Self(Arc::new(Shared { id: fastrand::u64(..), state: Mutex::default(), has_unsent: Notify::new() }))
+    }
+}
+
+impl Signals {
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.0.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn emit(&self, signal: Signal) {
+        self.state().unsent.insert(signal.topic(), signal);
+        self.0.has_unsent.notify_one();
+    }
+
+    pub fn is_active(&self, user: &UserName) -> bool {
+        self.state().active.contains_key(user)
+    }
+
+    /// Stores the state of a client for `ACTIVE_FOR`.
+    pub fn update(&self, user: &UserName, client: ClientId, interest: Interest) {
+        let is_active = self.state().clients.update((user, client), interest, Instant::now() + ACTIVE_FOR);
+        self.emit(Signal::Active(user.clone(), is_active));
+    }
+
+    pub fn types(&self, user: UserName, channel: ChannelName, thread: Option<Timestamp>) {
+        self.emit(Signal::Typing(user, channel, thread));
+    }
+
+    /// The notices for a client's stream. The client ends with it.
+    pub fn listen(&self, user: UserName, client: ClientId) -> Listener {
+        let notices = self.state().clients.attach((&user, client), Instant::now());
+        Listener { signals: self.clone(), user, notices }
+    }
+
+    /// Tells the other gateways that this one still works under a lease.
+    pub fn holds(&self, job: JobName, lease: Timestamp) {
+        self.emit(Signal::Holds(job, lease));
+    }
+
+    /// The lease of a job's last heartbeat.
+    pub fn last_holder(&self, job: JobName) -> Option<Timestamp> {
+        self.state().heartbeats.get(&job).map(|(lease, _)| *lease)
+    }
+
+    /// Returns true after listening for `patience` without a heartbeat of this lease, or false after one of a later lease.
+    pub async fn falls_silent(&self, job: JobName, lease: Timestamp, patience: Duration) -> bool {
+        let mut heard_at = self.state().listened;
+        loop {
+            sleep(RETRY).await;
+            let state = self.state();
+            match state.heartbeats.get(&job) {
+                Some((heard, _)) if *heard > lease => return false,
+                Some((heard, at)) if *heard == lease => heard_at = heard_at.max(*at),
+                Some(_) | None => {}
+            }
+            if state.listened - heard_at >= patience {
+                return true;
+            }
+        }
+    }
+
+    /// Exchanges signals with the other gateways, for as long as this one runs.
+    pub async fn run(self, gateway: Arc<dyn GatewayHandle>) {
+        let sweep = async {
+            loop {
+                sleep(SWEEP_INTERVAL).await;
+                self.state().sweep(Instant::now());
+                self.0.has_unsent.notify_one();
+            }
+        };
+        tokio::join!(self.send(&*gateway), self.receive(&*gateway), sweep);
+    }
+
+    fn hear_all(&self, gateway: u64, signals: Vec<Signal>) {
+        // The lock is free between two signals, so that no request waits for a long packet.
+        signals.into_iter().for_each(|signal| self.state().hear(gateway, signal, Instant::now()));
+    }
+
+    async fn send(&self, gateway: &dyn GatewayHandle) {
+        loop {
+            self.0.has_unsent.notified().await;
+            let signals = Vec::from_iter(std::mem::take(&mut self.state().unsent).into_values());
+            if let Some(packet) = postcard::to_stdvec(&(self.0.id, &signals)).ok().filter(|_| !signals.is_empty()) {
+                self.hear_all(self.0.id, signals);
+                gateway.send_signals(packet).await;
+                sleep(PAUSE).await;
+            }
+        }
+    }
+
+    async fn receive(&self, gateway: &dyn GatewayHandle) {
+        let (mut cursor, mut since) = (SignalCursor::default(), Instant::now());
+        loop {
+            let Some(page) = gateway.signals(cursor).await else {
+                sleep(RETRY).await;
+                since = Instant::now();
+                continue;
+            };
+            // A longer gap means that this process stood still.
+            self.state().listened += std::mem::replace(&mut since, Instant::now()).elapsed().min(SIGNAL_WAIT + RETRY);
+            let packets = page.packets.iter().filter_map(|packet| postcard::from_bytes(packet).ok());
+            packets.filter(|(from, _)| *from != self.0.id).for_each(|(from, signals)| self.hear_all(from, signals));
+            cursor = page.cursor;
+            sleep(PAUSE).await;
+        }
+    }
+}
+
+/// The signals of one stream.
+pub struct Listener {
+    signals: Signals,
+    user: UserName,
+    notices: mpsc::Receiver<Notice>,
+}
+
+impl Listener {
+    /// Cancel-safe. `None` if a newer stream of the client has replaced this one.
+    pub async fn next(&mut self) -> Option<Notice> {
+        self.notices.recv().await
+    }
+}
+
+impl Drop for Listener {
+    fn drop(&mut self) {
+        self.notices.close();
+        let is_active = self.signals.state().clients.remove_closed(&self.user);
+        self.signals.emit(Signal::Active(self.user.clone(), is_active));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_user_is_active_while_one_gateway_repeats_it() {
+        let (mut state, ada, now) = (State::default(), UserName::anonymous(), Instant::now());
+        for (gateway, is_active) in [(1, true), (2, true), (2, false)] {
+            state.hear(gateway, Signal::Active(ada.clone(), is_active), now);
+        }
+        state.sweep(now + ACTIVE_FOR);
+        assert!(state.active.contains_key(&ada));
+        state.sweep(now + ACTIVE_FOR + SWEEP_INTERVAL);
+        assert!(state.active.is_empty(), "gateway 1 has died");
+    }
+}

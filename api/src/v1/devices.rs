@@ -1,0 +1,218 @@
+//! The devices that get the caller's pushes.
+
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::jobs::push::{Notification, host_of, subscription};
+use crate::json::{Id, Instant};
+use crate::parse::names;
+use actix_web::http::{Method, StatusCode};
+use data_encoding::BASE64URL_NOPAD;
+use lockstep_outgoing::Next;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    AddDevice, Device, Endpoint, Invalid, Label, Packed, Proof, ReadAccess, ReadDevices, RemoveDevice, Subscribed,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use utoipa::ToSchema;
+
+parameters! {
+    /// Reads the cluster's public key, which a browser needs for a push subscription.
+    pub(super) struct GetKey {}
+
+    /// Lists the caller's devices, the oldest first.
+    pub(super) struct List {}
+
+    /// Adds a browser's push subscription. It ends with the caller's token.
+    pub(super) struct Add {}
+
+    /// Ends the pushes to a device.
+    pub(super) struct Remove {
+        /// The device's id.
+        id: Timestamp,
+    }
+
+    /// Sends a push to a device now, and says which step failed.
+    pub(super) struct Test {
+        /// The device's id.
+        id: Timestamp,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct PushKey {
+    /// For `applicationServerKey`, in Base64 for URLs.
+    key: String,
+}
+
+impl Call for GetKey {
+    const SPEC: Spec = Spec::new("push_key", Method::GET, "/v1/push/key", Rights::Read).answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = PushKey;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.read_own(ReadAccess).await?;
+        Reply::of(&PushKey { key: context.api.outgoing.push_key(&context.api.service).await?.public() })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = Device)]
+pub(super) struct DeviceJson {
+    id: Id,
+    name: String,
+    /// The host of its push service.
+    service: String,
+    added_at: Instant,
+}
+
+impl From<&Device> for DeviceJson {
+    fn from(Device { id, subscribed }: &Device) -> Self {
+        Self { id: Id(*id), name: subscribed.name.to_string(), service: host_of(subscribed), added_at: Instant(*id) }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct DeviceList {
+    devices: Vec<DeviceJson>,
+}
+
+async fn devices(context: &Context<'_>) -> Result<Vec<Device>, ApiError> {
+    context.read_own(ReadDevices { user: context.me()? }).await
+}
+
+impl Call for List {
+    const SPEC: Spec = Spec::new("devices", Method::GET, "/v1/me/devices", Rights::All);
+    type Body = ();
+    type Answer<'a> = DeviceList;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&DeviceList { devices: devices(context).await?.iter().map(DeviceJson::from).collect() })
+    }
+}
+
+/// The JSON of a browser's `PushSubscription`, with a name.
+#[derive(Deserialize, ToSchema)]
+pub(super) struct NewDevice {
+    /// It must be public, and have `https`.
+    endpoint: String,
+    keys: DeviceKeys,
+    /// Such as `Firefox on Linux`.
+    name: Option<String>,
+}
+
+/// Both are in Base64.
+#[derive(Deserialize, ToSchema)]
+struct DeviceKeys {
+    p256dh: String,
+    auth: String,
+}
+
+impl JsonBody for NewDevice {
+    const EXAMPLE: &str =
+        r#"{"endpoint": "https://push.example.org/abc", "keys": {"p256dh": "BC...", "auth": "tB..."}}"#;
+}
+
+fn decoded(base64: &str) -> Packed {
+    let for_urls = base64.trim().trim_end_matches('=').replace('+', "-").replace('/', "_");
+    Packed(BASE64URL_NOPAD.decode(for_urls.as_bytes()).unwrap_or_default())
+}
+
+/// Limits the calls that make the gateway look up or contact a host of the caller's choice.
+fn count_contact(context: &Context<'_>) -> Result<(), ApiError> {
+    let counted = context.api.device_quotas.count(context.me()?, std::time::Instant::now());
+    counted.map_err(|seconds| ApiError::TooOften { seconds })
+}
+
+async fn checked(context: &Context<'_>, new: NewDevice) -> Result<Subscribed, ApiError> {
+    let token = match context.caller.proof {
+        Proof::Token(hash) => Some(context.api.service.resolve_token(hash).await?.id),
+        Proof::Claimed | Proof::Gateway | Proof::Operator => None,
+    };
+    let name = names::line("name", new.name.as_deref(), Label::new)?.map_or_else(|| Label::new("A browser"), Ok)?;
+    let (public_key, secret) = (decoded(&new.keys.p256dh), decoded(&new.keys.auth));
+    let subscribed = Subscribed { endpoint: Endpoint::new(new.endpoint.trim())?, public_key, secret, name, token };
+    if !subscription(&subscribed).has_valid_keys() {
+        return Err(Invalid::new("keys", "must be `p256dh` and `auth` of the browser's subscription, in Base64").into());
+    }
+    count_contact(context)?;
+    let allowed = context.api.outgoing.policy.check(subscribed.endpoint.as_str()).await;
+    allowed.map_err(|fault| Invalid::new("endpoint", fault.to_string()))?;
+    Ok(subscribed)
+}
+
+impl Call for Add {
+    const SPEC: Spec = Spec::new("add_device", Method::POST, "/v1/me/devices", Rights::All)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[Code::ClusterOpen, Code::UserNotFound])
+        .answer_bytes(0);
+    type Body = NewDevice;
+    type Answer<'a> = DeviceJson;
+
+    async fn handle(self, context: &Context<'_>, new: NewDevice) -> Answered<Self> {
+        // Without a proof, nobody may make the gateway look up a name.
+        let known = devices(context).await?;
+        let subscribed = checked(context, new).await?;
+        // The same device keeps its id, and so the pushes that wait for it.
+        let id = match known.iter().find(|device| device.subscribed == subscribed) {
+            Some(device) => device.id,
+            None => context.write(AddDevice { subscribed: subscribed.clone().into() }).await?.at,
+        };
+        Reply::of(&DeviceJson::from(&Device { id, subscribed }))
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct RemovedDevice {
+    id: Id,
+}
+
+impl Call for Remove {
+    const SPEC: Spec = Spec::new("remove_device", Method::DELETE, "/v1/me/devices/{id}", Rights::All).answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = RemovedDevice;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(RemoveDevice { user: context.me()?, id: self.id }).await?;
+        Reply::of(&RemovedDevice { id: Id(self.id) })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct PushTest {
+    /// Whether the push service has taken the push. Only the device can tell whether it is shown.
+    sent: bool,
+    /// The step that failed: `address`, `connection`, `tls`, `sign_in` or `answer`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    step: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cause: Option<String>,
+}
+
+async fn test(context: &Context<'_>, Device { id, subscribed }: &Device) -> Result<PushTest, ApiError> {
+    count_contact(context)?;
+    let api = context.api;
+    let body = "Notifications reach this device.";
+    let test = Notification { title: "Test", body, tag: "@test", path: "/settings/notifications", data: json!({}) };
+    let fault = test.send(&api.outgoing.pusher(&api.service, &api.url).await?, subscribed, &api.url).await.err();
+    if fault.as_ref().is_some_and(|fault| fault.next == Next::Forget) {
+        context.write(RemoveDevice { user: context.me()?, id: *id }).await?;
+    }
+    let (step, cause) = fault.map(|fault| (fault.step.name(), fault.to_string())).unzip();
+    Ok(PushTest { sent: step.is_none(), step, cause })
+}
+
+impl Call for Test {
+    const SPEC: Spec = Spec::new("test_device", Method::POST, "/v1/me/devices/{id}/test", Rights::All)
+        .errors(&[Code::DeviceNotFound])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = PushTest;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let all = devices(context).await?;
+        Reply::of(
+            &test(context, all.iter().find(|device| device.id == self.id).ok_or(ApiError::DeviceNotFound)?).await?,
+        )
+    }
+}

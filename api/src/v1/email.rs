@@ -1,0 +1,229 @@
+//! The caller's e-mail address, the mail for a lost password, and the end of mails about missed messages.
+
+use super::passwords::confirm;
+use crate::call::document::Schemas;
+use crate::call::parameters::Value;
+use crate::call::reply::{Answer, RawAnswer};
+use crate::call::{Answered, Body, Call, Context, JsonBody, Reply, Rights, Spec, bodies, parameters, values};
+use crate::error::{ApiError, Code};
+use crate::guards::proxies::subscriber;
+use crate::guards::{mail_keys, secrets};
+use crate::parse::instants::now;
+use crate::parse::names;
+use actix_web::HttpResponse;
+use actix_web::http::{Method, StatusCode, header};
+use lockstep_protocol::operation::{
+    AccountAttribute, ChangeEmail, EmailChange, Invalid, LinkKind, RequestReset, SetAccountAttribute,
+};
+use serde::{Deserialize, Serialize};
+use std::time::Instant;
+use utoipa::ToSchema;
+use utoipa::openapi::Content;
+use utoipa::openapi::request_body::RequestBody;
+use utoipa::openapi::schema::ObjectBuilder;
+
+parameters! {
+    /// Mails a code to a new address of the caller. The old address stays in use until the code is confirmed.
+    pub(super) struct Request {}
+
+    /// Confirms the caller's new address.
+    pub(super) struct Confirm {}
+
+    /// Removes the caller's address.
+    pub(super) struct Remove {}
+
+    /// Mails a password link, if an account with a password has this address. The answer does not say whether one has.
+    pub(super) struct Forgotten {}
+
+    /// Ends a user's mails about missed messages. Mail programs send this for the header `List-Unsubscribe`.
+    pub(super) struct Unsubscribe {
+        /// The code from the mail.
+        code: MailCode,
+    }
+
+    /// Leads a browser to the page on which a user unsubscribes. It changes nothing.
+    pub(super) struct OfferUnsubscribe {
+        /// The code from the mail.
+        code: MailCode,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Accepted {
+    accepted: bool,
+}
+
+const ACCEPTED: Accepted = Accepted { accepted: true };
+
+fn require_mail(context: &Context<'_>) -> Result<(), ApiError> {
+    context.api.outgoing.mail.as_ref().map(drop).ok_or(ApiError::MailOff)
+}
+
+async fn change(context: &Context<'_>, change: EmailChange) -> Result<(), ApiError> {
+    context.write(ChangeEmail { user: context.me()?, change: change.into() }).await.map(drop)
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct NewEmail {
+    email: String,
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for NewEmail {
+    const EXAMPLE: &str = r#"{"email": "ada@example.org"}"#;
+}
+
+impl Call for Request {
+    const SPEC: Spec = Spec::new("request_email", Method::PUT, "/v1/me/email", Rights::All)
+        .statuses(&[StatusCode::ACCEPTED])
+        .errors(&[Code::MailOff, Code::TooManyMails, Code::PasswordNeeded, Code::WrongPassword, Code::TooManyTries])
+        .answer_bytes(0);
+    type Body = NewEmail;
+    type Answer<'a> = Accepted;
+
+    async fn handle(self, context: &Context<'_>, new: NewEmail) -> Answered<Self> {
+        context.check_writer(None).await?;
+        require_mail(context)?;
+        let address = names::email(&new.email)?;
+        confirm(context, new.password).await?;
+        change(context, EmailChange::Request(address, mail_keys::nonce()?)).await?;
+        Reply::of(&ACCEPTED)
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct EmailCode {
+    /// The part of the mail's link after `#`.
+    code: String,
+}
+
+impl JsonBody for EmailCode {
+    const EXAMPLE: &str = r#"{"code": "..."}"#;
+}
+
+impl Call for Confirm {
+    const SPEC: Spec = Spec::new("confirm_email", Method::POST, "/v1/me/email/confirm", Rights::All)
+        .errors(&[Code::EmailTaken, Code::DeadLink])
+        .answer_bytes(0);
+    type Body = EmailCode;
+    type Answer<'a> = Accepted;
+
+    async fn handle(self, context: &Context<'_>, EmailCode { code }: EmailCode) -> Answered<Self> {
+        context.check_writer(None).await?;
+        let reason = "this link is older than a day, or belongs to another account; ask for a new mail";
+        let address = context.api.outgoing.mail_keys.confirmed(&context.me()?, &code, now());
+        change(context, EmailChange::Confirm(address.ok_or_else(|| Invalid::new("code", reason))?)).await?;
+        Reply::of(&ACCEPTED)
+    }
+}
+
+impl Call for Remove {
+    const SPEC: Spec = Spec::new("remove_email", Method::DELETE, "/v1/me/email", Rights::All).answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = Accepted;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        change(context, EmailChange::Remove).await?;
+        Reply::of(&ACCEPTED)
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct LostPassword {
+    email: String,
+}
+
+impl JsonBody for LostPassword {
+    const EXAMPLE: &str = r#"{"email": "ada@example.org"}"#;
+}
+
+impl Call for Forgotten {
+    const SPEC: Spec = Spec::new("forgotten_password", Method::POST, "/v1/password/forgotten", Rights::Everybody)
+        .statuses(&[StatusCode::ACCEPTED])
+        .errors(&[Code::MailOff])
+        .answer_bytes(0);
+    type Body = LostPassword;
+    type Answer<'a> = Accepted;
+
+    async fn handle(self, context: &Context<'_>, LostPassword { email }: LostPassword) -> Answered<Self> {
+        require_mail(context)?;
+        let (api, address, nonce) = (context.api, names::email(&email)?, mail_keys::nonce()?);
+        let counted = api.reset_quotas.count(context.address.map(subscriber), Instant::now());
+        counted.map_err(|seconds| ApiError::TooOften { seconds })?;
+        api.service.ready().await?;
+        let link = (secrets::hash(&api.outgoing.mail_keys.link_secret(LinkKind::Reset, &nonce)), nonce).into();
+        // The answer does not wait, because its duration would tell whether the address is known.
+        let service = api.service.clone();
+        actix_rt::spawn(async move { service.write_as_operator(RequestReset { address, link }).await });
+        Reply::of(&ACCEPTED)
+    }
+}
+
+/// Base64 for URLs, so it needs no escaping.
+struct MailCode(String);
+
+impl Value for MailCode {
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        let is_valid = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+        if is_valid { Ok(Self(text.to_owned())) } else { Err(wrong_code(name)) }
+    }
+
+    fn schema() -> ObjectBuilder {
+        values::text("AAAA").pattern(Some("^[A-Za-z0-9_-]+$"))
+    }
+}
+
+fn wrong_code(name: &str) -> ApiError {
+    Invalid::new(name, "is not the code of a mail; open the whole link, or turn the mails off in your settings").into()
+}
+
+/// The form `List-Unsubscribe=One-Click` in any encoding, or nothing.
+pub(super) struct AnyBody;
+
+impl Body for AnyBody {
+    async fn read(context: &Context<'_>, source: bodies::Source<'_>) -> Result<Self, ApiError> {
+        source.bytes(context).await.map(|_| Self)
+    }
+
+    fn describe(_: &mut Schemas) -> Option<RequestBody> {
+        None
+    }
+}
+
+impl Call for Unsubscribe {
+    const SPEC: Spec = Spec::new("unsubscribe", Method::POST, "/v1/mail/unsubscribe/{code}", Rights::Everybody)
+        .for_any_site()
+        .answer_bytes(0);
+    type Body = AnyBody;
+    type Answer<'a> = Accepted;
+
+    async fn handle(self, context: &Context<'_>, _: AnyBody) -> Answered<Self> {
+        let user = context.api.outgoing.mail_keys.unsubscriber(&self.code.0).ok_or_else(|| wrong_code("code"))?;
+        let attribute = AccountAttribute::MissedMail(Some(false)).into();
+        context.api.service.write_as_operator(SetAccountAttribute { user, attribute }).await?;
+        Reply::of(&ACCEPTED)
+    }
+}
+
+pub(super) struct Redirect;
+
+impl RawAnswer for Redirect {}
+
+impl Answer for Redirect {
+    fn describe(_: &mut Schemas) -> Vec<(&'static str, Content)> {
+        Vec::new()
+    }
+}
+
+impl Call for OfferUnsubscribe {
+    const SPEC: Spec = Spec::new("offer_unsubscribe", Method::GET, "/v1/mail/unsubscribe/{code}", Rights::Everybody)
+        .statuses(&[StatusCode::SEE_OTHER]);
+    type Body = ();
+    type Answer<'a> = Redirect;
+
+    async fn handle(self, _: &Context<'_>, (): ()) -> Answered<Self> {
+        let page = format!("/unsubscribe#{}", self.code.0);
+        Ok(Reply::raw(HttpResponse::SeeOther().insert_header((header::LOCATION, page)).finish()))
+    }
+}

@@ -1,0 +1,59 @@
+//! Makes the link at which a user sets a password, and mails it if the admin wishes.
+
+use super::tokens::is_stored;
+use crate::call::Context;
+use crate::error::ApiError;
+use crate::guards::{mail_keys, secrets};
+use lockstep_protocol::operation::{
+    ChangeEmail, EmailAddress, EmailChange, LinkKind, MailInvitation, Nonce, TokenHash, TypedWrite, UserName,
+};
+use serde::Serialize;
+use std::ops::Not;
+use utoipa::ToSchema;
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Invitation {
+    handle: String,
+    /// Null in the answer to a repeated request, because only the first answer has the secret.
+    link: Option<String>,
+    /// Whether a mail with the link is on its way.
+    #[serde(skip_serializing_if = "Not::not")]
+    mailed: bool,
+    /// Why the address was not set, or the link is not mailed. The link works all the same.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    mail_error: Option<String>,
+}
+
+/// The wishes of the admin.
+pub(super) struct Mailing {
+    pub(super) address: Option<EmailAddress>,
+    pub(super) is_wanted: bool,
+}
+
+pub(super) async fn invite<W: TypedWrite>(
+    context: &Context<'_>,
+    (user, mailing): (&UserName, Mailing),
+    write: impl FnOnce(TokenHash) -> W,
+) -> Result<Invitation, ApiError> {
+    let (nonce, is_wanted) = (mail_keys::nonce()?, mailing.is_wanted);
+    let secret = context.api.outgoing.mail_keys.link_secret(LinkKind::Invitation, &nonce);
+    context.write(write(secrets::hash(&secret))).await?;
+    let link = is_stored(context, secrets::hash(&secret)).await.then(|| secrets::link(&context.api.url, user, &secret));
+    // The link is shown only once, so a failure from here on must not fail the call.
+    let mail_error = if link.is_some() { mail(context, user, mailing, nonce).await.err() } else { None };
+    let mailed = is_wanted && link.is_some() && mail_error.is_none();
+    Ok(Invitation { handle: user.to_string(), link, mailed, mail_error: mail_error.map(|error| error.detail()) })
+}
+
+async fn mail(context: &Context<'_>, user: &UserName, mailing: Mailing, nonce: Nonce) -> Result<(), ApiError> {
+    let caller = (context.me()?, context.caller.proof);
+    if let Some(address) = mailing.address {
+        let assign = ChangeEmail { user: user.clone(), change: EmailChange::Assign(address).into() };
+        context.write_as(caller.clone(), None, assign).await?;
+    }
+    if mailing.is_wanted {
+        context.api.outgoing.mail.as_ref().ok_or(ApiError::MailOff)?;
+        context.write_as(caller, None, MailInvitation { user: user.clone(), nonce: nonce.into() }).await?;
+    }
+    Ok(())
+}

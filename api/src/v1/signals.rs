@@ -1,0 +1,119 @@
+//! Presence and "is typing". Nothing here is stored.
+
+use crate::call::parameters::Value;
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters, values};
+use crate::error::{ApiError, Code};
+use crate::parse::names;
+use crate::signals::{ClientId, Interest};
+use actix_web::http::{Method, StatusCode};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{ChannelName, Invalid, UserName};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use utoipa::openapi::schema::ObjectBuilder;
+
+const PEOPLE_MAX: usize = 200;
+
+impl Value for ClientId {
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        let id = u64::from_str_radix(text, 16).map(Self);
+        id.map_err(|_| Invalid::new(name, "must be 1 to 16 hexadecimal digits; choose them at random").into())
+    }
+
+    fn schema() -> ObjectBuilder {
+        values::text("5f3a9c").pattern(Some("^[0-9a-fA-F]{1,16}$"))
+    }
+}
+
+parameters! {
+    /// Says whether the user is active at a client, and which signals the client shows. Repeat it every 30 s.
+    pub(super) struct SetClient {
+        /// An id that the client has chosen. Its stream has the same one in `signals`.
+        client: ClientId,
+    }
+
+    /// Tells those who have the conversation open that the caller is typing. Repeat it every 3 s.
+    pub(super) struct Type {
+        /// The conversation's name.
+        channel: ChannelName,
+        /// The first message of the thread.
+        thread: Option<Timestamp>,
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct ClientState {
+    /// While a user is active, pushes wait for a minute.
+    active: bool,
+    /// The key of the conversation for whose typing the stream gets signals.
+    channel: Option<String>,
+    /// Up to 200 handles, for whose presence the stream gets signals.
+    #[serde(default)]
+    people: Vec<String>,
+}
+
+impl JsonBody for ClientState {
+    const EXAMPLE: &str = r#"{"active": true, "channel": "general", "people": ["grace"]}"#;
+}
+
+impl ClientState {
+    fn interest(&self) -> Result<Interest, ApiError> {
+        if self.people.len() > PEOPLE_MAX {
+            return Err(Invalid::new(
+                "people",
+                format!("has {PEOPLE_MAX} handles at most; name only those on the screen"),
+            )
+            .into());
+        }
+        let people = self.people.iter().map(|name| names::handle(name)).collect::<Result<_, _>>()?;
+        Ok(Interest {
+            is_active: self.active,
+            channel: self.channel.as_deref().map(names::channel).transpose()?,
+            people,
+        })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Presence {
+    /// Those of `people` who are active now.
+    active: Vec<String>,
+}
+
+impl Call for SetClient {
+    const SPEC: Spec = Spec::new("set_client", Method::PUT, "/v1/me/clients/{client}", Rights::All).answer_bytes(0);
+    type Body = ClientState;
+    type Answer<'a> = Presence;
+
+    async fn handle(self, context: &Context<'_>, state: ClientState) -> Answered<Self> {
+        let (interest, signals) = (state.interest()?, &context.api.signals);
+        context.check_writer(None).await?;
+        let people = interest.people.clone();
+        signals.update(&context.me()?, self.client, interest);
+        Reply::of(&Presence {
+            active: people.iter().filter(|user| signals.is_active(user)).map(UserName::to_string).collect(),
+        })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct Typing {
+    /// The conversation's key.
+    channel: String,
+}
+
+impl Call for Type {
+    const SPEC: Spec = Spec::new("typing", Method::POST, "/v1/channels/{channel}/typing", Rights::All)
+        .statuses(&[StatusCode::ACCEPTED])
+        .errors(&[Code::ChannelNotFound, Code::ChannelArchived])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = Typing;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let key = context.check_writer(Some(self.channel)).await?;
+        context.api.signals.types(context.me()?, key.clone(), self.thread);
+        Reply::of(&Typing { channel: key.to_string() })
+    }
+}

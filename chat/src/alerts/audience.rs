@@ -1,0 +1,109 @@
+//! Lists the receivers whom a message may concern. `news.rs` decides for each of them.
+
+use crate::accounts::attributes::{AccountKind, Profile};
+use crate::inbox::{self, mentions};
+use crate::jobs::{JobName, Receiver};
+use crate::push;
+use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::kv::{Direction, Result};
+use crate::table::overlay::Overlay;
+use crate::table::{keys, scan};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+pub const CIRCLES_MAX: usize = 50;
+/// A read examines this many users of each circle. A message names fewer.
+pub(super) const USERS_MAX: usize = 100;
+
+/// A set of users.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Circle {
+    /// The users whom a message mentions.
+    Named(ChannelName, Timestamp),
+    Members(ChannelName),
+    /// The users who follow or followed a thread.
+    Followers(ChannelName, Timestamp),
+    /// The users who have chosen `Level::All`.
+    Listeners(ChannelName),
+    Everybody,
+}
+
+impl Circle {
+    /// The next `USERS_MAX` users, by name.
+    fn users(&self, store: &Overlay<'_>, after: Option<&UserName>) -> Result<Vec<UserName>> {
+        let (kv, page) = (store.kv(), (USERS_MAX, Direction::Forward));
+        match self {
+            Self::Named(channel, id) => Ok(mentions::named_by(store, (channel, *id))?.unwrap_or_default()),
+            Self::Members(channel) => {
+                scan::take(kv, &keys::members(channel, after), page, |key, _| keys::member_of(key))
+            }
+            Self::Followers(_, thread) => inbox::keys::participants(*thread).users(kv, after, USERS_MAX),
+            Self::Listeners(channel) => inbox::keys::listeners(channel).users(kv, after, USERS_MAX),
+            Self::Everybody => {
+                scan::take(kv, &keys::accounts(after), page, |key, _| keys::name_of(key, 0, UserName::new))
+            }
+        }
+    }
+}
+
+/// An account that nobody has used gets no such mail. So a trial import writes to nobody.
+pub(super) fn wants_missed_mail(Profile { account, attributes }: &Profile) -> bool {
+    let is_person = attributes.kind != Some(AccountKind::Bot);
+    is_person && account.was_used() && attributes.email.is_some() && attributes.missed_mail != Some(false)
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Audience {
+    pub receivers: Vec<Receiver>,
+    /// The circle may go on after this user.
+    pub next: Option<UserName>,
+}
+
+/// One page of each circle, in their order. Only the first `CIRCLES_MAX` count.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadAudience {
+    pub job: JobName,
+    /// Each with the `next` of its last page.
+    pub circles: Vec<(Circle, Option<UserName>)>,
+}
+
+impl ReadAudience {
+    fn receivers(&self, store: &Overlay<'_>, user: &UserName) -> Result<Vec<Receiver>> {
+        let receiver = |device| Receiver { user: user.clone(), device };
+        Ok(match self.job {
+            JobName::Push => push::devices(store, user)?.iter().map(|device| receiver(Some(device.id))).collect(),
+            JobName::Mail => {
+                Vec::from_iter(Profile::find(store, user)?.filter(wants_missed_mail).map(|_| receiver(None)))
+            }
+        })
+    }
+}
+
+impl Read for ReadAudience {
+    type Output = Vec<Audience>;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Audience>, Failure> {
+        let mut all = Vec::new();
+        for (circle, after) in self.circles.iter().take(CIRCLES_MAX) {
+            let (users, mut receivers) = (circle.users(store, after.as_ref())?, Vec::new());
+            for user in &users {
+                receivers.extend(self.receivers(store, user)?);
+            }
+            all.push(Audience { receivers, next: users.get(USERS_MAX - 1).cloned() });
+        }
+        Ok(all)
+    }
+}

@@ -1,0 +1,94 @@
+//! Tests of the reads for push and mail, and of the devices that they rely on.
+
+use super::audience::USERS_MAX;
+use crate::inbox::tests::team;
+use crate::testing::prelude::*;
+
+impl Cluster {
+    fn subscribes(&mut self, name: &str, endpoint: &str, token: Option<Timestamp>) -> Receiver {
+        let (endpoint, label) = (Endpoint::new(endpoint).expect("an address"), Label::new("phone").expect("a name"));
+        let (public_key, secret) = Default::default();
+        let subscribed = Subscribed { endpoint, public_key, secret, name: label, token }.into();
+        Receiver { user: user(name), device: Some(self.done(name, Proof::Gateway, AddDevice { subscribed })) }
+    }
+
+    /// The texts that arrived from `since` on.
+    fn alerted(&self, receiver: &Receiver, since: Timestamp) -> Option<Vec<String>> {
+        let read = ReadNews { receiver: receiver.clone(), channels: Vec::new(), since, until: Timestamp(u64::MAX) };
+        let missed = self.read("operator", read).expect("news")?.missed;
+        Some(missed.into_iter().flat_map(|missed| missed.excerpts).map(|excerpt| excerpt.text).collect())
+    }
+
+    fn audience(&self, circle: Circle, after: Option<UserName>) -> Audience {
+        let read = ReadAudience { job: JobName::Push, circles: vec![(circle, after)] };
+        self.read("operator", read).expect("an audience").remove(0)
+    }
+}
+
+#[test]
+fn a_device_gets_the_newest_item_that_is_still_new_and_came_after_it() {
+    let mut cluster = team(10);
+    cluster.posts_text("ada", "@bob before the device");
+    let (bob, start) = (cluster.subscribes("bob", "https://a", None), Timestamp(0));
+    assert_eq!(cluster.alerted(&bob, start), Some(Vec::new()));
+    cluster.posts_text("ada", "@bob *first*");
+    let second = cluster.posts_text("ada", "@channel second");
+    for _ in 0..5 {
+        cluster.posts_text("ada", "@here for the active");
+    }
+    assert_eq!(cluster.alerted(&bob, start), Some(vec!["@channel second".into()]));
+    cluster.by("ada", DeleteMessage { id: second }).expect("deleted");
+    assert_eq!(cluster.alerted(&bob, start), Some(vec!["@bob first".into()]));
+    cluster.reads_general("bob", second);
+    assert_eq!(cluster.alerted(&bob, start), Some(Vec::new()));
+}
+
+#[test]
+fn a_mention_arrives_with_the_edit_that_adds_it_and_not_with_later_edits() {
+    let mut cluster = team(10);
+    let (id, bob) = (cluster.posts_text("ada", "old"), cluster.subscribes("bob", "https://a", None));
+    let before_edit = Timestamp(cluster.at + 1);
+    cluster.edits("ada", id, "old, @bob");
+    let after_edit = Timestamp(cluster.at + 1);
+    cluster.edits("ada", id, "new, @bob");
+    assert_eq!(cluster.alerted(&bob, before_edit), Some(vec!["new, @bob".into()]));
+    assert_eq!(cluster.alerted(&bob, after_edit), Some(Vec::new()));
+}
+
+#[test]
+fn a_device_ends_with_its_token_and_a_user_has_few() {
+    let mut cluster = team(10);
+    let create = CreateToken { user: user("bob"), token: token(40).into(), kind: TokenKind::Browser.into() };
+    let id = cluster.done("bob", Proof::Gateway, create);
+    let bob = cluster.subscribes("bob", "https://a", Some(id));
+    assert!(cluster.alerted(&bob, id).is_some());
+    cluster.by("bob", RevokeToken { user: user("bob"), id }).expect("revoked");
+    assert_eq!(cluster.alerted(&bob, id), None);
+    for number in 0..2 * DEVICES_MAX + 4 {
+        cluster.subscribes("bob", &format!("https://{}", number / 2), None);
+    }
+    let devices = cluster.read("bob", ReadDevices { user: user("bob") }).expect("devices");
+    assert_eq!((devices.len(), devices[0].subscribed.endpoint.as_str()), (DEVICES_MAX, "https://2"));
+    assert_eq!(cluster.read("eve", ReadDevices { user: user("bob") }), Err(Refusal::AdminNeeded));
+}
+
+#[test]
+fn each_circle_has_its_receivers_and_a_large_one_has_pages() {
+    let (mut cluster, general) = (team(10), channel("general"));
+    let [bob, eve] = ["bob", "eve"].map(|name| cluster.subscribes(name, "https://a", None));
+    let id = cluster.posts_text("bob", "@eve");
+    cluster.replies("ada", id, "yes");
+    cluster.chooses("bob", Level::All);
+    let receivers = |cluster: &Cluster, circle| cluster.audience(circle, None).receivers;
+    assert_eq!(receivers(&cluster, Circle::Named(general.clone(), id)), std::slice::from_ref(&eve));
+    assert_eq!(receivers(&cluster, Circle::Listeners(general.clone())), std::slice::from_ref(&bob));
+    assert_eq!(receivers(&cluster, Circle::Followers(general.clone(), id)), [bob.clone(), eve.clone()]);
+    cluster.chooses("bob", Level::Mute);
+    assert_eq!(receivers(&cluster, Circle::Listeners(general.clone())), []);
+    for number in 0..USERS_MAX {
+        cluster.add(&format!("c{number}"), false, 100 + number as u8);
+    }
+    let first = cluster.audience(Circle::Everybody, None);
+    assert_eq!(first.receivers, [bob]);
+    assert_eq!(cluster.audience(Circle::Everybody, first.next), Audience { receivers: vec![eve], next: None });
+}

@@ -1,0 +1,109 @@
+//! Sets the address of an account. One confirmed address belongs to one account, because it can replace a password.
+
+use super::links::{self, LinkKind, Nonce};
+use crate::accounts::attributes::{self, AccountAttribute, Profile};
+use crate::accounts::{self, audit};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys::compose;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::audit::AccountChange;
+use crate::types::names::{ChannelName, EmailAddress, UserName};
+use crate::types::refusal::Refusal;
+use serde::{Deserialize, Serialize};
+
+fn key(address: &EmailAddress) -> Vec<u8> {
+    compose(b'S', &["a", &address.as_str().to_ascii_lowercase()], None)
+}
+
+pub(crate) fn owner(store: &Overlay<'_>, address: &EmailAddress) -> Result<Option<UserName>> {
+    store.read(&key(address))
+}
+
+/// Sets or removes a confirmed address. No other account may have it.
+pub(crate) fn set(context: &mut Context<'_, '_, '_>, user: &UserName, new: Option<&EmailAddress>) -> Result<()> {
+    if let Some(old) = attributes::of(context.store, user)?.email {
+        context.store.delete(key(&old));
+    }
+    if let Some(new) = new {
+        context.store.put(key(new), encode(user));
+    }
+    links::end_reset(context.store, user)?;
+    attributes::set(context, user, [AccountAttribute::Email(new.cloned()), AccountAttribute::NewEmail(None)])
+}
+
+/// Stored in the log: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum EmailChange {
+    /// Mails a code to the address. The old address stays in use until `Confirm`.
+    Request(EmailAddress, Nonce),
+    /// The gateway has checked the code.
+    Confirm(EmailAddress),
+    /// An admin vouches for the address. The account must be unused, unless the caller is the operator.
+    Assign(EmailAddress),
+    Remove,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ChangeEmail {
+    pub user: UserName,
+    /// Boxed to keep `Action` small.
+    pub change: Box<EmailChange>,
+}
+
+impl Operation for ChangeEmail {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        match &*self.change {
+            EmailChange::Request(address, _) => whole_request(b"RequestEmail", &(&self.user, address)),
+            EmailChange::Confirm(_) | EmailChange::Assign(_) | EmailChange::Remove => {
+                whole_request(b"ChangeEmail", self)
+            }
+        }
+    }
+
+    fn right(&self) -> Right<'_> {
+        if let EmailChange::Assign(_) = *self.change { Right::Admin } else { Right::OwnerOrAdmin(&self.user) }
+    }
+
+    fn validate(&self, store: &Overlay<'_>, caller: &UserName) -> Validated {
+        accounts::require_known(store, &self.user)?;
+        let profile = Profile::find(store, &self.user)?.ok_or_else(|| Refusal::UserNotFound(self.user.clone()))?;
+        match &*self.change {
+            // The refusal of a taken address comes only with the code. So nobody learns who has an account.
+            EmailChange::Request(_, nonce) => links::require_quota(store, &self.user, LinkKind::Confirmation, nonce)?,
+            EmailChange::Confirm(address) => {
+                let known = [profile.attributes.new_email, profile.attributes.email];
+                require(known.iter().flatten().any(|known| known == address), Refusal::EmailNotRequested)?;
+            }
+            EmailChange::Assign(_) => {
+                let may = *caller == UserName::operator() || !profile.account.was_used();
+                require(may, Refusal::AccountInUse(self.user.clone()))?;
+            }
+            EmailChange::Remove => {}
+        }
+        if let EmailChange::Confirm(address) | EmailChange::Assign(address) = &*self.change {
+            require(owner(store, address)?.is_none_or(|owner| owner == self.user), Refusal::EmailTaken)?;
+        }
+        Ok(ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        match &*self.change {
+            EmailChange::Request(address, nonce) => {
+                attributes::set(context, &self.user, [AccountAttribute::NewEmail(Some(address.clone()))])?;
+                links::queue(context, &self.user, LinkKind::Confirmation, (address, nonce))?;
+                return Ok(context.done());
+            }
+            EmailChange::Confirm(address) | EmailChange::Assign(address) => set(context, &self.user, Some(address))?,
+            EmailChange::Remove => set(context, &self.user, None)?,
+        }
+        audit::add(context, AccountChange::EmailChanged { user: self.user.clone() })?;
+        Ok(context.done())
+    }
+}

@@ -1,0 +1,246 @@
+//! The mails with a link: invitations, confirmations of an address, and links for a lost password.
+//!
+//! The store never has a link's secret. Gateways derive it from the cluster's secret and the mail's `Nonce`.
+
+use super::addresses;
+use crate::accounts::attributes::{self, Profile};
+use crate::accounts::{self, Token, audit};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys::{compose, under};
+use crate::table::kv::{Direction, Result};
+use crate::table::overlay::{Overlay, decode, encode};
+use crate::table::scan;
+use crate::types::audit::AccountChange;
+use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::model::PAGE_MAX;
+use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// An account causes this many mails of a kind at once, and then one in each `QUOTA_STEP_US`.
+const QUOTA: u64 = 3;
+const QUOTA_STEP_US: u64 = 20 * 60 * 1_000_000;
+
+/// Stored: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum LinkKind {
+    Invitation,
+    Confirmation,
+    Reset,
+}
+
+/// Chosen by the gateway that takes the request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Nonce {
+    pub random: [u8; 16],
+    /// By the gateway's clock, because ids stay ahead after a wrong clock.
+    pub at: Timestamp,
+}
+
+/// A later mail of the same kind and user replaces this one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct LinkMail {
+    pub user: UserName,
+    pub kind: LinkKind,
+    pub address: EmailAddress,
+    pub nonce: Nonce,
+    /// The name of the admin who invites. `None` for the operator.
+    pub inviter: Option<Label>,
+}
+
+fn key(letter: &str, user: &UserName, kind: LinkKind) -> Vec<u8> {
+    compose(b'S', &[letter, user.as_str()], Some(kind as u64))
+}
+
+/// When the quota is full again, after one more mail.
+fn full_at(store: &Overlay<'_>, user: &UserName, kind: LinkKind, Nonce { at, .. }: &Nonce) -> Result<Timestamp> {
+    let stored: Timestamp = store.read(&key("q", user, kind))?.unwrap_or_default();
+    // A time beyond the whole quota comes from a wrong clock.
+    let is_plausible = stored.0.saturating_sub(at.0) <= (QUOTA + 1) * QUOTA_STEP_US;
+    Ok(Timestamp(if is_plausible { stored.max(*at) } else { *at }.0.saturating_add(QUOTA_STEP_US)))
+}
+
+pub(super) fn require_quota(store: &Overlay<'_>, user: &UserName, kind: LinkKind, now: &Nonce) -> Result<(), Failure> {
+    require(full_at(store, user, kind, now)?.0 - now.at.0 <= QUOTA * QUOTA_STEP_US, Refusal::TooManyMails)
+}
+
+pub(super) fn queue(
+    context: &mut Context<'_, '_, '_>,
+    user: &UserName,
+    kind: LinkKind,
+    (address, nonce): (&EmailAddress, &Nonce),
+) -> Result<()> {
+    let store = &mut *context.store;
+    let caller = accounts::find(store, context.user)?.filter(|_| kind == LinkKind::Invitation);
+    let inviter = caller.and_then(|admin| admin.display_name.or_else(|| Label::new(context.user.as_str()).ok()));
+    let mail = LinkMail { user: user.clone(), kind, address: address.clone(), nonce: *nonce, inviter };
+    store.put(key("l", user, kind), encode(&mail));
+    store.put(key("q", user, kind), encode(&full_at(store, user, kind, nonce)?));
+    Ok(())
+}
+
+fn reset_key(user: &UserName) -> Vec<u8> {
+    compose(b'S', &["r", user.as_str()], None)
+}
+
+/// Revokes the link of the last `RequestReset`. The links of admins stay.
+pub(super) fn end_reset(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    if let Some(id) = store.read(&reset_key(user))? {
+        accounts::revoke(store, user, id)?;
+        store.delete(reset_key(user));
+    }
+    Ok(())
+}
+
+/// Mails a password link that exists already, and whose secret follows from `nonce`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct MailInvitation {
+    pub user: UserName,
+    /// Boxed to keep `Action` small.
+    pub nonce: Box<Nonce>,
+}
+
+impl MailInvitation {
+    fn address(&self, store: &Overlay<'_>) -> Result<EmailAddress, Failure> {
+        accounts::require_active(store, &self.user)?;
+        Ok(attributes::of(store, &self.user)?.email.ok_or_else(|| Refusal::NoEmail(self.user.clone()))?)
+    }
+}
+
+impl Operation for MailInvitation {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"MailInvitation", &self.user)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Admin
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        self.address(store).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let address = self.address(context.store)?;
+        queue(context, &self.user, LinkKind::Invitation, (&address, &self.nonce))?;
+        Ok(context.done())
+    }
+}
+
+/// Makes and mails a password link for the account with this address. The account must have a password. So the link
+/// opens no account that an admin has not opened.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct RequestReset {
+    pub address: EmailAddress,
+    /// Boxed to keep `Action` small.
+    pub link: Box<(TokenHash, Nonce)>,
+}
+
+impl RequestReset {
+    /// The user, and the address as the account spells it.
+    fn account(&self, store: &Overlay<'_>) -> Result<(UserName, EmailAddress), Failure> {
+        let unknown = || Refusal::NoEmail(UserName::anonymous());
+        let user = addresses::owner(store, &self.address)?.ok_or_else(unknown)?;
+        require(accounts::require_active(store, &user)?.password.is_some(), unknown())?;
+        require_quota(store, &user, LinkKind::Reset, &self.link.1)?;
+        let address = attributes::of(store, &user)?.email.ok_or_else(unknown)?;
+        Ok((user, address))
+    }
+}
+
+impl Operation for RequestReset {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"RequestReset", &self.address)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        self.account(store).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let ((user, address), (link, nonce)) = (self.account(context.store)?, &*self.link);
+        end_reset(context.store, &user)?;
+        accounts::put_token(context.store, *link, &Token::new(user.clone(), context.at, TokenKind::Link));
+        context.store.put(reset_key(&user), encode(&context.at));
+        queue(context, &user, LinkKind::Reset, (&address, nonce))?;
+        audit::add(context, AccountChange::ResetRequested { user })?;
+        Ok(context.done())
+    }
+}
+
+/// Removes a mail that was sent or given up, unless a later one has replaced it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct FinishLinkMail {
+    /// Boxed to keep `Action` small.
+    pub mail: Box<LinkMail>,
+}
+
+impl Operation for FinishLinkMail {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"FinishLinkMail", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, _: &Overlay<'_>, _: &UserName) -> Validated {
+        Ok(ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let key = key("l", &self.mail.user, self.mail.kind);
+        if context.store.read::<LinkMail>(&key)?.as_ref() == Some(&self.mail) {
+            context.store.delete(key);
+        }
+        Ok(context.done())
+    }
+}
+
+/// A page of the waiting mails. Each says whether its account is active, and still has its address.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadLinkMails {
+    pub after: Option<(UserName, LinkKind)>,
+}
+
+impl Read for ReadLinkMails {
+    type Output = Vec<(LinkMail, bool)>;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        let range = under(&compose(b'S', &["l"], None), self.after.as_ref().map(|(user, kind)| key("l", user, *kind)));
+        let (page, mut all) = ((PAGE_MAX as usize, Direction::Forward), Vec::new());
+        for mail in scan::take(store.kv(), &range, page, |key, value| decode::<LinkMail>(key, value))? {
+            let is_wanted = Profile::find(store, &mail.user)?.is_some_and(|Profile { account, attributes }| {
+                let address = if mail.kind == LinkKind::Confirmation { attributes.new_email } else { attributes.email };
+                !account.is_disabled && address.as_ref() == Some(&mail.address)
+            });
+            all.push((mail, is_wanted));
+        }
+        Ok(all)
+    }
+}

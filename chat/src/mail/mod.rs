@@ -1,0 +1,14 @@
+//! The e-mail addresses of accounts, and the mails with a link that wait for the mail job.
+//!
+//! | key after `S` | value |
+//! | --- | --- |
+//! | `a` address in lower case | the user who has this confirmed address |
+//! | `l` user, kind | a `LinkMail` |
+//! | `q` user, kind | the time at which the user's quota of such mails is full again |
+//! | `r` user | the id of the last password link that a mail asked for |
+
+pub mod addresses;
+pub mod links;
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,65 @@
+//! The reason why a delivery failed, for people and for the retry.
+
+use std::fmt::Display;
+use std::time::Duration;
+
+/// A remote server chooses a part of the cause, so its length needs a limit.
+const CAUSE_CHARS_MAX: usize = 400;
+
+/// The step that failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Step {
+    /// The address is not allowed, or its name is unknown.
+    Address,
+    Connection,
+    Tls,
+    SignIn,
+    /// The server refused the request, or gave no answer.
+    Answer,
+}
+
+impl Step {
+    /// A stable name for programs.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Address => "address",
+            Self::Connection => "connection",
+            Self::Tls => "tls",
+            Self::SignIn => "sign_in",
+            Self::Answer => "answer",
+        }
+    }
+}
+
+/// The sender's next move.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Next {
+    /// Try again, at the earliest after this time.
+    Retry(Duration),
+    GiveUp,
+    /// The receiver no longer exists.
+    Forget,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{host}: {cause}")]
+pub struct Fault {
+    pub host: String,
+    pub step: Step,
+    /// One line without control characters.
+    pub cause: String,
+    pub next: Next,
+}
+
+impl Fault {
+    /// A fault that may pass.
+    pub fn new(host: &str, step: Step, cause: impl Display) -> Self {
+        let cause = cause.to_string().replace(char::is_control, " ").chars().take(CAUSE_CHARS_MAX).collect();
+        Self { host: host.to_owned(), step, cause, next: Next::Retry(Duration::ZERO) }
+    }
+
+    #[must_use]
+    pub fn then(self, next: Next) -> Self {
+        Self { next, ..self }
+    }
+}

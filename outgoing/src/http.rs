@@ -1,0 +1,229 @@
+//! The HTTP client for addresses that users supply.
+//!
+//! It needs HTTPS, follows no redirect, and connects only to public IP addresses. It checks them after it has resolved
+//! the name, and connects to those that it has checked. The operator's exceptions may be private, and may use HTTP.
+
+use crate::addresses::is_public;
+use crate::fault::{Fault, Next, Step};
+use actix_service::fn_service;
+use actix_tls::connect::{ConnectError as TcpError, ConnectInfo, Connection};
+use awc::error::{ConnectError, SendRequestError};
+use awc::http::{Uri, header};
+use futures_util::StreamExt;
+use lockstep_net::tls::{ClientStream, provider, server_name};
+use std::io;
+use std::net::SocketAddr;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+use tokio::net::{TcpStream, lookup_host};
+use tokio::time::timeout;
+use tokio_rustls::TlsConnector;
+use tokio_rustls::rustls::pki_types::CertificateDer;
+use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+use url::{Position, Url};
+
+/// For a whole request, from the name's lookup to the answer.
+pub const TIMEOUT: Duration = Duration::from_secs(10);
+/// For one of a host's addresses. The next one may be reachable.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+pub const CONNECTIONS_MAX: usize = 512;
+/// Only the beginning of an answer is read.
+const ANSWER_BYTES_MAX: usize = 1_024;
+const RETRY_AFTER_MAX_S: u64 = 3_600;
+
+/// The operator's rules for outgoing connections.
+#[derive(Debug, Default)]
+pub struct Policy {
+    /// Each is `host:port`.
+    allowed_hosts: Vec<String>,
+    /// Trusted in addition to the machine's own authorities.
+    pub(crate) authorities: Vec<CertificateDer<'static>>,
+    tls: OnceLock<Result<Arc<ClientConfig>, String>>,
+}
+
+impl Policy {
+    pub fn new(allowed_hosts: Vec<String>, authorities: Vec<CertificateDer<'static>>) -> Self {
+        Self { allowed_hosts, authorities, tls: OnceLock::new() }
+    }
+
+    fn is_exception(&self, host: &str, port: u16) -> bool {
+        self.allowed_hosts.iter().any(|allowed| allowed.eq_ignore_ascii_case(&format!("{host}:{port}")))
+    }
+
+    /// Checks the form of an address.
+    fn parse(&self, address: &str) -> Result<Url, Fault> {
+        let url = Url::parse(address).ok();
+        let host = url.as_ref().and_then(Url::host_str).unwrap_or("the address").to_owned();
+        let is_allowed = |url: &Url| {
+            let is_exception = self.is_exception(&host, url.port_or_known_default().unwrap_or_default());
+            let has_user = !url.username().is_empty() || url.password().is_some();
+            !has_user && (url.scheme() == "https" || (url.scheme() == "http" && is_exception))
+        };
+        let rule = "must be an address with https://, and without a user name";
+        url.filter(is_allowed).ok_or_else(|| Fault::new(&host, Step::Address, rule).then(Next::GiveUp))
+    }
+
+    async fn resolve(&self, host: &str, port: u16) -> Result<Vec<SocketAddr>, Fault> {
+        let unknown = |error| Fault::new(host, Step::Address, format!("the gateway cannot look the name up: {error}"));
+        let all = Vec::from_iter(lookup_host((host.trim_matches(['[', ']']), port)).await.map_err(unknown)?);
+        if self.is_exception(host, port) || all.iter().all(|address| is_public(address.ip())) {
+            return Ok(all);
+        }
+        let rule =
+            format!("is not public; an operator can add \"{host}:{port}\" to the setting outgoing.allowed_hosts");
+        Err(Fault::new(host, Step::Address, rule).then(Next::GiveUp))
+    }
+
+    /// Refuses an address that no request may go to. A name that is unknown now passes. It makes no connection.
+    pub async fn check(&self, address: &str) -> Result<(), Fault> {
+        let url = self.parse(address)?;
+        let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default());
+        match timeout(CONNECT_TIMEOUT, self.resolve(host, port)).await {
+            Ok(Err(fault)) if fault.next == Next::GiveUp => Err(fault),
+            _ => Ok(()),
+        }
+    }
+
+    fn tls(&self) -> Result<Arc<ClientConfig>, String> {
+        let make = || {
+            let mut roots = RootCertStore::empty();
+            roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+            roots.add_parsable_certificates(self.authorities.iter().cloned());
+            if roots.is_empty() {
+                return Err("the gateway's machine trusts no authority; install the package ca-certificates".to_owned());
+            }
+            let builder =
+                ClientConfig::builder_with_provider(Arc::new(provider())).with_safe_default_protocol_versions();
+            let builder = builder.map_err(|error| error.to_string())?;
+            Ok(Arc::new(builder.with_root_certificates(roots).with_no_client_auth()))
+        };
+        self.tls.get_or_init(make).clone()
+    }
+
+    async fn connect(&self, host: &str, port: u16, has_tls: bool) -> Result<ClientStream, Fault> {
+        let mut connected = Err(io::Error::from(io::ErrorKind::NotFound));
+        for address in self.resolve(host, port).await? {
+            let attempt = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await;
+            connected = attempt.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
+            if connected.is_ok() {
+                break;
+            }
+        }
+        let unreached = |error| Fault::new(host, Step::Connection, format!("cannot connect to port {port}: {error}"));
+        let stream = connected.and_then(|stream| stream.set_nodelay(true).map(|()| stream)).map_err(unreached)?;
+        if !has_tls {
+            return Ok(ClientStream::Plain(stream));
+        }
+        let failed = |error: String| Fault::new(host, Step::Tls, format!("TLS failed: {error}"));
+        let name = server_name(host).map_err(|error| failed(error.to_string()))?;
+        let secured = TlsConnector::from(self.tls().map_err(failed)?).connect(name, stream).await;
+        Ok(ClientStream::Tls(secured.map_err(|error| failed(error.to_string()))?.into()))
+    }
+}
+
+pub struct Response {
+    pub host: String,
+    pub status: u16,
+    /// Zero without such a header.
+    pub retry_after: Duration,
+    /// The beginning of the body.
+    pub text: String,
+}
+
+/// A client for one thread. It keeps its connections open.
+pub struct Client {
+    policy: Arc<Policy>,
+    plain: awc::Client,
+    secure: awc::Client,
+}
+
+/// `Policy::connect` does the TLS handshake below the library, which therefore sees only the scheme `http`.
+fn client(policy: Arc<Policy>, has_tls: bool) -> awc::Client {
+    let connect = fn_service(move |info: ConnectInfo<Uri>| {
+        let (policy, uri) = (policy.clone(), info.request().clone());
+        async move {
+            let connected = policy.connect(uri.host().unwrap_or_default(), uri.port_u16().unwrap_or(80), has_tls).await;
+            connected.map(|stream| Connection::new(uri, stream)).map_err(|fault| TcpError::Io(io::Error::other(fault)))
+        }
+    });
+    let connector = awc::Connector::new().connector(connect).timeout(2 * TIMEOUT).limit(CONNECTIONS_MAX);
+    let builder = awc::Client::builder().connector(connector).disable_timeout().disable_redirects();
+    builder.no_default_headers().add_default_header((header::USER_AGENT, "Lockstep")).finish()
+}
+
+impl Client {
+    pub fn new(policy: Arc<Policy>) -> Self {
+        Self { plain: client(policy.clone(), false), secure: client(policy.clone(), true), policy }
+    }
+
+    /// Any status is a `Response`.
+    pub async fn post(
+        &self,
+        address: &str,
+        headers: &[(&'static str, &str)],
+        body: Vec<u8>,
+    ) -> Result<Response, Fault> {
+        let url = self.policy.parse(address)?;
+        let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default());
+        let client = if url.scheme() == "https" { &self.secure } else { &self.plain };
+        let mut request =
+            client.post(format!("http://{host}:{port}{}", &url[Position::BeforePath..Position::AfterQuery]));
+        for &pair in [("host", &url[Position::BeforeHost..Position::AfterPort])].iter().chain(headers) {
+            request = request.insert_header(pair);
+        }
+        let exchange = async {
+            let mut response = request.send_body(body).await.map_err(|error| fault_of(host, &error))?;
+            let seconds =
+                response.headers().get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
+            let mut text = Vec::new();
+            while text.len() < ANSWER_BYTES_MAX
+                && let Some(Ok(part)) = response.next().await
+            {
+                text.extend(part.iter().take(ANSWER_BYTES_MAX - text.len()));
+            }
+            Ok(Response {
+                host: host.to_owned(),
+                status: response.status().as_u16(),
+                retry_after: Duration::from_secs(seconds.unwrap_or(0).min(RETRY_AFTER_MAX_S)),
+                text: String::from_utf8_lossy(&text).trim().to_owned(),
+            })
+        };
+        let silent = || Fault::new(host, Step::Answer, format!("no answer came within {} s", TIMEOUT.as_secs()));
+        timeout(TIMEOUT, exchange).await.unwrap_or_else(|_| Err(silent()))
+    }
+}
+
+fn fault_of(host: &str, error: &SendRequestError) -> Fault {
+    if let SendRequestError::Connect(ConnectError::Io(error)) = error
+        && let Some(fault) = error.get_ref().and_then(|inner| inner.downcast_ref::<Fault>())
+    {
+        return fault.clone();
+    }
+    Fault::new(host, Step::Connection, format!("the connection broke: {error}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[actix_rt::test]
+    async fn only_an_exception_may_be_private_or_plain() {
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+        listener.set_nonblocking(true).expect("an option");
+        let port = listener.local_addr().expect("an address").port();
+        let (strict, lenient) =
+            (Arc::new(Policy::default()), Policy::new(vec![format!("127.0.0.1:{port}")], Vec::new()));
+        for host in ["127.0.0.1", "localhost", "2130706433", "0x7f.1", "[::ffff:127.0.0.1]"] {
+            for address in ["http", "https"].map(|scheme| format!("{scheme}://{host}:{port}/x")) {
+                let fault = Client::new(strict.clone()).post(&address, &[], Vec::new()).await.err().expect("refused");
+                assert_eq!((fault.step, fault.next), (Step::Address, Next::GiveUp), "{address}");
+                assert_eq!(strict.check(&address).await, Err(fault));
+            }
+        }
+        assert!(listener.accept().is_err(), "no connection was made");
+        assert_eq!(lenient.check(&format!("http://127.0.0.1:{port}/x")).await, Ok(()));
+        for other in ["http://127.0.0.1:1/".to_owned(), format!("ftp://127.0.0.1:{port}/"), "push".to_owned()] {
+            assert!(lenient.check(&other).await.is_err(), "{other}");
+        }
+    }
+}

@@ -1,0 +1,11 @@
+//! Sends one request, push or mail to a server outside the cluster, and says why that failed.
+//!
+//! Not here: what is sent, and retries (`lockstep_api::jobs`).
+
+mod addresses;
+mod fault;
+pub mod http;
+pub mod mail;
+pub mod push;
+
+pub use fault::{Fault, Next, Step};

@@ -1,0 +1,171 @@
+//! Sends a mail over SMTP.
+
+use crate::fault::{Fault, Next, Step};
+use crate::http::Policy;
+use lettre::message::header::{HeaderName, HeaderValue};
+use lettre::message::{Mailbox, MultiPart};
+use lettre::transport::smtp::authentication::Credentials;
+use lettre::transport::smtp::client::{Certificate, Tls, TlsParameters};
+use lettre::transport::smtp::extension::ClientId;
+use lettre::{AsyncSmtpTransport, AsyncTransport, Message, Tokio1Executor};
+use std::time::Duration;
+
+/// For a whole mail, from the connection to the server's last answer.
+const TIMEOUT: Duration = Duration::from_secs(30);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Security {
+    /// The connection must switch to TLS before anything else is sent.
+    StartTls,
+    /// TLS from the first byte.
+    Tls,
+    None,
+}
+
+/// The operator's settings.
+pub struct Server<'a> {
+    pub host: &'a str,
+    /// 0 selects the usual port.
+    pub port: u16,
+    pub security: Security,
+    /// The user name and the password.
+    pub account: Option<(String, String)>,
+    /// Such as `Lockstep <chat@example.org>`.
+    pub from: &'a str,
+}
+
+/// The texts may hold any character.
+pub struct Mail {
+    pub to: String,
+    pub subject: String,
+    pub text: String,
+    pub html: String,
+    /// The part of the `Message-ID` before the `@`.
+    pub id: String,
+    /// The address for a one-click unsubscription (RFC 8058).
+    pub unsubscribe: Option<String>,
+}
+
+pub struct Mailer {
+    transport: AsyncSmtpTransport<Tokio1Executor>,
+    from: Mailbox,
+    host: String,
+    port: u16,
+}
+
+/// Whether a text can be the sender of mails.
+pub fn is_sender(text: &str) -> bool {
+    text.parse::<Mailbox>().is_ok()
+}
+
+impl Mailer {
+    /// Makes no connection.
+    pub fn new(Server { host, port, security, account, from }: Server<'_>, policy: &Policy) -> Result<Self, String> {
+        let from: Mailbox = from.parse().map_err(|error| format!("`mail.from` is no address: {error}"))?;
+        let parameters = || {
+            let authorities = policy.authorities.iter().flat_map(|one| Certificate::from_der(one.to_vec()));
+            let builder =
+                authorities.fold(TlsParameters::builder(host.to_owned()), |all, one| all.add_root_certificate(one));
+            builder.build_rustls().map_err(|error| format!("TLS for `mail.host`: {error}"))
+        };
+        let (tls, usual_port) = match security {
+            Security::StartTls => (Tls::Required(parameters()?), 587),
+            Security::Tls => (Tls::Wrapper(parameters()?), 465),
+            Security::None => (Tls::None, 25),
+        };
+        let port = if port == 0 { usual_port } else { port };
+        let mut builder = AsyncSmtpTransport::<Tokio1Executor>::builder_dangerous(host).port(port).tls(tls);
+        if let Some((user, password)) = account {
+            builder = builder.credentials(Credentials::new(user, password));
+        }
+        let transport = builder.hello_name(ClientId::Domain(from.email.domain().to_owned())).build();
+        Ok(Self { transport, from, host: host.to_owned(), port })
+    }
+
+    pub fn host(&self) -> &str {
+        &self.host
+    }
+
+    fn message(&self, mail: Mail) -> Result<Message, Box<dyn std::error::Error>> {
+        let header = |name, value: String| HeaderValue::new(HeaderName::new_from_ascii_str(name), value);
+        let mut builder = Message::builder()
+            .from(self.from.clone())
+            .to(Mailbox::new(None, mail.to.parse()?))
+            .subject(mail.subject.replace(char::is_control, " "))
+            .message_id(Some(format!("<{}@{}>", mail.id, self.from.email.domain())))
+            // Keeps out-of-office replies away (RFC 3834).
+            .raw_header(header("Auto-Submitted", "auto-generated".to_owned()));
+        if let Some(address) = mail.unsubscribe {
+            builder = builder
+                .raw_header(header("List-Unsubscribe", format!("<{address}>")))
+                .raw_header(header("List-Unsubscribe-Post", "List-Unsubscribe=One-Click".to_owned()));
+        }
+        Ok(builder.multipart(MultiPart::alternative_plain_html(mail.text, mail.html))?)
+    }
+
+    pub async fn send(&self, mail: Mail) -> Result<(), Fault> {
+        let Self { host, port, .. } = self;
+        let invalid = |error| Fault::new(host, Step::Address, format!("the receiver's address is invalid: {error}"));
+        let message = self.message(mail).map_err(|error| invalid(error).then(Next::GiveUp))?;
+        let Ok(sent) = tokio::time::timeout(TIMEOUT, self.transport.send(message)).await else {
+            let cause =
+                format!("port {port} gave no answer in {} s; check mail.port and mail.security", TIMEOUT.as_secs());
+            return Err(Fault::new(host, Step::Answer, cause));
+        };
+        sent.map(drop).map_err(|error| self.explain(&error))
+    }
+
+    /// Only a refusal of the mail itself is final. The operator can still correct all other causes.
+    fn explain(&self, error: &lettre::transport::smtp::Error) -> Fault {
+        let (Self { host, port, .. }, said) = (self, error.to_string());
+        let fault = |step, advice: &str| Fault::new(host, step, format!("{advice} ({said})"));
+        match error.status().map(u16::from) {
+            Some(530 | 534 | 535 | 538) => fault(
+                Step::SignIn,
+                "the server wants another sign-in; check mail.user, mail.password_file and mail.security",
+            ),
+            Some(500..) => {
+                fault(Step::Answer, "the server refuses the mail; check mail.from and the receiver").then(Next::GiveUp)
+            }
+            Some(_) => fault(Step::Answer, "the server takes no mail at the moment"),
+            // The library has no kinds for these three.
+            None if said.contains("certificate") => fault(
+                Step::Tls,
+                "the server's certificate is not accepted; check mail.host, or name its authority in outgoing.tls_authority",
+            ),
+            None if said.contains("STARTTLS") || said.contains("corrupt message") => {
+                fault(Step::Tls, "the server does not offer this kind of TLS; check mail.security and mail.port")
+            }
+            None if said.contains("authentication") => {
+                fault(Step::SignIn, "the server offers no sign-in with a password; check mail.user and mail.security")
+            }
+            None => fault(
+                Step::Connection,
+                &format!("no connection to port {port}; check mail.host, mail.port and mail.security"),
+            ),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_subject_adds_no_header_and_a_long_address_stays_whole() {
+        let server = Server { host: "x", port: 0, security: Security::None, account: None, from: "A <a@example.org>" };
+        let address = format!("https://chat.example.org/{}", "a".repeat(200));
+        let mail = Mail {
+            to: "b@example.org".into(),
+            subject: "Hi\r\nBcc: eve@example.org".into(),
+            text: String::new(),
+            html: String::new(),
+            id: "one".into(),
+            unsubscribe: Some(address.clone()),
+        };
+        let message = Mailer::new(server, &Policy::default()).expect("a mailer").message(mail).expect("a mail");
+        let sent = String::from_utf8(message.formatted()).expect("ASCII");
+        assert!(!sent.contains("\nBcc:") && sent.contains("Message-ID: <one@example.org>"), "{sent}");
+        assert!(sent.contains(&format!("<{address}>")), "{sent}");
+    }
+}
