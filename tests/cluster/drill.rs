@@ -58,7 +58,7 @@ fn a_drill_with_accounts_shows_nothing_of_a_private_channel_to_former_members() 
     let faults = ["--accounts", "--faults", "kill", "--rounds", "1", "--limit", "60"];
     let (code, report, said) = drill(folder.path(), &faults);
     assert_eq!(code, Some(0), "{report:#} {said}");
-    assert_checked(&report, &["deletions", "threads", "extras", "search", "mentions", "positions"]);
+    assert_checked(&report, &["deletions", "threads", "extras", "search", "mentions", "positions", "inbox"]);
     let private = &report["private"];
     assert!(private["removals"].as_u64() > Some(0) && private["requests"].as_u64() > Some(0), "{private}");
     assert!(report["checked"]["post"].as_u64() > Some(0), "the other promises are checked as well: {report:#}");

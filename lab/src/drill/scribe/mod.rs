@@ -1,9 +1,10 @@
-//! The scribe: a client that checks deletions, threads, extras, search, mentions and read positions.
+//! The scribe: a client that checks deletions, threads, extras, search, mentions, read positions and an inbox.
 //!
 //! Only the scribe writes to its channel. It repeats each write until the write is confirmed, and only then reads
 //! through every gateway. So the scribe always knows which messages a read must show. A read without an answer is
 //! skipped. `model` judges the answers, and `wire` sends the requests.
 
+mod inbox;
 mod model;
 mod wire;
 
@@ -26,7 +27,7 @@ const TOLD_MAX: usize = 20;
 
 /// The users that need an account in a closed cluster.
 pub fn names() -> Vec<String> {
-    vec![AUTHOR.to_owned(), READER.to_owned()]
+    vec![AUTHOR.to_owned(), READER.to_owned(), inbox::OWNER.to_owned()]
 }
 
 /// The findings of the scribe.
@@ -68,7 +69,16 @@ pub async fn run(shared: Rc<Shared>, has_accounts: bool) -> Content {
     let connections = shared.gateways.iter().map(|gateway| Connection::new([gateway.clone()].into(), 0)).collect();
     let model = Model { channel: format!("scribe-{}", shared.names.run), ..Model::default() };
     let found = Content::default();
-    let mut scribe = Scribe { shared, has_accounts, connections, gateway: 0, model, posts: Vec::new(), found };
+    let mut scribe = Scribe {
+        shared,
+        has_accounts,
+        connections,
+        gateway: 0,
+        model,
+        posts: Vec::new(),
+        inbox: Default::default(),
+        found,
+    };
     let _ = scribe.work().await; // The findings already count the write that stopped the scribe.
     scribe.found
 }
@@ -86,6 +96,7 @@ struct Scribe {
     model: Model,
     /// The confirmed post of each message of the model, with its key.
     posts: Vec<Rc<Request>>,
+    inbox: inbox::Expected,
     found: Content,
 }
 
@@ -95,6 +106,7 @@ impl Scribe {
         if self.has_accounts {
             let member = json!({ "handle": READER });
             self.write(&mut Request::new(READER, "POST", self.path("/members"), Some(member))).await?;
+            self.open_inbox().await?;
         }
         while !self.shared.is_over() {
             self.round().await?;
@@ -118,7 +130,8 @@ impl Scribe {
         self.delete(broadcast).await?;
         self.post(mention, Some(first)).await?;
         self.delete(reply).await?;
-        self.delete(first).await
+        self.delete(first).await?;
+        if self.has_accounts { self.inbox_round().await } else { Ok(()) }
     }
 
     fn path(&self, rest: &str) -> String {
@@ -159,7 +172,7 @@ impl Scribe {
         self.model.messages[index].delete();
         self.change(index, "DELETE", None).await?;
         let post = Rc::clone(&self.posts[index]);
-        self.ask_all(&post, Question::Message(index)).await;
+        self.ask_all(&post, |scribe, answer| scribe.model.judge(Question::Message(index), answer)).await;
         Ok(())
     }
 
@@ -218,16 +231,16 @@ impl Scribe {
         ];
         for question in questions.into_iter().chain(self.has_accounts.then_some(Question::Unread)) {
             let request = Request::new(READER, "GET", self.model.path(question), None);
-            self.ask_all(&request, question).await;
+            self.ask_all(&request, |scribe, answer| scribe.model.judge(question, answer)).await;
         }
     }
 
     /// Asks each gateway once, so that the writes continue while a gateway is dead.
-    async fn ask_all(&mut self, request: &Request, question: Question) {
+    async fn ask_all(&mut self, request: &Request, judge: impl Fn(&Self, &Value) -> Verdict) {
         for gateway in 0..self.connections.len() {
             let outcome = request.send(&self.shared, gateway, &mut self.connections[gateway]).await;
             match outcome {
-                Outcome::Answered(answer) => self.note(request, gateway, self.model.judge(question, &answer)),
+                Outcome::Answered(answer) => self.note(request, gateway, judge(self, &answer)),
                 Outcome::Unknown => self.found.unanswered += 1,
                 Outcome::Aborted => self.note(request, gateway, Err("a confirmed write was aborted".to_owned())),
                 Outcome::Refused(why) => self.note(request, gateway, Err(why)),
