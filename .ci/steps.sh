@@ -8,6 +8,7 @@ export LOCKSTEP_SKIP=never
 
 tools="$PWD/target/tools"
 python="$PWD/target/python"
+counterparts="$PWD/target/counterparts"
 scratch="$(mktemp -d)"
 declare -A jobs=()
 
@@ -97,6 +98,17 @@ linters() {
     micromamba create --quiet --yes --prefix "$tools" --channel conda-forge \
       cargo-deny=0.19 deno=2.8 ruff=0.16 shellcheck=0.11 || echo "conda-forge did not give the linters"
   fi
+}
+
+counterparts() {
+  [[ -x "$counterparts/bin/mailpit" ]] ||
+    micromamba create --quiet --yes --prefix "$counterparts" --channel conda-forge firefox geckodriver mailpit
+}
+
+# without_network COMMAND...: runs it with only loopback, and with the programs of `counterparts`. That needs root.
+without_network() {
+  LOCKSTEP_TEST_FIREFOX="$counterparts/bin/FirefoxApp/firefox" PATH="$PATH:$counterparts/bin" \
+    unshare --net sh -c 'ip link set lo up && exec "$@"' sh "$@"
 }
 
 # linter NAME ARGUMENT...: runs a linter, and first installs it if it is missing.

@@ -5,14 +5,13 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 source .ci/steps.sh
 
-firefox="$PWD/target/firefox"
 step packages webkit2gtk-driver xvfb xauth iproute2
-[[ -x "$firefox/bin/geckodriver" ]] || step micromamba create --yes --quiet --prefix "$firefox" --channel conda-forge firefox geckodriver
+step counterparts
 step cargo test --workspace --test cluster --no-run
 
 LOCKSTEP_TEST_WEBKIT="$(dpkg-query --search 'webkit2gtk-4.1/MiniBrowser' | cut -d ' ' -f 2)"
-export LOCKSTEP_TEST_WEBKIT LOCKSTEP_TEST_FIREFOX="$firefox/bin/FirefoxApp/firefox" PATH="$PATH:$firefox/bin"
+export LOCKSTEP_TEST_WEBKIT
 
 # In a network of their own, the browsers cannot contact other machines.
-unshare --net sh -c 'ip link set lo up && exec "$@"' sh xvfb-run --auto-servernum \
+without_network xvfb-run --auto-servernum \
   cargo test --offline --workspace --test cluster -- --ignored --test-threads=1 "other_browsers::the_main_journey_in_${1:-}"

@@ -56,6 +56,8 @@ const SCREENS: &[(&str, &str)] = &[
     ("/threads", "[data-testid=threads] [data-testid=item] .message"),
     ("/people", "[data-testid=person]"),
     ("/settings", "[data-testid=display-name]"),
+    ("/settings/notifications", "[name=quiet]"),
+    ("/unsubscribe#AAAA", "[data-testid=unsubscribe]"),
     ("/cluster", "[data-testid=node]"),
     ("/admin/people", "[data-testid=user]"),
     ("/admin/webhooks", "[data-testid=webhook]"),

@@ -17,8 +17,8 @@ const TOOLS: &str = r#"const all = (id, within = document) => [...within.querySe
     const stored = (text, within) => all("message", within)
       .find((it) => it.dataset.state === "stored" && one("text", it)?.innerText.trim() === text);"#;
 
-fn program(variable: &str) -> String {
-    std::env::var(variable).unwrap_or_else(|_| panic!("{variable} is not set: run tests/other-browsers.sh"))
+pub fn program(variable: &str) -> String {
+    std::env::var(variable).unwrap_or_else(|_| panic!("{variable} is not set: see CONTRIBUTING.md"))
 }
 
 #[test]

@@ -1,4 +1,4 @@
-// The service worker: keeps the files of the page, so that it opens without a network.
+// The service worker: keeps the files of the page, so that it opens without a network. It also shows pushes.
 // It keeps no answer of the API. The store keeps the messages, and clears them at sign-out.
 
 // The gateway fills in these three.
@@ -13,7 +13,10 @@ const PATIENCE_MS = 2500;
 
 /** @typedef {Event & { waitUntil(work: Promise<unknown>): void }} WorkerEvent */
 /** @typedef {WorkerEvent & { request: Request, respondWith(answer: Promise<Response>): void }} RequestEvent */
-/** @typedef {{ skipWaiting(): Promise<void>, clients: { claim(): Promise<void> } }} Scope */
+/** @typedef {{ focused: boolean, focus(): Promise<unknown>, postMessage(message: unknown): void }} Tab */
+/** @typedef {{ claim(): Promise<void>, matchAll(): Promise<Tab[]>, openWindow(path: string): Promise<unknown> }} Tabs */
+/** @typedef {{ skipWaiting(): Promise<void>, clients: Tabs, registration: ServiceWorkerRegistration }} Scope */
+/** @typedef {{ title: string, body: string, tag: string, data: { arrived?: string, path: string } }} Shown */
 
 const scope = /** @type {Scope} */ (/** @type {unknown} */ (globalThis));
 
@@ -76,8 +79,62 @@ function isScreen(path) {
   return path === "/" || SCREENS.some((screen) => screen !== "/" && path.startsWith(screen));
 }
 
-addEventListener("install", (event) => /** @type {WorkerEvent} */ (event).waitUntil(install()));
-addEventListener("activate", (event) => /** @type {WorkerEvent} */ (event).waitUntil(activate()));
+/**
+ * Closes the notifications of conversations that have nothing new, and sets the number on the icon.
+ * @param {string} [kept] the tag that the running push has shown. A browser punishes a push without a notification.
+ */
+async function tidy(kept) {
+  const shown = await scope.registration.getNotifications();
+  if (!shown.length) return;
+  const answer = await fetch("/v1/inbox/summary", { signal: AbortSignal.timeout(10_000) }).catch(() => null);
+  if (!answer?.ok) return;
+  /** @type {{ items: { channel: string }[], has_more: boolean }} */
+  const { items, has_more } = await answer.json();
+  const isRead = (/** @type {Notification} */ { tag, data }) =>
+    tag !== kept && data?.arrived && !has_more && !items.some(({ channel }) => channel === tag);
+  shown.filter(isRead).forEach((one) => one.close());
+  await navigator.setAppBadge?.(items.length).catch(() => {});
+}
+
+/** A repeat or an older push shows the present notification again, without a sound. @param {Shown} pushed */
+async function showPush(pushed) {
+  const [present] = await scope.registration.getNotifications({ tag: pushed.tag });
+  const isNew = !(present?.data?.arrived >= (pushed.data.arrived ?? "~"));
+  const { title, body, tag, data } = isNew ? pushed : present;
+  const options = { body, tag, data, renotify: isNew, icon: `${ROOT}install/icon-192.png` };
+  await scope.registration.showNotification(title, options);
+  await tidy(tag);
+}
+
+/** @param {Notification} notification */
+async function openTapped(notification) {
+  const [tabs, path] = [await scope.clients.matchAll(), notification.data?.path ?? "/inbox"];
+  notification.close();
+  const tab = tabs.find(({ focused }) => focused) ?? tabs[0];
+  tab?.postMessage({ path });
+  await (tab ? tab.focus() : scope.clients.openWindow(path));
+}
+
+/** The browser has dropped the subscription. Without a new one, pushes would end until the next visit. */
+async function subscribeAgain() {
+  const { key } = await (await fetch("/v1/push/key")).json();
+  const subscription = await scope.registration.pushManager.subscribe({
+    userVisibleOnly: true,
+    applicationServerKey: key,
+  });
+  const headers = { "Content-Type": "application/json" };
+  await fetch("/v1/me/devices", { method: "POST", headers, body: JSON.stringify(subscription) });
+}
+
+/** @param {string} type @param {(event: any) => Promise<unknown>} work */
+const on = (type, work) => addEventListener(type, (event) => /** @type {WorkerEvent} */ (event).waitUntil(work(event)));
+
+on("push", (event) => showPush(event.notification ?? event.data.json().notification));
+on("notificationclick", (event) => openTapped(event.notification));
+on("pushsubscriptionchange", subscribeAgain);
+on("message", () => tidy());
+on("install", install);
+on("activate", activate);
 addEventListener("fetch", (plain) => {
   const event = /** @type {RequestEvent} */ (plain);
   const { origin, pathname } = new URL(event.request.url);

@@ -1,7 +1,7 @@
 // The connection to the gateway: one web socket for events and requests. After a break, it goes on from the last
 // position. Some proxies do not pass on web sockets: then the events come as a stream, and requests go over HTTP.
 
-import { ANSWER_MS, askOverHttp, endPauses } from "./client.js";
+import { ANSWER_MS, askOverHttp, endPauses, withQuery } from "./client.js";
 /** @import { Answer, Options } from "./client.js" */
 /** @import { Cluster, Event } from "./types.js" */
 
@@ -12,6 +12,7 @@ const PAUSE_MIN_MS = 500;
 const PAUSE_MAX_MS = 10_000;
 const POLL_MS = 5_000;
 const FIRST_VERSION_WITH_EVENTS = 9;
+const FIRST_VERSION_WITH_SIGNALS = 10;
 /** These calls carry bytes or set cookies. */
 const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\/[^/]+\/files)\b/;
 
@@ -19,6 +20,7 @@ const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\
 /**
  * @typedef {object} Listener
  * @property {(event: Event) => void} event
+ * @property {(signal: any) => void} signal
  * @property {() => void} reset Events may be missing, so all data may be stale.
  * @property {(status: Status) => void} status
  * @property {(hello: { page?: string, user?: string | null }) => void} hello
@@ -33,6 +35,7 @@ export class Socket {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
   #on;
+  #client;
   #position = "";
   #lastRequest = 0;
   #failures = 0;
@@ -43,10 +46,12 @@ export class Socket {
   #isReachable = true;
   #hasEvents = true;
   #hadSocket = false;
+  #knowsSignals = true;
   #wantsStream = false;
 
-  /** @param {Listener} on */
-  constructor(on) {
+  /** @param {Listener} on @param {string} client the id for signals */
+  constructor(on, client) {
+    this.#client = client;
     this.#on = on;
     setInterval(() => this.#check(), 1_000);
     addEventListener("online", () => this.connectNow());
@@ -81,9 +86,10 @@ export class Socket {
 
   #connect() {
     clearTimeout(this.#timer);
-    const after = this.#position && `?after=${this.#position}`;
-    const address = `${location.origin.replace("http", "ws")}/v1/socket${after}`;
-    const line = this.#wantsStream ? new EventSource(`/v1/events${after}`) : new WebSocket(address);
+    // A gateway of version 0.2.0 refuses the parameter `signals`.
+    const query = withQuery("", { after: this.#position, signals: this.#knowsSignals ? this.#client : "" });
+    const address = `${location.origin.replace("http", "ws")}/v1/socket${query}`;
+    const line = this.#wantsStream ? new EventSource(`/v1/events${query}`) : new WebSocket(address);
     const hear = (/** @type {unknown} */ news) => this.#line === line && this.#hear(news);
     this.#line = line;
     this.#heardAt = Date.now();
@@ -117,6 +123,7 @@ export class Socket {
     if (!answer || !this.#isReachable) return;
     if (answer.status === 401) return this.#on.signedOut();
     this.#hasEvents = !((answer.body.version ?? Infinity) < FIRST_VERSION_WITH_EVENTS);
+    this.#knowsSignals = (answer.body.version ?? Infinity) >= FIRST_VERSION_WITH_SIGNALS;
     this.#wantsStream = this.#hasEvents && !this.#hadSocket;
   }
 
@@ -160,6 +167,7 @@ export class Socket {
     if (news.type === "answer") this.#asked.get(news.n)?.({ body: {}, ...news, retryAfter: news.retry_after });
     else if (news.type === "hello") this.#greet(news);
     else if (news.type === "signed_out") this.#on.signedOut();
+    else if (news.type === "typing" || news.type === "presence") this.#on.signal(news);
     else if (news.type === "position" || news.type === "reset") {
       this.#position = news.position;
       if (news.type === "reset") this.#on.reset();

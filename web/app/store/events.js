@@ -8,7 +8,8 @@ import { isJoined, isJoinedCurrent, loadJoined, reloadJoined, setJoined } from "
 import { mayBeForMe, mentionsMe } from "./mentions.js";
 import { hearOfChange, isInChannel } from "./messages.js";
 import { learnPerson, refreshPeople } from "./people.js";
-import { isShared, loadTeam, me, restart } from "./session.js";
+import { isShared, loadSession, loadTeam, me, restart } from "./session.js";
+import { endTyping } from "./signals.js";
 import { addMessage, dropTimelines, resetTimelines } from "./timelines.js";
 import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead } from "./unread.js";
 /** @import { Channel, Event, Message } from "../api/types.js" */
@@ -31,6 +32,7 @@ export function onEvent(hear) {
 function hearPost(message) {
   const { channel: key, id, thread, user } = message;
   addMessage(message);
+  endTyping(user);
   if (thread) hearOfChange(thread);
   // The event of a new private conversation can come before the list that has it.
   const isOwn = isJoined(key) || isPrivate(key);
@@ -95,7 +97,9 @@ export function hearEvent(event) {
   } else if (message) {
     hearOfChange(message.id, message);
     if (message.thread && type === "message_deleted") hearOfChange(message.thread);
-  } else if (account) learnPerson({ display_name: null, picture: undefined, kind: undefined, ...account });
+  } else if (account) {
+    learnPerson({ display_name: null, picture: undefined, kind: undefined, status: undefined, ...account });
+  } else if (type === "preferences_changed") loadSession();
   else if (type === "team_changed") loadTeam();
   else if (channel) hearChannel(event, channel);
   if (changesInbox(event)) loadInbox();

@@ -37,7 +37,7 @@ export function learnPerson(fields) {
 /** An answer leaves out a picture that was removed. @param {Person} user */
 function learnWhole({ member: _, ...user }) {
   batch.have(user.handle);
-  learnPerson({ picture: undefined, kind: undefined, ...user });
+  learnPerson({ picture: undefined, kind: undefined, status: undefined, ...user });
 }
 
 /** A person who has an account or has written. Undefined also while the server is asked. @param {string} name a handle or a Slack id */

@@ -9,7 +9,9 @@ import { loadInbox } from "./inbox.js";
 import { reloadJoined } from "./joined.js";
 import { resumeOutbox } from "./outbox.js";
 import { learnPerson } from "./people.js";
+import { openChannel } from "./router.js";
 import { loadSession, me, restart, session } from "./session.js";
+import { CLIENT, hearSignal, reportSoon, startSignals } from "./signals.js";
 import { restoreSnapshot, saveSnapshot } from "./snapshot.js";
 import { loadPositions } from "./unread.js";
 
@@ -28,6 +30,7 @@ export function connectNow() {
 function connect(version) {
   const line = socket = new Socket({
     event: hearEvent,
+    signal: hearSignal,
     reset: hearReset,
     signedOut: () => link.onUnauthorized(),
     status(status) {
@@ -39,8 +42,9 @@ function connect(version) {
       isPageOld.value = Boolean(page) && page !== version;
       loadCluster();
       loadInbox();
+      reportSoon();
     },
-  });
+  }, CLIENT);
   link.carrier = (method, path, options) => line.carry(method, path, options);
 }
 
@@ -63,6 +67,7 @@ export function startStore(version) {
     reloadJoined();
     resumeOutbox();
     keepSnapshots();
+    startSignals(openChannel);
     setInterval(() => document.hidden || connection.peek().state !== "live" || loadCluster(), CLUSTER_EVERY_MS);
   });
   guarded(restoreSnapshot);

@@ -1,23 +1,36 @@
-// The offer to turn on the browser's notifications. The page asks for the permission nowhere else.
+// The settings of notifications, and the offer to turn them on. The page asks for the permission nowhere else.
 
+import { pushProblem } from "../../install/push.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { wantsNotifications } from "../../store/preferences.js";
-import { Check } from "../ui/form.js";
+import { isShared } from "../../store/session.js";
+import { Check, Problem } from "../ui/form.js";
+import { Devices } from "./devices.js";
+import { Email } from "./email.js";
+import { setting } from "./parts.js";
+import { Pause, QuietHours } from "./pause.js";
 
-const WHAT = "For direct messages, mentions and replies in your threads, while this page is open.";
+const WHAT = "For direct messages, mentions and replies in your threads.";
+const IPHONE = "On an iPhone or iPad, first add this page to the Home Screen: tap Share, then Add to Home Screen.";
 
 const isPossible = () => "Notification" in window && isSecureContext;
 
 export function useNotifications() {
   const [refusal, setRefusal] = useState(
-    isPossible() ? "" : "Your browser allows this only for addresses with https://.",
+    isPossible()
+      ? ""
+      : isSecureContext
+      ? `This browser has no notifications. ${IPHONE}`
+      : "Your browser allows this only for addresses with https://.",
   );
   const [isAsking, setAsking] = useState(false);
   const isOn = wantsNotifications.value && isPossible() && Notification.permission === "granted";
   const toggle = async () => {
     setAsking(!isOn);
     const isGranted = !isOn && await Notification.requestPermission() === "granted";
+    // A wish that outlasted its permission must change, so that the subscription follows.
+    wantsNotifications.value = false;
     wantsNotifications.value = isGranted;
     setAsking(false);
     setRefusal(isOn || isGranted ? "" : "Your browser blocks notifications. Allow them in its settings for this site.");
@@ -25,7 +38,7 @@ export function useNotifications() {
   return { isOn: isOn || isAsking, isPossible: isPossible(), refusal, toggle };
 }
 
-export function NotificationChoice() {
+function NotificationChoice() {
   const { isOn, isPossible, refusal, toggle } = useNotifications();
   return [
     h(Check, {
@@ -37,5 +50,17 @@ export function NotificationChoice() {
       onChange: toggle,
     }),
     h("p", { class: refusal ? "muted" : "unseen", role: "status" }, refusal),
+    isOn && pushProblem.value &&
+    h(Problem, null, `Notifications come only while this page is open. ${pushProblem.value}`),
   ];
 }
+
+export const NotificationSettings = () => [
+  setting("Notifications", "For this browser.", h(NotificationChoice, null)),
+  isShared() && [
+    setting("Devices", "They get a notification while you are away, also with the page closed.", h(Devices, null)),
+    setting("Pause", "No notifications and no mails. Your inbox keeps everything.", h(Pause, null)),
+    setting("Quiet hours", "A pause that comes back each day.", h(QuietHours, null)),
+    setting("E-mail", "For missed messages, and for a lost password.", h(Email, null)),
+  ],
+];

@@ -11,21 +11,13 @@ import { Field, Form } from "../ui/form.js";
 import { Screen } from "../ui/screen.js";
 import { toast } from "../ui/toast.js";
 import { setPassword } from "./new-password.js";
-import { NotificationChoice } from "./notifications.js";
+import { NotificationSettings } from "./notifications.js";
+import { setting } from "./parts.js";
 import { PASSWORD_RULE, passwordField, username } from "./password.js";
 import { Portrait } from "./portrait.js";
 import { askToSignOut } from "./sign-out.js";
 import { Tokens } from "./tokens.js";
-/** @import { Child } from "../../lib/dom.js" */
-
-/** @param {string} title @param {Child} text @param {...Child} children */
-const setting = (title, text, ...children) =>
-  h(
-    "section",
-    { class: "setting" },
-    h("div", null, h("h2", null, title), h("p", { class: "muted" }, text)),
-    h("div", null, children),
-  );
+/** @import { Route } from "../../store/router.js" */
 
 /**
  * @template {string} T
@@ -92,13 +84,10 @@ const passwordForm = () =>
     passwordField("New password", "new-password", { hint: PASSWORD_RULE }),
   );
 
-export function Settings() {
+function Account() {
   const hasAccount = session.value?.account;
-  const signOut = h("button", { type: "button", class: "button", onClick: askToSignOut }, icon("leave"), "Sign out");
   const you = ["You are signed in as ", h("b", null, h("bdi", null, me())), "."];
-  return h(
-    Screen,
-    { name: "settings", title: "Settings", tools: signOut },
+  return [
     setting(
       "Profile",
       you,
@@ -114,7 +103,6 @@ export function Settings() {
         "Light",
       ], ["dark", "Dark"]]),
     ),
-    setting("Notifications", "For this browser.", h(NotificationChoice, null)),
     setting(
       "Enter key",
       "While you write a message.",
@@ -125,5 +113,22 @@ export function Settings() {
     ),
     hasAccount && setting("Password", "A new password signs your other browsers out.", passwordForm()),
     hasAccount && setting("Browsers and programs", "Each has a token, and acts in your name.", h(Tokens, null)),
+  ];
+}
+
+const TABS = [["/settings", "Account"], ["/settings/notifications", "Notifications"]];
+
+/** @param {{ route: Route }} props */
+export function Settings({ route: { parts: [tab] } }) {
+  const current = Number(tab === "notifications");
+  const links = TABS.map(([href, label], at) =>
+    h("a", { href, "aria-current": at === current ? "page" : null }, label)
+  );
+  const tabs = h("nav", { class: "tabs", "aria-label": "Settings" }, links);
+  const tools = h("button", { type: "button", class: "button", onClick: askToSignOut }, icon("leave"), "Sign out");
+  return h(
+    Screen,
+    { name: "settings", title: "Settings", tabs, tools },
+    h(current ? NotificationSettings : Account, null),
   );
 }

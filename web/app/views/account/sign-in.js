@@ -1,6 +1,8 @@
 // The sign-in. In an open cluster, a username is enough.
 
+import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
 import { session, signIn, teamName } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
 import { Field, Form } from "../ui/form.js";
@@ -13,10 +15,40 @@ const send = (fields) =>
     throw error.code === "wrong_password" ? new Error("The username or the password is wrong.") : error;
   });
 
+/** @param {{ back: () => void }} props */
+function Forgotten({ back }) {
+  const [address, setAddress] = useState("");
+  useFocus("[name=email]");
+  const send = (/** @type {Record<string, string>} */ { email }) =>
+    call("POST", "/v1/password/forgotten", { email }).then(() => setAddress(email));
+  const note = h("button", { type: "button", class: "link", onClick: back }, "Back to the sign-in");
+  const sent =
+    `If an account has the address ${address}, a link is on its way. If nothing comes, ask an admin for one.`;
+  return address ? h(Welcome, { title: "Check your mail", text: sent, note }) : h(
+    Welcome,
+    { title: "Forgot your password?", text: "You get a link with which you choose a new one.", note },
+    h(
+      Form,
+      { testid: "forgotten", action: "Send the link", large: true, send },
+      h(Field, { label: "E-mail address", name: "email", inputmode: "email", autocomplete: "email", required: true }),
+    ),
+  );
+}
+
 export function SignIn() {
+  const [hasForgotten, setForgotten] = useState(false);
+  return hasForgotten
+    ? h(Forgotten, { back: () => setForgotten(false) })
+    : h(Credentials, { forget: () => setForgotten(true) });
+}
+
+/** @param {{ forget: () => void }} props */
+function Credentials({ forget }) {
   const isClosed = session.value?.cluster === "closed";
   useFocus("[name=handle]");
-  const note = isClosed
+  const note = isClosed && session.value?.mail
+    ? h("button", { type: "button", class: "link", onClick: forget }, "Forgot your password?")
+    : isClosed
     ? "New here, or forgot your password? Ask an admin for a link."
     : "This cluster is open: nobody checks who you are.";
   return h(

@@ -6,5 +6,7 @@ import { attempt } from "../ui/toast.js";
 
 export async function askToSignOut() {
   const text = "Your drafts and unsent messages in this browser are deleted.";
-  if (await confirmed({ title: "Sign out?", text, action: "Sign out" })) await attempt(signOut());
+  if (!await confirmed({ title: "Sign out?", text, action: "Sign out" })) return;
+  await import("../../install/push.js").then(({ unsubscribe }) => unsubscribe(), () => {});
+  await attempt(signOut());
 }

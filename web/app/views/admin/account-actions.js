@@ -2,30 +2,32 @@
 
 import { call } from "../../api/client.js";
 import { nameOf } from "../../store/people.js";
-import { loadSession, me } from "../../store/session.js";
+import { loadSession, me, session } from "../../store/session.js";
 import { askWithPassword } from "../account/password.js";
 import { confirmed } from "../ui/dialog.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt, isDone, toast } from "../ui/toast.js";
 import { showSecret } from "./parts.js";
 import { statusOf } from "./status.js";
-/** @import { FoundUser } from "../../api/types.js" */
+/** @import { FoundUser, Invitation } from "../../api/types.js" */
 
 /** @param {string} handle */
 const pathOf = (handle) => `/v1/users/${encodeURIComponent(handle)}`;
 
-/** @param {string} handle @param {string | null} link @param {boolean} [isReset] */
-export const showLink = (handle, link, isReset) =>
-  showSecret({
-    title: isReset ? "Password link" : "Invitation link",
-    label: `Send this link to ${nameOf(handle)}. It works once, within a week. You cannot see it again.`,
-    secret: link,
-  });
+/** @param {Invitation} invitation @param {boolean} [isReset] */
+export function showLink({ handle, link, mailed, mail_error }, isReset) {
+  const problem = mail_error ? `No mail was sent: ${mail_error}. ` : "";
+  const next = mailed
+    ? `A mail with this link is on its way to ${nameOf(handle)}.`
+    : `Send this link to ${nameOf(handle)}.`;
+  const label = `${problem}${next} It works once, within a week. You cannot see it again.`;
+  showSecret({ title: isReset ? "Password link" : "Invitation link", label, secret: link ?? null });
+}
 
 /** @param {FoundUser} user */
-export async function makeLink({ handle, has_password }) {
-  const answer = await askWithPassword("POST", `${pathOf(handle)}/link`).catch(() => null);
-  if (isDone(answer)) showLink(handle, answer?.body.link, has_password);
+export async function makeLink({ handle, has_password }, mail = false) {
+  const answer = await askWithPassword("POST", `${pathOf(handle)}/link`, mail ? { mail } : undefined).catch(() => null);
+  if (isDone(answer)) showLink(answer?.body, has_password);
 }
 
 /** @param {FoundUser} user */
@@ -63,6 +65,8 @@ export function openAccountMenu(anchor, user, onChange) {
       (user.admin || !user.disabled) &&
       { label: user.admin ? "End admin role" : "Make admin", icon: "shield", run: run(toggleAdmin) },
       { label: statusOf(user, Date.now()).action, icon: "key", run: run(makeLink) },
+      session.value?.mail && !user.disabled && user.kind !== "bot" &&
+      { label: "Mail a link", icon: "send", run: run((one) => makeLink(one, true)) },
       user.picture && { label: "Remove photo", icon: "image", run: run(removePicture) },
       "-",
       !user.disabled && { label: "Remove", icon: "delete", danger: true, run: run(remove) },

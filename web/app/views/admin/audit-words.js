@@ -15,6 +15,8 @@ export function wordsFor({ type, by, user: handle, channel: key, name, retention
     cluster_closed: "Made signing in required",
     user_added: `Added ${user}`,
     link_created: `Made a password link for ${user}`,
+    email_changed: isOwn ? "Changed their e-mail address" : `Changed the e-mail address of ${user}`,
+    password_mail_requested: `Mailed a password link that somebody asked for to ${user}`,
     user_disabled: `Removed ${user}`,
     password_set: isOwn ? "Set a password" : `Set the password of ${user}`,
     signed_in: isOwn ? "Signed in" : `Signed ${user} in`,

@@ -4,6 +4,7 @@ import { h } from "../../lib/dom.js";
 import { isAdmin, session } from "../../store/session.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { Audit } from "./audit.js";
+import { DeliveryTroubles } from "./delivery.js";
 import { People } from "./people.js";
 import { Team } from "./team.js";
 import { Webhooks } from "./webhooks.js";
@@ -29,5 +30,5 @@ export function Admin({ route: { screen: name, parts: [tab] } }) {
     h("a", { href: `/admin/${one.name}`, "aria-current": one === current ? "page" : null }, one.label)
   );
   const tabs = h("nav", { class: "tabs", "aria-label": "Admin" }, links);
-  return h(Screen, { name, title: "Admin", tabs, wide: true }, h(current.View, null));
+  return h(Screen, { name, title: "Admin", tabs, wide: true }, h(DeliveryTroubles, null), h(current.View, null));
 }

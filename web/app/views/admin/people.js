@@ -5,7 +5,7 @@ import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showDay } from "../../lib/time.js";
 import { nameOf, searchPeople } from "../../store/people.js";
-import { me } from "../../store/session.js";
+import { me, session } from "../../store/session.js";
 import { askWithPassword } from "../account/password.js";
 import { Avatar } from "../ui/avatar.js";
 import { Check, Field, Filter, Form } from "../ui/form.js";
@@ -31,13 +31,17 @@ const FILTERS = {
 /** @param {{ onInvited: () => void }} props */
 function Invite({ onInvited }) {
   /** @param {Record<string, string>} fields @param {HTMLFormElement} form */
-  const send = async ({ handle, admin }, form) => {
+  const send = async ({ handle, email, admin }, form) => {
     // Usernames have no capitals, and the sign-in accepts them all the same.
-    const answer = await askWithPassword("POST", "/v1/users", { handle: handle.toLowerCase(), admin: admin === "on" });
+    const answer = await askWithPassword("POST", "/v1/users", {
+      handle: handle.toLowerCase(),
+      admin: admin === "on",
+      email: email?.trim() || undefined,
+    });
     if (answer.status === 201) {
       form.reset();
       onInvited();
-      showLink(answer.body.handle, answer.body.link);
+      showLink(answer.body);
     }
     return answer;
   };
@@ -49,6 +53,13 @@ function Invite({ onInvited }) {
       Form,
       { testid: "invite", class: "admin-inline", action: "Invite", send },
       h(Field, { label: "Username", required: true, ...field }),
+      session.value?.mail &&
+        h(Field, {
+          label: "E-mail address",
+          name: "email",
+          inputmode: "email",
+          placeholder: "E-mail address (optional)",
+        }),
       h(Check, { label: "Admin", name: "admin" }),
     ),
   );

@@ -7,8 +7,8 @@ import { icon } from "../../lib/icons.js";
 import { labelOf } from "../../store/channels.js";
 import { loadTeam } from "../../store/session.js";
 import { Combobox } from "../ui/combobox.js";
-import { Field, Form, Problem } from "../ui/form.js";
-import { toast } from "../ui/toast.js";
+import { Check, Field, Form, Problem } from "../ui/form.js";
+import { attempt, toast } from "../ui/toast.js";
 import { channelLine, matchChannels } from "./parts.js";
 /** @import { Team as Settings } from "../../api/types.js" */
 
@@ -58,6 +58,18 @@ function DefaultChannels({ saved }) {
   );
 }
 
+/** @param {{ saved: boolean }} props */
+function PushText({ saved }) {
+  const [checked, setChecked] = useState(saved);
+  const onChange = async () => {
+    setChecked(!checked);
+    if (!await attempt(call("PATCH", "/v1/team", { push_text: !checked }))) setChecked(checked);
+  };
+  const hint =
+    "Pushes are encrypted on their way, but a locked screen may show them. Without this, they say only “New message”.";
+  return h(Check, { name: "push_text", label: "Show names and texts in pushes", hint, checked, onChange });
+}
+
 export function Team() {
   const [team, setTeam] = useState(/** @type {Settings | null} */ (null));
   const [error, setError] = useState("");
@@ -72,5 +84,6 @@ export function Team() {
     { class: "admin-team" },
     h(Name, { name: team.name ?? "" }),
     h(DefaultChannels, { saved: team.default_channels }),
+    h(PushText, { saved: team.push_text }),
   );
 }

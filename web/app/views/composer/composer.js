@@ -9,10 +9,12 @@ import { kept } from "../../store/keep.js";
 import { send } from "../../store/outbox.js";
 import { nameOf } from "../../store/people.js";
 import { channelPath } from "../../store/router.js";
+import { tellTyping } from "../../store/signals.js";
 import { escape, typed } from "../../text/escape.js";
 import { ownText } from "../cards/content.js";
 import { filesOf, pasteFiles, takeFiles } from "../files/drafts.js";
 import { AttachButton, Tray } from "../files/tray.js";
+import { Typing } from "../people/presence.js";
 import { apply } from "./apply.js";
 import { isTouch, lengthProblem, TextField } from "./field.js";
 import { appendLines, codeBlock } from "./format.js";
@@ -169,7 +171,10 @@ function Box({ channel, thread, onSent, onUp }) {
     value: text,
     // The draft in an archived channel can still be copied.
     attributes: { "data-testid": "composer", placeholder: label, readonly: isArchived },
-    onText: (next) => setDraft(place, { text: next }),
+    onText: (next) => {
+      setDraft(place, { text: next });
+      if (next.length > text.length) tellTyping(place);
+    },
     onSubmit: submit,
     onKey: (event) => leave(event, isArchived ? undefined : onUp),
     onPaste: (event) => isArchived || pasteFiles(place, event),
@@ -186,7 +191,12 @@ function Box({ channel, thread, onSent, onUp }) {
     h("div", { class: "attached" }, h(Tray, { place })),
     h("p", { class: "problem-line", role: "status" }, problem),
   ];
-  return h("div", { class: "write" }, h("div", { class: isArchived ? "composer archived" : "composer" }, input, rest));
+  return h(
+    "div",
+    { class: "write" },
+    h("div", { class: isArchived ? "composer archived" : "composer" }, input, rest),
+    h(Typing, { place }),
+  );
 }
 
 /** The key makes the field, its draft and its destination change in one step. @param {Props} props */

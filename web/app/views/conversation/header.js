@@ -4,7 +4,9 @@ import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { channel, iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
+import { person } from "../../store/people.js";
 import { isShared } from "../../store/session.js";
+import { Face } from "../people/presence.js";
 import { BackButton } from "../shell/back.js";
 import { Line } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
@@ -31,10 +33,11 @@ function Members({ channel: key }) {
 function Names({ channel: key }) {
   const { topic, archived, retention_days: days, current_name: name } = channel(key);
   const partners = isDirect(key) ? partnersOf(key) : [];
-  const sign = partners.length === 1 ? h(Avatar, { handle: partners[0], size: "xs" }) : icon(iconOf(key));
+  const sign = partners.length === 1 ? h(Face, { handle: partners[0], size: "xs" }) : icon(iconOf(key));
   // People type the name of a public channel, so it is shown if the title differs.
   const address = !isPrivate(key) && titleOf(key) !== (name ?? key) && `#${name ?? key}`;
-  const notes = [address, days && `Messages are kept for ${counted(days, "day")}`].filter(Boolean).join(" · ");
+  const status = partners.length === 1 && person(partners[0]).status;
+  const notes = [status, address, days && `Messages are kept for ${counted(days, "day")}`].filter(Boolean).join(" · ");
   return h(
     "div",
     { class: "names" },

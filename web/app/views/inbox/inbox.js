@@ -6,6 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { showDay } from "../../lib/time.js";
 import { markDone, newItems, summary } from "../../store/inbox.js";
 import { message } from "../../store/messages.js";
+import { wantsNotifications } from "../../store/preferences.js";
 import { isShared } from "../../store/session.js";
 import { useMessages } from "../found/hits.js";
 import { confirmed } from "../ui/dialog.js";
@@ -130,6 +131,13 @@ export function Inbox({ route }) {
       tabs: h("nav", { class: "tabs", "aria-label": "Kind" }, links),
       tools: items?.length ? h("button", all, icon("ok"), "Mark all as done") : null,
     },
+    !wantsNotifications.value && !current.name &&
+      h(
+        "p",
+        { class: "meta" },
+        "This device is silent. ",
+        h("a", { href: "/settings/notifications" }, "Turn on notifications"),
+      ),
     items
       ? h(New, { key: current.name, items })
       : h(Marked, { key: current.name, mark: current.name === "saved" ? "saved" : "done" }),

@@ -5,13 +5,13 @@ import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { nameOf, person, searchPeople } from "../../store/people.js";
 import { isAdmin, isShared, me } from "../../store/session.js";
-import { Avatar } from "../ui/avatar.js";
 import { useFocus } from "../ui/focus.js";
 import { Filter } from "../ui/form.js";
 import { isPhone } from "../ui/layer.js";
 import { counted, More, usePages } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { openNewMessage } from "./direct.js";
+import { Face } from "./presence.js";
 import { openProfile, roleOf } from "./profile.js";
 /** @import { Route } from "../../store/router.js" */
 
@@ -20,7 +20,9 @@ const KINDS = { active: "Everybody", admins: "Admins", bots: "Apps" };
 
 /** @param {{ handle: string }} props */
 function Entry({ handle }) {
-  const about = [handle === me() && "You", roleOf(person(handle))].filter(Boolean).map((fact) => ` · ${fact}`);
+  const about = [handle === me() && "You", roleOf(person(handle)), person(handle).status].filter(Boolean).map((fact) =>
+    ` · ${fact}`
+  );
   const onClick = (/** @type {any} */ event) => openProfile(event.currentTarget, handle);
   return h(
     "li",
@@ -28,7 +30,7 @@ function Entry({ handle }) {
     h(
       "button",
       { type: "button", "aria-haspopup": "dialog", onClick },
-      h(Avatar, { handle }),
+      h(Face, { handle }),
       h(
         "span",
         { class: "grow" },

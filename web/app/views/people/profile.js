@@ -6,9 +6,9 @@ import { icon } from "../../lib/icons.js";
 import { showDate } from "../../lib/time.js";
 import { nameOf, person } from "../../store/people.js";
 import { isShared, me, teamName } from "../../store/session.js";
-import { Avatar } from "../ui/avatar.js";
 import { openPopover } from "../ui/popover.js";
 import { openDirect } from "./direct.js";
+import { Face } from "./presence.js";
 /** @import { Person } from "../../store/people.js" */
 
 /** Nothing for an ordinary member. @param {Person} user */
@@ -27,12 +27,13 @@ function card(handle) {
     h(
       "div",
       { class: "row who" },
-      h(Avatar, { handle, size: "l" }),
+      h(Face, { handle, size: "l" }),
       h("div", { class: "grow" }, h("h2", null, h("bdi", null, nameOf(handle))), h("p", { class: "muted" }, role)),
     ),
     h(
       "ul",
       null,
+      user.status && h("li", { class: "row" }, icon("smile"), h("bdi", null, user.status)),
       h("li", { class: "row" }, icon("at"), h("bdi", null, handle)),
       user.added_at && h("li", { class: "row" }, icon("date"), `In ${teamName()} since ${showDate(user.added_at)}`),
     ),

@@ -3,8 +3,9 @@
 import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { cluster, connection } from "../../store/connection.js";
-import { nameOf } from "../../store/people.js";
-import { isAdmin, me, teamName } from "../../store/session.js";
+import { nameOf, person } from "../../store/people.js";
+import { isPaused } from "../../store/quiet.js";
+import { isAdmin, isShared, me, session, teamName } from "../../store/session.js";
 import { askToSignOut } from "../account/sign-out.js";
 import { health } from "../cluster/health.js";
 import { Avatar } from "../ui/avatar.js";
@@ -12,6 +13,8 @@ import { openMenu } from "../ui/menu.js";
 import { showKeys } from "./input.js";
 
 export const newMessage = async () => (await import("../people/direct.js")).openNewMessage();
+const setStatus = async () => (await import("../account/status.js")).openStatus();
+const pause = () => import("../account/pause.js");
 const newChannel = async () => (await import("../channels/create.js")).openCreateChannel();
 
 /** Without a connection, the page cannot know the cluster's state. */
@@ -42,6 +45,13 @@ export function openOwnMenu(anchor) {
     label: "Your menu",
     head,
     items: [
+      isShared() && { label: person(me()).status ?? "Set a status", icon: "smile", run: setStatus },
+      isShared() &&
+      (isPaused(session.value)
+        ? { label: "Resume notifications", icon: "bell", run: async () => (await pause()).resume() }
+        : { label: "Pause notifications", icon: "mute", run: async () => (await pause()).openPauseMenu(anchor) }),
+      "-",
+      { label: "Notifications", icon: "bell", href: "/settings/notifications" },
       { label: "Settings", icon: "settings", href: "/settings" },
       { label: "Keyboard shortcuts", icon: "keyboard", run: showKeys },
       "-",

@@ -1,21 +1,26 @@
 // Notifications of the browser, while the page is open: one for each new item of the inbox.
+// Pushes take over while it is closed.
 
 import { loadEmoji } from "../../emoji/emoji.js";
+import { effect } from "../../lib/signal.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
-import { loadInbox, newItems, summary } from "../../store/inbox.js";
+import { levelOf, loadInbox, newItems, summary } from "../../store/inbox.js";
 import { read } from "../../store/keep.js";
 import { mayBeForMe, mentionsMe } from "../../store/mentions.js";
 import { isInChannel, peekMessage, readPage, reread } from "../../store/messages.js";
 import { loadPeople } from "../../store/people.js";
+import { wantsNotifications } from "../../store/preferences.js";
+import { isQuiet } from "../../store/quiet.js";
 import { channelPath, go, openChannel, route } from "../../store/router.js";
-import { me } from "../../store/session.js";
+import { confirmed, me, session } from "../../store/session.js";
+import { isUserActive } from "../../store/signals.js";
 import { timelineOf } from "../../store/timelines.js";
 import { readUpTo } from "../../store/unread.js";
 import { mentioned } from "../../text/plain.js";
 import { isSidebarOpen } from "./back.js";
 import { gistOf, senderOf } from "./spoken.js";
-/** @import { Message } from "../../api/types.js" */
+/** @import { Event, Message, NewItem } from "../../api/types.js" */
 
 const OLD_MS = 60_000;
 const THREADS_MAX = 1_000;
@@ -50,32 +55,66 @@ function isSeen(message) {
     (Boolean(thread) && route.value.query.get("thread") === thread);
 }
 
-/** @param {Message} message */
-async function show(message) {
+/** @param {Message} message @param {string} arrived the id of the post, or of the edit that added the mention */
+async function show(message, arrived) {
   const { channel, id, user, text } = message;
   // A notification cannot change after it is shown.
   await Promise.allSettled([loadPeople([user, ...mentioned(text)]), text.includes(":") && loadEmoji()]);
   const title = isDirect(channel) ? senderOf(message) : `${senderOf(message)} in ${labelOf(channel)}`;
-  // The tag allows one for each conversation, also if several tabs are open.
-  const options = { body: gistOf(message), tag: channel };
-  try {
-    const notification = new Notification(title, options);
-    notification.onclick = () => {
-      window.focus();
-      go(channelPath(channel, id));
-      notification.close();
-    };
-  } catch {
-    // Chrome on Android shows none for a page that is open.
+  // The tag allows one for each conversation, also with several tabs and with a push. `worker.js` reads the data.
+  const data = { id, arrived, path: channelPath(channel, id) };
+  const options = { body: gistOf(message), tag: channel, renotify: true, data };
+  const worker = await navigator.serviceWorker?.getRegistration();
+  const [shown] = await worker?.getNotifications?.({ tag: channel }) ?? [];
+  if (shown?.data?.arrived >= arrived || await worker?.showNotification(title, options).then(() => true, () => false)) {
+    return;
   }
+  const notification = new Notification(title, options);
+  notification.onclick = () => {
+    window.focus();
+    go(data.path);
+    notification.close();
+  };
+}
+
+/** `@here` alerts only people who are active. @param {Message} message @param {NewItem} [item] */
+const isForAway = ({ channel, text }, item) =>
+  item?.reason !== "everyone" || levelOf(channel) === "all" || /[@＠!](channel|everyone|group)/i.test(text);
+
+/** @param {Event} event */
+async function hear({ type, at, message }) {
+  const isEdit = type === "message_edited";
+  if (!message || !(isEdit || type === "message_posted")) return;
+  if (threads.size > THREADS_MAX) threads.clear();
+  if (message.user === me()) return void (message.thread && threads.set(message.thread, Promise.resolve(true)));
+  if (Date.now() - Date.parse(isEdit ? at : message.posted_at) > OLD_MS || !isOn() || isQuiet(session.value)) return;
+  const item = () => newItems.value.find((one) => one.id === message.id);
+  if (isEdit && (!summary.value || item())) return;
+  if (!await isForUser(message) || (isEdit ? !item()?.edited : isSeen(message))) return;
+  if (isUserActive() || isForAway(message, item())) await show(message, isEdit ? idAt(at) : message.id);
+}
+
+/** The id of an event at this time. @param {string} at */
+const idAt = (at) => `${Math.floor(Date.parse(at) / 1000)}.${at.slice(-7, -1)}`;
+
+/** Keeps this browser's subscription as the user wants it. @param {boolean} isWanted */
+async function keepPush(isWanted) {
+  if (!isWanted && !read("device", null)) return;
+  await confirmed;
+  const { subscribe, unsubscribe } = await import("../../install/push.js");
+  await (isWanted ? subscribe() : unsubscribe());
 }
 
 export function startNotifications() {
-  onEvent(async ({ type, message }) => {
-    if (type !== "message_posted" || !message) return;
-    if (threads.size > THREADS_MAX) threads.clear();
-    if (message.user === me()) return void (message.thread && threads.set(message.thread, Promise.resolve(true)));
-    if (Date.now() - Date.parse(message.posted_at) > OLD_MS || !isOn()) return;
-    if (await isForUser(message) && !isSeen(message)) await show(message);
+  onEvent((event) => void hear(event).catch(console.error));
+  /** @type {boolean | undefined} */
+  let wasWanted;
+  effect(() => {
+    // Without an inbox, the cluster has no pushes.
+    if (!summary.value) return;
+    const isWanted = wantsNotifications.value && isOn();
+    if (isWanted !== wasWanted) keepPush(wasWanted = isWanted);
+    // The worker closes the notifications that the user has read, here or elsewhere.
+    if (isWanted) navigator.serviceWorker?.controller?.postMessage("tidy");
   });
 }

@@ -25,6 +25,7 @@ function onDemand(load) {
 
 export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ SignIn }) => SignIn));
 export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
+export const Unsubscribe = onDemand(() => import("../account/unsubscribe.js").then(({ Unsubscribe }) => Unsubscribe));
 const Admin = onDemand(() => import("../admin/index.js").then(({ Admin }) => Admin));
 
 /** @type {Record<string, Screen>} */

@@ -8,7 +8,7 @@ import { countIn, levelOf } from "../../store/inbox.js";
 import { setClosed } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
 import { channelPath, go, openChannel, route } from "../../store/router.js";
-import { Avatar } from "../ui/avatar.js";
+import { Face } from "../people/presence.js";
 import { attempt } from "../ui/toast.js";
 import { isBold, newText } from "./back.js";
 
@@ -16,7 +16,7 @@ import { isBold, newText } from "./back.js";
 export function signOf(key) {
   const partners = isDirect(key) ? partnersOf(key) : [];
   if (partners.length > 1) return h("span", { class: "avatar xs group", "aria-hidden": true }, partners.length);
-  return partners.length ? h(Avatar, { handle: partners[0], size: "xs" }) : icon(iconOf(key));
+  return partners.length ? h(Face, { handle: partners[0], size: "xs" }) : icon(iconOf(key));
 }
 
 /** A row has no room for the full names of a group. @param {string} key */

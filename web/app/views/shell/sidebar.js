@@ -7,8 +7,9 @@ import { countIn, newItems, summary } from "../../store/inbox.js";
 import { sections } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
 import { folded } from "../../store/preferences.js";
+import { isPaused } from "../../store/quiet.js";
 import { openChannel } from "../../store/router.js";
-import { isShared, me, teamName } from "../../store/session.js";
+import { isShared, me, session, teamName } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
 import { isBold, isSidebarOpen } from "./back.js";
 import { HiddenUnread } from "./hidden.js";
@@ -65,7 +66,9 @@ function Me() {
       h("b", { class: "cut" }, name !== me() && [h("bdi", null, name), " "], handle),
       h("span", { class: "meta" }, dot, words),
     ),
-    icon("settings"),
+    isPaused(session.value)
+      ? [icon("mute"), h("span", { class: "unseen" }, "Notifications are paused")]
+      : icon("settings"),
   );
 }
 

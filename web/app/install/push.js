@@ -1,0 +1,71 @@
+// Subscribes this browser to pushes, and ends that.
+
+import { call, get, pause, reasonOf } from "../api/client.js";
+import { signal } from "../lib/signal.js";
+import { kept } from "../store/keep.js";
+import { me } from "../store/session.js";
+import { registration } from "./register.js";
+
+/** A browser that cannot reach its push service may never answer. */
+const PATIENCE_MS = 20_000;
+
+/** This browser's entry in the user's devices. */
+export const device = kept("device", /** @type {{ id: string, user: string, key: string } | null} */ (null));
+/** Why this browser gets no pushes. */
+export const pushProblem = signal("");
+
+/** @type {[RegExp, string][]} */
+const BROWSERS = [[/Edg/, "Edge"], [/OPR/, "Opera"], [/Firefox|FxiOS/, "Firefox"], [/Chrom|CriOS/, "Chrome"], [
+  /Safari/,
+  "Safari",
+]];
+const SYSTEMS = /Android|iPhone|iPad|Windows|Mac|CrOS/;
+
+function deviceName() {
+  const agent = navigator.userAgent;
+  const browser = BROWSERS.find(([sign]) => sign.test(agent))?.[1] ?? "A browser";
+  return `${browser} on ${agent.match(SYSTEMS)?.[0].replace("CrOS", "ChromeOS") ?? "Linux"}`;
+}
+
+/** @template T @param {Promise<T>} work @param {string} what @returns {Promise<T>} */
+const step = (work, what) =>
+  Promise.race([work, new Promise((_, fail) => setTimeout(fail, PATIENCE_MS, "no answer"))]).catch((error) => {
+    throw new Error(`${what} (${reasonOf(error)}).`);
+  });
+
+async function add() {
+  if (!await registration() || !("PushManager" in window)) {
+    throw new Error("This browser has no push messages here. A private window has none.");
+  }
+  const { pushManager } = await step(navigator.serviceWorker.ready, "The browser did not install the page");
+  const { key } = await get("/v1/push/key");
+  // The subscription of another user must not go on under two names.
+  const isOwn = device.value?.user === me() && device.value.key === key;
+  const isListed = isOwn &&
+    (await get("/v1/me/devices")).devices.some((/** @type {any} */ one) => one.id === device.value?.id);
+  if (!isListed) await (await pushManager.getSubscription())?.unsubscribe().catch(() => null);
+  const asked = pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key });
+  const subscription = await step(asked, "The browser could not reach its own push service");
+  const { id } = await call("POST", "/v1/me/devices", { ...subscription.toJSON(), name: deviceName() });
+  device.value = { id, user: me(), key };
+}
+
+/** Two tabs must not replace each other's subscription. @param {() => Promise<void>} work */
+const alone = (work) => navigator.locks?.request("push", work) ?? work();
+
+/** Idempotent. Each visit calls it, because a new session or a dropped subscription needs a new entry. */
+export const subscribe = () =>
+  alone(add).then(() => pushProblem.value = "", (error) => pushProblem.value = reasonOf(error));
+
+/** Also closes the notifications. It gives up soon without a network, because a sign-out waits for it. */
+export function unsubscribe() {
+  const remove = async () => {
+    const [worker, id] = [await navigator.serviceWorker?.getRegistration(), device.value?.id];
+    device.value = null;
+    pushProblem.value = "";
+    for (const shown of await worker?.getNotifications?.() ?? []) shown.close();
+    const subscription = await worker?.pushManager?.getSubscription();
+    await Promise.allSettled([id && call("DELETE", `/v1/me/devices/${id}`), subscription?.unsubscribe()]);
+  };
+  return Promise.race([alone(remove).catch(() => {}), pause(2_000)]);
+}

@@ -1,0 +1,95 @@
+// Presence and "is typing". The page tells the gateway whether the user is active, and whose presence it shows.
+
+import { ask, channelApi, withQuery } from "../api/client.js";
+import { effect, signal, Table } from "../lib/signal.js";
+import { isShared, me } from "./session.js";
+/** @import { Place } from "./drafts.js" */
+
+/** @typedef {{ type: string, user: string, active?: boolean, conversation?: string, thread?: string | null }} Signal */
+
+const REPORT_EVERY_MS = 30_000;
+const REPORT_PAUSE_MS = 250;
+const IDLE_MS = 600_000;
+const TYPING_EVERY_MS = 3_000;
+const TYPING_SHOWN_MS = 5_000;
+const PEOPLE_MAX = 200;
+
+/** Names this tab in its stream and in its reports. */
+export const CLIENT = crypto.getRandomValues(new Uint32Array(1))[0].toString(16);
+
+/** @type {Table<boolean>} */
+const active = new Table();
+/** @type {Set<string>} */
+const shown = new Set();
+const typing = signal(/** @type {Signal[]} */ ([]));
+
+let [inputAt, typedAt, timer, wasActive] = [Date.now(), 0, 0, false];
+
+/** @type {string | undefined} */
+let channel;
+
+/** A hidden page on a phone is about to be frozen, so its user needs pushes. */
+export const isUserActive = () =>
+  Date.now() - inputAt < IDLE_MS && !(document.hidden && matchMedia("(pointer: coarse)").matches);
+
+async function report() {
+  timer = 0;
+  if (!isShared()) return;
+  for (const handle of shown) if (!active.isWatched(handle)) shown.delete(handle);
+  const people = [...shown].slice(-PEOPLE_MAX);
+  const body = { active: wasActive = isUserActive(), channel, people };
+  const answer = await ask("PUT", `/v1/me/clients/${CLIENT}`, { body }).catch(() => null);
+  for (const handle of answer?.status === 200 ? people : []) active.set(handle, answer?.body.active.includes(handle));
+}
+
+export const reportSoon = () => void (timer ||= setTimeout(report, REPORT_PAUSE_MS));
+
+/** @param {string} handle */
+export function isActive(handle) {
+  if (!shown.has(handle)) reportSoon();
+  shown.add(handle);
+  return active.get(handle) ?? false;
+}
+
+/** The handles of those who are typing there. @param {Place} place */
+export const typingIn = ({ channel: key, thread }) =>
+  typing.value.filter((one) => one.conversation === key && (one.thread ?? "") === (thread ?? "")).map((one) =>
+    one.user
+  );
+
+/** @param {string} user */
+export function endTyping(user) {
+  if (user === me()) typedAt = 0;
+  if (typing.peek().some((one) => one.user === user)) typing.value = typing.peek().filter((one) => one.user !== user);
+}
+
+/** @param {Signal} news */
+export function hearSignal(news) {
+  if (news.type === "presence") return active.set(news.user, Boolean(news.active));
+  typing.value = [...typing.peek().filter(({ user }) => user !== news.user), news];
+  setTimeout(() => typing.peek().includes(news) && endTyping(news.user), TYPING_SHOWN_MS);
+}
+
+/** @param {Place} place */
+export function tellTyping({ channel: key, thread }) {
+  if (!isShared() || Date.now() - typedAt < TYPING_EVERY_MS) return;
+  typedAt = Date.now();
+  ask("POST", withQuery(`${channelApi(key)}/typing`, { thread })).catch(() => null);
+}
+
+/** @param {() => string | undefined} openChannel */
+export function startSignals(openChannel) {
+  const onInput = () => {
+    inputAt = Date.now();
+    if (!wasActive && isUserActive()) reportSoon();
+  };
+  for (const type of ["pointerdown", "pointermove", "keydown", "focus"]) addEventListener(type, onInput, true);
+  document.addEventListener(
+    "visibilitychange",
+    () => document.hidden ? wasActive && !isUserActive() && report() : onInput(),
+  );
+  // A report after the end of the stream would keep the user active.
+  addEventListener("pagehide", () => inputAt = 0);
+  setInterval(report, REPORT_EVERY_MS);
+  effect(() => (channel = openChannel()) && reportSoon());
+}

@@ -1,0 +1,71 @@
+// The devices that get the user's pushes, each with a test.
+
+import { call, get, reasonOf } from "../../api/client.js";
+import { device, subscribe } from "../../install/push.js";
+import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { showDate } from "../../lib/time.js";
+import { wantsNotifications } from "../../store/preferences.js";
+import { Problem } from "../ui/form.js";
+import { More, usePages } from "../ui/pages.js";
+import { attempt, toast } from "../ui/toast.js";
+/** @import { Device, PushTest } from "../../api/types.js" */
+
+/** @type {Record<string, string>} */
+const STEPS = {
+  address: "The server cannot use the address of the push service.",
+  connection: "The server cannot reach the push service.",
+  tls: "The server has no secure connection to the push service.",
+  sign_in: "The push service does not accept the server.",
+  answer: "The push service did not take the test.",
+};
+const SENT =
+  "The push service has taken the test. If nothing appears, allow notifications in the device's own settings.";
+
+/** @param {{ one: Device, reload: () => void }} props */
+function Row({ one: { id, name, added_at }, reload }) {
+  const [result, setResult] = useState({ text: "", isBad: false });
+  const isHere = device.value?.id === id;
+  const test = async () => {
+    setResult({ text: "Sending…", isBad: false });
+    /** @type {PushTest} */
+    const { sent, step, cause } = await call("POST", `/v1/me/devices/${id}/test`, undefined, 1)
+      .catch((error) => ({ sent: false, cause: reasonOf(error) }));
+    setResult({ text: sent ? SENT : `${STEPS[step ?? ""] ?? ""} ${cause}`, isBad: !sent });
+    if (!sent && isHere) await subscribe();
+    if (isHere && device.value?.id !== id) toast("This browser had to subscribe again. Send another test.");
+  };
+  const remove = () =>
+    isHere ? wantsNotifications.value = false : attempt(call("DELETE", `/v1/me/devices/${id}`)).then(reload);
+  /** @param {string} label @param {string} classes @param {() => unknown} onClick */
+  const button = (label, classes, onClick) =>
+    h("button", { type: "button", class: classes, "aria-label": `${label}: ${name}`, onClick }, label);
+  return h(
+    "li",
+    { "data-testid": "device" },
+    h("span", { class: "tile" }, icon("bell")),
+    h(
+      "div",
+      { class: "grow" },
+      h("b", null, h("bdi", null, name)),
+      h("span", { class: "meta" }, isHere && "This device · ", `Since ${showDate(added_at)}`),
+      result.isBad ? h(Problem, null, result.text) : h("span", { class: "meta", role: "status" }, result.text),
+    ),
+    button("Send a test", "button s", test),
+    button("Remove", "button s danger", remove),
+  );
+}
+
+export function Devices() {
+  const key = `${device.value?.id} ${wantsNotifications.value}`;
+  /** @type {ReturnType<typeof usePages<Device>>} */
+  const list = usePages(key, async () => ({ items: (await get("/v1/me/devices")).devices }));
+  const rows = list.items.map((one) => h(Row, { key: one.id, one, reload: list.reload }));
+  return [
+    rows.length > 0 && h("ul", { class: "rows box" }, rows),
+    list.isEmpty &&
+    h("p", { class: "muted" }, "None yet. Turn notifications on in each browser and phone that you use."),
+    h(More, { list }),
+  ];
+}

@@ -1,0 +1,58 @@
+// The user's e-mail address, and the wish for mails about missed messages.
+
+import { call } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect } from "../../lib/hooks.js";
+import { replace, route } from "../../store/router.js";
+import { loadSession, session } from "../../store/session.js";
+import { Check, Field, Form } from "../ui/form.js";
+import { attempt, toast } from "../ui/toast.js";
+import { askWithPassword } from "./password.js";
+import { setPreference } from "./pause.js";
+
+/** @param {string} code the part of the mail's link after `#` */
+async function confirm(code) {
+  replace(location.pathname);
+  if (await attempt(call("POST", "/v1/me/email/confirm", { code }))) toast("Your address is confirmed.");
+  loadSession();
+}
+
+/** @param {Record<string, string>} fields */
+async function send({ email }) {
+  if (email.trim() === session.value?.email) return toast("This address is confirmed already.");
+  const answer = await askWithPassword("PUT", "/v1/me/email", { email });
+  await loadSession();
+  return answer;
+}
+
+export function Email() {
+  const { mail, email, new_email, missed_mail = true } = session.value ?? {};
+  const { hash } = route.value;
+  useEffect(() => void (hash && confirm(hash)), [hash]);
+  const remove = () => attempt(call("DELETE", "/v1/me/email")).then(loadSession);
+  const removeButton = (email || new_email) &&
+    h("p", null, h("button", { type: "button", class: "link", onClick: remove }, "Remove your address"));
+  if (!mail) return [h("p", { class: "muted" }, "This server sends no mail. An admin can turn that on."), removeButton];
+  const hint = new_email
+    ? `Open the link in the mail to ${new_email}.${email ? ` Until then, mails go to ${email}.` : ""}`
+    : email
+    ? "Confirmed. Only you see it."
+    : "You get a mail with a link that confirms it.";
+  const field = { label: "E-mail address", name: "email", inputmode: "email", autocomplete: "email", required: true };
+  const onChange = () => setPreference({ missed_mail: !missed_mail });
+  return [
+    h(
+      Form,
+      { key: email ?? "", testid: "email", action: "Save address", quiet: true, send },
+      h(Field, { ...field, value: new_email ?? email ?? "", hint }),
+    ),
+    email && h(Check, {
+      name: "missed_mail",
+      label: "Mail me what I have missed",
+      hint: "One mail for all messages that stay new in your inbox for a while.",
+      checked: missed_mail,
+      onChange,
+    }),
+    removeButton,
+  ];
+}

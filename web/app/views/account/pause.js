@@ -1,0 +1,82 @@
+// The pause of notifications, and the quiet hours.
+
+import { call } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { isSameDay, showClock, showDay } from "../../lib/time.js";
+import { isPaused } from "../../store/quiet.js";
+import { loadSession, session } from "../../store/session.js";
+import { Check, Field, Form } from "../ui/form.js";
+import { openMenu } from "../ui/menu.js";
+import { attempt, toast } from "../ui/toast.js";
+
+const MINUTE_MS = 60_000;
+
+/** @param {object} patch */
+const save = (patch) => call("PATCH", "/v1/me/notifications", patch).finally(loadSession);
+
+/** @param {object} patch */
+export const setPreference = (patch) => attempt(save(patch));
+
+/** 9 o'clock in this many days. @param {number} days */
+function morning(days) {
+  const day = new Date();
+  day.setDate(day.getDate() + days);
+  return day.setHours(9, 0, 0, 0);
+}
+
+/** @param {string} until */
+const pausedText = (until) =>
+  `Notifications are paused until ${showClock(until)}${isSameDay(until, Date.now()) ? "" : ` on ${showDay(until)}`}.`;
+
+/** @param {number} time */
+async function pauseUntil(time) {
+  const paused_until = new Date(time).toISOString();
+  if (await setPreference({ paused_until })) toast(pausedText(paused_until));
+}
+
+export const resume = async () => await setPreference({ paused_until: null }) && toast("Notifications are on again.");
+
+/** @param {Element} anchor */
+export const openPauseMenu = (anchor) =>
+  openMenu(anchor, {
+    label: "Pause notifications",
+    items: [
+      { label: "For 30 minutes", run: () => pauseUntil(Date.now() + 30 * MINUTE_MS) },
+      { label: "For 1 hour", run: () => pauseUntil(Date.now() + 60 * MINUTE_MS) },
+      { label: "For 2 hours", run: () => pauseUntil(Date.now() + 120 * MINUTE_MS) },
+      { label: "Until tomorrow", run: () => pauseUntil(morning(1)) },
+      { label: "Until next week", run: () => pauseUntil(morning((8 - new Date().getDay()) % 7 || 7)) },
+    ],
+  });
+
+export function Pause() {
+  const isOn = isPaused(session.value);
+  const onClick = (/** @type {any} */ event) => isOn ? resume() : openPauseMenu(event.currentTarget);
+  const button = { type: "button", class: "button", "aria-haspopup": isOn ? null : "menu", onClick };
+  return [
+    isOn && h("p", null, pausedText(session.value?.paused_until ?? "")),
+    h("div", { class: "buttons" }, h("button", button, isOn ? "Resume notifications" : "Pause notifications")),
+  ];
+}
+
+export function QuietHours() {
+  const hours = session.value?.quiet_hours;
+  const time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const onChange = () => setPreference({ quiet_hours: hours ? null : { from: "22:00", to: "08:00", time_zone } });
+  const send = async (/** @type {Record<string, string>} */ { from, to }) => {
+    await save({ quiet_hours: { from, to, time_zone } });
+    toast("Your quiet hours are saved.");
+  };
+  /** @param {string} label @param {"from" | "to"} name */
+  const time = (label, name) => h(Field, { label, name, type: "time", required: true, value: hours?.[name] });
+  const zone = hours?.time_zone === time_zone ? "" : ` Saving changes it to ${time_zone}.`;
+  return [
+    h(Check, { name: "quiet", label: "Be quiet at the same hours each day", checked: Boolean(hours), onChange }),
+    hours && h(
+      Form,
+      { testid: "quiet-hours", action: "Save hours", quiet: true, send },
+      h("div", { class: "hours" }, time("From", "from"), time("To", "to")),
+      h("p", { class: "meta" }, `Time zone: ${hours.time_zone}.${zone}`),
+    ),
+  ];
+}

@@ -1,0 +1,23 @@
+// The screen behind the link "Unsubscribe" of a mail. It needs a click, because mail servers open links to scan them.
+
+import { call } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
+import { teamName } from "../../store/session.js";
+import { Form } from "../ui/form.js";
+import { Welcome } from "./welcome.js";
+/** @import { Route } from "../../store/router.js" */
+
+/** @param {{ route: Route }} props */
+export function Unsubscribe({ route: { hash } }) {
+  const [isDone, setDone] = useState(false);
+  const send = () => call("POST", `/v1/mail/unsubscribe/${encodeURIComponent(hash) || "-"}`).then(() => setDone(true));
+  const note = h("a", { href: "/settings/notifications" }, "Open your notification settings");
+  return isDone
+    ? h(Welcome, { title: "You are unsubscribed", text: "Your inbox still keeps what is meant for you.", note })
+    : h(
+      Welcome,
+      { title: "Unsubscribe", text: `${teamName()} will no longer mail you about missed messages.`, note },
+      h(Form, { testid: "unsubscribe", action: "Unsubscribe", large: true, send }),
+    );
+}
