@@ -3,8 +3,8 @@
 import { guarded } from "../lib/dom.js";
 import { channels, isPrivate, learnChannel, patchChannel, refreshChannel, reloadChannel } from "./channels.js";
 import { resets } from "./connection.js";
-import { loadInbox, summary } from "./inbox.js";
-import { isJoined, isJoinedCurrent, loadJoined, reloadJoined, setJoined } from "./joined.js";
+import { loadInbox, skipUnread, summary } from "./inbox.js";
+import { isJoined, isJoinedCurrent, isUnreadKnown, loadJoined, reloadJoined, setJoined } from "./joined.js";
 import { mayBeForMe, mentionsMe } from "./mentions.js";
 import { hearOfChange, isInChannel } from "./messages.js";
 import { learnPerson, refreshPeople } from "./people.js";
@@ -36,13 +36,15 @@ function hearPost(message) {
   if (thread) hearOfChange(thread);
   // The event of a new private conversation can come before the list that has it.
   const isOwn = isJoined(key) || isPrivate(key);
-  const wasRead = !isOwn || (isJoinedCurrent() && !hasUnread(key));
+  const wasRead = !hasUnread(key);
   if (isOwn && user !== me() && mentionsMe(message)) hearOfMention(key, id);
   if (isInChannel(message)) {
     hearOfNewest(key, id);
     if (channels.peek(key)?.closed) patchChannel({ name: key, closed: false });
   }
-  if (wasRead && user === me() && !thread) markRead(key, id);
+  if (user !== me() || thread || !isJoinedCurrent()) return;
+  if (!isUnreadKnown(key)) skipUnread(key, true);
+  else if (wasRead) markRead(key, id);
 }
 
 /** @param {Event} event @param {string} key */

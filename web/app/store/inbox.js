@@ -109,7 +109,7 @@ export async function skipUnread(key, isKnown = false) {
   if (!isKnown && !unread.peek(key)?.newest) await findNewest(key);
   const newest = unread.peek(key)?.newest;
   if (!newest || newest <= readUpTo(key)) return;
-  if (summary.value) await loadInbox();
+  if (isShared()) await loadInbox();
   const isShown = (/** @type {NewItem} */ one) => one.channel === key && (!one.thread || Boolean(one.broadcast));
   const first = newItems.value.findLast((one) => isShown(one) && !one.edited)?.id;
   if (!mayBeCut(isShown)) markRead(key, first && first <= newest ? justBefore(first) : newest);

@@ -16,6 +16,12 @@ export const isJoinedKnown = signal(false);
 /** @param {string} key */
 export const isJoined = (key) => joined.value.has(key);
 
+/** The conversations of the cluster's last answer. @type {ReadonlySet<string>} */
+let listed = new Set();
+
+/** Right after a join, the page knows nothing of a channel's earlier messages. @param {string} key */
+export const isUnreadKnown = (key) => isJoined(key) && (listed.has(key) || !isShared());
+
 const keptName = () => `joined:${me()}`;
 /** Counts the user's own changes, so that an older answer does not undo one. */
 let changes = 0;
@@ -52,7 +58,8 @@ export const loadJoined = coalesced(async () => {
     learnChannel({ closed: false, ...conversation });
     learnUnread(conversation.name, { newest, read, mentions });
   }
-  if (answer && before === changes) joined.value = new Set(answer.conversations.map(({ name }) => name));
+  listed = new Set(answer?.conversations.map(({ name }) => name));
+  if (answer && before === changes) joined.value = listed;
   isJoinedKnown.value = true;
   // The browser kept these until the cluster was closed.
   const earlier = read(keptName(), /** @type {string[]} */ ([]));

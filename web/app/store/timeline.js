@@ -46,6 +46,8 @@ export class Timeline {
   isFollowing = true;
   /** Events may be missing, so the window takes none until it is read again. */
   isStale = false;
+  /** No message is missing up to this id. The answer to the user's own post can overtake the events before it. */
+  completeTo = "";
   /** The number of views that show it. */
   views = 0;
   /** The messages that arrive during a read. @type {Message[] | null} */
@@ -93,7 +95,7 @@ export class Timeline {
 
   /** Reads the window again, from the same first message unless the reader follows the end. */
   refresh() {
-    return this.#run(`refresh ${this.#resets}`, true, async () => {
+    return this.#run("refresh", true, async () => {
       const { ids, isAtStart, isAtEnd, status } = this.window.peek();
       if (status === "ready" && !this.isStale) return null;
       if (!ids.length || (isAtEnd && this.isFollowing)) return this.#newest(Math.max(PAGE, ids.length));
@@ -113,9 +115,14 @@ export class Timeline {
   add(message, isAnswer = false) {
     if (!this.shows(message)) return;
     this.#heard?.push(message);
+    if (!isAnswer) this.#reach(message.id);
     if (this.isStale && !isAnswer) return;
     const window = withId(this.window.peek(), message.id);
     this.window.value = trimmed(window, window.isAtEnd && this.isFollowing, this.views ? WINDOW_MAX : PAGE);
+  }
+
+  #reach(id = "") {
+    if (id > this.completeTo) this.completeTo = id;
   }
 
   /** Nobody looks at it any more. It keeps its newest page, for a quick return. */
@@ -163,6 +170,7 @@ export class Timeline {
       const page = await this.#read(isNewer ? { order: "asc", after: from } : { order: "desc", before: from });
       // New messages may have pushed the edge out of a full window.
       if (edge() !== from) return null;
+      this.#reach(page.ids.at(-1));
       const window = this.window.peek();
       const ids = isNewer ? [...window.ids, ...page.ids] : [...page.ids, ...window.ids];
       return trimmed({ ...window, ids, [isNewer ? "isAtEnd" : "isAtStart"]: page.isLast }, isNewer);
@@ -174,6 +182,8 @@ export class Timeline {
    * @param {string} name @param {boolean} isWhole whether it replaces the window @param {() => Promise<Window | null>} read
    */
   #run(name, isWhole, read) {
+    // A read from before a reset leaves the window stale.
+    if (isWhole) name += ` ${this.#resets}`;
     const same = this.#waiting.get(name);
     if (same) return same;
     const run = this.#queue.then(async () => {
@@ -184,6 +194,7 @@ export class Timeline {
       this.#heard = null;
       this.#waiting.delete(name);
       if (!next) return;
+      if (isWhole) this.#reach(next.ids.at(-1));
       if (isWhole) this.isStale = resets !== this.#resets;
       const late = this.isStale ? [] : heard;
       for (const message of late) if (!peekMessage(message.id)) learnPosted(message);

@@ -1,9 +1,9 @@
 // Random posts, edits, scrolling, lost answers, reconnections and resets. `SEED=7` runs one seed, `SEEDS=500` more.
 
 import assert from "node:assert";
-import { env } from "node:process";
 import { test } from "node:test";
 import { Gateway, settle } from "../../tools/gateway.js";
+import { eachSeed, randomOf } from "../../tools/seeds.js";
 import { endPauses } from "../api/client.js";
 import { hearEvent, hearReset } from "./events.js";
 import { countMessages, peekMessage } from "./messages.js";
@@ -12,16 +12,6 @@ import { WINDOW_MAX } from "./timeline.js";
 import { openTimeline, timelineOf, timelines } from "./timelines.js";
 
 const STEPS = 400;
-
-function randomOf(seed) {
-  let state = Math.imul(seed, 2654435761) || 1;
-  return (below) => {
-    state ^= state << 13;
-    state ^= state >>> 17;
-    state ^= state << 5;
-    return (state >>> 0) % below;
-  };
-}
 
 /** A reader of one conversation or thread, and all that can happen to them. */
 class World {
@@ -120,23 +110,17 @@ class World {
   }
 }
 
-test("a list never has a gap or a double", async () => {
-  const seeds = env.SEED ? [Number(env.SEED)] : Array.from({ length: Number(env.SEEDS ?? 30) }, (_, at) => at + 1);
-  for (const seed of seeds) {
+test("a list never has a gap or a double", () =>
+  eachSeed(30, async (seed) => {
     const world = new World(seed);
-    try {
-      for (let step = 0; step < STEPS; step += 1) {
-        world.step();
-        await settle();
-        world.check();
-      }
-      await world.calm();
-    } catch (cause) {
-      throw new Error(`SEED=${seed}: ${cause.message.slice(0, 200)}`, { cause });
+    for (let step = 0; step < STEPS; step += 1) {
+      world.step();
+      await settle();
+      world.check();
     }
+    await world.calm();
     world.view.close();
-  }
-});
+  }));
 
 async function opened(gateway, place) {
   const timeline = timelineOf(gateway.channel);
@@ -173,4 +157,14 @@ test("an edit that overtakes the answer to a read is not lost", async () => {
   hearEvent(gateway.events.at(-1));
   while (gateway.requests.length) await gateway.requests[0].answer();
   assert.equal(peekMessage(message.id).text, "new");
+});
+
+test("a list that opens again does not take a read from before a reset", async () => {
+  const gateway = new Gateway("reopened");
+  openTimeline(timelineOf(gateway.channel)).close();
+  await settle();
+  gateway.requests[0].run();
+  const { id } = gateway.post("bob", { text: "missed" });
+  timelineOf(gateway.channel).reset();
+  assert.deepEqual((await opened(gateway)).timeline.window.peek().ids, [id]);
 });

@@ -1,7 +1,7 @@
 // Unread messages: how far each conversation is read, its newest message, and how many later ones mention the user.
 // A closed cluster stores the positions with a delay, so the browser keeps them, too.
 
-import { ask, channelApi, getOrNull, userHeaders } from "../api/client.js";
+import { ask, channelApi, getOrNull, isPassing, pauseAfter, userHeaders } from "../api/client.js";
 import { Table } from "../lib/signal.js";
 import { onOtherTab, read, write } from "./keep.js";
 import { readPage } from "./messages.js";
@@ -19,6 +19,8 @@ const DELAY_MS = 20_000;
 export const unread = new Table();
 /** @type {Map<string, number>} */
 const movedAt = new Map();
+/** The conversations whose last move was "Mark as unread". @type {Set<string>} */
+const movedBack = new Set();
 /** The conversations whose position the cluster has not heard of yet. @type {Set<string>} */
 const untold = new Set();
 
@@ -71,13 +73,14 @@ export async function findNewest(key) {
 const address = (key) => `${channelApi(key)}/read?id=${unread.peek(key)?.read}`;
 
 /** Stores the position in the browser at once, and in the cluster a little later. @param {string} key */
-function tell(key) {
+function tell(key, failures = 0) {
   if (!isShared() || untold.has(key)) return;
   untold.add(key);
-  setTimeout(() => {
+  setTimeout(async () => {
     untold.delete(key);
-    ask("PUT", address(key)).catch(() => null);
-  }, TELL_AFTER_MS);
+    const answer = await ask("PUT", address(key)).catch(() => null);
+    if (!answer || isPassing(answer)) tell(key, failures + 1);
+  }, Math.max(TELL_AFTER_MS, pauseAfter(failures)));
 }
 
 /** @param {string} key @param {string} id */
@@ -89,6 +92,7 @@ function put(key, id) {
 
 /** @param {string} key @param {string} id */
 function moveRead(key, id) {
+  movedBack[id > (unread.peek(key)?.read ?? "") ? "delete" : "add"](key);
   put(key, id);
   movedAt.set(key, Date.now());
   tell(key);
@@ -117,7 +121,17 @@ export async function markAllRead(key) {
 async function clearMentions(key) {
   change(key, { mentions: 0 });
   const last = (await getOrNull(`${channelApi(key)}/messages?limit=1`))?.messages[0];
-  if (last?.thread && !last.broadcast && !hasUnread(key)) markRead(key, last.id);
+  if (last?.thread && !last.broadcast && !hasUnread(key)) passUnshown(key, last.id);
+}
+
+/**
+ * Moves the position past a message that the channel does not show. It asks the cluster first, because the event of a
+ * shown message may still be under way.
+ * @param {string} key @param {string} id
+ */
+export async function passUnshown(key, id) {
+  const page = await readPage(key, null, { limit: 1 }).catch(() => null);
+  if (page?.messages.length && page.messages[0].id <= readUpTo(key)) markRead(key, id);
 }
 
 /** Takes the cluster's state. Of its position and the browser's, the later one counts. @param {string} key @param {Unread} known */
@@ -138,7 +152,7 @@ const isMoving = (key) => Date.now() - (movedAt.get(key) ?? 0) < DELAY_MS;
 
 /** Another browser of the user has read a conversation. @param {string} key @param {string} id */
 export function hearOfRead(key, id) {
-  if (isMoving(key)) return;
+  if (isMoving(key) && (id <= readUpTo(key) || movedBack.has(key))) return;
   put(key, id);
   if (!hasUnread(key)) change(key, { mentions: 0 });
 }

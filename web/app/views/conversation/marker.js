@@ -6,7 +6,17 @@ import { isJoined } from "../../store/joined.js";
 import { mentionsMe } from "../../store/mentions.js";
 import { peekMessage } from "../../store/messages.js";
 import { me } from "../../store/session.js";
-import { justBefore, markAllRead, markRead, markUnread, NOTHING_READ, readUpTo } from "../../store/unread.js";
+import {
+  hasUnread,
+  justBefore,
+  markAllRead,
+  markRead,
+  markUnread,
+  NOTHING_READ,
+  passUnshown,
+  readUpTo,
+  unread,
+} from "../../store/unread.js";
 import { Seen } from "./seen.js";
 /** @import { Timeline } from "../../store/timeline.js" */
 
@@ -91,9 +101,16 @@ export class Marker {
     return isWaiting;
   }
 
+  /** The next position. A stale window may lack messages between those that it has. @param {string} position */
+  #advance(position) {
+    const { window, isStale, completeTo } = this.timeline;
+    const { ids, isAtStart } = window.peek();
+    return !isStale && this.#seen.advance({ ids: ids.filter((id) => id <= completeTo), isAtStart }, position, isOwn);
+  }
+
   #readThread() {
-    const { timeline: { thread, window, isStale }, position } = this;
-    const next = thread && position && !isStale && this.#seen.advance(window.peek(), position, isOwn);
+    const { timeline: { thread }, position } = this;
+    const next = thread && position && this.#advance(position);
     // A refused write brings the items back, and must not be repeated without end.
     if (next && next !== this.#told) markThreadRead(thread, this.#told = next);
     this.known = this.position;
@@ -102,13 +119,13 @@ export class Marker {
   /** @param {string[]} visible @param {boolean} isWaiting */
   #readConversation(visible, isWaiting) {
     const window = this.timeline.window.peek();
-    // A stale window may lack messages between those that it has.
-    const next = this.timeline.isStale ? undefined : this.#seen.advance(window, readUpTo(this.key), isOwn);
+    const next = this.#advance(readUpTo(this.key));
     if (next) markRead(this.key, next);
     // The newest message of the conversation may be one that the list does not show.
     const isAllSeen = window.isAtEnd && isWatching() && !isWaiting && visible.includes(window.ids.at(-1) ?? "");
-    if (isAllSeen && !this.timeline.isStale && (this.position ?? "") >= (window.ids.at(-1) ?? "")) {
-      markAllRead(this.key);
+    const newest = unread.peek(this.key)?.newest ?? "";
+    if (isAllSeen && hasUnread(this.key) && readUpTo(this.key) >= (window.ids.at(-1) ?? "") && newest !== this.#told) {
+      passUnshown(this.key, this.#told = newest);
     }
     const read = this.known = this.position;
     const isSkipped = (/** @type {string} */ id) => id > (read ?? id) && id < visible[0] && !isOwn(id);
