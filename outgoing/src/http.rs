@@ -11,22 +11,26 @@ use awc::error::{ConnectError, SendRequestError};
 use awc::http::{Uri, header};
 use futures_util::StreamExt;
 use lockstep_net::tls::{ClientStream, provider, server_name};
+use std::cell::RefCell;
+use std::collections::VecDeque;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::net::{TcpStream, lookup_host};
+use tokio::sync::Semaphore;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
-use url::{Position, Url};
+use url::{Origin, Position, Url};
 
 /// For a whole request, from the name's lookup to the answer.
 pub const TIMEOUT: Duration = Duration::from_secs(10);
 /// For one of a host's addresses. The next one may be reachable.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 pub const CONNECTIONS_MAX: usize = 512;
+const POOLS_MAX: usize = 8;
 /// Only the beginning of an answer is read.
 const ANSWER_BYTES_MAX: usize = 1_024;
 const RETRY_AFTER_MAX_S: u64 = 3_600;
@@ -133,8 +137,9 @@ pub struct Response {
 /// A client for one thread. It keeps its connections open.
 pub struct Client {
     policy: Arc<Policy>,
-    plain: awc::Client,
-    secure: awc::Client,
+    /// One for each origin, the last used one last. The library closes idle connections only when their pool is dropped.
+    pools: RefCell<VecDeque<(Origin, awc::Client)>>,
+    places: Semaphore,
 }
 
 /// `Policy::connect` does the TLS handshake below the library, which therefore sees only the scheme `http`.
@@ -153,7 +158,18 @@ fn client(policy: Arc<Policy>, has_tls: bool) -> awc::Client {
 
 impl Client {
     pub fn new(policy: Arc<Policy>) -> Self {
-        Self { plain: client(policy.clone(), false), secure: client(policy.clone(), true), policy }
+        Self { policy, pools: RefCell::default(), places: Semaphore::new(CONNECTIONS_MAX) }
+    }
+
+    fn pool(&self, url: &Url) -> awc::Client {
+        let (mut pools, origin) = (self.pools.borrow_mut(), url.origin());
+        let known = pools.iter().position(|(other, _)| *other == origin).and_then(|place| pools.remove(place));
+        let pool = known.map_or_else(|| client(self.policy.clone(), url.scheme() == "https"), |(_, pool)| pool);
+        if pools.len() == POOLS_MAX {
+            pools.pop_front();
+        }
+        pools.push_back((origin, pool.clone()));
+        pool
     }
 
     /// Any status is a `Response`.
@@ -165,13 +181,14 @@ impl Client {
     ) -> Result<Response, Fault> {
         let url = self.policy.parse(address)?;
         let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default());
-        let client = if url.scheme() == "https" { &self.secure } else { &self.plain };
+        let client = self.pool(&url);
         let mut request =
             client.post(format!("http://{host}:{port}{}", &url[Position::BeforePath..Position::AfterQuery]));
         for &pair in [("host", &url[Position::BeforeHost..Position::AfterPort])].iter().chain(headers) {
             request = request.insert_header(pair);
         }
         let exchange = async {
+            let _place = self.places.acquire().await;
             let mut response = request.send_body(body).await.map_err(|error| fault_of(host, &error))?;
             let seconds =
                 response.headers().get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
@@ -205,6 +222,42 @@ fn fault_of(host: &str, error: &SendRequestError) -> Fault {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::task::JoinHandle;
+
+    /// A server for one request. Its task ends when the client closes the connection.
+    async fn server(header_name: &str) -> (String, JoinHandle<()>) {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let host = listener.local_addr().expect("an address").to_string();
+        let answer = format!("HTTP/1.1 201 Created\r\n{header_name}: 1\r\nContent-Length: 0\r\n\r\n");
+        let serve = async move {
+            let (mut stream, _) = listener.accept().await.expect("a client");
+            stream.read_u8().await.expect("a request");
+            stream.write_all(answer.as_bytes()).await.expect("sent");
+            let _ = stream.read_to_end(&mut Vec::new()).await;
+        };
+        (host, tokio::spawn(serve))
+    }
+
+    #[actix_rt::test]
+    async fn a_huge_header_name_is_a_fault() {
+        let (host, _) = server(&"x".repeat(66_000)).await;
+        let client = Client::new(Policy::new(vec![host.clone()], Vec::new()).into());
+        let fault = client.post(&format!("http://{host}/"), &[], Vec::new()).await.err().expect("a fault");
+        assert_eq!(fault.step, Step::Connection);
+    }
+
+    #[actix_rt::test]
+    async fn only_the_last_origins_keep_their_connections() {
+        let mut servers = futures_util::future::join_all((0..=POOLS_MAX).map(|_| server("x"))).await;
+        let client =
+            Client::new(Policy::new(servers.iter().map(|(host, _)| host.clone()).collect(), Vec::new()).into());
+        for (host, _) in &servers {
+            assert!(client.post(&format!("http://{host}/"), &[], Vec::new()).await.is_ok());
+        }
+        assert!(timeout(6 * TIMEOUT, servers.remove(0).1).await.is_ok());
+        assert!(servers.iter().all(|(_, task)| !task.is_finished()));
+    }
 
     #[actix_rt::test]
     async fn only_an_exception_may_be_private_or_plain() {

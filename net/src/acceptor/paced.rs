@@ -8,7 +8,7 @@
 //!
 //! Source: RFC 9112, sections 2.2, 6.3 and 7.1.
 
-use actix_http::header::{CONTENT_LENGTH, UPGRADE};
+use actix_http::header::CONTENT_LENGTH;
 use actix_http::{HttpMessage, Payload, Request, Version};
 use bytes::{Buf, Bytes};
 use std::cell::Cell;
@@ -59,6 +59,10 @@ enum Part {
     Chunk {
         left: u64,
     },
+    /// The fields behind the last chunk.
+    Trailer {
+        is_line_empty: bool,
+    },
     /// A web socket.
     Endless,
 }
@@ -69,13 +73,11 @@ impl Part {
             return Self::Gap;
         }
         let headers = request.headers();
-        let is_socket =
-            headers.get_all(UPGRADE).any(|value| value.as_bytes().trim_ascii().eq_ignore_ascii_case(b"websocket"));
         let length = headers.get(CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.trim().parse().ok());
         if request.version() == Version::HTTP_11 && request.chunked().unwrap_or(false) {
             return Self::FIRST_CHUNK;
         }
-        length.filter(|left| *left > 0 && !is_socket).map_or(Self::Endless, |left| Self::Body { left })
+        length.filter(|left| *left > 0).map_or(Self::Endless, |left| Self::Body { left })
     }
 
     const FIRST_CHUNK: Self = Self::ChunkSize { bytes: 0, has_all_digits: false };
@@ -95,7 +97,7 @@ impl Part {
                 Self::Head { is_line_empty: false } if byte != b'\n' => {
                     (*self, bytes[passed..].iter().position(|byte| *byte == b'\n').map_or(rest, |end| end as u64))
                 }
-                Self::Gap | Self::Head { .. } => (self.in_head(byte), 1),
+                Self::Gap | Self::Head { .. } | Self::Trailer { .. } => (self.in_head(byte), 1),
                 Self::ChunkSize { bytes, has_all_digits } => (Self::in_chunk_size(bytes, has_all_digits, byte), 1),
             };
             if let (Self::ChunkSize { bytes, .. }, Self::Chunk { .. }) = (*self, next) {
@@ -111,6 +113,8 @@ impl Part {
         match (self, byte) {
             (_, b'\r') | (Self::Gap, b'\n') => self,
             (Self::Head { is_line_empty: true }, b'\n') => Self::Queued,
+            (Self::Trailer { is_line_empty: true }, b'\n') => Self::Gap,
+            (Self::Trailer { .. }, _) => Self::Trailer { is_line_empty: byte == b'\n' },
             _ => Self::Head { is_line_empty: byte == b'\n' },
         }
     }
@@ -119,7 +123,7 @@ impl Part {
         match char::from(byte).to_digit(16).filter(|_| !has_all_digits) {
             Some(digit) => Self::ChunkSize { bytes: bytes.saturating_mul(16) | u64::from(digit), has_all_digits },
             None if byte != b'\n' => Self::ChunkSize { bytes, has_all_digits: true },
-            None if bytes == 0 => Self::Gap,
+            None if bytes == 0 => Self::Trailer { is_line_empty: true },
             None => Self::Chunk { left: bytes.saturating_add(2) },
         }
     }
@@ -235,6 +239,7 @@ mod tests {
         let (head, next) = ("\r\nGET / HTTP/1.1\r\nHost: a\r\n\r\n", "GET / HTTP/1.1\n\n");
         let bodies = [
             (Part::Gap, ""),
+            (Part::FIRST_CHUNK, "0\r\nDigest: a\r\n\r\n"),
             (Part::Body { left: 6 }, "a\n\nb\n\n"),
             (Part::FIRST_CHUNK, "A;ff=1\r\na\r\n\r\n0\r\n\r\n\r\n1\r\n\n\r\n0\r\n\r\n"),
         ];

@@ -156,6 +156,14 @@ fn pipelined_requests_wait_in_the_network_and_are_all_answered() {
     assert_eq!(answers.matches("HTTP/1.1 201").count(), 41);
 }
 
+#[test]
+fn a_huge_header_name_is_refused() {
+    let (cluster, mut status) = (Cluster::ready(SMALL), [0; 12]);
+    let head = format!("GET /healthz HTTP/1.1\r\n{}: 1", "x".repeat(66_000));
+    stall(&cluster, &head, b"").read_exact(&mut status).expect("an answer");
+    assert_eq!((&status, get(&cluster, "/healthz", &[]).status), (b"HTTP/1.1 400", 200));
+}
+
 /// Fills the budget of this address without a token, and returns when it is over its limit.
 fn fill_the_address(cluster: &Cluster) -> Vec<TcpStream> {
     let head = |framing: &str| format!("POST {MESSAGES} HTTP/1.1\r\nContent-Type: application/json\r\n{framing}");
