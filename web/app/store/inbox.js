@@ -91,6 +91,9 @@ export const markDone = (ids) =>
     }
   });
 
+/** @param {string} id */
+export const undoDone = (id) => summary.value && dismissing([], () => call("DELETE", `/v1/messages/${id}/done`));
+
 /** @param {string} thread @param {string} id the last reply that the user has seen */
 export function markThreadRead(thread, id) {
   const seen = newItems.value.filter((item) => item.thread === thread && item.id <= id && !item.edited);

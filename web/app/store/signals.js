@@ -28,9 +28,11 @@ let [inputAt, typedAt, timer, wasActive] = [Date.now(), 0, 0, false];
 /** @type {string | undefined} */
 let channel;
 
+/** The time since the last input. */
+export const idleMs = () => Date.now() - inputAt;
+
 /** A hidden page on a phone is about to be frozen, so its user needs pushes. */
-export const isUserActive = () =>
-  Date.now() - inputAt < IDLE_MS && !(document.hidden && matchMedia("(pointer: coarse)").matches);
+export const isUserActive = () => idleMs() < IDLE_MS && !(document.hidden && matchMedia("(pointer: coarse)").matches);
 
 async function report() {
   timer = 0;
@@ -83,7 +85,10 @@ export function startSignals(openChannel) {
     inputAt = Date.now();
     if (!wasActive && isUserActive()) reportSoon();
   };
-  for (const type of ["pointerdown", "pointermove", "keydown", "focus"]) addEventListener(type, onInput, true);
+  // A screen reader and a phone's keyboard may cause only the last three.
+  for (const type of ["pointerdown", "pointermove", "wheel", "keydown", "focus", "click", "input"]) {
+    addEventListener(type, onInput, { capture: true, passive: true });
+  }
   document.addEventListener(
     "visibilitychange",
     () => document.hidden ? wasActive && !isUserActive() && report() : onInput(),

@@ -14,6 +14,8 @@ export const NOTHING_READ = "0000000000.000000";
 const TELL_AFTER_MS = 1_000;
 /** The time for which the cluster's position may lag behind this browser's. */
 const DELAY_MS = 20_000;
+/** When any tab has last moved a position. */
+const LAST_MOVE = "read-at";
 
 /** @type {Table<Unread>} */
 export const unread = new Table();
@@ -95,6 +97,7 @@ function moveRead(key, id) {
   movedBack[id > (unread.peek(key)?.read ?? "") ? "delete" : "add"](key);
   put(key, id);
   movedAt.set(key, Date.now());
+  write(LAST_MOVE, Date.now());
   tell(key);
 }
 
@@ -134,15 +137,17 @@ export async function passUnshown(key, id) {
   if (page?.messages.length && page.messages[0].id <= readUpTo(key)) markRead(key, id);
 }
 
-/** Takes the cluster's state. Of its position and the browser's, the later one counts. @param {string} key @param {Unread} known */
+/** Takes the cluster's state. A later position of the browser counts only while it may be under way. @param {string} key @param {Unread} known */
 export function learnUnread(key, known) {
   const own = unread.peek(key)?.read ?? "";
-  const isAhead = own > (known.read ?? "");
+  // Otherwise another device may have chosen "Mark as unread".
+  const mayLag = !known.read || untold.has(key) || Date.now() - read(LAST_MOVE, 0) < DELAY_MS;
+  const isAhead = own > (known.read ?? "") && mayLag;
   // Events may have overtaken the answer.
   const isOld = (unread.peek(key)?.newest ?? "") > (known.newest ?? "");
   const mentions = isOld ? Math.max(known.mentions, mentionsIn(key)) : known.mentions;
   if (known.newest) hearOfNewest(key, known.newest);
-  if (isAhead && (!known.read || movedAt.has(key))) tell(key);
+  if (isAhead && (!known.read || isMoving(key))) tell(key);
   else if (!isAhead && known.read && !isMoving(key)) put(key, known.read);
   change(key, { mentions: isAhead && !hasUnread(key) ? 0 : mentions });
 }

@@ -1,7 +1,7 @@
 // The read position of an open conversation or thread, and its line "New". A visitor who has not joined has neither.
 
 import { signal } from "../../lib/signal.js";
-import { markDone, markThreadRead, mayBeCut, newItems } from "../../store/inbox.js";
+import { markDone, markThreadRead, mayBeCut, newItems, undoDone } from "../../store/inbox.js";
 import { isJoined } from "../../store/joined.js";
 import { mentionsMe } from "../../store/mentions.js";
 import { peekMessage } from "../../store/messages.js";
@@ -18,12 +18,11 @@ import {
   unread,
 } from "../../store/unread.js";
 import { Seen } from "./seen.js";
+import { isWatching } from "./watching.js";
 /** @import { Timeline } from "../../store/timeline.js" */
 
 /** @param {string} id */
 const isOwn = (id) => peekMessage(id)?.user === me();
-
-export const isWatching = () => document.hasFocus() && document.visibilityState === "visible";
 
 export class Marker {
   /** The line stands behind this id, until the user leaves. */
@@ -140,6 +139,7 @@ export class Marker {
     this.#seen.forget();
     const later = ids.filter((other) => other >= id && !isOwn(other)).flatMap((other) => peekMessage(other) ?? []);
     markUnread(this.key, ids[ids.indexOf(id) - 1] ?? NOTHING_READ, later.filter(mentionsMe).length);
+    undoDone(id);
     this.begin();
   }
 

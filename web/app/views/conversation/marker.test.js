@@ -10,7 +10,7 @@ import { reloadJoined } from "../../store/joined.js";
 import { send } from "../../store/outbox.js";
 import { session } from "../../store/session.js";
 import { openTimeline, timelineOf, timelines } from "../../store/timelines.js";
-import { readUpTo } from "../../store/unread.js";
+import { NOTHING_READ, readUpTo } from "../../store/unread.js";
 import { Marker } from "./marker.js";
 
 const STEPS = 300;
@@ -19,9 +19,11 @@ const ROWS = 6;
 let [now, lastTimer] = [0, 0];
 const timers = new Map();
 performance.now = () => now;
+const begun = Date.now();
+Date.now = () => begun;
 globalThis.setTimeout = (run, ms = 0) => timers.set(++lastTimer, { run, at: now + ms }) && lastTimer;
 globalThis.clearTimeout = (timer) => timers.delete(timer);
-globalThis.document = { hasFocus: () => true, visibilityState: "visible" };
+globalThis.document = { hasFocus: () => true, visibilityState: "visible", querySelector: () => null };
 session.value = { ...session.value, cluster: "closed", account: true };
 
 function pass(ms) {
@@ -160,3 +162,26 @@ test("a message counts as seen only if it was on the screen, and then it does", 
     world.view.close();
     assert.deepEqual([newItems.value, world.cluster.meant().filter(world.cluster.isNew)], [[], []]);
   }));
+
+test("nothing is seen behind a dialog, or after the user has walked away", async () => {
+  const states = [[document, "querySelector", () => "a picture"], [Date, "now", () => begun + 61_000]];
+  for (const [number, [object, name, state]] of states.entries()) {
+    const [world, usual] = [new World(1e6 + number), object[name]];
+    object[name] = state;
+    await world.read();
+    assert.equal(newItems.value.length, 1);
+    object[name] = usual;
+    await world.read();
+    assert.equal(newItems.value.length, 0);
+  }
+});
+
+test("a browser that was away learns of a message that another one has marked as unread", async () => {
+  const world = new World(1e7);
+  await world.read();
+  world.cluster.positions.set(undefined, NOTHING_READ);
+  Date.now = () => begun + 61_000;
+  hearReset();
+  await world.read();
+  assert.equal(newItems.value.length, 1);
+});

@@ -6,9 +6,10 @@ import { peekMessage } from "../../store/messages.js";
 import { openTimeline, timelineOf } from "../../store/timelines.js";
 import { NOTHING_READ } from "../../store/unread.js";
 import { Anchor } from "./anchor.js";
-import { isWatching, Marker } from "./marker.js";
+import { Marker } from "./marker.js";
 import { widen } from "./span.js";
 import { TabStop } from "./tab-stop.js";
+import { isInFront, isWatching } from "./watching.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Span } from "./span.js" */
 
@@ -209,6 +210,12 @@ export class Reader {
     const rows = this.anchor.visible();
     this.#tabStop?.offer(rows.at(-1));
     const isWaiting = this.marker.look(rows.flatMap((row) => row.dataset.id ?? []));
-    if (isWaiting) this.#timer = setTimeout(() => this.#look(), LOOK_EVERY_MS);
+    if (isWaiting || !isWatching()) this.#lookSoon();
+  }
+
+  /** Waits until the user is back. A window that is not in front has an event for that. */
+  #lookSoon() {
+    if (!this.anchor || !isInFront()) return;
+    this.#timer = setTimeout(() => isWatching() ? this.#look() : this.#lookSoon(), LOOK_EVERY_MS);
   }
 }

@@ -18,6 +18,7 @@ import { isUserActive } from "../../store/signals.js";
 import { timelineOf } from "../../store/timelines.js";
 import { readUpTo } from "../../store/unread.js";
 import { mentioned } from "../../text/plain.js";
+import { isWatching } from "../conversation/watching.js";
 import { isSidebarOpen } from "./back.js";
 import { gistOf, senderOf } from "./spoken.js";
 /** @import { Event, Message, NewItem } from "../../api/types.js" */
@@ -50,9 +51,9 @@ function isForUser(message) {
 function isSeen(message) {
   const { channel, id, thread } = message;
   if (isInChannel(message) && readUpTo(channel) >= id) return true;
-  if (openChannel() !== channel || !document.hasFocus() || isSidebarOpen.value) return false;
+  if (openChannel() !== channel || !isWatching() || isSidebarOpen.value) return false;
   return (isInChannel(message) && timelineOf(channel).isFollowing) ||
-    (Boolean(thread) && route.value.query.get("thread") === thread);
+    (Boolean(thread) && route.value.query.get("thread") === thread && timelineOf(channel, thread).isFollowing);
 }
 
 /** @param {Message} message @param {string} arrived the id of the post, or of the edit that added the mention */
