@@ -5,6 +5,7 @@ pub mod mail_keys;
 pub mod memory;
 pub mod origins;
 pub mod passwords;
+pub(crate) mod places;
 pub mod proxies;
 pub mod quotas;
 pub mod rates;

@@ -6,6 +6,7 @@
 //! Work that waits here is not polled. So it must hold nothing that other clients need (see `passwords.rs`).
 
 use crate::guards::memory::Holder;
+use std::cell::Cell;
 use std::collections::HashMap;
 use std::future::poll_fn;
 use std::pin::{Pin, pin};
@@ -19,6 +20,25 @@ const STEP_FREE: Duration = Duration::from_micros(250);
 const BURST: Duration = Duration::from_millis(100);
 /// The longest pause for one step. The whole process may have been stopped during that step.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
+
+/// A step that has lasted this long begins no further request of its socket.
+const STEP_MAX: Duration = Duration::from_millis(10);
+
+thread_local! {
+    static STEP_BEGUN: Cell<Option<Instant>> = const { Cell::new(None) };
+}
+
+/// For one of many requests that share a task. Otherwise a single step could run them all.
+pub async fn in_steps<T>(mut work: Pin<&mut impl Future<Output = T>>) -> T {
+    poll_fn(|context| {
+        if STEP_BEGUN.get().is_some_and(|begun| begun.elapsed() > STEP_MAX) {
+            context.waker().wake_by_ref();
+            return Poll::Pending;
+        }
+        work.as_mut().poll(context)
+    })
+    .await
+}
 
 struct Debt {
     /// When the client has waited as long as it has worked.
@@ -46,7 +66,9 @@ impl Shares {
                 if self.blocked_until(&holder, begun).is_some() {
                     return Poll::Ready(None);
                 }
+                STEP_BEGUN.set(Some(begun));
                 let polled = work.as_mut().poll(context);
+                STEP_BEGUN.set(None);
                 self.count(&holder, begun, begun.elapsed());
                 polled.map(Some)
             });
@@ -93,6 +115,19 @@ impl Shares {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use futures_util::FutureExt;
+
+    #[test]
+    fn one_step_does_not_run_several_long_requests() {
+        let done = Cell::new(0);
+        let request = async || {
+            std::thread::sleep(2 * STEP_MAX);
+            done.set(done.get() + 1);
+        };
+        let all = futures_util::future::join_all([(); 3].map(async |()| in_steps(pin!(request())).await));
+        Shares::default().run(|| Holder::User("eve".into()), async {}, pin!(all)).now_or_never();
+        assert!(done.get() <= 1);
+    }
 
     #[test]
     fn a_client_waits_as_long_as_it_has_worked_and_others_do_not() {

@@ -3,18 +3,15 @@
 use super::alerts::{self, Delivered, Medium, Span, Turn};
 use super::lease::Lease;
 use super::quiet::is_quiet;
+use crate::guards::places::Places;
 use crate::parse::instants::now;
 use lockstep_outgoing::push::{PAYLOAD_BYTES_MAX, Pusher, Subscription};
 use lockstep_outgoing::{Fault, Next};
 use lockstep_protocol::operation::{Device, Excerpt, Missed, News, Receiver, RemoveDevice, Subscribed, Team};
 use serde_json::{Value, json};
-use std::cell::RefCell;
-use std::collections::HashMap;
-use std::rc::Rc;
 use std::time::Duration;
-use tokio::sync::Semaphore;
 use tokio::time::Instant;
-use url::Url;
+use url::{Origin, Url};
 
 /// An active user has this long to see an item on an open page.
 const ACTIVE_DELAY: Duration = Duration::from_secs(60);
@@ -25,15 +22,15 @@ const FRESH_FOR: Duration = Duration::from_secs(2);
 struct Push<'a> {
     lease: &'a Lease<'a>,
     pusher: Pusher,
-    /// The places for requests to each push service.
-    hosts: RefCell<HashMap<String, Rc<Semaphore>>>,
+    /// By origin. Without the port, a dead port of a vendor's host would take the places of its real service.
+    services: Places<Option<Origin>, REQUESTS_PER_HOST_MAX>,
 }
 
 pub(super) async fn run(lease: &Lease<'_>) {
     let api = lease.api;
     loop {
         match api.outgoing.pusher(&api.service, &api.url).await {
-            Ok(pusher) => return alerts::run(lease, &Push { lease, pusher, hosts: RefCell::default() }).await,
+            Ok(pusher) => return alerts::run(lease, &Push { lease, pusher, services: Places::default() }).await,
             Err(_) => tokio::time::sleep(FRESH_FOR).await,
         }
     }
@@ -100,12 +97,6 @@ impl Push<'_> {
         (!has_ended && !is_quiet(&news.profile.attributes, now())).then_some((device, news))
     }
 
-    fn places(&self, host: &str) -> Rc<Semaphore> {
-        let mut hosts = self.hosts.borrow_mut();
-        hosts.retain(|_, places| Rc::strong_count(places) > 1);
-        hosts.entry(host.to_owned()).or_insert_with(|| Semaphore::new(REQUESTS_PER_HOST_MAX).into()).clone()
-    }
-
     async fn send(&self, device: &Device, missed: &Missed, team: &Team) -> Result<(), Fault> {
         let Some(item) = missed.excerpts.last() else { return Ok(()) };
         let ((title, body), channel) = (words(missed, item, team), missed.channel.as_str());
@@ -130,8 +121,8 @@ impl Medium for Push<'_> {
     async fn deliver(&self, turn: &Turn<'_>, span: &mut Span) -> Result<Delivered, Fault> {
         let Some((device, mut news)) = self.news(turn, span).await else { return Ok(Delivered::Nothing) };
         let (mut read_at, host) = (Instant::now(), host_of(&device.subscribed));
-        let places = self.places(&host);
-        let _place = places.acquire().await;
+        let origin = Url::parse(device.subscribed.endpoint.as_str()).ok().map(|url| url.origin());
+        let _place = self.services.take(origin, 1).await;
         while !news.missed.is_empty() {
             span.channels = news.missed.iter().map(|missed| missed.channel.clone()).collect();
             if read_at.elapsed() > FRESH_FOR {

@@ -3,11 +3,11 @@
 //! An event carries its whole message, so a small request for a star can cause a large event. All events reach a gateway
 //! through one feed. Without this limit, one user could delay the events of everybody.
 
+use crate::guards::places::Places;
 use lockstep_protocol::operation::{Note, Operation, Outcome, Proof, UserName};
-use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::OwnedSemaphorePermit;
 
 /// A user has this many such writes under way.
 const WRITES_MAX: usize = 8;
@@ -16,9 +16,8 @@ const WEIGHT_MIN: usize = 4 << 10;
 /// A write keeps its place this long for each byte of its message. That gives a user about 4 MB a second.
 const HELD_PER_BYTE: Duration = Duration::from_micros(2);
 
-/// Has an entry for each account that has made such a write.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Echoes(Arc<Mutex<HashMap<UserName, Arc<Semaphore>>>>);
+pub(super) struct Echoes(Arc<Places<UserName, WRITES_MAX>>);
 
 impl Echoes {
     /// Waits until the operation may be sent. Callers without a proof never wait, because nothing tells them apart.
@@ -26,11 +25,7 @@ impl Echoes {
         if operation.proof == Proof::Claimed || operation.action.weight() < WEIGHT_MIN {
             return None;
         }
-        let own = {
-            let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-            all.entry(operation.owner.user.clone()).or_insert_with(|| Arc::new(Semaphore::new(WRITES_MAX))).clone()
-        };
-        own.acquire_owned().await.ok()
+        self.0.take(operation.owner.user.clone(), 1).await
     }
 }
 

@@ -2,29 +2,23 @@
 //!
 //! The reads of all users share one queue to a data node. So a user's further reads wait here, where they delay nobody.
 
+use crate::guards::places::Places;
 use lockstep_protocol::operation::{Proof, Query, UserName};
-use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::OwnedSemaphorePermit;
 
 /// A user has this many pages under way, or a quarter as many long queries.
-const PAGES_MAX: u32 = 8;
+const PAGES_MAX: usize = 8;
 const PAGES_PER_LONG_QUERY: u32 = 4;
 
-/// Has an entry for each account that has read a page.
 #[derive(Debug, Default)]
-pub(crate) struct Turns(Mutex<HashMap<UserName, Arc<Semaphore>>>);
+pub(crate) struct Turns(Places<UserName, PAGES_MAX>);
 
 impl Turns {
     /// Waits until the query may be sent. Keep the result until its answer. Callers without a proof never wait, because
     /// nothing tells them apart.
     pub(crate) async fn take(&self, query: &Query) -> Option<OwnedSemaphorePermit> {
         let caller = query.split().0.filter(|caller| caller.proof != Proof::Claimed && query.is_page())?;
-        let own = {
-            let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-            all.entry(caller.user.clone()).or_insert_with(|| Arc::new(Semaphore::new(PAGES_MAX as usize))).clone()
-        };
-        own.acquire_many_owned(if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 }).await.ok()
+        self.0.take(caller.user.clone(), if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 }).await
     }
 }
 

@@ -17,6 +17,7 @@ use crate::call::reply::{Answer, RawAnswer};
 use crate::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::events::{Slot, StreamItem, Subscription};
+use crate::guards::shares::in_steps;
 use crate::http::caller;
 use crate::http::queue::Closed;
 use crate::http::websocket::{self, Incoming, Reader, Writer};
@@ -217,7 +218,7 @@ impl Socket {
         let client = self.client.clone();
         self.request_bytes += text.len();
         let claim = client.budget.claim(text.len() + WAITING_BYTES);
-        self.in_flight.push(Box::pin(async move { client.answer(&text, claim).await }));
+        self.in_flight.push(Box::pin(async move { in_steps(pin!(client.answer(&text, claim))).await }));
     }
 
     async fn send_ready(&mut self) -> Result<(), Closed> {

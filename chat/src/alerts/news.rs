@@ -27,6 +27,8 @@ const ITEMS_MAX: usize = 2_000;
 const MAILED_MAX: usize = 5;
 /// With four bytes each, these characters still fit into a push.
 const EXCERPT_CHARS_MAX: usize = 400;
+/// Only the beginning of a text is parsed, because one read has up to 500 excerpts.
+const PARSED_BYTES_MAX: usize = 2 << 10;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Excerpt {
@@ -90,13 +92,17 @@ fn title(store: &Overlay<'_>, channel: &ChannelName, reader: &UserName) -> Resul
 
 fn excerpt(store: &Overlay<'_>, item: &Item, arrived_at: Timestamp) -> Result<Excerpt> {
     let message = blocks::read(store, &item.channel, item.id)?;
-    let (parts, mut names) = (lockstep_text::parse(message.text.as_str()), BTreeMap::new());
+    let stored = message.text.as_str();
+    let (head, rest) = stored.split_at(stored.floor_char_boundary(PARSED_BYTES_MAX));
+    let (parts, mut names) = (lockstep_text::parse(head), BTreeMap::new());
     for user in parts.mentions().into_iter().filter_map(|handle| UserName::new(handle).ok()) {
         names.insert(user.to_string(), name_of(store, &user)?);
     }
     let mut text = parts.plain_with_names(|handle| names.get(handle).map(String::as_str));
     if let Some((end, _)) = text.char_indices().nth(EXCERPT_CHARS_MAX) {
         text.replace_range(end.., "…");
+    } else if !rest.is_empty() {
+        text.push('…');
     }
     let (author, thread) = (name_of(store, &message.user)?, item.thread.map(|(thread, _)| thread));
     Ok(Excerpt { id: item.id, arrived_at, thread, reason: item.reason, author, text })

@@ -92,3 +92,13 @@ fn each_circle_has_its_receivers_and_a_large_one_has_pages() {
     assert_eq!(first.receivers, [bob]);
     assert_eq!(cluster.audience(Circle::Everybody, first.next), Audience { receivers: vec![eve], next: None });
 }
+
+#[test]
+fn an_excerpt_takes_only_the_beginning_of_a_long_text() {
+    let mut cluster = team(10);
+    let bob = cluster.subscribes("bob", "https://a", None);
+    let link = format!("<https://example.org/{}|é> ", "x".repeat(200));
+    cluster.posts_text("ada", &format!("{} @bob", link.repeat(100)));
+    let text = cluster.alerted(&bob, Timestamp(0)).expect("a device").remove(0);
+    assert!(text.ends_with('…') && text.matches('é').count() < 10, "{text}");
+}

@@ -17,13 +17,13 @@ use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{
     Circle, Label, Progress, RECEIVERS_MAX, ReadAudience, ReadWaiting, Receiver, Saved, Waiting,
 };
-use receiver::Backlog;
+use receiver::{Backlog, Reads};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
-use tokio::sync::{Semaphore, mpsc};
+use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 
 const FEED_WAIT: Duration = Duration::from_secs(1);
@@ -34,8 +34,6 @@ const SAVE_INTERVAL: Duration = Duration::from_secs(2);
 /// Events that concern nobody are cheap to read again. They are stored after this time, or after this many entries.
 const IDLE_SAVE_INTERVAL: Duration = Duration::from_secs(600);
 const IDLE_SAVE_ENTRIES: u64 = 2_000;
-/// The reads for large circles that may be under way. Other reads wait behind only these.
-const BULK_READS_MAX: usize = 2;
 
 struct Alerts<'a, M> {
     lease: &'a Lease<'a>,
@@ -53,9 +51,9 @@ pub(super) async fn run(lease: &Lease<'_>, medium: &impl Medium) {
     let position = lease.found.position.as_ref().and_then(|text| text.as_str().parse().ok());
     let circles = Circles::at(Cursor { position, through: lease.found.through }).into();
     let alerts = Alerts { lease, medium, circles, backlogs: RefCell::default(), started, entry: Cell::default() };
-    let (stored, bulk_reads) = (alerts.load().await, Semaphore::new(BULK_READS_MAX));
+    let (stored, reads) = (alerts.load().await, Reads::default());
     let serve = async |(receiver, backlog): (Receiver, Rc<Backlog>)| {
-        Turn { lease, receiver: &receiver, backlog: &backlog, bulk_reads: &bulk_reads }.serve(medium).await;
+        Turn { lease, receiver: &receiver, backlog: &backlog, reads: &reads }.serve(medium).await;
         alerts.backlogs.borrow_mut().remove(&receiver);
     };
     let receivers = async {

@@ -1,16 +1,17 @@
 //! The task of one receiver: waits until a span is due, and has the medium deliver its items.
 
 use super::span::{Span, moment_of};
+use crate::guards::places::Places;
 use crate::jobs::lease::Lease;
 use crate::jobs::retries::Retry;
 use crate::parse::instants::now;
 use lockstep_outgoing::Fault;
 use lockstep_protocol::ids::{Index, Timestamp};
-use lockstep_protocol::operation::{News, ReadNews, Receiver, Waiting};
+use lockstep_protocol::operation::{News, ReadNews, Receiver, UserName, Waiting};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::time::Duration;
-use tokio::sync::{Notify, Semaphore};
+use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until};
 
 /// A span joins the one before it, if they are closer than this part of the delay. So it can be due that much earlier.
@@ -85,18 +86,27 @@ impl Backlog {
     }
 }
 
+/// The reads of news that may be under way. So neither a large circle nor one user's devices delay other receivers.
+#[derive(Default)]
+pub(super) struct Reads {
+    bulk: Places<(), 2>,
+    /// Apart for large circles, so that their queue does not hold up the user's other devices.
+    users: Places<(UserName, bool), 1>,
+}
+
 /// A receiver, as its medium sees it.
 pub(in crate::jobs) struct Turn<'a> {
     pub(in crate::jobs) lease: &'a Lease<'a>,
     pub(in crate::jobs) receiver: &'a Receiver,
     pub(super) backlog: &'a Backlog,
-    pub(super) bulk_reads: &'a Semaphore,
+    pub(super) reads: &'a Reads,
 }
 
 impl Turn<'_> {
     /// Reads the items of a span that are new now. `None` if the receiver is gone.
     pub(in crate::jobs) async fn news(&self, span: &Span) -> Option<Box<News>> {
-        let _place = if span.is_bulk { self.bulk_reads.acquire().await.ok() } else { None };
+        let _own = self.reads.users.take((self.receiver.user.clone(), span.is_bulk), 1).await;
+        let _shared = if span.is_bulk { self.reads.bulk.take((), 1).await } else { None };
         let (receiver, channels) = (self.receiver.clone(), span.channels.iter().cloned().collect());
         // The list of receivers has shown that the primary has applied the span's events.
         self.lease.read(ReadNews { receiver, channels, since: span.since, until: span.until }, Index(0)).await
