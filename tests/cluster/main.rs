@@ -42,6 +42,7 @@ mod files_page;
 mod firefox_push;
 mod followers;
 mod inbox;
+mod inbox_bars;
 mod inbox_page;
 mod init;
 mod joins;

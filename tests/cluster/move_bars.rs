@@ -120,7 +120,7 @@ fn bar_backup_of_one_gibibyte() {
     print_median("longest wait of the writers during a backup, in ms", rounds.map(|(_, wait_ms)| wait_ms));
 }
 
-fn print_median(what: &str, mut figures: [f64; 7]) {
+pub fn print_median(what: &str, mut figures: [f64; 7]) {
     figures.sort_by(f64::total_cmp);
     println!("{what}: {:.2} ({:.2} to {:.2})", figures[3], figures[0], figures[6]);
 }

@@ -91,8 +91,13 @@ pub(crate) fn edited(context: &mut Context<'_, '_, '_>, (channel, id): MessageKe
     Ok(())
 }
 
-/// Runs when a message is deleted. Its placeholder stays, and so do the lists that have it.
-pub(crate) fn deleted(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
+/// Runs after a message has its note of deletion. Its placeholder stays, and so do the lists that have it.
+pub(crate) fn deleted(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, thread: Option<Timestamp>) -> Result<()> {
+    thread.map_or(Ok(()), |thread| follows::withdraw(store, (channel, thread), id))?;
+    remove_calls(store, (channel, id))
+}
+
+fn remove_calls(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     let key = keys::for_all(channel).key(id);
     if store.has(&key)? {
         store.delete(key);
@@ -102,7 +107,7 @@ pub(crate) fn deleted(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) ->
 
 /// Runs when a message goes for good, after it has left the index of its thread.
 pub(crate) fn removed(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, thread: Option<Timestamp>) -> Result<()> {
-    deleted(store, (channel, id))?;
+    remove_calls(store, (channel, id))?;
     marks::clear(store, id)?;
     follows::forget(store, (channel, thread.unwrap_or(id)), id)
 }

@@ -79,7 +79,8 @@ pub(super) fn wake(
     (channel, thread): MessageKey<'_>,
     at: Timestamp,
 ) -> Result<()> {
-    store.put(keys::watched(user).key(thread), encode(channel));
+    store.delete(keys::watched(user, channel).key(of(store, user, thread)?.active_at));
+    store.put(keys::watched(user, channel).key(at), encode(&thread));
     change(store, (user, thread), |follow| {
         follow.after.get_or_insert(Timestamp(at.0.saturating_sub(1)));
         follow.active_at = at;
@@ -90,13 +91,30 @@ pub(super) fn wake(
 pub(super) fn settle(store: &mut Overlay<'_>, user: &UserName, (channel, thread): MessageKey<'_>) -> Result<()> {
     let mut followers: Followers = store.read(&keys::followers(thread))?.unwrap_or_default();
     followers.resting.retain(|other| other != user);
-    let mut is_watched = false;
-    if let Some(after) = of(store, user, thread)?.new_after() {
+    let (follow, mut is_watched) = (of(store, user, thread)?, false);
+    if let Some(after) = follow.new_after() {
         is_watched = followers.resting.len() >= RESTING_MAX || may_have_news(store, user, (channel, thread), after)?;
         followers.resting.extend((!is_watched).then(|| user.clone()));
     }
-    store.set(keys::watched(user).key(thread), is_watched.then(|| encode(channel)));
+    store.set(keys::watched(user, channel).key(follow.active_at), is_watched.then(|| encode(&thread)));
     store.put(keys::followers(thread), encode(&followers));
+    Ok(())
+}
+
+/// After the deletion of a thread's newest reply, lets the followers rest who have no other reply to read.
+pub(super) fn withdraw(store: &mut Overlay<'_>, (channel, thread): MessageKey<'_>, id: Timestamp) -> Result<()> {
+    let last = store.first_pairs(&replies(channel, thread, &between(None, None)), 2)?;
+    let last = last.keys().map(|key| id_of(key)).collect::<Result<Vec<_>>>()?;
+    if last.first() != Some(&id) {
+        return Ok(());
+    }
+    let participants = keys::participants(thread);
+    for key in store.first_pairs(&participants.range(None), RESTING_MAX)?.keys() {
+        let user = participants.user_of(key)?;
+        if of(store, &user, thread)?.new_after() >= last.get(1).copied() {
+            settle(store, &user, (channel, thread))?;
+        }
+    }
     Ok(())
 }
 
@@ -146,9 +164,10 @@ pub(super) fn forget(store: &mut Overlay<'_>, (channel, thread): MessageKey<'_>,
     let participants = keys::participants(thread);
     for key in store.pairs(&participants.range(None))?.into_keys() {
         let user = participants.user_of(&key)?;
-        store.delete(keys::activity(&user).key(of(store, &user, thread)?.active_at));
+        let active_at = of(store, &user, thread)?.active_at;
+        store.delete(keys::activity(&user).key(active_at));
         store.delete(keys::follows(&user).key(thread));
-        store.delete(keys::watched(&user).key(thread));
+        store.delete(keys::watched(&user, channel).key(active_at));
         store.delete(key);
     }
     store.delete(keys::followers(thread));

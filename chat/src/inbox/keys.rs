@@ -13,9 +13,9 @@
 //! | `o` user, time | a followed thread, under the time of its last activity |
 //! | `s` user, id | nothing: the user has saved the message |
 //! | `t` thread | the thread's `Followers` |
-//! | `u` user, thread | the channel of a watched thread |
+//! | `u` user, channel, time | a watched thread, under the time of its last activity |
 
-use crate::table::keys::{compose, ids, under};
+use crate::table::keys::{compose, ids, name_of, under};
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result};
 use crate::table::overlay::damaged;
 use crate::table::scan;
@@ -74,8 +74,20 @@ pub(super) fn saved(user: &UserName) -> List {
     List::of("s", user.as_str())
 }
 
-pub(super) fn watched(user: &UserName) -> List {
-    List::of("u", user.as_str())
+pub(super) fn watched(user: &UserName, channel: &ChannelName) -> List {
+    List(compose(b'N', &["u", user.as_str(), channel.as_str()], None))
+}
+
+/// The next conversation in which the user watches a thread.
+pub(super) fn next_watched(
+    kv: &dyn ReadKv,
+    user: &UserName,
+    after: Option<&ChannelName>,
+) -> Result<Option<ChannelName>> {
+    let rest =
+        under(&compose(b'N', &["u", user.as_str()], None), after.map(|last| watched(user, last).key(Timestamp(0))));
+    let names = |key: &[u8]| key.len().saturating_sub(size_of::<u64>());
+    scan::first(kv, &rest, Direction::Forward, |key, _| name_of(&key[..names(key)], 2, ChannelName::new))
 }
 
 pub(super) fn choice(user: &UserName, channel: &ChannelName) -> Vec<u8> {

@@ -43,6 +43,17 @@ pub(super) struct Call {
 }
 
 impl Called {
+    /// By the rules of the newest cluster version.
+    pub fn of(text: &str) -> Self {
+        Self::by(text, GUARDS_SINCE)
+    }
+
+    /// Whether `other` alerts no further user.
+    pub fn includes(&self, other: &Self) -> bool {
+        let reach = |called: &Self| called.is_everyone.then_some(!called.is_for_active);
+        reach(self) >= reach(other) && other.users.iter().all(|user| self.users.contains(user))
+    }
+
     pub fn by(text: &str, version: u16) -> Self {
         if version < GUARDS_SINCE {
             return Self { users: mentioned_in_version_9(text), ..Self::default() };
@@ -59,7 +70,7 @@ impl Called {
 
 /// The users whom a text mentions.
 pub fn mentioned(text: &str) -> Vec<UserName> {
-    Called::by(text, GUARDS_SINCE).users
+    Called::of(text).users
 }
 
 /// There, `@ada` counts anywhere but within a word.

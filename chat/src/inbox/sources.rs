@@ -23,8 +23,11 @@ pub(super) const SOURCE_MAX: usize = 500;
 const WORK_MAX: usize = 20_000;
 /// A text of this size counts as one more id.
 const BYTES_PER_ID: usize = 1 << 10;
-/// Older watched threads follow once the user has read newer ones.
-const WATCHED_MAX: usize = 2_000;
+/// With more watched threads in one conversation, a read judges all its messages instead. That needs more pages.
+pub(super) const WATCHED_MAX: usize = 1_000;
+/// After this many watched threads, the limit for each further conversation is `WATCHED_MIN`.
+const ALL_WATCHED_MAX: usize = 5_000;
+const WATCHED_MIN: usize = 10;
 
 /// The items that a read wants.
 pub(crate) struct Wanted<'a> {
@@ -66,15 +69,24 @@ struct Collector<'a> {
     user: &'a UserName,
     wanted: Wanted<'a>,
     work_left: usize,
+    watched_left: usize,
     found: Collected,
 }
 
 pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) -> Result<Collected> {
-    let mut collector = Collector { store, user, wanted, work_left: WORK_MAX, found: Collected::default() };
+    let mut collector = Collector {
+        store,
+        user,
+        wanted,
+        work_left: WORK_MAX,
+        watched_left: ALL_WATCHED_MAX,
+        found: Collected::default(),
+    };
     collector.pending()?;
-    for (channel, watched) in by_conversation(store, user, &collector.wanted)? {
+    for (channel, may_watch) in conversations_of(store, user, &collector.wanted)? {
         if conversations::may_see(store, &channel, user)? {
-            collector.conversation(&Standing::of(store, user, channel)?, &watched)?;
+            let watched = if may_watch { collector.watched(&channel)? } else { Some(Vec::new()) };
+            collector.conversation(&Standing::of(store, user, channel)?, watched.as_deref())?;
         }
     }
     Ok(collector.found)
@@ -86,27 +98,22 @@ pub(super) fn readable(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> R
     Ok(conversations::may_see(store, &block.channel, user)?.then_some(block.channel))
 }
 
-fn by_conversation(
-    store: &Overlay<'_>,
-    user: &UserName,
-    wanted: &Wanted<'_>,
-) -> Result<BTreeMap<ChannelName, Vec<Watched>>> {
-    let (kv, mut all) = (store.kv(), BTreeMap::<_, Vec<_>>::new());
-    let mut channels = wanted.channels.to_vec();
-    if channels.is_empty() {
-        let joined = |key: &[u8], _: &[u8]| name_of(key, 2, ChannelName::new);
-        channels = scan::take(kv, &all_joined(user), (JOINED_MAX, Direction::Forward), joined)?;
-        channels.extend(mentions::channels(kv, user)?);
+/// The conversations that may have items, and for each whether it may have watched threads.
+fn conversations_of(store: &Overlay<'_>, user: &UserName, wanted: &Wanted<'_>) -> Result<BTreeMap<ChannelName, bool>> {
+    if !wanted.channels.is_empty() {
+        return Ok(wanted.channels.iter().map(|channel| (channel.clone(), true)).collect());
     }
-    all.extend(channels.into_iter().map(|channel| (channel, Vec::new())));
-    let watched = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode(key, value)?));
-    for (thread, channel) in scan::take(kv, &keys::watched(user).all(), (WATCHED_MAX, Direction::Forward), watched)? {
-        if wanted.covers(&channel) {
-            let after = follows::of(store, user, thread)?.new_after();
-            all.entry(channel).or_default().extend(after.map(|after| (thread, after)));
-        }
+    let (kv, mut watching) = (store.kv(), Vec::new());
+    while watching.len() < JOINED_MAX
+        && let Some(next) = keys::next_watched(kv, user, watching.last())?
+    {
+        watching.push(next);
     }
-    Ok(all)
+    let joined = |key: &[u8], _: &[u8]| name_of(key, 2, ChannelName::new);
+    let joined = scan::take(kv, &all_joined(user), (JOINED_MAX, Direction::Forward), joined)?;
+    let is_cut = watching.len() == JOINED_MAX;
+    let others = joined.into_iter().chain(mentions::channels(kv, user)?).map(|channel| (channel, is_cut));
+    Ok(others.chain(watching.into_iter().map(|channel| (channel, true))).collect())
 }
 
 impl Collector<'_> {
@@ -119,10 +126,28 @@ impl Collector<'_> {
         })
     }
 
-    fn conversation(&mut self, standing: &Standing<'_>, watched: &[Watched]) -> Result<()> {
+    /// `None` if they are too many.
+    fn watched(&mut self, channel: &ChannelName) -> Result<Option<Vec<Watched>>> {
+        let (range, limit) =
+            (keys::watched(self.user, channel).all(), self.watched_left.clamp(WATCHED_MIN, WATCHED_MAX));
+        let threads =
+            scan::take(self.store.kv(), &range, (limit + 1, Direction::Forward), |key, value| decode(key, value))?;
+        self.watched_left = self.watched_left.saturating_sub(threads.len());
+        if threads.len() > limit {
+            return Ok(None);
+        }
+        let mut all = Vec::new();
+        for thread in threads {
+            all.extend(follows::of(self.store, self.user, thread)?.new_after().map(|after| (thread, after)));
+        }
+        Ok(Some(all))
+    }
+
+    fn conversation(&mut self, standing: &Standing<'_>, watched: Option<&[Watched]>) -> Result<()> {
         let (user, Standing { channel, read, choice, .. }) = (self.user, standing);
         // A mention in a hidden reply can lie before the conversation's position. Its thread is then watched.
-        let first_unread = watched.iter().fold(*read, |first, (_, after)| first.min(*after));
+        let first_unread =
+            watched.map_or(Timestamp(0), |all| all.iter().fold(*read, |first, (_, after)| first.min(*after)));
         self.index(standing, first_unread, |page| crate::table::keys::mentions(user, channel, page))?;
         if choice.level != Level::default() && standing.joined_at.is_some() {
             self.found.levels.insert(channel.clone(), choice.level);
@@ -130,13 +155,20 @@ impl Collector<'_> {
         if choice.level == Level::Mute {
             return Ok(());
         }
-        for &(thread, after) in watched {
+        if watched.is_none() {
+            self.history(standing, choice.unmuted_at, Timestamp(u64::MAX))?;
+        }
+        for &(thread, after) in watched.unwrap_or_default() {
             self.index(standing, after.max(choice.unmuted_at), |page| replies(channel, thread, page))?;
         }
         let Some(after) = standing.joined_at.map(|at| at.max(*read).max(choice.unmuted_at)) else { return Ok(()) };
         self.index(standing, after, |page| keys::for_all(channel).range(page))?;
-        if choice.level == Level::All && !channel.is_direct() {
-            self.history(standing, after.max(choice.chosen_at).max(self.wanted.after))?;
+        // A read position never passes the hidden replies at the end, so each read would judge them again.
+        if choice.level == Level::All
+            && !channel.is_direct()
+            && let Some(newest) = threads::newest_shown(self.store, channel)?
+        {
+            self.history(standing, after.max(choice.chosen_at), newest)?;
         }
         Ok(())
     }
@@ -170,10 +202,8 @@ impl Collector<'_> {
         self.judge(&ids, has_more, |id| standing.item(id))
     }
 
-    fn history(&mut self, standing: &Standing<'_>, after: Timestamp) -> Result<()> {
-        // A read position never passes the hidden replies at the end, so each read would judge them again.
-        let Some(newest) = threads::newest_shown(self.store, &standing.channel)? else { return Ok(()) };
-        let end = Timestamp(newest.0.saturating_add(1));
+    fn history(&mut self, standing: &Standing<'_>, after: Timestamp, newest: Timestamp) -> Result<()> {
+        let (after, end) = (after.max(self.wanted.after), Timestamp(newest.0.saturating_add(1)));
         let page =
             Page { before: Some(self.wanted.before.map_or(end, |before| before.min(end))), ..self.bounds(after) };
         let (mut ids, mut has_more, mut work, allowance) = (Vec::new(), false, 0, self.allowance());

@@ -2,7 +2,7 @@
 
 use super::follows::RESTING_MAX;
 use super::keys;
-use super::sources::SOURCE_MAX;
+use super::sources::{SOURCE_MAX, WATCHED_MAX};
 use crate::table::kv::KeyRange;
 use crate::testing::prelude::*;
 use Reason::{Channel, Direct, Everyone, Mention, Reply};
@@ -161,11 +161,48 @@ fn a_read_thread_costs_a_read_nothing_and_a_crowd_costs_a_reply_little() {
     for name in &crowd {
         claimed(&mut cluster, name, FollowThread { thread, is_followed: true }.into());
     }
-    let watching: usize = crowd.iter().map(|name| cluster.records(&keys::watched(&user(name)).all())).sum();
+    let watching: usize =
+        crowd.iter().map(|name| cluster.records(&keys::watched(&user(name), &channel("general")).all())).sum();
     assert_eq!(watching, 2 * RESTING_MAX);
     let reply = rich_post("general", "result", vec![PostPart::Reply { to: thread, is_shown: false }]);
     let id = claimed(&mut cluster, "ada", reply.into()).expect("an id");
     assert!(crowd.iter().all(|name| cluster.inbox(name) == [(id, Reply)]));
+}
+
+#[test]
+fn s7_a_flood_of_watched_threads_hides_no_item() {
+    let mut cluster = team(10);
+    let old = cluster.posts_text("bob", "an old thread");
+    let [reply, mention] = ["yes", "@bob"].map(|text| cluster.replies("ada", old, text));
+    for _ in 0..=WATCHED_MAX {
+        let first = cluster.posts_text("eve", "noise");
+        for id in ["@bob", "more"].map(|text| cluster.replies("eve", first, text)) {
+            cluster.by("eve", DeleteMessage { id }).expect("deleted");
+        }
+        cluster.reads_general("bob", first);
+    }
+    assert!(cluster.records(&keys::watched(&user("bob"), &channel("general")).all()) > WATCHED_MAX);
+    let later = cluster.replies("ada", old, "still there");
+    assert_eq!(cluster.inbox("bob"), [(reply, Reply), (mention, Mention), (later, Reply)]);
+    cluster.chooses("bob", Level::Mute);
+    assert_eq!(cluster.inbox("bob"), [(mention, Mention)]);
+}
+
+#[test]
+fn a_thread_rests_again_when_its_only_new_reply_is_deleted() {
+    let mut cluster = team(10);
+    let first = cluster.posts_text("eve", "noise");
+    let id = cluster.replies("eve", first, "@bob");
+    cluster.by("eve", DeleteMessage { id }).expect("deleted");
+    assert_eq!(cluster.records(&keys::watched(&user("bob"), &channel("general")).all()), 0);
+}
+
+#[test]
+fn s7_a_position_in_the_future_covers_no_later_message() {
+    let mut cluster = team(10);
+    cluster.reads_general("bob", Timestamp(u64::MAX));
+    let id = cluster.posts_text("ada", "@bob");
+    assert_eq!(cluster.inbox("bob"), [(id, Mention)]);
 }
 
 #[test]

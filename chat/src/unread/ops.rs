@@ -34,7 +34,8 @@ impl Operation for MarkRead {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let Self { channel, id } = self;
+        // A position in the future would hide later messages from the inbox.
+        let (channel, id) = (&self.channel, &if context.has_guards() { self.id.min(context.at) } else { self.id });
         self.validate(context.store, context.user)?;
         let key = keys::read_position(context.user, channel);
         let before = context.store.read(&key)?;

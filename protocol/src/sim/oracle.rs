@@ -322,6 +322,7 @@ impl Oracle {
         if !self.has_channel(channel, index) || !self.access.sees(channel, reader, index) {
             return Outcome::Aborted;
         }
+        let id = if self.inboxes.since.is_some() { id.min(&logged.at) } else { id };
         let reads = self.reads.entry((reader.clone(), channel.clone())).or_default();
         if reads.last().is_none_or(|(_, known)| known != id) {
             reads.push((index, *id));

@@ -8,7 +8,7 @@ use super::plain::{shown, with_strings};
 use super::refused::SlackError;
 use lockstep_api::parse::json_guard;
 use lockstep_api::parse::post_options;
-use lockstep_protocol::operation::{Extras, TEXT_CHARS_MAX, Text, mentioned};
+use lockstep_protocol::operation::{Called, Extras, TEXT_CHARS_MAX, Text};
 use serde_json::{Map, Value, json};
 use std::borrow::Cow;
 
@@ -65,8 +65,7 @@ fn cut(text: &str) -> &str {
 fn for_people(text: &str, blocks: &[Value], attachments: &[Value]) -> String {
     let readable = |all: &[Value]| all.iter().map(|one| with_strings("", one)).collect::<Vec<_>>();
     let shown = shown(text, &readable(blocks), &readable(attachments));
-    let told = mentioned(&shown);
-    if mentioned(text).iter().all(|user| told.contains(user)) { shown } else { format!("{text}\n{shown}") }
+    if Called::of(&shown).includes(&Called::of(text)) { shown } else { format!("{text}\n{shown}") }
 }
 
 impl Content {
@@ -227,6 +226,21 @@ mod tests {
             (json!({ "text": "x", "metadata": { "event_type": "x".repeat(33_000) } }), "msg_too_long"),
         ] {
             assert_eq!(Content::of(&parameters(&given)).expect_err("refused").code, code);
+        }
+    }
+
+    #[test]
+    fn a_text_that_calls_more_people_stands_above_its_blocks() {
+        let cases = [
+            ("<!channel>", "x", true),
+            ("<!here>", "x", true),
+            ("<!channel>", "<!here>", true),
+            ("<!here>", "<!channel>", false),
+        ];
+        for (text, block, is_kept) in cases {
+            let shown =
+                for_people(text, &[json!({ "type": "section", "text": { "type": "mrkdwn", "text": block } })], &[]);
+            assert_eq!(shown.starts_with(text), is_kept, "{shown}");
         }
     }
 

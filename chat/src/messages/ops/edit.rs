@@ -222,10 +222,11 @@ impl Operation for DeleteMessage {
             notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
             context.store.delete(keys::extras(channel, id));
             reactions::clear(context.store, (channel, id))?;
-            arrivals::deleted(context.store, (channel, id))?;
+            let thread = notes::thread(&notes).map(|(thread, _)| thread);
             notes.retain(|note| !note.is_content() && !matches!(note, Note::EditedAt(_)));
             notes.push(Note::DeletedAt(context.at));
             notes::put(context.store, channel, id, notes);
+            arrivals::deleted(context.store, (channel, id), thread)?;
             if author != *context.user {
                 audit::add(context, AccountChange::MessageDeleted { user: author, id })?;
             }
