@@ -17,9 +17,10 @@ use clap::{Args, Subcommand};
 use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::operation::export::{ExportedConversation, list};
-use lockstep_protocol::operation::{Act, UserName};
+use lockstep_protocol::operation::export::{ExportedConversation, list, read};
+use lockstep_protocol::operation::{Act, ReadChannelKey, UserName};
 use lockstep_protocol::storage::StorageError;
+use lockstep_protocol::storage::kv::ReadKv;
 use lockstep_slack::archive::writer::{ExportError, Progress, Writer, lines};
 use serde_json::json;
 use std::fs::{self, File};
@@ -137,7 +138,7 @@ fn write(
     if wanted.private {
         channels.extend(list(&kv, true).map_err(StorageError::from)?);
     }
-    let channels = chosen(channels, wanted)?;
+    let channels = chosen(&kv, channels, wanted)?;
     let progress = Writing { phase: Phase::of("exporting conversations", channels.len()), stop };
     let messages = match what {
         ExportCommand::Slack(_) => Writer::new(&kv, file, UserName::operator(), &progress).write(&channels)?,
@@ -157,7 +158,11 @@ async fn copy_to(directory: &Path, wanted: &ExportArguments) -> Result<Installer
 }
 
 /// The requested channels, or all channels if none was named.
-fn chosen(all: Vec<ExportedConversation>, wanted: &ExportArguments) -> Result<Vec<ExportedConversation>, Failure> {
+fn chosen(
+    kv: &dyn ReadKv,
+    all: Vec<ExportedConversation>,
+    wanted: &ExportArguments,
+) -> Result<Vec<ExportedConversation>, Failure> {
     let names = wanted.channel.iter().map(|typed| {
         let missing = || {
             let next = if wanted.private {
@@ -169,7 +174,9 @@ fn chosen(all: Vec<ExportedConversation>, wanted: &ExportArguments) -> Result<Ve
         };
         let known =
             all.iter().map(|one| Candidate { name: &one.channel.name, details: &one.details, members: &one.members });
-        let named = private_channels::name_in(typed).filter(|name| all.iter().any(|one| one.channel.name == *name));
+        let found = private_channels::name_in(typed).map(|name| read(kv, &ReadChannelKey { name }));
+        let key = found.transpose().map_err(StorageError::from)?.and_then(Result::ok).map(|found| found.key);
+        let named = key.filter(|name| all.iter().any(|one| one.channel.name == *name));
         private_channels::choose(typed, named, known)?.ok_or_else(missing)
     });
     let names = names.collect::<Result<Vec<_>, _>>()?;

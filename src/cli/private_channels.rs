@@ -6,7 +6,7 @@ use super::operator::Operator;
 use super::terminal::safe;
 use lockstep_api::parse::names;
 use lockstep_protocol::operation::{
-    ChannelName, Conversation, Details, Label, ReadChannel, ReadPrivateChannels, UserName,
+    ChannelName, Conversation, Details, Label, ReadChannel, ReadChannelKey, ReadPrivateChannels, UserName,
 };
 use serde_json::{Value, json};
 
@@ -64,7 +64,10 @@ impl Candidate<'_> {
 pub(super) async fn find(operator: &Operator, typed: &str) -> Result<Option<ChannelName>, Failure> {
     let named = match name_in(typed) {
         Some(name) if name.is_private() => return Ok(Some(name)),
-        Some(name) => try_read(operator, ReadChannel { channel: name.clone() }).await?.map(|_| name),
+        Some(name) => {
+            let key = try_read(operator, ReadChannelKey { name: name.clone() }).await?.map_or(name, |found| found.key);
+            try_read(operator, ReadChannel { channel: key.clone() }).await?.map(|_| key)
+        }
         None => None,
     };
     choose(typed, named, all(operator).await?.unwrap_or_default().iter().map(Candidate::from))

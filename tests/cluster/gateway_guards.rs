@@ -6,7 +6,7 @@ mod memory;
 mod nginx;
 mod sign_in;
 pub mod sockets;
-mod wire;
+pub mod wire;
 
 use super::accounts::operator;
 use super::gate::eventually;

@@ -181,8 +181,11 @@ fn nobody_reads_what_slack_would_not_have_shown_them() {
     let report = team.import(&second, &[], 0);
     assert_readers_of_the_second_export(&mut team);
     assert_eq!(preview, report);
-    let changes =
-        ["hr gains @cleo", "hr loses @ben", "the imported messages of #board move to the private channel \"board\""];
+    let changes = [
+        "hr gains @cleo",
+        "hr loses @ben",
+        "the imported messages of #board move to the private channel \"board\"; webhooks and bots of #board still post in public",
+    ];
     assert_eq!(report["changes"], json!(changes));
     assert_eq!(team.get("bob", "/v1/channels")["channels"], json!([]));
     let moved = team.get("ann", "/v1/search?q=board")["messages"][1].take();

@@ -1,8 +1,10 @@
 //! Guards of Slack's API and of webhooks.
 
 use super::accounts::{closed, operator};
+use super::gateway_guards::wire::Wire;
 use super::harness::Cluster;
 use super::http::{Reply, Request};
+use super::inbox::Person;
 use super::slack::{ANN, SMALL, call, history, send, webhook};
 use serde_json::{Value, json};
 
@@ -79,6 +81,40 @@ fn an_older_channel_that_gets_the_name_later_takes_no_posts() {
     assert_eq!(post_to(&cluster, bot, "#alerts"), alerts);
     change(key, json!({ "title": "builds" }));
     assert_eq!(post_to(&cluster, bot, "#builds"), builds);
+}
+
+#[test]
+fn a_restored_channel_takes_no_private_posts_under_any_of_its_names() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, bot) = (Person(&cluster, &tokens["admin"]), &tokens["member"]);
+    public(&cluster, ada.1, "payroll");
+    ada.does("PATCH", "/v1/channels/payroll", &json!({ "name": "hr" }));
+    ada.does("DELETE", "/v1/channels/payroll", &Value::Null);
+    let [payroll, _] = ["payroll", "hr"].map(|title| private(&cluster, ada.1, title, &["bob"]));
+    assert_eq!(post_to(&cluster, bot, "#payroll"), payroll);
+    ada.does("PUT", "/v1/channels/payroll", &Value::Null);
+    assert_eq!(["#payroll", "#hr"].map(|name| post_to(&cluster, bot, name)), [payroll, json!("invalid_arguments")]);
+}
+
+#[test]
+fn the_new_name_of_a_channel_serves_bots_streams_and_operators() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, bot) = (Person(&cluster, &tokens["admin"]), &tokens["member"]);
+    let id = public(&cluster, ada.1, "old");
+    ada.does("PATCH", "/v1/channels/old", &json!({ "name": "new" }));
+    let mut socket = Wire::open(cluster.client_ports[0], "/v1/socket?channel=new", &[("Authorization", bot)]);
+    let posted = call(&cluster, bot, "chat.postMessage", json!({ "channel": "#new", "text": "one" }));
+    let edited = call(&cluster, bot, "chat.update", json!({ "channel": "new", "ts": posted["ts"], "text": "two" }));
+    assert_eq!([&posted["channel"], &edited["channel"]], [&id; 2]);
+    assert_eq!(socket.hear("message_posted")["message"]["id"], posted["ts"]);
+
+    let twin = private(&cluster, ada.1, "new", &[]);
+    ada.posts(twin.as_str().expect("a name"), &json!({ "text": "secret" }));
+    assert_eq!(operator(&cluster, &["retain", "#new", "30"])["channel"], "old");
+    let path = cluster.path("out.jsonl");
+    operator(&cluster, &["export", "jsonl", &path.to_string_lossy(), "--private", "--channel", "#new"]);
+    let exported = std::fs::read_to_string(path).expect("an export");
+    assert!(exported.contains("two") && !exported.contains("secret"), "{exported}");
 }
 
 #[test]

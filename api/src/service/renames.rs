@@ -5,7 +5,7 @@ use super::ClientService;
 use crate::error::Failure;
 use crate::service::pages::ReadResult;
 use lockstep_protocol::operation::{
-    ChannelName, Operation, OperationError, Outcome, Query, ReadChannelKey, Receipt, Refusal,
+    ChannelKey, ChannelName, Operation, OperationError, Outcome, Query, ReadChannelKey, Receipt, Refusal,
 };
 
 impl ClientService {
@@ -25,7 +25,7 @@ impl ClientService {
         let key = match &failure {
             Failure::Operation(OperationError::Refused(Refusal::OtherName { key, .. })) => key.clone(),
             // The first try of a retried request was stored with the channel's key, so the two differ.
-            Failure::Operation(OperationError::KeyReused) => self.key_of(channel).await?,
+            Failure::Operation(OperationError::KeyReused) => self.key_of(channel).await?.key,
             _ => return Err(failure),
         };
         if std::mem::replace(channel, key) == *channel {
@@ -34,9 +34,12 @@ impl ClientService {
         self.execute(operation).await
     }
 
-    async fn key_of(&self, name: &ChannelName) -> Result<ChannelName, Failure> {
+    /// Checks no right, and does not check that the channel exists.
+    pub async fn key_of(&self, name: &ChannelName) -> Result<ChannelKey, Failure> {
         match self.read(ReadChannelKey { name: name.clone() }).await {
-            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => Ok(name.clone()),
+            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => {
+                Ok(ChannelKey { key: name.clone(), since: None })
+            }
             read => read,
         }
     }

@@ -32,6 +32,9 @@ const X_ACCEL_BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering
 /// A browser sends its last position in this header when it reconnects.
 const LAST_EVENT_ID: HeaderName = HeaderName::from_static("last-event-id");
 
+/// Further channels of a filter must be keys, because each name costs a read.
+const RESOLVED_MAX: usize = 100;
+
 const EVENT_STREAM: &str = "text/event-stream";
 
 impl Value for Position {
@@ -59,12 +62,19 @@ parameters! {
 impl Filter {
     /// `last` overrides `after`, which keeps its old value in the URL of a browser that reconnects.
     pub(super) async fn follow(
-        self,
+        mut self,
         context: &Context<'_>,
         last: Option<Position>,
         budget: &Budget,
     ) -> Result<Subscription, ApiError> {
         let caller = context.named()?.clone().into_owned();
+        // A stranger must not cause many reads.
+        if self.channel.len() > 1 {
+            context.api.service.may_enter(&caller).await?;
+        }
+        for name in self.channel.iter_mut().filter(|name| !name.is_private()).take(RESOLVED_MAX) {
+            *name = context.api.service.key_of(name).await?.key;
+        }
         let mut subscription =
             context.api.events.follow(caller, last.or(self.after), self.channel.into_iter().collect(), budget).await?;
         if let Some(client) = self.signals {

@@ -13,7 +13,7 @@ crate::types::attributes::attributes! {
     Purpose(purpose: Purpose) since 10,
     /// The name that a public channel shows after a rename (`renames.rs`).
     Name(name: ChannelName) since 10,
-    /// When the conversation got its name after a rename, or a private one its present title.
+    /// When a private channel got its present title.
     NamedAt(named_at: Timestamp) since 10,
 }
 

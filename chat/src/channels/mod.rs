@@ -8,6 +8,7 @@ pub mod ops;
 pub mod reads;
 pub mod renames;
 
+use crate::request::context::Context;
 use crate::request::read::Reader;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -57,27 +58,33 @@ pub(crate) fn set_aside(store: &mut Overlay<'_>, Channel { name, created_at, cre
 
 /// Returns the channel, and whether it was missing. A removed channel is restored with its old record.
 pub(crate) fn find_or_create(
-    store: &mut Overlay<'_>,
+    context: &mut Context<'_, '_, '_>,
     name: &ChannelName,
     user: &UserName,
-    at: Timestamp,
 ) -> Result<(Channel, bool)> {
-    if let Some(channel) = read(store, name, keys::channel)? {
-        let is_removed = store.has(&keys::removed(name))?;
+    if let Some(channel) = read(context.store, name, keys::channel)? {
+        let is_removed = context.store.has(&keys::removed(name))?;
         if is_removed {
-            store.delete(keys::removed(name));
-            memberships::relist_for_all(store, name, user)?;
+            context.store.delete(keys::removed(name));
+            restore(context, name, user)?;
         }
         return Ok((channel, is_removed));
     }
-    let former = store.read(&keys::former_channel(name))?;
+    let former = context.store.read(&keys::former_channel(name))?;
     if former.is_some() {
-        store.delete(keys::former_channel(name));
-        memberships::relist_for_all(store, name, user)?;
+        context.store.delete(keys::former_channel(name));
+        restore(context, name, user)?;
     }
-    let record = former.unwrap_or_else(|| (at, user.clone()));
-    store.put(keys::channel(name), encode(&record));
+    let record = former.unwrap_or_else(|| (context.at, user.clone()));
+    context.store.put(keys::channel(name), encode(&record));
     Ok((named(name.clone(), record), true))
+}
+
+fn restore(context: &mut Context<'_, '_, '_>, name: &ChannelName, user: &UserName) -> Result<()> {
+    if context.has_guards() && !name.is_private() {
+        context.store.put(keys::name_taken(name), encode(&context.at));
+    }
+    memberships::relist_for_all(context.store, name, user)
 }
 
 /// The conversation, if it exists and the reader may see it.

@@ -82,7 +82,10 @@ fn every_name_of_a_renamed_channel_leads_to_its_key() {
         assert_eq!(cluster.by("eve", create(name)), refused(other.clone()));
         assert_eq!(cluster.by("eve", rich_post(name, "hi", Vec::new())), refused(other.clone()));
         assert_eq!(cluster.read("eve", ReadChannel { channel: channel(name) }), Err(other));
-        assert_eq!(cluster.read("eve", ReadChannelKey { name: channel(name) }), Ok(channel("plans")));
+        assert_eq!(
+            cluster.read("eve", ReadChannelKey { name: channel(name) }).map(|found| found.key),
+            Ok(channel("plans"))
+        );
     }
     for name in ["plans", "ideas", "roadmap"] {
         assert_eq!(cluster.by("ada", rename("general", name)), refused(Refusal::NameTaken(channel(name))));

@@ -12,6 +12,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// The key for which a further name stands. The names of a removed channel are free.
@@ -37,6 +38,13 @@ pub(crate) fn require_free(store: &Overlay<'_>, name: &ChannelName, channel: &Ch
     require(is_free && !name.is_private() && !channel.is_private(), Refusal::NameTaken(name.clone()))
 }
 
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChannelKey {
+    pub key: ChannelName,
+    /// Since when the name leads to this channel. `None` if it has done so since the channel's creation.
+    pub since: Option<Timestamp>,
+}
+
 /// The key for any name of a channel. For gateways.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadChannelKey {
@@ -44,7 +52,7 @@ pub struct ReadChannelKey {
 }
 
 impl Read for ReadChannelKey {
-    type Output = ChannelName;
+    type Output = ChannelKey;
 
     const COST: Cost = Cost::Record;
 
@@ -56,7 +64,9 @@ impl Read for ReadChannelKey {
         Target::Unlocked
     }
 
-    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ChannelName, Failure> {
-        Ok(key_of(store, &self.name)?)
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ChannelKey, Failure> {
+        let (key, taken_at) =
+            (key_of(store, &self.name)?, |name: &ChannelName| store.read::<Timestamp>(&keys::name_taken(name)));
+        Ok(ChannelKey { since: taken_at(&self.name)?.max(taken_at(&key)?), key })
     }
 }

@@ -70,14 +70,16 @@ fn reply_here(cluster: &mut Cluster, to: u64) -> u64 {
 #[test]
 fn an_imported_address_reaches_only_an_unused_account_and_moves_with_its_person() {
     let (mut cluster, email) = (Cluster::team(10), EmailAddress::new("grace@example.org").ok());
+    cluster.add("invited", false, 9);
     let mut import_as = |name: &str| {
         let source = Label::new("T1/U1").expect("a name");
         let person = ImportedPerson { source, user: user(name), name: None, is_disabled: false, email: email.clone() };
         cluster.operate(ImportPeople { people: vec![person] });
         let address = |name| cluster.read(name, ReadAccess).ok()?.profile?.attributes.email;
+        assert_eq!(address("invited"), None);
         ["bob", "grace", "hopper"].map(|name| address(name).is_some())
     };
-    assert_eq!(import_as("bob"), [false, false, false]);
+    assert_eq!([import_as("bob"), import_as("invited")], [[false; 3]; 2]);
     assert_eq!(import_as("grace"), [false, true, false]);
     assert_eq!(import_as("hopper"), [false, false, true]);
 }

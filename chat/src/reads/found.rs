@@ -14,6 +14,7 @@ use crate::channels::attributes::ChannelAttributes;
 use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
 use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, MemberPage};
+use crate::channels::renames::ChannelKey;
 use crate::directory::{FoundChannel, FoundUser, Matches};
 use crate::files::reads::FileState;
 use crate::imports::reads::ImportAnswer;
@@ -101,7 +102,7 @@ pub enum Found {
     WithAttributes(Box<Self>, Box<AttributeLists>),
     FoundUsers(Matches<FoundUser>),
     FoundChannels(Matches<FoundChannel>),
-    ChannelKey(ChannelName),
+    ChannelName(ChannelName),
     Closings(Closings),
     Picture(Picture),
     Team(Team),
@@ -119,6 +120,7 @@ pub enum Found {
     LinkMails(Vec<(LinkMail, bool)>),
     Audience(Vec<Audience>),
     News(Option<Box<News>>),
+    ChannelKey(ChannelKey),
 }
 
 impl Found {
@@ -276,7 +278,7 @@ plain_answers! {
     ChannelsToExpire(Vec<ChannelName>),
     FoundUsers(Matches<FoundUser>),
     FoundChannels(Matches<FoundChannel>),
-    ChannelKey(ChannelName),
+    ChannelName(ChannelName),
     Closings(Closings),
     Picture(Picture),
     Team(Team),
@@ -290,6 +292,7 @@ plain_answers! {
     LinkMails(Vec<(LinkMail, bool)>),
     Audience(Vec<Audience>),
     News(Option<Box<News>>),
+    ChannelKey(ChannelKey),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

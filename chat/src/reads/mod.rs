@@ -13,7 +13,7 @@ pub use crate::alerts::audience::{Audience, CIRCLES_MAX, Circle, ReadAudience};
 pub use crate::alerts::news::{Excerpt, Missed, News, ReadNews};
 pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
-pub use crate::channels::renames::ReadChannelKey;
+pub use crate::channels::renames::{ChannelKey, ReadChannelKey};
 pub use crate::directory::*;
 pub use crate::files::reads::*;
 pub use crate::imports::reads::*;

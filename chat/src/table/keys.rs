@@ -68,6 +68,8 @@
 //! | `Z` user, other user | how many group conversations the other user has begun with this one |
 //! | `G` | the team's name and default channels |
 //! | `G` `n`, name | the key of the public channel that got this name by a rename |
+//! | `G` `t`, name | when a public channel got this name by a rename, or was restored under it |
+//! | `G` `f`, user | the size of the files that the user has posted since cluster version 10 |
 //! | `G` `c`, user, channel | when the user closed this direct conversation |
 //! | `G` `r`, channel | the former record of a removed channel, which lists then need not skip |
 //! | `J` id | a profile picture |
@@ -448,6 +450,14 @@ pub(crate) fn picture(id: Timestamp) -> Vec<u8> {
 }
 
 pub(crate) const TEAM: &[u8] = b"G";
+
+pub(crate) fn name_taken(name: &ChannelName) -> Vec<u8> {
+    compose(b'G', &["t", name.as_str()], None)
+}
+
+pub(crate) fn posted_bytes(user: &UserName) -> Vec<u8> {
+    compose(b'G', &["f", user.as_str()], None)
+}
 
 pub(crate) fn further_name(name: &ChannelName) -> Vec<u8> {
     compose(b'G', &["n", name.as_str()], None)

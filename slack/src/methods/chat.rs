@@ -7,7 +7,7 @@ use super::table::Answer;
 use lockstep_api::v1::messages::may_edit;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Action, ChannelName, DeleteMessage, EditMessage, ExtrasEdit, KnownEdit, Note, NotedMessage, Outcome, Post,
+    Action, ChannelName, DeleteMessage, EditMessage, ExtrasEdit, KnownEdit, Message, Note, NotedMessage, Outcome, Post,
     PostPart, RichPost, TypedWrite, WrittenMessage, slack,
 };
 use serde_json::{Value, json};
@@ -62,6 +62,8 @@ pub fn posted(
 impl SlackRequest<'_> {
     /// A retry has no message after the message has expired, or after the caller has lost access.
     fn shown(&self, channel: &ChannelName, written: &WrittenMessage) -> Value {
+        // The caller may have used a further name of the channel.
+        let channel = written.message.as_ref().map_or(channel, |noted| &noted.message.channel);
         let mut json = json!({ "channel": slack::channel_id(channel), "ts": written.id.to_string() });
         if let Some(NotedMessage { message, notes }) = &written.message {
             json["message"] = json!(self.renderer().message(message.into(), notes));
@@ -124,10 +126,10 @@ impl SlackRequest<'_> {
 
     pub async fn delete(&self) -> Answer {
         may_edit(self.api, self.caller.proof).await?;
-        let id = self.message("ts").await?.message.id;
+        let Message { id, channel, .. } = self.message("ts").await?.message;
         let deleted = self.write(DeleteMessage { id }).await;
         deleted.map_err(|refused| refused.replace_code("not_author", "cant_delete_message"))?;
-        let json: Value = json!({ "channel": slack::channel_id(&self.channel()?), "ts": id.to_string() });
+        let json: Value = json!({ "channel": slack::channel_id(&channel), "ts": id.to_string() });
         Ok(json)
     }
 }

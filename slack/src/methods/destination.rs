@@ -75,8 +75,8 @@ impl SlackRequest<'_> {
             Err(refused) if refused.code == "channel_not_found" => return Ok(None),
             found => found?,
         };
-        let renamed_at = found.attributes.named_at.filter(|_| found.channel.name != name);
-        Ok(Some(Named { since: renamed_at.unwrap_or(found.channel.created_at), channel: found.channel }))
+        let since = self.api.service.key_of(&name).await?.since.unwrap_or_default().max(found.channel.created_at);
+        Ok(Some(Named { since, channel: found.channel }))
     }
 
     /// Chooses among channels of one name. A private channel wins if it has had the name longer than the public one,
@@ -98,11 +98,13 @@ impl SlackRequest<'_> {
                 return Ok(&private.channel);
             }
         }
-        // A stranger's public channel must not get the posts that are meant for an older private one.
-        let is_safe = |public: &&Channel| {
-            titled.iter().all(|private| !is_older(private) || private.channel.created_by == public.created_by)
+        // A stranger's public channel must not get the posts that are meant for an older private one. Anybody can
+        // restore a channel, and it then names its first creator.
+        let is_safe = |Named { channel, since }: &&Named| {
+            let creator = (*since == channel.created_at).then_some(&channel.created_by);
+            titled.iter().all(|private| !is_older(private) || Some(&private.channel.created_by) == creator)
         };
-        public.map(|public| &public.channel).filter(is_safe).ok_or_else(ambiguous)
+        public.filter(is_safe).map(|public| &public.channel).ok_or_else(ambiguous)
     }
 
     /// Fails if one page of the search does not tell.

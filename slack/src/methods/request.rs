@@ -138,7 +138,7 @@ impl<'a> SlackRequest<'a> {
         let (channel, text) = (self.channel()?, self.parameters.needed(field)?);
         let id = Timestamp::parse(text).map_err(|reason| SlackError::because("bad_timestamp", reason))?;
         let found = self.read(ReadMessage { id }).await?;
-        if found.message.channel == channel {
+        if found.message.channel == channel || found.message.channel == self.api.service.key_of(&channel).await?.key {
             Ok(found)
         } else {
             Err(Failure::Operation(Refusal::MessageNotFound(id).into()).into())

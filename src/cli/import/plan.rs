@@ -282,7 +282,9 @@ impl<'a> Planner<'a> {
             self.report.changes.push(match old.is_private() && channel.is_private() {
                 true => format!("the imported messages of {} move to a conversation of these members", source.title),
                 false if old.is_private() => format!("the imported messages of {} move to {name}", source.title),
-                false => format!("the imported messages of #{old} move to {name}"),
+                false => format!(
+                    "the imported messages of #{old} move to {name}; webhooks and bots of #{old} still post in public"
+                ),
             });
         }
     }

@@ -11,7 +11,8 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Page, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
-    Action, Answer, Channel, ChannelName, Found, Message, Operation, Outcome, Query, Receipt, Text, Token, UserName,
+    Action, Answer, Channel, ChannelKey, ChannelName, Found, Message, Operation, Outcome, Query, Receipt, Text, Token,
+    UserName,
 };
 use lockstep_protocol::page::Messages;
 use serde_json::Value;
@@ -57,7 +58,9 @@ impl GatewayHandle for Fake {
         }
         let own = match &call {
             ClientCall::Read(Query::TeamName(_)) => Some(Found::TeamName(None)),
-            ClientCall::Read(Query::ChannelKey(read)) => Some(Found::ChannelKey(read.name.clone())),
+            ClientCall::Read(Query::ChannelKey(read)) => {
+                Some(Found::ChannelKey(ChannelKey { key: read.name.clone(), since: None }))
+            }
             _ => None,
         };
         if let Some(found) = own {

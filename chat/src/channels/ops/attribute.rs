@@ -45,15 +45,14 @@ impl Operation for SetChannelAttribute {
         let mut attribute = (*self.attribute).clone();
         if let ChannelAttribute::Name(name) = &mut attribute {
             name.take_if(|name| *name == channel);
-            if let Some(name) = name {
+            if let Some(name) = name
+                && renames::key_of(context.store, name)? != channel
+            {
+                context.store.put(keys::name_taken(name), encode(&context.at));
                 context.store.put(keys::further_name(name), encode(&channel));
             }
         }
-        let is_rename = matches!(attribute, ChannelAttribute::Name(_));
         if attributes.set(attribute) {
-            if is_rename {
-                attributes.named_at = Some(context.at);
-            }
             conversations::put_attributes(context.store, &channel, &attributes);
             context.emit(Change::ChannelChanged { channel });
         }

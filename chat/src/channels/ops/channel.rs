@@ -43,7 +43,7 @@ impl Operation for CreateChannel {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<WrittenChannel, Failure> {
         renames::require_key(context.store, &self.channel)?;
-        let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
+        let (channel, created) = channels::find_or_create(context, &self.channel, context.user)?;
         if created {
             context.emit(Change::ChannelCreated { channel: self.channel.clone() });
         }
@@ -99,7 +99,7 @@ impl Operation for OpenConversation {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<WrittenChannel, Failure> {
         self.validate(context.store, context.user)?;
-        let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
+        let (channel, created) = channels::find_or_create(context, &self.channel, context.user)?;
         if created {
             let Opening { title, members } = &*self.opening;
             for member in members {

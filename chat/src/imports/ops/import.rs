@@ -74,7 +74,7 @@ impl Operation for BeginImport {
         }
         // Somebody may post to it in the same entry.
         require(context.messages.last(channel).is_none(), Refusal::ChannelTaken(channel.clone()))?;
-        let (made, _) = channels::find_or_create(context.store, channel, &origin.created_by, context.at)?;
+        let (made, _) = channels::find_or_create(context, channel, &origin.created_by)?;
         context.store.put(keys::import_of(&origin.source), encode(channel));
         context.store.put(keys::origin(channel), encode(&origin.source));
         conversations::reset_details(context.store, channel, origin.details.clone())?;

@@ -65,20 +65,23 @@ pub struct ImportPeople {
 }
 
 /// An unused account follows the person's address, unless it has got another one here. An address can replace a
-/// password. So it leaves an account that was this person's by mistake.
+/// password. So it leaves an account that was this person's by mistake. For the same reason, it stays away from an
+/// admin, and from an account to which somebody was invited by hand.
 fn follow_address(
     context: &mut Context<'_, '_, '_>,
     before: Option<&ImportedPerson>,
     person: &ImportedPerson,
 ) -> Result<()> {
-    let is_unused = accounts::find_account(context.store, &person.user)?.is_some_and(|account| !account.was_used());
+    let account = accounts::find_account(context.store, &person.user)?.filter(|account| !account.was_used());
+    let is_unused = account.is_some();
     if let Some(ImportedPerson { user, email: Some(old), .. }) = before
         && (*user != person.user || (is_unused && person.email.as_ref() != Some(old)))
         && addresses::owner(context.store, old)?.as_ref() == Some(user)
     {
         addresses::set(context, user, None)?;
     }
-    if let Some(new) = person.email.as_ref().filter(|_| is_unused)
+    if let Some(new) = person.email.as_ref().filter(|_| account.is_some_and(|account| !account.is_admin))
+        && accounts::tokens(context.store, &person.user)?.is_empty()
         && attributes::of(context.store, &person.user)?.email.is_none()
         && addresses::owner(context.store, new)?.is_none()
     {
@@ -159,7 +162,7 @@ impl ImportConversation {
     fn link(&self, context: &mut Context<'_, '_, '_>) -> Result<bool> {
         let Self { channel, change } = self;
         let is_linked = context.store.has(&keys::origin(channel))?;
-        let (_, is_created) = channels::find_or_create(context.store, channel, &change.origin.created_by, context.at)?;
+        let (_, is_created) = channels::find_or_create(context, channel, &change.origin.created_by)?;
         let mut progress = match is_linked {
             true => context.store.read(&records::progress(channel))?.unwrap_or(ImportProgress::UNKNOWN),
             false => ImportProgress { as_of: change.as_of, linked_at: context.at, is_created },

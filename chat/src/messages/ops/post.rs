@@ -74,7 +74,7 @@ impl Operation for Post {
             // result, because neither exists before cluster version 9.
             self.validate(context.store, context.user)?;
             if *create_channel && !channel.is_private() {
-                let (_, created) = channels::find_or_create(context.store, channel, context.user, context.at)?;
+                let (_, created) = channels::find_or_create(context, channel, context.user)?;
                 is_first = created && context.version >= FIRST_MESSAGES_SINCE;
             }
             // Never cache a private channel, because its members may change.
