@@ -116,7 +116,10 @@ pub(crate) fn remove(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
         store.delete(keys::file_part(id, offset));
     }
     store.delete(keys::file(id));
-    uploads::end(store, id, &record.user)
+    if record.message.is_some() {
+        uploads::count_posted(store, &record.user, -i64::from(record.info.bytes))?;
+    }
+    uploads::end(store, id, &record.user).map(drop)
 }
 
 /// Stores the next part, which `FileInfo::accepts_part` has accepted.
@@ -161,7 +164,8 @@ pub(crate) fn attachable(
 pub(crate) fn attach(store: &mut Overlay<'_>, message: Timestamp, files: &[File]) -> Result<()> {
     for file in files {
         if let Some(record) = find(store, file.id)? {
-            uploads::end(store, file.id, &record.user)?;
+            let bytes = uploads::end(store, file.id, &record.user)?;
+            uploads::count_posted(store, &record.user, bytes.into())?;
             store.put(keys::file(file.id), encode(&Record { message: Some(message), ..record }));
         }
     }

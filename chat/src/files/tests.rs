@@ -207,3 +207,18 @@ fn a_thumbnail_has_the_readers_of_its_file_takes_room_and_goes_with_it() {
     assert_eq!((read(&cluster, "bob"), cluster.count(b'K')), (None, 0));
     cluster.by("eve", begin_file(1_000, 1_000)).expect("the room is free again");
 }
+
+#[test]
+fn a_user_with_many_files_leaves_the_last_tenth_to_the_others() {
+    let (mut cluster, begin) = (Cluster::team(10), |bytes| begin_file(bytes, 10 << 20));
+    for _ in 0..3 {
+        let id = cluster.done("eve", Proof::Gateway, begin(512 << 10));
+        cluster.done("eve", Proof::Gateway, part(id, 0, 512 << 10));
+        cluster.by("eve", rich_post("general", "a file", vec![PostPart::Files(vec![id])])).expect("posted");
+    }
+    let id = Timestamp(cluster.at);
+    assert_eq!(cluster.by("eve", begin(8 << 20)), refused(Refusal::FilesFull));
+    cluster.by("bob", begin(8 << 20)).expect("begun");
+    cluster.by("eve", DeleteMessage { id }).expect("deleted");
+    cluster.by("eve", begin(9 << 20)).expect("begun");
+}

@@ -3,6 +3,7 @@
 //! - An incomplete upload takes only the room of the bytes that have come. So announcing a large file costs nothing.
 //! - An upload is abandoned if it is incomplete after 30 minutes, or unattached after a day. `ExpireAt` removes it.
 //! - A user who exceeds the limits for unattached files loses the oldest ones. Other users are not affected.
+//! - The last tenth of the room is kept for the users who have posted less than a tenth. So one user cannot fill it.
 //!
 //! Files from before `GUARDS_SINCE`, and imported ones, take their whole room at once.
 
@@ -31,6 +32,26 @@ type Own = Vec<(Timestamp, u32)>;
 
 fn own(store: &Overlay<'_>, user: &UserName) -> Result<Own> {
     Ok(store.read(&keys::uploads_of(user))?.unwrap_or_default())
+}
+
+fn posted_bytes(store: &Overlay<'_>, user: &UserName) -> Result<u64> {
+    Ok(store.read(&keys::posted_bytes(user))?.unwrap_or_default())
+}
+
+/// Writes nothing while the count stays 0, as it does before `GUARDS_SINCE`.
+pub(super) fn count_posted(store: &mut Overlay<'_>, user: &UserName, change: i64) -> Result<()> {
+    let before = posted_bytes(store, user)?;
+    let after = before.saturating_add_signed(change);
+    if after != before {
+        store.set(keys::posted_bytes(user), (after > 0).then(|| encode(&after)));
+    }
+    Ok(())
+}
+
+/// Like `files::has_room`, but keeps the reserve from a user with many files. The reserve has whole MiB.
+pub(super) fn has_room(store: &Overlay<'_>, user: &UserName, bytes: u32, bytes_max: u64) -> Result<bool> {
+    let reserve = ((bytes_max / 10) >> 20) << 20;
+    files::has_room(store, bytes, if posted_bytes(store, user)? > reserve { bytes_max - reserve } else { bytes_max })
 }
 
 /// Makes the new file `id` an incomplete upload of this user. `bytes_max` limits the total size of all files.
@@ -63,15 +84,14 @@ pub(crate) fn bytes_max(store: &Overlay<'_>, id: Timestamp) -> Result<Option<u64
     store.read(&keys::incomplete_file(id))
 }
 
-/// Forgets an upload that was attached or removed.
-pub(crate) fn end(store: &mut Overlay<'_>, id: Timestamp, user: &UserName) -> Result<()> {
+/// Forgets an upload that was attached or removed. Returns its size, or 0 if `begin` has not listed it.
+pub(crate) fn end(store: &mut Overlay<'_>, id: Timestamp, user: &UserName) -> Result<u32> {
     store.delete(keys::unattached_file(id));
     let mut own = own(store, user)?;
-    if let Some(place) = own.iter().position(|(known, _)| *known == id) {
-        own.remove(place);
-        store.set(keys::uploads_of(user), (!own.is_empty()).then(|| encode(&own)));
-    }
-    Ok(())
+    let Some(place) = own.iter().position(|(known, _)| *known == id) else { return Ok(0) };
+    let (_, bytes) = own.remove(place);
+    store.set(keys::uploads_of(user), (!own.is_empty()).then(|| encode(&own)));
+    Ok(bytes)
 }
 
 fn abandoned(store: &Overlay<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
