@@ -53,6 +53,8 @@ pub struct ClientApi {
     pub device_quotas: Quotas<UserName>,
     /// For the mails of lost passwords, by the client's address.
     pub reset_quotas: Quotas<Option<IpNet>>,
+    /// The code of a mail needs no sign-in, and outlasts its account.
+    pub unsubscribe_quotas: Quotas<UserName>,
 }
 
 /// The settings of a client port.
@@ -94,6 +96,7 @@ impl ClientApi {
             outgoing: Outgoing::new(options.outgoing, &options.secret),
             device_quotas: Quotas::new(30, Duration::from_secs(10)),
             reset_quotas: Quotas::new(10, Duration::from_secs(60)),
+            unsubscribe_quotas: Quotas::new(10, Duration::from_secs(60)),
             proxies: options.proxies,
             url: options.url.trim_end_matches('/').into(),
             gateway,

@@ -12,6 +12,9 @@ use std::time::Duration;
 
 /// For a whole mail, from the connection to the server's last answer.
 const TIMEOUT: Duration = Duration::from_secs(30);
+const REFUSAL_PAUSE: Duration = Duration::from_secs(30);
+/// The enhanced status codes for a bad mailbox or domain (RFC 3463, RFC 7505).
+const UNKNOWN_RECEIVER: [&str; 5] = ["5.1.1 ", "5.1.2 ", "5.1.3 ", "5.1.6 ", "5.1.10 "];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Security {
@@ -91,7 +94,8 @@ impl Mailer {
         let mut builder = Message::builder()
             .from(self.from.clone())
             .to(Mailbox::new(None, mail.to.parse()?))
-            .subject(mail.subject.replace(char::is_control, " "))
+            // `=?` would begin an encoded word (RFC 2047).
+            .subject(mail.subject.replace(char::is_control, " ").replace("=?", "= ?"))
             .message_id(Some(format!("<{}@{}>", mail.id, self.from.email.domain())))
             // Keeps out-of-office replies away (RFC 3834).
             .raw_header(header("Auto-Submitted", "auto-generated".to_owned()));
@@ -115,7 +119,7 @@ impl Mailer {
         sent.map(drop).map_err(|error| self.explain(&error))
     }
 
-    /// Only a refusal of the mail itself is final. The operator can still correct all other causes.
+    /// Only an unknown receiver is final. The operator can still correct all other causes.
     fn explain(&self, error: &lettre::transport::smtp::Error) -> Fault {
         let (Self { host, port, .. }, said) = (self, error.to_string());
         let fault = |step, advice: &str| Fault::new(host, step, format!("{advice} ({said})"));
@@ -124,9 +128,11 @@ impl Mailer {
                 Step::SignIn,
                 "the server wants another sign-in; check mail.user, mail.password_file and mail.security",
             ),
-            Some(500..) => {
-                fault(Step::Answer, "the server refuses the mail; check mail.from and the receiver").then(Next::GiveUp)
+            Some(500..) if UNKNOWN_RECEIVER.iter().any(|code| said.contains(code)) => {
+                fault(Step::Answer, "the server does not know the receiver").then(Next::GiveUp)
             }
+            Some(500..) => fault(Step::Answer, "the server refuses the mail; check mail.from and the receiver")
+                .then(Next::Retry(REFUSAL_PAUSE)),
             Some(_) => fault(Step::Answer, "the server takes no mail at the moment"),
             // The library has no kinds for these three.
             None if said.contains("certificate") => fault(
@@ -157,7 +163,7 @@ mod tests {
         let address = format!("https://chat.example.org/{}", "a".repeat(200));
         let mail = Mail {
             to: "b@example.org".into(),
-            subject: "Hi\r\nBcc: eve@example.org".into(),
+            subject: "Hi\r\nBcc: eve@example.org =?utf-8?q?x?=".into(),
             text: String::new(),
             html: String::new(),
             id: "one".into(),
@@ -166,6 +172,6 @@ mod tests {
         let message = Mailer::new(server, &Policy::default()).expect("a mailer").message(mail).expect("a mail");
         let sent = String::from_utf8(message.formatted()).expect("ASCII");
         assert!(!sent.contains("\nBcc:") && sent.contains("Message-ID: <one@example.org>"), "{sent}");
-        assert!(sent.contains(&format!("<{address}>")), "{sent}");
+        assert!(sent.contains(&format!("<{address}>")) && !sent.contains("=?"), "{sent}");
     }
 }

@@ -123,7 +123,7 @@ fn judge(Response { host, status, retry_after, text }: Response) -> Result<(), F
         404 | 410 => (Step::Answer, "no longer knows the device; turn notifications on there again", Next::Forget),
         401 | 403 => (Step::SignIn, "refuses the signature; check the gateway's clock and gateway.url", retry),
         408 | 429 | 500.. => (Step::Answer, "is busy or down", retry),
-        _ => (Step::Answer, "refuses the push", Next::GiveUp),
+        _ => (Step::Answer, "refuses the push", retry),
     };
     Err(Fault::new(&host, step, format!("the push service {meaning} ({})", format!("{status} {text}").trim()))
         .then(next))

@@ -242,7 +242,11 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
                     Some(_) => write(operator, set_email(&user, address)).await?,
                     None => write(operator, ChangeUser { user: user.clone(), change }).await?,
                 };
-                Ok((json!({ "handle": user.as_str() }), vec![format!("{user} is changed")]))
+                let links = email.as_ref().map_or(
+                    "",
+                    |_| ". Links sent to an earlier address have ended; `lockstep user reset` makes a new one",
+                );
+                Ok((json!({ "handle": user.as_str() }), vec![format!("{user} is changed{links}")]))
             }
             UserCommand::Admit { handle, channel } => {
                 let (member, channel) =

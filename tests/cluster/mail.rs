@@ -78,6 +78,11 @@ fn an_invitation_and_a_lost_password_need_no_admin_to_pass_a_link_on() {
     let invitation = mailpit.wait_for("eve@example.org", "Join");
     assert_eq!((&invited["mailed"], invited["link"].as_str()), (&json!(true), Some(link(&invitation))));
     assert_eq!(set_password(&invitation), 200);
+    let token = operator(&cluster, &["token", "create", "eve", "script"]);
+    let token = format!("Bearer {}", token["token"].as_str().expect("a token"));
+    let (eve, confirmation) = (Person(&cluster, &token), mailpit.wait_for("eve@example.org", "Confirm"));
+    eve.does("POST", "/v1/me/email/confirm", &json!({ "code": link(&confirmation).rsplit('#').next() }));
+    assert_eq!(eve.asks("PUT", "/v1/me/email", &json!({ "email": "thief@example.org" })).code(), "password_needed");
     operator(&cluster, &["user", "add", "joe", "--email", "joe@example.org"]);
     assert_eq!(set_password(&mailpit.wait_for("joe@example.org", "Join")), 200);
 
@@ -89,7 +94,7 @@ fn an_invitation_and_a_lost_password_need_no_admin_to_pass_a_link_on() {
     let reset = mailpit.wait_for("eve@example.org", "new password");
     assert_eq!([set_password(&reset), set_password(&reset)], [200, 422]);
     assert!((0..20).any(|_| forgets("nobody@example.org").0 == 429));
-    assert_eq!(mailpit.count(), 3);
+    assert_eq!(mailpit.count(), 4);
 }
 
 #[test]

@@ -39,7 +39,7 @@ codes! {
     EditsOff: FORBIDDEN, "edits_off", "This gateway of an open cluster allows no edits or deletions without a token.";
     ForeignOrigin: FORBIDDEN, "foreign_origin", "A page of another website may not do this.";
     ForeignHost: FORBIDDEN, "foreign_host", "An open cluster does not answer browsers under this host name.";
-    PasswordNeeded: FORBIDDEN, "password_needed", "A browser's session must send the user's `password` with this call.";
+    PasswordNeeded: FORBIDDEN, "password_needed", "Send the user's `password` with this call.";
     NotFound: NOT_FOUND, "not_found", "No call has this path.";
     ChannelNotFound: NOT_FOUND, "channel_not_found", "The channel does not exist, or the caller may not see it.";
     MessageNotFound: NOT_FOUND, "message_not_found", "The message does not exist, or the caller may not see it.";

@@ -175,7 +175,7 @@ impl ApiError {
             Self::ForeignHost => "an open cluster answers browsers only at an IP address, at localhost, and at the host of the \
                                   setting gateway.url; use one of them, or set gateway.url to this address"
                 .to_owned(),
-            Self::PasswordNeeded => "a browser's session creates tokens and links only with the field `password`".to_owned(),
+            Self::PasswordNeeded => "send your own password in the field `password`".to_owned(),
             Self::TooManyStreams { streams_max } => {
                 format!("this gateway follows events for {streams_max} clients at most; try another gateway")
             }

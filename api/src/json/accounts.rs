@@ -50,7 +50,7 @@ pub struct AttributesJson {
     new_email: Option<String>,
     /// Whether missed messages are mailed. The default is true.
     #[serde(skip_serializing_if = "Option::is_none")]
-    missed_mail: Option<bool>,
+    pub(crate) missed_mail: Option<bool>,
 }
 
 /// The hours of each day without notifications. They may span midnight.

@@ -1,6 +1,6 @@
 //! The caller's e-mail address, the mail for a lost password, and the end of mails about missed messages.
 
-use super::passwords::confirm;
+use super::passwords::{check, stored};
 use crate::call::document::Schemas;
 use crate::call::parameters::Value;
 use crate::call::reply::{Answer, RawAnswer};
@@ -66,7 +66,7 @@ async fn change(context: &Context<'_>, change: EmailChange) -> Result<(), ApiErr
 #[derive(Deserialize, ToSchema)]
 pub(super) struct NewEmail {
     email: String,
-    /// The caller's own password. Only a browser's session needs it.
+    /// The caller's own password. It is needed if the account has one, because the address can replace it.
     password: Option<String>,
 }
 
@@ -86,7 +86,9 @@ impl Call for Request {
         context.check_writer(None).await?;
         require_mail(context)?;
         let address = names::email(&new.email)?;
-        confirm(context, new.password).await?;
+        if stored(context, &context.me()?).await?.is_some() {
+            check(context, &context.me()?, new.password.ok_or(ApiError::PasswordNeeded)?).await?;
+        }
         change(context, EmailChange::Request(address, mail_keys::nonce()?)).await?;
         Reply::of(&ACCEPTED)
     }
@@ -200,6 +202,8 @@ impl Call for Unsubscribe {
 
     async fn handle(self, context: &Context<'_>, _: AnyBody) -> Answered<Self> {
         let user = context.api.outgoing.mail_keys.unsubscriber(&self.code.0).ok_or_else(|| wrong_code("code"))?;
+        let counted = context.api.unsubscribe_quotas.count(user.clone(), Instant::now());
+        counted.map_err(|seconds| ApiError::TooOften { seconds })?;
         let attribute = AccountAttribute::MissedMail(Some(false)).into();
         context.api.service.write_as_operator(SetAccountAttribute { user, attribute }).await?;
         Reply::of(&ACCEPTED)

@@ -48,8 +48,8 @@ pub(super) async fn invite<W: TypedWrite>(
 async fn mail(context: &Context<'_>, user: &UserName, mailing: Mailing, nonce: Nonce) -> Result<(), ApiError> {
     let caller = (context.me()?, context.caller.proof);
     if let Some(address) = mailing.address {
-        let assign = ChangeEmail { user: user.clone(), change: EmailChange::Assign(address).into() };
-        context.write_as(caller.clone(), None, assign).await?;
+        let propose = ChangeEmail { user: user.clone(), change: EmailChange::Propose(address).into() };
+        context.write_as(caller.clone(), None, propose).await?;
     }
     if mailing.is_wanted {
         context.api.outgoing.mail.as_ref().ok_or(ApiError::MailOff)?;

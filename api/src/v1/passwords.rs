@@ -6,14 +6,14 @@ use super::session::{SignedIn, begin};
 use crate::call::{Answered, Call, Context, Http, JsonBody, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::guards::passwords::{Attempt, Verdict};
-use crate::guards::secrets;
+use crate::guards::{mail_keys, secrets};
 use crate::http::caller;
 use crate::parse::instants::now;
 use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_protocol::operation::{
-    Invalid, OperationError, Password, Proof, ReadAudit, ReadPassword, SetPassword, TokenKind, UsePasswordLink,
-    UserName,
+    AccountAttributes, By, Caller, ChangeEmail, EmailChange, Invalid, OperationError, Password, Proof, ReadAccess,
+    ReadAudit, ReadPassword, SetPassword, TokenKind, UsePasswordLink, UserName,
 };
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -82,7 +82,23 @@ async fn use_link(context: &Context<'_>, secret: &str, new: &str) -> Result<(Use
         }
         return Err(error);
     }
+    let _ = offer_confirmation(context, &user).await; // The user can also ask for this mail in the settings.
     Ok((user, password))
+}
+
+/// Mails a confirmation to the address that an admin has named for the invitation.
+async fn offer_confirmation(context: &Context<'_>, user: &UserName) -> Result<(), ApiError> {
+    if context.api.outgoing.mail.is_none() {
+        return Ok(());
+    }
+    let caller = Caller { user: user.clone(), proof: Proof::Gateway };
+    let attributes = context.api.service.read(By { caller, read: ReadAccess }).await?.profile.map(|one| one.attributes);
+    if let Some(AccountAttributes { email: None, new_email: Some(address), .. }) = attributes {
+        let request =
+            ChangeEmail { user: user.clone(), change: EmailChange::Request(address, mail_keys::nonce()?).into() };
+        context.write_as((user.clone(), Proof::Gateway), None, request).await?;
+    }
+    Ok(())
 }
 
 /// Whether another request may have used the link, or replaced the old password. A failed vote aborts a write too, so

@@ -69,6 +69,11 @@ impl<'a> Session<'a> {
         let account = profile.map(|profile| &profile.account);
         // Without a primary the account is unknown, so a caller with a proof is assumed to have one.
         let has_account = account.is_some() || (access.is_none() && caller.proof != Proof::Claimed);
+        let mut attributes: AttributesJson = profile.map(|profile| (&profile.attributes).into()).unwrap_or_default();
+        // An imported user of a sign-in proxy gets these mails only after asking for them.
+        if profile.is_some_and(|one| one.attributes.email.is_some() && !one.account.was_used()) {
+            attributes.missed_mail.get_or_insert(false);
+        }
         Self {
             user: if is_closed { caller.proven() } else { caller.user.as_deref() },
             account: has_account,
@@ -78,7 +83,7 @@ impl<'a> Session<'a> {
             cluster: if is_closed { "closed" } else { "open" },
             team: None,
             mail: context.api.outgoing.mail.is_some(),
-            attributes: profile.map(|profile| (&profile.attributes).into()).unwrap_or_default(),
+            attributes,
         }
     }
 }

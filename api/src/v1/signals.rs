@@ -2,12 +2,12 @@
 
 use crate::call::parameters::Value;
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters, values};
-use crate::error::{ApiError, Code};
+use crate::error::{ApiError, Code, Failure};
 use crate::parse::names;
 use crate::signals::{ClientId, Interest};
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, Invalid, UserName};
+use lockstep_protocol::operation::{ChannelName, Invalid, Refusal, UserName};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa::openapi::schema::ObjectBuilder;
@@ -75,6 +75,11 @@ impl ClientState {
     }
 }
 
+/// In an open cluster, invented names could fill the memory of all gateways.
+fn require_proof(context: &Context<'_>) -> Result<(), ApiError> {
+    context.caller.proven().map(drop).ok_or_else(|| Failure::Operation(Refusal::Unauthenticated.into()).into())
+}
+
 #[derive(Serialize, ToSchema)]
 pub(super) struct Presence {
     /// Those of `people` who are active now.
@@ -88,6 +93,7 @@ impl Call for SetClient {
 
     async fn handle(self, context: &Context<'_>, state: ClientState) -> Answered<Self> {
         let (interest, signals) = (state.interest()?, &context.api.signals);
+        require_proof(context)?;
         context.check_writer(None).await?;
         let people = interest.people.clone();
         signals.update(&context.me()?, self.client, interest);
@@ -112,6 +118,7 @@ impl Call for Type {
     type Answer<'a> = Typing;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        require_proof(context)?;
         let key = context.check_writer(Some(self.channel)).await?;
         context.api.signals.types(context.me()?, key.clone(), self.thread);
         Reply::of(&Typing { channel: key.to_string() })

@@ -100,7 +100,7 @@ pub(super) struct NewUser {
     /// Accepts 1 to 80 visible ASCII characters as the handle, for a user who posted before the cluster had accounts.
     #[serde(default)]
     earlier: bool,
-    /// The user's address. The link is mailed there.
+    /// The link is mailed to this address. The user confirms it after setting a password.
     email: Option<String>,
     /// The caller's own password. Only a browser's session needs it.
     password: Option<String>,
@@ -147,6 +147,8 @@ pub(super) struct Confirmation {
     /// Whether the link is also mailed to the account's address.
     #[serde(default)]
     mail: bool,
+    /// Mails the link to this address instead. Only for an account that nobody has used.
+    email: Option<String>,
     /// The caller's own password. Only a browser's session needs it.
     password: Option<String>,
 }
@@ -164,10 +166,11 @@ impl Call for Link {
     type Answer<'a> = Invitation;
 
     async fn handle(self, context: &Context<'_>, sent: Option<Confirmation>) -> Answered<Self> {
-        let (Confirmation { mail, password }, user) = (sent.unwrap_or_default(), self.handle);
+        let (Confirmation { mail, email, password }, user) = (sent.unwrap_or_default(), self.handle);
+        let address = email.as_deref().map(names::email).transpose()?;
         confirm_admin(context, password).await?;
         let create = |link: TokenHash| CreatePasswordLink { user: user.clone(), link: link.into() };
-        Reply::of(&invite(context, (&user, Mailing { address: None, is_wanted: mail }), create).await?)
+        Reply::of(&invite(context, (&user, Mailing { is_wanted: mail || address.is_some(), address }), create).await?)
     }
 }
 

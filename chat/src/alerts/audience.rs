@@ -52,7 +52,7 @@ impl Circle {
 /// An account that nobody has used gets no such mail. So a trial import writes to nobody.
 pub(super) fn wants_missed_mail(Profile { account, attributes }: &Profile) -> bool {
     let is_person = attributes.kind != Some(AccountKind::Bot);
-    is_person && account.was_used() && attributes.email.is_some() && attributes.missed_mail != Some(false)
+    is_person && attributes.email.is_some() && attributes.missed_mail.unwrap_or(account.was_used())
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

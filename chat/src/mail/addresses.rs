@@ -11,6 +11,7 @@ use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
+use crate::types::caller::TokenKind;
 use crate::types::names::{ChannelName, EmailAddress, UserName};
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
@@ -23,8 +24,23 @@ pub(crate) fn owner(store: &Overlay<'_>, address: &EmailAddress) -> Result<Optio
     store.read(&key(address))
 }
 
-/// Sets or removes a confirmed address. No other account may have it.
+/// Sets or removes a confirmed address. No other account may have it. A password link may have gone to an earlier
+/// address, so it ends.
 pub(crate) fn set(context: &mut Context<'_, '_, '_>, user: &UserName, new: Option<&EmailAddress>) -> Result<()> {
+    let known = attributes::of(context.store, user)?;
+    if [known.email, known.new_email].iter().flatten().any(|old| Some(old) != new) {
+        accounts::revoke_all(context.store, user, |kind| *kind == TokenKind::Link)?;
+    }
+    put(context, user, new)
+}
+
+/// Runs for a new password link. An admin's address counts for one link, because no other admin can check it.
+pub(crate) fn end_proposal(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
+    let is_unused = accounts::find_account(context.store, user)?.is_some_and(|account| !account.was_used());
+    attributes::set(context, user, is_unused.then_some(AccountAttribute::NewEmail(None)))
+}
+
+fn put(context: &mut Context<'_, '_, '_>, user: &UserName, new: Option<&EmailAddress>) -> Result<()> {
     if let Some(old) = attributes::of(context.store, user)?.email {
         context.store.delete(key(&old));
     }
@@ -42,9 +58,12 @@ pub enum EmailChange {
     Request(EmailAddress, Nonce),
     /// The gateway has checked the code.
     Confirm(EmailAddress),
-    /// An admin vouches for the address. The account must be unused, unless the caller is the operator.
+    /// The operator vouches for the address.
     Assign(EmailAddress),
     Remove,
+    /// An admin names the address for the invitation of an unused account. The user must still confirm it. Otherwise
+    /// the admin could keep the account after the end of the role.
+    Propose(EmailAddress),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -60,17 +79,21 @@ impl Operation for ChangeEmail {
     fn request_identity(&self) -> Vec<u8> {
         match &*self.change {
             EmailChange::Request(address, _) => whole_request(b"RequestEmail", &(&self.user, address)),
-            EmailChange::Confirm(_) | EmailChange::Assign(_) | EmailChange::Remove => {
+            EmailChange::Confirm(_) | EmailChange::Assign(_) | EmailChange::Remove | EmailChange::Propose(_) => {
                 whole_request(b"ChangeEmail", self)
             }
         }
     }
 
     fn right(&self) -> Right<'_> {
-        if let EmailChange::Assign(_) = *self.change { Right::Admin } else { Right::OwnerOrAdmin(&self.user) }
+        match *self.change {
+            EmailChange::Assign(_) => Right::Operator,
+            EmailChange::Propose(_) => Right::Admin,
+            EmailChange::Request(..) | EmailChange::Confirm(_) | EmailChange::Remove => Right::OwnerOrAdmin(&self.user),
+        }
     }
 
-    fn validate(&self, store: &Overlay<'_>, caller: &UserName) -> Validated {
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         accounts::require_known(store, &self.user)?;
         let profile = Profile::find(store, &self.user)?.ok_or_else(|| Refusal::UserNotFound(self.user.clone()))?;
         match &*self.change {
@@ -80,11 +103,8 @@ impl Operation for ChangeEmail {
                 let known = [profile.attributes.new_email, profile.attributes.email];
                 require(known.iter().flatten().any(|known| known == address), Refusal::EmailNotRequested)?;
             }
-            EmailChange::Assign(_) => {
-                let may = *caller == UserName::operator() || !profile.account.was_used();
-                require(may, Refusal::AccountInUse(self.user.clone()))?;
-            }
-            EmailChange::Remove => {}
+            EmailChange::Propose(_) => require(!profile.account.was_used(), Refusal::AccountInUse(self.user.clone()))?,
+            EmailChange::Assign(_) | EmailChange::Remove => {}
         }
         if let EmailChange::Confirm(address) | EmailChange::Assign(address) = &*self.change {
             require(owner(store, address)?.is_none_or(|owner| owner == self.user), Refusal::EmailTaken)?;
@@ -100,7 +120,17 @@ impl Operation for ChangeEmail {
                 links::queue(context, &self.user, LinkKind::Confirmation, (address, nonce))?;
                 return Ok(context.done());
             }
-            EmailChange::Confirm(address) | EmailChange::Assign(address) => set(context, &self.user, Some(address))?,
+            EmailChange::Confirm(address) => {
+                set(context, &self.user, Some(address))?;
+                // The users of a sign-in proxy leave no other sign that their accounts are in use.
+                let is_wanted = attributes::of(context.store, &self.user)?.missed_mail.or(Some(true));
+                attributes::set(context, &self.user, [AccountAttribute::MissedMail(is_wanted)])?;
+            }
+            EmailChange::Assign(address) => set(context, &self.user, Some(address))?,
+            EmailChange::Propose(address) => {
+                put(context, &self.user, None)?;
+                attributes::set(context, &self.user, [AccountAttribute::NewEmail(Some(address.clone()))])?;
+            }
             EmailChange::Remove => set(context, &self.user, None)?,
         }
         audit::add(context, AccountChange::EmailChanged { user: self.user.clone() })?;

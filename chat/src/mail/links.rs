@@ -57,6 +57,15 @@ fn key(letter: &str, user: &UserName, kind: LinkKind) -> Vec<u8> {
     compose(b'S', &[letter, user.as_str()], Some(kind as u64))
 }
 
+/// An unconfirmed address gets a password link only for an account that nobody has used.
+fn address_for(kind: LinkKind, Profile { account, attributes }: Profile) -> Option<EmailAddress> {
+    match kind {
+        LinkKind::Invitation => attributes.email.or(attributes.new_email.filter(|_| !account.was_used())),
+        LinkKind::Confirmation => attributes.new_email,
+        LinkKind::Reset => attributes.email,
+    }
+}
+
 /// When the quota is full again, after one more mail.
 fn full_at(store: &Overlay<'_>, user: &UserName, kind: LinkKind, Nonce { at, .. }: &Nonce) -> Result<Timestamp> {
     let stored: Timestamp = store.read(&key("q", user, kind))?.unwrap_or_default();
@@ -108,7 +117,8 @@ pub struct MailInvitation {
 impl MailInvitation {
     fn address(&self, store: &Overlay<'_>) -> Result<EmailAddress, Failure> {
         accounts::require_active(store, &self.user)?;
-        Ok(attributes::of(store, &self.user)?.email.ok_or_else(|| Refusal::NoEmail(self.user.clone()))?)
+        let address = Profile::find(store, &self.user)?.and_then(|profile| address_for(LinkKind::Invitation, profile));
+        Ok(address.ok_or_else(|| Refusal::NoEmail(self.user.clone()))?)
     }
 }
 
@@ -235,9 +245,8 @@ impl Read for ReadLinkMails {
         let range = under(&compose(b'S', &["l"], None), self.after.as_ref().map(|(user, kind)| key("l", user, *kind)));
         let (page, mut all) = ((PAGE_MAX as usize, Direction::Forward), Vec::new());
         for mail in scan::take(store.kv(), &range, page, |key, value| decode::<LinkMail>(key, value))? {
-            let is_wanted = Profile::find(store, &mail.user)?.is_some_and(|Profile { account, attributes }| {
-                let address = if mail.kind == LinkKind::Confirmation { attributes.new_email } else { attributes.email };
-                !account.is_disabled && address.as_ref() == Some(&mail.address)
+            let is_wanted = Profile::find(store, &mail.user)?.is_some_and(|profile| {
+                !profile.account.is_disabled && address_for(mail.kind, profile).as_ref() == Some(&mail.address)
             });
             all.push((mail, is_wanted));
         }

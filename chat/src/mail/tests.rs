@@ -55,15 +55,33 @@ fn an_address_counts_once_it_is_confirmed_and_belongs_to_one_account() {
 }
 
 #[test]
-fn an_admin_cannot_take_the_mail_of_an_account_in_use() {
+fn an_admins_address_gets_the_invitation_and_never_a_later_password() {
     let mut cluster = Cluster::team(10);
-    let assign = |name| change(name, EmailChange::Assign(address("ada@example.org")));
-    assert_eq!(cluster.by("ada", assign("bob")), refused(Refusal::AccountInUse(user("bob"))));
-    let attribute = AccountAttribute::Email(Some(address("ada@example.org"))).into();
+    let adas = || address("ada@example.org");
+    assert_eq!(
+        cluster.by("ada", change("bob", EmailChange::Propose(adas()))),
+        refused(Refusal::AccountInUse(user("bob")))
+    );
+    assert_eq!(cluster.by("ada", change("bob", EmailChange::Assign(adas()))), refused(Refusal::AdminNeeded));
+    let attribute = AccountAttribute::Email(Some(adas())).into();
     assert!(cluster.by("ada", SetAccountAttribute { user: user("bob"), attribute }).is_err());
     cluster.add("new", false, 9);
-    cluster.by("ada", assign("new")).expect("assigned");
-    assert!(reset(&mut cluster, "ada@example.org", 50, 0).is_err(), "the account has no password");
+    cluster.by("ada", change("new", EmailChange::Propose(adas()))).expect("proposed");
+    let invitation = || MailInvitation { user: user("new"), nonce: nonce(0).into() };
+    cluster.by("ada", invitation()).expect("mailed");
+    assert_eq!(waiting(&cluster), [("ada@example.org".into(), LinkKind::Invitation, true)]);
+    cluster.done("new", Proof::Token(token(9)), use_link(9));
+    assert!(reset(&mut cluster, "ada@example.org", 50, 0).is_err() && cluster.by("ada", invitation()).is_err());
+}
+
+#[test]
+fn a_disabled_account_loses_the_address_that_a_thief_may_have_set() {
+    let mut cluster = Cluster::team(10);
+    cluster.operate(change("bob", EmailChange::Assign(address("thief@example.org"))));
+    cluster.operate(DisableUser { user: user("bob") });
+    cluster.operate(CreatePasswordLink { user: user("bob"), link: token(9).into() });
+    cluster.done("bob", Proof::Token(token(9)), use_link(9));
+    assert!(reset(&mut cluster, "thief@example.org", 50, 0).is_err());
 }
 
 #[test]
@@ -78,4 +96,19 @@ fn password_mails_have_a_quota_and_a_new_address_ends_their_links() {
     cluster.by("bob", change("bob", EmailChange::Remove)).expect("removed");
     assert!(!exists(&cluster, 70));
     assert_eq!(waiting(&cluster), [("bob@example.org".into(), LinkKind::Reset, false)]);
+}
+
+#[test]
+fn a_mistyped_address_loses_its_link_and_gets_no_further_one() {
+    let (mut cluster, typo) = (Cluster::team(10), || address("typo@example.org"));
+    let exists = |cluster: &Cluster, link| cluster.ask(ReadToken { hash: token(link) }.into()).is_ok();
+    cluster.add("new", false, 9);
+    cluster.operate(change("new", EmailChange::Assign(typo())));
+    assert!(exists(&cluster, 9));
+    cluster.operate(change("new", EmailChange::Assign(address("new@example.org"))));
+    assert!(!exists(&cluster, 9));
+    cluster.by("ada", change("new", EmailChange::Propose(typo()))).expect("proposed");
+    cluster.operate(CreatePasswordLink { user: user("new"), link: token(10).into() });
+    let invitation = MailInvitation { user: user("new"), nonce: nonce(0).into() };
+    assert_eq!(cluster.by("ada", invitation), refused(Refusal::NoEmail(user("new"))));
 }

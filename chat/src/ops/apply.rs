@@ -2,6 +2,7 @@
 //! agree.
 
 use crate::inbox::arrivals;
+use crate::mail::addresses;
 use crate::ops::outcome::Outcome;
 use crate::ops::{Action, PostPart};
 use crate::request::context::Context;
@@ -61,6 +62,9 @@ fn apply<'e>(action: &'e Action, context: &mut Context<'_, '_, 'e>) -> Result<Ou
     let outcome = action.apply(context)?;
     match action {
         Action::AddUser(added) => team::welcome(context, &added.user)?,
+        // A thief may have set the address, and could ask for a password there.
+        Action::DisableUser(disabled) if context.has_guards() => addresses::set(context, &disabled.user, None)?,
+        Action::CreatePasswordLink(link) if context.has_guards() => addresses::end_proposal(context, &link.user)?,
         Action::Post(post) if context.has_guards() && post.channel.is_direct() => {
             arrivals::posted(context, &post.channel, None)?;
         }

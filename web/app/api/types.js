@@ -181,6 +181,7 @@
 
 /**
  * @typedef {{
+ *   email?: string | null,
  *   mail?: boolean,
  *   password?: string | null,
  * }} Confirmation

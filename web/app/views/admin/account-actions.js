@@ -1,10 +1,12 @@
 // An admin's actions on one account, and their menu.
 
 import { call } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
 import { nameOf } from "../../store/people.js";
 import { loadSession, me, session } from "../../store/session.js";
 import { askWithPassword } from "../account/password.js";
-import { confirmed } from "../ui/dialog.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
+import { Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt, isDone, toast } from "../ui/toast.js";
 import { showSecret } from "./parts.js";
@@ -28,6 +30,23 @@ export function showLink({ handle, link, mailed, mail_error }, isReset) {
 export async function makeLink({ handle, has_password }, mail = false) {
   const answer = await askWithPassword("POST", `${pathOf(handle)}/link`, mail ? { mail } : undefined).catch(() => null);
   if (isDone(answer)) showLink(answer?.body, has_password);
+}
+
+/** An earlier invitation may have gone to a mistyped address, so the admin names it again. @param {FoundUser} user */
+async function mailLink(user) {
+  if (user.has_password) return makeLink(user, true);
+  await openDialog({ title: `Invite ${nameOf(user.handle)}`, testid: "mail-link", class: "narrow" }, (close) => {
+    const send = async (/** @type {Record<string, string>} */ { email }) => {
+      const body = { mail: true, email: email.trim() || undefined };
+      const answer = await askWithPassword("POST", `${pathOf(user.handle)}/link`, body);
+      if (answer.status !== 201) return answer;
+      close();
+      showLink(answer.body);
+    };
+    const hint = "Leave it empty if an import or an operator has set it. Earlier links stop working.";
+    const field = h(Field, { label: "E-mail address", name: "email", inputmode: "email", hint });
+    return h(Form, { action: "Send", cancel: close, send }, field);
+  }).closed;
 }
 
 /** @param {FoundUser} user */
@@ -66,7 +85,7 @@ export function openAccountMenu(anchor, user, onChange) {
       { label: user.admin ? "End admin role" : "Make admin", icon: "shield", run: run(toggleAdmin) },
       { label: statusOf(user, Date.now()).action, icon: "key", run: run(makeLink) },
       session.value?.mail && !user.disabled && user.kind !== "bot" &&
-      { label: "Mail a link", icon: "send", run: run((one) => makeLink(one, true)) },
+      { label: "Mail a link", icon: "send", run: run(mailLink) },
       user.picture && { label: "Remove photo", icon: "image", run: run(removePicture) },
       "-",
       !user.disabled && { label: "Remove", icon: "delete", danger: true, run: run(remove) },
