@@ -48,11 +48,11 @@ impl Part {
             Self::Message { author, text, link } => format!(
                 r#"<div style="border-left:3px solid #d5d9e2;padding-left:12px;margin:12px 0"><b><bdi>{}</bdi></b> &middot; {}<div dir="auto">{}</div></div>"#,
                 escaped(author),
-                anchor("Open", link, "color:#3b4fd8"),
+                anchor("Open", link, "color:#0b6959"),
                 escaped(text)
             ),
             Self::Button { label, link } => {
-                let style = "display:inline-block;background:#3b4fd8;color:#fff;padding:10px 18px;border-radius:8px;text-decoration:none";
+                let style = "display:inline-block;background:#0b6959;color:#fff;padding:10px 18px;border-radius:8px;text-decoration:none";
                 format!(r#"<p style="margin:24px 0">{}</p>"#, anchor(label, link, style))
             }
             Self::Footer(text, link) => {

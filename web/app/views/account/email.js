@@ -13,8 +13,8 @@ import { setPreference } from "./pause.js";
 /** @param {string} code the part of the mail's link after `#` */
 async function confirm(code) {
   replace(location.pathname);
-  if (await attempt(call("POST", "/v1/me/email/confirm", { code }))) toast("Your address is confirmed.");
-  loadSession();
+  const confirmed = call("POST", "/v1/me/email/confirm", { code }).finally(loadSession);
+  if (await attempt(confirmed)) toast("Your address is confirmed.");
 }
 
 /** @param {Record<string, string>} fields */

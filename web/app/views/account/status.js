@@ -1,6 +1,7 @@
 // The dialog for the short text beside the user's name.
 
 import { call } from "../../api/client.js";
+import { emojiOf, loadEmoji } from "../../emoji/emoji.js";
 import { h } from "../../lib/dom.js";
 import { learnPerson, person } from "../../store/people.js";
 import { me } from "../../store/session.js";
@@ -13,7 +14,9 @@ const USUAL = ["📅 In a meeting", "🏠 Working remotely", "🤒 Out sick", "�
 export function openStatus() {
   const value = person(me()).status ?? "";
   openDialog({ title: "Set a status", testid: "status", class: "narrow" }, (close) => {
-    const send = async (/** @type {Record<string, string>} */ { status }) => {
+    const send = async (/** @type {Record<string, string>} */ { status: typed }) => {
+      if (typed.includes(":")) await loadEmoji();
+      const status = typed.replace(/:([\w+-]+):/g, (whole, name) => emojiOf(name) ?? whole);
       await call("PATCH", "/v1/me", { status });
       learnPerson({ handle: me(), status: status.trim() || undefined });
       close();

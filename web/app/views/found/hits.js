@@ -37,10 +37,10 @@ export const useMessages = (path, query) =>
   });
 
 /** Cards do not mark words, so a search shows the stored text, which holds them. @param {Message} found @param {string[]} words */
-export function content(found, words) {
+export function content(found, words, isWhole = false) {
   if (found.deleted_at) return h("p", { class: "muted" }, "This message was deleted");
   if (!words.length && hasCards(found)) return h(Cards, { message: found });
-  if (!isLong(found.text)) return found.text && h(Text, { text: found.text, words });
+  if (isWhole || !isLong(found.text)) return found.text && h(Text, { text: found.text, words });
   const marked = pieces(excerpt(plainText(found.text, nameOf), words), words).map((piece, at) =>
     at % 2 ? h("mark", null, piece) : piece
   );

@@ -63,7 +63,7 @@ function Shown({ id }) {
       "div",
       { class: "body" },
       h(MessageHead, { message: found }),
-      content(found, []),
+      content(found, [], true),
       !found.deleted_at && h(Attachments, { files: found.files }),
     ),
   );
@@ -95,8 +95,8 @@ function button({ label, icon: sign, key, run }, isMain) {
   return h("button", { ...props, class: isMain ? "button s" : "tool" }, icon(sign), words);
 }
 
-/** @param {{ group: Group, actions: Action[], note?: Child }} props */
-export function Card({ group, actions, note }) {
+/** @param {{ group: Group, actions: Action[], note?: Child, unread?: number }} props */
+export function Card({ group, actions, note, unread = 0 }) {
   const { ids, channel, reason, thread } = group;
   const [isAnswering, setAnswering] = useState(false);
   const reply = () => isAnswering ? focusComposer(placeOf(group)) : setAnswering(true);
@@ -122,6 +122,7 @@ export function Card({ group, actions, note }) {
       { class: "where", href },
       icon(sign),
       h("span", { class: "cut" }, words, h("b", null, h("bdi", null, labelOf(channel))), size, note),
+      unread > 0 && h("span", { class: "tag you" }, `${unread} new`),
     ),
     h("div", { class: "acts" }, all.map((action, place) => button(action, place === all.length - 1))),
     thread && h(First, { id: thread }),

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef } from "../../lib/hooks.js";
+import { isPhone } from "../ui/layer.js";
 /** @import { Child } from "../../lib/dom.js" */
 
 /** @type {Record<string, number>} */
@@ -16,7 +17,7 @@ export function Cards({ hints, children }) {
     const { place, card, isFirst } = focused.current;
     const all = cards();
     const isLost = card?.isConnected === false && document.activeElement === document.body;
-    if (isLost || (isFirst && all.length && !document.querySelector("dialog[open]"))) {
+    if (isLost || (isFirst && all.length && !isPhone() && !document.querySelector("dialog[open]"))) {
       all[Math.min(place, all.length - 1)]?.focus({ preventScroll: isFirst });
       focused.current.isFirst = false;
     }

@@ -119,7 +119,7 @@ export function Inbox({ route }) {
       href: name ? `/inbox?tab=${name}` : "/inbox",
       "aria-current": name === current.name ? "page" : null,
     };
-    return h("a", props, label, count > 0 && h("span", { class: "meta" }, count));
+    return h("a", props, label, count > 0 && h("span", { class: "meta" }, count > 99 ? "99+" : count));
   });
   const items = current.has && newItems.value.filter(current.has);
   const all = { type: "button", class: "tool worded", onClick: () => markAll(items ?? []) };
@@ -136,7 +136,7 @@ export function Inbox({ route }) {
         "p",
         { class: "meta" },
         "This device is silent. ",
-        h("a", { href: "/settings/notifications" }, "Turn on notifications"),
+        h("a", { class: "link", href: "/settings/notifications" }, "Turn on notifications"),
       ),
     items
       ? h(New, { key: current.name, items })

@@ -23,10 +23,8 @@ function List() {
       key: id,
       group: { key: id, ids: [id], channel: first.channel, reason: "thread" },
       actions: [{ label: "Unfollow", icon: "mute", key: "u", run }],
-      note: [
-        ` · ${counted(first.reply_count ?? 0, "reply", "replies")}`,
-        unread > 0 && h("span", { class: "tag you" }, `${unread} new`),
-      ],
+      note: ` · ${counted(first.reply_count ?? 0, "reply", "replies")}`,
+      unread,
     });
   };
   const text = "You follow the threads that you begin, answer or are mentioned in.";

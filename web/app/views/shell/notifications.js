@@ -52,7 +52,9 @@ function isSeen(message) {
   const { channel, id, thread } = message;
   if (isInChannel(message) && readUpTo(channel) >= id) return true;
   if (openChannel() !== channel || !isWatching() || isSidebarOpen.value) return false;
-  return (isInChannel(message) && timelineOf(channel).isFollowing) ||
+  // In a narrow window, a thread takes the place of its channel.
+  const isChannelShown = Boolean(document.querySelector(".feed")?.clientHeight);
+  return (isInChannel(message) && isChannelShown && timelineOf(channel).isFollowing) ||
     (Boolean(thread) && route.value.query.get("thread") === thread && timelineOf(channel, thread).isFollowing);
 }
 
