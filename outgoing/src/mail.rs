@@ -61,6 +61,12 @@ pub fn is_sender(text: &str) -> bool {
     text.parse::<Mailbox>().is_ok()
 }
 
+/// Some servers refuse a sender with a receiver's code. The library does not say which command failed.
+fn is_unknown_receiver(answer: &str, from: &str) -> bool {
+    let is_of_sender = answer.contains(&format!("<{from}>")) || answer.to_lowercase().contains("sender ");
+    !is_of_sender && UNKNOWN_RECEIVER.iter().any(|code| answer.contains(code))
+}
+
 impl Mailer {
     /// Makes no connection.
     pub fn new(Server { host, port, security, account, from }: Server<'_>, policy: &Policy) -> Result<Self, String> {
@@ -128,7 +134,7 @@ impl Mailer {
                 Step::SignIn,
                 "the server wants another sign-in; check mail.user, mail.password_file and mail.security",
             ),
-            Some(500..) if UNKNOWN_RECEIVER.iter().any(|code| said.contains(code)) => {
+            Some(500..) if is_unknown_receiver(&said, self.from.email.as_ref()) => {
                 fault(Step::Answer, "the server does not know the receiver").then(Next::GiveUp)
             }
             Some(500..) => fault(Step::Answer, "the server refuses the mail; check mail.from and the receiver")
@@ -156,6 +162,12 @@ impl Mailer {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_refused_sender_is_not_final() {
+        let answers = ["5.1.1 <b@x.org>: unknown", "5.1.1 <a@x.org>: unknown", "5.1.1 Sender rejected", "5.7.1 no"];
+        assert_eq!(answers.map(|answer| is_unknown_receiver(answer, "a@x.org")), [true, false, false, false]);
+    }
 
     #[test]
     fn a_subject_adds_no_header_and_a_long_address_stays_whole() {

@@ -33,7 +33,7 @@ impl Link {
 
     async fn mail(&self, operator: &Operator) -> Result<(), Failure> {
         if !try_read(operator, ReadJobs).await?.is_some_and(|jobs| jobs.contains_key(&JobName::Mail)) {
-            return Err(Failure::new("no gateway has the setting `mail.host`"));
+            return Err(Failure::new("no gateway has the setting `mail.host`, or it is still starting"));
         }
         write(operator, MailInvitation { user: self.user.clone(), nonce: self.nonce.into() }).await.map(drop)
     }

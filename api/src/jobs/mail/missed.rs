@@ -82,6 +82,9 @@ fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News) -> Option
             link: format!("{url}/c/{channel}/{}", item.id),
         }));
     }
+    if missed.len() > CONVERSATIONS_MAX {
+        parts.push(Part::Paragraph("Your inbox has further conversations.".to_owned()));
+    }
     let code = api.outgoing.mail_keys.unsubscribe_code(&profile.account.user);
     parts.push(Part::Button { label: "Open your inbox", link: format!("{url}/inbox") });
     parts.push(Part::Footer(

@@ -45,12 +45,19 @@ function Describe({ name: key, close }) {
   return h(
     Form,
     { testid: "describe", action: "Save", cancel: close, send },
-    isPrivate(key) ? field("Name", "title", { icon: "lock", required: true }) : h(
-      "div",
-      { class: "halves" },
-      field("Name", "name", { icon: "hash", required: true, autocapitalize: "none", hint: "Old links keep working." }),
-      field("Title (optional)", "title", { hint: "Shown in place of the name." }),
-    ),
+    isPrivate(key)
+      ? field("Name", "title", { icon: "lock", required: true, hint: "Bots that post by this name need the new one." })
+      : h(
+        "div",
+        { class: "halves" },
+        field("Name", "name", {
+          icon: "hash",
+          required: true,
+          autocapitalize: "none",
+          hint: "Old links keep working.",
+        }),
+        field("Title (optional)", "title", { hint: "Shown in place of the name." }),
+      ),
     field("Topic", "topic", { maxlength: 250, autofocus: !isPhone(), placeholder: "What is going on right now?" }),
     field("Description", "purpose", { maxlength: 250, placeholder: "What is this channel for?" }),
   );
