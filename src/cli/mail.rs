@@ -42,7 +42,7 @@ pub async fn run(Arguments { what: MailCommand::Test { address, config } }: Argu
     ];
     let mail = content::mail(address.as_str(), "A test mail from Lockstep".to_owned(), &parts, &random::<16>()?);
     mailer.send(mail).await.map_err(|fault| Failure::new(fault.to_string()))?;
-    output::write(&format!(
+    output::write(format!(
         "{} has taken the mail for {address}. If it does not arrive, look at the spam folder\n",
         mailer.host()
     ));

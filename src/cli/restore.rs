@@ -35,7 +35,7 @@ use std::process::ExitCode;
 
 const WARNING: &str = "The accounts are as they were at the backup. Users who were disabled later are active again, and \
                        revoked tokens and replaced passwords work again. Before you start the gateways, disable these \
-                       users and revoke these tokens again.";
+                       users and revoke these tokens again. Also correct the e-mail addresses that have changed.";
 
 #[derive(Debug, Args)]
 pub struct Restore {

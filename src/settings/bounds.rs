@@ -148,7 +148,7 @@ fn check_gateway(layers: &Layers) -> Result<(), SettingsError> {
 }
 
 fn check_mail(layers: &Layers) -> Result<(), SettingsError> {
-    let is_known = outgoing::security(&layers.text("mail.security")).is_some();
+    let is_known = outgoing::security(layers.text("mail.security")).is_some();
     refuse_unless(is_known, layers, "mail.security", "one of starttls, tls, none")?;
     if layers.is_empty("mail.host") {
         return Ok(());
@@ -163,7 +163,7 @@ fn check_mail(layers: &Layers) -> Result<(), SettingsError> {
         "a host such as \"smtp.example.org\"; its port belongs in `mail.port`",
     )?;
     let sender = "the sender of the mails, such as \"Acme chat <chat@example.org>\"";
-    refuse_unless(is_sender(&layers.text("mail.from")), layers, "mail.from", sender)?;
+    refuse_unless(is_sender(layers.text("mail.from")), layers, "mail.from", sender)?;
     match (layers.is_empty("mail.user"), layers.is_empty("mail.password_file")) {
         (false, true) => must_be_set(layers, "mail.password_file", "a file with the password of `mail.user`"),
         (true, false) => must_be_set(layers, "mail.user", "the user for the password in `mail.password_file`"),
