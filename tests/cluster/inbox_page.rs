@@ -93,3 +93,28 @@ fn items_stay_until_they_are_seen_in_their_place_or_done() {
     page.until("the sign", r#"return document.querySelector("a[href='/c/general']").ariaLabel.includes("muted")"#);
     assert_eq!(bob.inbox(""), [""; 0]);
 }
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn an_answer_stays_in_its_card_when_the_item_ends_elsewhere() {
+    let (cluster, tokens) = closed(Plan { nodes: 1, witnesses: 0, ..DEMO });
+    let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
+    let mut page = Browser::start(LAPTOP);
+    accept(&mut page, &operator(&cluster, &["user", "reset", "bob"]), "bob");
+    open(&mut page, "/inbox");
+    ada.posts("design", &json!({ "text": "@bob a public question" }));
+    let direct = ada.does("POST", "/v1/conversations", &json!({ "members": ["bob"] }));
+    let id = ada.posts(direct["channel"]["name"].as_str().expect("a name"), &json!({ "text": "How much?" }));
+    counts(&mut page, 2);
+    page.reload();
+    has_focus(&mut page, "How much?");
+    page.type_keys("r");
+    page.until("the box", r#"return document.activeElement.dataset.testid === "composer""#);
+    bob.does("POST", "/v1/inbox/done", &json!({ "ids": [id] }));
+    counts(&mut page, 1);
+    page.type_keys(&format!("your salary{ENTER}"));
+    let answers = eventually("the answer", || Some(ada.inbox("")).filter(|all| !all.is_empty()));
+    assert_eq!(answers, ["direct your salary"]);
+    page.type_keys(&format!("{ESCAPE}e"));
+    has_focus(&mut page, "a public question");
+}

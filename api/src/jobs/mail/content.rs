@@ -69,7 +69,8 @@ pub fn mail(to: &str, subject: String, parts: &[Part], identity: &[u8]) -> Mail 
     let body = Vec::from_iter(parts.iter().map(Part::html)).join("\n");
     let style = "font:15px/1.5 system-ui,sans-serif;color:#1b1f2a;max-width:600px;margin:0 auto;padding:16px;overflow-wrap:anywhere";
     let html = format!(
-        "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><body><div style=\"{style}\">\n{body}\n</div></body></html>\n"
+        "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">\
+         <body><div style=\"{style}\">\n{body}\n</div></body></html>\n"
     );
     let id = blake3::hash(&[to.as_bytes(), b"\0", identity].concat()).to_hex()[..32].to_owned();
     Mail { to: to.to_owned(), subject, text, html, id, unsubscribe: None }

@@ -87,7 +87,7 @@ fn compose(api: &ClientApi, LinkMail { user, kind, address, nonce, inviter }: &L
     let (subject, text, label, link, footer) = match kind {
         LinkKind::Invitation => (
             format!("Join {team}"),
-            format!("{inviter} invites you to the team chat of {team}. Your handle is @{user}."),
+            format!("{inviter} invites you to the team chat of {team}. Your username is {user}."),
             "Choose your password",
             password_link(),
             "The link works once, within a week.",

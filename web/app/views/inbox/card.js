@@ -34,6 +34,7 @@ const REASONS = {
   everyone: ["people", "To everyone in "],
   channel: ["hash", "New in "],
   thread: ["thread", "Thread in "],
+  done: ["check", "In "],
 };
 
 /** @param {string} handle @param {string} name @param {string} text */
@@ -116,7 +117,14 @@ export function Card({ group, actions, note, unread = 0 }) {
   const size = ids.length > 1 && ` · ${counted(ids.length, "message")}`;
   return h(
     "article",
-    { class: "item", tabindex: 0, "aria-label": words + labelOf(channel), "data-testid": "item", onKeyDown },
+    {
+      class: "item",
+      tabindex: 0,
+      "aria-label": words + labelOf(channel),
+      "data-testid": "item",
+      "data-group": group.key,
+      onKeyDown,
+    },
     h(
       "a",
       { class: "where", href },

@@ -23,7 +23,9 @@ export function Cards({ hints, children }) {
     }
   });
   const onFocusIn = (/** @type {Event} */ { target }) => {
-    const card = /** @type {HTMLElement} */ (target).closest(".item");
+    const element = /** @type {HTMLElement} */ (target);
+    // The next card would take the rest of a typed answer as commands.
+    const card = element.closest(".write") ? null : element.closest(".item");
     focused.current = { place: cards().findIndex((one) => one === card), card, isFirst: false };
   };
   const onKeyDown = (/** @type {KeyboardEvent} */ event) => {

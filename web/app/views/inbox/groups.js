@@ -19,3 +19,12 @@ export function groupsOf(items) {
   }
   return [...groups.values()];
 }
+
+/**
+ * The cards while the user writes in one of them. That card stays, and no card moves, because it would lose the focus.
+ * @param {Group[]} before @param {Group[]} now @param {string} answered the key of that card
+ */
+export function steadied(before, now, answered) {
+  const kept = before.flatMap((old) => now.find(({ key }) => key === old.key) ?? (old.key === answered ? old : []));
+  return [...now.filter((group) => !kept.includes(group)), ...kept];
+}

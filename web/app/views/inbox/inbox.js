@@ -1,7 +1,7 @@
 // The inbox: the new items by their reasons, and the lists "Later" and "Done".
 
 import { h } from "../../lib/dom.js";
-import { useState } from "../../lib/hooks.js";
+import { useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showDay } from "../../lib/time.js";
 import { markDone, newItems, summary } from "../../store/inbox.js";
@@ -15,7 +15,7 @@ import { Empty, Screen } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
 import { Card } from "./card.js";
 import { Cards } from "./cards.js";
-import { groupsOf } from "./groups.js";
+import { groupsOf, steadied } from "./groups.js";
 import { save, setMark } from "./marks.js";
 /** @import { Route } from "../../store/router.js" */
 /** @import { Action } from "./card.js" */
@@ -54,7 +54,10 @@ const newActions = ({ ids }) => [
 function New({ items }) {
   const [count, setCount] = useState(PAGE);
   const groups = groupsOf(items);
-  if (!groups.length) {
+  const shown = useRef(/** @type {Group[]} */ ([]));
+  const answered = document.activeElement?.closest(".write")?.closest("[data-group]")?.getAttribute("data-group");
+  shown.current = answered ? steadied(shown.current, groups.slice(0, count), answered) : groups.slice(0, count);
+  if (!shown.current.length) {
     const text = "Mentions, direct messages and replies in your threads stay here until you have seen them.";
     return h(Empty, { icon: "inbox", title: "You are all caught up", text });
   }
@@ -64,7 +67,7 @@ function New({ items }) {
     "Show older ones",
   );
   return [
-    h(Cards, { hints: [["S", "Later"], ["E", "Done"]] }, byDay(groups.slice(0, count), newActions)),
+    h(Cards, { hints: [["S", "Later"], ["E", "Done"]] }, byDay(shown.current, newActions)),
     groups.length > count && h("div", { class: "more-rows" }, more),
   ];
 }
