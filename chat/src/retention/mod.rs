@@ -13,6 +13,7 @@ use crate::files::uploads;
 use crate::table::kv::{ReadKv, Result};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::{blocks, keys, notes, scan};
+use crate::types::model::MessageKey;
 use crate::types::names::ChannelName;
 use crate::types::time::Timestamp;
 use crate::{imports, messages};
@@ -29,10 +30,12 @@ pub(crate) enum Age {
 }
 
 impl Age {
-    pub(crate) fn begins(self, kv: &dyn ReadKv, channel: &ChannelName, id: Timestamp) -> Result<Timestamp> {
+    /// A `posted_at` before the id means that ids were ahead, or that the clock was behind. Only an id in the future
+    /// proves the first. In doubt, the message stays longer.
+    fn begins(self, kv: &dyn ReadKv, (channel, id): MessageKey<'_>, now: Timestamp) -> Result<Timestamp> {
         match self {
-            Self::SincePosted => Ok(notes::posted_at(id, &notes::of(&Overlay::new(kv), channel, id)?)),
-            Self::SinceId => imports::retained_since(kv, channel, id),
+            Self::SincePosted if id > now => Ok(notes::posted_at(id, &notes::of(&Overlay::new(kv), channel, id)?)),
+            Self::SincePosted | Self::SinceId => imports::retained_since(kv, channel, id),
         }
     }
 }
@@ -43,7 +46,7 @@ pub(crate) fn remove_old(store: &mut Overlay<'_>, channel: &ChannelName, now: Ti
     let Some(retention_us) = conversations::details(store, channel)?.retention_us else { return Ok(()) };
     let cutoff = Timestamp(now.0.saturating_sub(retention_us));
     let kv = store.kv();
-    let old = blocks::old_blocks(kv, channel, cutoff, |id| age.begins(kv, channel, id), REMOVED_MAX)?;
+    let old = blocks::old_blocks(kv, channel, cutoff, |id| age.begins(kv, (channel, id), now), REMOVED_MAX)?;
     for block in &old {
         for id in blocks::remove_block(store, block)? {
             messages::remove_records(store, (channel, id))?;
@@ -64,7 +67,7 @@ pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp, age: Age) -> Result<Vec<C
     for (channel, retention_us) in scan::all(kv, &keys::all_details(), read)? {
         let Some(retention_us) = retention_us else { continue };
         let cutoff = Timestamp(now.0.saturating_sub(retention_us));
-        if !blocks::old_blocks(kv, &channel, cutoff, |id| age.begins(kv, &channel, id), 1)?.is_empty()
+        if !blocks::old_blocks(kv, &channel, cutoff, |id| age.begins(kv, (&channel, id), now), 1)?.is_empty()
             || age == Age::SincePosted && !imported::due(&Overlay::new(kv), &channel, cutoff, 1)?.is_empty()
         {
             names.push(channel);

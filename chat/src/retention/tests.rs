@@ -33,6 +33,20 @@ fn retention_keeps_young_messages_after_a_clock_was_ahead() {
 }
 
 #[test]
+fn retention_keeps_a_message_that_was_posted_while_the_clock_was_behind() {
+    let (mut cluster, today) = (Cluster::team(10), 100 * DAY_US);
+    cluster.keep_for(30);
+    cluster.at = today;
+    let wrong = PostPart::PostedAt(Timestamp(today - 60 * DAY_US));
+    cluster.by("ada", rich_post("general", "of today", vec![wrong])).expect("posted");
+    for (days, kept) in [(1, 1), (31, 0)] {
+        cluster.at = today + days * DAY_US;
+        cluster.expire_at(cluster.at);
+        assert_eq!(cluster.texts().len(), kept);
+    }
+}
+
+#[test]
 fn retention_does_not_believe_a_gateway_whose_clock_is_ahead() {
     let mut cluster = Cluster::team(10);
     cluster.keep_for(30);

@@ -292,7 +292,9 @@ impl Oracle {
 
     /// The messages of one entry expire together, when the newest of them is too old. Only `ExpireAt` has a `now`.
     fn expire(&mut self, index: Index, at: Timestamp, channel: &ChannelName, now: Option<Timestamp>) -> Outcome {
-        let since = |posted: &Posted| now.and(posted.posted_at).unwrap_or(posted.message.id).min(posted.message.id);
+        let since = |Posted { posted_at, message, .. }: &Posted| {
+            now.filter(|now| message.id > *now).and(*posted_at).unwrap_or(message.id).min(message.id)
+        };
         let now = now.unwrap_or(at).min(at);
         self.uploads.expire(index, now);
         if let Some(retention_us) = self.access.details(channel, index).retention_us {
