@@ -56,6 +56,12 @@ async fn waiting(lease: &Lease<'_>) -> HashMap<LinkMail, bool> {
     }
 }
 
+/// Whether the password link was used or replaced while its mail waited.
+async fn has_dead_link(api: &ClientApi, LinkMail { kind, nonce, .. }: &LinkMail) -> bool {
+    let link = secrets::hash(&api.outgoing.mail_keys.link_secret(*kind, nonce));
+    *kind != LinkKind::Confirmation && api.service.token(link).await.is_err_and(|failure| failure.is_unauthenticated())
+}
+
 /// Returns the retry, or removes the mail from the store.
 async fn send<'a>(
     lease: &'a Lease<'_>,
@@ -63,7 +69,10 @@ async fn send<'a>(
     (mail, is_wanted): (&LinkMail, bool),
     retry: Option<Retry<'a>>,
 ) -> Option<Retry<'a>> {
-    if is_wanted && Duration::from_micros(now().0.saturating_sub(mail.nonce.at.0)) < RETRIED_FOR {
+    if is_wanted
+        && !has_dead_link(lease.api, mail).await
+        && Duration::from_micros(now().0.saturating_sub(mail.nonce.at.0)) < RETRIED_FOR
+    {
         let team = lease.read(ReadTeamName, Index(0)).await;
         match mailer.send(compose(lease.api, mail, team.as_ref().map_or("Lockstep", |name| name.as_str()))).await {
             Ok(()) => lease.record_success(mailer.host()),
