@@ -11,11 +11,12 @@ use actix_http::Request;
 use actix_http::body::{BodySize, MessageBody};
 use bytes::Bytes;
 use std::cell::{Cell, RefCell};
+use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::future::{Future, pending};
 use std::net::IpAddr;
 use std::pin::Pin;
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::task::{Context, Poll};
 use std::time::Duration;
 use tokio::sync::Notify;
@@ -28,6 +29,8 @@ const STREAM_SILENCE_MIN: Duration = Duration::from_secs(15);
 pub(super) struct Open {
     pub(super) count: Cell<usize>,
     addresses: RefCell<HashMap<Option<IpAddr>, usize>>,
+    all: RefCell<HashMap<u64, Weak<Connection>>>,
+    last_number: Cell<u64>,
     /// The number of `Serving` guards. A guard ends with its handler, so streams and downloads do not count.
     pub(super) requests_in_progress: Cell<usize>,
     /// Notified when a connection closes or a request ends.
@@ -38,16 +41,30 @@ impl Open {
     pub(super) fn of(&self, address: Option<IpAddr>) -> usize {
         self.addresses.borrow().get(&address).copied().unwrap_or_default()
     }
+
+    /// Closes up to `count` connections of the addresses that have the most, the idle and the old ones first. Streams
+    /// and peers stay. Returns the first of these addresses.
+    pub(super) fn shed(&self, count: usize) -> Option<IpAddr> {
+        let mut all = Vec::from_iter(self.all.borrow().values().filter_map(Weak::upgrade));
+        all.retain(|one| !one.is_trusted.get() && !one.is_streaming.get());
+        all.sort_by_cached_key(|one| (Reverse(self.of(one.address)), one.has_request_in_progress.get(), one.number));
+        all.truncate(count);
+        all.iter().for_each(|one| one.shed.notify_one());
+        all.first()?.address
+    }
 }
 
 pub(super) struct Connection {
+    number: u64,
     open: Rc<Open>,
     address: Option<IpAddr>,
     /// Counts activity: each start and end of a request, and each part of a stream.
     activity: Cell<u64>,
     has_request_in_progress: Cell<bool>,
     has_streamed: Cell<bool>,
+    is_streaming: Cell<bool>,
     is_trusted: Cell<bool>,
+    shed: Notify,
     pub(super) pace: Rc<Pace>,
 }
 
@@ -60,8 +77,23 @@ impl Connection {
     pub(super) fn begins(open: &Rc<Open>, address: Option<IpAddr>) -> Rc<Self> {
         open.count.set(open.count.get() + 1);
         *open.addresses.borrow_mut().entry(address).or_default() += 1;
-        let (activity, has_request_in_progress, has_streamed, is_trusted, pace) = Default::default();
-        Rc::new(Self { open: open.clone(), address, activity, has_request_in_progress, has_streamed, is_trusted, pace })
+        let (activity, has_request_in_progress, has_streamed, is_streaming, is_trusted, shed, pace) =
+            Default::default();
+        let number = open.last_number.replace(open.last_number.get() + 1);
+        let connection = Rc::new(Self {
+            number,
+            open: open.clone(),
+            address,
+            activity,
+            has_request_in_progress,
+            has_streamed,
+            is_streaming,
+            is_trusted,
+            shed,
+            pace,
+        });
+        open.all.borrow_mut().insert(number, Rc::downgrade(&connection));
+        connection
     }
 
     /// Runs `serve_connection` in a new task until it ends or the connection falls silent. Its result concerns only
@@ -72,6 +104,7 @@ impl Connection {
             tokio::select! {
                 _ = serve_connection => {}
                 () = connection.wait_until_silent(silence_max) => {}
+                () = connection.shed.notified() => {}
             }
         }));
     }
@@ -107,6 +140,7 @@ impl Connection {
 impl Drop for Connection {
     fn drop(&mut self) {
         self.open.count.set(self.open.count.get() - 1);
+        self.open.all.borrow_mut().remove(&self.number);
         let mut addresses = self.open.addresses.borrow_mut();
         match addresses.get_mut(&self.address) {
             Some(count) if *count > 1 => *count -= 1,
@@ -143,11 +177,21 @@ impl Drop for Serving {
 
 /// Wraps the body of a stream, so that each part that is sent counts as activity. This sends no pings.
 pub fn keep_alive<B: MessageBody>(body: B) -> impl MessageBody<Error = B::Error> {
-    let _ = CONNECTION.try_with(|connection| connection.has_streamed.set(true)); // Tests have no connection.
+    // Tests have no connection.
+    let _ = CONNECTION.try_with(|connection| {
+        connection.has_streamed.set(true);
+        connection.is_streaming.set(true);
+    });
     KeepAlive(Box::pin(body))
 }
 
 struct KeepAlive<B>(Pin<Box<B>>);
+
+impl<B> Drop for KeepAlive<B> {
+    fn drop(&mut self) {
+        let _ = CONNECTION.try_with(|connection| connection.is_streaming.set(false));
+    }
+}
 
 impl<B: MessageBody> MessageBody for KeepAlive<B> {
     type Error = B::Error;

@@ -33,7 +33,7 @@ use std::net::SocketAddr;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tls::{Io, Tls};
 use tokio::sync::oneshot;
 use tokio_util::either::Either;
@@ -47,6 +47,8 @@ const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// The pause after `accept` fails for lack of file descriptors or memory.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(500);
 
+const FULL_LOG_INTERVAL: Duration = Duration::from_secs(60);
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PortLimits {
     pub header_timeout: Duration,
@@ -55,7 +57,7 @@ pub struct PortLimits {
     /// A connection is closed after one to two times this duration without a request or a part of a stream. `trust`
     /// exempts an authenticated peer.
     pub silence_max: Duration,
-    /// How many connections may be open at once. More clients wait until one is closed.
+    /// How many connections may be open at once. A full port closes a hundredth of them, and more clients wait.
     pub connections_max: usize,
     /// A connection beyond this limit is closed at once.
     pub connections_per_address_max: usize,
@@ -207,8 +209,16 @@ impl<S: Service<(Paced<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
     }
 
     async fn accept_all(&self, listener: &TcpListener) -> Infallible {
+        let (connections_max, mut logged_at) = (self.limits.connections_max, None::<Instant>);
         loop {
-            if self.open.count.get() >= self.limits.connections_max {
+            if self.open.count.get() >= connections_max {
+                // Otherwise one client could keep all others out.
+                if let Some(address) = self.open.shed(connections_max / 100)
+                    && logged_at.is_none_or(|at| at.elapsed() > FULL_LOG_INTERVAL)
+                {
+                    log::warn!("a port has its limit of {connections_max} connections; closing some of {address}");
+                    logged_at = Some(Instant::now());
+                }
                 self.open.released.notified().await;
                 continue;
             }

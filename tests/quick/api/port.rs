@@ -235,3 +235,23 @@ async fn clients_beyond_the_connection_limit_wait() {
     assert!(waiting.await.expect("answered").starts_with("HTTP/1.1 200"));
     server.stop().await;
 }
+
+#[actix_rt::test]
+async fn a_full_port_closes_its_oldest_idle_connection() {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let (address, mut api, mut held) = (listener.local_addr().expect("bound"), api(), Vec::new());
+    api.limits.connections_max = 100;
+    let server = serve(listener, mount(api), None, || {}).expect("serves");
+    for _ in 0..150 {
+        let mut client = TcpStream::connect(address).await.expect("taken");
+        assert!(ask(&mut client, "/healthz").await.starts_with("http/1.1 200"));
+        held.push(client);
+    }
+    // If the last clients had waited for a timeout, it would have closed these, too.
+    for client in &mut held[51..] {
+        assert!(ask(client, "/healthz").await.starts_with("http/1.1 200"));
+    }
+    assert_eq!(held[50].try_read(&mut [0]).ok(), Some(0));
+    drop(held);
+    server.stop().await;
+}
