@@ -8,7 +8,7 @@ use crate::guards::passwords::Passwords;
 use crate::guards::proxies::Proxies;
 use crate::guards::quotas::Quotas;
 use crate::guards::rates::Rates;
-use crate::guards::shares::Shares;
+use crate::guards::shares::{Share, Shares};
 use crate::guards::tickets::Tickets;
 use crate::outgoing::{Outgoing, OutgoingOptions};
 use crate::service::ClientService;
@@ -18,7 +18,6 @@ use ipnet::IpNet;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_net::Connections;
 use lockstep_protocol::operation::UserName;
-use std::future::ready;
 use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -114,11 +113,12 @@ impl ClientApi {
 
     /// Runs the task of a socket within its client's share of time. Needs an actix thread.
     pub fn spawn_for(&self, holder: Holder, task: impl Future<Output = ()> + 'static) {
-        let holder = holder.whole();
-        match self.shares().cloned() {
-            Some(shares) => actix_rt::spawn(async move { shares.run(|| holder.clone(), ready(()), pin!(task)).await }),
-            None => actix_rt::spawn(task),
-        };
+        let share = self.share_of(holder);
+        actix_rt::spawn(async move { share.run(pin!(task)).await });
+    }
+
+    pub(crate) fn share_of(&self, holder: Holder) -> Share {
+        Share { shares: self.shares().cloned(), holder: holder.whole() }
     }
 
     /// Whether browsers reach this gateway with TLS, its own or a proxy's.

@@ -112,6 +112,22 @@ impl Shares {
     }
 }
 
+/// One client's share, for a socket or a stream. These outlast the handler of their request.
+pub(crate) struct Share {
+    /// `None` if clients have no limit.
+    pub(crate) shares: Option<Shares>,
+    pub(crate) holder: Holder,
+}
+
+impl Share {
+    pub(crate) async fn run<T>(&self, work: Pin<&mut impl Future<Output = T>>) -> T {
+        match &self.shares {
+            Some(shares) => shares.run(|| self.holder.clone(), async {}, work).await,
+            None => work.await,
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

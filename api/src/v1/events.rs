@@ -9,6 +9,7 @@ use crate::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters
 use crate::error::{ApiError, Code};
 use crate::events::{EventJson, StreamItem, Subscription};
 use crate::guards::memory::Budget;
+use crate::guards::shares::Share;
 use crate::http::caller;
 use crate::signals::ClientId;
 use actix_web::HttpResponse;
@@ -22,6 +23,7 @@ use lockstep_net::acceptor;
 use lockstep_protocol::feed::{ParsePositionError, Position};
 use lockstep_protocol::operation::{ChannelName, Invalid};
 use std::convert::Infallible;
+use std::pin::pin;
 use utoipa::openapi::Content;
 use utoipa::openapi::schema::ObjectBuilder;
 use utoipa::openapi::schema::Type;
@@ -111,26 +113,27 @@ impl Call for Follow {
         let last = request.headers().get(LAST_EVENT_ID).and_then(|id| id.to_str().ok()).filter(|id| !id.is_empty());
         let last = last.map(|id| Value::parse("Last-Event-ID", id)).transpose()?;
         let subscription = self.filter.follow(context, last, &caller::budget(context.api, &request)).await?;
+        let share = context.api.share_of(caller::holder(context.api, &request));
         let mut response = HttpResponse::Ok();
         response.insert_header((CONTENT_TYPE, EVENT_STREAM)).insert_header((X_ACCEL_BUFFERING, "no"));
         Ok(Reply::raw(match *request.method() {
             Method::HEAD => response.body(body::None::new()),
-            _ => response.body(acceptor::keep_alive(BodyStream::new(body(subscription)))),
+            _ => response.body(acceptor::keep_alive(BodyStream::new(body(subscription, share)))),
         }))
     }
 }
 
-fn body(subscription: Subscription) -> impl Stream<Item = Result<Bytes, Infallible>> {
+fn body(subscription: Subscription, share: Share) -> impl Stream<Item = Result<Bytes, Infallible>> {
     // The first item gives the client its position, and shows proxies that the answer has begun.
     let hello = vec![StreamItem::Position(subscription.position())];
-    unfold((Some(subscription), hello), |(subscription, mut items)| async move {
+    unfold((Some(subscription), hello, share), |(subscription, mut items, share)| async move {
         let mut subscription = subscription?;
         if items.is_empty() {
-            subscription.next(&mut items).await;
+            share.run(pin!(subscription.next(&mut items))).await;
         }
         let (bytes, count) = joined(&items);
         let is_last = matches!(items.drain(..count).next_back(), Some(StreamItem::Stopping | StreamItem::SignedOut));
-        Some((Ok(bytes), ((!is_last).then_some(subscription), items)))
+        Some((Ok(bytes), ((!is_last).then_some(subscription), items, share)))
     })
 }
 
