@@ -39,10 +39,14 @@ fn team(service: &PushService) -> (Cluster, String, Vec<String>) {
     (cluster, tokens["admin"].clone(), people)
 }
 
+#[derive(Clone)]
 struct Mention {
     device: String,
     channel: String,
     id: String,
+    /// A gateway has accepted a read position. It may store it later, or die first.
+    is_read: bool,
+    /// When the position was seen to be stored.
     read_at: Option<Instant>,
 }
 
@@ -56,7 +60,16 @@ fn mention(cluster: &Cluster, admin: &str, (person, channel): (usize, u32), numb
         (reply.code() != "aborted").then_some(reply.json)
     });
     let id = posted.and_then(|posted| Some(posted["message"]["id"].as_str()?.to_owned())).expect("an id");
-    Mention { device, channel, id, read_at: None }
+    Mention { device, channel, id, is_read: false, read_at: None }
+}
+
+fn read_last(person: &Person<'_>, all: &mut [Mention]) {
+    let Some(Mention { device, channel, id, .. }) = all.last().cloned() else { return };
+    person.does("PUT", &format!("/v1/channels/{channel}/read?id={id}"), &Value::Null);
+    let is_stored = person.does("GET", "/v1/inbox/summary", &Value::Null)["items"][0]["id"] != id;
+    for one in all.iter_mut().filter(|one| one.device == device && one.channel == channel) {
+        (one.is_read, one.read_at) = (true, one.read_at.or(is_stored.then(Instant::now)));
+    }
 }
 
 fn id_of(push: &Push) -> &str {
@@ -94,12 +107,8 @@ fn no_push_is_lost_while_the_holder_and_the_primary_are_killed_in_turn() {
         }
         let person = random.usize(..PEOPLE);
         all.push(mention(&cluster, &admin, (person, random.u32(..40)), number));
-        let Some(Mention { device, channel, id, .. }) = all.last().filter(|_| random.u8(..5) == 0) else { continue };
-        let path = format!("/v1/channels/{channel}/read?id={id}");
-        if Person(&cluster, &people[person]).asks("PUT", &path, &Value::Null).status == 200 {
-            let place = (device.clone(), channel.clone());
-            let covered = all.iter_mut().filter(|one| (&one.device, &one.channel) == (&place.0, &place.1));
-            covered.for_each(|one| _ = one.read_at.get_or_insert_with(Instant::now));
+        if random.u8(..5) == 0 {
+            read_last(&Person(&cluster, &people[person]), &mut all);
         }
     }
     (0..PEOPLE).for_each(|person| service.answer(&format!("p{person}"), 201));
@@ -117,7 +126,7 @@ fn judge(service: &PushService, all: &[Mention]) {
                 && push.notification["tag"] == one.channel
                 && *id_of(push) >= *one.id
         };
-        all.iter().all(|one| one.read_at.is_some() || pushes.iter().any(|push| covers(push, one))).then_some(pushes)
+        all.iter().all(|one| one.is_read || pushes.iter().any(|push| covers(push, one))).then_some(pushes)
     });
     let (mut first, mut repeats, mut latest) = (BTreeMap::new(), 0, Duration::ZERO);
     for push in &pushes {
@@ -134,7 +143,7 @@ fn judge(service: &PushService, all: &[Mention]) {
         all.len(),
         pushes.len()
     );
-    assert!(latest < READ_NOTICE);
+    assert!(read > 0 && latest < READ_NOTICE);
 }
 
 #[test]
