@@ -115,6 +115,10 @@ fn the_new_name_of_a_channel_serves_bots_streams_and_operators() {
     operator(&cluster, &["export", "jsonl", &path.to_string_lossy(), "--private", "--channel", "#new"]);
     let exported = std::fs::read_to_string(path).expect("an export");
     assert!(exported.contains("two") && !exported.contains("secret"), "{exported}");
+
+    let files = [("users.json", json!([])), ("channels.json", json!([{ "id": "C00000001", "name": "new" }]))];
+    let report = operator(&cluster, &["import", "slack", &super::moves::archive(&cluster.path("slack"), &files)]);
+    assert!(report["renamed"]["#new"].is_string(), "{report}");
 }
 
 #[test]

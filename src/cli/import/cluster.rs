@@ -9,7 +9,8 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, Act, Action, Answer, ChannelName, EMPTIED, FILE_BYTES_DEFAULT, File, IMPORT_ITEMS_MAX, ImportAnswer,
     ImportLink, ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile,
-    OperationError, Outcome, PAGE_MAX, ReadAccess, ReadAccounts, ReadImports, Refusal, TypedRead, UserName,
+    OperationError, Outcome, PAGE_MAX, ReadAccess, ReadAccounts, ReadChannelKey, ReadImports, Refusal, TypedRead,
+    UserName,
 };
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -151,6 +152,10 @@ impl Cluster {
             }
         }
         Ok(all)
+    }
+
+    pub async fn is_further_name(&self, name: &ChannelName) -> Result<bool, Failure> {
+        Ok(self.read(ReadChannelKey { name: name.clone() }).await?.is_some_and(|found| found.key != *name))
     }
 
     pub async fn is_closed(&self) -> Result<bool, Failure> {

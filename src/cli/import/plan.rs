@@ -249,9 +249,11 @@ impl<'a> Planner<'a> {
         Ok(has_other)
     }
 
-    /// Takes a name for this import. False if the conversation has a source or messages.
+    /// Takes a name for this import. False if the conversation has a source or messages, or if a rename has taken it.
     async fn take(&mut self, name: &ChannelName) -> Result<bool, Failure> {
-        Ok(self.used.insert(name.clone()) && !self.cluster.has_messages(name).await?)
+        Ok(self.used.insert(name.clone())
+            && !self.cluster.is_further_name(name).await?
+            && !self.cluster.has_messages(name).await?)
     }
 
     async fn free_name(&mut self, source: &Source) -> Result<ChannelName, Failure> {
