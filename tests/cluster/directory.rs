@@ -27,7 +27,10 @@ fn directory_finds_people_and_a_new_one_is_in_the_default_channels() {
     let team = |body| send(&cluster, ada, ("PATCH", "/v1/team"), body);
     assert_eq!(team(json!({ "default_channels": vec!["general"; 21] })).json["field"], "default_channels");
     team(json!({ "default_channels": ["#general"] }));
-    assert_eq!(team(json!({ "name": " Acme " })).json, json!({ "name": "Acme", "default_channels": ["general"] }));
+    assert_eq!(
+        team(json!({ "name": " Acme " })).json,
+        json!({ "name": "Acme", "default_channels": ["general"], "push_text": true })
+    );
     assert!(events.any(|event| event["type"] == "team_changed"));
     assert_eq!(cluster.insist(&Request::new("GET", "/v1/session")).json["team"], "Acme");
     assert_eq!(ask(&cluster, bob, ("POST", "/api/team.info")).json["team"]["name"], "Acme");
