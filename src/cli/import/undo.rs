@@ -30,7 +30,7 @@ pub struct List {
 
 #[derive(Debug, Args)]
 pub struct Undo {
-    /// The import, as `lockstep import list` names it. The default is the latest one
+    /// The import, as `lockstep import list` names it. The default is the latest one, if all are of one workspace
     import: Option<String>,
     /// Only count the messages
     #[arg(long)]
@@ -109,8 +109,8 @@ pub fn list(List { config, json }: &List) -> Result<(), Failure> {
 }
 
 fn choose(mut runs: Vec<Run>, name: Option<&str>) -> Result<Run, Failure> {
-    // The order of the imports without records is unknown.
-    let is_clear = runs.len() == 1 || runs.last().is_some_and(|run| run.archive.is_some());
+    // A repeated import keeps its number, so the order is known only within one workspace.
+    let is_clear = runs.windows(2).all(|pair| pair[0].workspace == pair[1].workspace);
     let (found, problem) = match name {
         Some(name) => (runs.into_iter().find(|run| run.name == name), format!("there is no import {name}")),
         None if runs.is_empty() => return Err(Failure::new("this cluster has no imports")),
@@ -174,4 +174,24 @@ pub async fn remove(
         };
     }
     Ok(removed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn among_several_workspaces_an_undo_needs_the_name_of_its_import() {
+        let chosen = |workspaces: [&str; 2], name| {
+            let run = |(name, workspace): (&str, &str)| Run {
+                name: name.into(),
+                workspace: workspace.into(),
+                archive: Some("export.zip".into()),
+                time: Timestamp(0)..Timestamp(1),
+            };
+            choose(["1", "2"].into_iter().zip(workspaces).map(run).collect(), name).ok().map(|run| run.name)
+        };
+        assert_eq!(chosen(["T1", "T1"], None), Some("2".into()));
+        assert_eq!([None, Some("1")].map(|name| chosen(["T1", "T2"], name)), [None, Some("1".into())]);
+    }
 }
