@@ -317,8 +317,11 @@ async fn leading(
     query: web::Query<Known>,
 ) -> Result<HttpResponse, PeerRefused> {
     hear_caller(&api, &request);
-    api.certificates.hear(request.headers());
-    api.upkeep.hear_probe(request.headers());
+    // A question for the versions wants no view, and lacks a probe's headers. It must not replace what they announced.
+    if query.known != u64::MAX {
+        api.certificates.hear(request.headers());
+        api.upkeep.hear_probe(request.headers());
+    }
     encoded(&api.node()?.leading(ViewNumber(query.known)))
 }
 
