@@ -67,6 +67,7 @@ fn links_show_their_real_host_and_names_are_only_names(team: &mut Team) {
     let ids = cases.map(|(sent, _)| team.say("constructor", sent));
     team.ask("PUT", &format!("/v1/messages/{}/reactions?name=constructor", ids[6]), &Value::Null);
     team.join("constructor");
+    team.until("the table of emoji, which loads on demand", r#"return texts().some((text) => text.includes("🟢"))"#);
     let texts = team.until("all messages", &format!("return texts().length === {} && texts()", cases.len()));
     assert_eq!(texts, json!(cases.map(|(_, shown)| shown)));
     assert_eq!(team.until("the reaction", r#"return one("reaction").textContent"#), ":constructor: 1");
