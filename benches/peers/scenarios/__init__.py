@@ -1,0 +1,1 @@
+"""Scenarios that compare Lockstep with other systems. `compare.sh` runs them."""

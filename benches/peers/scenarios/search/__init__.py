@@ -1,0 +1,1 @@
+"""The same searches in Lockstep, SQLite and PostgreSQL."""

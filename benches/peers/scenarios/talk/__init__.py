@@ -1,0 +1,1 @@
+"""The talk of a company, on other chat servers."""
