@@ -10,7 +10,7 @@ const IGNORED = new RegExp(
 );
 /** Letters that no normal form takes apart, and the apostrophes of phones. @type {Record<string, string>} */
 const PLAIN = { ς: "σ", ł: "l", ø: "o", đ: "d", ð: "d", ħ: "h", ŧ: "t", æ: "ae", œ: "oe", þ: "th" };
-const QUOTES = '"\u201c-\u201f\u00ab\u00bb';
+export const QUOTES = '"\u201c-\u201f\u00ab\u00bb';
 const TERM = new RegExp(`[${QUOTES}]([^${QUOTES}]*)[${QUOTES}]?|(\\S+)`, "g");
 
 /**
@@ -33,13 +33,13 @@ function withoutPunctuation(word) {
 }
 
 /**
- * The folded words and phrases of a search, without the conditions for author and channel.
+ * The folded words and phrases of a search. The caller removes its filters first.
  * @param {string} query
  */
 export function wordsOf(query) {
   const words = [...query.matchAll(TERM)].map(([, phrase, word]) => {
     if (phrase !== undefined) return fold(phrase).trim();
-    return /^(?:from|in):/i.test(word) ? "" : withoutPunctuation(fold(word));
+    return withoutPunctuation(fold(word));
   });
   return words.filter(Boolean);
 }

@@ -1,23 +1,33 @@
-// The chips that narrow a search to an author, a conversation or a time.
+// The chips that narrow a search to an author, a conversation, a time or messages with files.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { findChannel, iconOf, isPrivate, labelOf, searchChannels, titleOf } from "../../store/channels.js";
+import {
+  findChannel,
+  iconOf,
+  isDirect,
+  isPrivate,
+  labelOf,
+  partnersOf,
+  searchChannels,
+  titleOf,
+} from "../../store/channels.js";
 import { joined } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
-import { isShared } from "../../store/session.js";
+import { isShared, me } from "../../store/session.js";
 import { fold } from "../../text/found.js";
 import { Combobox } from "../ui/combobox.js";
+import { openDialog } from "../ui/dialog.js";
+import { Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { matchPeople, personLine } from "../ui/people-picker.js";
 import { openPopover } from "../ui/popover.js";
-import { filterOf, withFilter } from "./query.js";
+import { DAY_FIELD } from "./days.js";
+import { RECENT, showPeriod, withPeriod, withRecent } from "./period.js";
+import { valuesOf, withFilters } from "./query.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Match } from "../ui/combobox.js" */
-
-/** By the number of days, with today. @type {Record<string, string>} */
-export const PERIODS = { 1: "Today", 7: "Last 7 days", 30: "Last 30 days", 90: "Last 90 days", 365: "Last 12 months" };
 
 /** An open cluster has authors without an account. @param {string} typed @param {AbortSignal} signal */
 async function matchAuthors(typed, signal) {
@@ -34,7 +44,7 @@ async function matchChannels(typed, signal) {
   );
   const keys = new Set([...own.slice(0, 20), ...page.channels.map(({ name }) => name)]);
   return [...keys].map((key) => ({
-    value: key,
+    value: isDirect(key) && partnersOf(key).length === 1 ? `@${partnersOf(key)[0]}` : key,
     content: [icon(iconOf(key)), h("bdi", { class: "cut" }, titleOf(key))],
   }));
 }
@@ -57,8 +67,43 @@ const finder = (label, find, choose) => (/** @type {Element} */ anchor) =>
     );
   });
 
-/** A chip with a value removes it, and any other one opens its choices. @param {{ sign: IconName, label: string, value: Child, open: (anchor: Element) => unknown, clear: () => void }} props */
-const Chip = ({ sign, label, value, open, clear }) =>
+/** @param {(first: string, last: string) => void} choose */
+const askForDays = (choose) =>
+  openDialog({ title: "Choose days", class: "narrow" }, (close) => {
+    const send = (/** @type {Record<string, string>} */ { first, last }) => {
+      close();
+      return Promise.resolve(choose(first, last));
+    };
+    const hint = "Both days are included. You can leave one of them empty.";
+    return h(
+      Form,
+      { action: "Search", testid: "period", send, cancel: close },
+      h(Field, { ...DAY_FIELD, label: "First day", name: "first" }),
+      h(Field, { ...DAY_FIELD, label: "Last day", name: "last", hint }),
+    );
+  });
+
+/** @param {Element} anchor @param {string} typed @param {(query: string) => void} search */
+function openPeriods(anchor, typed, search) {
+  /** @param {string} first @param {string} last */
+  const choose = (first, last) => search(withPeriod(typed, first, last));
+  openMenu(anchor, {
+    label: "Time",
+    items: [
+      { label: "Today", run: () => choose("today", "today") },
+      { label: "Yesterday", run: () => choose("yesterday", "yesterday") },
+      ...[...RECENT].map(([count, label]) => ({ label, run: () => search(withRecent(typed, count)) })),
+      "-",
+      { label: "Choose days", run: () => askForDays(choose) },
+    ],
+  });
+}
+
+/**
+ * A chip with a value removes it. Any other one opens its choices, or sets the only one.
+ * @param {{ sign: IconName, label: string, value: Child, open: (anchor: Element) => unknown, clear: () => void, hasChoices?: boolean }} props
+ */
+const Chip = ({ sign, label, value, open, clear, hasChoices = true }) =>
   h(
     "button",
     {
@@ -69,39 +114,60 @@ const Chip = ({ sign, label, value, open, clear }) =>
     },
     icon(sign),
     h("span", { class: "cut" }, value || label),
-    icon(value ? "close" : "down", "s"),
+    (value || hasChoices) && icon(value ? "close" : "down", "s"),
   );
 
-/** @param {{ query: string, days: string, search: (change: { query?: string, days?: string }) => void, typed: string }} props */
-export function Filters({ query, typed, days, search }) {
-  const [author, place] = [filterOf(query, "from"), filterOf(query, "in")];
-  const set = (/** @type {"from" | "in"} */ filter) => (/** @type {string | null} */ value = null) =>
-    search({ query: withFilter(typed, filter, value) });
-  const periods = Object.entries(PERIODS).map(([days, label]) => ({ label, run: () => search({ days }) }));
-  const bold = (/** @type {string} */ text) => h("b", null, h("bdi", null, text));
+/** @param {string} text */
+const bold = (text) => h("b", null, h("bdi", null, text));
+
+/** @param {string} author the value of `from:` */
+const showAuthor = (author) => ["From ", bold(nameOf(/^me$/i.test(author) ? me() : author.replace(/^@/, "")))];
+
+/** @param {string} place the value of `in:` */
+function showPlace(place) {
+  const name = place.replace(/^[@#]/, "");
+  if (!name) return null;
+  if (place.startsWith("@")) return ["With ", bold(nameOf(name.toLowerCase()))];
+  const key = findChannel(name)?.name ?? name;
+  return [isDirect(key) ? "With " : "In ", bold(labelOf(key).replace(/^#/, ""))];
+}
+
+/** @param {{ query: string, typed: string, search: (query: string) => void }} props */
+export function Filters({ query, typed, search }) {
+  const [[author], [place], period] = [valuesOf(query, "from"), valuesOf(query, "in"), showPeriod(query)];
+  const set = (/** @type {"from" | "in" | "has"} */ filter) => (/** @type {string | null} */ value = null) =>
+    search(withFilters(typed, { [filter]: value }));
   return h(
     "div",
     { class: "chips" },
     h(Chip, {
       sign: "person",
       label: "From",
-      value: author && ["From ", bold(nameOf(author))],
+      value: author && showAuthor(author),
       open: finder("Written by", matchAuthors, set("from")),
       clear: set("from"),
     }),
     h(Chip, {
-      sign: "hash",
+      sign: place?.startsWith("@") ? "at" : "hash",
       label: "In",
-      value: place && ["In ", bold(labelOf(findChannel(place)?.name ?? place).replace(/^#/, ""))],
+      value: place && showPlace(place),
       open: finder("In the conversation", matchChannels, set("in")),
       clear: set("in"),
     }),
     h(Chip, {
       sign: "date",
       label: "Any time",
-      value: days && bold(PERIODS[days]),
-      open: (anchor) => openMenu(anchor, { label: "Time", items: periods }),
-      clear: () => search({ days: "" }),
+      value: period && bold(period),
+      open: (anchor) => openPeriods(anchor, typed, search),
+      clear: () => search(withPeriod(typed)),
+    }),
+    h(Chip, {
+      sign: "attach",
+      label: "Has file",
+      value: valuesOf(query, "has").length > 0 && bold("Has file"),
+      open: () => set("has")("file"),
+      clear: set("has"),
+      hasChoices: false,
     }),
   );
 }

@@ -5,22 +5,23 @@ import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { replace } from "../../store/router.js";
 import { me } from "../../store/session.js";
-import { wordsOf } from "../../text/found.js";
 import { useFocus } from "../ui/focus.js";
 import { Filter } from "../ui/form.js";
 import { isPhone } from "../ui/layer.js";
 import { counted, More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
-import { Filters, PERIODS } from "./filters.js";
+import { today } from "./days.js";
+import { Filters } from "./filters.js";
 import { Hits, useMessages } from "./hits.js";
-import { withoutFilters } from "./query.js";
+import { hasPeriod, RECENT, withRecent } from "./period.js";
+import { hasFilters, markedWords, withoutFilters } from "./query.js";
 /** @import { Route } from "../../store/router.js" */
 
-/** The first midnight of a period. @param {string} days */
-function beginOf(days) {
-  const now = new Date();
-  return new Date(now.getFullYear(), now.getMonth(), now.getDate() + 1 - Number(days)).toISOString();
+/** Bookmarks of earlier releases have their period in `days`. @param {Route} route */
+function queryOf({ query }) {
+  const [typed, days] = [query.get("q")?.trim() ?? "", Number(query.get("days"))];
+  return days === 1 || RECENT.has(days) ? withRecent(typed, days) : typed;
 }
 
 function tips() {
@@ -33,21 +34,27 @@ function tips() {
     h(
       "dl",
       null,
-      tip(`from:${me()}`, "Written by a person"),
+      tip(`from:${me()}`, "Written by a person, or from:me"),
       tip("in:#general", "In a channel"),
+      tip("in:@name", "In a direct conversation"),
+      tip(`before:${today().slice(0, 8)}01`, "Before a day. Also after: and on:"),
+      tip("on:yesterday", "On that day. Also on:today"),
+      tip("has:file", "With a file or an image"),
       tip('"exact words"', "This phrase, in this order"),
+      tip("deploy -staging", 'Without a word, or -"a phrase"'),
       tip("depl", "Words that begin like this"),
     ),
   );
 }
 
-/** @param {{ query: string, days: string }} props */
-function Results({ query, days }) {
-  const list = useMessages("/v1/search", { q: query, after: days ? beginOf(days) : undefined });
+/** @param {{ query: string }} props */
+function Results({ query }) {
+  const time_zone = hasPeriod(query) ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined;
+  const list = useMessages("/v1/search", { q: query, time_zone });
   useWatch(() => false, list.reload);
-  const words = useMemo(() => wordsOf(query), [query]);
+  const words = useMemo(() => markedWords(query), [query]);
   const bare = withoutFilters(query);
-  const wider = bare && (bare !== query || days) &&
+  const wider = bare && hasFilters(query) &&
     h("a", { class: "button", href: withQuery("/search", { q: bare }) }, "Search without filters");
   const count = list.next ? `The newest ${list.items.length} results` : counted(list.items.length, "result");
   const summary = list.items.length > 0 &&
@@ -63,20 +70,20 @@ function Results({ query, days }) {
 
 /** @param {{ route: Route }} props */
 export function Search({ route }) {
-  const query = route.query.get("q")?.trim() ?? "";
-  const days = Object.keys(PERIODS).find((days) => days === route.query.get("days")) ?? "";
+  const query = queryOf(route);
   const [typed, onInput] = useState(query);
   // Enter searches again, also for the same words.
   const [round, setRound] = useState(0);
   useEffect(() => onInput(query), [query]);
   useFocus("main [name=q]", !query || !isPhone());
-  const search = (/** @type {{ query?: string, days?: string }} */ change) => {
-    replace(withQuery("/search", { q: (change.query ?? typed).trim(), days: change.days ?? days }));
+  const search = (/** @type {string} */ text) => {
+    onInput(text);
+    replace(withQuery("/search", { q: text.trim() }));
     setRound(round + 1);
   };
   const onSubmit = (/** @type {Event} */ event) => {
     event.preventDefault();
-    search({});
+    search(typed);
   };
   const field = {
     label: "Search messages",
@@ -98,13 +105,13 @@ export function Search({ route }) {
         "form",
         { class: "head", role: "search", onSubmit },
         h(Filter, field),
-        h(Filters, { query, typed, days, search }),
+        h(Filters, { query, typed, search }),
       ),
       h(
         "div",
         { class: "results" },
         query
-          ? h(Results, { key: `${round} ${days} ${query}`, query, days })
+          ? h(Results, { key: `${round} ${query}`, query })
           : h(Empty, { icon: "search", title: "What are you looking for?", text }),
       ),
       tips(),
