@@ -1,11 +1,12 @@
-//! Search on the web page.
+//! Search, and the jump to a date, on the web page.
 
-use super::browser::{Browser, ENTER, LAPTOP, Look};
+use super::browser::{Browser, ENTER, LAPTOP, Look, PHONE};
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::Request;
+use super::moves::{archive, lockstep};
 use super::page::{enter, pictures};
-use super::people_page::{button, click, fill};
-use serde_json::json;
+use super::people_page::{button, click, fill, picture};
+use serde_json::{Value, json};
 
 /// Types a search, and waits until the page shows these texts, with these pieces marked.
 fn finds(browser: &mut Browser, words: &str, texts: &[&str], marks: &[&str]) {
@@ -69,4 +70,126 @@ fn a_found_message_opens_among_its_neighbours() {
     phone.open(&format!("http://{}/search?q=deploy", cluster.client_ports[0]));
     phone.until("a first page", &count(20));
     phone.picture(&pictures().join("search-phone.png"));
+}
+
+/// A cluster whose `general` has one message of today. Behind it are `count` imported ones for each of three days.
+/// Their texts name the day of November 2023 in Tokyo, where it is one day later than in UTC.
+fn with_history(count: u64) -> Cluster {
+    let cluster = Cluster::ready(Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO });
+    assert_eq!(cluster.post("general", "note today").status, 201);
+    let said = |day: u64, n: u64| {
+        let ts = format!("{}.000100", 1_700_000_000 + (day - 15) * 86_400 + n);
+        json!({ "user": "U00000001", "text": format!("note day{day} {n}"), "ts": ts })
+    };
+    let messages: Value = [15, 16, 20].into_iter().flat_map(|day| (0..count).map(move |n| said(day, n))).collect();
+    let files = [
+        ("users.json", json!([{ "id": "U00000001", "team_id": "T1", "name": "ann" }])),
+        ("channels.json", json!([{ "id": "C00000001", "name": "general" }])),
+        ("general/2023-11-14.json", messages),
+    ];
+    let path = archive(&cluster.path("archive"), &files);
+    assert_eq!(lockstep(&cluster, &["import", "slack", &path, "--channel", "general=general"]).1["new"], 3 * count);
+    cluster
+}
+
+fn ada_in_tokyo(cluster: &Cluster) -> Browser {
+    let mut ada = Browser::start(LAPTOP);
+    ada.devtools("Emulation.setTimezoneOverride", &json!({ "timezoneId": "Asia/Tokyo" }));
+    enter(&mut ada, cluster.client_ports[0], "ada", "general");
+    ada
+}
+
+/// The keys of a date field depend on the browser's language, so this sets its value.
+fn set_day(browser: &mut Browser, field: &str, day: &str) {
+    browser.until(field, &format!(r#"return document.querySelector("dialog [name={field}]").value = "{day}""#));
+}
+
+/// Waits for the text of the search, and for the numbers of active chips and of results.
+fn has_search(browser: &mut Browser, query: &str, chips: u32, results: u32) {
+    let script = format!(
+        r#"const count = (selector) => document.querySelectorAll(selector).length;
+        return document.querySelector("main [name=q]").value === {query:?} && count(".results :is(.hits, .empty)") === 1
+            && count(".chip[aria-pressed=true]") === {chips} && count("main [data-testid=result]") === {results}"#
+    );
+    browser.until(query, &script);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn filters_are_typed_or_chosen_and_days_count_in_the_browsers_zone() {
+    let cluster = with_history(1);
+    let mut ada = ada_in_tokyo(&cluster);
+    ada.open(&format!("http://{}/search", cluster.client_ports[0]));
+    finds(&mut ada, r#"note -day16 -"day20 0""#, &["note today", "note day15 0"], &["note"; 2]);
+    finds(&mut ada, "note on:2023-11-15", &["note day15 0"], &["note"]);
+    click(&mut ada, "the day's chip", r#"document.querySelector(".chip[aria-pressed=true]")"#);
+    has_search(&mut ada, "note", 0, 4);
+
+    click(&mut ada, "the periods", &button("Any time"));
+    click(&mut ada, "the dialog", &button("Choose days"));
+    set_day(&mut ada, "first", "2023-11-16");
+    set_day(&mut ada, "last", "2023-11-20");
+    click(&mut ada, "the form's button", &button("Search"));
+    has_search(&mut ada, "note after:2023-11-15 before:2023-11-21", 1, 2);
+    picture(&mut ada, "search-days");
+    click(&mut ada, "files", &button("Has file"));
+    has_search(&mut ada, "note after:2023-11-15 before:2023-11-21 has:file", 2, 0);
+
+    let narrow = "note from:me in:general on:yesterday has:file -day15";
+    finds(&mut ada, narrow, &[], &[]);
+    has_search(&mut ada, narrow, 4, 0);
+    ada.until("the user's name", &format!("return Boolean({})", button("From ada")));
+    click(&mut ada, "Search without filters", r#"document.querySelector(".empty a")"#);
+    has_search(&mut ada, "note", 0, 4);
+}
+
+/// Chooses a day in the open menu of dates.
+fn choose_date(browser: &mut Browser, day: &str) {
+    click(browser, "the dialog", &button("Choose a date"));
+    set_day(browser, "day", day);
+    click(browser, "the form's button", &button("Jump"));
+}
+
+/// Waits until this message has the focus, and is on the screen.
+fn lands_at(browser: &mut Browser, text: &str) {
+    let script = format!(
+        r#"const row = document.activeElement.closest("article");
+        const [own, list] = [row, row.closest("[data-testid=messages]")].map((one) => one.getBoundingClientRect());
+        return row.querySelector("[data-testid=text]").innerText === {text:?} && own.top >= list.top && own.bottom <= list.bottom"#
+    );
+    browser.until(text, &script);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_jump_to_a_date_finds_imported_days_and_leaves_skipped_messages_unread() {
+    const DIVIDER: &str = r#"document.querySelector("[data-testid=day]")"#;
+    let cluster = with_history(150);
+    let mut ada = ada_in_tokyo(&cluster);
+    click(&mut ada, "a divider", DIVIDER);
+    choose_date(&mut ada, "2023-11-16");
+    lands_at(&mut ada, "note day16 0");
+    picture(&mut ada, "jump-date");
+
+    ada.run(&format!("{}.focus()", button("Channel actions")));
+    for (keys, menu) in [("", "[role=menu]"), ("j", "[data-testid=dates]")] {
+        ada.type_keys(&format!("{keys}{ENTER}"));
+        ada.until(menu, &format!(r#"return Boolean(document.activeElement.closest("{menu}"))"#));
+    }
+    // The next item with this letter is "The beginning".
+    ada.type_keys(&format!("t{ENTER}"));
+    lands_at(&mut ada, "note today");
+
+    ada.look_like(PHONE);
+    for (day, text, note) in [("2023-11-18", "note day20 0", "on"), ("2999-01-01", "note day20 149", "since")] {
+        click(&mut ada, "a divider", DIVIDER);
+        choose_date(&mut ada, day);
+        lands_at(&mut ada, text);
+        let toasts = r#"document.querySelector("[data-testid=toasts]").innerText"#;
+        ada.until("the note", &format!(r#"return {toasts}.includes("No messages {note}")"#));
+    }
+    // A message counts as seen after half a second.
+    ada.run("return new Promise((done) => setTimeout(done, 1000))");
+    ada.until("the way to the skipped messages", &format!("return Boolean({})", button("Go there")));
+    picture(&mut ada, "jump-date-phone");
 }

@@ -16,15 +16,19 @@ import { layOut } from "./layout.js";
 import { MessageRow } from "./message.js";
 import { PendingRow } from "./pending.js";
 import { onLongPress } from "./press.js";
+import { showDates } from "./ways.js";
 import { counted } from "./words.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Entry } from "../../store/outbox.js" */
 /** @import { Item } from "./layout.js" */
 /** @import { Reader } from "./reader.js" */
 
-const Day = memo((/** @type {{ at: number, name: string }} */ { at, name }) => {
-  const isRecent = name === "Today" || name === "Yesterday";
-  return h("div", { class: "rule day" }, name, isRecent && h("span", null, showWeekday(at)));
+/** A feed may hold no button between its articles. Keyboards and screen readers jump from the conversation's menu. */
+const Day = memo((/** @type {{ at: number, name: string, reader: Reader }} */ { at, name, reader }) => {
+  const words = [name, (name === "Today" || name === "Yesterday") && h("span", null, showWeekday(at))];
+  const onClick = (/** @type {any} */ event) => showDates(event.currentTarget, reader, at);
+  const props = reader.place.thread ? null : { title: "Jump to date", "data-testid": "day", onClick };
+  return h("div", { class: "rule day" }, h("div", props, words, props && icon("down", "s")));
 });
 
 /** @param {Message} message @param {boolean} isInThread @returns {Item & { entry?: Entry }} */
@@ -50,7 +54,7 @@ function rows(reader, messages, entries, first) {
   const editing = reader.editing.value;
   const laid = layOut(items, reader.marker.firstNew(), first ? Date.parse(first.posted_at) : undefined);
   return laid.flatMap(({ item: { id, at, entry }, startsDay, isFirstNew, isContinued }) => [
-    ...startsDay ? [h(Day, { key: `day ${id}`, at, name: showDay(at) })] : [],
+    ...startsDay ? [h(Day, { key: `day ${id}`, at, name: showDay(at), reader })] : [],
     ...isFirstNew ? [h("div", { key: "new", class: "rule new", "data-testid": "unread-line" }, "New")] : [],
     entry
       ? h(PendingRow, { key: id, entry, isContinued })
@@ -60,7 +64,7 @@ function rows(reader, messages, entries, first) {
 
 /** The first message of a thread, and the rule below it. @param {Reader} reader @param {Message} first */
 const threadStart = (reader, { id, reply_count: count, posted_at }) => [
-  showDay(posted_at) !== "Today" && h(Day, { at: Date.parse(posted_at), name: showDay(posted_at) }),
+  showDay(posted_at) !== "Today" && h(Day, { at: Date.parse(posted_at), name: showDay(posted_at), reader }),
   h(MessageRow, { id, reader, isContinued: false, isLastOwn: false, isEdited: id === reader.editing.value }),
   h("div", { class: "rule" }, count ? counted(count, "reply", "replies") : "No replies yet"),
 ];

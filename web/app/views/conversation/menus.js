@@ -22,7 +22,7 @@ import { openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
 import { askToDelete, canReply, copyLink, copyText, edit, openThread, pickReaction, toggleStar } from "./actions.js";
 import { MessageAvatar, MessageHead } from "./author.js";
-import { addPeople, showDetails, starsPath } from "./ways.js";
+import { addPeople, showDates, showDetails, starsPath } from "./ways.js";
 import { storedOn } from "./message.js";
 import { quickNames, quickReaction } from "./toolbar.js";
 /** @import { Level } from "../../api/types.js" */
@@ -111,7 +111,8 @@ function levels(key) {
 }
 
 /** @param {HTMLElement} button @param {Reader} reader */
-export function openConversationMenu(button, { place: { channel: key }, marker }) {
+export function openConversationMenu(button, reader) {
+  const { place: { channel: key }, marker } = reader;
   const isChannel = !isDirect(key);
   const partners = isChannel ? [] : partnersOf(key);
 
@@ -127,6 +128,7 @@ export function openConversationMenu(button, { place: { channel: key }, marker }
       "-",
       ...summary.value && isJoined(key) ? levels(key) : [],
       "-",
+      { label: "Jump to date", icon: "date", run: () => showDates(button, reader) },
       { label: "Starred messages", icon: "star", href: starsPath(key) },
       marker.isKept && hasUnread(key) && { label: "Mark as read", icon: "check", run: () => marker.markAllRead() },
       { label: "Copy link", icon: "link", run: () => copyText(new URL(channelPath(key), location.href).href) },

@@ -13,6 +13,8 @@ import { isInFront, isWatching } from "./watching.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Span } from "./span.js" */
 
+/** @typedef {"target" | "day" | "new" | "end"} Goal */
+
 /** More messages load when less than this many screens remain. */
 const SCREENS_AHEAD = 2;
 const LOOK_EVERY_MS = 130;
@@ -32,8 +34,10 @@ export class Reader {
   anchor;
   /** @type {TabStop | undefined} */
   #tabStop;
-  /** Where the next drawing scrolls to. @type {"target" | "new" | "end" | null} */
+  /** Where the next drawing scrolls to. @type {Goal | null} */
   #goal = null;
+  /** The message of the goal "day". */
+  #dayStart = "";
   /** @type {Span | null} */
   #span = null;
   #drawn = { reachesStart: false, reachesEnd: false, isWhole: false };
@@ -89,13 +93,13 @@ export class Reader {
     };
   }
 
-  /** @param {"target" | "new" | "end"} goal */
+  /** @param {Goal} goal */
   #aim(goal) {
     this.#goal = goal;
     this.turn.value = this.turn.peek() + 1;
   }
 
-  /** @param {"target" | "new" | "end"} goal @param {Promise<void>} loaded */
+  /** @param {Goal} goal @param {Promise<void>} loaded */
   async #jump(goal, loaded) {
     const jump = ++this.#jumps;
     this.#isLoading = true;
@@ -122,11 +126,22 @@ export class Reader {
     this.#jump("new", isLoaded ? Promise.resolve() : this.timeline.loadAround(read));
   }
 
+  /** Scrolls to the first message of a day. @param {string} id */
+  toDay(id) {
+    this.#openedAt = -Infinity;
+    this.#dayStart = id;
+    return this.#jump("day", this.timeline.loadAround(id));
+  }
+
   /** The read position has changed. */
   hearOfPosition() {
     const isOpening = performance.now() - this.#openedAt < OPENING_MS && !this.target;
     if (isOpening && this.marker.position !== this.marker.known) this.toUnread();
     else this.#look();
+  }
+
+  get #goalId() {
+    return this.#goal === "target" ? this.target : this.#goal === "day" ? this.#dayStart : null;
   }
 
   /** The messages of the next drawing. @param {string[]} ids */
@@ -141,7 +156,7 @@ export class Reader {
     if (isFollowing && !this.#isLoading && !this.timeline.isStale && isWatching()) {
       this.marker.skipLine(this.#span?.last, last);
     }
-    const wanted = this.#goal === "target" ? this.target : this.#goal === "new" ? this.marker.firstNew() ?? last : null;
+    const wanted = this.#goal === "new" ? this.marker.firstNew() ?? last : this.#goalId;
     const { from, to } = widen(all, this.#span, isFollowing ? last : wanted);
     this.#span = from < to ? { first: all[from].id, last: all[to - 1].id } : null;
     const [hasFirst, hasLast] = [isPlaced && from === 0, isPlaced && to === all.length];
@@ -165,8 +180,10 @@ export class Reader {
     if (!this.#goal || !anchor.scroller.clientHeight) return;
     const { scroller } = anchor;
     const line = this.#goal === "new" && scroller.querySelector("[data-testid=unread-line]");
-    const target = this.#goal === "target" && this.rowOf(this.target);
-    if (target || line) anchor.show(/** @type {Element} */ (target || line), target ? "middle" : "top");
+    const row = line || this.rowOf(this.#goalId);
+    // At the top, the bar "Unread messages above" would cover the start of an unread day.
+    const isUnread = this.#goal === "day" && this.#dayStart > (this.marker.known ?? this.#dayStart);
+    if (row) anchor.show(row, this.#goal === "target" || isUnread ? "middle" : "top");
     else anchor.toEnd();
     // Until the rows below are drawn, the list may be too short to scroll there.
     if (this.#drawn.isWhole || this.#goal === "end" || anchor.isFollowing || scroller.scrollTop < 0) this.#goal = null;

@@ -1,5 +1,7 @@
 // The ways from a conversation to the dialogs and screens about it. Their code loads on demand.
 
+/** @import { Reader } from "./reader.js" */
+
 /** @param {string} key */
 export const starsPath = (key) => `/stars?in=${encodeURIComponent(key)}`;
 
@@ -8,3 +10,6 @@ export const showDetails = async (key, tab) => (await import("../channels/detail
 
 /** @param {string} key */
 export const addPeople = async (key) => (await import("../channels/details.js")).openAddPeople(key);
+
+/** @param {Element} anchor @param {Reader} reader @param {number} [at] */
+export const showDates = async (anchor, reader, at) => (await import("./dates.js")).openDateMenu(anchor, reader, at);
