@@ -28,6 +28,7 @@ mod version;
 use errors::{at, damaged_file};
 use fault::engine_error;
 use fjall::{CompressionType, Database, Guard, Keyspace, PersistMode, Readable, Snapshot};
+use lockstep_chat::table::memo::Stamps;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
 use mark::Mark;
 use std::fmt;
@@ -80,6 +81,7 @@ pub struct Engine {
     database: Database,
     /// Held while a batch is written. See [`Freezer::freeze`].
     writing: Arc<Mutex<()>>,
+    pub(crate) stamps: Arc<Stamps>,
     faults: FaultPlan,
     flush_times: Vec<Duration>,
     flushes: u64,
@@ -171,6 +173,7 @@ impl Engine {
             tables,
             database,
             writing: Arc::default(),
+            stamps: Arc::default(),
             faults,
             flush_times: Vec::new(),
             flushes,
@@ -382,6 +385,8 @@ impl ReadKv for Engine {
 }
 
 impl Kv for Engine {
+    const KEEPS_REVISIONS: bool = true;
+
     fn write(&mut self, batch: WriteBatch) -> Result<(), TableError> {
         self.split_at_new_segment(&batch)?;
         self.is_dirty = true;
@@ -390,6 +395,8 @@ impl Kv for Engine {
                 sync_folders(&self.directory.join("engine"))?;
             }
         }
+        self.stamps
+            .before_write(batch.writes.iter().filter(|(table, ..)| *table == Table::Store).map(|(_, key, _)| &key[..]));
         let mut writes = self.database.batch();
         for (table, key, value) in batch.writes {
             let keyspace = self.tables.of(table, &key);
@@ -404,6 +411,7 @@ impl Kv for Engine {
 
     fn clear(&mut self, table: Table) -> Result<(), TableError> {
         self.is_dirty = true;
+        self.stamps.before_clear();
         self.retired.take_if(|_| table == Table::Log);
         // At a start, the engine continues from the highest sequence number in its data, and cleared data does not
         // count. This write to a table that is never cleared prevents the reuse of numbers that are in the journal.

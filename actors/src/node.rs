@@ -19,7 +19,7 @@ use actix::Recipient;
 use actix_rt::ArbiterHandle;
 use lockstep_protocol::backup::{Copied, CopyFrom};
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{Feed, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, Hash, Incarnation, Index, Millis, Peer, RequestId, ViewNumber, Voter};
 use lockstep_protocol::machine::{Limits, Note, Setup, Timing};
 use lockstep_protocol::message::Envelope;
@@ -417,12 +417,12 @@ impl Node {
     }
 
     /// The events after a position. Waits up to `wait` for new ones.
-    pub async fn feed(&self, after: Option<Position>, wait: Duration) -> Feed {
+    pub async fn feed(&self, consumer: Consumer, after: Option<Position>, wait: Duration) -> Feed {
         let deadline = Instant::now() + wait.min(FEED_WAIT_MAX);
         let mut applied = self.storage.applied();
         loop {
             applied.borrow_and_update();
-            let feed = self.storage.feed(after, FEED_BYTES_MAX).await;
+            let feed = self.storage.feed(consumer.clone(), after, FEED_BYTES_MAX).await;
             let is_news = match &feed {
                 Feed::Page(page) => after.is_none_or(|after| page.through.sort_key() > after.sort_key()),
                 Feed::Behind => false,
@@ -432,6 +432,11 @@ impl Node {
                 return feed;
             }
         }
+    }
+
+    /// `None` for a witness.
+    pub fn is_search_index_current(&self) -> Option<bool> {
+        self.me().voter.node().map(|_| self.storage.is_search_index_current())
     }
 
     /// Takes a snapshot for a reader when entry `at` is applied. After `wait`, takes it at the current entry instead.

@@ -11,13 +11,17 @@
 //!
 //! The storage is not an actor, because its blocking calls would stall the other actors of the thread.
 
+mod indexer;
 mod walks;
+
+pub use lockstep_index::FOLDER as INDEX_FOLDER;
 
 use crate::engine::{Engine, FaultPlan, Freezer, Frozen, threads};
 use crate::lock;
 use crate::metrics::StorageMetrics;
+use lockstep_index::{Keeper, Published};
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{self, Feed, Position};
+use lockstep_protocol::feed::{self, Consumer, Feed, Position};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, Voter};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::kv::{Kv, TableError};
@@ -107,6 +111,7 @@ pub struct StorageHandle {
     thread: Arc<Mutex<Option<JoinHandle<()>>>>,
     metrics: Arc<StorageMetrics>,
     applied: watch::Receiver<Index>,
+    index: Arc<Published>,
     /// None once the thread has ended.
     freezer: Arc<Mutex<Option<Freezer>>>,
 }
@@ -145,11 +150,11 @@ impl StorageHandle {
     }
 
     /// Reads the events after a position ([`lockstep_protocol::feed::read`]) on another thread.
-    pub async fn feed(&self, after: Option<Position>, bytes_max: usize) -> Feed {
+    pub async fn feed(&self, consumer: Consumer, after: Option<Position>, bytes_max: usize) -> Feed {
         let freezer = self.freezer.clone();
         let read = move || {
             let frozen = lock(&freezer).as_ref().map(Freezer::freeze);
-            frozen.map(|frozen| feed::read(&frozen, after, bytes_max))
+            frozen.map(|frozen| feed::read_for(&frozen, &consumer, after, bytes_max))
         };
         match tokio::task::spawn_blocking(read).await {
             Ok(Some(Ok(feed))) => feed,
@@ -178,6 +183,10 @@ impl StorageHandle {
 
     fn inspect(&self, inspect: Inspection) {
         let _ = self.calls.send(Call::Inspection(inspect)); // If the thread has ended, the reply channel closes.
+    }
+
+    pub fn is_search_index_current(&self) -> bool {
+        self.index.is_current()
     }
 
     pub fn metrics(&self) -> &StorageMetrics {
@@ -232,9 +241,13 @@ pub fn start_with_faults(
     let (report, applied) = watch::channel(storage.applied().0);
     let kept = freezer.clone();
     let on_events = Arc::new(on_events);
-    let walks = Walks::start(on_events.clone(), failure.clone())?;
+    let index = Arc::<Published>::default();
+    let walks = Walks::start(&on_events, &failure, index.clone(), &storage.kv_mut().stamps)?;
+    let keeper = Keeper::new(directory, recovered.identity.incarnation.to_string(), index.clone());
+    let _indexer =
+        recovered.identity.voter.node().map(|_| indexer::start(keeper, storage.kv_mut().freezer())).transpose()?;
     let freezes = Freezes::default();
-    let mut server = Server { walks, storage, freezes, metrics: metrics.clone(), on_events, applied: report };
+    let mut server = Server { walks, _indexer, storage, freezes, metrics: metrics.clone(), on_events, applied: report };
     let thread = threads::spawn("storage", move || {
         if let Err(error) = server.serve_all(&waiting) {
             failure.report(server.storage.kv_mut().cause(error));
@@ -243,13 +256,14 @@ pub fn start_with_faults(
         *lock(&kept) = None;
     })?;
     let thread = Arc::new(Mutex::new(Some(thread)));
-    Ok((StorageHandle { calls, thread, metrics, applied, freezer }, recovered))
+    Ok((StorageHandle { calls, thread, metrics, applied, index, freezer }, recovered))
 }
 
 /// The state of the storage thread.
 struct Server {
-    // Fields are dropped in order, and the snapshots in `walks` must go before the directory is released.
+    // Fields are dropped in order, and the snapshots of other threads must go before the directory is released.
     walks: Walks,
+    _indexer: Option<threads::Background<()>>,
     storage: Storage<Engine>,
     freezes: Freezes,
     metrics: Arc<StorageMetrics>,

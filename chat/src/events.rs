@@ -11,14 +11,14 @@ use crate::channels::conversations::Details;
 use crate::channels::reads::DescribedChannel;
 use crate::messages::answers::{MessagePage, NotedMessage};
 use crate::messages::reads::{ReadHistory, ReadMessage};
-use crate::table::keys;
 use crate::table::kv::{ReadKv, Result};
 use crate::table::overlay::{Overlay, damaged, encode};
+use crate::table::{keys, notes, scan};
 use crate::types::model::{Channel, Message, Page};
-use crate::types::names::{ChannelName, Invalid, Text};
+use crate::types::names::{ChannelName, Invalid, Text, UserName};
 use crate::types::notes::Note;
 use crate::types::time::Timestamp;
-use crate::{channels, export};
+use crate::{channels, export, inbox};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -122,6 +122,36 @@ impl Subject {
 fn message_bytes(message: &Message, notes: &[Note]) -> usize {
     const STAR_BYTES: usize = 24;
     message.text.as_str().len() + STAR_BYTES * message.starred_by.len() + notes.iter().map(Note::bytes).sum::<usize>()
+}
+
+/// The users whose inbox a post, an edit or a deletion may change, sorted: those whom the message names, and those who
+/// follow or followed its thread. For a restored channel, its members. Some of them may not read the event.
+/// With `only`, it looks up that user alone.
+pub fn concerned(kv: &dyn ReadKv, event: &Event, only: Option<&UserName>) -> Result<Vec<UserName>> {
+    let (store, channel, mut users) = (Overlay::new(kv), event.change.channel(), Vec::new());
+    if let (Some(id), Change::MessagePosted { .. } | Change::MessageEdited { .. } | Change::MessageDeleted { .. }) =
+        (event.message(), &event.change)
+    {
+        users.extend(inbox::mentions::named_by(&store, (channel, id))?.into_iter().flatten());
+        if let Some((thread, _)) = notes::thread(&notes::of(&store, channel, id)?) {
+            let followers = inbox::keys::participants(thread);
+            match only {
+                Some(user) => users.extend(store.has(&followers.key(user))?.then(|| user.clone())),
+                None => users.extend(followers.users(kv, None, usize::MAX)?),
+            }
+        }
+    }
+    if event.change.creates_channel() {
+        users.extend(scan::all(kv, &keys::members(channel, None), |key, _| keys::member_of(key))?);
+    }
+    users.retain(|user| only.is_none_or(|only| only == user));
+    users.sort_unstable();
+    users.dedup();
+    Ok(users)
+}
+
+pub fn is_member(kv: &dyn ReadKv, channel: &ChannelName, user: &UserName) -> Result<bool> {
+    channels::conversations::is_member(&Overlay::new(kv), channel, user)
 }
 
 /// Reads the subjects of events from one state of the table.

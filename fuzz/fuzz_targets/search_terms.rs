@@ -47,7 +47,8 @@ fuzz_target!(|data: &[u8]| {
         let may_find_other = typed.contains(':') || fold(typed).contains(OTHER);
         assert!(may_find_other || !hits.contains(&other), "{typed:?} finds {OTHER:?}");
         let fewer = search(&port, &format!("a {typed}")).unwrap_or_default();
-        assert!(fewer.iter().all(|hit| hits.contains(hit)), "{fewer:?} is not a part of {hits:?}");
+        // Beside another word, `-word` excludes.
+        assert!(typed.contains('-') || fewer.iter().all(|hit| hits.contains(hit)), "{fewer:?} is not a part of {hits:?}");
     }
     // Markup is not searched as it is typed.
     let words = text.split_whitespace().filter(|_| !text.contains(['<', '&', '`', '[']));

@@ -15,7 +15,7 @@ use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_api::error::PROBLEM_JSON;
 use lockstep_api::server::dispatch::configure;
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{Feed, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
     Action, Answer, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType,
@@ -139,7 +139,7 @@ impl GatewayHandle for Cluster {
     }
 
     /// The mock has no events, because a stream would never end.
-    fn feed(&self, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
+    fn feed(&self, _: Consumer, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
         ready(Some(Feed::NoEvents)).boxed()
     }
 

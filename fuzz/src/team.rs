@@ -8,7 +8,7 @@ use futures_util::future::{BoxFuture, pending, ready};
 use lockstep_api::guards::secrets::hash;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{Feed, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, RequestId, Timestamp, ViewNumber};
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::operation::{
@@ -179,7 +179,7 @@ impl GatewayHandle for Team {
     }
 
     /// Tells where the log ends, so that a subscription can begin. No event follows.
-    fn feed(&self, after: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
+    fn feed(&self, _: Consumer, after: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
         match after {
             None => ready(self.state().storage.feed(None, 0).ok()).boxed(),
             Some(_) => pending().boxed(),

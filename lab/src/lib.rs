@@ -1,11 +1,13 @@
 //! Tools that put load on a cluster, inject faults, and check its promises.
 //!
 //! Reading order: [`local`] (a cluster on this machine, also for `lockstep demo`), [`bench`](mod@bench) (load and its
-//! cost), [`drill`] (load, faults and a checker), [`sim`] (many seeds of the simulator).
+//! cost), [`company`] (the load of people),
+//! [`drill`] (load, faults and a checker), [`sim`] (many seeds of the simulator).
 
 #![cfg_attr(not(test), warn(clippy::print_stdout, clippy::print_stderr))]
 
 pub mod bench;
+pub mod company;
 pub mod drill;
 pub mod local;
 pub mod sim;

@@ -23,11 +23,11 @@ use lockstep_actors::gateway::{
 };
 use lockstep_protocol::backup::{Copied, CopyFrom};
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{Feed, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, Hash, Index, ViewNumber};
 use lockstep_protocol::operation::{
-    Answer, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, OperationError, PAGE_BYTES_MAX, STARS_MAX, TEXT_CHARS_MAX,
-    USER_BYTES_MAX, USERS_BYTES_MAX,
+    Answer, Cost, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, OperationError, PAGE_BYTES_MAX, STARS_MAX,
+    TEXT_CHARS_MAX, USER_BYTES_MAX, USERS_BYTES_MAX,
 };
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::FIRST;
@@ -37,7 +37,7 @@ use std::rc::Rc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// The most requests in flight to one node. Reads and writes are counted separately.
+/// The most requests in flight in one lane to one node.
 const IN_FLIGHT_MAX: usize = 4;
 
 /// A request is full when it reaches one of these limits on calls, text and pages. The limits keep the request and its
@@ -87,7 +87,27 @@ struct Waiting {
     reply: oneshot::Sender<Reply>,
 }
 
-/// The queue of reads, or of writes, to one node.
+/// A request is answered when its slowest call is done. So only calls of similar cost share one.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Lane {
+    Writes,
+    Reads,
+    Scans,
+    Searches,
+}
+
+impl Lane {
+    fn of(call: &ClientCall) -> Self {
+        match call {
+            ClientCall::Read(query) if query.cost() == Cost::Search => Self::Searches,
+            ClientCall::Read(query) if query.is_long() => Self::Scans,
+            _ if call.operation().is_some() => Self::Writes,
+            _ => Self::Reads,
+        }
+    }
+}
+
+/// The queue of one lane to one node.
 struct CallQueue {
     shared: Rc<Shared>,
     to: Address,
@@ -113,7 +133,7 @@ pub struct CallClient {
     refresh: Option<Duration>,
     is_tls_optional: bool,
     shared: Rc<Shared>,
-    queues: RefCell<HashMap<(Address, bool), Rc<CallQueue>>>,
+    queues: RefCell<HashMap<(Address, Lane), Rc<CallQueue>>>,
 }
 
 impl CallClient {
@@ -138,12 +158,12 @@ impl CallClient {
         Self { certificates, ..self }
     }
 
-    fn queue(&self, to: &Address, is_write: bool) -> Rc<CallQueue> {
+    fn queue(&self, to: &Address, lane: Lane) -> Rc<CallQueue> {
         let make = || {
             let (shared, to) = (self.shared.clone(), to.clone());
             Rc::new(CallQueue { shared, to, waiting: RefCell::default(), in_flight: Cell::new(0) })
         };
-        self.queues.borrow_mut().entry((to.clone(), is_write)).or_insert_with(make).clone()
+        self.queues.borrow_mut().entry((to.clone(), lane)).or_insert_with(make).clone()
     }
 
     fn ask<T>(
@@ -234,7 +254,7 @@ impl CallClient {
 
 impl NodePort for CallClient {
     fn call(&self, to: &Address, known: ViewNumber, call: ClientCall) -> LocalBoxFuture<'static, Reply> {
-        let queue = self.queue(to, call.operation().is_some());
+        let queue = self.queue(to, Lane::of(&call));
         let since = call.since();
         if since <= self.shared.cluster_version.get() {
             return queue.join(call, known).boxed_local();
@@ -305,12 +325,14 @@ impl NodePort for CallClient {
     fn feed(
         &self,
         of: &Address,
+        consumer: &Consumer,
         after: Option<Position>,
         wait: Duration,
     ) -> LocalBoxFuture<'static, Result<Feed, CallFailed>> {
         let after = after.map(|after| format!("after={after}&")).unwrap_or_default();
-        let what = format!("feed?{after}wait_ms={}", wait.as_millis());
-        self.ask_within(ASK_TIMEOUT + wait, of, &what, |body| postcard::from_bytes(body).ok())
+        let consumer = HEXLOWER.encode(&postcard::to_stdvec(consumer).unwrap_or_default());
+        let what = format!("feed?{after}wait_ms={}&consumer={consumer}", wait.as_millis());
+        self.ask_within(ASK_TIMEOUT + wait, of, &what, Feed::decode)
     }
 
     /// A node of an earlier release refuses both requests for signals. That is no reason for a warning.

@@ -371,13 +371,22 @@ async fn changes(api: web::Data<PeerApi>, query: web::Query<Limit>) -> Result<Ht
 
 #[derive(Deserialize)]
 struct FeedAfter {
+    /// In hexadecimal digits. An earlier release sends none.
+    #[serde(default)]
+    consumer: String,
     after: Option<String>,
     wait_ms: u64,
 }
 
 async fn feed(api: web::Data<PeerApi>, query: web::Query<FeedAfter>) -> Result<HttpResponse, PeerRefused> {
     let after = query.after.as_deref().map(str::parse).transpose()?;
-    encoded(&api.node()?.feed(after, Duration::from_millis(query.wait_ms)).await)
+    let consumer = data_encoding::HEXLOWER
+        .decode(query.consumer.as_bytes())
+        .ok()
+        .and_then(|bytes| postcard::from_bytes(&bytes).ok());
+    encoded(
+        &api.node()?.feed(consumer.unwrap_or_default(), after, Duration::from_millis(query.wait_ms)).await.sendable(),
+    )
 }
 
 async fn add_signals(

@@ -10,6 +10,7 @@
 //! `lockstep_chat::events` defines the events, and `store/events.rs` stores them.
 
 mod buffer;
+mod consumer;
 mod follower;
 mod private;
 mod read;
@@ -17,11 +18,13 @@ mod read;
 mod tests;
 
 pub use buffer::{Buffer, BufferLimits, Heard};
+pub use consumer::Consumer;
 pub use follower::{Follower, Step};
 pub use private::Memberships;
-pub use read::{ENTRIES_BEHIND_MAX, read};
+pub use read::{read, read_for};
 
 use crate::ids::{Index, ViewNumber};
+use crate::operation::UserName;
 pub use lockstep_chat::events::{ACCOUNTS, Change, Event, SINCE, Subject};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -83,13 +86,16 @@ pub struct FeedEvent {
     pub id: Position,
     pub event: Event,
     pub subject: Subject,
+    /// See `lockstep_chat::events::concerned`. It is no part of the released encoding, so it travels behind it.
+    #[serde(skip)]
+    pub concerned: Vec<UserName>,
 }
 
 impl FeedEvent {
     /// Approximate memory use.
     pub fn bytes(&self) -> usize {
         const OVERHEAD_BYTES: usize = 256;
-        OVERHEAD_BYTES + self.subject.bytes()
+        OVERHEAD_BYTES + self.subject.bytes() + size_of_val(self.concerned.as_slice())
     }
 }
 
@@ -123,4 +129,22 @@ pub enum Feed {
     Behind,
     /// The cluster version is too low: there are no events.
     NoEvents,
+}
+
+impl Feed {
+    /// The form on the wire. An earlier release reads only the first part.
+    pub fn sendable(&self) -> impl Serialize {
+        let events = if let Self::Page(page) = self { page.events.as_slice() } else { &[] };
+        (self, Vec::from_iter(events.iter().map(|event| &event.concerned)))
+    }
+
+    /// Also takes the answer of an earlier release.
+    pub fn decode(bytes: &[u8]) -> Option<Self> {
+        let (mut feed, rest) = postcard::take_from_bytes(bytes).ok()?;
+        if let (Self::Page(page), false) = (&mut feed, rest.is_empty()) {
+            let lists: Vec<Vec<UserName>> = postcard::from_bytes(rest).ok()?;
+            page.events.iter_mut().zip(lists).for_each(|(event, list)| event.concerned = list);
+        }
+        Some(feed)
+    }
 }

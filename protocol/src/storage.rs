@@ -21,7 +21,7 @@ mod snapshot;
 pub(crate) mod tests;
 
 pub use lockstep_chat::table::kv;
-pub(crate) use recover::is_half_installed;
+pub use recover::is_half_installed;
 pub use serve::Storage;
 
 use crate::ids::{Ballot, Hash, Incarnation, Index, RequestId, SessionId, Timestamp, Voter, WriteId};

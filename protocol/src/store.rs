@@ -30,9 +30,10 @@ use crate::operation::{Found, Operation, OperationError, Outcome, Query};
 use crate::storage::Verdict;
 use crate::version::FIRST;
 use answers::NewKeys;
+use lockstep_chat::table::keys::LAST_OF_VERSION_9;
 use lockstep_chat::table::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
 use lockstep_chat::table::overlay::{decode, encode};
-use lockstep_chat::{Applier, Authorizer, Failure, Overlay, ReadKv, Result, StoredOutcome};
+use lockstep_chat::{Applier, Authorizer, Failure, GUARDS_SINCE, Overlay, ReadKv, Result, StoredOutcome};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -62,6 +63,8 @@ pub struct Applied {
     pub state: State,
     /// One result per operation, in order. Empty for other kinds of batches.
     pub outcomes: Vec<Outcome>,
+    /// The cluster version before the entry.
+    pub version: u16,
 }
 
 /// An empty store has the default state.
@@ -95,7 +98,7 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
             }
             let emitted;
             (segment, emitted) = applier.finish(&mut changes, segment, hints);
-            events::put(&mut changes, entry.index, &emitted);
+            events::put(&mut changes, entry.index, &emitted, version)?;
             new_keys.finish(&mut changes);
             outcomes
         }
@@ -119,6 +122,9 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
             if *to > version {
                 changes.put(keys::VERSION.to_vec(), encode(to));
             }
+            if version < GUARDS_SINCE && *to >= GUARDS_SINCE {
+                changes.put(LAST_OF_VERSION_9.to_vec(), encode(&state.last_timestamp));
+            }
             // Events begin with the upgrade that first reaches or passes `events::SINCE`.
             if (version..*to).contains(&(lockstep_chat::events::SINCE - 1)) {
                 let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);
@@ -133,7 +139,7 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
     let keys_from = new_keys_at.map_or(keys_from, |at| keys_from.min(at));
     let state = State { index: entry.index, hash: entry.hash, last_timestamp, keys_at, keys_from, segment };
     changes.put(keys::STATE.to_vec(), encode(&state));
-    Ok(Applied { changes: changes.into_batch(), state, outcomes })
+    Ok(Applied { changes: changes.into_batch(), state, outcomes, version })
 }
 
 /// Validates operations before they are logged. Only committed data counts, because other waiting operations may

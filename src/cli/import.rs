@@ -8,7 +8,7 @@
 //!
 //! Not here: the format of the archive (`lockstep_slack::archive`).
 
-mod cluster;
+pub(super) mod cluster;
 mod plan;
 mod prepare;
 pub(super) mod progress;
@@ -20,12 +20,13 @@ use super::settings_file::SettingsFile;
 use super::terminal::{print, safe};
 use super::{Failure, block_on};
 use clap::{Args, Subcommand};
-use cluster::Cluster;
+use cluster::{CALLS_AT_ONCE, Cluster, at_once};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_protocol::operation::{Act, ChannelName, DisableUser, IMPORT_ITEMS_MAX, RecordImport};
 use lockstep_slack::archive::report::{Mode, Report};
 use lockstep_slack::archive::walk::Walk;
+use plan::Target;
 use prepare::Prepared;
 use progress::Phase;
 use std::path::PathBuf;
@@ -35,6 +36,8 @@ use writer::Writer;
 
 /// The most steps that wait for the cluster.
 const STEPS_MAX: usize = 4;
+/// Each of these conversations has the ids of all its messages in memory.
+const MARKED_AT_ONCE: usize = 32;
 /// The exit code of a command that stopped.
 const STOPPED: u8 = 2;
 
@@ -139,10 +142,8 @@ async fn import(arguments: &Slack) -> Result<Report, Failure> {
     people_and_conversations(&cluster, &writer, &mut walk, &prepared).await?;
     let report = messages(writer, walk, prepared.folders, "importing day files").await?;
     let (writer, phase) = (Writer::new(&cluster), Phase::of("marking conversations as read", prepared.targets.len()));
-    for target in &prepared.targets {
-        writer.mark_read(&target.channel).await?;
-        phase.advance(1);
-    }
+    let mark = async |target: &Target| writer.mark_read(&target.channel).await.map(|()| phase.advance(1));
+    at_once(MARKED_AT_ONCE, &prepared.targets, mark).await?;
     Ok(report)
 }
 
@@ -169,7 +170,11 @@ async fn people_and_conversations(
     }
     drop(phase);
     let phase = Phase::of("importing conversations", targets.len());
-    for target in targets {
+    let (plain, moving): (Vec<_>, Vec<_>) = targets.iter().partition(|to| to.former.is_empty() && !to.is_taken_over);
+    let as_of = walk.as_of;
+    at_once(CALLS_AT_ONCE, plain, async |target| writer.conversation(target, as_of).await.map(|()| phase.advance(1)))
+        .await?;
+    for target in moving {
         writer.conversation(target, walk.as_of).await?;
         for former in &target.former {
             writer.move_messages(former, &target.channel).await?;
@@ -194,6 +199,7 @@ async fn messages(
     while let Some(step) = steps.recv().await {
         writer.take(step).await?;
     }
+    writer.flush().await?;
     let report = reading.join().ok().flatten().map(|report| writer.complete(report));
     report.filter(Report::adds_up).ok_or_else(|| Failure::new("the import missed some messages; run it again"))
 }

@@ -15,6 +15,7 @@ mod accounts;
 mod api;
 mod backup;
 mod channels;
+mod company;
 mod completions;
 mod conversations;
 mod demo;
@@ -241,7 +242,10 @@ pub fn main() -> ExitCode {
         Command::Restore(arguments) => restore::run(&arguments),
         Command::Recover(arguments) => recover::run(&arguments),
         Command::Sim(arguments) => Ok(sim::run(&arguments)),
-        Command::Bench(arguments) => block_on(bench::run(*arguments)).map_err(Failure::from),
+        Command::Bench(arguments) => match arguments.company() {
+            Some(plan) => company::run(&plan),
+            None => block_on(bench::run(*arguments)).map_err(Failure::from),
+        },
         Command::Post(arguments) => block_on(post::run(arguments)),
         Command::History(arguments) => block_on(history::run(arguments)),
         Command::Replies(arguments) => block_on(replies::run(arguments)),

@@ -140,15 +140,18 @@ fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &
 }
 
 fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>), Failure> {
-    let settings = Settings::load(Some(&arguments.config), role)?;
+    let mut settings = Settings::load(Some(&arguments.config), role)?;
     begin_logger(&settings.logger.level);
     crate::panics::halt_on_panic();
     let (files, clients) = (raise_open_files_max(), settings.gateway.connections_max as u64);
     if role == Role::Gateway
         && let Some(files) = files.filter(|files| *files < clients + OTHER_FILES)
     {
-        log::warn!(
-            "gateway.connections_max is {clients}, and this process may open {files} files: raise `ulimit -n`, or lower the setting"
+        // Otherwise clients could take the files that the witness and the calls to data nodes need.
+        let possible = files.saturating_sub(OTHER_FILES).max(files / 2).min(clients);
+        settings.gateway.connections_max = possible as usize;
+        log::info!(
+            "this process may open {files} files, so it takes {possible} connections; for more, raise `ulimit -n`"
         );
     }
     let pid_file = arguments.pid_file.as_deref().map(PidFile::write).transpose()?;

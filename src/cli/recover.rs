@@ -99,7 +99,10 @@ pub fn open(data_dir: &Path, voter: Voter, limits: &Limits) -> Result<(Storage<E
 fn refuse_empty(data_dir: &Path) -> Result<(), Failure> {
     let shown = data_dir.display();
     let mut entries = std::fs::read_dir(data_dir).map_err(|e| Failure::new(format!("{shown} cannot be read: {e}")))?;
-    entries.next().map(|_| ()).ok_or_else(|| Failure::new(format!("{shown} is empty: there is nothing to recover")))
+    entries
+        .find(|entry| !entry.as_ref().is_ok_and(|entry| entry.file_name() == lockstep_actors::storage::INDEX_FOLDER))
+        .map(|_| ())
+        .ok_or_else(|| Failure::new(format!("{shown} is empty: there is nothing to recover")))
 }
 
 /// A random id for a data directory, so that peers can recognize an emptied node. `Storage::open` uses it only for an

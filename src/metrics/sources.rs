@@ -83,6 +83,10 @@ impl Sources {
             }
             add_view_changes(&mut page, &source.node);
             add_storage(&mut page, source.node.storage_metrics(), disk);
+            page.one(
+                names::INDEX_BEHIND,
+                source.node.is_search_index_current().map(|is_current| f64::from(!is_current)),
+            );
             add_envelopes(&mut page, &source.envelopes);
             let backup_at_s = source.upkeep.backup_at().map_or(0, |at| at.0 / 1_000_000);
             page.one(names::LAST_BACKUP, source.node.me().voter.node().map(|_| backup_at_s as f64));

@@ -11,7 +11,7 @@ use lockstep_api::server::listener::serve;
 use lockstep_client::Gateway;
 use lockstep_lab::bench::{Mix, Plan, Report, Work, measure};
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{Feed, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
     Action, Answer, Channel, ChannelName, CreateChannel, Found, Message, Operation, OperationError, Outcome, Page,
@@ -177,7 +177,7 @@ impl GatewayHandle for Liar {
         ready(None).boxed()
     }
 
-    fn feed(&self, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
+    fn feed(&self, _: Consumer, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
         ready(None).boxed()
     }
 

@@ -64,8 +64,8 @@ fn sources(folders: &[&str]) -> Vec<Source> {
 
 fn all_sources() -> Vec<Source> {
     let all = sources(&[
-        "text", "chat", "protocol", "actors", "net", "peer", "outgoing", "api", "slack", "web", "client", "console",
-        "lab", "src", "tests", "benches", "fuzz",
+        "text", "chat", "index", "protocol", "actors", "net", "peer", "outgoing", "api", "slack", "web", "client",
+        "console", "lab", "src", "tests", "benches", "fuzz",
     ]);
     assert!(all.len() > 20, "the sources are found, or this file checks nothing");
     all
@@ -332,8 +332,8 @@ fn the_project_speaks_of_itself_alone() {
         concat!("work", "tree"),
     ];
     let folders = [
-        "text", "chat", "protocol", "actors", "net", "peer", "outgoing", "api", "slack", "web", "client", "console",
-        "lab", "src", "tests", "benches", "fuzz", "docs", "config", "docker", ".ci",
+        "text", "chat", "index", "protocol", "actors", "net", "peer", "outgoing", "api", "slack", "web", "client",
+        "console", "lab", "src", "tests", "benches", "fuzz", "docs", "config", "docker", ".ci",
     ];
     let mut paths = files(&folders, &["rs", "md", "toml", "sh", "yaml", "yml", "json", "html", "js", "css", "txt"]);
     paths.extend(

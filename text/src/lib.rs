@@ -16,9 +16,11 @@ mod links;
 mod names;
 mod parts;
 mod plain;
+mod tokens;
 
 pub use angles::{escaped, people_in_angles};
 pub use blocks::parse;
 pub use fold::{contains_at_word_start, fold, without_accents};
 pub use parts::{Block, BlockKind, Span, SpanKind, Style};
 pub use plain::{MENTIONED_MAX, Parts, has_markup};
+pub use tokens::{Token, tokens};

@@ -19,7 +19,7 @@ use actix_rt::time::{Instant, sleep, sleep_until, timeout};
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, LocalBoxFuture, OptionFuture, join_all};
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{Feed, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, ViewNumber, Voter};
 use lockstep_protocol::operation::{Answer, OperationError, Query, ReadAccess};
 use std::cell::RefCell;
@@ -76,7 +76,7 @@ pub trait NodePort: 'static {
     fn report(&self, of: &Address) -> NodeFuture<NodeReport>;
 
     /// Asks for the events after a position. The node waits up to `wait` for new ones.
-    fn feed(&self, of: &Address, after: Option<Position>, wait: Duration) -> NodeFuture<Feed>;
+    fn feed(&self, of: &Address, consumer: &Consumer, after: Option<Position>, wait: Duration) -> NodeFuture<Feed>;
 
     /// Asks for the records of the last view changes.
     fn view_changes(&self, of: &Address, limit: usize) -> NodeFuture<Vec<Change>>;
@@ -327,10 +327,10 @@ impl Shared {
         nodes
     }
 
-    async fn feed(self: Rc<Self>, after: Option<Position>, wait: Duration) -> Option<Feed> {
+    async fn feed(self: Rc<Self>, consumer: Consumer, after: Option<Position>, wait: Duration) -> Option<Feed> {
         let node = self.feed_source.borrow_mut().node(&self.follow.borrow())?;
         assert!(self.follow.borrow().nodes().contains(&node), "events come only from a known data node");
-        let answered = timeout(wait + FEED_TIMEOUT, self.port.feed(&node, after, wait)).await;
+        let answered = timeout(wait + FEED_TIMEOUT, self.port.feed(&node, &consumer, after, wait)).await;
         let feed = answered.ok().and_then(Result::ok).filter(|feed| *feed != Feed::Behind);
         match feed {
             Some(_) => self.feed_source.borrow_mut().on_success(),
@@ -409,8 +409,8 @@ impl GatewayHandle for Gateway {
         self.ask(move |shared| shared.view_changes(limit)).map(Option::flatten).boxed()
     }
 
-    fn feed(&self, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>> {
-        self.ask(move |shared| shared.feed(after, wait)).map(Option::flatten).boxed()
+    fn feed(&self, consumer: Consumer, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>> {
+        self.ask(move |shared| shared.feed(consumer, after, wait)).map(Option::flatten).boxed()
     }
 
     fn send_signals(&self, packet: Vec<u8>) -> BoxFuture<'static, ()> {
@@ -539,7 +539,7 @@ mod tests {
         }
 
         /// The node's view number doubles as the index of its last entry.
-        fn feed(&self, of: &Address, after: Option<Position>, _: Duration) -> NodeFuture<Feed> {
+        fn feed(&self, of: &Address, _: &Consumer, after: Option<Position>, _: Duration) -> NodeFuture<Feed> {
             self.calls.lock().expect("no panic").push(of.clone());
             match self.at(of) {
                 (Node::Dead | Node::Resets, _) => std::future::ready(Err(CallFailed::Lost)).boxed_local(),
@@ -709,14 +709,17 @@ mod tests {
             sleep(Duration::from_millis(1)).await;
         }
         let asked = || fake.calls.lock().expect("no panic").last().cloned().expect("one was asked");
-        assert!(gateway.feed(None, Duration::ZERO).await.is_some());
+        assert!(gateway.feed(Consumer::Gateway, None, Duration::ZERO).await.is_some());
         let first = asked();
         assert_ne!(first, address(3), "the primary has enough to do");
-        assert!(gateway.feed(None, Duration::ZERO).await.is_some() && asked() == first, "it stays with one node");
+        assert!(
+            gateway.feed(Consumer::Gateway, None, Duration::ZERO).await.is_some() && asked() == first,
+            "it stays with one node"
+        );
         let number = first.as_str().rsplit(':').next().and_then(|id| id.parse().ok()).expect("a port");
         fake.set(number, Node::Dead, 5);
-        assert_eq!(gateway.feed(None, Duration::ZERO).await, None);
-        assert!(gateway.feed(None, Duration::ZERO).await.is_some() && asked() != first);
+        assert_eq!(gateway.feed(Consumer::Gateway, None, Duration::ZERO).await, None);
+        assert!(gateway.feed(Consumer::Gateway, None, Duration::ZERO).await.is_some() && asked() != first);
     }
 
     #[actix_rt::test]

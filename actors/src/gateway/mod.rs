@@ -17,7 +17,7 @@ pub use metrics::GatewayMetrics;
 
 use futures_util::future::BoxFuture;
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{Feed, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
 use lockstep_protocol::operation::{Answer, Found, Operation, Proof, Query};
 use lockstep_protocol::operator::OperatorCall;
@@ -326,7 +326,7 @@ pub trait GatewayHandle: Send + Sync {
 
     /// Gets the events after a position from a data node, and waits up to `wait` for new ones. `None` if the node fails
     /// or is behind. The next call then asks another node.
-    fn feed(&self, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>>;
+    fn feed(&self, consumer: Consumer, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>>;
 
     /// Whether a primary with a confirmed view is known.
     fn ready(&self) -> BoxFuture<'static, bool>;

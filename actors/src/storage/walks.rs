@@ -1,4 +1,5 @@
-//! Answers long queries on a separate thread, one at a time. Callers take turns, so that none can hold the others up.
+//! Answers long queries on two threads: one for searches, one for the others. Callers take turns, so that none can hold
+//! the others up.
 //!
 //! With thousands of channels, these queries would delay votes on the storage thread. Each query reads a snapshot that
 //! was taken at its turn in the storage's queue.
@@ -6,9 +7,12 @@
 use super::{FailureReporter, OnEvents};
 use crate::engine::threads::Background;
 use crate::engine::{Engine, Frozen};
+use lockstep_chat::table::memo::{Memo, Stamps};
+use lockstep_chat::types::index::SearchIndex;
+use lockstep_index::Published;
 use lockstep_protocol::ids::{Index, RequestId};
-use lockstep_protocol::operation::{Query, UserName};
-use lockstep_protocol::storage::kv::TableError;
+use lockstep_protocol::operation::{Cost, Query, UserName};
+use lockstep_protocol::storage::kv::{Assisted, TableError};
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest};
 use lockstep_protocol::store;
 use std::collections::VecDeque;
@@ -20,6 +24,9 @@ struct Walk {
     request: RequestId,
     query: Query,
     frozen: Frozen,
+    /// The time of the snapshot, by `Stamps`.
+    as_of: u64,
+    search: Option<Arc<dyn SearchIndex>>,
     /// The last entry in the snapshot.
     index: Index,
 }
@@ -55,31 +62,50 @@ impl<T> Turns<T> {
     }
 }
 
-/// Dropping this stops the thread.
+/// Dropping this stops the threads.
 pub struct Walks {
-    thread: Background<Walk>,
+    scans: Background<Walk>,
+    searches: Background<Walk>,
+    search_index: Arc<Published>,
     is_stopped: Arc<AtomicBool>,
 }
 
 impl Walks {
-    pub fn start(on_events: Arc<OnEvents>, failure: FailureReporter) -> Result<Self, TableError> {
+    pub fn start(
+        on_events: &Arc<OnEvents>,
+        failure: &FailureReporter,
+        search_index: Arc<Published>,
+        stamps: &Arc<Stamps>,
+    ) -> Result<Self, TableError> {
         let is_stopped = Arc::new(AtomicBool::new(false));
-        let stop = is_stopped.clone();
-        let thread = Background::start("walks", move |waiting: Receiver<Walk>| {
+        let start = |name| {
+            Self::thread(name, Memo::new(stamps.clone()), on_events.clone(), failure.clone(), is_stopped.clone())
+        };
+        Ok(Self { scans: start("scans")?, searches: start("searches")?, search_index, is_stopped })
+    }
+
+    fn thread(
+        name: &str,
+        mut memo: Memo,
+        on_events: Arc<OnEvents>,
+        failure: FailureReporter,
+        stop: Arc<AtomicBool>,
+    ) -> Result<Background<Walk>, TableError> {
+        Background::start(name, move |waiting: Receiver<Walk>| {
             let mut turns = Turns::default();
             while !stop.load(Ordering::Relaxed) {
                 let first = if turns.is_empty() { waiting.recv().ok() } else { None };
                 for walk in first.into_iter().chain(waiting.try_iter()) {
                     turns.push(walk.query.split().0.map(|caller| caller.user.clone()), walk);
                 }
-                let Some(Walk { request, query, frozen, index }) = turns.pop() else { return };
-                match store::query(&frozen, &query) {
+                let Some(Walk { request, query, frozen, as_of, search, index }) = turns.pop() else { return };
+                memo.as_of = as_of;
+                match store::query(&Assisted { store: &frozen, memo: Some(&memo), index: search.as_deref() }, &query) {
                     Ok(found) => on_events(vec![StorageEvent::Queried { request, found, index }]),
                     Err(error) => return failure.report(error),
                 }
             }
-        })?;
-        Ok(Self { thread, is_stopped })
+        })
     }
 
     /// Queues the queries, each with a snapshot of the current store.
@@ -88,7 +114,11 @@ impl Walks {
         for request in requests {
             let StorageRequest::Query { request, query } = request else { continue };
             let (index, _) = storage.applied();
-            self.thread.send(Walk { request, query, frozen: storage.kv_mut().freeze(), index });
+            let thread = if query.cost() == Cost::Search { &self.searches } else { &self.scans };
+            let search =
+                matches!(query.split().1, Query::FindMessages(_)).then(|| self.search_index.for_search()).flatten();
+            let engine = storage.kv_mut();
+            thread.send(Walk { request, query, frozen: engine.freeze(), as_of: engine.stamps.now(), search, index });
         }
     }
 }

@@ -54,7 +54,8 @@ impl<'a> Context<'a> {
         self.receipt.get()
     }
 
-    fn keep(&self, receipt: Receipt) {
+    /// For a read that did not go through this context.
+    pub fn keep(&self, receipt: Receipt) {
         if receipt.copies > 0 || self.receipt().is_none_or(|kept| kept.copies == 0) {
             self.receipt.set(Some(receipt));
         }
@@ -76,7 +77,8 @@ impl<'a> Context<'a> {
         self.read_own(CheckWriter { channel: channel.unwrap_or_else(ChannelName::accounts) }).await
     }
 
-    async fn read_as_it_is<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
+    /// Reads without a caller.
+    pub async fn read_as_it_is<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
         let reading = self.api.service.fetch(read).await?;
         self.keep(reading.receipt());
         Ok(reading.answer()?)

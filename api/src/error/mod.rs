@@ -119,6 +119,10 @@ pub enum ApiError {
 }
 
 impl ApiError {
+    pub fn is_upgrade_unfinished(&self) -> bool {
+        matches!(self, Self::Operation { error: OperationError::UpgradeUnfinished, .. })
+    }
+
     /// The code and the title.
     fn row(&self) -> (Code, &'static str) {
         match self {

@@ -62,6 +62,9 @@ pub struct EventJson<'a> {
     /// The user whose display name or attribute changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     account: Option<NameJson<'a>>,
+    /// With `joined=true`: the message names the caller, or is in a thread that the caller follows or followed.
+    #[serde(skip_serializing_if = "Not::not")]
+    for_you: bool,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -84,11 +87,11 @@ impl Frame {
     /// the reply count.
     #[must_use]
     pub fn with_message_from(&self, later: &Self) -> Self {
-        let FeedEvent { id, event, .. } = self.0.0.clone();
+        let FeedEvent { id, event, concerned, .. } = self.0.0.clone();
         let subject = later.0.0.subject.clone().as_of(&event);
         // Thousands of events can show one message. Measuring its text for each would block the gateway.
-        let bytes = if subject.bytes() == later.0.0.subject.bytes() { later.bytes() } else { bytes_of(&subject) };
-        Self(Arc::new((FeedEvent { id, event, subject }, OnceLock::new(), bytes)))
+        let bytes = if subject.bytes() == later.0.0.subject.bytes() { later.0.2 } else { bytes_of(&subject) };
+        Self(Arc::new((FeedEvent { id, event, subject, concerned }, OnceLock::new(), bytes)))
     }
 
     pub fn of(feed_event: FeedEvent) -> Self {
@@ -116,7 +119,7 @@ impl Frame {
 
     /// The approximate memory use.
     pub fn bytes(&self) -> usize {
-        self.0.2
+        self.0.2 + size_of_val(self.0.0.concerned.as_slice())
     }
 }
 
@@ -147,6 +150,7 @@ impl Encoded {
             at: Instant(feed_event.event.at),
             user: PlainStr(feed_event.event.user.as_str()),
             message,
+            for_you: false,
             channel_created: matches!(change, Change::MessagePosted { is_first: true, .. }),
             channel,
             member: match change {
@@ -183,13 +187,16 @@ fn server_sent(id: &str, json: &[u8]) -> Bytes {
 impl StreamItem {
     /// The approximate memory use.
     pub fn bytes(&self) -> usize {
-        if let Self::Event(frame) = self { frame.bytes() } else { 0 }
+        if let Self::Event(frame) | Self::ForYou(frame) = self { frame.bytes() } else { 0 }
     }
 
     /// As a message of a web socket.
     pub fn message(&self) -> ByteString {
         match self {
             Self::Event(frame) => frame.written().json.clone(),
+            Self::ForYou(frame) => {
+                [frame.written().json.strip_suffix('}').unwrap_or_default(), r#","for_you":true}"#].concat().into()
+            }
             Self::Position(position) => {
                 json!({ "type": "position", "position": position.to_string() }).to_string().into()
             }
@@ -211,6 +218,7 @@ impl StreamItem {
     pub fn server_sent(&self) -> Bytes {
         match self {
             Self::Event(frame) => frame.written().stream.clone(),
+            Self::ForYou(frame) => server_sent(&frame.feed_event().id.to_string(), self.message().as_bytes()),
             // Browsers remember the id, and fire no event.
             Self::Position(position) => format!("id: {position}\n:\n\n").into(),
             Self::Reset(position) => server_sent(&position.to_string(), self.message().as_bytes()),

@@ -11,10 +11,13 @@
 //! Not here: which events come next (`lockstep_protocol::feed`), how they are sent (`v1/events.rs`, `v1/socket.rs`).
 
 mod frame;
+mod router;
+mod scope;
 mod slots;
 mod subscription;
 
 pub use frame::{EventJson, Frame};
+pub use scope::{NAMED_MAX, Wanted};
 pub use slots::Slot;
 pub use subscription::{StreamItem, Subscription};
 
@@ -24,23 +27,25 @@ use crate::parse::names;
 use crate::service::Caller;
 use crate::service::{BROKEN_PEER, ClientService};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
-use lockstep_protocol::feed::{ACCOUNTS, Buffer, BufferLimits, Change, Feed, Follower, Heard, Memberships, Position};
+use lockstep_protocol::feed::{Buffer, BufferLimits, Change, Consumer, Feed, Follower, Heard, Position};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
-use lockstep_protocol::operation::{Answer, ChannelName, OperationError, Proof, ReadAccess, ReadJoined, TypedRead};
+use lockstep_protocol::operation::{
+    Answer, OperationError, Proof, ReadAccess, ReadJoined, ReadMemberships, TypedRead, UserName,
+};
+use router::{Router, StreamId};
+use scope::{Joined, Scope};
 use slots::Slots;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
-use tokio::sync::watch;
+use tokio::sync::{Notify, Semaphore, oneshot, watch};
 use tokio::time::{sleep, timeout_at};
 
 /// How long a data node waits before it says that nothing has happened.
 const FEED_WAIT: Duration = Duration::from_secs(1);
 /// The pause before a retry: of the feed at the next data node, or of an access check at the primary.
 const RETRY: Duration = Duration::from_millis(50);
-/// How often all clients are woken while events come. A client without events must advance its position before the
-/// buffer drops that position. An idle feed also wakes all clients after each `FEED_WAIT`, for their keep-alives.
-const WAKE_INTERVAL: Duration = Duration::from_millis(250);
+const FETCHES_MAX: usize = 4;
 /// The shortest pause between two deliveries of events. The pause grows to `PAUSE_MAX` while the thread is busy.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(100);
@@ -57,49 +62,40 @@ struct Shared {
     gateway: Arc<dyn GatewayHandle>,
     service: ClientService,
     state: Mutex<State>,
-    news: watch::Sender<Wakeup>,
+    /// Changes with each answer of the feed. Only streams without a place in the buffer wait for it.
+    news: watch::Sender<()>,
+    is_stopping: watch::Sender<bool>,
     begun: Instant,
     slots: Slots,
+    /// The reads of clients that are behind the buffer. Each takes a thread of a data node.
+    fetches: Semaphore,
 }
 
 struct State {
     buffer: Buffer<Frame>,
-    /// The position of each channel's newest event, even if the buffer has dropped the event. It lets a client skip the
-    /// events of busy channels that it does not follow.
-    newest: HashMap<ChannelName, Position>,
+    router: Router,
     /// The last entry that changed each account.
     accounts: HashMap<String, Index>,
     /// Whether the cluster version supports events. None while no data node has said so.
     has_events: Option<bool>,
-    /// The clients that follow some channels only, by these channels. Events in other channels do not wake them, except
-    /// for those of accounts.
-    groups: HashMap<BTreeSet<ChannelName>, watch::Sender<Wakeup>>,
+    /// The last event that changed each profile.
+    profiles: HashMap<UserName, Position>,
     is_followed: bool,
-    streams: usize,
-    /// When a client last left. It matters only while `streams` is 0.
+    /// When a client last left. It matters only while there is no stream.
     idle_since: Instant,
-}
-
-#[derive(Clone, Copy, Debug, Default)]
-struct Wakeup {
-    /// Grows with each delivery of events, and with each `WAKE_INTERVAL`.
-    count: u64,
-    is_stopping: bool,
 }
 
 impl Events {
     pub fn new(gateway: Arc<dyn GatewayHandle>, service: ClientService, streams_max: usize) -> Self {
         let begun = Instant::now();
         let buffer = Buffer::new(BufferLimits::default());
-        let newest = HashMap::new();
         let state = State {
             buffer,
-            newest,
+            router: Router::default(),
             accounts: HashMap::new(),
-            groups: HashMap::new(),
+            profiles: HashMap::new(),
             has_events: None,
             is_followed: false,
-            streams: 0,
             idle_since: begun,
         };
         let shared = Shared {
@@ -107,19 +103,20 @@ impl Events {
             service,
             state: Mutex::new(state),
             news: watch::Sender::default(),
+            is_stopping: watch::Sender::default(),
             begun,
             slots: Slots::new(streams_max),
+            fetches: Semaphore::new(FETCHES_MAX),
         };
         Self(Arc::new(shared))
     }
 
     /// The number of open subscriptions.
     pub fn streams(&self) -> usize {
-        self.0.state().streams
+        self.0.state().router.len()
     }
 
-    /// Subscribes to `channels`, or to all if the set is empty. Starts after `after`, or else now. Needs an actix
-    /// thread.
+    /// Starts after `after`, or else now. Needs an actix thread.
     ///
     /// # Errors
     /// The caller may not read, there are too many clients, the cluster version has no events, or no primary answers.
@@ -127,7 +124,7 @@ impl Events {
         &self,
         caller: Caller<'static>,
         after: Option<Position>,
-        channels: BTreeSet<ChannelName>,
+        wanted: Wanted,
         budget: &Budget,
     ) -> Result<Subscription, ApiError> {
         let slot = StreamSlot::take(&self.0, &caller)?;
@@ -142,16 +139,10 @@ impl Events {
                 return Err(operation_error(OperationError::UpgradeUnfinished));
             }
             if let Some(through) = through {
-                let private = self.0.authorize(&caller, through.index).await?;
+                let joined = self.0.authorize(&caller, through.index, wanted.is_joined).await?;
+                let scope = Scope::new(wanted, joined);
                 let follower = Follower::after(after.unwrap_or(through));
-                let news = if channels.is_empty() { news } else { self.0.join_group(&channels) };
-                return Ok(Subscription::new(
-                    slot,
-                    (follower, through.index),
-                    (caller, private, channels),
-                    news,
-                    budget.claim(0),
-                ));
+                return Ok(Subscription::new(slot, (follower, through.index), (caller, scope), news, budget.claim(0)));
             }
             if !matches!(timeout_at(deadline, news.changed()).await, Ok(Ok(()))) {
                 return Err(operation_error(OperationError::NotPrimary { view: ViewNumber(0), primary: None }));
@@ -166,13 +157,13 @@ impl Events {
 
     /// Tells all clients to connect elsewhere. The notices are spread over a few seconds.
     pub fn stop(&self) {
-        self.0.news.send_modify(|news| news.is_stopping = true);
-        self.0.wake(None);
+        self.0.is_stopping.send_replace(true);
+        self.0.state().router.tell_all(u64::MAX);
     }
 
     /// Returns after `stop`. Web sockets without a subscription learn of the stop in this way.
     pub async fn until_stopping(&self) {
-        let _ = self.0.news.subscribe().wait_for(|news| news.is_stopping).await; // `self` keeps the sender alive.
+        let _ = self.0.is_stopping.subscribe().wait_for(|is_stopping| *is_stopping).await; // `self` keeps the sender alive.
     }
 }
 
@@ -190,25 +181,31 @@ impl Shared {
     }
 
     /// Like `authorize`, but retries until a primary answers. None if the caller may no longer read.
-    async fn check(&self, caller: &Caller<'_>, entry: Index) -> Option<Memberships> {
+    async fn check(&self, caller: &Caller<'_>, entry: Index) -> Option<Joined> {
         loop {
-            match self.authorize(caller, entry).await {
-                Ok(private) => return Some(private),
+            match self.authorize(caller, entry, false).await {
+                Ok(joined) => return Some(joined),
                 Err(error) if error.status().is_client_error() => return None,
                 Err(_) => sleep(RETRY).await,
             }
         }
     }
 
-    /// Checks that the caller may still read after `entry`, and returns the caller's private conversations.
-    async fn authorize(&self, caller: &Caller<'_>, entry: Index) -> Result<Memberships, ApiError> {
+    /// Checks that the caller may still read after `entry`, and returns the caller's conversations.
+    async fn authorize(&self, caller: &Caller<'_>, entry: Index, needs_inbox: bool) -> Result<Joined, ApiError> {
         if caller.proof == Proof::Claimed {
             self.ask(caller.attach_or_anonymous(ReadAccess)?, entry).await?;
-            return Ok(Memberships::default());
+            return Ok(Joined::default());
         }
         let user = names::user(caller.user.as_deref())?;
-        let (all, as_of) = self.ask(caller.attach_or_anonymous(ReadJoined { user: user.clone() })?, entry).await?;
-        Ok(Memberships::new(user, all.into_iter().map(|one| one.conversation.channel.name), as_of))
+        let (all, as_of) = match self.ask(caller.asks_as(&user, ReadMemberships { user: user.clone() }), entry).await {
+            Err(error) if error.is_upgrade_unfinished() && !needs_inbox => {
+                let (all, as_of) = self.ask(caller.asks_as(&user, ReadJoined { user: user.clone() }), entry).await?;
+                (all.into_iter().map(|one| one.conversation.channel.name).collect(), as_of)
+            }
+            answered => answered?,
+        };
+        Ok(Joined::new(user, all, as_of))
     }
 
     /// Queries the primary until its answer includes `entry`. A replica may report an entry just before the primary
@@ -230,40 +227,26 @@ impl Shared {
         }
     }
 
-    fn join_group(&self, channels: &BTreeSet<ChannelName>) -> watch::Receiver<Wakeup> {
-        self.state()
-            .groups
-            .entry(channels.clone())
-            .or_insert_with(|| watch::Sender::new(*self.news.borrow()))
-            .subscribe()
-    }
-
-    /// Wakes the clients that may have events after this position. If `after` is None, wakes all clients.
-    fn wake(&self, after: Option<Position>) {
-        self.news.send_modify(|news| news.count += 1);
-        let mut state = self.state();
-        let (State { groups, newest, .. }, news) = (&mut *state, *self.news.borrow());
-        let has_news = |channel: &ChannelName| {
-            after.is_none_or(|after| newest.get(channel).is_some_and(|newest| newest.sort_key() > after.sort_key()))
-        };
-        // `ACCOUNTS` is the pseudo-channel of account changes. These wake every group, to check rights again.
-        // A group without clients cannot be sent to, and is dropped.
-        groups.retain(|channels, group| !channels.iter().chain([&*ACCOUNTS]).any(has_news) || group.send(news).is_ok());
+    /// Reads events for one client. The task frees its place also if the client stops reading.
+    fn fetch(self: Arc<Self>, consumer: Consumer, after: Position) -> impl Future<Output = Option<Feed>> {
+        let (tell, fetched) = oneshot::channel();
+        actix_rt::spawn(async move {
+            let _place = self.fetches.acquire().await;
+            if !tell.is_closed() {
+                let _ = tell.send(self.gateway.feed(consumer, Some(after), Duration::ZERO).await); // The client may have gone.
+            }
+        });
+        async move { fetched.await.ok()? }
     }
 
     /// Follows the feed until there has been no client for `IDLE_MAX`.
     async fn run(self: Arc<Self>) {
-        let (mut pause, mut woken_at) = (PAUSE_MIN, Instant::now());
+        let mut pause = PAUSE_MIN;
         while self.is_wanted() {
             let wants = self.state().buffer.next_request();
-            let feed = self.gateway.feed(wants, FEED_WAIT).await;
+            let feed = self.gateway.feed(Consumer::Gateway, wants, FEED_WAIT).await;
             let heard = feed.map(|feed| self.hear(feed));
-            if woken_at.elapsed() >= WAKE_INTERVAL {
-                self.wake(None);
-                woken_at = Instant::now();
-            } else if heard == Some(Heard::More) {
-                self.wake(wants);
-            }
+            self.news.send_replace(());
             match heard {
                 Some(Heard::More) => pause = sleep_and_adapt(pause).await,
                 Some(Heard::Nothing) => {}
@@ -272,7 +255,7 @@ impl Shared {
         }
     }
 
-    /// Adds a data node's answer to the buffer. `Heard::More` means that clients must be woken.
+    /// Adds a data node's answer to the buffer. Wakes the streams that may want its events.
     fn hear(&self, feed: Feed) -> Heard {
         let now = self.now();
         let mut state = self.state();
@@ -283,14 +266,14 @@ impl Shared {
             Feed::Reset | Feed::Behind => {}
         }
         let is_news = state.has_events != had_events;
-        let State { buffer, newest, accounts, .. } = &mut *state;
+        let State { buffer, router, accounts, profiles, .. } = &mut *state;
+        let old_end = buffer.end();
         let mut changed = HashMap::new();
         let heard = buffer.on_feed(now, feed, |feed_event| {
             let id = feed_event.id;
             let frame = Frame::of(feed_event);
-            match newest.get_mut(frame.channel()) {
-                Some(newest) => *newest = id,
-                None => drop(newest.insert(frame.channel().clone(), id)),
+            if let Change::UserChanged { user } = frame.change() {
+                profiles.insert(user.clone(), id);
             }
             if let Some(user) = frame.change().account().and_then(|change| change.user()) {
                 accounts.insert(user.as_str().to_owned(), id.index);
@@ -301,6 +284,11 @@ impl Shared {
             let bytes = frame.bytes();
             (frame, bytes)
         });
+        router.route(old_end..buffer.end(), |sequence| Some(buffer.get(sequence)?.1.feed_event()));
+        router.forget(|sequence| buffer.has_evicted(sequence));
+        if buffer.has_evicted(old_end) {
+            router.tell_all(buffer.end());
+        }
         if !changed.is_empty() {
             // Earlier events must not show the old text of an edited or deleted message.
             buffer.revise(|frame| {
@@ -317,11 +305,12 @@ impl Shared {
     /// feed.
     fn is_wanted(&self) -> bool {
         let mut state = self.state();
-        if state.streams > 0 || state.idle_since.elapsed() < IDLE_MAX {
+        if state.router.len() > 0 || state.idle_since.elapsed() < IDLE_MAX {
             return true;
         }
         state.buffer = Buffer::new(BufferLimits::default());
-        state.newest.clear();
+        state.profiles.clear();
+        state.router = Router::default();
         (state.has_events, state.is_followed) = (None, false);
         false
     }
@@ -336,25 +325,30 @@ async fn sleep_and_adapt(pause: Duration) -> Duration {
 }
 
 /// The slot of a subscription. The feed is followed while there is one.
-struct StreamSlot(Arc<Shared>, #[expect(dead_code, reason = "dropping it frees the slot")] Slot);
+struct StreamSlot {
+    shared: Arc<Shared>,
+    id: StreamId,
+    bell: Arc<Notify>,
+    _slot: Slot,
+}
 
 impl StreamSlot {
     fn take(shared: &Arc<Shared>, caller: &Caller<'_>) -> Result<Self, ApiError> {
-        let slot = shared.slots.take(caller.proven())?;
+        let _slot = shared.slots.take(caller.proven())?;
         let mut state = shared.state();
-        state.streams += 1;
+        let (id, bell) = state.router.add();
         if !std::mem::replace(&mut state.is_followed, true) {
             actix_rt::spawn(shared.clone().run());
         }
         drop(state);
-        Ok(Self(shared.clone(), slot))
+        Ok(Self { shared: shared.clone(), id, bell, _slot })
     }
 }
 
 impl Drop for StreamSlot {
     fn drop(&mut self) {
-        let mut state = self.0.state();
-        state.streams -= 1;
+        let mut state = self.shared.state();
+        state.router.remove(self.id);
         state.idle_since = Instant::now();
     }
 }

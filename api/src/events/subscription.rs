@@ -1,16 +1,17 @@
 //! The events of one client, in order and independent of the transport.
 
-use super::{StreamSlot, Wakeup};
+use super::router::Topic;
+use super::scope::{Joined, Scope};
+use super::{State, StreamSlot};
 use crate::events::Frame;
 use crate::guards::memory::Claim;
 use crate::service::Caller;
 use crate::signals::{Listener, Notice};
-use futures_util::future::{BoxFuture, FutureExt, LocalBoxFuture, OptionFuture, Shared};
-use lockstep_protocol::feed::{ACCOUNTS, Feed, Follower, Memberships, Position, Step};
+use futures_util::future::{BoxFuture, FutureExt, OptionFuture, Shared};
+use lockstep_protocol::feed::{Change, Feed, FeedEvent, Follower, Position, Step};
 use lockstep_protocol::ids::Index;
 use lockstep_protocol::operation::{AccountChange, ChannelName};
 use std::collections::BTreeSet;
-use std::future::pending;
 use std::time::{Duration, Instant};
 use tokio::sync::{oneshot, watch};
 use tokio::task::JoinHandle;
@@ -18,6 +19,8 @@ use tokio::time::{sleep, sleep_until};
 
 /// After about this time without an event, the client gets its position as a keep-alive.
 const QUIET_MAX: Duration = Duration::from_secs(4);
+/// The keep-alives of this time share one wake-up of the thread.
+const KEEP_ALIVE_SLOT_US: u32 = 20_000;
 /// The most events that one `take` passes on from the buffer. A page from a data node is passed on whole.
 const ITEMS_MAX: usize = 256;
 /// The same limit in bytes.
@@ -33,6 +36,8 @@ const RETRY: Duration = Duration::from_millis(100);
 #[derive(Clone, Debug)]
 pub enum StreamItem {
     Event(Frame),
+    /// An event that may change the client's inbox. Only `Wanted::is_joined` tells these apart.
+    ForYou(Frame),
     /// The client has all its events up to this position.
     Position(Position),
     /// The client missed events and must reload its pages. The stream continues from this position.
@@ -49,30 +54,45 @@ pub struct Subscription {
     slot: StreamSlot,
     follower: Follower,
     caller: Caller<'static>,
-    /// The private conversations whose events the caller may see.
-    private: Memberships,
+    scope: Scope,
     /// This entry may have changed the caller's rights. They must be checked before the caller gets more events.
     recheck_at: Option<Index>,
     /// The client asked to begin at this entry, beyond the first check of its rights. It skips the events until then.
     unchecked_start: Option<Index>,
     /// The pending result of the check of rights.
-    checked: Option<oneshot::Receiver<Option<Memberships>>>,
+    checked: Option<oneshot::Receiver<Option<Joined>>>,
     /// The caller could still read after this entry.
     allowed_at: Index,
     /// The pending result of `is_still_allowed`, with its entry.
     allowed: Option<(Index, JoinHandle<bool>)>,
     /// The fetch of `read`, until its events are passed on. A busy socket cancels `read` often, and must not restart it.
     fetch: Option<Shared<BoxFuture<'static, Option<Feed>>>>,
-    /// Completes when the caller's session has ended. No event announces that.
-    session_end: Shared<LocalBoxFuture<'static, ()>>,
-    /// Empty for all channels.
-    channels: BTreeSet<ChannelName>,
-    news: watch::Receiver<Wakeup>,
+    /// The fetch lacks a channel that the client has named since.
+    is_fetch_outdated: bool,
+    /// Ends with the caller's session. No event announces that.
+    session_end: SessionEnd,
+    news: watch::Receiver<()>,
     last_sent_at: Instant,
     leaves_at: Option<Instant>,
     /// Counts the items that `next` gave last, or the fetch.
     claim: Claim,
     signals: Option<Listener>,
+}
+
+/// A task of its own, so that a delivery need not poll it.
+struct SessionEnd(JoinHandle<()>);
+
+impl SessionEnd {
+    fn watch(slot: &StreamSlot, caller: &Caller<'_>) -> Self {
+        let (ended, bell) = (slot.shared.service.clone().until_session_ends(caller.proof), slot.bell.clone());
+        Self(actix_rt::spawn(ended.map(move |()| bell.notify_one())))
+    }
+}
+
+impl Drop for SessionEnd {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
 }
 
 /// Why `take` stopped reading the buffer.
@@ -87,23 +107,23 @@ impl Subscription {
     pub(super) fn new(
         slot: StreamSlot,
         (follower, checked_through): (Follower, Index),
-        (caller, private, channels): (Caller<'static>, Memberships, BTreeSet<ChannelName>),
-        news: watch::Receiver<Wakeup>,
+        (caller, scope): (Caller<'static>, Scope),
+        news: watch::Receiver<()>,
         claim: Claim,
     ) -> Self {
         Self {
-            session_end: slot.0.service.clone().until_session_ends(caller.proof).boxed_local().shared(),
+            session_end: SessionEnd::watch(&slot, &caller),
             unchecked_start: Some(follower.position().index).filter(|start| *start > checked_through),
             slot,
             follower,
             caller,
-            private,
+            scope,
             recheck_at: None,
             checked: None,
             allowed_at: checked_through,
             allowed: None,
             fetch: None,
-            channels,
+            is_fetch_outdated: false,
             news,
             last_sent_at: Instant::now(),
             leaves_at: None,
@@ -116,17 +136,35 @@ impl Subscription {
         self.signals = Some(listener);
     }
 
-    /// Waits until the feed moves, or appends a signal. The client has caught up, so its rights are current.
+    /// Whether this is the key of a public channel that the caller has joined.
+    pub fn has_joined(&self, channel: &ChannelName) -> bool {
+        self.scope.is_in_public(channel)
+    }
+
+    /// Replaces the named channels, for the events after the current position. False unless the stream is a joined one.
+    pub fn name_channels(&mut self, channels: BTreeSet<ChannelName>) -> bool {
+        if self.scope.is_joined() {
+            self.scope.set_channels(channels);
+            self.is_fetch_outdated = self.fetch.is_some();
+        }
+        self.scope.is_joined()
+    }
+
+    /// Waits for an event or for the next keep-alive, or appends a signal. The rights are current.
     async fn wait(&mut self, items: &mut Vec<StreamItem>) {
+        let quiet_until = self.last_sent_at + QUIET_MAX;
+        let into_slot = (quiet_until - self.slot.shared.begun).subsec_micros() % KEEP_ALIVE_SLOT_US;
+        let keep_alive = quiet_until + Duration::from_micros((KEEP_ALIVE_SLOT_US - into_slot).into());
         let signal = OptionFuture::from(self.signals.as_mut().map(Listener::next));
         tokio::select! {
             biased;
-            Ok(()) = self.news.changed() => {}
+            () = self.slot.bell.notified() => {}
+            Ok(()) = self.news.changed(), if self.follower.place().is_none() || self.unchecked_start.is_some() => {}
             Some(Some(notice)) = signal => match &notice {
-                Notice::Typing { channel, .. } if !self.private.has(channel) => {}
+                Notice::Typing { channel, .. } if !self.scope.may_see(channel) => {}
                 Notice::Typing { .. } | Notice::Presence { .. } => items.push(StreamItem::Signal(notice)),
             },
-            else => pending().await, // The gateway is gone, and this connection with it.
+            () = sleep_until(keep_alive.into()) => {}
         }
     }
 
@@ -137,21 +175,23 @@ impl Subscription {
 
     /// Waits for the next items, and appends them to `items`. The earlier items must be sent. Cancel-safe.
     pub async fn next(&mut self, items: &mut Vec<StreamItem>) {
-        let session_end = self.session_end.clone();
         if self.fetch.is_none() {
             self.claim.set(0);
         }
-        tokio::select! {
-            biased;
-            () = session_end => items.push(StreamItem::SignedOut),
-            () = self.next_of_feed(items) => {}
+        self.next_of_feed(items).await;
+        if self.session_end.0.is_finished() {
+            *items = vec![StreamItem::SignedOut];
         }
         self.claim.set(items.iter().map(StreamItem::bytes).sum());
     }
 
     async fn next_of_feed(&mut self, items: &mut Vec<StreamItem>) {
         loop {
-            if self.news.borrow_and_update().is_stopping {
+            self.news.mark_unchanged();
+            if self.session_end.0.is_finished() {
+                return;
+            }
+            if *self.slot.shared.is_stopping.borrow() {
                 let share = Duration::from_millis(fastrand::u64(0..LEAVING_MAX_MS));
                 let leaves_at = *self.leaves_at.get_or_insert_with(|| Instant::now() + share);
                 sleep_until(leaves_at.into()).await;
@@ -195,7 +235,7 @@ impl Subscription {
     /// Asks the primary whether the caller may still read, and in which private conversations. If not, appends
     /// `SignedOut`. The check survives cancellation, because a busy socket cancels this future often.
     async fn recheck_access(&mut self, entry: Index, items: &mut Vec<StreamItem>) -> bool {
-        let (shared, caller) = (&self.slot.0, &self.caller);
+        let (shared, caller) = (&self.slot.shared, &self.caller);
         let checked = self.checked.get_or_insert_with(|| {
             let (tell, checked) = oneshot::channel();
             let (shared, caller) = (shared.clone(), caller.clone());
@@ -204,11 +244,11 @@ impl Subscription {
             });
             checked
         });
-        let private = checked.await.unwrap_or_default();
+        let joined = checked.await.unwrap_or_default();
         self.checked = None;
-        match private {
-            Some(private) => {
-                self.private = private;
+        match joined {
+            Some(joined) => {
+                self.scope.set_joined(joined);
                 true
             }
             None => {
@@ -222,7 +262,7 @@ impl Subscription {
     /// otherwise get its backlog, with texts that were edited after its token was revoked. Survives cancellation.
     async fn is_still_allowed(&mut self) -> bool {
         loop {
-            let (shared, caller) = (&self.slot.0, &self.caller);
+            let (shared, caller) = (&self.slot.shared, &self.caller);
             let changed_at = caller.proven().and_then(|user| shared.state().accounts.get(user).copied());
             let Some(entry) = changed_at.filter(|entry| *entry > self.allowed_at) else { return true };
             let (entry, check) = self.allowed.get_or_insert_with(|| {
@@ -238,45 +278,50 @@ impl Subscription {
         }
     }
 
-    /// Whether a change of accounts may have taken the caller's rights away.
-    fn is_about_caller(&self, change: &AccountChange) -> bool {
-        change.user().is_none_or(|user| self.caller.user.as_deref() == Some(user.as_str()))
-    }
-
-    fn is_wanted(&self, channel: &ChannelName) -> bool {
-        self.channels.is_empty() || self.channels.contains(channel)
+    /// Whether an event may have changed the caller's rights or conversations in a way that it does not tell.
+    fn needs_recheck(&self, one: &FeedEvent) -> bool {
+        let is_about_caller = |change: &AccountChange| {
+            change.user().is_none_or(|user| self.caller.user.as_deref() == Some(user.as_str()))
+        };
+        one.event.change.account().is_some_and(is_about_caller) || self.scope.is_outdated_by(one)
     }
 
     /// Takes the next events from the buffer.
     fn take(&mut self, items: &mut Vec<StreamItem>) -> Blocked {
-        let now = self.slot.0.now();
-        let state = self.slot.0.state();
-        let is_reached = |start: &mut Index| state.buffer.through().is_some_and(|through| through.index >= *start);
-        if let Some(start) = self.unchecked_start.take_if(is_reached) {
+        let (now, id, mut bytes) = (self.slot.shared.now(), self.slot.id, 0);
+        let State { buffer, router, profiles, .. } = &mut *self.slot.shared.state();
+        if let Some(start) =
+            self.unchecked_start.take_if(|start| buffer.through().is_some_and(|end| end.index >= *start))
+        {
             self.recheck_at = Some(start);
             return Blocked::NeedsAccessCheck;
         }
-        if !self.channels.is_empty() {
-            let all = self.channels.iter().chain([&*ACCOUNTS]);
-            let newest = all.filter_map(|channel| state.newest.get(channel).copied());
-            self.follower.skip(&state.buffer, newest.max_by_key(Position::sort_key));
-        }
-        let mut bytes = 0;
         while items.len() < ITEMS_MAX && bytes < ITEMS_BYTES_MAX {
-            match self.follower.step(now, &state.buffer) {
-                Step::Event(at, frame) => match frame.change().account() {
-                    Some(change) if self.is_about_caller(change) => {
+            match self.follower.place() {
+                Some(place) if !self.scope.has_changed => self.follower.skip(buffer, &router.due(id, place)),
+                Some(place) if !buffer.has_evicted(place) => {
+                    router.set_topics(id, self.scope.topics().chain(self.caller.user.as_deref().map(Topic::User)));
+                    router.look_back(id, place);
+                    self.scope.has_changed = false;
+                    continue;
+                }
+                Some(_) | None => self.scope.has_changed = true,
+            }
+            match self.follower.step(now, buffer) {
+                // The later event shows the same profile, or a newer one.
+                Step::Event(at, frame)
+                    if self.scope.is_joined()
+                        && matches!(frame.change(), Change::UserChanged { user } if profiles.get(user) != Some(&at)) => {
+                }
+                Step::Event(at, frame) => {
+                    let needs_recheck = self.needs_recheck(frame.feed_event());
+                    items.extend(self.scope.pass(frame).inspect(|item| bytes += item.bytes()));
+                    if needs_recheck {
                         self.recheck_at = Some(at.index);
                         return Blocked::NeedsAccessCheck;
                     }
-                    Some(_) => {}
-                    None if !self.private.admits(at.index, frame.change()) => {}
-                    None if self.is_wanted(frame.channel()) => {
-                        bytes += frame.bytes();
-                        items.push(StreamItem::Event(frame.clone()));
-                    }
-                    None => {}
-                },
+                }
+                Step::Wait if self.scope.has_changed && self.follower.place().is_some() => {}
                 Step::Wait => break,
                 Step::Read => return Blocked::BehindBuffer,
                 Step::Reset => {
@@ -292,29 +337,23 @@ impl Subscription {
     /// Fetches from a data node the events that the buffer no longer has.
     async fn read(&mut self, items: &mut Vec<StreamItem>) {
         self.claim.set(FETCH_BYTES);
-        let (gateway, after) = (&self.slot.0.gateway, self.position());
-        let feed = self.fetch.get_or_insert_with(|| gateway.feed(Some(after), Duration::ZERO).shared()).clone().await;
+        let (shared, after) = (self.slot.shared.clone(), self.position());
+        let feed =
+            self.fetch.get_or_insert_with(|| shared.fetch(self.scope.consumer(), after).boxed().shared()).clone().await;
         if let Some(Feed::Page(page)) = &feed {
             if !self.is_still_allowed().await {
                 return items.push(StreamItem::SignedOut);
             }
-            let mut changes = page.events.iter().filter_map(|feed_event| feed_event.event.change.account());
-            let needs_recheck = self.unchecked_start.is_some() || changes.any(|change| self.is_about_caller(change));
+            let needs_recheck = self.unchecked_start.is_some() || page.events.iter().any(|one| self.needs_recheck(one));
             if needs_recheck && !self.recheck_access(page.through.index, items).await {
                 return;
             }
         }
         self.fetch = None;
         self.claim.set(0);
-        match feed {
+        match feed.filter(|_| !std::mem::take(&mut self.is_fetch_outdated)) {
             Some(Feed::Page(page)) if page.goes_beyond(self.position()) => {
-                for feed_event in &page.events {
-                    let change = &feed_event.event.change;
-                    let is_shown = change.account().is_none() && self.private.admits(feed_event.id.index, change);
-                    if is_shown && self.is_wanted(change.channel()) {
-                        items.push(StreamItem::Event(Frame::of(feed_event.clone())));
-                    }
-                }
+                items.extend(page.events.iter().filter_map(|one| self.scope.pass(&Frame::of(one.clone()))));
                 let is_reset = self.follower.on_read(&Feed::Page(page));
                 debug_assert!(!is_reset, "a page is no reset");
                 if items.is_empty() {
@@ -322,7 +361,7 @@ impl Subscription {
                 }
             }
             Some(Feed::Reset) => {
-                let _reset = self.follower.reset(&self.slot.0.state().buffer);
+                let _reset = self.follower.reset(&self.slot.shared.state().buffer);
                 items.push(StreamItem::Reset(self.position()));
                 self.recheck_at = Some(self.position().index);
             }

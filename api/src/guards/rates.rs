@@ -57,6 +57,13 @@ impl Rates {
         self.max > 0 || is_closed
     }
 
+    /// Takes a counted request back.
+    pub fn refund(&self, sender: &Sender) {
+        if let Some(bucket) = self.buckets.lock().unwrap_or_else(PoisonError::into_inner).get_mut(sender) {
+            bucket.requests -= 1.0;
+        }
+    }
+
     /// Counts a request. Fails if the sender is over its limit.
     pub fn count(&self, sender: Sender, now: Instant) -> Result<(), ApiError> {
         let max = if self.max == 0 { CLOSED_MAX } else { self.max };

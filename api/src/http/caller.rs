@@ -59,7 +59,10 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
         let user = named.map(Cow::Borrowed).or(in_cookie.map(Cow::Owned));
         return Ok(Caller { user, proof: Proof::Claimed, needs_origin_check });
     };
+    // A whole office can come from one address, with tokens that this gateway has not seen yet.
+    let charged = (!service.has_seen(&hash)).then(|| sender(api, request));
     let user = service.user_of_token(hash).await?;
+    charged.inspect(|address| api.rates.refund(address));
     if named.is_some_and(|named| named != user.as_str()) {
         return Err(Invalid::new(USER_HEADER, "names another user than the token does; leave this header out").into());
     }

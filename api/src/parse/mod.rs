@@ -1,6 +1,7 @@
 //! Turns the texts and bytes of a request into values. No module here needs the state of a gateway.
 
 pub mod byte_range;
+pub mod days;
 pub mod file_type;
 pub mod images;
 pub mod instants;

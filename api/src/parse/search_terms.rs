@@ -1,20 +1,23 @@
-//! The syntax of a search: `deploy "out of memory" from:ada in:general`.
+//! The syntax of a search: `deploy "out of memory" -staging from:ada in:general has:file after:2026-03-01`.
 //!
 //! Not here: what a word finds (`lockstep_chat::search`).
 
 use crate::error::ApiError;
-use crate::parse::names;
-use lockstep_protocol::operation::{ChannelName, Invalid, Term, UserName, fold};
+use crate::parse::{days, instants, names};
+use jiff::tz::TimeZone;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{ChannelName, Invalid, Period, Term, UserName, fold};
 
 /// The most words, phrases and conditions in one search.
 const TERMS_MAX: usize = 20;
 
-/// Resolves `from:me` and `in:@ada`.
+/// Resolves `from:me`, `in:@ada` and days.
 #[derive(Clone, Copy)]
 pub struct Searcher<'s> {
     pub me: &'s dyn Fn() -> Result<UserName, ApiError>,
     /// Gets the sorted members of a direct conversation.
     pub direct_name: fn(&[UserName]) -> ChannelName,
+    pub zone: &'s TimeZone,
 }
 
 impl std::fmt::Debug for Searcher<'_> {
@@ -56,6 +59,9 @@ fn term(typed: &str, searcher: &Searcher<'_>) -> Result<Term, ApiError> {
         }
         (Some(user), _) => Ok(Term::From(names::handle(user)?)),
         (_, Some(channel)) => Ok(Term::In(names::channel(channel)?)),
+        (None, None) if ["has:file", "has:files"].iter().any(|one| typed.eq_ignore_ascii_case(one)) => {
+            Ok(Term::HasFile)
+        }
         (None, None) => Ok(Term::Words(without_punctuation(&fold(typed)).into())),
     }
 }
@@ -67,21 +73,62 @@ fn without_punctuation(word: &str) -> &str {
     if bare.contains(char::is_alphanumeric) { bare } else { word }
 }
 
-/// Parses a search. `fold` normalizes its words and phrases: lower case, without accents.
-pub fn terms(typed: &str, searcher: &Searcher<'_>) -> Result<Vec<Term>, ApiError> {
-    let (mut terms, mut rest) = (Vec::new(), typed);
-    while let Some((piece, is_phrase, behind)) = next(rest) {
+/// The period of `before:`, `after:` or `on:`. `None` for any other word, such as `on:click`.
+fn period_of(typed: &str, zone: &TimeZone) -> Result<Option<Period>, ApiError> {
+    let typed = typed.to_ascii_lowercase();
+    let Some((filter @ ("before" | "after" | "on"), value)) = typed.split_once(':') else { return Ok(None) };
+    let just_before = |at: Timestamp| at.0.checked_sub(1).map(Timestamp);
+    Ok(Some(match (filter, days::parse(value, zone, instants::now())) {
+        ("before", Some(day)) => Period { before: Some(day.start), after: None },
+        ("after", Some(day)) => Period { before: None, after: just_before(day.end) },
+        (_, Some(day)) => Period { before: Some(day.end), after: just_before(day.start) },
+        (_, None) if value.starts_with(|first: char| !first.is_ascii_digit()) => return Ok(None),
+        (_, None) => {
+            let reason = format!("needs a day directly after {filter}:, such as {filter}:2026-03-01 or {filter}:today");
+            return Err(Invalid::new("q", reason).into());
+        }
+    }))
+}
+
+fn pieces(typed: &str, searcher: &Searcher<'_>, may_exclude: bool) -> Result<(Vec<Term>, Period), ApiError> {
+    let (mut terms, mut period, mut rest) = (Vec::new(), Period::default(), typed);
+    loop {
+        let is_word =
+            |behind: &&str| may_exclude && behind.starts_with(|first: char| first.is_alphabetic() || is_quote(first));
+        let excluded = rest.trim_start().strip_prefix('-').filter(is_word);
+        let Some((piece, is_phrase, behind)) = next(excluded.unwrap_or(rest)) else { break };
         rest = behind;
-        terms.push(if is_phrase { Term::Words(fold(piece).into()) } else { term(piece, searcher)? });
+        let days = if is_phrase { None } else { period_of(piece, searcher.zone)? };
+        match (if is_phrase { Term::Words(fold(piece).into()) } else { term(piece, searcher)? }, days, excluded) {
+            // An empty phrase would match every message. Folding also empties a lone accent.
+            (Term::Words(words), ..) if words.trim().is_empty() => {}
+            (Term::Words(words), None, Some(_)) => terms.push(Term::Without(words)),
+            (_, _, Some(_)) => {
+                return Err(
+                    Invalid::new("q", "can exclude only words and phrases; remove the - before the filter").into()
+                );
+            }
+            (_, Some(days), None) => period = period.within(days),
+            (term, None, None) => terms.push(term),
+        }
     }
-    // An empty phrase would match every message. Folding also empties a lone accent.
-    terms.retain(|term| !matches!(term, Term::Words(words) if words.trim().is_empty()));
+    Ok((terms, period))
+}
+
+/// Parses a search. `fold` normalizes its words and phrases: lower case, without accents.
+pub fn terms(typed: &str, searcher: &Searcher<'_>) -> Result<(Vec<Term>, Period), ApiError> {
+    let (mut terms, period) = pieces(typed, searcher, true)?;
+    let has_days = period != Period::default();
+    // Whoever types only `-Wall` looks for it.
+    if !has_days && terms.iter().all(|term| matches!(term, Term::Without(_))) {
+        (terms, _) = pieces(typed, searcher, false)?;
+    }
     if terms.iter().filter(|term| matches!(term, Term::In(_))).count() > 1 {
         return Err(Invalid::new("q", "names several channels with in:; name one, or none to search all").into());
     }
     match terms.len() {
-        0 => Err(Invalid::new("q", "is missing: the words to look for, such as ?q=deploy").into()),
-        1..=TERMS_MAX => Ok(terms),
+        0 if !has_days => Err(Invalid::new("q", "is missing: the words to look for, such as ?q=deploy").into()),
+        0..=TERMS_MAX => Ok((terms, period)),
         _ => Err(Invalid::new("q", format!("has more than {TERMS_MAX} words; leave some out")).into()),
     }
 }
@@ -90,10 +137,37 @@ pub fn terms(typed: &str, searcher: &Searcher<'_>) -> Result<Vec<Term>, ApiError
 mod tests {
     use super::*;
 
-    fn terms(typed: &str) -> Result<Vec<Term>, ApiError> {
+    fn search(typed: &str) -> Result<(Vec<Term>, Period), ApiError> {
         let direct_name =
             |members: &[UserName]| ChannelName::new(&format!("{}-{}", members[0], members[1])).expect("a name");
-        super::terms(typed, &Searcher { me: &|| names::handle("kim"), direct_name })
+        super::terms(
+            typed,
+            &Searcher {
+                me: &|| names::handle("kim"),
+                direct_name,
+                zone: &TimeZone::get("Europe/Berlin").expect("a zone"),
+            },
+        )
+    }
+
+    fn terms(typed: &str) -> Result<Vec<Term>, ApiError> {
+        Ok(search(typed)?.0)
+    }
+
+    #[test]
+    fn days_count_in_the_time_zone_of_the_searcher() {
+        // That day has 23 hours.
+        let times = ["28T22:59:59", "28T23:00:00", "29T21:59:59", "29T22:00:00"];
+        let times = times.map(|time| instants::rfc_3339(&format!("2026-03-{time}Z")).expect("a time"));
+        for (typed, expected) in [
+            ("on:2026-03-29", [false, true, true, false]),
+            ("a Before:2026/3/29", [true, false, false, false]),
+            ("after:2026-03-29", [false, false, false, true]),
+            ("after:2026-03-28 before:2026-03-30 before:2027-01-01", [false, true, true, false]),
+        ] {
+            assert_eq!(times.map(|time| search(typed).expect("a search").1.has(time)), expected, "{typed}");
+        }
+        assert!(["on:2026-02-30", "after:1/2/26", "on: today"].iter().all(|typed| search(typed).is_err()));
     }
 
     #[test]
@@ -115,6 +189,9 @@ mod tests {
             ("\u{201c}so near\u{201d}\"\" x\"y", vec![words("so near"), words("x\"y")]),
             ("From:@ada in:#General é", vec![ada, general, words("e")]),
             ("deploy, Deploy* (it)? c++ f() ?!", ["deploy", "deploy", "it", "c++", "f()", "?!"].map(words).to_vec()),
+            ("-Red, -\"a b\" has:file", vec![Term::Without("red".into()), Term::Without("a b".into()), Term::HasFile]),
+            ("--force -5 on:click \"-rf\"", ["--force", "-5", "on:click", "-rf"].map(words).to_vec()),
+            ("-Wall", vec![words("-wall")]),
             ("\"deploy,\"", vec![words("deploy,")]),
             ("\"from:ada", vec![words("from:ada")]),
         ] {

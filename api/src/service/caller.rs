@@ -52,6 +52,10 @@ impl Caller<'_> {
         self.user.as_deref().filter(|_| self.proof != Proof::Claimed)
     }
 
+    pub fn require_proof(&self) -> Result<(), ApiError> {
+        self.proven().map(drop).ok_or_else(|| Failure::Operation(Refusal::Unauthenticated.into()).into())
+    }
+
     /// The client that the caller's memory counts for, if the caller has a proof.
     pub fn holder(&self) -> Option<Holder> {
         let user = self.proven()?.to_owned();

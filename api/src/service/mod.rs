@@ -6,9 +6,11 @@
 pub mod audit;
 mod caller;
 mod echoes;
+mod gathering;
 pub mod operator;
 pub mod pages;
 pub mod positions;
+mod recent;
 mod renames;
 pub mod tokens;
 mod turns;
@@ -24,7 +26,8 @@ use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::ViewNumber;
 use lockstep_protocol::operation::{
-    Answer, Operation, OperationError, Outcome, Proof, Query, ReadAccess, Receipt, ScopedKey, TypedRead, TypedWrite,
+    Answer, By, ListedConversation, Operation, OperationError, Outcome, Proof, Query, ReadAccess, ReadJoined,
+    ReadJoinedPage, Receipt, ScopedKey, TypedRead, TypedWrite,
 };
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -41,6 +44,8 @@ pub struct ClientService {
     pub(crate) tokens: Tokens,
     pub(crate) positions: Positions,
     echoes: Echoes,
+    pub(crate) gathering: gathering::Gathering,
+    recent: recent::RecentReport,
 }
 
 /// A data node of a fitting version never causes this.
@@ -61,6 +66,8 @@ impl ClientService {
             tokens: Tokens::new(sessions),
             positions: Positions::default(),
             echoes: Echoes::default(),
+            gathering: Default::default(),
+            recent: Default::default(),
         }
     }
 
@@ -104,6 +111,17 @@ impl ClientService {
     /// Like `read`, with the receipt.
     pub async fn fetch<R: TypedRead>(&self, read: R) -> Result<Reading<R>, Failure> {
         self.share_by_any_name(read.into()).await.map(Reading::new)
+    }
+
+    /// Reads a page of a user's conversations. Cluster version 9 must read all of them for it.
+    pub async fn joined_page(&self, page: By<ReadJoinedPage>) -> Result<(Vec<ListedConversation>, Receipt), Failure> {
+        match self.fetch(page.clone()).await {
+            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => {
+                let all = By { caller: page.caller, read: ReadJoined { user: page.read.user.clone() } };
+                self.fetch(all).await?.with_receipt().map(|(all, receipt)| (page.read.select(all), receipt))
+            }
+            fetched => fetched?.with_receipt(),
+        }
     }
 
     /// For a read that does not go through this service.

@@ -55,6 +55,11 @@ impl<R: TypedRead> Reading<R> {
             .ok_or(BROKEN_PEER)
     }
 
+    pub fn with_receipt(self) -> Result<(R::Answer, Receipt), Failure> {
+        let receipt = self.receipt();
+        Ok((self.answer()?, receipt))
+    }
+
     /// The JSON of the answer. Only the first of the requests that share the result calls `write`.
     pub fn json(self, write: impl FnOnce(&R::Answer) -> Result<Bytes, ApiError>) -> Result<Bytes, ApiError> {
         let write = |found| write(&R::decode(found).ok_or(BROKEN_PEER)?);

@@ -4,6 +4,7 @@
 use crate::error::Failure;
 use crate::parse::names;
 use crate::service::ClientService;
+use futures_util::{FutureExt, StreamExt, stream};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{By, Caller, ChannelName, MarkRead, OperationError, Proof, ReadAccess, UserName};
 use std::collections::{BTreeMap, HashMap};
@@ -16,6 +17,7 @@ use tokio::time::sleep;
 const PAUSE: Duration = Duration::from_secs(10);
 /// The most channels with a queued position of one caller.
 const QUEUED_MAX: usize = 1_000;
+const WRITES_AT_ONCE: usize = 16;
 
 /// A user, with the proof of the name.
 type Reader = (UserName, Proof);
@@ -61,6 +63,7 @@ impl ClientService {
     /// Stores a read position now, or queues it for the next write. A queued position is refused only for its
     /// caller, not for its channel. Needs an actix thread.
     pub async fn mark_read(&self, reader: Reader, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {
+        self.gathering.join(&reader.0).await;
         match self.positions.queued(&reader) {
             Some(QUEUED_MAX..) => return Err(Failure::Operation(OperationError::Overloaded)),
             // The caller's token may have been revoked since the last write.
@@ -83,9 +86,10 @@ impl ClientService {
                 sleep(PAUSE).await;
             }
             while let Some(waiting) = service.positions.take(&reader) {
-                for (channel, id) in waiting {
-                    let _ = service.store_position(&reader, channel, id).await; // The browser has a copy.
-                }
+                service.gathering.join(&reader.0).await;
+                // The browser has a copy of a position that fails.
+                let store = |(channel, id)| service.store_position(&reader, channel, id).map(drop);
+                stream::iter(waiting).for_each_concurrent(WRITES_AT_ONCE, store).await;
                 sleep(PAUSE).await;
             }
         });

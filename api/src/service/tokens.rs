@@ -23,7 +23,7 @@ const USE_PAUSE_US: u64 = HOUR_US;
 /// How often a gateway checks that a token's use is recorded. Another gateway may have recorded it.
 const USE_CHECK_INTERVAL: Duration = Duration::from_secs(600);
 /// The cache is cleared when it would exceed this size.
-const TOKENS_MAX: usize = 20_000;
+const TOKENS_MAX: usize = 100_000;
 /// How often a stream compares the end of its session with the clock. The clock may have been set meanwhile.
 const CLOCK_INTERVAL: Duration = Duration::from_secs(60);
 /// The pause after the cluster did not answer a stream's question about its session.
@@ -184,6 +184,7 @@ impl ClientService {
         if is_noted || known.kind == TokenKind::Link {
             return;
         }
+        self.gathering.join(&known.user).await;
         if let Ok(owner) = names::scoped_key(known.user.clone(), None) {
             // After a failure, the gateway checks again soon.
             let _ = self.write(owner, Proof::Token(token), RecordTokenUse { token: token.into() }).await;

@@ -3,6 +3,7 @@
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChannelName, UserName};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::hash::{BuildHasher, RandomState};
 use std::time::Instant;
 use tokio::sync::mpsc;
 
@@ -32,59 +33,110 @@ pub enum Notice {
     Typing { user: UserName, channel: ChannelName, thread: Option<Timestamp> },
 }
 
+/// The hash of a user or of a conversation.
+type Topic = u64;
+
 struct Client {
-    interest: Interest,
+    /// Unique at this gateway.
+    number: u64,
+    is_active: bool,
+    topics: Vec<Topic>,
     until: Instant,
-    stream: Option<mpsc::Sender<Notice>>,
 }
 
 type OfUser = BTreeMap<ClientId, Client>;
 
 fn is_active(clients: &OfUser) -> bool {
-    clients.values().any(|client| client.interest.is_active)
+    clients.values().any(|client| client.is_active)
+}
+
+/// Finds the receivers of a notice without visiting other clients. Both lists have the numbers of clients.
+#[derive(Default)]
+struct Receivers {
+    by_topic: BTreeSet<(Topic, u64)>,
+    streams: HashMap<u64, (UserName, mpsc::Sender<Notice>)>,
+}
+
+impl Receivers {
+    fn set_topics(&mut self, client: &mut Client, topics: Vec<Topic>) {
+        if client.topics != topics {
+            for topic in std::mem::replace(&mut client.topics, topics) {
+                self.by_topic.remove(&(topic, client.number));
+            }
+            self.by_topic.extend(client.topics.iter().map(|topic| (*topic, client.number)));
+        }
+    }
+
+    /// Forgets the client unless it stays. Returns `stays`.
+    fn keep_if(&mut self, client: &mut Client, stays: bool) -> bool {
+        if !stays {
+            self.set_topics(client, Vec::new());
+            self.streams.remove(&client.number);
+        }
+        stays
+    }
 }
 
 #[derive(Default)]
-pub(super) struct Clients(HashMap<UserName, OfUser>);
+pub(super) struct Clients {
+    by_user: HashMap<UserName, OfUser>,
+    receivers: Receivers,
+    hasher: RandomState,
+    last_number: u64,
+}
 
 impl Clients {
-    fn entry(&mut self, (user, id): (&UserName, ClientId), until: Instant) -> &mut Client {
-        let all = self.0.entry(user.clone()).or_default();
+    fn entry(&mut self, (user, id): (&UserName, ClientId), until: Instant) -> (&mut Client, &mut Receivers) {
+        let all = self.by_user.entry(user.clone()).or_default();
         let oldest = all.iter().min_by_key(|(_, client)| client.until).map(|(id, _)| *id);
-        if let Some(oldest) = oldest.filter(|_| all.len() >= CLIENTS_MAX && !all.contains_key(&id)) {
-            all.remove(&oldest);
+        if all.len() >= CLIENTS_MAX && !all.contains_key(&id) {
+            all.retain(|id, client| self.receivers.keep_if(client, Some(*id) != oldest));
         }
-        all.entry(id).or_insert_with(|| Client { interest: Interest::default(), until, stream: None })
+        self.last_number += 1;
+        let new = Client { number: self.last_number, is_active: false, topics: Vec::new(), until };
+        (all.entry(id).or_insert(new), &mut self.receivers)
+    }
+
+    fn of_channel(&self, channel: &ChannelName) -> Topic {
+        self.hasher.hash_one(('#', channel))
     }
 
     /// Returns whether the user is active.
-    pub(super) fn update(&mut self, key: (&UserName, ClientId), interest: Interest, until: Instant) -> bool {
-        let client = self.entry(key, until);
-        (client.interest, client.until) = (interest, until);
-        self.0.get(key.0).is_some_and(is_active)
+    pub(super) fn update(&mut self, key: (&UserName, ClientId), interest: &Interest, until: Instant) -> bool {
+        let people = interest.people.iter().map(|user| self.hasher.hash_one(user));
+        let topics = people.chain(interest.channel.iter().map(|channel| self.of_channel(channel))).collect();
+        let (client, receivers) = self.entry(key, until);
+        (client.is_active, client.until) = (interest.is_active, until);
+        receivers.set_topics(client, topics);
+        self.by_user.get(key.0).is_some_and(is_active)
     }
 
     pub(super) fn attach(&mut self, key: (&UserName, ClientId), now: Instant) -> mpsc::Receiver<Notice> {
         let (sender, notices) = mpsc::channel(NOTICES_MAX);
-        self.entry(key, now).stream = Some(sender);
+        let (client, receivers) = self.entry(key, now);
+        receivers.streams.insert(client.number, (key.0.clone(), sender));
         notices
     }
 
     /// Removes the user's clients whose streams have ended. Returns whether the user is still active.
     pub(super) fn remove_closed(&mut self, user: &UserName) -> bool {
-        let Some(all) = self.0.get_mut(user) else { return false };
-        all.retain(|_, client| !client.stream.as_ref().is_some_and(mpsc::Sender::is_closed));
+        let Some(all) = self.by_user.get_mut(user) else { return false };
+        all.retain(|_, client| {
+            let is_closed = self.receivers.streams.get(&client.number).is_some_and(|(_, stream)| stream.is_closed());
+            self.receivers.keep_if(client, !is_closed)
+        });
         is_active(all)
     }
 
     /// Returns the users who are no longer active.
     pub(super) fn expire(&mut self, now: Instant) -> Vec<UserName> {
         let mut gone = Vec::new();
-        self.0.retain(|user, all| {
+        self.by_user.retain(|user, all| {
             let was_active = is_active(all);
             all.retain(|_, client| {
-                client.interest.is_active &= client.until > now;
-                client.until > now || client.stream.is_some()
+                client.is_active &= client.until > now;
+                let stays = client.until > now || self.receivers.streams.contains_key(&client.number);
+                self.receivers.keep_if(client, stays)
             });
             gone.extend((was_active && !is_active(all)).then(|| user.clone()));
             !all.is_empty()
@@ -93,16 +145,14 @@ impl Clients {
     }
 
     pub(super) fn tell(&self, notice: &Notice) {
-        for (owner, client) in self.0.iter().flat_map(|(user, all)| all.values().map(move |client| (user, client))) {
-            let is_wanted = match notice {
-                Notice::Presence { user, .. } => client.interest.people.contains(user),
-                Notice::Typing { user, channel, .. } => {
-                    client.interest.channel.as_ref() == Some(channel) && user != owner
-                }
-            };
-            if let Some(stream) = client.stream.as_ref().filter(|_| is_wanted) {
-                let _ = stream.try_send(notice.clone()); // A signal may be lost.
-            }
+        let (topic, except) = match notice {
+            Notice::Presence { user, .. } => (self.hasher.hash_one(user), None),
+            Notice::Typing { user, channel, .. } => (self.of_channel(channel), Some(user)),
+        };
+        let Receivers { by_topic, streams } = &self.receivers;
+        let all = by_topic.range((topic, 0)..=(topic, u64::MAX)).filter_map(|(_, number)| streams.get(number));
+        for (_, stream) in all.filter(|(owner, _)| Some(owner) != except) {
+            let _ = stream.try_send(notice.clone()); // A signal may be lost.
         }
     }
 }

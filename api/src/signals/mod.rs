@@ -125,7 +125,7 @@ impl Signals {
     }
 
     /// Stores the state of a client for `ACTIVE_FOR`.
-    pub fn update(&self, user: &UserName, client: ClientId, interest: Interest) {
+    pub fn update(&self, user: &UserName, client: ClientId, interest: &Interest) {
         let is_active = self.state().clients.update((user, client), interest, Instant::now() + ACTIVE_FOR);
         self.emit(Signal::Active(user.clone(), is_active));
     }

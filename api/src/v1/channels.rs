@@ -114,7 +114,7 @@ impl Call for ListChannels {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let after = self.cursor.decode(|text| match Place::decode(text)? {
             Place::Channels { after } => Some(after),
-            Place::Messages { .. } | Place::Dated { .. } | Place::Own { .. } => None,
+            _ => None,
         })?;
         context
             .read_shared(ReadChannels { limit: self.limit.0, after }, |page| {

@@ -1,6 +1,8 @@
 //! Lists the caller's conversations, and begins private ones.
 
 use super::closing;
+use super::paging::Place;
+use crate::call::values::{Cursor, Limit};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::guards::secrets;
@@ -9,8 +11,8 @@ use crate::json::{Id, Instant};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::operation::{
-    Channel, ChannelName, Closings, Conversation, DIRECT_MEMBERS_MAX, Invalid, Label, ListedConversation,
-    OpenConversation, Opening, Purpose, ReadJoined, Topic, UserName,
+    Channel, ChannelName, Closings, Conversation, DIRECT_MEMBERS_MAX, Invalid, JoinedFilter, Label, ListedConversation,
+    OpenConversation, Opening, PAGE_MAX, Purpose, ReadJoined, ReadJoinedPage, Topic, UserName,
 };
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
@@ -91,13 +93,46 @@ impl<'a> ConversationJson<'a> {
 
 parameters! {
     /// Lists the caller's conversations, with what is unread there.
-    pub(super) struct ListOwn {}
+    pub(super) struct ListOwn {
+        /// The most conversations on the page. Without it and without a cursor, the answer has all.
+        limit: Option<Limit>,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+}
+
+impl ListOwn {
+    /// The conversations. If the caller wants pages, also whether another one follows.
+    async fn read(
+        self,
+        context: &Context<'_>,
+        user: &UserName,
+    ) -> Result<(Vec<ListedConversation>, Option<bool>), ApiError> {
+        let after = self
+            .cursor
+            .decode(|text| if let Place::Joined { after } = Place::decode(text)? { Some(after) } else { None })?;
+        let Some(Limit(limit)) = self.limit.or(after.as_ref().map(|_| Limit(PAGE_MAX))) else {
+            return Ok((context.read_own(ReadJoined { user: user.clone() }).await?, None));
+        };
+        let page = ReadJoinedPage { user: user.clone(), filter: JoinedFilter::All, after, limit };
+        let (mut all, receipt) = context.api.service.joined_page(context.caller.asks_as(user, page)).await?;
+        context.keep(receipt);
+        let has_more = all.len() > limit as usize;
+        all.truncate(limit as usize);
+        Ok((all, Some(has_more)))
+    }
 }
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct OwnConversations<'a> {
     user: &'a str,
     conversations: Vec<ConversationJson<'a>>,
+    /// The `cursor` of the next page, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    next: Option<String>,
+    /// Only with `limit` or `cursor`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    has_more: Option<bool>,
 }
 
 impl Call for ListOwn {
@@ -107,11 +142,13 @@ impl Call for ListOwn {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let user = context.me()?;
-        let all = context.read_own(ReadJoined { user: user.clone() }).await?;
+        let (all, has_more) = self.read(context, &user).await?;
+        let last = all.last().filter(|_| has_more == Some(true)).map(|last| last.conversation.channel.name.clone());
+        let next = last.and_then(|after| Place::Joined { after }.encode());
         let has_direct = all.iter().any(|listed| listed.conversation.channel.name.is_direct());
         let closings = if has_direct { closing::closings(context).await? } else { Closings::default() };
         let conversations = all.iter().map(|listed| ConversationJson::of(listed, &closings)).collect();
-        Reply::of(&OwnConversations { user: user.as_str(), conversations })
+        Reply::of(&OwnConversations { user: user.as_str(), conversations, next, has_more })
     }
 }
 

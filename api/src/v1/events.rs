@@ -7,7 +7,7 @@ use crate::call::parameters::Value;
 use crate::call::reply::{Answer, RawAnswer};
 use crate::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
-use crate::events::{EventJson, StreamItem, Subscription};
+use crate::events::{EventJson, NAMED_MAX, StreamItem, Subscription, Wanted};
 use crate::guards::memory::Budget;
 use crate::guards::shares::Share;
 use crate::http::caller;
@@ -18,10 +18,12 @@ use actix_web::http::Method;
 use actix_web::http::header::{CONTENT_TYPE, HeaderName};
 use bytes::{Bytes, BytesMut};
 use futures_util::Stream;
+use futures_util::future::try_join_all;
 use futures_util::stream::unfold;
 use lockstep_net::acceptor;
 use lockstep_protocol::feed::{ParsePositionError, Position};
 use lockstep_protocol::operation::{ChannelName, Invalid};
+use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::pin::pin;
 use utoipa::openapi::Content;
@@ -56,12 +58,31 @@ parameters! {
         after: Option<Position>,
         /// Only events of this channel. It may be repeated.
         channel: Vec<ChannelName>,
+        /// `true`: only events of the caller's conversations and inbox, and of up to 100 channels that `channel` names.
+        joined: Option<bool>,
         /// A client id, as in `PUT /v1/me/clients/{client}`. The stream then also has the signals of this client.
         signals: Option<ClientId>,
     }
 }
 
+pub(super) fn require_few(channels: usize) -> Result<(), ApiError> {
+    let reason =
+        || format!("may be given {NAMED_MAX} times with joined=true; leave out the caller's own conversations");
+    if channels > NAMED_MAX { Err(Invalid::new("channel", reason()).into()) } else { Ok(()) }
+}
+
 impl Filter {
+    async fn keys(
+        &mut self,
+        context: &Context<'_>,
+        is_key: impl Fn(&ChannelName) -> bool,
+    ) -> Result<BTreeSet<ChannelName>, ApiError> {
+        let names = self.channel.iter_mut().filter(|name| !name.is_private() && !is_key(name)).take(RESOLVED_MAX);
+        try_join_all(names.map(async |name| context.api.service.key_of(name).await.map(|found| *name = found.key)))
+            .await?;
+        Ok(self.channel.drain(..).collect())
+    }
+
     /// `last` overrides `after`, which keeps its old value in the URL of a browser that reconnects.
     pub(super) async fn follow(
         mut self,
@@ -70,15 +91,21 @@ impl Filter {
         budget: &Budget,
     ) -> Result<Subscription, ApiError> {
         let caller = context.named()?.clone().into_owned();
-        // A stranger must not cause many reads.
-        if self.channel.len() > 1 {
+        let is_joined = self.joined == Some(true);
+        if is_joined {
+            caller.require_proof()?;
+            require_few(self.channel.len())?;
+        }
+        // A stranger must not cause many reads. A joined stream is checked first anyway.
+        if self.channel.len() > 1 && !is_joined {
             context.api.service.may_enter(&caller).await?;
         }
-        for name in self.channel.iter_mut().filter(|name| !name.is_private()).take(RESOLVED_MAX) {
-            *name = context.api.service.key_of(name).await?.key;
-        }
+        let channels = if is_joined { BTreeSet::new() } else { self.keys(context, |_| false).await? };
         let mut subscription =
-            context.api.events.follow(caller, last.or(self.after), self.channel.into_iter().collect(), budget).await?;
+            context.api.events.follow(caller, last.or(self.after), Wanted { is_joined, channels }, budget).await?;
+        if is_joined {
+            subscription.name_channels(self.keys(context, |name| subscription.has_joined(name)).await?);
+        }
         if let Some(client) = self.signals {
             subscription.add_signals(context.api.signals.listen(context.me()?, client));
         }

@@ -16,7 +16,7 @@ use crate::parse::instants;
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, During, Invalid, MessagePage, OperationError, Page, Period, Term, TypedRead, UserName,
+    ChannelName, During, FindMessages, Invalid, MessagePage, OperationError, Page, Period, Term, TypedRead, UserName,
 };
 use serde::Serializer;
 use serde::{Deserialize, Serialize};
@@ -106,6 +106,10 @@ pub enum Place {
         list: OwnList,
         before: Timestamp,
     },
+    Hits(FindMessages),
+    Joined {
+        after: ChannelName,
+    },
 }
 
 /// The list that a cursor belongs to. Add variants at the end.
@@ -143,6 +147,12 @@ pub struct PageJson<'a> {
     has_more: bool,
 }
 
+impl<'a> PageJson<'a> {
+    pub fn of(found: &'a MessagePage, next: Option<String>) -> Self {
+        Self { messages: Listed(found), next, has_more: found.has_more }
+    }
+}
+
 struct Listed<'a>(&'a MessagePage);
 
 impl Serialize for Listed<'_> {
@@ -153,6 +163,17 @@ impl Serialize for Listed<'_> {
 }
 
 impl Paging {
+    pub fn cursor(&self) -> &Cursor {
+        &self.cursor
+    }
+
+    /// The page that the parameters name without the cursor.
+    pub fn first(&self) -> (Page, Period) {
+        let ascending = self.order == Some(Order::Ascending);
+        let page = Page { limit: self.limit.0, before: self.before.id, after: self.after.id, ascending };
+        (page, Period { before: self.before.date, after: self.after.date })
+    }
+
     /// The page that the cursor names, or else the other parameters.
     pub fn bounds(&self, list: &List) -> Result<(Page, Period), ApiError> {
         let (Limit(limit), ascending) = (self.limit, self.order.map(|order| order == Order::Ascending));
@@ -163,12 +184,9 @@ impl Paging {
             Place::Dated { list: of, ascending, before, after, period } if of == *list => {
                 Some((Page { limit, before, after, ascending }, period))
             }
-            Place::Messages { .. } | Place::Dated { .. } | Place::Channels { .. } | Place::Own { .. } => None,
+            _ => None,
         })?;
-        let (page, period) = at_cursor.unwrap_or((
-            Page { limit, before: self.before.id, after: self.after.id, ascending: ascending.unwrap_or(false) },
-            Period { before: self.before.date, after: self.after.date },
-        ));
+        let (page, period) = at_cursor.unwrap_or(self.first());
         if ascending.is_some_and(|ascending| ascending != page.ascending) {
             return Err(Invalid::new("order", "is not the order of the cursor").into());
         }
@@ -211,5 +229,5 @@ where
         }
     });
     let bytes = ANSWER_BYTES + found.messages.bytes() + found.messages.len() * messages::MESSAGE_BYTES;
-    Reply::sized(&PageJson { messages: Listed(found), next, has_more: found.has_more }, bytes)
+    Reply::sized(&PageJson::of(found, next), bytes)
 }

@@ -1,14 +1,17 @@
 //! Finds messages by their words.
 
 use super::conversations::direct_name;
-use super::paging::{List, PageJson, Paging};
+use super::paging::{List, PageJson, Paging, Place};
 use crate::call::parameters::Value;
 use crate::call::values::text;
-use crate::call::{Answered, Call, Context, Rights, Spec, parameters};
+use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::parse::search_terms::{self, Searcher};
 use actix_web::http::Method;
-use lockstep_protocol::operation::{Invalid, ReadSearch};
+use jiff::tz::TimeZone;
+use lockstep_protocol::operation::{
+    FindMessages, Hits, Invalid, MessageList, MessagePage, OperationError, Period, ReadSearch, Refusal, Term,
+};
 use utoipa::openapi::schema::ObjectBuilder;
 
 /// The search as it was typed. Its meaning depends on the caller.
@@ -24,11 +27,25 @@ impl Value for Terms {
     }
 }
 
+impl Value for TimeZone {
+    const DEFAULT: Option<Self> = Some(Self::UTC);
+
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        Self::get(text).map_err(|_| Invalid::new(name, "must name a time zone, such as Europe/Berlin").into())
+    }
+
+    fn schema() -> ObjectBuilder {
+        text("Europe/Berlin")
+    }
+}
+
 parameters! {
     /// Finds messages in all conversations that the caller may read. The newest come first.
     pub(super) struct Search {
-        /// The words to find. Use quotes for a phrase, `from:ada` for an author, and `in:general` for a channel.
+        /// The words to find. It also takes `"a phrase"`, `-word`, `from:`, `in:`, `has:file`, `before:`, `after:` and `on:`.
         q: Terms,
+        /// The time zone of the days in `q`. The default is UTC.
+        time_zone: TimeZone,
         paging: Paging,
     }
 }
@@ -39,11 +56,61 @@ impl Call for Search {
     type Answer<'a> = PageJson<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let terms = search_terms::terms(&self.q.0, &Searcher { me: &|| context.me(), direct_name })?;
-        let list = List::Search { terms: terms.clone() };
-        if self.paging.bounds(&list)?.0.ascending {
-            return Err(Invalid::new("order", "must be desc: a search shows the newest messages first").into());
+        let searcher = Searcher { me: &|| context.me(), direct_name, zone: &self.time_zone };
+        let (terms, days) = search_terms::terms(&self.q.0, &searcher)?;
+        let is_plain = days == Period::default() && are_old(&terms);
+        if let Some(read) = self.read(&terms, days)? {
+            match by_time(context, read).await {
+                Err(error) if error.is_upgrade_unfinished() && is_plain => {}
+                Err(error) if lacks_direct(&error) && self.q.0.contains(":@") => return no_hits(),
+                answered => return answered,
+            }
         }
+        // Cluster version 9 orders hits by id, and its cursors stay valid.
+        let list = List::Search { terms: terms.clone() };
         self.paging.answer(context, list, |page| ReadSearch { terms: terms.clone(), page }).await
     }
+}
+
+impl Search {
+    /// `None` for a cursor of another form.
+    fn read(&self, terms: &[Term], days: Period) -> Result<Option<FindMessages>, ApiError> {
+        let (page, period) = self.paging.first();
+        if page.ascending {
+            return Err(Invalid::new("order", "must be desc: a search shows the newest messages first").into());
+        }
+        let (ids, limit) = (Period { before: page.before, after: page.after }, page.limit);
+        let decode = |text: &str| Place::decode(text).filter(|place| are_old(terms) || matches!(place, Place::Hits(_)));
+        Ok(match self.paging.cursor().decode(decode)? {
+            Some(Place::Hits(read)) if read.terms == terms => Some(FindMessages { limit, ..read }),
+            Some(_) => None,
+            None => Some(FindMessages {
+                terms: terms.to_vec(),
+                period: period.within(days),
+                ids,
+                limit,
+                resume: Box::default(),
+            }),
+        })
+    }
+}
+
+/// Whether a data node of cluster version 9 can decode these terms.
+fn are_old(terms: &[Term]) -> bool {
+    terms.iter().all(|term| matches!(term, Term::Words(_) | Term::From(_) | Term::In(_)))
+}
+
+/// The caller has no direct conversation with the person of `in:@`.
+fn lacks_direct(error: &ApiError) -> bool {
+    matches!(error, ApiError::Operation { error: OperationError::Refused(Refusal::ChannelNotFound(key)), .. } if key.is_direct())
+}
+
+fn no_hits() -> Answered<Search> {
+    Reply::of(&PageJson::of(&MessagePage::new(MessageList::AcrossChannels(Vec::new()), false), None))
+}
+
+async fn by_time(context: &Context<'_>, read: FindMessages) -> Answered<Search> {
+    let Hits { page, next } = context.read(read.clone()).await?;
+    let next = next.and_then(|resume| Place::Hits(FindMessages { resume: resume.into(), ..read }).encode());
+    Reply::of(&PageJson::of(&page, next))
 }

@@ -95,7 +95,7 @@ impl Call for GetSession {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let (anonymous, known) = (Caller::default(), async { access(context, context.named()?).await });
-        let team = tokio::time::timeout(TIMEOUT, context.api.service.read(ReadTeamName));
+        let team = tokio::time::timeout(TIMEOUT, context.read_as_it_is(ReadTeamName));
         let (known, team) = tokio::join!(known, team);
         let team = team.ok().and_then(Result::ok).flatten();
         let (caller, access) = match known {

@@ -1,13 +1,15 @@
 //! Presence and "is typing". Nothing here is stored.
+//!
+//! Both need a proof. In an open cluster, invented names could fill the memory of all gateways.
 
 use crate::call::parameters::Value;
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters, values};
-use crate::error::{ApiError, Code, Failure};
+use crate::error::{ApiError, Code};
 use crate::parse::names;
 use crate::signals::{ClientId, Interest};
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, Invalid, Refusal, UserName};
+use lockstep_protocol::operation::{ChannelName, Invalid, UserName};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa::openapi::schema::ObjectBuilder;
@@ -75,11 +77,6 @@ impl ClientState {
     }
 }
 
-/// In an open cluster, invented names could fill the memory of all gateways.
-fn require_proof(context: &Context<'_>) -> Result<(), ApiError> {
-    context.caller.proven().map(drop).ok_or_else(|| Failure::Operation(Refusal::Unauthenticated.into()).into())
-}
-
 #[derive(Serialize, ToSchema)]
 pub(super) struct Presence {
     /// Those of `people` who are active now.
@@ -93,12 +90,12 @@ impl Call for SetClient {
 
     async fn handle(self, context: &Context<'_>, state: ClientState) -> Answered<Self> {
         let (interest, signals) = (state.interest()?, &context.api.signals);
-        require_proof(context)?;
+        context.caller.require_proof()?;
+        context.api.service.gathering.join(&context.me()?).await;
         context.check_writer(None).await?;
-        let people = interest.people.clone();
-        signals.update(&context.me()?, self.client, interest);
+        signals.update(&context.me()?, self.client, &interest);
         Reply::of(&Presence {
-            active: people.iter().filter(|user| signals.is_active(user)).map(UserName::to_string).collect(),
+            active: interest.people.iter().filter(|user| signals.is_active(user)).map(UserName::to_string).collect(),
         })
     }
 }
@@ -118,7 +115,8 @@ impl Call for Type {
     type Answer<'a> = Typing;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        require_proof(context)?;
+        context.caller.require_proof()?;
+        context.api.service.gathering.join(&context.me()?).await;
         let key = context.check_writer(Some(self.channel)).await?;
         context.api.signals.types(context.me()?, key.clone(), self.thread);
         Reply::of(&Typing { channel: key.to_string() })

@@ -9,6 +9,7 @@
 //!
 //! Not here: frames (`http/websocket.rs`), one request (`socket/requests.rs`), and which events come next (`events`).
 
+mod follow;
 mod requests;
 
 use super::events::Filter;
@@ -35,7 +36,7 @@ use serde_json::json;
 use std::collections::VecDeque;
 use std::pin::pin;
 use std::rc::Rc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use utoipa::openapi::Content;
 
 /// How many requests of one socket may be in flight. At this limit, the socket is not read.
@@ -197,7 +198,7 @@ impl Socket {
                         match item {
                             StreamItem::Stopping => return self.drain().await,
                             StreamItem::SignedOut => return Ok(Some(CloseCode::Policy)),
-                            StreamItem::Event(_) | StreamItem::Position(_) | StreamItem::Reset(_) | StreamItem::Signal(_) => {}
+                            _ => {}
                         }
                     }
                 }
@@ -215,6 +216,16 @@ impl Socket {
     }
 
     fn ask(&mut self, text: String) {
+        if let Some(follow) = follow::parse(&text) {
+            let events = if let News::Events(events) = &mut self.news { Some(&mut **events) } else { None };
+            return self.ready.extend(
+                self.client
+                    .count(Instant::now())
+                    .and_then(|()| follow.apply(events))
+                    .err()
+                    .map(|error| self.client.refusal(error)),
+            );
+        }
         let client = self.client.clone();
         self.request_bytes += text.len();
         let claim = client.budget.claim(text.len() + WAITING_BYTES);

@@ -162,7 +162,7 @@ pub struct ReadWebhooks {
 impl Read for ReadWebhooks {
     type Output = Vec<Token>;
 
-    const COST: Cost = Cost::Scan;
+    const COST: Cost = Cost::Search;
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Admin)

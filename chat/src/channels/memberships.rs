@@ -5,9 +5,9 @@
 //! - The limits refuse only new memberships. Operators and imports are not limited.
 
 use crate::table::failure::{Failure, require};
-use crate::table::keys;
-use crate::table::kv::Result;
+use crate::table::kv::{Direction, KeyRange, ReadKv, Result};
 use crate::table::overlay::{Overlay, decode, encode};
+use crate::table::{keys, scan};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -140,4 +140,14 @@ pub(crate) fn remove_member(store: &mut Overlay<'_>, channel: &ChannelName, user
 pub(crate) fn joined_at(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<Option<Timestamp>> {
     let key = keys::member(channel, user);
     store.get(&key)?.map(|record| if record.is_empty() { Ok(Timestamp(0)) } else { decode(&key, &record) }).transpose()
+}
+
+/// A part of a user's list, by key.
+pub(crate) fn listed(kv: &dyn ReadKv, part: &KeyRange, limit: usize) -> Result<Vec<ChannelName>> {
+    scan::take(kv, part, (limit, Direction::Forward), |key, _| keys::name_of(key, 2, ChannelName::new))
+}
+
+/// Up to `JOINED_MAX` private conversations of a user.
+pub(crate) fn private_of(kv: &dyn ReadKv, user: &UserName) -> Result<Vec<ChannelName>> {
+    listed(kv, &keys::joined_by_letter(user, b'D'..=b'G'), JOINED_MAX)
 }

@@ -154,7 +154,7 @@ pub struct ReadPrivateChannels {
 impl Read for ReadPrivateChannels {
     type Output = Vec<ListedConversation>;
 
-    const COST: Cost = Cost::Scan;
+    const COST: Cost = Cost::Search;
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)

@@ -6,6 +6,7 @@ use crate::channels::{self, conversations, renames};
 use crate::request::read::{Cost, Read, Reader, Target};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
 use crate::table::{keys, scan};
 use crate::types::model::PAGE_MAX;
@@ -93,7 +94,11 @@ fn ranked(
 impl Read for FindChannels {
     type Output = Matches<FoundChannel>;
 
-    const COST: Cost = Cost::Scan;
+    const COST: Cost = Cost::Search;
+
+    fn cost(&self) -> Cost {
+        if self.names.is_some() { Cost::Scan } else { Self::COST }
+    }
 
     fn target(&self) -> Target<'_> {
         Target::Unlocked
@@ -112,7 +117,8 @@ impl Read for FindChannels {
         })?;
         best.finish(|described| {
             let name = &described.channel.name;
-            let member_count = scan::all(store.kv(), &keys::members(name, None), |_, _| Ok(()))?.len();
+            let count = || scan::all(store.kv(), &keys::members(name, None), |_, _| Ok(())).map(|all| all.len());
+            let member_count = memo::recall(store.kv().memo(), (Fact::MemberCount, name), count)?;
             Ok(FoundChannel { member_count, is_joined: conversations::is_member(store, name, &self.user)?, described })
         })
     }

@@ -89,7 +89,11 @@ impl FindUsers {
 impl Read for FindUsers {
     type Output = Matches<FoundUser>;
 
-    const COST: Cost = Cost::Scan;
+    const COST: Cost = Cost::Search;
+
+    fn cost(&self) -> Cost {
+        if self.names.is_some() { Cost::Scan } else { Self::COST }
+    }
 
     fn target(&self) -> Target<'_> {
         Target::Unlocked

@@ -107,7 +107,7 @@ pub(super) fn links(id: Timestamp) -> Vec<u8> {
 pub(crate) struct Users(Vec<u8>);
 
 impl Users {
-    pub(super) fn key(&self, user: &UserName) -> Vec<u8> {
+    pub(crate) fn key(&self, user: &UserName) -> Vec<u8> {
         [&self.0, user.as_str().as_bytes()].concat()
     }
 

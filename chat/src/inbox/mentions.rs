@@ -7,7 +7,7 @@ use crate::accounts;
 use crate::channels::conversations;
 use crate::channels::memberships::JOINED_MAX;
 use crate::request::context::{Context, GUARDS_SINCE};
-use crate::table::kv::{Direction, ReadKv, Result, Table};
+use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes, scan};
 use crate::types::model::MessageKey;
@@ -191,6 +191,9 @@ pub(crate) fn keep_old_replies(
     (user, channel): (&UserName, &ChannelName),
     (from, to): (Option<Timestamp>, Timestamp),
 ) -> Result<()> {
+    if store.read::<Timestamp>(keys::LAST_OF_VERSION_9)?.is_some_and(|last| last <= from.unwrap_or_default()) {
+        return Ok(()); // This saves most of the cost of a read position.
+    }
     let (range, mut old) =
         (keys::mentions(user, channel, &between(from, to.0.checked_add(1).map(Timestamp))), Vec::new());
     store.kv().scan(Table::Store, &range, Direction::Reverse, &mut |key, record| {
@@ -211,12 +214,38 @@ pub(super) fn channels(kv: &dyn ReadKv, user: &UserName) -> Result<Vec<ChannelNa
     let mut found: Vec<ChannelName> = Vec::new();
     while found.len() < JOINED_MAX {
         let rest = keys::mentions_after(user, found.last());
-        let Some(next) = scan::first(kv, &rest, Direction::Forward, |key, _| keys::channel_of_mention(key))? else {
+        let Some(next) = first_channel(kv, &rest)? else {
             break;
         };
         found.push(next);
     }
     Ok(found)
+}
+
+/// Tells in which conversations a user was ever mentioned. Most have no mention, and then cost no seek.
+pub(crate) struct Places<'p> {
+    kv: &'p dyn ReadKv,
+    user: &'p UserName,
+    next: Option<ChannelName>,
+}
+
+impl<'p> Places<'p> {
+    pub(crate) fn of(kv: &'p dyn ReadKv, user: &'p UserName) -> Result<Self> {
+        Ok(Self { kv, user, next: first_channel(kv, &keys::mentions_after(user, None))? })
+    }
+
+    /// The calls must come in the order of the keys.
+    pub(crate) fn has(&mut self, channel: &ChannelName) -> Result<bool> {
+        if self.next.as_ref().is_some_and(|next| next < channel) {
+            let from = keys::mentions(self.user, channel, &between(None, None)).from;
+            self.next = first_channel(self.kv, &KeyRange { from, ..keys::mentions_after(self.user, None) })?;
+        }
+        Ok(self.next.as_ref() == Some(channel))
+    }
+}
+
+fn first_channel(kv: &dyn ReadKv, mentions: &KeyRange) -> Result<Option<ChannelName>> {
+    scan::first(kv, mentions, Direction::Forward, |key, _| keys::channel_of_mention(key))
 }
 
 /// Whether a stored mention still holds, and the user has not seen it in its thread.
@@ -235,6 +264,9 @@ pub(crate) fn count_unread(
     channel: &ChannelName,
     after: Option<Timestamp>,
 ) -> Result<u32> {
+    if first_channel(kv, &keys::mentions(user, channel, &between(after, None)))?.is_none() {
+        return Ok(0);
+    }
     // The record of a mention from before `GUARDS_SINCE` stays when its message is deleted, or expires.
     let Some(oldest) = blocks::oldest(kv, channel)? else { return Ok(0) };
     let after = after.max(oldest.0.checked_sub(1).map(Timestamp));

@@ -23,7 +23,7 @@ use std::collections::BTreeMap;
 pub const SUMMARY_SOURCE_MAX: usize = 100;
 pub const SUMMARY_ITEMS_MAX: usize = 5_000;
 
-fn own<'r>(caller: Option<&UserName>, user: &UserName) -> Option<Right<'r>> {
+pub(crate) fn own<'r>(caller: Option<&UserName>, user: &UserName) -> Option<Right<'r>> {
     Some(if caller == Some(user) { Right::Read } else { Right::Operator })
 }
 

@@ -1,14 +1,15 @@
 //! Finds the messages that may be new for a user. Each *source* lists ids, newest first, and `rules.rs` judges them.
 
-use super::choices::Level;
+use super::choices::{Choice, Level};
 use super::keys::{self, between};
 use super::rules::{Item, Standing};
 use super::{follows, mentions};
 use crate::channels::conversations;
 use crate::channels::memberships::JOINED_MAX;
 use crate::table::blocks;
-use crate::table::keys::{all_joined, id_of, name_of, replies};
+use crate::table::keys::{all_joined, id_of, name_of, read_position, replies};
 use crate::table::kv::{Direction, KeyRange, Result};
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan::{self, stop_if};
 use crate::threads;
@@ -83,13 +84,32 @@ pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) 
         found: Collected::default(),
     };
     collector.pending()?;
-    for (channel, may_watch) in conversations_of(store, user, &collector.wanted)? {
-        if conversations::may_see(store, &channel, user)? {
-            let watched = if may_watch { collector.watched(&channel)? } else { Some(Vec::new()) };
-            collector.conversation(&Standing::of(store, user, channel)?, watched.as_deref())?;
+    let mut mentioned = mentions::Places::of(store.kv(), user)?;
+    let all = conversations_of(store, user, &collector.wanted)?;
+    let own =
+        |key: fn(&UserName, &ChannelName) -> Vec<u8>| Vec::from_iter(all.keys().map(|channel| key(user, channel)));
+    let (positions, choices) =
+        (scan::each(store.kv(), &own(read_position))?, scan::each::<Choice>(store.kv(), &own(keys::choice))?);
+    for (((channel, may_watch), read), choice) in all.into_iter().zip(positions).zip(choices) {
+        if !may_watch && choice.is_none() && !mentioned.has(&channel)? && newest_call(store, &channel)? <= read {
+            continue;
+        }
+        let standing = Standing::of(store, user, channel)?;
+        if standing.joined_at.is_some() || !standing.channel.is_private() {
+            let watched = if may_watch { collector.watched(&standing.channel)? } else { Some(Vec::new()) };
+            collector.conversation(&standing, watched.as_deref(), mentioned.has(&standing.channel)?)?;
         }
     }
     Ok(collector.found)
+}
+
+/// No later message is meant for all members.
+fn newest_call(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
+    if channel.is_direct() {
+        return threads::recall_newest(store, channel); // The user's list needs this fact anyway.
+    }
+    let newest = || scan::first(store.kv(), &keys::for_all(channel).all(), Direction::Forward, |key, _| id_of(key));
+    memo::recall(store.kv().memo(), (Fact::NewestCall, channel), newest)
 }
 
 /// The conversation of a message that exists, and that the user may read.
@@ -143,12 +163,14 @@ impl Collector<'_> {
         Ok(Some(all))
     }
 
-    fn conversation(&mut self, standing: &Standing<'_>, watched: Option<&[Watched]>) -> Result<()> {
+    fn conversation(&mut self, standing: &Standing<'_>, watched: Option<&[Watched]>, has_mentions: bool) -> Result<()> {
         let (user, Standing { channel, read, choice, .. }) = (self.user, standing);
         // A mention in a hidden reply can lie before the conversation's position. Its thread is then watched.
         let first_unread =
             watched.map_or(Timestamp(0), |all| all.iter().fold(*read, |first, (_, after)| first.min(*after)));
-        self.index(standing, first_unread, |page| crate::table::keys::mentions(user, channel, page))?;
+        if has_mentions {
+            self.index(standing, first_unread, |page| crate::table::keys::mentions(user, channel, page))?;
+        }
         if choice.level != Level::default() && standing.joined_at.is_some() {
             self.found.levels.insert(channel.clone(), choice.level);
         }

@@ -125,7 +125,7 @@ fn stars_of(
 /// The page of the messages that a read has chosen, as far as they fit.
 pub(crate) fn selected(store: &Overlay<'_>, selection: Selection) -> Result<MessagePage> {
     let Selection { channel, messages: chosen, has_more, stopped_at } = selection;
-    let read = read_each(store, chosen.iter().map(|(id, channel)| (*id, channel)))?;
+    let read = read_each(store, chosen.iter().map(|(id, channel)| blocks::read(store, channel, *id)))?;
     let is_cut = read.len() < chosen.len();
     let list = match channel {
         Some(channel) => MessageList::OfChannel(Messages::of(channel, &read)),
@@ -137,17 +137,21 @@ pub(crate) fn selected(store: &Overlay<'_>, selection: Selection) -> Result<Mess
     messages::with_notes(store, page, None)
 }
 
-/// Reads messages with their stars, up to the byte limit of a page.
-fn read_each<'a>(
-    store: &Overlay<'_>,
-    wanted: impl Iterator<Item = (Timestamp, &'a ChannelName)>,
-) -> Result<Vec<Message>> {
+/// Like `selected`, for messages that a read has loaded without their stars.
+pub(crate) fn of_messages(store: &Overlay<'_>, chosen: Vec<Message>, has_more: bool) -> Result<MessagePage> {
+    let count = chosen.len();
+    let read = read_each(store, chosen.into_iter().map(Ok))?;
+    let has_more = has_more || read.len() < count;
+    messages::with_notes(store, MessagePage::new(MessageList::AcrossChannels(read), has_more), None)
+}
+
+/// Adds the stars to messages, up to the byte limit of a page.
+fn read_each(store: &Overlay<'_>, mut wanted: impl Iterator<Item = Result<Message>>) -> Result<Vec<Message>> {
     let (mut messages, mut bytes) = (Vec::new(), 0);
-    for (id, channel) in wanted {
-        if bytes >= PAGE_BYTES_MAX {
-            break;
-        }
-        let (message, read) = with_stars(store, blocks::read(store, channel, id)?)?;
+    while bytes < PAGE_BYTES_MAX
+        && let Some(message) = wanted.next()
+    {
+        let (message, read) = with_stars(store, message?)?;
         bytes += (message.text.as_str().len() + read).max(SINGLE_BYTES);
         messages.push(message);
     }

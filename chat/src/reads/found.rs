@@ -26,6 +26,7 @@ use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 use crate::messages::history;
 use crate::push::{Device, PushKey};
 use crate::request::read::{Annotated, Selection};
+use crate::search::ranked::{Hits, Ranked, Resume};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::team::Team;
@@ -95,6 +96,7 @@ pub enum Found {
         received: u32,
     },
     FilePart(Packed),
+    /// Also any other list of conversations. Pinned records of release 2 have this name.
     ChannelsToExpire(Vec<ChannelName>),
     Imports(Box<ImportAnswer>),
     /// Wraps a result with the attributes of its accounts and conversations. No attribute exists before cluster
@@ -121,6 +123,8 @@ pub enum Found {
     Audience(Vec<Audience>),
     News(Option<Box<News>>),
     ChannelKey(ChannelKey),
+    /// Wraps a page with the beginning of the next one.
+    Hits(Box<Self>, Option<Resume>),
 }
 
 impl Found {
@@ -324,6 +328,30 @@ macro_rules! annotated_answers {
 annotated_answers! {
     Inbox(Reason),
     Threads(ThreadState),
+}
+
+impl From<Hits<MessagePage>> for Found {
+    fn from(Hits { page, next }: Hits<MessagePage>) -> Self {
+        Self::Hits(Box::new(page.into()), next)
+    }
+}
+
+impl WireAnswer for Hits<MessagePage> {
+    fn decode(found: Found) -> Option<Self> {
+        let Found::Hits(page, next) = found else { return None };
+        Some(Self { page: MessagePage::decode(*page)?, next })
+    }
+}
+
+impl Complete for Hits<Ranked> {
+    type Answer = Hits<MessagePage>;
+
+    fn complete(self, store: &Overlay<'_>) -> Result<Self::Answer> {
+        let (ranks, messages): (Vec<_>, Vec<_>) = self.page.into_iter().unzip();
+        let page = history::of_messages(store, messages, self.next.is_some())?;
+        let cut_at = ranks[..page.messages.len()].last().filter(|_| page.messages.len() < ranks.len());
+        Ok(Hits { page, next: cut_at.copied().map(Resume::below).or(self.next) })
+    }
 }
 
 impl From<ImportAnswer> for Found {

@@ -23,8 +23,9 @@ pub use crate::mail::links::ReadLinkMails;
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 pub use crate::messages::reads::*;
 pub use crate::push::{ReadDevices, ReadPushKey};
-pub use crate::request::read::{Annotated, Target};
+pub use crate::request::read::{Annotated, Cost, Target};
 pub use crate::retention::reads::*;
+pub use crate::search::ranked::{Hits, Resume};
 pub use crate::search::reads::*;
 pub use crate::stars::reads::*;
 pub use crate::team::{ReadTeam, ReadTeamName};
@@ -34,7 +35,7 @@ pub use found::{AttributeLists, Found};
 
 use crate::access::Authorizer;
 use crate::reads::found::{Complete, WireAnswer};
-use crate::request::read::{Cost, Read, Reader};
+use crate::request::read::{Read, Reader};
 use crate::request::right::Right;
 use crate::search::Term;
 use crate::table::failure::Failure;
@@ -133,11 +134,11 @@ macro_rules! dispatch {
                 }
             }
 
-            fn cost(&self) -> Cost {
+            pub fn cost(&self) -> Cost {
                 match self {
-                    $(Self::$variant(_) => $read::COST,)*
+                    $(Self::$variant(read) => read.cost(),)*
                     Self::By(_, query) => query.cost(),
-                    Self::During(..) => Cost::Scan,
+                    Self::During(..) => Cost::Search,
                 }
             }
 
@@ -215,6 +216,9 @@ reads! {
     Audience(ReadAudience) since 10,
     News(ReadNews) since 10,
     Writer(CheckWriter) since 10,
+    FindMessages(FindMessages) since 10,
+    Memberships(ReadMemberships) since 10,
+    JoinedPage(ReadJoinedPage) since 10,
 }
 
 impl Query {
@@ -228,8 +232,8 @@ impl Query {
             | Self::Channel(ReadChannel { channel })
             | Self::Members(ReadMembers { channel, .. })
             | Self::FindUsers(FindUsers { channel: Some(channel), .. }) => vec![channel],
-            Self::Search(search) => {
-                let terms = search.terms.iter_mut();
+            Self::Search(ReadSearch { terms, .. }) | Self::FindMessages(FindMessages { terms, .. }) => {
+                let terms = terms.iter_mut();
                 terms.filter_map(|term| if let Term::In(channel) = term { Some(channel) } else { None }).collect()
             }
             _ => Vec::new(),
@@ -262,7 +266,7 @@ impl Query {
 
     /// Whether the query may read far more than it returns.
     pub fn is_long(&self) -> bool {
-        self.cost() == Cost::Scan
+        self.cost() >= Cost::Scan
     }
 }
 

@@ -19,6 +19,11 @@ pub trait Read {
 
     const COST: Cost;
 
+    /// For a read that some arguments make cheaper than `COST`.
+    fn cost(&self) -> Cost {
+        Self::COST
+    }
+
     /// The permission that the caller needs. `None` if the read is public, or if only gateways send it.
     fn right(&self, _caller: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Read)
@@ -44,6 +49,8 @@ pub enum Cost {
     Page,
     /// A page that may read far more than it returns, such as all channels. It must not delay writes.
     Scan,
+    /// A scan whose work grows with the whole team. It must not delay other scans, which people need to open the page.
+    Search,
 }
 
 /// The part of the store whose running writes a read waits for. Every read sees all confirmed writes.

@@ -22,7 +22,7 @@ pub struct ReadDue {
 impl Read for ReadDue {
     type Output = Vec<ChannelName>;
 
-    const COST: Cost = Cost::Page;
+    const COST: Cost = Cost::Search;
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)
@@ -46,7 +46,7 @@ pub struct ReadExpired {
 impl Read for ReadExpired {
     type Output = Vec<ChannelName>;
 
-    const COST: Cost = Cost::Page;
+    const COST: Cost = Cost::Search;
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)

@@ -23,9 +23,11 @@ const BETWEEN: &str = "\0";
 
 pub(super) struct Matcher<'m> {
     store: &'m Overlay<'m>,
-    author: Vec<&'m UserName>,
+    pub(super) author: Vec<&'m UserName>,
     /// Folded again, because a gateway of an earlier release folds less.
-    phrases: Vec<String>,
+    pub(super) phrases: Vec<String>,
+    excluded: Vec<String>,
+    pub(super) has_file: bool,
     /// Caches the display name of each mentioned handle.
     names: BTreeMap<String, Option<Label>>,
     /// A unit is one byte of ASCII text, compared with one term.
@@ -34,19 +36,23 @@ pub(super) struct Matcher<'m> {
 
 impl<'m> Matcher<'m> {
     pub(super) fn new(store: &'m Overlay<'m>, terms: &'m [Term]) -> Self {
-        let mut matcher = Self { store, author: Vec::new(), phrases: Vec::new(), names: BTreeMap::new(), work: 0 };
+        let (author, phrases, excluded, names) = Default::default();
+        let mut matcher = Self { store, author, phrases, excluded, has_file: false, names, work: 0 };
         for term in terms {
             match term {
                 Term::Words(words) => matcher.phrases.push(fold(words)),
                 Term::From(user) => matcher.author.push(user),
                 Term::In(_) => {}
+                Term::Without(words) => matcher.excluded.push(fold(words)),
+                Term::HasFile => matcher.has_file = true,
             }
         }
         matcher
     }
 
-    pub(super) fn has_phrases(&self) -> bool {
-        !self.phrases.is_empty()
+    /// Whether a file can make a message match.
+    pub(super) fn needs_files(&self) -> bool {
+        self.has_file || !self.phrases.is_empty()
     }
 
     /// The text as people see it. Mentioned people have both their handles and their display names.
@@ -83,22 +89,23 @@ impl<'m> Matcher<'m> {
         folded
     }
 
-    /// Whether the name of one of these files has one of the phrases.
+    /// Whether any file is wanted, or the name of one of these has one of the phrases.
     pub(super) fn may_match_by_name(&mut self, files: &[File]) -> bool {
-        files.iter().any(|file| {
-            let name = self.folded(file.info.name.as_str());
-            self.phrases.iter().any(|words| has(&name, words, &mut self.work))
-        })
+        self.has_file
+            || files.iter().any(|file| {
+                let name = self.folded(file.info.name.as_str());
+                self.phrases.iter().any(|words| has(&name, words, &mut self.work))
+            })
     }
 
     /// Whether a message matches all terms. A message without text and files never matches.
     pub(super) fn matches(&mut self, user: &str, text: &str, files: &[File]) -> Result<bool> {
         self.work += text.len();
         let is_of_author = self.author.iter().all(|author| author.as_str().eq_ignore_ascii_case(user));
-        if !is_of_author || (text.is_empty() && files.is_empty()) {
+        if !is_of_author || ((text.is_empty() || self.has_file) && files.is_empty()) {
             return Ok(false);
         }
-        if !self.has_phrases() {
+        if self.phrases.is_empty() && self.excluded.is_empty() {
             return Ok(true);
         }
         let mut seen = self.seen(text)?;
@@ -106,7 +113,8 @@ impl<'m> Matcher<'m> {
             seen.to_mut().extend([BETWEEN, file.info.name.as_str()]);
         }
         let folded = self.folded(&seen);
-        Ok(self.phrases.iter().all(|words| has(&folded, words, &mut self.work)))
+        let mut is_there = |words: &String| has(&folded, words, &mut self.work);
+        Ok(self.phrases.iter().all(&mut is_there) && !self.excluded.iter().any(is_there))
     }
 }
 

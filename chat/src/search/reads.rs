@@ -1,6 +1,7 @@
-//! The read that searches messages.
+//! The reads that search messages.
 
 use crate::request::read::{Cost, Read, Reader, Selection, Target};
+use crate::search::ranked::{self, Hits, Ranked, Resume};
 use crate::search::{self, Term};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
@@ -8,7 +9,7 @@ use crate::table::overlay::Overlay;
 use crate::types::model::{Page, Period};
 use serde::{Deserialize, Serialize};
 
-/// The messages of all channels that match all terms, always newest first.
+/// The messages of all channels that match all terms, the highest id first. It uses no index.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadSearch {
     pub terms: Vec<Term>,
@@ -18,7 +19,7 @@ pub struct ReadSearch {
 impl Read for ReadSearch {
     type Output = Selection;
 
-    const COST: Cost = Cost::Scan;
+    const COST: Cost = Cost::Search;
 
     fn target(&self) -> Target<'_> {
         Target::Unlocked
@@ -30,5 +31,30 @@ impl Read for ReadSearch {
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Selection, Failure> {
         search::find(store, reader, &self.terms, Period::default(), &self.page)
+    }
+}
+
+/// The messages that match all terms, by their time of posting, the newest first.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct FindMessages {
+    pub terms: Vec<Term>,
+    pub period: Period,
+    /// The bounds of the ids.
+    pub ids: Period,
+    pub limit: u32,
+    pub resume: Box<Resume>,
+}
+
+impl Read for FindMessages {
+    type Output = Hits<Ranked>;
+
+    const COST: Cost = Cost::Search;
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Hits<Ranked>, Failure> {
+        ranked::find(store, reader, self)
     }
 }

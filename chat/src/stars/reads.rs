@@ -52,7 +52,7 @@ pub struct ReadStarsOf {
 impl Read for ReadStarsOf {
     type Output = Selection;
 
-    const COST: Cost = Cost::Scan;
+    const COST: Cost = Cost::Search;
 
     fn target(&self) -> Target<'_> {
         Target::Unlocked

@@ -16,7 +16,7 @@ use crate::table::keys;
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, TableError};
 use crate::table::overlay::{Overlay, damaged, decode, encode};
 use crate::table::scan::{self, stop_if};
-use crate::types::model::{Message, Page};
+use crate::types::model::{Message, Page, Period};
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::page::{self, MessageRef, Record};
 use crate::types::time::Timestamp;
@@ -227,20 +227,20 @@ pub(crate) fn remove_one(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
     Ok(())
 }
 
-/// The blocks of all channels with ids below `before`, newest entry first. Stops once they hold `messages` messages.
-/// Each block comes with its newest id.
-pub(crate) fn blocks_before(
+/// The blocks of all channels with ids within these bounds, entry by entry. Stops once they hold `messages` messages.
+/// Each block comes with its newest id. Also returns the number of their messages.
+pub(crate) fn blocks_within(
     kv: &dyn ReadKv,
-    before: Option<Timestamp>,
-    messages: usize,
-) -> Result<Vec<(BlockRef, Timestamp)>> {
+    Period { before, after }: Period,
+    (messages, direction): (usize, Direction),
+) -> Result<(Vec<(BlockRef, Timestamp)>, usize)> {
     let (mut found, mut scanned) = (Vec::new(), 0);
-    let mut range = keys::entry_indexes_from(Timestamp(0));
+    let mut range = keys::entry_indexes_from(Timestamp(after.map_or(0, |after| after.0.saturating_add(1))));
     if let Some(before) = before {
         // The first entry at or after `before` may hold older messages, too.
         range.to = after_first(kv, &keys::entry_indexes_from(before))?.or(range.to);
     }
-    kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
+    kv.scan(Table::Store, &range, direction, &mut |key, value| {
         let newest = keys::newest_of_entry(key)?;
         let (segment, index): (Timestamp, EntryIndex<'_>) = decode(key, value)?;
         for (name, blocks) in index {
@@ -248,7 +248,7 @@ pub(crate) fn blocks_before(
             for ages in blocks {
                 let id = |age: Option<&u64>| Timestamp(newest.0.saturating_sub(age.copied().unwrap_or_default()));
                 let oldest = id(ages.first());
-                if before.is_none_or(|before| oldest < before) {
+                if before.is_none_or(|before| oldest < before) && after < Some(id(ages.last())) {
                     scanned += ages.len();
                     found.push((BlockRef { channel: channel.clone(), segment, oldest }, id(ages.last())));
                 }
@@ -256,7 +256,7 @@ pub(crate) fn blocks_before(
         }
         Ok(stop_if(scanned >= messages))
     })?;
-    Ok(found)
+    Ok((found, scanned))
 }
 
 /// Finds a message in an encoded pair of a segment and an [`EntryIndex`]. Returns its segment, channel, and the age of

@@ -169,6 +169,12 @@ pub(crate) fn all_joined(user: &UserName) -> KeyRange {
     under(&compose(b'r', &["j", user.as_str()], None), None)
 }
 
+/// Those whose keys begin with these letters: `D` for direct conversations, and `G` for private channels.
+pub(crate) fn joined_by_letter(user: &UserName, letters: std::ops::RangeInclusive<u8>) -> KeyRange {
+    let with = |letter: u8| [compose(b'r', &["j", user.as_str()], None), vec![letter]].concat();
+    KeyRange { from: with(*letters.start()), to: Some(with(letters.end() + 1)) }
+}
+
 pub(crate) fn membership_counts(user: &UserName) -> Vec<u8> {
     compose(b'Z', &[user.as_str()], None)
 }
@@ -402,6 +408,8 @@ pub(crate) fn channel_of_user_star(key: &[u8]) -> Result<ChannelName> {
     name_of(key.split_inclusive(|byte| *byte == 0).next().unwrap_or(key), 0, ChannelName::new)
 }
 
+/// The last timestamp before cluster version 10. The crate `protocol` writes it at the upgrade.
+pub const LAST_OF_VERSION_9: &[u8] = b"gt";
 /// Present if the cluster is closed.
 pub(crate) const CLOSED: &[u8] = b"y";
 /// The number of the newest entry of the audit trail.
@@ -422,7 +430,6 @@ pub(crate) fn mentions(user: &UserName, channel: &ChannelName, page: &Page) -> K
     ids(compose(b'M', &[user.as_str(), channel.as_str()], None), page)
 }
 
-/// How far a user has read a conversation.
 /// The mentions of a user in the channels after this one.
 pub(crate) fn mentions_after(user: &UserName, channel: Option<&ChannelName>) -> KeyRange {
     let after = channel.map(|channel| end_of(&compose(b'M', &[user.as_str(), channel.as_str()], None)));
@@ -433,6 +440,7 @@ pub(crate) fn channel_of_mention(key: &[u8]) -> Result<ChannelName> {
     name_of(&key[..key.len().saturating_sub(ID_BYTES)], 1, ChannelName::new)
 }
 
+/// How far a user has read a conversation.
 pub(crate) fn read_position(user: &UserName, channel: &ChannelName) -> Vec<u8> {
     compose(b'L', &[user.as_str(), channel.as_str()], None)
 }

@@ -7,6 +7,8 @@
 //! - After a restart, the first successful flush also makes the existing data durable. An earlier flush may have
 //!   failed.
 
+use crate::table::memo::Memo;
+use crate::types::index::SearchIndex;
 use std::ops::ControlFlow;
 
 pub type Result<T, E = TableError> = std::result::Result<T, E>;
@@ -38,7 +40,7 @@ impl TableError {
 /// The keys of each table are ordered bytewise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Table {
-    /// Local to this node: identity and vote.
+    /// Local to this node: identity, vote, and the revisions for its search index.
     Meta,
     /// Local to this node: log records by index.
     Log,
@@ -110,10 +112,22 @@ pub trait ReadKv {
     /// Visits pairs until the visitor breaks or fails. The scan is lazy: unvisited pairs cost nothing.
     /// `visit` must not read the table: the simulator's disk is locked during a scan.
     fn scan(&self, table: Table, range: &KeyRange, direction: Direction, visit: Visit<'_>) -> Result<()>;
+
+    fn memo(&self) -> Option<&Memo> {
+        None
+    }
+
+    /// Without an index, a search scans the messages.
+    fn search_index(&self) -> Option<&dyn SearchIndex> {
+        None
+    }
 }
 
 /// A storage engine. After an error it gets no further calls, because the node shuts down.
 pub trait Kv: ReadKv {
+    /// Whether a search index may follow this store (`search/revisions.rs`).
+    const KEEPS_REVISIONS: bool = false;
+
     /// The batch is not durable before the next flush.
     fn write(&mut self, batch: WriteBatch) -> Result<()>;
 
@@ -140,4 +154,29 @@ pub trait Kv: ReadKv {
 
     /// The approximate size of the store table, or 0 if unknown.
     fn store_bytes(&self) -> u64;
+}
+
+/// A snapshot with the derived data that makes long reads fast.
+pub struct Assisted<'a> {
+    pub store: &'a dyn ReadKv,
+    pub memo: Option<&'a Memo>,
+    pub index: Option<&'a dyn SearchIndex>,
+}
+
+impl ReadKv for Assisted<'_> {
+    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        self.store.get(table, key)
+    }
+
+    fn scan(&self, table: Table, range: &KeyRange, direction: Direction, visit: Visit<'_>) -> Result<()> {
+        self.store.scan(table, range, direction, visit)
+    }
+
+    fn memo(&self) -> Option<&Memo> {
+        self.memo
+    }
+
+    fn search_index(&self) -> Option<&dyn SearchIndex> {
+        self.index
+    }
 }

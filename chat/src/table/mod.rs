@@ -5,6 +5,7 @@ pub mod failure;
 pub mod hints;
 pub mod keys;
 pub mod kv;
+pub mod memo;
 pub(crate) mod notes;
 pub mod overlay;
 pub mod scan;

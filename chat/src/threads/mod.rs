@@ -11,6 +11,7 @@ pub mod reads;
 use crate::request::read::Reader;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::{Result, Table};
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::scan::stop_if;
 use crate::table::{blocks, keys, notes};
@@ -94,6 +95,11 @@ pub(crate) fn newest_shown(store: &Overlay<'_>, channel: &ChannelName) -> Result
         before = Some(oldest);
     }
     Ok(None)
+}
+
+/// Like `newest_shown`, for a read.
+pub(crate) fn recall_newest(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
+    memo::recall(store.kv().memo(), (Fact::NewestShown, channel), || newest_shown(store, channel))
 }
 
 /// Consecutive hidden replies, as far as a page has scanned them.

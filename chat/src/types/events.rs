@@ -20,6 +20,21 @@ pub struct Event {
     pub change: Change,
 }
 
+impl Event {
+    /// The message that was posted or changed.
+    pub fn message(&self) -> Option<Timestamp> {
+        match self.change {
+            Change::MessagePosted { .. } => Some(self.at),
+            Change::MessageStarred { id, .. }
+            | Change::MessageUnstarred { id, .. }
+            | Change::MessageEdited { id, .. }
+            | Change::MessageDeleted { id, .. }
+            | Change::MessageReacted { id, .. } => Some(id),
+            _ => None,
+        }
+    }
+}
+
 /// Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Change {
@@ -125,6 +140,11 @@ impl Change {
             | Self::PreferencesChanged { user } => Some(user),
             _ => None,
         }
+    }
+
+    /// Whether a public channel begins, or is restored with its former members.
+    pub fn creates_channel(&self) -> bool {
+        matches!(self, Self::ChannelCreated { .. } | Self::MessagePosted { is_first: true, .. })
     }
 
     /// A stable name for programs.

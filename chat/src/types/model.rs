@@ -62,6 +62,12 @@ pub struct Period {
 }
 
 impl Period {
+    /// The part that lies in both periods.
+    #[must_use]
+    pub fn within(self, other: Self) -> Self {
+        Self { before: self.before.into_iter().chain(other.before).min(), after: self.after.max(other.after) }
+    }
+
     pub fn has(self, posted_at: Timestamp) -> bool {
         self.before.is_none_or(|before| posted_at < before) && self.after.is_none_or(|after| posted_at > after)
     }

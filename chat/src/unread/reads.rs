@@ -1,16 +1,19 @@
 //! Read a user's conversations, with their unread messages.
 
-use crate::channels::conversations::{self, Conversation};
-use crate::channels::memberships::JOINED_MAX;
+use crate::channels::attributes::ChannelAttributes;
+use crate::channels::conversations::{self, Conversation, Details};
+use crate::channels::memberships::{self, JOINED_MAX};
 use crate::channels::reads::ListedConversation;
 use crate::inbox::mentions;
+use crate::inbox::reads::own;
 use crate::request::read::{Cost, Read, Reader, Target};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
-use crate::table::kv::{Direction, Result};
+use crate::table::kv::{KeyRange, Result};
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
 use crate::table::{keys, scan};
-use crate::types::model::PAGE_MAX;
+use crate::types::model::{Channel, PAGE_MAX};
 use crate::types::names::{ChannelName, UserName};
 use crate::{channels, threads};
 use serde::{Deserialize, Serialize};
@@ -37,17 +40,149 @@ impl Read for ReadJoined {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
-        let (user, kv, mut listed) = (&self.user, store.kv(), Vec::new());
-        let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 2, ChannelName::new);
-        for name in scan::take(kv, &keys::all_joined(user), (JOINED_MAX, Direction::Forward), name_of)? {
-            let Some(channel) = channels::find(store, &name)? else { continue };
-            let members =
-                if name.is_direct() { conversations::members(kv, &name, PAGE_MAX, None)?.0 } else { Vec::new() };
-            let (details, newest) = (conversations::details(store, &name)?, threads::newest_shown(store, &name)?);
-            let read = store.read(&keys::read_position(user, &name))?;
-            let mentions = mentions::count_unread(kv, user, &name, read)?;
-            let conversation = Conversation { channel, details, members, newest, read, mentions };
-            listed.push(ListedConversation { conversation, attributes: conversations::attributes(store, &name)? });
+        let names = memberships::listed(store.kv(), &keys::all_joined(&self.user), JOINED_MAX)?;
+        Ok(describe(store, &self.user, names)?)
+    }
+}
+
+type Head = (Channel, Details, ChannelAttributes, Vec<UserName>);
+
+fn head(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Head>> {
+    memo::recall(store.kv().memo(), (Fact::Head, name), || {
+        let Some(channel) = channels::find(store, name)? else { return Ok(None) };
+        let members =
+            if name.is_direct() { conversations::members(store.kv(), name, PAGE_MAX, None)?.0 } else { Vec::new() };
+        Ok(Some((channel, conversations::details(store, name)?, conversations::attributes(store, name)?, members)))
+    })
+}
+
+/// `names` are sorted.
+fn describe(store: &Overlay<'_>, user: &UserName, names: Vec<ChannelName>) -> Result<Vec<ListedConversation>> {
+    let (kv, mut listed, mut mentioned) = (store.kv(), Vec::new(), mentions::Places::of(store.kv(), user)?);
+    let positions = scan::each(kv, &Vec::from_iter(names.iter().map(|name| keys::read_position(user, name))))?;
+    for (name, read) in names.into_iter().zip(positions) {
+        let Some((channel, details, attributes, members)) = head(store, &name)? else { continue };
+        let newest = threads::recall_newest(store, &name)?;
+        let mentions = if mentioned.has(&name)? { mentions::count_unread(kv, user, &name, read)? } else { 0 };
+        let conversation = Conversation { channel, details, members, newest, read, mentions };
+        listed.push(ListedConversation { conversation, attributes });
+    }
+    Ok(listed)
+}
+
+/// The keys of the conversations that a user is in.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadMemberships {
+    pub user: UserName,
+}
+
+impl Read for ReadMemberships {
+    type Output = Vec<ChannelName>;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
+        own(caller, &self.user)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ChannelName>, Failure> {
+        Ok(memberships::listed(store.kv(), &keys::all_joined(&self.user), JOINED_MAX)?)
+    }
+}
+
+/// A kind of conversation. Sent between processes: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum JoinedFilter {
+    All,
+    /// Direct conversations and private channels.
+    Private,
+    Direct,
+    PrivateChannels,
+    /// The private channels whose title is this one in lower case.
+    Titled(Box<str>),
+}
+
+impl JoinedFilter {
+    fn admits(&self, name: &ChannelName, details: &Details) -> bool {
+        match self {
+            Self::All => true,
+            Self::Private => name.is_private(),
+            Self::Direct => name.is_direct(),
+            Self::PrivateChannels => name.is_private() && !name.is_direct(),
+            Self::Titled(title) => {
+                Self::PrivateChannels.admits(name, details)
+                    && details.title.as_ref().is_some_and(|own| own.as_str().to_lowercase() == **title)
+            }
+        }
+    }
+}
+
+/// A page of `ReadJoined`, by key. It has one more than `limit` if another page follows.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadJoinedPage {
+    pub user: UserName,
+    pub filter: JoinedFilter,
+    pub after: Option<ChannelName>,
+    pub limit: u32,
+}
+
+impl ReadJoinedPage {
+    fn count(&self) -> usize {
+        (self.limit as usize).min(JOINED_MAX) + 1
+    }
+
+    /// The same page out of the answer to `ReadJoined`, for cluster version 9.
+    pub fn select(&self, all: Vec<ListedConversation>) -> Vec<ListedConversation> {
+        let is_wanted = |ListedConversation { conversation: one, .. }: &ListedConversation| {
+            Some(&one.channel.name) > self.after.as_ref() && self.filter.admits(&one.channel.name, &one.details)
+        };
+        all.into_iter().filter(is_wanted).take(self.count()).collect()
+    }
+
+    fn range(&self) -> KeyRange {
+        let KeyRange { from, to } = match self.filter {
+            JoinedFilter::All => keys::all_joined(&self.user),
+            JoinedFilter::Private => keys::joined_by_letter(&self.user, b'D'..=b'G'),
+            JoinedFilter::Direct => keys::joined_by_letter(&self.user, b'D'..=b'D'),
+            JoinedFilter::PrivateChannels | JoinedFilter::Titled(_) => keys::joined_by_letter(&self.user, b'G'..=b'G'),
+        };
+        let after = self.after.as_ref().map(|after| KeyRange::after(&keys::joined(&self.user, after)).from);
+        KeyRange { from: from.max(after.unwrap_or_default()), to }
+    }
+}
+
+impl Read for ReadJoinedPage {
+    type Output = Vec<ListedConversation>;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
+        own(caller, &self.user)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
+        let (mut range, mut listed) = (self.range(), Vec::new());
+        // The filter can leave a page short. So can a channel that was removed before cluster version 10.
+        while let wanted @ 1.. = self.count() - listed.len() {
+            let (names, mut kept) = (memberships::listed(store.kv(), &range, wanted)?, Vec::new());
+            let last = names.get(wanted - 1).map(|last| keys::joined(&self.user, last));
+            for name in names {
+                let is_decided = !matches!(self.filter, JoinedFilter::Titled(_));
+                kept.extend(
+                    (is_decided || self.filter.admits(&name, &conversations::details(store, &name)?)).then_some(name),
+                );
+            }
+            listed.extend(describe(store, &self.user, kept)?);
+            let Some(last) = last else { break };
+            range.from = KeyRange::after(&last).from;
         }
         Ok(listed)
     }

@@ -15,7 +15,7 @@ mod follow;
 mod ledger;
 mod pace;
 mod plan;
-mod process;
+pub(crate) mod process;
 mod read_back;
 mod report;
 mod request;

@@ -4,7 +4,7 @@ use super::process::{self, Process};
 use super::stage::PRELOAD_CLIENTS;
 use super::text::SIZE_MIN;
 use super::work::{Mix, Work};
-use crate::Failure;
+use crate::{Failure, company};
 use clap::builder::RangedU64ValueParser;
 use clap::{Args, ValueEnum};
 use lockstep_client::Gateway;
@@ -28,6 +28,9 @@ Examples, beside `lockstep demo`:
   lockstep bench --work mixed --rate 500 --seconds 60     500 operations a second, whatever the cluster does
   lockstep bench --work history --preload 100000 --channels 10 --gateway http://127.0.0.1:8080,http://127.0.0.1:8081
 
+Without a demo:
+  lockstep bench --company 10000 --seconds 60             people arrive, talk, and lose a gateway and the primary
+
 Closed loop (without --rate): --clients ask again at once, so the load falls when the cluster is slow; it shows how much the
 cluster carries. Open loop (--rate): operations are due at even distances, and a late one's wait counts as latency; it
 shows what users would feel. --clients is then how many may be under way at once: take enough of them.
@@ -44,6 +47,15 @@ Messages go to new channels `bench-...`, and stay there.";
 #[derive(Debug, Args)]
 #[command(after_long_help = EXAMPLES)]
 pub struct Arguments {
+    /// Start a closed cluster, and let N people use it as the page does. It takes --seconds, --rate, --gateways and --dir
+    #[arg(
+        long, value_name = "N", value_parser = RangedU64ValueParser::<usize>::new().range(32..=200_000),
+        conflicts_with_all = ["work", "mix", "clients", "warm_up", "size", "follow", "follow_elsewhere", "sockets", "channels", "preload", "gateway", "user", "pids"]
+    )]
+    company: Option<usize>,
+    /// The number of gateways of the company [default: 2]
+    #[arg(long, value_name = "N", requires = "company", value_parser = clap::value_parser!(u32).range(2..=16))]
+    gateways: Option<u32>,
     /// The workload
     #[arg(long, value_enum, default_value_t = Work::Post)]
     work: Work,
@@ -86,7 +98,7 @@ pub struct Arguments {
     /// The beginning of the clients' user names. A token has a user of its own
     #[arg(long, value_name = "NAME", default_value = "bench", value_parser = user)]
     user: String,
-    /// A demo's directory: reports the resource use of its processes
+    /// A demo's directory: reports the resource use of its processes. With --company: the cluster's directory [default: lockstep-company]
     #[arg(long, value_name = "DIRECTORY", value_parser = typed_path(), conflicts_with = "pids")]
     dir: Option<PathBuf>,
     /// Report the resource use of these processes: ids or pid files, separated by commas
@@ -95,6 +107,20 @@ pub struct Arguments {
     /// Print the report as JSON
     #[arg(long)]
     pub json: bool,
+}
+
+impl Arguments {
+    /// `None` without `--company`.
+    pub fn company(&self) -> Option<company::Plan> {
+        self.company.map(|people| company::Plan {
+            people,
+            gateways: self.gateways.unwrap_or(2),
+            rate: self.rate.unwrap_or(people as f64 / 50.0),
+            talk: Duration::from_secs(self.seconds),
+            dir: self.dir.clone().unwrap_or_else(|| "lockstep-company".into()),
+            json: self.json,
+        })
+    }
 }
 
 /// The validated options of a run. `Arguments` describes them.

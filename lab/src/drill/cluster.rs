@@ -9,15 +9,10 @@ use crate::local::children::Children;
 use crate::local::layout::{Layout, Member};
 use lockstep_client::Gateway;
 use nix::sys::signal::Signal;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-/// The port offsets to try. All ports stay below the kernel's range for outgoing connections.
-const OFFSETS: std::ops::Range<u32> = 2_000..22_000;
-/// Large enough that two drills share no port.
-const OFFSET_STEP: usize = 401;
 /// The polling interval.
 pub const LOOK: Duration = Duration::from_millis(50);
 /// The default timeout.
@@ -37,9 +32,7 @@ pub struct Cluster {
 impl Cluster {
     /// Finds free ports, writes the settings and starts the relays. Starts no process.
     pub fn new(dir: &Path, nodes: u32, gateways: u32) -> Result<Self, Failure> {
-        let none = || Failure::new("there are not enough free ports on 127.0.0.1");
-        let layouts = OFFSETS.step_by(OFFSET_STEP).map(|offset| Layout::new(dir, nodes, gateways, offset).relayed());
-        let layout = layouts.into_iter().find(is_free).ok_or_else(none)?;
+        let layout = crate::local::on_free_ports(|offset| Layout::new(dir, nodes, gateways, offset).relayed())?;
         let newcomer = layout.newcomer().ok_or_else(|| Failure::new("there is no data node"))?;
         let wrong = |e: std::io::Error| Failure::new(format!("the settings cannot be written: {e}"));
         layout.write_configs().map_err(wrong)?;
@@ -171,17 +164,6 @@ impl Drop for Cluster {
     fn drop(&mut self) {
         self.end();
     }
-}
-
-/// Whether all ports of this layout are free, including those of the relays and the newcomer.
-fn is_free(layout: &Layout) -> bool {
-    let newcomer = layout.newcomer();
-    let members = layout.members.iter().chain(&newcomer);
-    let ports = members.flat_map(|member| {
-        let relay = member.relay().map(|(relay, _)| relay);
-        member.ports().into_iter().map(|(_, port)| port).chain(relay)
-    });
-    ports.into_iter().all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok())
 }
 
 fn addresses(layout: &Layout) -> Vec<Gateway> {

@@ -30,7 +30,7 @@ mod page;
 mod report;
 mod scribe;
 mod stage;
-mod watch;
+pub(crate) mod watch;
 
 use crate::Failure;
 use crate::local::layout::{GATEWAYS_MAX, Layout, NODES_MAX};

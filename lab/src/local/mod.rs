@@ -9,9 +9,14 @@ pub mod layout;
 use crate::{Failure, random_hex};
 use layout::Layout;
 use std::fs::File;
+use std::net::TcpListener;
 use std::path::Path;
 use std::time::Duration;
 
+/// The port offsets to try. All ports stay below the kernel's range for outgoing connections.
+const OFFSETS: std::ops::Range<u32> = 2_000..22_000;
+/// Large enough that two drills share no port.
+const OFFSET_STEP: usize = 401;
 /// The polling interval.
 const LOOK: Duration = Duration::from_millis(200);
 
@@ -51,4 +56,21 @@ pub fn write_secret(path: &Path) -> Result<(), Failure> {
     }
     let mut file = File::options().write(true).create_new(true).mode(0o600).open(path).map_err(wrong)?;
     writeln!(file, "{}", random_hex(32)?).map_err(wrong)
+}
+
+/// The layout of the first port offset that is free.
+pub fn on_free_ports(layout: impl Fn(u32) -> Layout) -> Result<Layout, Failure> {
+    let free = OFFSETS.step_by(OFFSET_STEP).map(layout).find(is_free);
+    free.ok_or_else(|| Failure::new("there are not enough free ports on 127.0.0.1"))
+}
+
+/// Whether all ports of this layout are free, including those of the relays and the newcomer.
+fn is_free(layout: &Layout) -> bool {
+    let newcomer = layout.newcomer();
+    let members = layout.members.iter().chain(&newcomer);
+    let ports = members.flat_map(|member| {
+        let relay = member.relay().map(|(relay, _)| relay);
+        member.ports().into_iter().map(|(_, port)| port).chain(relay)
+    });
+    ports.into_iter().all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok())
 }

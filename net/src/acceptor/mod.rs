@@ -47,6 +47,9 @@ const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// The pause after `accept` fails for lack of file descriptors or memory.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(500);
 
+/// After this many new connections, the open ones get their turn.
+const ACCEPTS_PER_TURN: usize = 8;
+
 const FULL_LOG_INTERVAL: Duration = Duration::from_secs(60);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,6 +128,8 @@ where
     B: MessageBody + 'static,
 {
     port.listener.set_nonblocking(true)?;
+    // After the death of a gateway, all its clients come at once. The kernel lowers this to `net.core.somaxconn`.
+    socket2::SockRef::from(&port.listener).listen(i32::from(u16::MAX))?;
     let (stop, stop_requested) = oneshot::channel();
     let (tell, stopped) = oneshot::channel();
     Arbiter::new().spawn_fn(move || {
@@ -210,6 +215,7 @@ impl<S: Service<(Paced<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
 
     async fn accept_all(&self, listener: &TcpListener) -> Infallible {
         let (connections_max, mut logged_at) = (self.limits.connections_max, None::<Instant>);
+        let mut accepted = 0;
         loop {
             if self.open.count.get() >= connections_max {
                 // Otherwise one client could keep all others out.
@@ -223,7 +229,13 @@ impl<S: Service<(Paced<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
                 continue;
             }
             match listener.accept().await {
-                Ok((stream, _)) => self.take(stream).await,
+                Ok((stream, _)) => {
+                    self.take(stream).await;
+                    accepted = (accepted + 1) % ACCEPTS_PER_TURN;
+                    if accepted == 0 {
+                        tokio::task::yield_now().await;
+                    }
+                }
                 Err(error) if is_client_disconnect(&error) => {}
                 Err(error) => {
                     log::warn!("cannot accept connections; retrying in {ACCEPT_PAUSE:?}: {error}");

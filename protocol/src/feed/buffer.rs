@@ -173,15 +173,15 @@ impl<T> Buffer<T> {
     }
 
     /// The sequence number of the next event that comes.
-    pub(super) fn end(&self) -> u64 {
+    pub fn end(&self) -> u64 {
         self.first + self.kept.len() as u64
     }
 
-    pub(super) fn has_evicted(&self, sequence: u64) -> bool {
+    pub fn has_evicted(&self, sequence: u64) -> bool {
         sequence < self.first
     }
 
-    pub(super) fn get(&self, sequence: u64) -> Option<(Position, &T)> {
+    pub fn get(&self, sequence: u64) -> Option<(Position, &T)> {
         let kept = self.kept.get(usize::try_from(sequence.checked_sub(self.first)?).ok()?)?;
         Some((kept.id, &kept.item))
     }

@@ -3,6 +3,7 @@
 use super::buffer::{Buffer, Found};
 use super::{Feed, Position};
 use crate::ids::Millis;
+use std::ops::Range;
 
 /// How long a client may be ahead of the buffer. A client gets its position from a query at the primary, but the buffer
 /// follows a replica. After this time, the position counts as part of another history, and the client is reset.
@@ -38,12 +39,15 @@ impl Follower {
         self.position
     }
 
-    /// Skips to the end of the buffer if the client wants none of the remaining events. `newest` is the latest buffered
-    /// event that the client may want.
-    pub fn skip<T>(&mut self, buffer: &Buffer<T>, newest: Option<Position>) {
-        let is_in_buffer = self.sequence.is_some_and(|sequence| !buffer.has_evicted(sequence));
-        if is_in_buffer && newest.is_none_or(|newest| newest.sort_key() <= self.position.sort_key()) {
-            self.sequence = Some(buffer.end());
+    /// The sequence number of the client's next event. `None` until the client has found its place in the buffer.
+    pub fn place(&self) -> Option<u64> {
+        self.sequence
+    }
+
+    /// Skips events that the client does not want. `due` are the sequence numbers of the next ones that it may want.
+    pub fn skip<T>(&mut self, buffer: &Buffer<T>, due: &Range<u64>) {
+        if let Some(sequence) = &mut self.sequence {
+            *sequence = if *sequence >= due.end { buffer.end() } else { due.start.max(*sequence) };
         }
     }
 

@@ -24,6 +24,10 @@ impl Memberships {
         Self { user: Some(user), channels: channels.filter(ChannelName::is_private).collect(), as_of }
     }
 
+    pub fn channels(&self) -> impl Iterator<Item = &ChannelName> {
+        self.channels.iter()
+    }
+
     /// Whether the client may see this conversation, as of the last event that was passed.
     pub fn has(&self, channel: &ChannelName) -> bool {
         !channel.is_private() || self.channels.contains(channel)

@@ -1,6 +1,6 @@
 //! Reads the events after a position from the store of a data node.
 
-use super::{Feed, FeedEvent, Page, Position};
+use super::{Consumer, Feed, FeedEvent, Page, Position};
 use crate::ids::{Index, ViewNumber};
 use crate::storage::is_half_installed;
 use crate::store::{self, events};
@@ -8,16 +8,25 @@ use lockstep_chat::table::kv::{ReadKv, TableError};
 use lockstep_chat::{Event, Subjects};
 use std::ops::ControlFlow;
 
-/// A position gets `Feed::Reset` if it is more than this many entries behind the store.
-pub const ENTRIES_BEHIND_MAX: u64 = 10_000;
-
 /// A page takes no more entries once it has this many events.
 const EVENTS_MAX: usize = 1_000;
+/// The same limit for the events that a page has passed, wanted or not.
+const PASSED_MAX: usize = 50_000;
 
 /// Reads the events after a position. Without a position, returns an empty page at the end of the store.
 ///
 /// The page ends once it reaches `bytes_max`. Any thread may call this on a snapshot of the tables.
 pub fn read<K: ReadKv>(kv: &K, after: Option<Position>, bytes_max: usize) -> Result<Feed, TableError> {
+    read_for(kv, &Consumer::Unknown, after, bytes_max)
+}
+
+/// Like [`read`], with only the events that the consumer may want.
+pub fn read_for<K: ReadKv>(
+    kv: &K,
+    consumer: &Consumer,
+    after: Option<Position>,
+    bytes_max: usize,
+) -> Result<Feed, TableError> {
     if is_half_installed(kv)? {
         return Ok(Feed::Behind);
     }
@@ -37,10 +46,10 @@ pub fn read<K: ReadKv>(kv: &K, after: Option<Position>, bytes_max: usize) -> Res
     // The events of the entry `kept_from` itself have expired, too.
     let is_gone = after.sort_key() < Position::after_entry(after.view, kept_from).sort_key();
     let is_ours = view_at(&views, after.index) == Some(after.view);
-    if !is_ours || is_gone || applied.0 - after.index.0 > ENTRIES_BEHIND_MAX {
+    if !is_ours || is_gone || events::are_more_shared(kv, after.index..applied, consumer.entries_behind_max())? {
         return Ok(Feed::Reset);
     }
-    let (events, last) = read_events(kv, after, &views, bytes_max)?;
+    let (events, last) = read_events(kv, consumer, after, &views, bytes_max)?;
     let through = last.unwrap_or(end);
     assert!(through.sort_key() >= after.sort_key(), "a page never ends before the requested position");
     let began = views.into_iter().filter(|(entry, _)| (after.index.next()..=through.index).contains(entry));
@@ -58,20 +67,25 @@ pub(super) fn view_at<'v>(
 /// The next events with their subjects. If more events follow, also returns the position of the last one read.
 fn read_events<K: ReadKv>(
     kv: &K,
+    consumer: &Consumer,
     after: Position,
     views: &[(Index, ViewNumber)],
     bytes_max: usize,
 ) -> Result<(Vec<FeedEvent>, Option<Position>), TableError> {
     let (mut found, mut is_all): (Vec<(Position, Event)>, bool) = (Vec::new(), true);
+    let (mut passed, mut last_passed) = (0, None);
     events::walk(kv, after.index, &mut |index, stored| {
-        if found.len() >= EVENTS_MAX {
+        if found.len() >= EVENTS_MAX || passed >= PASSED_MAX {
             is_all = false;
             return ControlFlow::Break(());
         }
         let view = view_at(views, index).unwrap_or_default();
         let numbered =
             (0..).zip(stored).map(|(event, changed)| (Position { view, index, event: Some(event) }, changed));
-        found.extend(numbered.filter(|(id, _)| id.sort_key() > after.sort_key()));
+        for (id, event) in numbered.filter(|(id, _)| id.sort_key() > after.sort_key()) {
+            (passed, last_passed) = (passed + 1, Some(id));
+            found.extend(consumer.may_want(&event).then_some((id, event)));
+        }
         ControlFlow::Continue(())
     })?;
     let (mut events, mut subjects, mut bytes) = (Vec::with_capacity(found.len()), Subjects::of(kv), 0);
@@ -81,11 +95,12 @@ fn read_events<K: ReadKv>(
             return Ok((events, last));
         }
         last = Some(id);
+        let Some(concerned) = consumer.wants(kv, &event)? else { continue };
         // An event is left out if its message has expired under the channel's retention.
         let Some(subject) = subjects.read(&event)? else { continue };
-        let next = FeedEvent { id, event, subject };
+        let next = FeedEvent { id, event, subject, concerned };
         bytes += next.bytes();
         events.push(next);
     }
-    Ok((events, last.filter(|_| !is_all)))
+    Ok((events, last_passed.filter(|_| !is_all)))
 }

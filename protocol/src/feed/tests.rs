@@ -1,10 +1,12 @@
 //! Tests of event positions at data nodes, gateways and clients.
 
 use super::buffer::{Buffer, BufferLimits, Heard};
-use super::{Change, Feed, FeedEvent, Follower, Page, ParsePositionError, Position, Step, Subject, read};
+use super::{
+    Change, Consumer, Feed, FeedEvent, Follower, Page, ParsePositionError, Position, Step, Subject, read, read_for,
+};
 use crate::ids::{Index, Millis, Timestamp, ViewNumber};
 use crate::log::Batch;
-use crate::operation::{Action, CreateChannel, Operation, Star, Unstar};
+use crate::operation::{Action, CreateChannel, MarkRead, Operation, Star, Unstar};
 use crate::sim::disk::SimDisk;
 use crate::storage::kv::Kv;
 use crate::storage::tests::{History, channel, owner, posting};
@@ -217,15 +219,15 @@ fn s6_a_client_skips_only_unwanted_events() {
     let mut buffer = filled(&bench, BufferLimits::default());
     let begin = buffer.through().expect("a position");
     let mut follower = Follower::after(begin);
-    follower.skip(&buffer, None);
+    follower.skip(&buffer, &(0..0));
     assert_eq!(follower, Follower::after(begin), "it has no place yet");
     assert_eq!(told(&buffer, &mut follower, 0).0.len(), 0);
     posts(&mut bench, 2);
     hear(&mut buffer, 0, bench.after(&begin.to_string()));
     let (end, mut other) = (buffer.through().expect("a position"), follower.clone());
-    other.skip(&buffer, Some(end));
-    assert_eq!(told(&buffer, &mut other, 0).0.len(), 2, "the last event is one that it wants");
-    follower.skip(&buffer, Some(begin));
+    other.skip(&buffer, &(buffer.end() - 1..buffer.end()));
+    assert_eq!(told(&buffer, &mut other, 0).0.len(), 1, "the last event is one that it wants");
+    follower.skip(&buffer, &(0..0));
     assert_eq!(told(&buffer, &mut follower, 0).0.len(), 0);
     assert_eq!(follower.position(), end);
 }
@@ -275,4 +277,21 @@ fn s6_old_events_are_evicted_and_an_unknown_position_is_reset_after_a_timeout() 
     buffer.trim(Millis(1_001));
     assert_eq!(told(&buffer, &mut Follower::after(at("3-3")), 0), (vec![], "read"));
     assert_eq!(told(&buffer, &mut Follower::after(at("3-4")), 0), (vec![], "wait"));
+}
+
+#[test]
+fn s6_the_read_positions_of_others_cause_no_reset_and_are_left_out() {
+    let (mut bench, bob) = (Bench::new(), Consumer::Joined(owner("bob", "k").user, Vec::new()));
+    bench.add(Batch::Upgrade(10));
+    let mut add = |times: std::ops::Range<u64>, action: &dyn Fn(u64) -> Action| {
+        times.for_each(|at| bench.run(at, 0, vec![of("ada", &at.to_string(), action(at))]));
+        read_for(&bench.disk, &bob, Some(at("3-3")), MANY).expect("reads")
+    };
+    let create = |at| CreateChannel { channel: channel(&format!("c{at}")) }.into();
+    add(10..11, &create);
+    let Feed::Page(page) = add(20..2_100, &|at| MarkRead { channel: channel("c10"), id: Timestamp(at) }.into()) else {
+        panic!("a reset")
+    };
+    assert_eq!((names(&page), page.through), (vec![("3-4-0".into(), "channel_created")], at("3-2084")));
+    assert_eq!(add(3_000..5_000, &create), Feed::Reset);
 }

@@ -76,7 +76,7 @@ fn refuse_without_identity<K: Kv>(kv: &K) -> Result<(), TableError> {
 }
 
 /// Whether a snapshot is only partly installed. The log and the store are unusable then.
-pub(crate) fn is_half_installed<K: ReadKv>(kv: &K) -> Result<bool, TableError> {
+pub fn is_half_installed<K: ReadKv>(kv: &K) -> Result<bool, TableError> {
     Ok(kv.get(Table::Meta, INSTALLING)?.is_some())
 }
 

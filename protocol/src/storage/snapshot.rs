@@ -16,6 +16,7 @@ use crate::storage::{Storage, StorageEvent, Writer};
 use crate::store::keys::VERSION;
 use crate::store::{self, Hints, State};
 use crate::version::layout;
+use lockstep_chat::search::revisions;
 use lockstep_chat::table::kv::{KeyRange, Kv, Table, TableError, WriteBatch};
 use lockstep_chat::table::overlay::decode;
 use std::ops::ControlFlow;
@@ -59,7 +60,12 @@ impl<K: Kv> Storage<K> {
     pub(super) fn install_begin(&mut self) -> Result<(), TableError> {
         self.pinned = None;
         self.kv.unpin();
-        write_meta(&mut self.kv, INSTALLING, Some(Vec::new()))?;
+        let mut batch = WriteBatch::default();
+        batch.put(Table::Meta, INSTALLING.to_vec(), Vec::new());
+        if K::KEEPS_REVISIONS {
+            revisions::lose_all(&self.kv, &mut batch)?;
+        }
+        self.kv.write(batch)?;
         self.kv.flush()?;
         self.kv.clear(Table::Log)?;
         self.kv.clear(Table::Store)?;

@@ -15,12 +15,38 @@ use lockstep_chat::table::kv::{Direction, KeyRange, Table};
 use lockstep_chat::table::overlay::{decode, encode};
 use lockstep_chat::table::scan;
 use lockstep_chat::{Event, Overlay, ReadKv, Result};
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 
-pub(super) fn put(changes: &mut Overlay<'_>, entry: Index, events: &[Event]) {
-    if !events.is_empty() {
-        changes.put(keys::events(entry), encode(&events));
+/// From cluster version 10 on, a record ends with a running count of the *shared* entries: those with an event that is
+/// not personal.
+pub(super) fn put(changes: &mut Overlay<'_>, entry: Index, events: &[Event], version: u16) -> Result<()> {
+    if events.is_empty() {
+        return Ok(());
     }
+    let mut record = encode(&events);
+    if version >= lockstep_chat::GUARDS_SINCE {
+        let is_shared = events.iter().any(|event| event.change.only_for().is_none());
+        let count = changes.read::<u64>(keys::SHARED_ENTRIES)?.unwrap_or_default() + u64::from(is_shared);
+        if is_shared {
+            changes.put(keys::SHARED_ENTRIES.to_vec(), encode(&count));
+        }
+        record.extend(encode(&count));
+    }
+    changes.put(keys::events(entry), record);
+    Ok(())
+}
+
+/// Whether about `limit` or more of the newest entries are shared. Before cluster version 10, all entries count.
+pub(crate) fn are_more_shared(kv: &dyn ReadKv, newest: Range<Index>, limit: u64) -> Result<bool> {
+    if newest.end.0 - newest.start.0 <= limit {
+        return Ok(false);
+    }
+    let count_of = |key: &[u8], value: &[u8]| Ok(decode::<(Vec<Event>, u64)>(key, value).ok().map(|(_, count)| count));
+    let Some(then) = scan::first(kv, &keys::events_from(newest.start.next()), Direction::Forward, count_of)? else {
+        return Ok(false);
+    };
+    let now = Overlay::new(kv).read::<u64>(keys::SHARED_ENTRIES)?.unwrap_or_default();
+    Ok(then.is_none_or(|then| now.saturating_sub(then) >= limit))
 }
 
 /// Drops the events of an entry. Clients can no longer resume from an earlier position.

@@ -7,6 +7,8 @@
 //! | `e` entry | its events: [`super::events`]; from cluster version 9 on |
 //! | `f` entry | the view that begins there; from version 9 on |
 //! | `g` | the entry after which all events are stored; from version 9 on |
+//! | `g` `s` | the number of shared entries: [`super::events`]; from version 10 on |
+//! | `g` `t` | the last timestamp before version 10 |
 //! | `k` digest of user and key | the first result of an idempotency key |
 //! | `n` voter, incarnation | a past or present voter: [`crate::member::Member`] |
 //! | `t` timestamp, digest | like `k`, for a key that is a UUID of version 7, with the time from that UUID |
@@ -117,3 +119,6 @@ pub(super) fn members() -> KeyRange {
 pub(super) fn expiry_from(at: Timestamp) -> Vec<u8> {
     compose(b'x', &[], Some(at.0))
 }
+
+/// The number of entries with an event that is not personal, since cluster version 10.
+pub(super) const SHARED_ENTRIES: &[u8] = b"gs";

@@ -11,8 +11,8 @@ use lockstep_api::parse::names;
 use lockstep_api::v1::conversations::open_operation;
 use lockstep_protocol::operation::{
     CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelAttributes, ChannelChange, ChannelName, CreateChannel,
-    DIRECT_MEMBERS_MAX, DescribedChannel, Label, ListedConversation, Opening, PAGE_MAX, ReadAccounts, ReadChannel,
-    ReadChannels, ReadJoined, ReadMembers, Topic, UserName, slack,
+    DIRECT_MEMBERS_MAX, DescribedChannel, JoinedFilter, Label, ListedConversation, Opening, PAGE_MAX, ReadAccounts,
+    ReadChannel, ReadChannels, ReadJoinedPage, ReadMembers, Topic, UserName, slack,
 };
 use serde_json::{Value, json};
 
@@ -43,6 +43,15 @@ fn users_of(list: &str) -> Result<Vec<UserName>, SlackError> {
     let user = |id: &str| slack::user_of(id).or_else(|| UserName::new(id.trim_start_matches('@')).ok());
     let users: Option<Vec<_>> = list.split(',').map(|id| user(id.trim())).collect();
     users.ok_or_else(|| SlackError::because("user_not_found", "users: must be ids of users, with commas between them"))
+}
+
+fn private_filter(types: &[&str]) -> Option<JoinedFilter> {
+    match (types.contains(&"private_channel"), types.contains(&"im") || types.contains(&"mpim")) {
+        (true, true) => Some(JoinedFilter::Private),
+        (true, false) => Some(JoinedFilter::PrivateChannels),
+        (false, true) => Some(JoinedFilter::Direct),
+        (false, false) => None,
+    }
 }
 
 fn is_archived(found: &DescribedChannel) -> bool {
@@ -208,14 +217,18 @@ impl SlackRequest<'_> {
                 .ok_or_else(|| SlackError::because("invalid_cursor", "use `next_cursor` of the previous page"))
         });
         let (after, limit) = (after.transpose()?, self.parameters.limit()? as usize);
-        let mut all = Vec::new();
-        if after.as_ref().is_none_or(ChannelName::is_private) && types != [TYPES[0].0] {
-            all = self.private_channels(after.as_ref()).await?;
-            all.retain(&is_wanted);
+        let (mut all, size) = (Vec::new(), (self.parameters.limit()? + 1).clamp(100, PAGE_MAX));
+        let filter = private_filter(&types).filter(|_| after.as_ref().is_none_or(ChannelName::is_private));
+        let page = |filter| ReadJoinedPage { user: self.me.clone(), filter, after: after.clone(), limit: size };
+        let mut next = filter.map(page);
+        while let Some(page) = next.take().filter(|_| all.len() <= limit) {
+            let (channels, last) = self.private_channels(&page).await?;
+            all.extend(channels.into_iter().filter(&is_wanted));
+            next = last.map(|last| ReadJoinedPage { after: Some(last), ..page });
         }
         let mut next = Some(after.filter(|after| !after.is_private())).filter(|_| types.contains(&TYPES[0].0));
         while let Some(after) = next.take().filter(|_| all.len() <= limit) {
-            let (channels, last) = self.public_channels(after).await?;
+            let (channels, last) = self.public_channels(after, size).await?;
             all.extend(channels.into_iter().filter(&is_wanted));
             next = last.map(Some);
         }
@@ -225,22 +238,23 @@ impl SlackRequest<'_> {
         Ok(paged(json!({ "channels": all }), cursor))
     }
 
-    async fn private_channels(&self, after: Option<&ChannelName>) -> Result<Vec<Value>, SlackError> {
-        let all = self.read_own(ReadJoined { user: self.me.clone() }).await?;
-        let is_next = |name: &ChannelName| name.is_private() && after.is_none_or(|after| name > after);
-        let next = all.iter().filter(|one| is_next(&one.conversation.channel.name));
+    /// A page of the caller's private conversations, and the last one if there may be more.
+    async fn private_channels(&self, page: &ReadJoinedPage) -> Result<(Vec<Value>, Option<ChannelName>), SlackError> {
+        let (all, _) = self.api.service.joined_page(self.caller.asks_as(&self.me, page.clone())).await?;
+        let last = all.get(page.limit as usize).map(|last| last.conversation.channel.name.clone());
         let json = |ListedConversation { conversation: one, attributes }: &ListedConversation| {
             self.renderer().channel(&one.channel, &one.details, attributes, &one.members)
         };
-        Ok(next.map(json).collect())
+        Ok((all.iter().map(json).collect(), last))
     }
 
     /// A page of public channels, and the last one if there are more.
     async fn public_channels(
         &self,
         after: Option<ChannelName>,
+        limit: u32,
     ) -> Result<(Vec<Value>, Option<ChannelName>), SlackError> {
-        let page = self.read(ReadChannels { limit: PAGE_MAX, after }).await?;
+        let page = self.read(ReadChannels { limit, after }).await?;
         let json = |one| self.renderer().described(one, &[]);
         let last = page.channels.last().filter(|_| page.has_more).map(|last| last.channel.name.clone());
         Ok((page.channels.iter().filter(|one| !one.channel.name.is_private()).map(json).collect(), last))

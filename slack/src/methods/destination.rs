@@ -7,7 +7,8 @@ use super::refused::SlackError;
 use super::request::{SlackRequest, channel};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    By, Caller, Channel, ChannelName, Label, Page, Proof, ReadChannel, ReadJoined, ReadSearch, Term, TypedRead, slack,
+    By, Caller, Channel, ChannelName, JoinedFilter, Page, Proof, ReadChannel, ReadJoinedPage, ReadSearch, Term,
+    TypedRead, slack,
 };
 
 /// How many channels of one title are searched for a message of the caller. Other users control their number.
@@ -34,15 +35,14 @@ impl SlackRequest<'_> {
         if proof == Proof::Claimed {
             return Ok(Vec::new());
         }
-        let all = self.read_with(proof, ReadJoined { user: self.me.clone() }).await?;
-        let title = title.to_lowercase();
-        let is_title = |own: &Label| own.as_str().to_lowercase() == title;
-        let titled = all.into_iter().filter(|one| one.conversation.details.title.as_ref().is_some_and(is_title));
-        let named = titled.map(|one| {
+        let (user, filter) = (self.me.clone(), JoinedFilter::Titled(title.to_lowercase().into()));
+        let read = ReadJoinedPage { user: user.clone(), filter, after: None, limit: u32::MAX };
+        let (titled, _) = self.api.service.joined_page(By { caller: Caller { user, proof }, read }).await?;
+        let named = titled.into_iter().map(|one| {
             let channel = one.conversation.channel;
             Named { since: one.attributes.named_at.unwrap_or(channel.created_at), channel }
         });
-        let mut titled: Vec<_> = named.filter(|one| one.channel.name.is_private()).collect();
+        let mut titled: Vec<_> = named.collect();
         titled.sort_by_key(|one| one.since);
         Ok(titled)
     }

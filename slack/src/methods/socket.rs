@@ -13,7 +13,7 @@ use super::table::Answer;
 use actix_http::ws::CloseCode;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_api::error::ApiError;
-use lockstep_api::events::{StreamItem, Subscription};
+use lockstep_api::events::{StreamItem, Subscription, Wanted};
 use lockstep_api::guards::memory::{Budget, Claim};
 use lockstep_api::guards::rates::Sender;
 use lockstep_api::http::caller::{admit, holder, sender};
@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use std::borrow::Cow;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::time::{Duration, Instant};
 use tokio::time::{interval, interval_at};
 
@@ -82,7 +82,7 @@ pub async fn open(
 ) -> Result<HttpResponse, ApiError> {
     let (me, caller, kind) = caller_of(api, ticket)?;
     let budget = admit(api, request, caller.holder())?;
-    let events = api.events.follow(caller.clone(), None, BTreeSet::new(), &budget).await?;
+    let events = api.events.follow(caller.clone(), None, Wanted::default(), &budget).await?;
     let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max, &budget)?;
     let sender = if let Proof::Token(hash) = caller.proof { Sender::Token(hash) } else { sender(api, request) };
     let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
@@ -249,7 +249,7 @@ impl Socket {
                 self.writer.text(last.to_string()).await?;
                 return Ok(Some(CloseCode::Away));
             }
-            StreamItem::Event(frame) => {
+            StreamItem::Event(frame) | StreamItem::ForYou(frame) => {
                 let is_group = self.is_group(frame.feed_event().event.change.channel()).await;
                 let renderer = Renderer { me: &self.me, url: &self.api.url };
                 let text_of = |event: Value| match &mut self.envelopes {

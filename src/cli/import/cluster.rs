@@ -3,6 +3,7 @@
 
 use crate::cli::Failure;
 use crate::cli::operator::Operator;
+use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::gateway::ClientCall;
 use lockstep_api::service::operator as as_operator;
 use lockstep_protocol::ids::Timestamp;
@@ -22,6 +23,9 @@ const TRIES_MAX: u32 = 5;
 /// The first pause after `overloaded`. It doubles with each try.
 const PAUSE: Duration = Duration::from_millis(500);
 const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// How many small calls are under way together. More would delay the posts of users.
+pub const CALLS_AT_ONCE: usize = 128;
 
 pub struct Cluster {
     operator: Option<Operator>,
@@ -50,6 +54,15 @@ fn failed(error: OperationError) -> Failure {
         ),
         error => stopped(error),
     }
+}
+
+/// Works on several items at a time, so that their calls share round trips and flushes. Keeps the order of the results.
+pub async fn at_once<I, T>(
+    count: usize,
+    items: impl IntoIterator<Item = I>,
+    work: impl AsyncFn(I) -> Result<T, Failure>,
+) -> Result<Vec<T>, Failure> {
+    stream::iter(items).map(|item| work(item)).buffered(count).try_collect().await
 }
 
 pub fn unexpected() -> Failure {
@@ -228,6 +241,9 @@ impl Cluster {
     pub async fn messages(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Option<Timestamp>)>, Failure> {
         let name = || channel.clone();
         let ids = all!(self, Ids, |last| ImportQuery::Ids { channel: name(), after: last.copied() })?;
+        if ids.is_empty() {
+            return Ok(Vec::new());
+        }
         let mut pairs =
             all!(self, Pairs, |last| ImportQuery::Imported { channel: name(), after: last.map(|one| one.0) })?;
         pairs.sort_unstable_by_key(|(_, id)| *id);

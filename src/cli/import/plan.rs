@@ -5,7 +5,7 @@
 //! - A newer archive adds and removes members, and an older one does neither. If two archives are equally old, their
 //!   order is unknown: members leave, but nobody joins a private conversation.
 
-use super::cluster::Cluster;
+use super::cluster::{CALLS_AT_ONCE, Cluster, at_once};
 use crate::cli::Failure;
 use lockstep_api::guards::secrets;
 use lockstep_api::v1::conversations::direct_name;
@@ -46,6 +46,8 @@ pub struct Planner<'a> {
     chosen: &'a BTreeMap<String, ChannelName>,
     /// The conversations that have a source, or get one in this import.
     used: BTreeSet<ChannelName>,
+    /// Direct conversations that are known to have no messages.
+    empty: BTreeSet<ChannelName>,
     names: Names,
     is_closed: bool,
     as_of: Timestamp,
@@ -86,7 +88,27 @@ impl<'a> Planner<'a> {
         let earlier_as_of = Timestamp(own.filter_map(|link| link.newest).max().unwrap_or_default().0.saturating_sub(1));
         let used = all.iter().map(|link| &link.channel).chain(chosen.values()).cloned().collect();
         let (names, is_closed) = (Names::default(), cluster.is_closed().await?);
-        Ok(Self { cluster, report, links, chosen, used, names, is_closed, as_of, earlier_as_of })
+        Ok(Self {
+            cluster,
+            report,
+            links,
+            chosen,
+            used,
+            empty: BTreeSet::new(),
+            names,
+            is_closed,
+            as_of,
+            earlier_as_of,
+        })
+    }
+
+    /// Asks for all new direct conversations together, because `plan` would ask for one after the other.
+    pub async fn look_ahead(&mut self, sources: &[Source]) -> Result<(), Failure> {
+        let names = sources.iter().filter(|one| one.kind == Kind::Direct).map(|one| direct_name(&one.origin.members));
+        let if_empty = async |name| Ok((!self.cluster.has_messages(&name).await?).then_some(name));
+        let found = at_once(CALLS_AT_ONCE, names.filter(|name| !self.used.contains(name)), if_empty).await?;
+        self.empty = found.into_iter().flatten().collect();
+        Ok(())
     }
 
     /// None if the conversation is left out.
@@ -227,7 +249,13 @@ impl<'a> Planner<'a> {
             (None, Kind::Public) => self.free_name(source).await?,
             (None, Kind::Direct) => {
                 let name = direct_name(&source.origin.members);
-                if self.take(&name).await? { name } else { private_name()? }
+                if self.used.insert(name.clone())
+                    && (self.empty.contains(&name) || !self.cluster.has_messages(&name).await?)
+                {
+                    name
+                } else {
+                    private_name()?
+                }
             }
             (None, Kind::Private) => private_name()?,
         };

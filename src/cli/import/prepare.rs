@@ -61,6 +61,7 @@ pub async fn prepare(cluster: &Cluster, walk: &mut Walk, arguments: &Slack) -> R
     let chosen = chosen_channels(&sources, arguments)?;
     let mut planner = Planner::new(cluster, (&links, &chosen), walk.as_of, &mut walk.report).await?;
     let phase = Phase::of("comparing conversations", sources.len());
+    planner.look_ahead(&sources).await?;
     let (mut targets, mut folders) = (Vec::new(), Vec::new());
     for source in sources {
         let target = planner.plan(&source).await?;

@@ -1,6 +1,6 @@
 //! Carries out the plan of an import, and counts what the cluster has taken. Every write is safe to repeat.
 
-use super::cluster::{Cluster, stopped, unexpected};
+use super::cluster::{CALLS_AT_ONCE, Cluster, at_once, stopped, unexpected};
 use super::plan::Target;
 use super::progress::Phase;
 use super::undo;
@@ -18,8 +18,10 @@ use lockstep_protocol::packed::Packed;
 use lockstep_slack::archive::message::Upload;
 use lockstep_slack::archive::report::Report;
 use lockstep_slack::archive::walk::Step;
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 
+const WAITING_BYTES_MAX: usize = 1 << 20;
 const FILE_DIFFERS: &str = "file that differs from the one of an earlier import";
 
 pub struct Writer<'c> {
@@ -31,6 +33,8 @@ pub struct Writer<'c> {
     pub is_outdated: bool,
     /// The message of the last file, and the positions that its files have got in this run.
     placed: (Timestamp, Vec<usize>),
+    /// Messages that will be written together, each list for another conversation.
+    waiting: Vec<Import>,
 }
 
 /// A message without the long parts, which `ImportQuery::Differences` ignores.
@@ -64,6 +68,7 @@ impl<'c> Writer<'c> {
             unmoved: BTreeMap::new(),
             is_outdated: false,
             placed: Default::default(),
+            waiting: Vec::new(),
         }
     }
 
@@ -140,9 +145,15 @@ impl<'c> Writer<'c> {
     }
 
     pub async fn take(&mut self, step: Step) -> Result<(), Failure> {
+        if !matches!(&step, Step::Messages(import) if self.has_room(import)) {
+            self.flush().await?;
+        }
         match step {
             Step::People(people) => self.people(&people).await,
-            Step::Messages(import) => self.messages(import).await,
+            Step::Messages(import) => {
+                self.waiting.push(import);
+                Ok(())
+            }
             Step::Bare(channel, posted_at) => self.bare(channel, posted_at).await,
             Step::File(channel, upload, content) => self.upload(&channel, upload, &content).await,
         }
@@ -171,12 +182,27 @@ impl<'c> Writer<'c> {
         Ok(messages.into_iter().zip(differences).collect())
     }
 
+    fn has_room(&self, next: &Import) -> bool {
+        let messages = || self.waiting.iter().chain([next]).flat_map(|import| &import.messages);
+        self.waiting.iter().all(|import| import.channel != next.channel)
+            && messages().count() <= IMPORT_ITEMS_MAX
+            && messages().map(ImportedMessage::bytes).sum::<usize>() <= WAITING_BYTES_MAX
+    }
+
+    /// Writes the waiting messages.
+    pub async fn flush(&mut self) -> Result<(), Failure> {
+        let (waiting, answers) = (std::mem::take(&mut self.waiting), RefCell::new(std::mem::take(&mut self.answers)));
+        at_once(CALLS_AT_ONCE, waiting, async |import| self.messages(import, &answers).await).await?;
+        self.answers = answers.into_inner();
+        Ok(())
+    }
+
     /// Writes only the messages that are new or have changed.
-    async fn messages(&mut self, Import { channel, messages }: Import) -> Result<(), Failure> {
+    async fn messages(&self, Import { channel, messages }: Import, answers: &RefCell<Report>) -> Result<(), Failure> {
         let messages = messages.into_iter().map(|message| self.with_files(message)).collect();
         let (mut new, mut changed) = (Vec::new(), Vec::new());
         for (message, difference) in self.compare(&channel, messages).await? {
-            self.answers.count(&message, difference);
+            answers.borrow_mut().count(&message, difference);
             match difference {
                 Difference::New => new.push(message),
                 Difference::Emptied | Difference::Changed { .. } => changed.push(message),
@@ -192,7 +218,8 @@ impl<'c> Writer<'c> {
         {
             // Another import can bring the same messages at the same time.
             let known = count.saturating_sub(written.into());
-            (self.answers.new, self.answers.known) = (self.answers.new - known, self.answers.known + known);
+            let answers = &mut *answers.borrow_mut();
+            (answers.new, answers.known) = (answers.new - known, answers.known + known);
         }
         Ok(())
     }
@@ -265,9 +292,9 @@ impl<'c> Writer<'c> {
 
     /// Marks the imported messages as read for all members, up to their first unread message that was written here.
     pub async fn mark_read(&self, channel: &ChannelName) -> Result<(), Failure> {
-        let members = self.cluster.members(channel, false).await?;
-        let stretches = if members.is_empty() { Vec::new() } else { stretches(&self.cluster.messages(channel).await?) };
-        for members in members.chunks(IMPORT_ITEMS_MAX).filter(|_| !stretches.is_empty()) {
+        let stretches = stretches(&self.cluster.messages(channel).await?);
+        let members = if stretches.is_empty() { Vec::new() } else { self.cluster.members(channel, false).await? };
+        for members in members.chunks(IMPORT_ITEMS_MAX) {
             let reading = ImportReading { members: members.to_vec(), stretches: stretches.clone() }.into();
             match self.cluster.try_write(MarkImportRead { channel: channel.clone(), reading }).await? {
                 Ok(_) | Err(Refusal::NothingToChange(_)) => {}

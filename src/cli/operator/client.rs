@@ -48,7 +48,7 @@ impl Operator {
             cluster: None,
             request_timeout: patience,
             refresh: Duration::from_secs(1),
-            requests_max: 16,
+            requests_max: 1_024,
         };
         let seed = u64::from_le_bytes(crate::cli::random()?);
         let gateway = Gateway::default();

@@ -10,7 +10,7 @@ use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_api::server::dispatch::configure;
 use lockstep_net::acceptor::count_activity;
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{Feed, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::operation::{Answer, File, FileInfo, FileName, Found, MimeType, Query, ReadFile, Receipt};
 use lockstep_protocol::packed::Packed;
@@ -41,7 +41,7 @@ impl GatewayHandle for OneFile {
         pending().boxed()
     }
 
-    fn feed(&self, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
+    fn feed(&self, _: Consumer, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
         pending().boxed()
     }
 

@@ -27,7 +27,7 @@ fn posted_after(index: u64, text: &str) -> Feed {
     let message = stored(Timestamp(ID.0 + index), text);
     let change = Change::MessagePosted { channel: channel_name(), is_first: false };
     let event = Event { at: message.id, user: UserName::new("ada").expect("a name"), change };
-    let told = vec![FeedEvent { id, event, subject: Subject::Message(message, Vec::new()) }];
+    let told = vec![FeedEvent { id, event, subject: Subject::Message(message, Vec::new()), concerned: Vec::new() }];
     Feed::Page(Page { events: told, views: Vec::new(), through: end(index + 1) })
 }
 

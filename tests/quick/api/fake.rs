@@ -8,7 +8,7 @@ use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_api::server::listener::{ClientServer, serve};
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{Feed, Page, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Page, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
     Action, Answer, Channel, ChannelKey, ChannelName, Found, Message, Operation, Outcome, Query, Receipt, Text, Token,
@@ -63,6 +63,11 @@ impl GatewayHandle for Fake {
             }
             _ => None,
         };
+        // For these reads, the fake has cluster version 9. Tests with processes cover version 10.
+        if matches!(&call, ClientCall::Read(query) if matches!(query.split().1, Query::FindMessages(_) | Query::Memberships(_)))
+        {
+            return async { Answer::Failed(lockstep_protocol::operation::OperationError::UpgradeUnfinished) }.boxed();
+        }
         if let Some(found) = own {
             return async move { Answer::Read(found, READ_RECEIPT) }.boxed();
         }
@@ -91,7 +96,7 @@ impl GatewayHandle for Fake {
     }
 
     /// Takes the next prepared feed; without one, nothing happens for a while.
-    fn feed(&self, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>> {
+    fn feed(&self, _: Consumer, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>> {
         if let Some(feed) = self.older_feed.lock().expect("feed").take_if(|_| wait.is_zero()) {
             return self.gate.clone().lock_owned().map(|_| Some(feed)).boxed();
         }

@@ -10,7 +10,7 @@ use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_api::server::listener::serve;
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{Feed, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::operation::{Answer, OperationError};
 use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
@@ -33,7 +33,7 @@ impl GatewayHandle for Nobody {
         ready(None).boxed()
     }
 
-    fn feed(&self, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
+    fn feed(&self, _: Consumer, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
         ready(None).boxed()
     }
 

@@ -17,6 +17,8 @@ export const link = {
   user: "",
   /** @type {Carrier | null} */
   carrier: null,
+  /** Requests wait for this. @type {Promise<void> | null} */
+  gate: null,
   onUnauthorized() {},
 };
 
@@ -118,6 +120,7 @@ export async function askOverHttp(method, path, { key, body, signal } = {}) {
  * @param {string} method @param {string} path @param {Options} options
  */
 export async function ask(method, path, options = {}) {
+  if (link.gate) await link.gate;
   const answer = await (link.carrier?.(method, path, options) ?? askOverHttp(method, path, options));
   if (answer.status === 401 && link.user) link.onUnauthorized();
   return answer;

@@ -16,12 +16,13 @@ const FIRST_VERSION_WITH_SIGNALS = 10;
 /** These calls carry bytes or set cookies. */
 const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\/[^/]+\/files)\b/;
 
-/** @typedef {{ state: "live" | "connecting" | "offline", isTroubled: boolean, hasEvents: boolean }} Status */
+/** @typedef {{ state: "live" | "connecting" | "offline", isTroubled: boolean, hasEvents: boolean, isJoined?: boolean }} Status */
 /**
  * @typedef {object} Listener
  * @property {(event: Event) => void} event
  * @property {(signal: any) => void} signal
  * @property {() => void} reset Events may be missing, so all data may be stale.
+ * @property {(key: string) => void} gap Events of this channel may be missing, unless the user has joined it.
  * @property {(status: Status) => void} status
  * @property {(hello: { page?: string, user?: string | null }) => void} hello
  * @property {() => void} signedOut
@@ -48,9 +49,15 @@ export class Socket {
   #hadSocket = false;
   #knowsSignals = true;
   #wantsStream = false;
+  /** The channels to follow beside the user's own. Null for all. @type {string[] | null} */
+  #channels;
+  /** Those that the gateway knows. @type {string[] | null} */
+  #told = null;
 
-  /** @param {Listener} on @param {string} client the id for signals */
-  constructor(on, client) {
+  /** @param {Listener} on @param {{ client: string, position: string, channels: string[] | null }} start */
+  constructor(on, { client, position, channels }) {
+    this.#position = position;
+    this.#channels = channels;
     this.#client = client;
     this.#on = on;
     setInterval(() => this.#check(), 1_000);
@@ -62,6 +69,22 @@ export class Socket {
     this.#failures = 0;
     this.#end(this.#line);
     this.#connect();
+  }
+
+  /** A later read of these channels leaves no gap before their events. @param {string[]} channels */
+  follow(channels) {
+    this.#channels &&= channels;
+    if (!this.#isLive || !this.#told || channels.join() === this.#told.join()) return;
+    if (this.#line instanceof WebSocket) this.#line.send(JSON.stringify({ follow: this.#told = channels }));
+    else if (this.#untold().length) {
+      this.#line?.close();
+      this.#wantsStream = true;
+      this.#connect();
+    }
+  }
+
+  #untold() {
+    return this.#channels?.filter((key) => this.#told && !this.#told.includes(key)) ?? [];
   }
 
   /**
@@ -86,8 +109,10 @@ export class Socket {
 
   #connect() {
     clearTimeout(this.#timer);
-    // A gateway of version 0.2.0 refuses the parameter `signals`.
-    const query = withQuery("", { after: this.#position, signals: this.#knowsSignals ? this.#client : "" });
+    // A gateway of version 0.2.0 refuses the parameters `signals` and `joined`.
+    this.#told = this.#knowsSignals ? this.#channels : null;
+    const query = withQuery("", { after: this.#position, signals: this.#knowsSignals ? this.#client : "" }) +
+      (this.#told ? ["&joined=true", ...this.#told].join("&channel=") : "");
     const address = `${location.origin.replace("http", "ws")}/v1/socket${query}`;
     const line = this.#wantsStream ? new EventSource(`/v1/events${query}`) : new WebSocket(address);
     const hear = (/** @type {unknown} */ news) => this.#line === line && this.#hear(news);
@@ -154,8 +179,11 @@ export class Socket {
     this.#hadSocket ||= this.#line instanceof WebSocket;
     this.#isLive = this.#isReachable = this.#hasEvents = true;
     this.#failures = 0;
+    const missed = this.#untold();
+    this.follow(this.#channels ?? []);
+    missed.forEach(this.#on.gap);
     this.#on.hello(hello);
-    this.#on.status({ state: "live", isTroubled: false, hasEvents: true });
+    this.#on.status({ state: "live", isTroubled: false, hasEvents: true, isJoined: Boolean(this.#told) });
     // Events begin only now, so data that was read before may be stale.
     if (isNew) this.#on.reset();
     endPauses();

@@ -1,6 +1,6 @@
 // The state of the connection, and what the page knows of the cluster.
 
-import { askOverHttp } from "../api/client.js";
+import { ask } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 /** @import { Status } from "../api/socket.js" */
 /** @import { Cluster, Gateway } from "../api/types.js" */
@@ -21,6 +21,6 @@ export function hearCluster(next) {
 }
 
 export async function loadCluster() {
-  const answer = await askOverHttp("GET", "/v1/cluster").catch(() => null);
+  const answer = await ask("GET", "/v1/cluster?recent=true").catch(() => null);
   if (answer?.body.nodes) hearCluster(answer.body);
 }

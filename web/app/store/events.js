@@ -1,21 +1,32 @@
 // Applies the gateway's events to the store.
 
 import { guarded } from "../lib/dom.js";
-import { channels, isPrivate, learnChannel, patchChannel, refreshChannel, reloadChannel } from "./channels.js";
+import {
+  channels,
+  isDirect,
+  isPrivate,
+  learnChannel,
+  patchChannel,
+  refreshChannel,
+  reloadChannel,
+} from "./channels.js";
 import { resets } from "./connection.js";
 import { loadInbox, skipUnread, summary } from "./inbox.js";
 import { isJoined, isJoinedCurrent, isUnreadKnown, loadJoined, reloadJoined, setJoined } from "./joined.js";
 import { mayBeForMe, mentionsMe } from "./mentions.js";
-import { hearOfChange, isInChannel } from "./messages.js";
+import { hearOfChange, hearOfReply, isInChannel } from "./messages.js";
 import { learnPerson, refreshPeople } from "./people.js";
+import { openChannel } from "./router.js";
 import { isShared, loadSession, loadTeam, me, restart } from "./session.js";
 import { endTyping } from "./signals.js";
 import { addMessage, dropTimelines, resetTimelines } from "./timelines.js";
-import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead } from "./unread.js";
+import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead, mayGoBack } from "./unread.js";
 /** @import { Channel, Event, Message } from "../api/types.js" */
 
 /** An import adds thousands of messages a second. */
 const IMPORT_PAUSE_MS = 2_000;
+/** In a larger channel, too many pages would ask for the new number of members. */
+const RECOUNTED_MAX = 200;
 
 /** @type {Set<(event: Event) => void>} */
 const listeners = new Set();
@@ -33,7 +44,7 @@ function hearPost(message) {
   const { channel: key, id, thread, user } = message;
   addMessage(message);
   endTyping(user);
-  if (thread) hearOfChange(thread);
+  if (thread) hearOfReply(thread);
   // The event of a new private conversation can come before the list that has it.
   const isOwn = isJoined(key) || isPrivate(key);
   const wasRead = !hasUnread(key);
@@ -54,9 +65,11 @@ function hearMember({ type, member }, key) {
     setJoined(key, false);
     if (isPrivate(key)) return dropTimelines(key);
   }
-  if (isOwn || isPrivate(key)) loadJoined();
+  if (isOwn || isDirect(key)) loadJoined();
   if (isOwn && isPrivate(key)) resetTimelines(key);
-  refreshChannel(key);
+  const count = channels.peek(key)?.member_count ?? 0;
+  if (count > RECOUNTED_MAX) patchChannel({ name: key, member_count: count + (type === "member_added" ? 1 : -1) });
+  else if (count || isOwn || openChannel() === key) refreshChannel(key);
 }
 
 /** @param {Event} event @param {Channel} channel */
@@ -81,11 +94,16 @@ function hearChannel(event, channel) {
 }
 
 /** @param {Event} event */
-function changesInbox({ type, message, member }) {
-  if (!message) return type === "inbox_changed" || type === "conversation_read" || member === me();
-  if (type === "message_posted") return mayBeForMe(message);
+function changesInbox(event) {
+  const { type, message, member, channel, read } = event;
+  if (type === "conversation_read" && channel && read) {
+    const { items = [], has_more } = summary.peek() ?? {};
+    return mayGoBack(channel.name, read) || has_more || items.some((item) => item.channel === channel.name);
+  }
+  if (!message) return type === "inbox_changed" || member === me();
+  if (type === "message_posted") return mayBeForMe(message, event);
   const isListed = summary.peek()?.items.some(({ id }) => id === message.id);
-  return type === "message_edited" ? isListed || mayBeForMe(message) : type === "message_deleted" && isListed;
+  return type === "message_edited" ? isListed || mayBeForMe(message, event) : type === "message_deleted" && isListed;
 }
 
 /** @param {Event} event */

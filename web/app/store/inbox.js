@@ -4,6 +4,7 @@
 import { call, channelApi, getOrNull, pause, reasonOf, withQuery } from "../api/client.js";
 import { computed, signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
+import { need } from "./named.js";
 import { notify } from "./notice.js";
 import { isShared } from "./session.js";
 import { findNewest, justBefore, markRead, mentionsIn, readUpTo, unread } from "./unread.js";
@@ -44,6 +45,7 @@ export const loadInbox = coalesced(async () => {
   const next = await getOrNull("/v1/inbox/summary");
   if (next?.has_more && next.items.length < LISTED_MAX) next.items = await olderToo(next.items);
   summary.value = next;
+  need("inbox", next?.items.filter(({ reason }) => reason === "mention").map(({ channel }) => channel) ?? []);
   pausing = pause(PAUSE_MS);
 });
 

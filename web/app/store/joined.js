@@ -9,6 +9,8 @@ import { isShared, me } from "./session.js";
 import { findNewest, learnUnread } from "./unread.js";
 /** @import { OwnConversations } from "../api/types.js" */
 
+const PAGE = 500;
+
 export const joined = signal(/** @type {ReadonlySet<string>} */ (new Set()));
 /** Whether `joined` has come from the server or the snapshot. */
 export const isJoinedKnown = signal(false);
@@ -43,6 +45,16 @@ export function setJoined(key, isIn) {
   if (!isShared()) write(keptName(), [...next].sort());
 }
 
+/** A gateway of version 0.2.0 has no pages. @returns {Promise<OwnConversations | null>} */
+async function readJoined() {
+  const all = await getOrNull(`/v1/me?limit=${PAGE}`) ?? await getOrNull("/v1/me");
+  for (let page = all; page?.next; all.conversations.push(...page.conversations)) {
+    page = await getOrNull(withQuery("/v1/me", { limit: PAGE, cursor: page.next }));
+    if (!page) return null;
+  }
+  return all;
+}
+
 export const loadJoined = coalesced(async () => {
   if (!isShared()) {
     joined.value = new Set(read(keptName(), []));
@@ -51,8 +63,7 @@ export const loadJoined = coalesced(async () => {
     return;
   }
   const before = changes;
-  /** @type {OwnConversations | null} */
-  const answer = await getOrNull("/v1/me");
+  const answer = await readJoined();
   if (before !== changes) loadJoined();
   for (const { newest, read, mentions, ...conversation } of answer?.conversations ?? []) {
     learnChannel({ closed: false, ...conversation });

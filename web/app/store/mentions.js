@@ -2,14 +2,15 @@
 
 import { mentions } from "../text/plain.js";
 import { isDirect } from "./channels.js";
+import { connection } from "./connection.js";
 import { levelOf } from "./inbox.js";
 import { me } from "./session.js";
-/** @import { Message } from "../api/types.js" */
+/** @import { Event, Message } from "../api/types.js" */
 
 /** @param {{ text: string }} message */
 export const mentionsMe = ({ text }) => mentions(text, me());
 
-/** The cluster decides. This only saves a read for most messages. @param {Message} message */
-export const mayBeForMe = ({ user, channel, thread, text }) =>
-  user !== me() && (Boolean(thread) || isDirect(channel) || levelOf(channel) === "all" ||
-    /[@＠!](channel|here|everyone|group)/i.test(text) || mentionsMe({ text }));
+/** The cluster decides. This only saves a read for most messages. @param {Message} message @param {Event} event */
+export const mayBeForMe = ({ user, channel, thread, text }, { for_you }) =>
+  user !== me() && ((connection.peek().isJoined ? Boolean(for_you) : Boolean(thread)) || isDirect(channel) ||
+    levelOf(channel) === "all" || /[@＠!](channel|here|everyone|group)/i.test(text) || mentionsMe({ text }));

@@ -3,6 +3,7 @@
 import { channelApi, get, withQuery } from "../api/client.js";
 import { Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
+import { needToo } from "./named.js";
 import { noteAuthor } from "./people.js";
 /** @import { Message as Plain, MessagePage, Reaction } from "../api/types.js" */
 
@@ -24,12 +25,14 @@ const changedAt = new Map();
 const rereading = new Map();
 /** The greatest id of each conversation, also of a reply. @type {Map<string, string>} */
 export const lastIds = new Map();
+/** Messages that have got a reply while they were not on the screen. @type {Set<string>} */
+const replied = new Set();
 let tick = 0;
 let hasThreads = true;
 
 /** Undefined while it is loaded, and null if it does not exist. A message that is not known is asked for. @param {string} id */
 export function message(id) {
-  if (shown.peek(id) === undefined && !rereading.has(id)) reread(id);
+  if (replied.delete(id) || (shown.peek(id) === undefined && !rereading.has(id))) reread(id);
   return shown.get(id);
 }
 
@@ -74,6 +77,7 @@ export async function readMessages(path, signal) {
   /** @type {MessagePage & Record<"items" | "threads", { message: Plain }[] | undefined>} */
   const page = await get(path, { signal });
   page.messages ??= (page.items ?? page.threads ?? []).map(({ message }) => message);
+  if (!/^\/v1\/(channels|messages)\//.test(path)) needToo(page.messages.map(({ channel }) => channel));
   for (const plain of page.messages) {
     const isOutdated = (changedAt.get(plain.id) ?? 0) > since;
     if (!isOutdated || !told.has(plain.id)) put(plain);
@@ -121,6 +125,13 @@ export function hearOfChange(id, plain) {
   if (!told.has(id)) return;
   if (plain?.starred_by) put(plain);
   else reread(id);
+}
+
+/** Without the delay, each member of a channel would read the message again. @param {string} id the first of a thread */
+export function hearOfReply(id) {
+  if (!told.has(id) || shown.isWatched(id)) return hearOfChange(id);
+  if (replied.size > CHANGES_MAX) replied.forEach((old) => told.has(old) || replied.delete(old));
+  replied.add(id);
 }
 
 /**

@@ -24,6 +24,13 @@ let confirm = () => {};
 /** Resolves when the server has confirmed that the browser is signed in as `me()`. @type {Promise<void>} */
 export const confirmed = new Promise((resolve) => confirm = resolve);
 
+/** The position in the log at which the server has read the session, or "". */
+let position = "";
+export const sessionPosition = () => position;
+let tried = () => {};
+/** Resolves after the first try to load the session. @type {Promise<void>} */
+export const firstTry = new Promise((resolve) => tried = resolve);
+
 /** Starts anew, because the user was signed out or is another one. Unsent text stays in the browser. */
 export function restart() {
   dispatchEvent(new Event("pagehide"));
@@ -44,6 +51,9 @@ export async function loadSession() {
     const answer = await fetch("/v1/session").catch(() => null);
     /** @type {Session | null} */
     const next = answer?.ok ? await answer.json().catch(() => null) : null;
+    const receipt = ["Lockstep-View", "Lockstep-Index"].map((name) => answer?.headers.get(name));
+    position = receipt.every(Boolean) ? receipt.join("-") : "";
+    tried();
     if (next) {
       const old = session.peek();
       if (old?.user && (old.user !== next.user || old.cluster !== next.cluster)) return restart();

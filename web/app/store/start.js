@@ -3,23 +3,30 @@
 import { endPauses, link } from "../api/client.js";
 import { Socket } from "../api/socket.js";
 import { guarded } from "../lib/dom.js";
-import { connection, isPageOld, loadCluster } from "./connection.js";
+import { refreshChannel } from "./channels.js";
+import { cluster, connection, isPageOld, loadCluster } from "./connection.js";
 import { hearEvent, hearReset, onEvent } from "./events.js";
-import { loadInbox } from "./inbox.js";
-import { reloadJoined } from "./joined.js";
+import { loadInbox, summary } from "./inbox.js";
+import { isJoined, joined, reloadJoined } from "./joined.js";
+import { named } from "./named.js";
 import { resumeOutbox } from "./outbox.js";
 import { learnPerson } from "./people.js";
 import { openChannel } from "./router.js";
-import { loadSession, me, restart, session } from "./session.js";
+import { firstTry, isShared, loadSession, me, restart, session, sessionPosition } from "./session.js";
 import { CLIENT, hearSignal, reportSoon, startSignals } from "./signals.js";
 import { restoreSnapshot, saveSnapshot } from "./snapshot.js";
+import { resetTimelines } from "./timelines.js";
 import { loadPositions } from "./unread.js";
 
 const SAVE_EVERY_MS = 10_000;
 const CLUSTER_EVERY_MS = 30_000;
+const SPREAD_MS = 5_000;
+const GATE_MS = 1_000;
 
 /** @type {Socket | undefined} */
 let socket;
+/** @type {(value?: unknown) => void} */
+let openGate = () => {};
 
 export function connectNow() {
   socket?.connectNow();
@@ -28,10 +35,14 @@ export function connectNow() {
 
 /** @param {string} version */
 function connect(version) {
+  let [greetings, followed] = [0, named.peek()];
+  // A cluster whose upgrade is not finished gives the session no position, and would refuse the channels.
+  const canFilter = isShared() && (sessionPosition() || summary.peek());
   const line = socket = new Socket({
     event: hearEvent,
     signal: hearSignal,
     reset: hearReset,
+    gap: (key) => isJoined(key) || resetTimelines(key),
     signedOut: () => link.onUnauthorized(),
     status(status) {
       if (JSON.stringify(status) !== JSON.stringify(connection.peek())) connection.value = status;
@@ -39,12 +50,20 @@ function connect(version) {
     hello({ page, user }) {
       // Another tab has signed in as somebody else.
       if (user && user !== me()) return restart();
+      openGate();
       isPageOld.value = Boolean(page) && page !== version;
-      loadCluster();
-      loadInbox();
+      // After the death of a gateway, thousands of pages come back at once.
+      setTimeout(loadCluster, cluster.peek() ? Math.random() * SPREAD_MS : 0);
+      if (greetings++ && !summary.peek()) loadInbox();
       reportSoon();
     },
-  }, CLIENT);
+  }, { client: CLIENT, position: sessionPosition(), channels: canFilter ? followed : null });
+  named.subscribe(() => {
+    line.follow(named.peek());
+    // The page has heard nothing of these channels meanwhile.
+    for (const key of named.peek()) if (!followed.includes(key) && !joined.peek().has(key)) refreshChannel(key);
+    followed = named.peek();
+  });
   link.carrier = (method, path, options) => line.carry(method, path, options);
 }
 
@@ -58,11 +77,20 @@ function keepSnapshots() {
 
 /** @param {string} version the version of the page's files */
 export function startStore(version) {
+  let isStarted = false;
+  // The events begin at the session's position, so no read may be older. The first reads also wait for the socket,
+  // which saves each of them a connection.
+  const late = new Promise((resolve) => setTimeout(resolve, GATE_MS));
+  const tried = Promise.race([firstTry, late]);
+  link.gate = Promise.race([new Promise((resolve) => openGate = resolve), late]).then(() => void (link.gate = null));
+  tried.then(() => isShared() && sessionPosition() || openGate());
   session.subscribe(() => {
     const { user, display_name, picture } = session.peek() ?? {};
-    if (!user || socket) return;
+    if (!user || isStarted) return;
+    isStarted = true;
     learnPerson({ handle: user, display_name, picture });
-    connect(version);
+    tried.then(() => connect(version));
+    loadInbox();
     loadPositions();
     reloadJoined();
     resumeOutbox();

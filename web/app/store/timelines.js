@@ -1,6 +1,7 @@
 // The timelines that are open, and those that were open last. All follow the events, so a return needs no request.
 
 import { countMessages, learnPosted, reread, sweepMessages } from "./messages.js";
+import { need } from "./named.js";
 import { me } from "./session.js";
 import { Timeline } from "./timeline.js";
 /** @import { Message } from "../api/types.js" */
@@ -31,6 +32,12 @@ export function openTimeline(timeline, { target, readUpTo } = {}) {
   timelines.delete(name);
   timelines.set(name, timeline);
   timeline.views += 1;
+  // The events must begin before the read. A stale timeline is read again anyway.
+  need(
+    "timelines",
+    [...timelines.values()].filter((one) => one.views || one.isBusy || !one.isStale).map((one) => one.channel),
+  );
+  need("list", []);
   const { ids, isAtStart, isAtEnd, status } = timeline.window.peek();
   const hasEnd = status === "ready" && isAtEnd && (!readUpTo || isAtStart || ids[0] <= readUpTo);
   const isShown = target ? ids.includes(target) : hasEnd;

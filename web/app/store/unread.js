@@ -26,6 +26,16 @@ const movedBack = new Set();
 /** The conversations whose position the cluster has not heard of yet. @type {Set<string>} */
 const untold = new Set();
 
+/** The cluster's positions, or later ones. @type {Map<string, string>} */
+const stored = new Map();
+
+/** Notes a position that the cluster has stored. Gives whether it may have moved back. @param {string} key @param {string} id */
+export function mayGoBack(key, id) {
+  const old = stored.get(key);
+  stored.set(key, id);
+  return old === undefined || id <= old;
+}
+
 /** The id just before this one. @param {string} id */
 export const justBefore = (id) =>
   id.replace(/([1-9])([0.]*)$/, (_, digit, zeros) => digit - 1 + zeros.replaceAll("0", "9"));
@@ -140,6 +150,7 @@ export async function passUnshown(key, id) {
 /** Takes the cluster's state. A later position of the browser counts only while it may be under way. @param {string} key @param {Unread} known */
 export function learnUnread(key, known) {
   const own = unread.peek(key)?.read ?? "";
+  if ((known.read ?? "") >= (stored.get(key) ?? "")) stored.set(key, known.read ?? "");
   // Otherwise another device may have chosen "Mark as unread".
   const mayLag = !known.read || untold.has(key) || Date.now() - read(LAST_MOVE, 0) < DELAY_MS;
   const isAhead = own > (known.read ?? "") && mayLag;

@@ -12,7 +12,7 @@ use super::retries::RETRIED_FOR;
 use circles::{Circles, Cursor};
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use lockstep_protocol::feed::Feed;
+use lockstep_protocol::feed::{Consumer, Feed};
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{
     Circle, Label, Progress, RECEIVERS_MAX, ReadAudience, ReadWaiting, Receiver, Saved, Waiting,
@@ -115,7 +115,8 @@ impl<M: Medium> Alerts<'_, M> {
     async fn read_events(&self) -> Result<bool, Lost> {
         let (gateway, after) = (&self.lease.api.gateway, self.circles.borrow().cursor().position);
         let wait = if self.circles.borrow().is_empty() { FEED_WAIT } else { Duration::ZERO };
-        let feed = if after.is_some() { gateway.feed(after, wait).await } else { Some(Feed::Reset) };
+        let feed =
+            if after.is_some() { gateway.feed(Consumer::Client(None), after, wait).await } else { Some(Feed::Reset) };
         match feed {
             Some(Feed::Page(page)) => {
                 self.entry.set(page.through.index);
@@ -129,7 +130,8 @@ impl<M: Medium> Alerts<'_, M> {
     }
 
     async fn start_from_inboxes(&self) -> Result<(), Lost> {
-        let Some(Feed::Page(end)) = self.lease.api.gateway.feed(None, Duration::ZERO).await else {
+        let Some(Feed::Page(end)) = self.lease.api.gateway.feed(Consumer::Client(None), None, Duration::ZERO).await
+        else {
             sleep(FEED_RETRY).await;
             return Ok(());
         };

@@ -12,7 +12,10 @@ use state_json::ClusterJson;
 
 parameters! {
     /// Shows the cluster: its view, its processes, and the failures that it would survive.
-    pub(super) struct GetCluster {}
+    pub(super) struct GetCluster {
+        /// `true` accepts a state that is a second old. That is much cheaper if many clients ask.
+        recent: Option<bool>,
+    }
 }
 
 impl Call for GetCluster {
@@ -22,6 +25,11 @@ impl Call for GetCluster {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let service = &context.api.service;
+        if self.recent == Some(true) {
+            service.gathering.join(&context.me()?).await;
+            service.may_see_cluster(context.caller).await?;
+            return Reply::of(&ClusterJson::from(&*service.recent_cluster().await));
+        }
         let (report, allowed) = join(service.cluster(), service.may_see_cluster(context.caller)).await;
         allowed?;
         Reply::of(&ClusterJson::from(&report))

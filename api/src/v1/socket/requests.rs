@@ -105,6 +105,18 @@ impl Client {
         Ready { answer, request_bytes: text.len(), room: traces.room, claim }
     }
 
+    /// Applies the limit on requests.
+    pub fn count(&self, now: Instant) -> Result<(), ApiError> {
+        let api = &self.site.api;
+        if api.rates.is_on(api.service.is_closed()) { api.rates.count(self.sender.clone(), now) } else { Ok(()) }
+    }
+
+    /// The answer to a message that has no number.
+    pub fn refusal(&self, error: ApiError) -> Ready {
+        let answer = message(None, &Err(error), &BTreeSet::new());
+        Ready { claim: self.budget.claim(answer.len()), answer, request_bytes: 0, room: None }
+    }
+
     async fn execute(
         &self,
         asked: &SocketRequest<'_>,
@@ -112,9 +124,7 @@ impl Client {
         traces: &mut Traces,
     ) -> Result<Success, ApiError> {
         let api = &self.site.api;
-        if api.rates.is_on(api.service.is_closed()) {
-            api.rates.count(self.sender.clone(), begun)?;
-        }
+        self.count(begun)?;
         self.budget.check()?;
         if asked.path.len() > api.limits.header_bytes_max {
             return Err(ApiError::HeaderTooLarge { bytes_max: api.limits.header_bytes_max });

@@ -70,6 +70,9 @@ macro_rules! reads {
             | Query::Threads(_)
             | Query::ThreadState(_)
             | Query::Imports(_)
+            | Query::FindMessages(_)
+            | Query::Memberships(_)
+            | Query::JoinedPage(_)
     };
 }
 

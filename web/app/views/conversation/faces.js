@@ -7,6 +7,8 @@ import { Table } from "../../lib/signal.js";
 
 const FACES_MAX = 3;
 const REPLIES_READ = 6;
+/** In a larger channel, too many pages would ask after each join. */
+const MEMBERS_WATCHED = 200;
 const KEPT_MAX = 500;
 
 /** By thread or channel. `version` changes when the people may have. @type {Table<{ version: string, handles: string[] }>} */
@@ -38,7 +40,7 @@ export const membersOf = (key) => faces.get(`channel ${key}`)?.handles ?? [];
 
 /** @param {string} key @param {number} count of its members */
 export const findMembers = (key, count) =>
-  find(`channel ${key}`, String(count), async () => {
+  find(`channel ${key}`, String(Math.min(count, MEMBERS_WATCHED)), async () => {
     /** @type {MemberList | null} */
     const page = await getOrNull(`${channelApi(key)}/members?limit=${FACES_MAX}`);
     return page?.members;

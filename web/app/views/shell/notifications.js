@@ -38,10 +38,12 @@ async function findPart(channel, thread) {
   return [peekMessage(thread), ...page?.messages ?? []].some((message) => message?.user === me());
 }
 
-/** @param {Message} message */
-function isForUser(message) {
+/** @param {Message} message @param {Event} event */
+function isForUser(message, event) {
   const { id, channel, thread } = message;
-  if (summary.value) return mayBeForMe(message) && loadInbox().then(() => newItems.value.some((one) => one.id === id));
+  if (summary.value) {
+    return mayBeForMe(message, event) && loadInbox().then(() => newItems.value.some((one) => one.id === id));
+  }
   if (isDirect(channel) || mentionsMe(message)) return true;
   if (thread && !threads.has(thread)) threads.set(thread, findPart(channel, thread));
   return thread && threads.get(thread);
@@ -85,7 +87,8 @@ const isForAway = ({ channel, text }, item) =>
   item?.reason !== "everyone" || levelOf(channel) === "all" || /[@＠!](channel|everyone|group)/i.test(text);
 
 /** @param {Event} event */
-async function hear({ type, at, message }) {
+async function hear(event) {
+  const { type, at, message } = event;
   const isEdit = type === "message_edited";
   if (!message || !(isEdit || type === "message_posted")) return;
   if (threads.size > THREADS_MAX) threads.clear();
@@ -93,7 +96,7 @@ async function hear({ type, at, message }) {
   if (Date.now() - Date.parse(isEdit ? at : message.posted_at) > OLD_MS || !isOn() || isQuiet(session.value)) return;
   const item = () => newItems.value.find((one) => one.id === message.id);
   if (isEdit && (!summary.value || item())) return;
-  if (!await isForUser(message) || (isEdit ? !item()?.edited : isSeen(message))) return;
+  if (!await isForUser(message, event) || (isEdit ? !item()?.edited : isSeen(message))) return;
   if (isUserActive() || isForAway(message, item())) await show(message, isEdit ? idAt(at) : message.id);
 }
 

@@ -1,0 +1,211 @@
+//! Finds the streams that may want an event, so that the work for an event grows only with its receivers.
+//!
+//! Not here: whether a stream gets the event (`scope.rs`).
+
+use lockstep_protocol::feed::{ACCOUNTS, Change, FeedEvent};
+use lockstep_protocol::operation::{ChannelName, UserName};
+use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::hash::{BuildHasher, RandomState};
+use std::ops::Range;
+use std::sync::Arc;
+use tokio::sync::Notify;
+
+/// With more streams, news of profiles, of the team and of read positions waits for a stream's next event or keep-alive.
+const PROMPT_STREAMS_MAX: usize = 500;
+/// Further ranges of a stream are joined to its last one.
+const RANGES_MAX: usize = 64;
+
+#[derive(Clone, Copy, Hash)]
+pub(super) enum Topic<'t> {
+    Channel(&'t ChannelName),
+    User(&'t str),
+    AllPublic,
+    /// Every stream has it.
+    Team,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct StreamId(usize);
+
+#[derive(Default)]
+struct Stream {
+    /// Hashes, sorted. A collision only wakes a stream in vain.
+    topics: Vec<u64>,
+    /// The sequence numbers of the unread events that the stream may want, in order.
+    due: VecDeque<Range<u64>>,
+    bell: Arc<Notify>,
+}
+
+impl Stream {
+    /// `events` must not begin before the last range.
+    fn add_due(&mut self, events: Range<u64>) {
+        let is_full = self.due.len() >= RANGES_MAX;
+        match self.due.back_mut().filter(|last| is_full || events.start <= last.end) {
+            Some(last) => last.end = last.end.max(events.end),
+            None => self.due.push_back(events),
+        }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Router {
+    hasher: RandomState,
+    streams: Vec<Stream>,
+    free: Vec<StreamId>,
+    by_topic: BTreeSet<(u64, StreamId)>,
+    /// The sequence number and the topics of each buffered event. It is much faster to read than the events.
+    history: VecDeque<(u64, u64)>,
+}
+
+impl Router {
+    pub(super) fn len(&self) -> usize {
+        self.streams.len() - self.free.len()
+    }
+
+    /// Also returns the bell that wakes the stream.
+    pub(super) fn add(&mut self) -> (StreamId, Arc<Notify>) {
+        let id = self.free.pop().unwrap_or_else(|| {
+            self.streams.push(Stream::default());
+            StreamId(self.streams.len() - 1)
+        });
+        (id, self.streams[id.0].bell.clone())
+    }
+
+    pub(super) fn remove(&mut self, id: StreamId) {
+        self.set_topics(id, std::iter::empty());
+        self.streams[id.0] = Stream::default();
+        self.free.push(id);
+    }
+
+    pub(super) fn set_topics<'t>(&mut self, id: StreamId, topics: impl Iterator<Item = Topic<'t>>) {
+        let mut new = Vec::from_iter(topics.map(|topic| self.hasher.hash_one(topic)));
+        new.sort_unstable();
+        let old = &mut self.streams[id.0].topics;
+        for gone in old.iter().filter(|topic| new.binary_search(topic).is_err()) {
+            self.by_topic.remove(&(*gone, id));
+        }
+        self.by_topic.extend(new.iter().filter(|topic| old.binary_search(topic).is_err()).map(|topic| (*topic, id)));
+        *old = new;
+    }
+
+    /// The stream's next range that ends after `place`. Empty if there is none.
+    pub(super) fn due(&mut self, id: StreamId, place: u64) -> Range<u64> {
+        let due = &mut self.streams[id.0].due;
+        while due.pop_front_if(|events| events.end <= place).is_some() {}
+        due.front().cloned().unwrap_or_default()
+    }
+
+    /// Finds the stream's events anew, from `place` on. The buffer must still have that event.
+    pub(super) fn look_back(&mut self, id: StreamId, place: u64) {
+        let (stream, mut may_have) = (&mut self.streams[id.0], [false; 4_096]);
+        let slot = |topic: &u64| *topic as usize % 4_096;
+        stream.topics.iter().for_each(|topic| may_have[slot(topic)] = true);
+        stream.due.clear();
+        for (sequence, topic) in self.history.range(self.history.partition_point(|(sequence, _)| *sequence < place)..) {
+            if may_have[slot(topic)] && stream.topics.binary_search(topic).is_ok() {
+                stream.add_due(*sequence..sequence + 1);
+            }
+        }
+    }
+
+    pub(super) fn forget(&mut self, is_evicted: impl Fn(u64) -> bool) {
+        while self.history.pop_front_if(|(sequence, _)| is_evicted(*sequence)).is_some() {}
+    }
+
+    /// Wakes all streams, and lets them read every event before `end`.
+    pub(super) fn tell_all(&mut self, end: u64) {
+        for stream in &mut self.streams {
+            stream.due.clear();
+            stream.add_due(0..end);
+            stream.bell.notify_one();
+        }
+    }
+
+    /// Tells the streams of the events with these sequence numbers.
+    pub(super) fn route<'e>(&mut self, sequences: Range<u64>, event_at: impl Fn(u64) -> Option<&'e FeedEvent>) {
+        // A topic is told once for all its events, because a busy channel may have thousands of streams.
+        let mut topics = HashMap::new();
+        for (sequence, one) in sequences.filter_map(|sequence| Some((sequence, event_at(sequence)?))) {
+            for topic in topics_of(one) {
+                let hash = self.hasher.hash_one(topic);
+                let (events, is_urgent) = topics.entry(hash).or_insert((sequence..sequence, false));
+                events.end = sequence + 1;
+                *is_urgent |= !can_wait(&one.event.change, topic);
+                self.history.push_back((sequence, hash));
+            }
+        }
+        let (mut topics, is_prompt) = (Vec::from_iter(topics), self.len() <= PROMPT_STREAMS_MAX);
+        topics.sort_unstable_by_key(|(_, (events, _))| events.start);
+        for (topic, (events, is_urgent)) in topics {
+            for (_, id) in self.by_topic.range((topic, StreamId(0))..).take_while(|(other, _)| *other == topic) {
+                let stream = &mut self.streams[id.0];
+                stream.add_due(events.clone());
+                if is_urgent || is_prompt {
+                    stream.bell.notify_one();
+                }
+            }
+        }
+    }
+}
+
+fn can_wait(change: &Change, topic: Topic<'_>) -> bool {
+    matches!(
+        (change, topic),
+        (Change::ConversationRead { .. }, _) | (Change::UserChanged { .. } | Change::TeamChanged, Topic::Team)
+    )
+}
+
+/// The users whose membership an event changes.
+pub(super) fn members_of(change: &Change) -> &[UserName] {
+    match change {
+        Change::ConversationOpened { members, .. } => members,
+        Change::MemberAdded { member, .. } | Change::MemberRemoved { member, .. } => std::slice::from_ref(member),
+        _ => &[],
+    }
+}
+
+fn topics_of(FeedEvent { event, concerned, .. }: &FeedEvent) -> impl Iterator<Item = Topic<'_>> {
+    let change = &event.change;
+    let only_for = change.only_for().or_else(|| change.account()?.user());
+    let changed = if let Change::UserChanged { user } = change { Some(user) } else { None };
+    let users = only_for.into_iter().chain(changed).chain(members_of(change)).chain(concerned);
+    let channel = Some(change.channel()).filter(|_| only_for.is_none());
+    let all = channel.filter(|channel| !channel.is_private()).map(|_| Topic::AllPublic);
+    let channel = channel.map(|channel| if *channel == *ACCOUNTS { Topic::Team } else { Topic::Channel(channel) });
+    users.map(|user| Topic::User(user.as_str())).chain(channel).chain(all)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures_util::FutureExt;
+    use lockstep_protocol::feed::{Event, Subject};
+
+    #[test]
+    fn an_event_wakes_only_its_receivers() {
+        let (mut router, [ops, dev]) =
+            (Router::default(), ["ops", "dev"].map(|name| ChannelName::new(name).expect("a name")));
+        let streams =
+            [Topic::Channel(&ops), Topic::Channel(&dev), Topic::User("anonymous"), Topic::AllPublic].map(|topic| {
+                let (id, bell) = router.add();
+                router.set_topics(id, [topic].into_iter());
+                (id, bell)
+            });
+        let mut woken = |change| {
+            let event = Event { at: Default::default(), user: UserName::operator(), change };
+            let one = FeedEvent {
+                id: "1-1-0".parse().expect("a position"),
+                event,
+                subject: Subject::Account,
+                concerned: Vec::new(),
+            };
+            router.route(7..8, |_| Some(&one));
+            streams.each_ref().map(|(_, bell)| bell.notified().now_or_never().is_some())
+        };
+        assert_eq!(woken(Change::MessagePosted { channel: ops.clone(), is_first: false }), [true, false, false, true]);
+        let read = Change::ConversationRead { channel: ops, reader: UserName::anonymous(), id: Default::default() };
+        assert_eq!(woken(read), [false, false, true, false]);
+        streams.into_iter().for_each(|(id, _)| router.remove(id));
+        assert!(router.by_topic.is_empty() && router.len() == 0);
+    }
+}

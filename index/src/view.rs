@@ -1,0 +1,71 @@
+//! One state of the index, which searches read while the next one is written.
+
+use crate::fields;
+use crate::names::Names;
+use crate::segment::{Condition, Search, Segment};
+use lockstep_chat::types::index::{Coverage, Proposals, Rank, SearchIndex, Wish};
+use lockstep_text::{Token, tokens};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// How many messages one call examines: about 30 ms.
+const STEPS_MAX: usize = 2_000_000;
+/// How many words its prefixes may stand for: about 100 ms.
+const WORDS_MAX: usize = 200_000;
+/// Further tokens of a search are left to the store.
+const TOKENS_MAX: usize = 32;
+
+#[derive(Clone, Default)]
+pub struct View {
+    pub coverage: Coverage,
+    /// The one with the newest message comes first.
+    pub segments: Vec<Segment>,
+    pub names: Arc<Names>,
+    /// Shared by all states of one index.
+    pub is_damaged: Arc<AtomicBool>,
+}
+
+impl View {
+    fn conditions<'w>(&self, wish: &'w Wish<'_>) -> Vec<Condition<'w>> {
+        let of_token = |token: Token<'w>| {
+            let mut terms = self.names.mentions(token, &wish.renamed);
+            terms.extend((!token.is_open).then(|| token.text.to_owned()));
+            Condition { terms, prefix: token.is_open.then_some(token.text) }
+        };
+        let filters = [
+            wish.author.map(|author| fields::author(author.as_str())),
+            wish.channel.map(fields::channel),
+            wish.has_file.then(|| fields::HAS_FILE.to_owned()),
+        ];
+        let filters = filters.into_iter().flatten().map(|term| Condition { terms: [term].into(), prefix: None });
+        filters.chain(wish.phrases.iter().flat_map(|phrase| tokens(phrase)).take(TOKENS_MAX).map(of_token)).collect()
+    }
+}
+
+impl SearchIndex for View {
+    fn coverage(&self) -> Coverage {
+        self.coverage
+    }
+
+    fn propose(&self, wish: &Wish<'_>, count: usize) -> Option<Proposals> {
+        let readers = wish.private.as_ref().map(|all| BTreeSet::from_iter(all.iter().map(fields::readers).chain([0])));
+        let mut search = Search {
+            conditions: self.conditions(wish),
+            readers: readers.map(Vec::from_iter),
+            before: wish.before,
+            from: wish.from,
+            count,
+            steps_max: STEPS_MAX / self.segments.len().max(1),
+            words_left: WORDS_MAX,
+            found: BTreeSet::new(),
+            complete_from: Rank::default(),
+        };
+        if self.segments.iter().try_for_each(|segment| segment.search(&mut search)).is_err() {
+            self.is_damaged.store(true, Ordering::Relaxed);
+            return None;
+        }
+        let Search { found, complete_from, .. } = search;
+        Some(Proposals { ranks: found.range(complete_from..).rev().copied().collect(), complete_from })
+    }
+}

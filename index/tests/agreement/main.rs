@@ -1,0 +1,151 @@
+//! A search with the index must find exactly what the plain scan finds, whatever state the index is in.
+
+mod draw;
+mod store;
+
+use fastrand::Rng;
+use lockstep_chat::Timestamp;
+use lockstep_chat::prelude::*;
+use lockstep_chat::search::revisions;
+use lockstep_chat::table::kv::WriteBatch;
+use store::{Store, ask};
+
+/// Scans in the order of the ids, and sorts afterwards. An excluded phrase is a scan of its own.
+fn expected(store: &Store, user: &UserName, read: &FindMessages) -> Option<Vec<Timestamp>> {
+    let page = Page { limit: PAGE_MAX, before: read.ids.before, after: read.ids.after, ascending: false };
+    let scan = |terms| ask(&&store.tables, user, ReadSearch { terms, page }).inspect(|found| assert!(!found.has_more));
+    let found =
+        scan(read.terms.iter().filter(|term| !matches!(term, Term::Without(_) | Term::HasFile)).cloned().collect())?;
+    let time = |note: &Note| if let Note::PostedAt(at) = note { Some(*at) } else { None };
+    let ids = found.messages.iter().map(|message| message.id);
+    let mut hits = Vec::from_iter(ids.map(|id| (found.notes_of(id).iter().find_map(time).unwrap_or(id).min(id), id)));
+    for term in &read.terms {
+        if let Term::Without(words) = term {
+            let excluded = scan(vec![Term::Words(words.clone())])?.messages;
+            hits.retain(|(_, id)| excluded.iter().all(|message| message.id != *id));
+        } else if *term == Term::HasFile {
+            hits.retain(|(_, id)| found.notes_of(*id).iter().any(|note| matches!(note, Note::Files(_))));
+        }
+    }
+    hits.sort_unstable();
+    Some(hits.into_iter().rev().filter(|(at, _)| read.period.has(*at)).map(|(_, id)| id).collect())
+}
+
+/// Writes, and compares ten searches. Returns how many of them have hits.
+fn round(store: &mut Store, random: &mut Rng) -> usize {
+    store.apply((0..random.usize(1..8)).map(|_| draw::write(random, store.last)).collect());
+    let has_hits = |number: &usize| {
+        let (user, read) = (draw::user(random), draw::search(random, store.last));
+        let found = store.find(&user, &read, true);
+        assert_eq!(found, expected(store, &user, &read), "{user} at {}: {read:?}", store.last);
+        assert!(*number > 0 || found == store.find(&user, &read, false), "without the index: {read:?}");
+        found.is_some_and(|ids| !ids.is_empty())
+    };
+    (0..10).filter(has_hits).count()
+}
+
+#[test]
+fn index_and_scan_agree_on_10_000_searches() {
+    let mut with_hits = 0;
+    for seed in 0..10 {
+        let (mut store, mut random) = (draw::team(), Rng::with_seed(seed));
+        for _ in 0..100 {
+            with_hits += round(&mut store, &mut random);
+            if random.u8(..40) == 0 {
+                store.restart("ours");
+            }
+            assert!(random.u8(..4) > 0 || store.index_after(1), "an intact index is never built anew");
+        }
+    }
+    assert!(with_hits > 3_000, "{with_hits}");
+}
+
+#[test]
+fn a_damaged_index_hides_nothing_and_returns() {
+    let (mut store, mut random) = (draw::team(), Rng::with_seed(1));
+    for _ in 0..100 {
+        store.catch_up();
+        let mut files = Vec::from_iter(store.folder().read_dir().expect("a folder").flatten().map(|file| file.path()));
+        files.sort_by_key(|file| file.extension().map(ToOwned::to_owned));
+        let file = &files[random.usize(..files.len())];
+        let mut bytes = std::fs::read(file).expect("a file");
+        let place = random.usize(..=bytes.len());
+        bytes.iter_mut().skip(place).take(1).for_each(|byte| *byte ^= 1 << random.u8(..8));
+        let damaged = match random.u8(..10) {
+            0 => std::fs::remove_dir_all(store.folder()),
+            1 => std::fs::remove_file(file),
+            2 => std::fs::write(file, &bytes[..place]),
+            _ => std::fs::write(file, bytes),
+        };
+        damaged.expect("it can be damaged");
+        if random.bool() {
+            store.restart("ours");
+            store.index_after(1);
+        }
+        round(&mut store, &mut random);
+    }
+}
+
+/// Imports into two channels, so that ids and times have different orders.
+fn import(store: &mut Store, times: std::ops::Range<u64>, text: impl Fn(u64) -> String) {
+    for channel in [0, 2] {
+        for part in Vec::from_iter(times.clone().map(|at| draw::imported(at, &text(at)))).chunks(IMPORT_ITEMS_MAX) {
+            store.apply(vec![(
+                UserName::operator(),
+                Import { channel: draw::channel(channel), messages: part.to_vec() }.into(),
+            )]);
+        }
+    }
+}
+
+#[test]
+fn a_long_scan_keeps_the_order_and_the_index_saves_it() {
+    let (mut store, ada) = (draw::team(), UserName::new("ada").expect("a name"));
+    import(&mut store, 1..30_001, |at| if at % 250 == 0 { format!("needle {at}") } else { "hay".into() });
+    let (first, read) = (store.last.0 - 60_000, draw::search_for(vec![Term::Words("need".into())], 70));
+    let ids = (1..=120).rev().flat_map(|hit| [30_000, 0].map(|channel| Timestamp(first + channel + 250 * hit)));
+    let all = Some(ids.collect());
+    assert_eq!(store.find(&ada, &read, false), all);
+    store.catch_up();
+    assert_eq!(store.find(&ada, &read, true), all);
+    store.tables.lookups.set(0);
+    assert_eq!(
+        store.find(&ada, &draw::search_for(vec![Term::Words("250".into())], 9), true).map(|ids| ids.len()),
+        Some(6)
+    );
+    assert!(store.tables.lookups.get() < 50, "{:?} lookups", store.tables.lookups);
+}
+
+#[test]
+fn a_prefix_of_many_words_still_uses_the_index() {
+    let (mut store, ada) = (draw::team(), UserName::new("ada").expect("a name"));
+    let many = String::from_iter((0..2_500).map(|number| format!("invoice{number} ")));
+    import(&mut store, 1..300, |at| if at % 97 == 0 { many.clone() } else { "hay".into() });
+    store.catch_up();
+    store.tables.lookups.set(0);
+    let found = store.find(&ada, &draw::search_for(vec![Term::Words("invoice".into())], 9), true);
+    assert_eq!((found.map(|ids| ids.len()), store.tables.lookups.get() < 50), (Some(6), true));
+}
+
+#[test]
+fn the_index_waits_during_a_burst_but_not_for_ever() {
+    let mut store = draw::team();
+    store.catch_up();
+    import(&mut store, 1..1_101, |_| "hay".into());
+    assert!(!store.index_after(1));
+    import(&mut store, 2_000..12_001, |_| "hay".into());
+    assert!(store.index_after(121));
+}
+
+#[test]
+fn the_index_of_another_directory_or_of_a_replaced_store_is_not_used() {
+    let (mut store, mut batch) = (draw::team(), WriteBatch::default());
+    store.catch_up();
+    store.restart("theirs");
+    assert!(!store.index_after(1));
+    store.catch_up();
+    revisions::lose_all(&&store.tables, &mut batch).expect("reads");
+    store.write(batch);
+    assert!(!store.index_after(1));
+    store.catch_up();
+}

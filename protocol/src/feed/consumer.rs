@@ -1,0 +1,50 @@
+//! Says whom a page of events is for, so that the data node can leave out the rest. The gateway still checks all rights.
+
+use crate::operation::{ChannelName, UserName};
+use lockstep_chat::Event;
+use lockstep_chat::events::{concerned, is_member};
+use lockstep_chat::table::kv::{ReadKv, Result};
+use serde::{Deserialize, Serialize};
+
+/// Sent between processes: add new variants at the end.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Consumer {
+    /// Gets all events, without `FeedEvent::concerned`.
+    #[default]
+    Unknown,
+    /// The buffer of a gateway gets everything.
+    Gateway,
+    /// A client or a job gets no personal events of others.
+    Client(Option<UserName>),
+    /// Like `Client`, with only the messages of the user's conversations and inbox, and of these channels.
+    Joined(UserName, Vec<ChannelName>),
+}
+
+impl Consumer {
+    /// With more entries to catch up on, it is cheaper to load again. Entries with only personal events do not count.
+    pub(super) fn entries_behind_max(&self) -> u64 {
+        if matches!(self, Self::Joined(..)) { 2_000 } else { 10_000 }
+    }
+
+    /// Needs no lookup.
+    pub(super) fn may_want(&self, event: &Event) -> bool {
+        event.change.only_for().is_none_or(|only| match self {
+            Self::Unknown | Self::Gateway => true,
+            Self::Client(user) => user.as_ref() == Some(only),
+            Self::Joined(user, _) => user == only,
+        })
+    }
+
+    /// The value of `FeedEvent::concerned`. `None` if the event is not wanted.
+    pub(super) fn wants(&self, kv: &dyn ReadKv, event: &Event) -> Result<Option<Vec<UserName>>> {
+        Ok(match self {
+            Self::Unknown | Self::Client(_) => Some(Vec::new()),
+            Self::Gateway => Some(concerned(kv, event, None)?),
+            Self::Joined(user, named) => {
+                let (users, channel) = (concerned(kv, event, Some(user))?, event.change.channel());
+                let is_wanted = event.message().is_none() || !users.is_empty() || named.contains(channel);
+                (is_wanted || is_member(kv, channel, user)?).then_some(users)
+            }
+        })
+    }
+}
