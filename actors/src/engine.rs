@@ -21,6 +21,7 @@ mod fault;
 mod journal;
 mod manifests;
 mod mark;
+mod rows;
 mod tables;
 pub(crate) mod threads;
 mod version;
@@ -31,6 +32,7 @@ use fjall::{CompressionType, Database, Guard, Keyspace, PersistMode, Readable, S
 use lockstep_chat::table::memo::Stamps;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
 use mark::Mark;
+use rows::Rows;
 use std::fmt;
 use std::fs::{self, File};
 use std::io;
@@ -82,6 +84,7 @@ pub struct Engine {
     /// Held while a batch is written. See [`Freezer::freeze`].
     writing: Arc<Mutex<()>>,
     pub(crate) stamps: Arc<Stamps>,
+    rows: Rows,
     faults: FaultPlan,
     flush_times: Vec<Duration>,
     flushes: u64,
@@ -106,6 +109,8 @@ impl fmt::Debug for Engine {
 #[derive(Clone)]
 pub struct Frozen {
     snapshot: Snapshot,
+    /// Its time by `Stamps`.
+    pub(crate) as_of: u64,
     tables: Tables,
 }
 
@@ -114,6 +119,7 @@ pub struct Freezer {
     database: Database,
     tables: Tables,
     writing: Arc<Mutex<()>>,
+    stamps: Arc<Stamps>,
 }
 
 impl Freezer {
@@ -121,7 +127,7 @@ impl Freezer {
     /// finishes a table, all earlier sequence numbers become visible.
     pub fn freeze(&self) -> Frozen {
         let _writing = crate::lock(&self.writing);
-        Frozen { snapshot: self.database.snapshot(), tables: self.tables.clone() }
+        Frozen { snapshot: self.database.snapshot(), as_of: self.stamps.now(), tables: self.tables.clone() }
     }
 }
 
@@ -174,6 +180,7 @@ impl Engine {
             database,
             writing: Arc::default(),
             stamps: Arc::default(),
+            rows: Rows::default(),
             faults,
             flush_times: Vec::new(),
             flushes,
@@ -248,12 +255,17 @@ impl Engine {
 
     /// Takes a cheap snapshot that another thread can read.
     pub fn freeze(&self) -> Frozen {
-        Frozen { snapshot: self.database.snapshot(), tables: self.tables.clone() }
+        Frozen { snapshot: self.database.snapshot(), as_of: self.stamps.now(), tables: self.tables.clone() }
     }
 
     /// The directory stays open while the returned value lives.
     pub fn freezer(&self) -> Freezer {
-        Freezer { database: self.database.clone(), tables: self.tables.clone(), writing: self.writing.clone() }
+        Freezer {
+            database: self.database.clone(),
+            tables: self.tables.clone(),
+            writing: self.writing.clone(),
+            stamps: self.stamps.clone(),
+        }
     }
 
     /// For tests: writes out all memtables, even if they are not full. Fails if that takes more than a minute.
@@ -375,8 +387,10 @@ fn scan_pairs<I: DoubleEndedIterator<Item = Guard>>(
 
 impl ReadKv for Engine {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, TableError> {
-        let value = self.tables.of(table, key).get(key).map_err(engine_error)?;
-        Ok(value.map(|value| value.to_vec()))
+        self.rows.get(table, key, || {
+            let value = self.tables.of(table, key).get(key).map_err(engine_error)?;
+            Ok(value.map(|value| value.to_vec()))
+        })
     }
 
     fn scan(&self, table: Table, range: &KeyRange, direction: Direction, visit: Visit<'_>) -> Result<(), TableError> {
@@ -395,23 +409,26 @@ impl Kv for Engine {
                 sync_folders(&self.directory.join("engine"))?;
             }
         }
+        let _writing = crate::lock(&self.writing);
         self.stamps
             .before_write(batch.writes.iter().filter(|(table, ..)| *table == Table::Store).map(|(_, key, _)| &key[..]));
         let mut writes = self.database.batch();
         for (table, key, value) in batch.writes {
+            self.rows.forget(table, &key);
             let keyspace = self.tables.of(table, &key);
             match value {
                 Some(value) => writes.insert(keyspace, key, value),
                 None => writes.remove(keyspace, key),
             }
         }
-        let _writing = crate::lock(&self.writing);
         writes.commit().map_err(engine_error)
     }
 
     fn clear(&mut self, table: Table) -> Result<(), TableError> {
         self.is_dirty = true;
+        let _writing = crate::lock(&self.writing);
         self.stamps.before_clear();
+        self.rows = Rows::default();
         self.retired.take_if(|_| table == Table::Log);
         // At a start, the engine continues from the highest sequence number in its data, and cleared data does not
         // count. This write to a table that is never cleared prevents the reuse of numbers that are in the journal.

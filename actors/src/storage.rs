@@ -19,12 +19,13 @@ pub use lockstep_index::FOLDER as INDEX_FOLDER;
 use crate::engine::{Engine, FaultPlan, Freezer, Frozen, threads};
 use crate::lock;
 use crate::metrics::StorageMetrics;
+use lockstep_chat::table::memo::Memo;
 use lockstep_index::{Keeper, Published};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{self, Consumer, Feed, Position};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, Voter};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::storage::kv::{Kv, TableError};
+use lockstep_protocol::storage::kv::{Assisted, Kv, TableError};
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageEvent, StorageRequest};
 use std::path::Path;
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -112,6 +113,8 @@ pub struct StorageHandle {
     metrics: Arc<StorageMetrics>,
     applied: watch::Receiver<Index>,
     index: Arc<Published>,
+    /// For the feeds of gateways. A feed that finds it in use does without.
+    memo: Arc<Mutex<Memo>>,
     /// None once the thread has ended.
     freezer: Arc<Mutex<Option<Freezer>>>,
 }
@@ -151,10 +154,17 @@ impl StorageHandle {
 
     /// Reads the events after a position ([`lockstep_protocol::feed::read`]) on another thread.
     pub async fn feed(&self, consumer: Consumer, after: Option<Position>, bytes_max: usize) -> Feed {
-        let freezer = self.freezer.clone();
+        let (freezer, memo) = (self.freezer.clone(), self.memo.clone());
         let read = move || {
-            let frozen = lock(&freezer).as_ref().map(Freezer::freeze);
-            frozen.map(|frozen| feed::read_for(&frozen, &consumer, after, bytes_max))
+            let frozen = lock(&freezer).as_ref().map(Freezer::freeze)?;
+            let mut memo = memo.try_lock().ok().filter(|_| consumer == Consumer::Gateway);
+            memo.iter_mut().for_each(|memo| memo.as_of = frozen.as_of);
+            Some(feed::read_for(
+                &Assisted { store: &frozen, memo: memo.as_deref(), index: None },
+                &consumer,
+                after,
+                bytes_max,
+            ))
         };
         match tokio::task::spawn_blocking(read).await {
             Ok(Some(Ok(feed))) => feed,
@@ -246,7 +256,7 @@ pub fn start_with_faults(
     let keeper = Keeper::new(directory, recovered.identity.incarnation.to_string(), index.clone());
     let _indexer =
         recovered.identity.voter.node().map(|_| indexer::start(keeper, storage.kv_mut().freezer())).transpose()?;
-    let freezes = Freezes::default();
+    let (freezes, memo) = (Freezes::default(), Arc::new(Memo::new(storage.kv_mut().stamps.clone()).into()));
     let mut server = Server { walks, _indexer, storage, freezes, metrics: metrics.clone(), on_events, applied: report };
     let thread = threads::spawn("storage", move || {
         if let Err(error) = server.serve_all(&waiting) {
@@ -256,7 +266,7 @@ pub fn start_with_faults(
         *lock(&kept) = None;
     })?;
     let thread = Arc::new(Mutex::new(Some(thread)));
-    Ok((StorageHandle { calls, thread, metrics, applied, index, freezer }, recovered))
+    Ok((StorageHandle { calls, thread, metrics, applied, index, memo, freezer }, recovered))
 }
 
 /// The state of the storage thread.

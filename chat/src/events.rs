@@ -12,6 +12,7 @@ use crate::channels::reads::DescribedChannel;
 use crate::messages::answers::{MessagePage, NotedMessage};
 use crate::messages::reads::{ReadHistory, ReadMessage};
 use crate::table::kv::{ReadKv, Result};
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, damaged, encode};
 use crate::table::{keys, notes, scan};
 use crate::types::model::{Channel, Message, Page};
@@ -197,10 +198,16 @@ impl<'k> Subjects<'k> {
             | Change::MessagesImported { channel }
             | Change::ConversationClosed { channel, .. }
             | Change::ConversationRead { channel, .. } => {
-                let found = channels::find_including_removed(&store, channel)?
-                    .ok_or_else(|| missing(&keys::channel(channel)))?;
-                // A removed member may still read this event, and must not see a newer title.
-                if channel.is_private() { Subject::Channel(found) } else { DescribedChannel::of(&store, found)?.into() }
+                memo::recall(self.kv.memo().filter(|_| !channel.is_direct()), (Fact::Subject, channel), || {
+                    let found = channels::find_including_removed(&store, channel)?
+                        .ok_or_else(|| missing(&keys::channel(channel)))?;
+                    // A removed member may still read this event, and must not see a newer title.
+                    Ok(if channel.is_private() {
+                        Subject::Channel(found)
+                    } else {
+                        DescribedChannel::of(&store, found)?.into()
+                    })
+                })?
             }
             Change::UserChanged { user } => {
                 Profile::find(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?.public().into()

@@ -2,7 +2,8 @@
 //!
 //! The index is derived from the store, and is never replicated. After any error it is thrown away and built anew.
 //!
-//! Reading order: `fields` (what is stored), `files` (checksums), `writer`, `names` and `view` (proposals), `keeper`.
+//! Reading order: `fields` (what is stored), `files` (checksums), `writer`, `keeper`; for a search `view`, `names`,
+//! `segment` and `union`.
 //!
 //! Not here: what matches, and the confirmation of each proposal (`lockstep_chat::search`).
 
@@ -12,6 +13,7 @@ mod keeper;
 mod names;
 mod removal;
 mod segment;
+mod union;
 mod view;
 mod writer;
 

@@ -1,23 +1,26 @@
-//! Searches one segment: an immutable part of the index, with its newest message first.
+//! Searches the segments: the immutable parts of the index, each with its newest message first.
 //!
 //! Tantivy's own queries for a prefix visit all matches. This search stops when it has the newest ones.
 
 use crate::Result;
 use crate::fields::{ID, POSTED_AT, READERS, TERMS};
+use crate::union::Union;
 use lockstep_chat::Timestamp;
 use lockstep_chat::types::index::Rank;
-use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 use std::sync::Arc;
 use tantivy::columnar::ColumnValues;
 use tantivy::fastfield::AliveBitSet;
 use tantivy::index::SegmentId;
-use tantivy::postings::{SegmentPostings, TermInfo};
-use tantivy::schema::IndexRecordOption;
-use tantivy::{DocId, DocSet, InvertedIndexReader, SegmentReader, TERMINATED};
+use tantivy::postings::TermInfo;
+use tantivy::{DocId, InvertedIndexReader, SegmentReader};
 
-/// The lists of more words are read whole, into one bit for each message.
-const LISTS_MAX: usize = 500;
+/// How many messages one search examines: about 100 ms.
+const STEPS_MAX: usize = 1_000_000;
+/// After this many messages, the segment with the newest unexamined message goes on.
+const STEPS_PER_TURN: usize = 128;
+/// A prefix may always stand for this many words of a segment.
+const WORDS_MIN: usize = 500;
 /// Only this many conditions are used, the rarest ones.
 const CONDITIONS_MAX: usize = 6;
 
@@ -35,8 +38,6 @@ pub struct Search<'s> {
     pub before: Rank,
     pub from: Rank,
     pub count: usize,
-    /// How many messages the search examines in each segment.
-    pub steps_max: usize,
     /// How many more words the prefixes may stand for. Beyond that, a prefix with many words is left to the store.
     pub words_left: usize,
     pub found: BTreeSet<Rank>,
@@ -45,6 +46,28 @@ pub struct Search<'s> {
 }
 
 impl Search<'_> {
+    pub fn run(&mut self, segments: &[Segment]) -> Result<()> {
+        let turn = |place: usize, doc| Some((segments[place].time_of(doc)?, place, doc));
+        let firsts = segments.iter().map(|segment| segment.first_until(self.before.posted_at));
+        let mut turns = BinaryHeap::from_iter(firsts.enumerate().filter_map(|(place, doc)| turn(place, doc)));
+        let (mut opened, mut steps) = (Vec::from_iter(segments.iter().map(|_| None)), 0);
+        while let Some((posted_at, place, doc)) = turns.pop().filter(|(posted_at, ..)| !self.is_too_early(*posted_at)) {
+            let passed = Rank::first_at(Timestamp(posted_at.saturating_add(1)));
+            if steps > STEPS_MAX && passed < self.before {
+                self.complete_from = passed;
+                break;
+            }
+            if opened[place].is_none() {
+                opened[place] = segments[place].unions(self)?;
+            }
+            if let Some(unions) = &mut opened[place] {
+                turns.extend(turn(place, segments[place].examine(doc, unions, self)));
+            }
+            steps += STEPS_PER_TURN;
+        }
+        Ok(())
+    }
+
     fn is_too_early(&self, posted_at: u64) -> bool {
         posted_at < self.from.max(self.complete_from).posted_at.0
     }
@@ -54,55 +77,6 @@ impl Search<'_> {
             self.found.pop_first();
             self.complete_from = self.complete_from.max(self.found.first().copied().unwrap_or(rank));
         }
-    }
-}
-
-/// The messages that meet one condition.
-enum Union {
-    /// With the next message of each list.
-    Lists(Vec<SegmentPostings>, BinaryHeap<Reverse<(DocId, usize)>>),
-    Bits(Vec<u64>),
-}
-
-fn first_bit(bits: &[u64], from: DocId) -> DocId {
-    let words = bits.iter().skip(from as usize / 64).zip(from / 64..);
-    let mut rest = words.map(|(word, at)| (if at == from / 64 { word & (u64::MAX << (from % 64)) } else { *word }, at));
-    rest.find(|(word, _)| *word != 0).map_or(TERMINATED, |(word, at)| 64 * at + word.trailing_zeros())
-}
-
-impl Union {
-    fn of(segment: &Segment, terms: &[TermInfo]) -> Result<Self> {
-        let lists = terms.iter().map(|term| segment.terms.read_postings_from_terminfo(term, IndexRecordOption::Basic));
-        if terms.len() <= LISTS_MAX {
-            let lists = lists.collect::<std::io::Result<Vec<_>>>()?;
-            let next = lists.iter().map(DocSet::doc).zip(0..).map(Reverse).collect();
-            return Ok(Self::Lists(lists, next));
-        }
-        let mut bits = vec![0; segment.ids.num_vals().div_ceil(64) as usize];
-        for list in lists {
-            let mut list = list?;
-            while let Some(word) = bits.get_mut(list.doc() as usize / 64) {
-                *word |= 1 << (list.doc() % 64);
-                list.advance();
-            }
-        }
-        Ok(Self::Bits(bits))
-    }
-
-    /// The first message from `target` on.
-    fn seek(&mut self, target: DocId) -> DocId {
-        let (lists, next) = match self {
-            Self::Lists(lists, next) => (lists, next),
-            Self::Bits(bits) => return first_bit(bits, target),
-        };
-        while let Some(mut lowest) = next.peek_mut() {
-            let Reverse((doc, list)) = *lowest;
-            if doc >= target {
-                return doc;
-            }
-            *lowest = Reverse((lists[list].seek(target), list));
-        }
-        TERMINATED
     }
 }
 
@@ -133,10 +107,6 @@ impl Segment {
         Ok(Self { id: segment.id(), removed, alive, terms: reader.inverted_index(TERMS)?, posted_at, ids, readers })
     }
 
-    pub fn newest(&self) -> u64 {
-        self.posted_at.max_value()
-    }
-
     pub fn may_have(&self, id: u64) -> bool {
         (self.ids.min_value()..=self.ids.max_value()).contains(&id)
     }
@@ -152,7 +122,7 @@ impl Segment {
             let mut words = dictionary.range().ge(prefix).lt([prefix.as_bytes(), &[u8::MAX]].concat()).into_stream()?;
             while words.advance() {
                 *words_left = words_left.saturating_sub(1);
-                if *words_left == 0 && found.len() >= LISTS_MAX {
+                if *words_left == 0 && found.len() >= WORDS_MIN {
                     return Ok(None);
                 }
                 found.push(words.value().clone());
@@ -174,7 +144,11 @@ impl Segment {
             }
         }
         all.sort_by_cached_key(|terms| terms.iter().map(|term| u64::from(term.doc_freq)).sum::<u64>());
-        all.iter().take(CONDITIONS_MAX).map(|terms| Union::of(self, terms)).collect::<Result<_>>().map(Some)
+        all.into_iter()
+            .take(CONDITIONS_MAX)
+            .map(|terms| Union::of(&self.terms, terms, self.ids.num_vals()))
+            .collect::<Result<_>>()
+            .map(Some)
     }
 
     /// The first message that was posted at this time or earlier.
@@ -187,20 +161,17 @@ impl Segment {
         low
     }
 
-    pub fn search(&self, search: &mut Search<'_>) -> Result<()> {
-        let (mut doc, end, mut steps) = (self.first_until(search.before.posted_at), self.ids.num_vals(), 0);
-        if doc == end || search.is_too_early(self.posted_at.get_val(doc)) {
-            return Ok(());
-        }
-        let Some(mut unions) = self.unions(search)? else { return Ok(()) };
-        while doc < end && !search.is_too_early(self.posted_at.get_val(doc)) {
-            let posted_at = Timestamp(self.posted_at.get_val(doc));
-            let passed = Rank::first_at(Timestamp(posted_at.0.saturating_add(1)));
-            steps += 1;
-            if steps > search.steps_max && passed < search.before {
-                search.complete_from = passed;
+    /// `None` behind the last message.
+    fn time_of(&self, doc: DocId) -> Option<u64> {
+        (doc < self.posted_at.num_vals()).then(|| self.posted_at.get_val(doc))
+    }
+
+    /// Takes one turn, and returns the next message.
+    fn examine(&self, mut doc: DocId, unions: &mut [Union], search: &mut Search<'_>) -> DocId {
+        for _ in 0..STEPS_PER_TURN {
+            let Some(posted_at) = self.time_of(doc).filter(|at| !search.is_too_early(*at)).map(Timestamp) else {
                 break;
-            }
+            };
             if let Some(later) = unions.iter_mut().map(|union| union.seek(doc)).find(|next| *next > doc) {
                 doc = later;
                 continue;
@@ -212,6 +183,6 @@ impl Segment {
             }
             doc += 1;
         }
-        Ok(())
+        doc
     }
 }

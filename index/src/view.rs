@@ -9,9 +9,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// How many messages one call examines: about 30 ms.
-const STEPS_MAX: usize = 2_000_000;
-/// How many words its prefixes may stand for: about 100 ms.
+/// How many words the prefixes of a search may stand for: about 100 ms.
 const WORDS_MAX: usize = 200_000;
 /// Further tokens of a search are left to the store.
 const TOKENS_MAX: usize = 32;
@@ -19,7 +17,6 @@ const TOKENS_MAX: usize = 32;
 #[derive(Clone, Default)]
 pub struct View {
     pub coverage: Coverage,
-    /// The one with the newest message comes first.
     pub segments: Vec<Segment>,
     pub names: Arc<Names>,
     /// Shared by all states of one index.
@@ -56,12 +53,11 @@ impl SearchIndex for View {
             before: wish.before,
             from: wish.from,
             count,
-            steps_max: STEPS_MAX / self.segments.len().max(1),
             words_left: WORDS_MAX,
             found: BTreeSet::new(),
             complete_from: Rank::default(),
         };
-        if self.segments.iter().try_for_each(|segment| segment.search(&mut search)).is_err() {
+        if search.run(&self.segments).is_err() {
             self.is_damaged.store(true, Ordering::Relaxed);
             return None;
         }

@@ -10,7 +10,6 @@ use lockstep_chat::search::documents::{self, Document};
 use lockstep_chat::search::revisions::{self, Revision};
 use lockstep_chat::types::index::Coverage;
 use lockstep_chat::{ReadKv, Timestamp};
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
@@ -23,7 +22,7 @@ use tantivy::{Index, IndexWriter};
 const FORMAT: &str = concat!(env!("CARGO_PKG_VERSION"), "/1");
 /// One step takes messages of this size. It bounds the memory, and the wait of a node that stops.
 const STEP_BYTES_MAX: usize = 12 << 20;
-/// What a message counts beside its text.
+/// The bytes that a message counts beside its text.
 const MESSAGE_BYTES: usize = 200;
 const STEP_REVISIONS_MAX: usize = 20_000;
 /// How many revisions are read between two looks at the size of the step.
@@ -167,7 +166,6 @@ impl Writer {
             known => Segment::open(segment, known),
         };
         self.view.segments = self.writer.index().searchable_segments()?.iter().map(load).collect::<Result<_>>()?;
-        self.view.segments.sort_by_key(|segment| Reverse(segment.newest()));
         Ok(())
     }
 }

@@ -1,13 +1,12 @@
-//! How long a search takes among a million messages, and what a long thread costs its channel. Run by name, while nothing else runs:
+//! The cost of a long thread for its channel. Run by name, while nothing else runs:
 //! `cargo test --release --test cluster message_bars -- --ignored --nocapture`.
 
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::{Client, Request};
-use super::page_bars::{fill, fill_all};
+use super::page_bars::fill;
 use serde_json::json;
 use std::time::{Duration, Instant};
 
-const MESSAGES: u32 = 1_000_000;
 const WORDS: u64 = 50_000;
 const REPLIES: u32 = 10_000;
 const REACTIONS: u32 = 1_000;
@@ -44,33 +43,6 @@ fn median(client: &mut Client, path: impl Fn(u32) -> String) -> Duration {
 
 fn one_node() -> Cluster {
     Cluster::ready(Plan { nodes: 1, witnesses: 0, ..DEMO })
-}
-
-/// The time for 20 hits, or for all messages if there are fewer hits. One answer looks at a part of the messages only.
-fn search(client: &mut Client, word: &str) -> Duration {
-    let (begun, mut cursor, mut hits) = (Instant::now(), Some(String::new()), 0);
-    while let Some(next) = cursor.filter(|_| hits < 20) {
-        let page = client.get(&format!("/v1/search?limit={}&q={word}{next}", 20 - hits)).expect("an answer").json;
-        hits += page["messages"].as_array().expect("hits").len();
-        cursor = page["next"].as_str().map(|next| format!("&cursor={next}"));
-    }
-    begun.elapsed()
-}
-
-/// With many channels, each message is a block of its own, as when people type. With one, blocks are full, as after an import.
-#[test]
-#[ignore = "measures; run by name"]
-fn bar_a_search_among_a_million_messages() {
-    for channels in [1, 100] {
-        let cluster = one_node();
-        fill_all(&cluster, MESSAGES, |number| (format!("c{}", number % channels), json!({ "text": text(number) })));
-        let mut client = cluster.client(0);
-        // People look for a word that they have read, so the words are taken from messages.
-        let mut times: Vec<_> = (0..TRIES).map(|number| search(&mut client, &text(number * 9_000)[..6])).collect();
-        times.sort_unstable();
-        let (median, p90, all) = (times[times.len() / 2], times[times.len() * 9 / 10], search(&mut client, "nowhere"));
-        println!("{channels} channels: 20 hits in {median:.1?} (median), {p90:.1?} (p90); without a hit {all:.1?}");
-    }
 }
 
 #[test]

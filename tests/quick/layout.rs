@@ -26,14 +26,14 @@ fn the_program_is_a_small_layer_over_the_crates() {
 }
 
 #[test]
-fn only_the_demo_and_the_list_of_commands_use_the_lab() {
+fn only_the_demo_the_company_and_the_list_of_commands_use_the_lab() {
     let users = sources(&src()).into_iter().filter(|(_, text)| text.contains("lockstep_lab"));
     let mut users: Vec<_> = users.map(|(path, _)| path.strip_prefix(src()).expect("in src").to_owned()).collect();
     users.sort();
     // `mod.rs` hands `bench`, `drill` and `sim` to the lab.
     assert_eq!(
         users,
-        ["cli/demo/earlier.rs", "cli/demo.rs", "cli/mod.rs"].map(PathBuf::from),
+        ["cli/company.rs", "cli/demo/earlier.rs", "cli/demo.rs", "cli/mod.rs"].map(PathBuf::from),
         "use `lockstep_console`"
     );
 }

@@ -24,8 +24,6 @@ struct Walk {
     request: RequestId,
     query: Query,
     frozen: Frozen,
-    /// The time of the snapshot, by `Stamps`.
-    as_of: u64,
     search: Option<Arc<dyn SearchIndex>>,
     /// The last entry in the snapshot.
     index: Index,
@@ -98,8 +96,8 @@ impl Walks {
                 for walk in first.into_iter().chain(waiting.try_iter()) {
                     turns.push(walk.query.split().0.map(|caller| caller.user.clone()), walk);
                 }
-                let Some(Walk { request, query, frozen, as_of, search, index }) = turns.pop() else { return };
-                memo.as_of = as_of;
+                let Some(Walk { request, query, frozen, search, index }) = turns.pop() else { return };
+                memo.as_of = frozen.as_of;
                 match store::query(&Assisted { store: &frozen, memo: Some(&memo), index: search.as_deref() }, &query) {
                     Ok(found) => on_events(vec![StorageEvent::Queried { request, found, index }]),
                     Err(error) => return failure.report(error),
@@ -117,8 +115,7 @@ impl Walks {
             let thread = if query.cost() == Cost::Search { &self.searches } else { &self.scans };
             let search =
                 matches!(query.split().1, Query::FindMessages(_)).then(|| self.search_index.for_search()).flatten();
-            let engine = storage.kv_mut();
-            thread.send(Walk { request, query, frozen: engine.freeze(), as_of: engine.stamps.now(), search, index });
+            thread.send(Walk { request, query, frozen: storage.kv_mut().freeze(), search, index });
         }
     }
 }

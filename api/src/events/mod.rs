@@ -10,8 +10,8 @@
 //!
 //! Not here: which events come next (`lockstep_protocol::feed`), how they are sent (`v1/events.rs`, `v1/socket.rs`).
 
+mod fanout;
 mod frame;
-mod router;
 mod scope;
 mod slots;
 mod subscription;
@@ -26,13 +26,13 @@ use crate::guards::memory::Budget;
 use crate::parse::names;
 use crate::service::Caller;
 use crate::service::{BROKEN_PEER, ClientService};
+use fanout::{Fanout, StreamId};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_protocol::feed::{Buffer, BufferLimits, Change, Consumer, Feed, Follower, Heard, Position};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
 use lockstep_protocol::operation::{
     Answer, OperationError, Proof, ReadAccess, ReadJoined, ReadMemberships, TypedRead, UserName,
 };
-use router::{Router, StreamId};
 use scope::{Joined, Scope};
 use slots::Slots;
 use std::collections::HashMap;
@@ -73,7 +73,7 @@ struct Shared {
 
 struct State {
     buffer: Buffer<Frame>,
-    router: Router,
+    fanout: Fanout,
     /// The last entry that changed each account.
     accounts: HashMap<String, Index>,
     /// Whether the cluster version supports events. None while no data node has said so.
@@ -91,7 +91,7 @@ impl Events {
         let buffer = Buffer::new(BufferLimits::default());
         let state = State {
             buffer,
-            router: Router::default(),
+            fanout: Fanout::default(),
             accounts: HashMap::new(),
             profiles: HashMap::new(),
             has_events: None,
@@ -113,7 +113,7 @@ impl Events {
 
     /// The number of open subscriptions.
     pub fn streams(&self) -> usize {
-        self.0.state().router.len()
+        self.0.state().fanout.len()
     }
 
     /// Starts after `after`, or else now. Needs an actix thread.
@@ -158,7 +158,7 @@ impl Events {
     /// Tells all clients to connect elsewhere. The notices are spread over a few seconds.
     pub fn stop(&self) {
         self.0.is_stopping.send_replace(true);
-        self.0.state().router.tell_all(u64::MAX);
+        self.0.state().fanout.tell_all(u64::MAX);
     }
 
     /// Returns after `stop`. Web sockets without a subscription learn of the stop in this way.
@@ -266,7 +266,7 @@ impl Shared {
             Feed::Reset | Feed::Behind => {}
         }
         let is_news = state.has_events != had_events;
-        let State { buffer, router, accounts, profiles, .. } = &mut *state;
+        let State { buffer, fanout, accounts, profiles, .. } = &mut *state;
         let old_end = buffer.end();
         let mut changed = HashMap::new();
         let heard = buffer.on_feed(now, feed, |feed_event| {
@@ -284,10 +284,10 @@ impl Shared {
             let bytes = frame.bytes();
             (frame, bytes)
         });
-        router.route(old_end..buffer.end(), |sequence| Some(buffer.get(sequence)?.1.feed_event()));
-        router.forget(|sequence| buffer.has_evicted(sequence));
+        fanout.route(old_end..buffer.end(), |sequence| Some(buffer.get(sequence)?.1.feed_event()));
+        fanout.forget(|sequence| buffer.has_evicted(sequence));
         if buffer.has_evicted(old_end) {
-            router.tell_all(buffer.end());
+            fanout.tell_all(buffer.end());
         }
         if !changed.is_empty() {
             // Earlier events must not show the old text of an edited or deleted message.
@@ -305,12 +305,12 @@ impl Shared {
     /// feed.
     fn is_wanted(&self) -> bool {
         let mut state = self.state();
-        if state.router.len() > 0 || state.idle_since.elapsed() < IDLE_MAX {
+        if state.fanout.len() > 0 || state.idle_since.elapsed() < IDLE_MAX {
             return true;
         }
         state.buffer = Buffer::new(BufferLimits::default());
         state.profiles.clear();
-        state.router = Router::default();
+        state.fanout = Fanout::default();
         (state.has_events, state.is_followed) = (None, false);
         false
     }
@@ -336,7 +336,7 @@ impl StreamSlot {
     fn take(shared: &Arc<Shared>, caller: &Caller<'_>) -> Result<Self, ApiError> {
         let _slot = shared.slots.take(caller.proven())?;
         let mut state = shared.state();
-        let (id, bell) = state.router.add();
+        let (id, bell) = state.fanout.add();
         if !std::mem::replace(&mut state.is_followed, true) {
             actix_rt::spawn(shared.clone().run());
         }
@@ -348,7 +348,7 @@ impl StreamSlot {
 impl Drop for StreamSlot {
     fn drop(&mut self) {
         let mut state = self.shared.state();
-        state.router.remove(self.id);
+        state.fanout.remove(self.id);
         state.idle_since = Instant::now();
     }
 }

@@ -1,6 +1,6 @@
 //! Decides which events one stream gets: those that its client wants, and may see.
 
-use super::router::{Topic, members_of};
+use super::fanout::{Topic, members_of};
 use super::{Frame, StreamItem};
 use lockstep_protocol::feed::{ACCOUNTS, Change, Consumer, FeedEvent, Memberships};
 use lockstep_protocol::ids::Index;
@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 /// With `is_joined`, a client may name this many channels.
 pub const NAMED_MAX: usize = 100;
 
-/// What a client has asked for. The default is everything.
+/// The events that a client has asked for. The default is everything.
 #[derive(Clone, Debug, Default)]
 pub struct Wanted {
     /// The user's conversations and inbox, in addition to `channels`.
@@ -38,7 +38,7 @@ impl Joined {
 pub(super) struct Scope {
     wanted: Wanted,
     joined: Joined,
-    /// Whether the router has older topics.
+    /// Whether the fanout has older topics.
     pub(super) has_changed: bool,
 }
 

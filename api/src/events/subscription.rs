@@ -1,6 +1,6 @@
 //! The events of one client, in order and independent of the transport.
 
-use super::router::Topic;
+use super::fanout::Topic;
 use super::scope::{Joined, Scope};
 use super::{State, StreamSlot};
 use crate::events::Frame;
@@ -289,7 +289,7 @@ impl Subscription {
     /// Takes the next events from the buffer.
     fn take(&mut self, items: &mut Vec<StreamItem>) -> Blocked {
         let (now, id, mut bytes) = (self.slot.shared.now(), self.slot.id, 0);
-        let State { buffer, router, profiles, .. } = &mut *self.slot.shared.state();
+        let State { buffer, fanout, profiles, .. } = &mut *self.slot.shared.state();
         if let Some(start) =
             self.unchecked_start.take_if(|start| buffer.through().is_some_and(|end| end.index >= *start))
         {
@@ -298,10 +298,10 @@ impl Subscription {
         }
         while items.len() < ITEMS_MAX && bytes < ITEMS_BYTES_MAX {
             match self.follower.place() {
-                Some(place) if !self.scope.has_changed => self.follower.skip(buffer, &router.due(id, place)),
+                Some(place) if !self.scope.has_changed => self.follower.skip(buffer, &fanout.due(id, place)),
                 Some(place) if !buffer.has_evicted(place) => {
-                    router.set_topics(id, self.scope.topics().chain(self.caller.user.as_deref().map(Topic::User)));
-                    router.look_back(id, place);
+                    fanout.set_topics(id, self.scope.topics().chain(self.caller.user.as_deref().map(Topic::User)));
+                    fanout.look_back(id, place);
                     self.scope.has_changed = false;
                     continue;
                 }

@@ -119,7 +119,7 @@ fn pieces(typed: &str, searcher: &Searcher<'_>, may_exclude: bool) -> Result<(Ve
 pub fn terms(typed: &str, searcher: &Searcher<'_>) -> Result<(Vec<Term>, Period), ApiError> {
     let (mut terms, period) = pieces(typed, searcher, true)?;
     let has_days = period != Period::default();
-    // Whoever types only `-Wall` looks for it.
+    // A person who types only `-Wall` looks for it.
     if !has_days && terms.iter().all(|term| matches!(term, Term::Without(_))) {
         (terms, _) = pieces(typed, searcher, false)?;
     }

@@ -7,7 +7,6 @@ use crate::types::names::ChannelName;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
@@ -22,6 +21,8 @@ const ENTRY_BYTES: usize = 100;
 pub(crate) enum Fact {
     /// The record, the details, the attributes, and the members of a direct conversation.
     Head,
+    /// The conversation as an event shows it.
+    Subject,
     NewestShown,
     /// The newest message for all members.
     NewestCall,
@@ -36,7 +37,10 @@ impl Fact {
     /// The facts that depend on a key of the store, and the rest of the key from the conversation on. See `keys.rs`.
     fn of_key(key: &[u8]) -> (&'static [Self], &[u8]) {
         match key {
-            [b'd' | b'C', b'+' | b'-', 0, rest @ ..] | [b'c' | b'd' | b'l', rest @ ..] => (&[Self::Head], rest),
+            [b'd' | b'C', b'+' | b'-', 0, rest @ ..] | [b'c' | b'd' | b'l', rest @ ..] => {
+                (&[Self::Head, Self::Subject], rest)
+            }
+            [b'G', b'r', 0, rest @ ..] => (&[Self::Subject], rest),
             [b'r', b'm', 0, rest @ ..] => (&[Self::Head, Self::MemberCount], rest),
             [b'm', _, _, _, _, _, _, _, _, rest @ ..] | [b'h' | b'H', rest @ ..] => (&[Self::NewestShown], rest),
             [b'N', b'a', 0, rest @ ..] => (&[Self::NewestCall], rest),
@@ -59,7 +63,7 @@ impl Default for Stamps {
 }
 
 impl Stamps {
-    /// The time of a snapshot that the writer takes now.
+    /// The time of a snapshot that is taken now, while no write is under way.
     pub fn now(&self) -> u64 {
         self.now.load(SeqCst)
     }
@@ -92,8 +96,8 @@ pub struct Memo {
     stamps: Arc<Stamps>,
     /// The time of the snapshot that is being read.
     pub as_of: u64,
-    /// By hash, and their size.
-    kept: RefCell<(BTreeMap<u64, Kept>, usize)>,
+    /// In the order of their stamps, and their size.
+    kept: RefCell<(Vec<Vec<Kept>>, usize)>,
 }
 
 impl Memo {
@@ -104,20 +108,25 @@ impl Memo {
     fn get<T: DeserializeOwned>(&self, hash: u64, about: &(Fact, ChannelName)) -> Option<T> {
         let (all, changed) =
             (self.kept.borrow(), self.stamps.of(hash).load(SeqCst).max(self.stamps.cleared.load(SeqCst)));
-        let kept = all.0.get(&hash).filter(|kept| kept.about == *about && changed <= kept.as_of.min(self.as_of))?;
+        let kept = all
+            .0
+            .get(hash as usize % STAMPS)?
+            .iter()
+            .find(|kept| kept.about == *about && changed <= kept.as_of.min(self.as_of))?;
         postcard::from_bytes(&kept.encoded).ok()
     }
 
     fn put(&self, hash: u64, new: Kept) {
         let ((all, bytes), size) = (&mut *self.kept.borrow_mut(), |kept: &Kept| ENTRY_BYTES + kept.encoded.len());
-        // The neighbour by hash is a random victim.
-        while *bytes > BYTES_MAX
-            && let Some((&victim, _)) = all.range(hash..).next().or(all.first_key_value())
-        {
-            *bytes -= all.remove(&victim).as_ref().map_or(0, size);
+        all.resize_with(STAMPS, Vec::new);
+        let (neighbours, is_full) = (&mut all[hash as usize % STAMPS], *bytes + size(&new) > BYTES_MAX);
+        *bytes -=
+            neighbours.extract_if(.., |old| is_full || old.about == new.about).map(|old| size(&old)).sum::<usize>();
+        if *bytes + size(&new) <= BYTES_MAX {
+            *bytes += size(&new);
+            neighbours.reserve_exact(1);
+            neighbours.push(new);
         }
-        *bytes += size(&new);
-        *bytes -= all.insert(hash, new).as_ref().map_or(0, size);
     }
 }
 

@@ -68,8 +68,8 @@ impl Store {
         let (mut store, mut applier) = (Overlay::new(&tables), Applier::new(before, 10));
         actions.retain(|(user, action)| action.validate(&store, user, 10).is_ok());
         for (user, action) in &actions {
-            applier.apply(&mut store, &mut hints, (user, Timestamp(self.last.0 + 1)), action).expect("applies");
             self.last.0 += if let Action::Import(import) = action { import.messages.len() as u64 } else { 1 };
+            applier.apply(&mut store, &mut hints, (user, self.last), action).expect("applies");
         }
         (self.segment, _) = applier.finish(&mut store, self.segment, &mut hints);
         let mut batch = store.into_batch();

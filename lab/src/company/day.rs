@@ -118,6 +118,7 @@ impl Day<'_> {
 
     async fn lose_servers(&self, each: Duration) -> Result<(), Failure> {
         self.phase("a gateway dies", async {
+            sleep(each / 10).await; // The last posts of the talk arrive meanwhile.
             *self.office.killed.borrow_mut() = Some((self.office.gateways.borrow_mut().remove(0), Instant::now()));
             self.servers.kill("gateway-1".to_owned());
             sleep(each).await;

@@ -22,7 +22,7 @@ const CLUSTER: &str = "/v1/cluster?recent=true";
 /// About this many authors are on a screen.
 const AUTHORS: usize = 30;
 
-/// What all people share.
+/// The state that all people share.
 pub struct Office {
     pub chart: Chart,
     pub ledger: RefCell<Ledger>,
@@ -164,10 +164,10 @@ impl Person {
     fn greet(self: &Rc<Self>, lost_at: Option<Instant>) {
         let (this, phase) = (self.clone(), self.phase());
         lost_at.inspect(|at| self.office.ledger.borrow_mut().time(phase, "follow again", *at));
-        let spread = Duration::from_millis(lost_at.map_or(0, |_| fastrand::u64(..5_000)));
+        let spread = Duration::from_millis(lost_at.map_or(0, |_| fastrand::u64(3_000..9_000)));
         self.ask_later(spread, "cluster", "GET", CLUSTER.to_owned());
         actix_rt::spawn(async move {
-            sleep(REPORT_PAUSE).await;
+            sleep(spread + REPORT_PAUSE).await;
             this.report().await;
         });
     }

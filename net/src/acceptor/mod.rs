@@ -48,7 +48,7 @@ const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const ACCEPT_PAUSE: Duration = Duration::from_millis(500);
 
 /// After this many new connections, the open ones get their turn.
-const ACCEPTS_PER_TURN: usize = 8;
+const ACCEPTS_PER_TURN: usize = 16;
 
 const FULL_LOG_INTERVAL: Duration = Duration::from_secs(60);
 

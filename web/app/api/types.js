@@ -305,6 +305,7 @@
  *   at: Instant,
  *   channel?: Channel | null,
  *   channel_created?: boolean,
+ *   for_you?: boolean,
  *   id: string,
  *   member?: string | null,
  *   message?: Message | null,
@@ -651,6 +652,8 @@
 /**
  * @typedef {{
  *   conversations: Array<Conversation>,
+ *   has_more?: boolean | null,
+ *   next?: string | null,
  *   user: string,
  * }} OwnConversations
  */

@@ -16,7 +16,6 @@ import { isJoined, isJoinedCurrent, isUnreadKnown, loadJoined, reloadJoined, set
 import { mayBeForMe, mentionsMe } from "./mentions.js";
 import { hearOfChange, hearOfReply, isInChannel } from "./messages.js";
 import { learnPerson, refreshPeople } from "./people.js";
-import { openChannel } from "./router.js";
 import { isShared, loadSession, loadTeam, me, restart } from "./session.js";
 import { endTyping } from "./signals.js";
 import { addMessage, dropTimelines, resetTimelines } from "./timelines.js";
@@ -69,7 +68,7 @@ function hearMember({ type, member }, key) {
   if (isOwn && isPrivate(key)) resetTimelines(key);
   const count = channels.peek(key)?.member_count ?? 0;
   if (count > RECOUNTED_MAX) patchChannel({ name: key, member_count: count + (type === "member_added" ? 1 : -1) });
-  else if (count || isOwn || openChannel() === key) refreshChannel(key);
+  else refreshChannel(key);
 }
 
 /** @param {Event} event @param {Channel} channel */

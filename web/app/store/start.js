@@ -4,7 +4,7 @@ import { endPauses, link } from "../api/client.js";
 import { Socket } from "../api/socket.js";
 import { guarded } from "../lib/dom.js";
 import { refreshChannel } from "./channels.js";
-import { cluster, connection, isPageOld, loadCluster } from "./connection.js";
+import { connection, isPageOld, loadCluster } from "./connection.js";
 import { hearEvent, hearReset, onEvent } from "./events.js";
 import { loadInbox, summary } from "./inbox.js";
 import { isJoined, joined, reloadJoined } from "./joined.js";
@@ -20,7 +20,7 @@ import { loadPositions } from "./unread.js";
 
 const SAVE_EVERY_MS = 10_000;
 const CLUSTER_EVERY_MS = 30_000;
-const SPREAD_MS = 5_000;
+const SPREAD_MS = 3_000;
 const GATE_MS = 1_000;
 
 /** @type {Socket | undefined} */
@@ -53,9 +53,8 @@ function connect(version) {
       openGate();
       isPageOld.value = Boolean(page) && page !== version;
       // After the death of a gateway, thousands of pages come back at once.
-      setTimeout(loadCluster, cluster.peek() ? Math.random() * SPREAD_MS : 0);
+      setTimeout(() => [loadCluster(), reportSoon()], greetings ? (1 + Math.random() * 2) * SPREAD_MS : 0);
       if (greetings++ && !summary.peek()) loadInbox();
-      reportSoon();
     },
   }, { client: CLIENT, position: sessionPosition(), channels: canFilter ? followed : null });
   named.subscribe(() => {

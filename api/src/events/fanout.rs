@@ -48,7 +48,7 @@ impl Stream {
 }
 
 #[derive(Default)]
-pub(super) struct Router {
+pub(super) struct Fanout {
     hasher: RandomState,
     streams: Vec<Stream>,
     free: Vec<StreamId>,
@@ -57,7 +57,7 @@ pub(super) struct Router {
     history: VecDeque<(u64, u64)>,
 }
 
-impl Router {
+impl Fanout {
     pub(super) fn len(&self) -> usize {
         self.streams.len() - self.free.len()
     }
@@ -183,12 +183,12 @@ mod tests {
 
     #[test]
     fn an_event_wakes_only_its_receivers() {
-        let (mut router, [ops, dev]) =
-            (Router::default(), ["ops", "dev"].map(|name| ChannelName::new(name).expect("a name")));
+        let (mut fanout, [ops, dev]) =
+            (Fanout::default(), ["ops", "dev"].map(|name| ChannelName::new(name).expect("a name")));
         let streams =
             [Topic::Channel(&ops), Topic::Channel(&dev), Topic::User("anonymous"), Topic::AllPublic].map(|topic| {
-                let (id, bell) = router.add();
-                router.set_topics(id, [topic].into_iter());
+                let (id, bell) = fanout.add();
+                fanout.set_topics(id, [topic].into_iter());
                 (id, bell)
             });
         let mut woken = |change| {
@@ -199,13 +199,13 @@ mod tests {
                 subject: Subject::Account,
                 concerned: Vec::new(),
             };
-            router.route(7..8, |_| Some(&one));
+            fanout.route(7..8, |_| Some(&one));
             streams.each_ref().map(|(_, bell)| bell.notified().now_or_never().is_some())
         };
         assert_eq!(woken(Change::MessagePosted { channel: ops.clone(), is_first: false }), [true, false, false, true]);
         let read = Change::ConversationRead { channel: ops, reader: UserName::anonymous(), id: Default::default() };
         assert_eq!(woken(read), [false, false, true, false]);
-        streams.into_iter().for_each(|(id, _)| router.remove(id));
-        assert!(router.by_topic.is_empty() && router.len() == 0);
+        streams.into_iter().for_each(|(id, _)| fanout.remove(id));
+        assert!(fanout.by_topic.is_empty() && fanout.len() == 0);
     }
 }
