@@ -77,7 +77,7 @@ fn a_channel_is_described_and_archived_while_others_watch() {
 const HOLD_OWN_CONVERSATIONS: &str = r#"const { send } = WebSocket.prototype;
     WebSocket.prototype.send = function (text) {
       const { n, path } = JSON.parse(text);
-      if (path === "/v1/me") {
+      if (path?.startsWith("/v1/me?")) {
         WebSocket.prototype.send = send;
         this.addEventListener("message", (event) => {
           if (window.isHeld || JSON.parse(event.data).n !== n) return;

@@ -50,7 +50,7 @@ fn a_joined_stream_has_only_own_and_named_conversations_and_the_inbox() {
     ada.posts("far", &json!({ "text": "followed", "thread": followed }));
     ada.posts("far", &json!({ "text": "other", "thread": other }));
     ada.does("PUT", &format!("/v1/channels/own/read?id={other}"), none);
-    ada.does("POST", "/v1/channels/later/members", &json!({ "handle": "bob" }));
+    bob.does("POST", "/v1/channels/later/members", &json!({ "handle": "bob" }));
     post("later", "later");
     ada.does("DELETE", &format!("/v1/channels/{private}/members?user=bob"), none);
     ada.posts(private, &json!({ "text": "secret @bob", "thread": secret }));

@@ -76,7 +76,7 @@ fn a_found_message_opens_among_its_neighbours() {
 /// Their texts name the day of November 2023 in Tokyo, where it is one day later than in UTC.
 fn with_history(count: u64) -> Cluster {
     let cluster = Cluster::ready(Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO });
-    assert_eq!(cluster.post("general", "note today").status, 201);
+    assert_eq!(cluster.insist(&Request::post("/v1/channels/general/messages", "note today")).status, 201);
     let said = |day: u64, n: u64| {
         let ts = format!("{}.000100", 1_700_000_000 + (day - 15) * 86_400 + n);
         json!({ "user": "U00000001", "text": format!("note day{day} {n}"), "ts": ts })

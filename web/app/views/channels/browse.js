@@ -68,7 +68,7 @@ function useChannels(q, archived) {
     const page = await searchChannels({ q, cursor, limit: PAGE, show: archived ? "archived" : "active" }, signal);
     return { items: page.channels.map(({ name }) => name), next: page.next, total: page.total };
   });
-  useWatch(({ type, channel_created }) => channel_created || type.startsWith("channel_"), list.reload);
+  useWatch(({ type, channel_created }) => channel_created || type.startsWith("channel_"), list.reload, { polls: true });
   const matches = (/** @type {string} */ key) => fold(q).split(" ").every((word) => fold(titleOf(key)).includes(word));
   const own = [...joined.value].filter((key) =>
     isPrivate(key) && !isDirect(key) && Boolean(channels.get(key)?.archived) === archived && matches(key)

@@ -1,4 +1,4 @@
-// Reads a list again when an event may have changed it.
+// Reads a list again when it may have changed.
 
 import { useEffect, useRef } from "../../lib/hooks.js";
 import { resets } from "../../store/connection.js";
@@ -7,9 +7,13 @@ import { onEvent } from "../../store/events.js";
 
 /** An import causes thousands of events a second. */
 const PAUSE_MS = 300;
+const POLL_MS = 5_000;
 
-/** @param {(event: Event) => unknown} matters @param {() => unknown} reload */
-export function useWatch(matters, reload) {
+/**
+ * `polls` is for a list that includes channels of other people. The page gets no events of those.
+ * @param {(event: Event) => unknown} matters @param {() => unknown} reload
+ */
+export function useWatch(matters, reload, { polls = false } = {}) {
   const newest = useRef({ matters, reload });
   newest.current = { matters, reload };
   useEffect(() => {
@@ -21,7 +25,9 @@ export function useWatch(matters, reload) {
       }, PAUSE_MS);
     };
     const ends = [onEvent((event) => newest.current.matters(event) && soon()), resets.subscribe(soon)];
+    const poll = polls ? setInterval(() => document.hidden || soon(), POLL_MS) : 0;
     return () => {
+      clearInterval(poll);
       clearTimeout(timer);
       ends.forEach((end) => end());
     };
