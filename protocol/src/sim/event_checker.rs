@@ -92,22 +92,10 @@ fn without_later_changes(found: Found, at: Timestamp) -> Found {
     if notes.is_empty() { found } else { Found::WithNotes(found.into(), notes) }
 }
 
-fn message_of(event: &Event) -> Option<Timestamp> {
-    match event.change {
-        Change::MessagePosted { .. } => Some(event.at),
-        Change::MessageStarred { id, .. }
-        | Change::MessageUnstarred { id, .. }
-        | Change::MessageEdited { id, .. }
-        | Change::MessageDeleted { id, .. }
-        | Change::MessageReacted { id, .. } => Some(id),
-        _ => None,
-    }
-}
-
 impl Checker {
     /// Whether the event's message has expired. Clients may or may not get such an event.
     fn lacks_message(&self, event: &Event) -> bool {
-        message_of(event).is_some_and(|id| self.oracle.is_removed(id))
+        event.message().is_some_and(|id| self.oracle.is_removed(id))
     }
 
     /// Whether the position belongs to this history, and events were already recorded there.
@@ -120,7 +108,7 @@ impl Checker {
     pub(super) fn read_events(&self, page: &Page, applied: Index) -> Checked {
         page.events.iter().try_for_each(|item| {
             let channel = item.event.change.channel();
-            let expected = match message_of(&item.event) {
+            let expected = match item.event.message() {
                 Some(id) => self.oracle.query_all(&Query::Message(ReadMessage { id }), applied),
                 None if *channel == *ACCOUNTS => return Ok(()), // The oracle does not model the subjects of accounts.
                 None => {
