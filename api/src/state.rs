@@ -79,6 +79,8 @@ impl ClientApi {
         // Event subscriptions leave a quarter of the connections to other requests, above all to health checks.
         let streams_max = (options.limits.connections_max / 4 * 3).max(1);
         let service = ClientService::new(gateway.clone(), options.sessions);
+        let rates = Rates::new(options.requests_per_second_max);
+        let service = if rates.is_raised() { service } else { service.paced() };
         Self {
             limits: options.limits,
             stop_delay: options.stop_delay,
@@ -87,7 +89,7 @@ impl ClientApi {
             events: Events::new(gateway.clone(), service.clone(), streams_max),
             service,
             passwords: Passwords::default(),
-            rates: Rates::new(options.requests_per_second_max),
+            rates,
             memory: Memory::default(),
             shares: Shares::default(),
             tickets: Tickets::new(&options.secret),

@@ -57,6 +57,11 @@ impl Rates {
         self.max > 0 || is_closed
     }
 
+    /// Whether the operator allows more than the default, as for a benchmark.
+    pub fn is_raised(&self) -> bool {
+        self.max > CLOSED_MAX
+    }
+
     /// Takes a counted request back.
     pub fn refund(&self, sender: &Sender) {
         if let Some(bucket) = self.buckets.lock().unwrap_or_else(PoisonError::into_inner).get_mut(sender) {

@@ -8,6 +8,7 @@ mod caller;
 mod echoes;
 mod gathering;
 pub mod operator;
+mod pace;
 pub mod pages;
 pub mod positions;
 mod recent;
@@ -69,6 +70,11 @@ impl ClientService {
             gathering: Default::default(),
             recent: Default::default(),
         }
+    }
+
+    /// Limits each user's time for pages. Call it before the first clone.
+    pub(crate) fn paced(self) -> Self {
+        Self { pages: Pages::paced().into(), ..self }
     }
 
     /// Executes a write. An error means that the write had no effect, or that its outcome is unknown.

@@ -8,7 +8,7 @@
 //! A slow read delays later requests by 50 ms at most.
 
 use super::BROKEN_PEER;
-use super::turns::Turns;
+use super::turns::{Turn, Turns};
 use crate::error::{ApiError, Failure};
 use bytes::Bytes;
 use lockstep_protocol::operation::{Found, Query, Receipt, TypedRead};
@@ -18,7 +18,7 @@ use std::mem::take;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
-use tokio::sync::{OwnedSemaphorePermit, oneshot};
+use tokio::sync::oneshot;
 use tokio::time::timeout;
 
 /// How long later requests wait for a running read. Then their own read starts in parallel.
@@ -73,7 +73,7 @@ impl<R: TypedRead> Reading<R> {
 pub(super) type ReadResult = Result<Arc<QueryResult>, Failure>;
 
 /// A result keeps its user's turn until the request takes it. Otherwise pages would pile up for paused requests.
-type Delivery = (ReadResult, Option<Arc<OwnedSemaphorePermit>>);
+type Delivery = (ReadResult, Option<Arc<Turn>>);
 
 /// The requests that wait for the next read of a page.
 type Waiters = Vec<oneshot::Sender<Delivery>>;
@@ -86,6 +86,10 @@ pub(super) struct Pages {
 }
 
 impl Pages {
+    pub(super) fn paced() -> Self {
+        Self { turns: Turns::paced(), ..Self::default() }
+    }
+
     /// The result of a `read` of this query that begins after this call. Needs an actix thread.
     pub(super) async fn get(
         self: &Arc<Self>,

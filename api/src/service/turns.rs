@@ -2,23 +2,57 @@
 //!
 //! The reads of all users share one queue to a data node. So a user's further reads wait here, where they delay nobody.
 
+use super::pace::Pace;
 use crate::guards::places::Places;
 use lockstep_protocol::operation::{Proof, Query, UserName};
+use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::OwnedSemaphorePermit;
+use tokio::time::{Instant, sleep};
 
 /// A user has this many pages under way, or a quarter as many long queries.
 const PAGES_MAX: usize = 8;
 const PAGES_PER_LONG_QUERY: u32 = 4;
 
 #[derive(Debug, Default)]
-pub(crate) struct Turns(Places<UserName, PAGES_MAX>);
+pub(crate) struct Turns {
+    places: Places<UserName, PAGES_MAX>,
+    pace: Option<Arc<Mutex<Pace>>>,
+}
+
+/// The time until it is dropped counts for its user's pace.
+#[derive(Debug)]
+pub(crate) struct Turn {
+    user: UserName,
+    begun: Instant,
+    pace: Option<Arc<Mutex<Pace>>>,
+    _places: OwnedSemaphorePermit,
+}
+
+impl Drop for Turn {
+    fn drop(&mut self) {
+        if let Some(pace) = &self.pace {
+            pace.lock().unwrap_or_else(PoisonError::into_inner).count(self.user.clone(), self.begun, Instant::now());
+        }
+    }
+}
 
 impl Turns {
+    pub(super) fn paced() -> Self {
+        Self { pace: Some(Arc::default()), ..Self::default() }
+    }
+
     /// Waits until the query may be sent. Keep the result until its answer. Callers without a proof never wait, because
     /// nothing tells them apart.
-    pub(crate) async fn take(&self, query: &Query) -> Option<OwnedSemaphorePermit> {
+    pub(crate) async fn take(&self, query: &Query) -> Option<Turn> {
         let caller = query.split().0.filter(|caller| caller.proof != Proof::Claimed && query.is_page())?;
-        self.0.take(caller.user.clone(), if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 }).await
+        let (user, pace) = (caller.user.clone(), self.pace.clone().filter(|_| caller.proof != Proof::Operator));
+        let _places = self.places.take(user.clone(), if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 }).await?;
+        let pause =
+            pace.as_ref().map(|pace| pace.lock().unwrap_or_else(PoisonError::into_inner).pause(&user, Instant::now()));
+        if let Some(pause) = pause.filter(|pause| !pause.is_zero()) {
+            sleep(pause).await;
+        }
+        Some(Turn { user, begun: Instant::now(), pace, _places })
     }
 }
 

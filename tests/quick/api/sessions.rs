@@ -32,6 +32,16 @@ fn store(server: &Server, token: Token) {
 }
 
 #[actix_rt::test]
+async fn an_office_with_new_tokens_does_not_use_up_the_rate_of_its_address() {
+    let server = Server::with(&[("LOCKSTEP__GATEWAY__REQUESTS_PER_SECOND_MAX", "1")]);
+    store(&server, token(TokenKind::Browser, 0, 0));
+    for number in 0..20 {
+        let cookie = format!("lockstep_token=lst_{number}");
+        assert_eq!(server.send("GET", "/v1/session", &[("Cookie", &cookie)], b"").await.body["user"], "ada");
+    }
+}
+
+#[actix_rt::test]
 async fn a_session_ends_when_it_is_idle_or_old() {
     let program = TokenKind::Program { name: Label::new("bot").expect("a name"), scope: Scope::All };
     let short = [("LOCKSTEP__SESSIONS__IDLE_HOURS", "2"), ("LOCKSTEP__SESSIONS__LIFETIME_HOURS", "8")];
