@@ -93,6 +93,7 @@ enum Lane {
     Writes,
     Reads,
     Scans,
+    Inboxes,
     Searches,
 }
 
@@ -100,6 +101,7 @@ impl Lane {
     fn of(call: &ClientCall) -> Self {
         match call {
             ClientCall::Read(query) if query.cost() == Cost::Search => Self::Searches,
+            ClientCall::Read(query) if query.cost() == Cost::Inbox => Self::Inboxes,
             ClientCall::Read(query) if query.is_long() => Self::Scans,
             _ if call.operation().is_some() => Self::Writes,
             _ => Self::Reads,

@@ -60,6 +60,36 @@ impl<T> Turns<T> {
     }
 }
 
+/// While other queries wait, an inbox gets one of this many turns.
+const TURNS_PER_INBOX: usize = 16;
+
+/// The page shows a conversation without its inbox. So under overload, inboxes come late and the rest does not.
+struct Queue<T> {
+    inboxes: Turns<T>,
+    others: Turns<T>,
+    turn: usize,
+}
+
+impl<T> Queue<T> {
+    fn new() -> Self {
+        Self { inboxes: Turns::default(), others: Turns::default(), turn: 0 }
+    }
+
+    fn is_empty(&self) -> bool {
+        self.inboxes.is_empty() && self.others.is_empty()
+    }
+
+    fn push(&mut self, cost: Cost, caller: Option<UserName>, job: T) {
+        if cost == Cost::Inbox { self.inboxes.push(caller, job) } else { self.others.push(caller, job) }
+    }
+
+    fn pop(&mut self) -> Option<T> {
+        self.turn = (self.turn + 1) % TURNS_PER_INBOX;
+        let is_inbox_due = self.others.is_empty() || (self.turn == 0 && !self.inboxes.is_empty());
+        if is_inbox_due { self.inboxes.pop() } else { self.others.pop() }
+    }
+}
+
 /// Dropping this stops the threads.
 pub struct Walks {
     scans: Background<Walk>,
@@ -90,11 +120,11 @@ impl Walks {
         stop: Arc<AtomicBool>,
     ) -> Result<Background<Walk>, TableError> {
         Background::start(name, move |waiting: Receiver<Walk>| {
-            let mut turns = Turns::default();
+            let mut turns = Queue::new();
             while !stop.load(Ordering::Relaxed) {
                 let first = if turns.is_empty() { waiting.recv().ok() } else { None };
                 for walk in first.into_iter().chain(waiting.try_iter()) {
-                    turns.push(walk.query.split().0.map(|caller| caller.user.clone()), walk);
+                    turns.push(walk.query.cost(), walk.query.split().0.map(|caller| caller.user.clone()), walk);
                 }
                 let Some(Walk { request, query, frozen, search, index }) = turns.pop() else { return };
                 memo.as_of = frozen.as_of;
@@ -129,6 +159,16 @@ impl Drop for Walks {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn inboxes_yield_to_other_queries_and_do_not_starve() {
+        let mut queue = Queue::new();
+        for cost in [[Cost::Inbox; 20], [Cost::Scan; 20]].concat() {
+            queue.push(cost, None, cost);
+        }
+        let order = Vec::from_iter(std::iter::from_fn(|| queue.pop()));
+        assert_eq!((order.len(), order.iter().position(|cost| *cost == Cost::Inbox)), (40, Some(TURNS_PER_INBOX - 1)));
+    }
 
     #[test]
     fn many_queries_of_one_caller_delay_another_caller_by_one() {

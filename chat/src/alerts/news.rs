@@ -141,7 +141,7 @@ impl ReadNews {
 impl Read for ReadNews {
     type Output = Option<Box<News>>;
 
-    const COST: Cost = Cost::Scan;
+    const COST: Cost = Cost::Inbox;
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)

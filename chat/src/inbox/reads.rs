@@ -46,7 +46,7 @@ pub struct ReadSummary {
 impl Read for ReadSummary {
     type Output = Summary;
 
-    const COST: Cost = Cost::Scan;
+    const COST: Cost = Cost::Inbox;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
         own(caller, &self.user)
@@ -77,7 +77,7 @@ pub struct ReadInbox {
 impl Read for ReadInbox {
     type Output = Annotated<Selection, Reason>;
 
-    const COST: Cost = Cost::Scan;
+    const COST: Cost = Cost::Inbox;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
         own(caller, &self.user)

@@ -68,8 +68,37 @@ pub(super) struct Standing<'a> {
 impl<'a> Standing<'a> {
     pub(super) fn of(store: &'a Overlay<'a>, user: &'a UserName, channel: ChannelName) -> Result<Self> {
         let read = store.read(&read_position(user, &channel))?.unwrap_or_default();
-        let (choice, joined_at) = (choices::of(store, user, &channel)?, memberships::joined_at(store, &channel, user)?);
+        let choice = choices::of(store, user, &channel)?;
+        Self::with(store, user, channel, (read, choice))
+    }
+
+    /// For a caller that has read the position and the choice already.
+    pub(super) fn with(
+        store: &'a Overlay<'a>,
+        user: &'a UserName,
+        channel: ChannelName,
+        (read, choice): (Timestamp, Choice),
+    ) -> Result<Self> {
+        let joined_at = memberships::joined_at(store, &channel, user)?;
         Ok(Self { store, user, channel, read, choice, joined_at })
+    }
+
+    /// Like `item`, with fewer lookups. The message must not mention the user, must not be done, and must lie behind the
+    /// user's join, read position and last mute.
+    pub(super) fn item_of_call(&self, id: Timestamp, call: &Call) -> Result<Option<Item>> {
+        if notes::thread(&notes::of(self.store, &self.channel, id)?).is_some() {
+            return self.item(id);
+        }
+        let reason = if self.channel.is_direct() { Reason::Direct } else { Reason::Everyone };
+        let item = (call.author != *self.user).then(|| Item {
+            id,
+            channel: self.channel.clone(),
+            reason,
+            thread: None,
+            is_from_edit: false,
+        });
+        debug_assert_eq!(item, self.item(id)?, "the short way follows the same rules");
+        Ok(item)
     }
 
     /// The item of a message of this conversation, if it is new.

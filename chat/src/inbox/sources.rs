@@ -2,6 +2,7 @@
 
 use super::choices::{Choice, Level};
 use super::keys::{self, between};
+use super::mentions::Call;
 use super::rules::{Item, Standing};
 use super::{follows, mentions};
 use crate::channels::conversations;
@@ -71,6 +72,8 @@ struct Collector<'a> {
     wanted: Wanted<'a>,
     work_left: usize,
     watched_left: usize,
+    /// No later message is done, or has a pending mention.
+    newest_marked: Option<Timestamp>,
     found: Collected,
 }
 
@@ -81,6 +84,7 @@ pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) 
         wanted,
         work_left: WORK_MAX,
         watched_left: ALL_WATCHED_MAX,
+        newest_marked: newest_in(store, keys::done(user))?.max(newest_in(store, keys::pending(user))?),
         found: Collected::default(),
     };
     collector.pending()?;
@@ -94,7 +98,7 @@ pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) 
         if !may_watch && choice.is_none() && !mentioned.has(&channel)? && newest_call(store, &channel)? <= read {
             continue;
         }
-        let standing = Standing::of(store, user, channel)?;
+        let standing = Standing::with(store, user, channel, (read.unwrap_or_default(), choice.unwrap_or_default()))?;
         if standing.joined_at.is_some() || !standing.channel.is_private() {
             let watched = if may_watch { collector.watched(&standing.channel)? } else { Some(Vec::new()) };
             collector.conversation(&standing, watched.as_deref(), mentioned.has(&standing.channel)?)?;
@@ -103,13 +107,16 @@ pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) 
     Ok(collector.found)
 }
 
+fn newest_in(store: &Overlay<'_>, list: keys::List) -> Result<Option<Timestamp>> {
+    scan::first(store.kv(), &list.all(), Direction::Forward, |key, _| id_of(key))
+}
+
 /// No later message is meant for all members.
 fn newest_call(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
     if channel.is_direct() {
         return threads::recall_newest(store, channel); // The user's list needs this fact anyway.
     }
-    let newest = || scan::first(store.kv(), &keys::for_all(channel).all(), Direction::Forward, |key, _| id_of(key));
-    memo::recall(store.kv().memo(), (Fact::NewestCall, channel), newest)
+    memo::recall(store.kv().memo(), (Fact::NewestCall, channel), || newest_in(store, keys::for_all(channel)))
 }
 
 /// The conversation of a message that exists, and that the user may read.
@@ -184,7 +191,7 @@ impl Collector<'_> {
             self.index(standing, after.max(choice.unmuted_at), |page| replies(channel, thread, page))?;
         }
         let Some(after) = standing.joined_at.map(|at| at.max(*read).max(choice.unmuted_at)) else { return Ok(()) };
-        self.index(standing, after, |page| keys::for_all(channel).range(page))?;
+        self.calls(standing, after, has_mentions)?;
         // A read position never passes the hidden replies at the end, so each read would judge them again.
         if choice.level == Level::All
             && !channel.is_direct()
@@ -222,6 +229,20 @@ impl Collector<'_> {
     ) -> Result<()> {
         let (ids, has_more) = self.listed(after.max(self.wanted.after), range)?;
         self.judge(&ids, has_more, |id| standing.item(id))
+    }
+
+    /// The messages for all members. Most items are of this kind.
+    fn calls(&mut self, standing: &Standing<'_>, after: Timestamp, has_mentions: bool) -> Result<()> {
+        let range = keys::for_all(&standing.channel).range(&self.bounds(after.max(self.wanted.after)));
+        let (allowance, newest_marked) = (self.allowance(), self.newest_marked);
+        let call = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode::<Call>(key, value)?));
+        let calls =
+            BTreeMap::from_iter(scan::take(self.store.kv(), &range, (allowance + 1, Direction::Forward), call)?);
+        let ids = Vec::from_iter(calls.keys().rev().take(allowance).copied());
+        self.judge(&ids, calls.len() > allowance, |id| match calls.get(&id) {
+            Some(call) if !has_mentions && Some(id) > newest_marked => standing.item_of_call(id, call),
+            Some(_) | None => standing.item(id),
+        })
     }
 
     fn history(&mut self, standing: &Standing<'_>, after: Timestamp, newest: Timestamp) -> Result<()> {

@@ -49,6 +49,8 @@ pub enum Cost {
     Page,
     /// A page that may read far more than it returns, such as all channels. It must not delay writes.
     Scan,
+    /// A scan whose work grows with the unread messages. It yields to plain scans.
+    Inbox,
     /// A scan whose work grows with the whole team. It must not delay other scans, which people need to open the page.
     Search,
 }
