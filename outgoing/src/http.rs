@@ -3,6 +3,10 @@
 //! It needs HTTPS, follows no redirect, and connects only to public IP addresses. It checks them after it has resolved
 //! the name, and connects to those that it has checked. The operator's exceptions may be private, and may use HTTP.
 
+mod download;
+
+pub use download::Download;
+
 use crate::addresses::is_public;
 use crate::fault::{Fault, Next, Step};
 use actix_service::fn_service;

@@ -4,11 +4,12 @@
 //! crash, or with another archive, and writes only the differences.
 //!
 //! Reading order: `cluster` (the calls), `prepare`, `reassign` and `plan` (all decisions, before the first write),
-//! `writer`, `undo`.
+//! `fetch`, `writer`, `undo`.
 //!
 //! Not here: the format of the archive (`lockstep_slack::archive`).
 
 pub(super) mod cluster;
+mod fetch;
 mod plan;
 mod prepare;
 pub(super) mod progress;
@@ -24,6 +25,7 @@ use cluster::{CALLS_AT_ONCE, Cluster, at_once};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_protocol::operation::{Act, ChannelName, DisableUser, IMPORT_ITEMS_MAX, RecordImport};
+use lockstep_slack::archive::remote::FILE_HOST;
 use lockstep_slack::archive::report::{Mode, Report};
 use lockstep_slack::archive::walk::Walk;
 use plan::Target;
@@ -67,6 +69,12 @@ struct Slack {
     /// Show a preview, and write nothing. With --config or LOCKSTEP_CONFIG, it compares the archive with the cluster
     #[arg(long)]
     dry_run: bool,
+    /// Download the files from Slack, with the export's own tokens. They need room beside the archive
+    #[arg(long)]
+    fetch_files: bool,
+    /// For tests: the server that stands in for Slack's file host
+    #[arg(long, hide = true, default_value = FILE_HOST)]
+    file_host: String,
     /// The user who made the export, and gets its stars
     #[arg(long, value_name = "HANDLE")]
     stars_of: Option<String>,
@@ -130,6 +138,9 @@ async fn import(arguments: &Slack) -> Result<Report, Failure> {
     let prepared = prepare::prepare(&cluster, &mut walk, arguments).await?;
     let mut writer = Writer::new(&cluster);
     if arguments.dry_run {
+        if arguments.fetch_files {
+            fetch::preview(&mut walk);
+        }
         let moves = prepared.targets.iter().filter_map(|to| Some((to.channel.clone(), to.former.first()?.clone())));
         writer.unmoved = moves.collect();
         return messages(writer, walk, prepared.folders, "comparing day files").await;
@@ -138,6 +149,9 @@ async fn import(arguments: &Slack) -> Result<Report, Failure> {
         return Ok(walk.report);
     }
     walk.report.taken_channel_lines().for_each(|line| complain(format_args!("lockstep: {}", safe(&line))));
+    if let Some(config) = config.filter(|_| arguments.fetch_files) {
+        fetch::all(&mut walk, arguments, &config).await?;
+    }
     cluster.record(Act::Import).await;
     people_and_conversations(&cluster, &writer, &mut walk, &prepared).await?;
     let report = messages(writer, walk, prepared.folders, "importing day files").await?;

@@ -39,11 +39,15 @@ impl MailSettings {
 }
 
 impl Settings {
-    pub fn outgoing(&self) -> Result<OutgoingOptions, SettingsError> {
+    pub fn outgoing_policy(&self) -> Result<Policy, SettingsError> {
         let file = Some(&self.outgoing.tls_authority).filter(|file| !file.as_os_str().is_empty());
         let authorities = file.map(|file| lockstep_net::tls::certificates(file)).transpose();
         let authorities = authorities.map_err(|reason| unusable(Path::new("`outgoing.tls_authority`"), reason))?;
-        let policy = Policy::new(self.outgoing.allowed_hosts.clone(), authorities.unwrap_or_default());
+        Ok(Policy::new(self.outgoing.allowed_hosts.clone(), authorities.unwrap_or_default()))
+    }
+
+    pub fn outgoing(&self) -> Result<OutgoingOptions, SettingsError> {
+        let policy = self.outgoing_policy()?;
         let mail = (!self.mail.host.is_empty()).then(|| self.mail.options(&policy)).transpose()?;
         Ok(OutgoingOptions { policy: policy.into(), mail })
     }

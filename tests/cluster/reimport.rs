@@ -2,6 +2,7 @@
 
 mod corrections;
 mod deleted_files;
+mod fetched_files;
 mod files;
 mod memory;
 

@@ -162,6 +162,11 @@ impl Files {
         Ok(files)
     }
 
+    /// Treats a file on the disk as a part of the archive.
+    pub(super) fn add(&mut self, path: String, file: PathBuf) {
+        self.all.insert(path, vec![FileLocation::Path(file)]);
+    }
+
     pub fn paths(&self) -> impl Iterator<Item = &str> {
         self.all.keys().map(String::as_str)
     }

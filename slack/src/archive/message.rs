@@ -1,10 +1,9 @@
 //! Converts one record of an archive into one message. A malformed record does not affect the others.
 
-use super::files::FILE_BYTES_MAX;
 use super::markup::without_tokens;
 use super::people::bot_name;
 use super::walk::Walk;
-use super::{OURS, UPLOADS, strings, text};
+use super::{OURS, strings, text};
 use crate::methods::content::Content;
 use crate::methods::parameters::Parameters;
 use lockstep_api::parse::json_guard::has_reserved_key;
@@ -78,6 +77,10 @@ pub struct Reader<'a> {
     seen: HashSet<u64>,
     /// The `ts` of the placeholders from `missing_start`.
     placeholders: HashSet<u64>,
+}
+
+pub(super) fn files_of(record: &Value) -> impl Iterator<Item = &Value> {
+    record["files"].as_array().into_iter().flatten().chain([&record["file"]]).filter(|file| file.is_object())
 }
 
 fn is_deleted(file: &Value) -> bool {
@@ -287,8 +290,7 @@ impl<'a> Reader<'a> {
     /// list of all files. If the message has no text, the attachments also name the uploads and the deleted files.
     fn files(&mut self, record: &Value, posted_at: Timestamp, place: &str) -> (Vec<Value>, Vec<ListedFile>) {
         let (mut links, mut listed, mut position) = (Vec::new(), Vec::new(), 0);
-        let files = record["files"].as_array().into_iter().flatten().chain([&record["file"]]);
-        let files: Vec<_> = files.filter(|file| file.is_object()).collect();
+        let files: Vec<_> = files_of(record).collect();
         let siblings = files.iter().filter(|file| !is_deleted(file)).count();
         // A message needs a text.
         let fallback = |title: &str| text(record, "text").trim().is_empty().then(|| json!({ "fallback": title }));
@@ -304,8 +306,10 @@ impl<'a> Reader<'a> {
                 self.walk.report.lose(FILE_HIDDEN, place);
                 continue;
             };
-            let (path, name) =
-                (self.content_of(file, place), FileName::without_direction_marks(&title.replace(['/', '\\'], "-")));
+            let (path, name) = (
+                self.walk.content_of(file, place),
+                FileName::without_direction_marks(&title.replace(['/', '\\'], "-")),
+            );
             let bytes = path.as_ref().and_then(|path| self.walk.files.size(path)).or(file["size"].as_u64());
             listed.push(ListedFile::named(name.as_ref().map_or(title, FileName::as_str), bytes));
             match (path, name) {
@@ -326,14 +330,6 @@ impl<'a> Reader<'a> {
         }
         listed.truncate(LISTED_FILES_MAX + 1); // Still too long to remove a file.
         (links, listed)
-    }
-
-    /// The path of a file's content, unless it is empty or too large. Slack's own archives have none. slackdump keeps
-    /// it in the folder of the channel. `place` begins with the path of the day file, and so names that folder.
-    fn content_of(&self, file: &Value, place: &str) -> Option<String> {
-        let (files, id, (folder, _)) = (&self.walk.files, file["id"].as_str()?, place.rsplit_once('/')?);
-        let path = files.find(&format!("{UPLOADS}/{id}/")).or(files.find(&format!("{folder}/attachments/{id}-")))?;
-        (1..=FILE_BYTES_MAX.min(self.walk.file_bytes_max.into())).contains(&files.size(path)?).then(|| path.to_owned())
     }
 
     /// Thread, edit, reactions, deletion and stars.

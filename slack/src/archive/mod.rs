@@ -14,6 +14,7 @@ pub mod markup;
 pub mod message;
 pub mod names;
 pub mod people;
+pub mod remote;
 pub mod report;
 pub mod survey;
 pub mod walk;

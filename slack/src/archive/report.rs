@@ -233,8 +233,9 @@ impl Report {
     }
 }
 
-const ABOUT_SLACK: [&str; 2] = [
-    "Slack exports no contents of files, earlier versions of texts, stars of others, or messages that a free plan hides.",
+const ABOUT_SLACK: [&str; 3] = [
+    "Slack exports only links to files. --fetch-files downloads them, until the export is revoked.",
+    "Slack exports no earlier versions of texts, stars of others, or messages that a free plan hides.",
     "Everybody who has the archive can read your files at Slack. Delete it, or revoke the export there.",
 ];
 

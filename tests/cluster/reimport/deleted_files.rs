@@ -26,14 +26,14 @@ impl Team {
     }
 
     /// The files of ann's one conversation, each with its name and its address.
-    fn files(&mut self) -> Vec<(String, String)> {
+    pub(super) fn files(&mut self) -> Vec<(String, String)> {
         let channel = text(&self.conversations("ann")[0], "name");
         let messages = self.messages("ann", &channel);
         let files = messages.iter().filter_map(|message| message["files"].as_array()).flatten();
         files.map(|file| (text(file, "name"), format!("/v1/files/{}", text(file, "id")))).collect()
     }
 
-    fn file_names(&mut self) -> Vec<String> {
+    pub(super) fn file_names(&mut self) -> Vec<String> {
         self.files().into_iter().map(|(name, _)| name).collect()
     }
 }
