@@ -2,6 +2,7 @@
 
 pub use crate::accounts::attributes::*;
 pub use crate::accounts::audit::AuditEntry;
+pub use crate::accounts::join_link::JoinLink;
 pub use crate::accounts::pictures::{PICTURE_BYTES_MAX, Picture};
 pub use crate::accounts::{Account, Token, UserChange};
 pub use crate::channels::attributes::*;
@@ -16,6 +17,7 @@ pub use crate::inbox::mentions::{Called, mentioned};
 pub use crate::inbox::rules::{Item, Reason};
 pub use crate::jobs::{Job, JobName, Lease, Progress, RECEIVERS_MAX, Receiver, Saved, Trouble, Waiting};
 pub use crate::mail::addresses::EmailChange;
+pub use crate::mail::invitees::Invitee;
 pub use crate::mail::links::{LinkKind, LinkMail, Nonce};
 pub use crate::ops::*;
 pub use crate::push::{DEVICES_MAX, Device, PushKey, Subscribed};

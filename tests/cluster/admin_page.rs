@@ -10,26 +10,26 @@ use super::people_page::{accept, click, picture};
 use super::slack::SMALL;
 use serde_json::json;
 
-const PASSWORD: &str = "correct horse battery";
+pub const PASSWORD: &str = "correct horse battery";
 
-fn one(selector: &str) -> String {
+pub fn one(selector: &str) -> String {
     format!("document.querySelector({selector:?})")
 }
 
 /// Clicks the button or link with this text, in the topmost dialog if there is one.
-fn press(browser: &mut Browser, label: &str) {
+pub fn press(browser: &mut Browser, label: &str) {
     let within = r#"([...document.querySelectorAll("dialog[open]")].at(-1) ?? document.querySelector("main"))"#;
     let all = format!(r#"[...{within}.querySelectorAll("button, a")]"#);
     click(browser, label, &format!("{all}.find((one) => one.innerText.trim() === {label:?})"));
 }
 
-fn fill(browser: &mut Browser, selector: &str, text: &str) {
+pub fn fill(browser: &mut Browser, selector: &str, text: &str) {
     let script = format!("const field = {}; field?.focus(); return document.activeElement === field", one(selector));
     browser.until(selector, &script);
     browser.type_keys(&format!("{text}{ENTER}"));
 }
 
-fn shows(browser: &mut Browser, selector: &str, text: &str) {
+pub fn shows(browser: &mut Browser, selector: &str, text: &str) {
     browser.until(&format!("{text} in {selector}"), &format!("return {}?.innerText.includes({text:?})", one(selector)));
 }
 
@@ -41,7 +41,7 @@ fn secret(browser: &mut Browser) -> String {
     shown.as_str().expect("a text").to_owned()
 }
 
-fn pictures(browser: &mut Browser, name: &str) {
+pub fn pictures(browser: &mut Browser, name: &str) {
     browser.look_like(PHONE);
     picture(browser, &format!("{name}-phone"));
     browser.look_like(LAPTOP);

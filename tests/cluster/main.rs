@@ -41,6 +41,8 @@ mod edits_page;
 mod files;
 mod files_page;
 mod firefox_push;
+mod first_day;
+mod first_day_page;
 mod followers;
 mod inbox;
 mod inbox_bars;

@@ -201,6 +201,7 @@ fn people_are_invited_talk_and_are_removed() {
     bob.until("no channel", r#"return document.querySelector("[data-testid=missing]")?.innerText"#);
 
     // The first screen of an empty cluster suggests this name.
+    ada.open(&format!("{first}/channels"));
     fill(&mut ada, "new-channel", "name", "");
     wait_for_title(&mut ada, "general");
     ada.until("live events", LIVE);

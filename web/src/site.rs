@@ -17,6 +17,8 @@ const STYLE: &str = "style.css";
 pub const SCREENS: &[&str] = &[
     "/",
     "/c/",
+    "/join",
+    "/setup",
     "/channels",
     "/unsubscribe",
     "/people",

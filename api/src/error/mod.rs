@@ -313,7 +313,7 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::PictureNotFound(_) => Code::PictureNotFound,
         Refusal::LeaseLost => Code::Aborted,
         Refusal::EmailTaken => Code::EmailTaken,
-        Refusal::EmailNotRequested => Code::DeadLink,
+        Refusal::EmailNotRequested | Refusal::JoinLinkEnded => Code::DeadLink,
         Refusal::NoEmail(_) => Code::NoEmail,
         Refusal::AccountInUse(_) => Code::AccountInUse,
         Refusal::TooManyMails => Code::TooManyMails,

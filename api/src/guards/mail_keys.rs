@@ -1,4 +1,4 @@
-//! The secrets in mails. They follow from the cluster's secret, so every gateway can make and check them.
+//! The secrets in mails and links. They follow from the cluster's secret, so every gateway can make and check them.
 
 use crate::error::ApiError;
 use crate::guards::secrets;
@@ -35,6 +35,12 @@ impl MailKeys {
             self.signature("link", &nonce.random).as_bytes(),
             Timestamp(nonce.at.0.saturating_sub(age)),
         )
+    }
+
+    /// The secret of the team's join link.
+    pub fn join_link_code(&self, nonce: &[u8; 16]) -> String {
+        // Without `_` and `-`, which chat programs take for markup.
+        self.signature("join link", nonce).to_hex()[..32].to_owned()
     }
 
     fn seal(&self, purpose: &str, content: impl Serialize) -> String {

@@ -8,6 +8,7 @@ pub mod instants;
 pub mod json_guard;
 pub mod media_type;
 pub mod names;
+pub mod people_list;
 pub mod plain_bytes;
 pub mod post_options;
 pub mod posted;

@@ -80,6 +80,7 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
                 Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore,
             )
             | AccountChange::Closed
+            | AccountChange::JoinLinkSet { .. }
             | AccountChange::Added { .. }
             | AccountChange::Linked { .. }
             | AccountChange::EmailChanged { .. }

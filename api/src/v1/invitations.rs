@@ -32,12 +32,21 @@ pub(super) struct Mailing {
 
 pub(super) async fn invite<W: TypedWrite>(
     context: &Context<'_>,
-    (user, mailing): (&UserName, Mailing),
+    invited: (&UserName, Mailing),
     write: impl FnOnce(TokenHash) -> W,
+) -> Result<Invitation, ApiError> {
+    invite_by(context, invited, async |link| context.write(write(link)).await.map(drop)).await
+}
+
+/// For a request with several invitations. They cannot share its idempotency key.
+pub(super) async fn invite_by(
+    context: &Context<'_>,
+    (user, mailing): (&UserName, Mailing),
+    store: impl AsyncFnOnce(TokenHash) -> Result<(), ApiError>,
 ) -> Result<Invitation, ApiError> {
     let (nonce, is_wanted) = (mail_keys::nonce()?, mailing.is_wanted);
     let secret = context.api.outgoing.mail_keys.link_secret(LinkKind::Invitation, &nonce);
-    context.write(write(secrets::hash(&secret))).await?;
+    store(secrets::hash(&secret)).await?;
     let link = is_stored(context, secrets::hash(&secret)).await.then(|| secrets::link(&context.api.url, user, &secret));
     // The link is shown only once, so a failure from here on must not fail the call.
     let mail_error = if link.is_some() { mail(context, user, mailing, nonce).await.err() } else { None };

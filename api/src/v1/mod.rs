@@ -12,8 +12,10 @@ mod email;
 mod events;
 mod health;
 mod inbox;
+mod invitation_lists;
 mod invitations;
 pub mod jobs;
+mod join_link;
 mod limits;
 mod members;
 pub mod messages;
@@ -95,6 +97,12 @@ pub fn routes() -> Vec<Route> {
         Route::of::<pictures::Remove>(),
         Route::of::<closing::Close>(),
         Route::of::<closing::Reopen>(),
+        Route::of::<invitation_lists::InviteList>(),
+        Route::of::<join_link::Get>(),
+        Route::of::<join_link::Create>(),
+        Route::of::<join_link::End>(),
+        Route::of::<join_link::Check>(),
+        Route::of::<join_link::Join>(),
         Route::of::<team::GetTeam>(),
         Route::of::<team::Change>(),
         Route::of::<webhooks::ListWebhooks>(),

@@ -2,7 +2,7 @@
 //!
 //! A link opens another user's account. Links from before `GUARDS_SINCE` end only by their age.
 
-use crate::accounts::{self, Token};
+use crate::accounts::{self, Token, join_link};
 use crate::request::context::Context;
 use crate::table::keys;
 use crate::table::kv::Result;
@@ -18,11 +18,11 @@ pub(crate) fn put(context: &mut Context<'_, '_, '_>, user: &UserName, link: Toke
     }
 }
 
-/// Revokes the links that an admin made, as far as they are still open.
+/// Revokes the links that an admin made, as far as they are still open, and the join link.
 pub(crate) fn revoke_made_by(context: &mut Context<'_, '_, '_>, admin: &UserName) -> Result<()> {
     for (key, id) in context.store.pairs(&keys::links_by(admin))? {
         accounts::revoke(context.store, &keys::name_of(&key, 1, UserName::new)?, decode(&key, &id)?)?;
         context.store.delete(key);
     }
-    Ok(())
+    join_link::end(context)
 }

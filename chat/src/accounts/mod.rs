@@ -6,6 +6,7 @@
 
 pub mod attributes;
 pub mod audit;
+pub mod join_link;
 pub(crate) mod links;
 pub mod ops;
 pub mod pictures;

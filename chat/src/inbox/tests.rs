@@ -244,3 +244,15 @@ fn retention_leaves_no_record_of_the_inbox() {
     cluster.expire_at(cluster.at);
     assert_eq!([cluster.count(b'N'), cluster.count(b'M')], [0, 0]);
 }
+
+#[test]
+fn s7_a_message_for_all_keeps_its_mention_and_its_mark() {
+    let mut cluster = team(10);
+    let [plain, changed] = ["@channel 1", "@channel 2"].map(|words| cluster.posts_text("ada", words));
+    cluster.edits("ada", changed, "@channel @bob");
+    cluster.marks("eve", changed, Mark::Done, true);
+    assert_eq!(cluster.inbox("bob"), [(plain, Everyone), (changed, Mention)]);
+    assert_eq!([cluster.inbox("eve"), cluster.inbox("ada")], [vec![(plain, Everyone)], vec![]]);
+    let named = cluster.posts_text("ada", "@channel @eve");
+    assert_eq!(cluster.inbox("eve"), [(plain, Everyone), (named, Mention)]);
+}

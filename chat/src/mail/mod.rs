@@ -8,6 +8,7 @@
 //! | `r` user | the id of the last password link that a mail asked for |
 
 pub mod addresses;
+pub mod invitees;
 pub mod links;
 
 #[cfg(test)]

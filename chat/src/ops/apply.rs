@@ -61,6 +61,7 @@ impl<'e> Applier<'e> {
 fn apply<'e>(action: &'e Action, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
     let outcome = action.apply(context)?;
     match action {
+        Action::UseJoinLink(_) => team::welcome(context, context.user)?,
         Action::AddUser(added) => team::welcome(context, &added.user)?,
         // A thief may have set the address, and could ask for a password there.
         Action::DisableUser(disabled) if context.has_guards() => addresses::set(context, &disabled.user, None)?,

@@ -104,9 +104,10 @@ draws! {
         // The primary makes it from an `EditMessage`.
         RichEdit,
         // Each replaces a few records, and changes no conversation. The tests of their folders cover them.
-        SetPicture, ChangeTeam,
+        SetPicture, ChangeTeam, SetJoinLink,
         // The simulator has no passwords and no tokens.
         CreatePasswordLink, UsePasswordLink, SetPassword, DisableUser, CreateToken, RevokeToken, RecordTokenUse,
+        UseJoinLink,
         // The simulator has no gateway that sends pushes and mails. They change no conversation.
         TakeLease, SaveProgress, AddDevice, RemoveDevice, ProposePushKey, ChangeEmail, MailInvitation, RequestReset,
         FinishLinkMail,

@@ -9,6 +9,7 @@ pub mod draw;
 pub(crate) mod outcome;
 
 pub use crate::access::ops::*;
+pub use crate::accounts::join_link::{SetJoinLink, UseJoinLink};
 pub use crate::accounts::ops::*;
 pub use crate::accounts::pictures::SetPicture;
 pub use crate::channels::closing::SetClosed;
@@ -200,6 +201,8 @@ operations! {
     MailInvitation since 10,
     RequestReset since 10,
     FinishLinkMail since 10,
+    SetJoinLink since 10,
+    UseJoinLink since 10,
 }
 
 impl Action {

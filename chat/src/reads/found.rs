@@ -5,6 +5,7 @@
 use crate::access::reads::Access;
 use crate::accounts::attributes::{AccountAttributes, Profile};
 use crate::accounts::audit::AuditEntry;
+use crate::accounts::join_link::JoinLink;
 use crate::accounts::pictures::Picture;
 use crate::accounts::reads::{AccountPage, AuditPage};
 use crate::accounts::{Account, Token};
@@ -21,6 +22,7 @@ use crate::imports::reads::ImportAnswer;
 use crate::inbox::reads::{Summary, ThreadState};
 use crate::inbox::rules::Reason;
 use crate::jobs::{Job, JobName, Receiver, Waiting};
+use crate::mail::invitees::Invitee;
 use crate::mail::links::LinkMail;
 use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 use crate::messages::history;
@@ -125,6 +127,8 @@ pub enum Found {
     ChannelKey(ChannelKey),
     /// Wraps a page with the beginning of the next one.
     Hits(Box<Self>, Option<Resume>),
+    JoinLink(Option<JoinLink>),
+    Invitee(Invitee),
 }
 
 impl Found {
@@ -287,6 +291,8 @@ plain_answers! {
     Picture(Picture),
     Team(Team),
     TeamName(Option<Label>),
+    JoinLink(Option<JoinLink>),
+    Invitee(Invitee),
     Summary(Summary),
     ThreadState(ThreadState),
     Jobs(BTreeMap<JobName, Job>),

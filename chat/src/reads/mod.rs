@@ -7,6 +7,7 @@ pub(crate) mod found;
 mod period;
 
 pub use crate::access::reads::*;
+pub use crate::accounts::join_link::ReadJoinLink;
 pub use crate::accounts::pictures::ReadPicture;
 pub use crate::accounts::reads::*;
 pub use crate::alerts::audience::{Audience, CIRCLES_MAX, Circle, ReadAudience};
@@ -19,6 +20,7 @@ pub use crate::files::reads::*;
 pub use crate::imports::reads::*;
 pub use crate::inbox::reads::*;
 pub use crate::jobs::{ReadJobs, ReadWaiting};
+pub use crate::mail::invitees::ReadInvitee;
 pub use crate::mail::links::ReadLinkMails;
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 pub use crate::messages::reads::*;
@@ -219,6 +221,8 @@ reads! {
     FindMessages(FindMessages) since 10,
     Memberships(ReadMemberships) since 10,
     JoinedPage(ReadJoinedPage) since 10,
+    JoinLink(ReadJoinLink) since 10,
+    Invitee(ReadInvitee) since 10,
 }
 
 impl Query {

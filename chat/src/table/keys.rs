@@ -67,6 +67,7 @@
 //! | `Z` user | how many conversations of each kind the user has (`memberships.rs`) |
 //! | `Z` user, other user | how many group conversations the other user has begun with this one |
 //! | `G` | the team's name and default channels |
+//! | `G` `i` | the team's join link |
 //! | `G` `n`, name | the key of the public channel that got this name by a rename |
 //! | `G` `t`, name | when a public channel got this name by a rename, or was restored under it |
 //! | `G` `f`, user | the size of the files that the user has posted since cluster version 10 |
@@ -458,6 +459,7 @@ pub(crate) fn picture(id: Timestamp) -> Vec<u8> {
 }
 
 pub(crate) const TEAM: &[u8] = b"G";
+pub(crate) const JOIN_LINK: &[u8] = b"Gi\0";
 
 pub(crate) fn name_taken(name: &ChannelName) -> Vec<u8> {
     compose(b'G', &["t", name.as_str()], None)

@@ -63,6 +63,9 @@ pub enum AccountChange {
     ResetRequested {
         user: UserName,
     },
+    JoinLinkSet {
+        is_on: bool,
+    },
 }
 
 /// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
@@ -104,6 +107,8 @@ impl AccountChange {
             Self::MessageDeleted { .. } => "message_deleted",
             Self::RoleChanged { is_admin: true, .. } => "admin_made",
             Self::RoleChanged { is_admin: false, .. } => "admin_ended",
+            Self::JoinLinkSet { is_on: true } => "join_link_created",
+            Self::JoinLinkSet { is_on: false } => "join_link_ended",
             Self::Admitted { .. } => "member_admitted",
             Self::RetentionSet { .. } => "retention_set",
             Self::EmailChanged { .. } => "email_changed",
@@ -123,6 +128,7 @@ impl AccountChange {
     pub fn user(&self) -> Option<&UserName> {
         match self {
             Self::Closed
+            | Self::JoinLinkSet { .. }
             | Self::RetentionSet { .. }
             | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore) => None,
             Self::Reported(Act::SignInPause { user, .. }) => user.as_ref(),

@@ -104,6 +104,8 @@ pub enum Refusal {
     AccountInUse(UserName),
     #[error("too many such mails were asked for lately; try again in 20 minutes")]
     TooManyMails,
+    #[error("this join link has ended, is used up, or is not complete; ask an admin for a new one")]
+    JoinLinkEnded,
 }
 
 impl Refusal {
@@ -119,6 +121,7 @@ impl Refusal {
             Self::TokenTooWeak => "token_too_weak",
             Self::UserNotFound(_) => "user_not_found",
             Self::UserExists(_) => "user_exists",
+            Self::JoinLinkEnded => "dead_link",
             Self::LastAdmin(_) => "last_admin",
             Self::TooManyTokens => "too_many_tokens",
             Self::ChannelArchived(_) => "channel_archived",

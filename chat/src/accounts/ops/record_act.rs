@@ -1,7 +1,7 @@
 //! Record in the audit trail what happened outside of the log.
 
 use crate::accounts;
-use crate::accounts::audit;
+use crate::accounts::{audit, join_link};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
 use crate::request::right::Right;
@@ -37,7 +37,10 @@ impl Operation for RecordAct {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let mut act = (*self.act).clone();
         match &mut act {
-            Act::Restore => accounts::sign_out_everybody(context.store)?,
+            Act::Restore => {
+                accounts::sign_out_everybody(context.store)?;
+                join_link::end(context)?;
+            }
             // People type passwords into the field for the handle, so an unknown name is not stored.
             Act::SignInPause { user, .. } => {
                 if user.as_ref().map(|user| accounts::find(context.store, user)).transpose()?.flatten().is_none() {

@@ -21,8 +21,8 @@ import { offerToRevoke } from "./revoke.js";
 import { Welcome } from "./welcome.js";
 
 export function Invitation() {
-  const { hash } = route.value;
-  if (!hash && me()) return h(Arrived, null);
+  const { hash, screen } = route.value;
+  if (me() && (!hash || screen === "join")) return h(Arrived, null);
   const [handle, secret] = hash.split("/");
   if (secret) return h(Join, { key: hash, handle: new URLSearchParams(`is=${handle}`).get("is") ?? "", secret });
   const text = "Copy all of it, or ask an admin for a new one.";
@@ -58,13 +58,24 @@ async function saveProfile(name, picture) {
   return { isNewcomer: Boolean(name), trouble };
 }
 
-/** @param {{ handle: string, secret: string }} props */
-function Join({ handle, secret }) {
+/** @param {string} name */
+const suggestedHandle = (name) =>
+  name.trim().split(/\s/)[0].normalize("NFD").toLowerCase().replace(/[^a-z0-9-]/g, "").slice(0, 40);
+
+/** With the `code` of a join link, the person chooses a username. @param {{ handle?: string, secret?: string, code?: string }} props */
+export function Join({ handle: given, secret, code }) {
   const [name, setName] = useState("");
+  const [chosen, setChosen] = useState(given);
+  const handle = chosen ?? suggestedHandle(name);
   const [picture, setPicture] = useState(/** @type {Blob | null} */ (null));
   useFocus("[name=display_name]");
   const send = (/** @type {Record<string, string>} */ { password }) =>
-    setPassword({ secret, password }, () => saveProfile(name.trim(), picture));
+    setPassword(code ? { code, handle, password } : { secret, password }, () => saveProfile(name.trim(), picture))
+      .catch((error) => {
+        if (!["user_exists", "handle_reserved"].includes(error.code)) throw error;
+        const taken = "This username is taken. If it is yours, sign in, or ask an admin for your own link.";
+        throw Object.assign(new Error(taken), { body: { field: "handle" } });
+      });
   const portrait = {
     hasPicture: Boolean(picture),
     hint: "Or keep your initials. You can change this later.",
@@ -80,7 +91,10 @@ function Join({ handle, secret }) {
     Welcome,
     {
       title: `Welcome to ${teamName()}`,
-      text: "Choose a password. If you are new here, also say who you are.",
+      note: code && ["Do you have an account? ", h("a", { class: "link", href: "/" }, "Sign in")],
+      text: code
+        ? "Say who you are, and choose a password."
+        : "Choose a password. If you are new here, also say who you are.",
       wide: true,
     },
     h(
@@ -95,6 +109,7 @@ function Join({ handle, secret }) {
           name: "display_name",
           autocomplete: "name",
           maxlength: 80,
+          required: Boolean(code),
           value: name,
           onInput,
         }),
@@ -103,7 +118,10 @@ function Join({ handle, secret }) {
           name: "handle",
           icon: "at",
           autocomplete: "username",
-          readonly: true,
+          readonly: !code,
+          required: true,
+          autocapitalize: "none",
+          onInput: (/** @type {any} */ event) => setChosen(event.target.value),
           value: handle,
         }),
       ),

@@ -10,7 +10,7 @@ const NOTE = "new-password";
 
 /**
  * It throws an `ApiError`. `then` runs with the new cookie, before the restart.
- * @param {{ password: string, old?: string, secret?: string }} body
+ * @param {{ password: string, old?: string, secret?: string, code?: string, handle?: string }} body
  * @param {() => Promise<Note>} [then]
  */
 export async function setPassword(body, then) {
@@ -18,7 +18,7 @@ export async function setPassword(body, then) {
   link.onUnauthorized = () => {};
   // A link may belong to another account than this page.
   if (body.secret) link.user = "";
-  const answer = await askOverHttp("POST", "/v1/password", { body }).catch(() => null);
+  const answer = await askOverHttp("POST", body.code ? "/v1/team/join" : "/v1/password", { body }).catch(() => null);
   if (answer?.status !== 200) {
     Object.assign(link, { onUnauthorized, user });
     throw new ApiError(answer?.status ?? 0, answer?.body ?? {});

@@ -13,7 +13,9 @@ export function wordsFor({ type, by, user: handle, channel: key, name, retention
   /** @type {Record<string, string>} */
   const words = {
     cluster_closed: "Made signing in required",
-    user_added: `Added ${user}`,
+    user_added: isOwn ? "Joined the team" : `Added ${user}`,
+    join_link_created: "Made a join link",
+    join_link_ended: "Ended the join link",
     link_created: `Made a password link for ${user}`,
     email_changed: isOwn ? "Changed their e-mail address" : `Changed the e-mail address of ${user}`,
     password_mail_requested: `Mailed a password link that somebody asked for to ${user}`,

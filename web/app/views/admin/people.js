@@ -13,6 +13,8 @@ import { openMenu } from "../ui/menu.js";
 import { counted, More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { makeLink, openAccountMenu, showLink } from "./account-actions.js";
+import { inviteListButton } from "./invite-list.js";
+import { JoinLink } from "./join-link.js";
 import { actionsColumn, AdminTable, column, Lead } from "./parts.js";
 import { statusOf } from "./status.js";
 /** @import { FoundUser } from "../../api/types.js" */
@@ -48,7 +50,7 @@ function Invite({ onInvited }) {
   const field = { name: "handle", placeholder: "Username, such as maria", maxlength: 41, autocapitalize: "none" };
   return h(
     Lead,
-    { icon: "link", title: "Invite someone", text: "You get a link at which they choose a password." },
+    { icon: "person", title: "Invite someone", text: "You get a link at which they choose a password." },
     h(
       Form,
       { testid: "invite", class: "admin-inline", action: "Invite", send },
@@ -62,6 +64,7 @@ function Invite({ onInvited }) {
         }),
       h(Check, { label: "Admin", name: "admin" }),
     ),
+    inviteListButton(onInvited),
   );
 }
 
@@ -133,6 +136,7 @@ export function People() {
   ];
   const rows = list.items.map((user) => h(Row, { key: user.handle, user, onChange: list.reload }));
   return [
+    h(JoinLink, { accounts: list.items.map(({ admin, disabled }) => [admin, disabled]).join() }),
     h(Invite, { onInvited: list.reload }),
     h(
       "div",

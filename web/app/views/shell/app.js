@@ -10,7 +10,7 @@ import { Announcer } from "./announcer.js";
 import { allNew, isSidebarOpen, newText, openSidebar } from "./back.js";
 import { ConnectionBar } from "./connection.js";
 import { Home, Visit } from "./home.js";
-import { Invitation, screenOf, SignIn, Unsubscribe } from "./routes.js";
+import { Invitation, JoinTeam, screenOf, SignIn, Unsubscribe } from "./routes.js";
 import { Sidebar } from "./sidebar.js";
 /** @import { IconName } from "../../lib/icons.js" */
 
@@ -88,6 +88,7 @@ export function App() {
   const { screen, hash } = route.value;
   if (!session.value) return h("div", { class: "app" }, h("div", { class: "workspace" }, h(ConnectionBar)));
   if (screen === "invite" && (hash || !me())) return h(Invitation, { route: route.value });
+  if (screen === "join" && !me()) return h(JoinTeam, { route: route.value });
   if (screen === "unsubscribe") return h(Unsubscribe, { route: route.value });
   return me() ? h(Frame) : h(SignIn, { route: route.value });
 }

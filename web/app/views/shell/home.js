@@ -7,7 +7,7 @@ import { findChannel } from "../../store/channels.js";
 import { isJoined, isJoinedKnown, join, sections } from "../../store/joined.js";
 import { read, write } from "../../store/keep.js";
 import { channelPath, replace, route } from "../../store/router.js";
-import { me } from "../../store/session.js";
+import { isAdmin, me, session } from "../../store/session.js";
 
 const keptName = () => `last:${me()}`;
 
@@ -15,6 +15,7 @@ const keptName = () => `last:${me()}`;
 async function firstPlace() {
   /** @type {import("../../store/channels.js").ChannelPage | null} */
   const page = await getOrNull("/v1/channels?limit=100");
+  if (page?.channels.length === 0 && isAdmin() && !session.peek()?.team) return "/setup";
   const general = page?.channels.find(({ name }) => name === "general") ??
     (page?.has_more ? (await getOrNull(channelApi("general")))?.channel : null);
   if (!general || general.archived) return "/channels";

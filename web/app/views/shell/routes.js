@@ -25,6 +25,7 @@ function onDemand(load) {
 
 export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ SignIn }) => SignIn));
 export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
+export const JoinTeam = onDemand(() => import("../account/join.js").then(({ JoinTeam }) => JoinTeam));
 export const Unsubscribe = onDemand(() => import("../account/unsubscribe.js").then(({ Unsubscribe }) => Unsubscribe));
 const Admin = onDemand(() => import("../admin/index.js").then(({ Admin }) => Admin));
 
@@ -33,6 +34,8 @@ const SCREENS = {
   c: Conversation,
   cluster: onDemand(() => import("../cluster/cluster.js").then(({ ClusterScreen }) => ClusterScreen)),
   invite: Invitation,
+  join: Invitation,
+  setup: onDemand(() => import("../admin/setup.js").then(({ Setup }) => Setup)),
   admin: Admin,
   users: Admin,
   inbox: onDemand(() => import("../inbox/inbox.js").then(({ Inbox }) => Inbox)),

@@ -1,0 +1,178 @@
+//! Reads a list of people as admins paste it: from a mail's header, from a spreadsheet, or typed.
+
+use crate::parse::names;
+use lockstep_protocol::operation::{EmailAddress, Invalid, Label, UserName};
+use lockstep_text::fold;
+
+const PEOPLE_MAX: usize = 200;
+const BYTES_MAX: usize = 64 << 10;
+const HANDLE_CHARS_MAX: usize = 40;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Column {
+    Name,
+    Handle,
+    Address,
+    Other,
+}
+
+impl Column {
+    fn named(heading: &str) -> Self {
+        match heading.to_lowercase().replace(|letter: char| !letter.is_alphabetic(), "").as_str() {
+            "name" | "fullname" | "firstname" | "lastname" | "givenname" | "familyname" | "surname" => Self::Name,
+            "username" | "handle" => Self::Handle,
+            "email" | "mail" | "emailaddress" => Self::Address,
+            _ => Self::Other,
+        }
+    }
+
+    fn of(word: &str) -> Self {
+        match word.find('@') {
+            Some(0) => Self::Handle,
+            Some(_) => Self::Address,
+            None => Self::Name,
+        }
+    }
+}
+
+/// One person, as the list has it.
+#[derive(Debug, Default)]
+pub struct Entry<'a> {
+    /// Counted from 1.
+    pub line: usize,
+    name: Vec<&'a str>,
+    handle: Option<&'a str>,
+    address: Option<&'a str>,
+}
+
+pub struct Person {
+    pub user: UserName,
+    pub is_guessed: bool,
+    pub name: Option<Label>,
+    pub address: Option<EmailAddress>,
+}
+
+impl<'a> Entry<'a> {
+    fn add(&mut self, column: Column, text: &'a str) {
+        match column {
+            Column::Name => self.name.push(text),
+            Column::Handle => self.handle = Some(text),
+            Column::Address => self.address = Some(text.trim_start_matches("mailto:")),
+            Column::Other => {}
+        }
+    }
+
+    pub fn text(&self) -> String {
+        Vec::from_iter(self.name.iter().copied().chain(self.handle).chain(self.address)).join(" ")
+    }
+
+    pub fn person(&self) -> Result<Person, Invalid> {
+        let (address, name) = (self.address.map(names::email).transpose()?, self.name.join(" "));
+        let user = match self.handle {
+            Some(handle) => UserName::handle(&handle.trim_start_matches('@').to_ascii_lowercase())?,
+            None => guess(self.address.and_then(|address| address.split('@').next()).unwrap_or(&name))?,
+        };
+        let name = (!name.is_empty()).then(|| Label::new(&name)).transpose()?;
+        Ok(Person { user, is_guessed: self.handle.is_none(), name, address })
+    }
+}
+
+fn guess(source: &str) -> Result<UserName, Invalid> {
+    let is_allowed = |letter: &char| letter.is_ascii_alphanumeric() || "._-".contains(*letter);
+    let handle =
+        String::from_iter(fold(source).replace([' ', '+'], ".").chars().filter(is_allowed).take(HANDLE_CHARS_MAX));
+    UserName::handle(handle.trim_matches(['.', '_', '-']))
+        .map_err(|_| Invalid::new("handle", "no username follows from this name; add one, such as @maria"))
+}
+
+fn cells<'a>(line: &'a str, separators: &[char]) -> impl Iterator<Item = &'a str> {
+    let mut is_quoted = false;
+    let is_separator = move |letter| {
+        is_quoted ^= letter == '"';
+        !is_quoted && separators.contains(&letter)
+    };
+    line.split(is_separator).map(|cell| cell.trim().trim_matches('"').trim())
+}
+
+const SEPARATORS: [char; 3] = ['\t', ';', ','];
+
+/// A line has one person, or else one for each of its addresses or handles.
+fn free_line(line: usize, text: &str) -> Vec<Entry<'_>> {
+    let is_gap = |letter: char| letter.is_whitespace() || "<>()\"".contains(letter);
+    let words = Vec::from_iter(
+        cells(text, &SEPARATORS).flat_map(|cell| cell.split(is_gap)).filter(|word| !["", "-", "*", "•"].contains(word)),
+    );
+    let is_repeated = |kind: &Column| words.iter().filter(|word| Column::of(word) == *kind).count() > 1;
+    let last = [Column::Address, Column::Handle].into_iter().find(is_repeated);
+    let people = words.split_inclusive(|word| Some(Column::of(word)) == last);
+    Vec::from_iter(people.map(|words| {
+        let mut entry = Entry { line, ..Entry::default() };
+        words.iter().for_each(|word| entry.add(Column::of(word), word));
+        entry
+    }))
+}
+
+/// The separator and the columns, if the line is the head of a table.
+fn headings(line: &str) -> Option<(char, Vec<Column>)> {
+    let separator = SEPARATORS.into_iter().find(|one| line.contains(*one)).unwrap_or('\t');
+    let columns = Vec::from_iter(cells(line, &[separator]).map(Column::named));
+    (!line.contains('@') && columns.iter().any(|column| *column != Column::Other)).then_some((separator, columns))
+}
+
+pub fn entries(list: &str) -> Result<Vec<Entry<'_>>, Invalid> {
+    let refused =
+        || Invalid::new("list", format!("must have 1 to {PEOPLE_MAX} people, and 64 KiB at most; split a longer one"));
+    let list = Some(list.trim_start_matches('\u{feff}')).filter(|list| list.len() <= BYTES_MAX).ok_or_else(refused)?;
+    let mut lines = (1..)
+        .zip(list.lines().flat_map(|line| line.split('\r')))
+        .filter(|(_, text)| !text.trim().is_empty())
+        .peekable();
+    let (table, mut all) = (lines.peek().and_then(|(_, first)| headings(first)), Vec::new());
+    for (line, text) in lines.skip(table.is_some().into()) {
+        if let Some((separator, columns)) = &table {
+            let mut entry = Entry { line, ..Entry::default() };
+            cells(text, &[*separator])
+                .zip(columns)
+                .filter(|(cell, _)| !cell.is_empty())
+                .for_each(|(cell, column)| entry.add(*column, cell));
+            all.extend(Some(entry).filter(|entry| !entry.text().is_empty()));
+        } else {
+            all.extend(free_line(line, text));
+        }
+    }
+    Some(all).filter(|all| (1..=PEOPLE_MAX).contains(&all.len())).ok_or_else(refused)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(list: &str) -> String {
+        let shown = |entry: &Entry<'_>| match entry.person() {
+            Ok(Person { user, name, address, .. }) => {
+                format!(
+                    "{user}/{}/{}",
+                    name.as_ref().map_or("", Label::as_str),
+                    address.as_ref().map_or("", EmailAddress::as_str)
+                )
+            }
+            Err(_) => format!("line {}", entry.line),
+        };
+        Vec::from_iter(entries(list).expect("a list").iter().map(shown)).join(" | ")
+    }
+
+    #[test]
+    fn a_list_of_people_may_have_any_usual_form() {
+        for (list, people) in [
+            ("a@x.org, b@x.org c@x.org;", "a//a@x.org | b//b@x.org | c//c@x.org"),
+            ("\"Roe, Al\" <al@x.org>; Bo Li <bo@x.org>", "al/Roe, Al/al@x.org | bo/Bo Li/bo@x.org"),
+            ("al@x.org\tAl Roe\t@Roe\r\n\r\n- Inês O'Neil", "roe/Al Roe/al@x.org | ines.oneil/Inês O'Neil/"),
+            ("\u{feff}First name;Last name;Team;E-Mail\rAl;Roe;Sales, East;al@x.org\r;;;", "al/Al Roe/al@x.org"),
+            ("username,email,status,fullname\nroe,al@x.org,Member,\"Roe, Al\"", "roe/Roe, Al/al@x.org"),
+            ("@al @bo\n李雷\nal@\n李雷 @li", "al// | bo// | line 2 | line 3 | li/李雷/"),
+        ] {
+            assert_eq!(read(list), people);
+        }
+        assert!(entries(" \n").is_err() && entries(&"@al\n".repeat(PEOPLE_MAX + 1)).is_err());
+    }
+}

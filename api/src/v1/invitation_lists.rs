@@ -1,0 +1,146 @@
+//! Invites the people of a list. A faulty entry does not affect the others.
+
+use super::invitations::{Invitation, Mailing, invite_by};
+use super::passwords::confirm_admin;
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::parse::people_list::{self, Person};
+use actix_web::http::Method;
+use futures_util::StreamExt;
+use lockstep_protocol::operation::{
+    AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadAudit, ReadInvitee, TokenHash, UserChange, UserName,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::HashSet;
+use utoipa::ToSchema;
+
+/// These invitations share their flushes.
+const AT_ONCE: usize = 16;
+
+parameters! {
+    /// Invites up to 200 people. A repeat replaces the unused links of those with an address or a handle.
+    pub(super) struct InviteList {}
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct PeopleList {
+    /// Each line has a name, an address, a `@handle`, or several of these. A table with headings works, too.
+    list: String,
+    /// Only shows how the list is read.
+    #[serde(default)]
+    dry_run: bool,
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for PeopleList {
+    const EXAMPLE: &str = r#"{"list": "Maria Roe <maria@example.org>", "dry_run": true}"#;
+}
+
+#[derive(Default, Serialize, ToSchema)]
+struct ListedPerson {
+    /// Counted from 1.
+    line: usize,
+    /// The person, as the list has it.
+    text: String,
+    handle: Option<String>,
+    /// Whether the link opens an unused account that exists, such as an imported one.
+    existing: bool,
+    invitation: Option<Invitation>,
+    /// Why the person is left out.
+    error: Option<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ListedPeople {
+    people: Vec<ListedPerson>,
+}
+
+/// The person to invite, and whether the account exists. The inner error is the reason to leave the person out.
+async fn find(context: &Context<'_>, person: Person) -> Result<Result<(Person, bool), String>, ApiError> {
+    let read =
+        ReadInvitee { user: person.user.clone(), is_guessed: person.is_guessed, address: person.address.clone() };
+    Ok(match context.read(read).await? {
+        Invitee::New if person.user != UserName::operator() => Ok((person, false)),
+        Invitee::Awaited { user, owns_address } => {
+            Ok((Person { user, address: person.address.filter(|_| !owns_address), name: None, ..person }, true))
+        }
+        Invitee::Active(user) => Err(format!("@{user} is in the team already")),
+        Invitee::Disabled(user) => {
+            Err(format!("@{user} was removed; invite this person again from the list of accounts"))
+        }
+        Invitee::New | Invitee::Namesake => {
+            Err(format!("@{} is taken; add this person's username, with @ before it", person.user))
+        }
+    })
+}
+
+async fn invite(
+    context: &Context<'_>,
+    Person { user, name, address, .. }: Person,
+    exists: bool,
+) -> Result<Invitation, ApiError> {
+    let admin = (context.me()?, context.caller.proof);
+    let store = async |link: TokenHash| {
+        let (admin, user, link) = (admin.clone(), user.clone(), link.into());
+        match exists {
+            true => context.write_as(admin, None, CreatePasswordLink { user, link }).await.map(drop),
+            false => context.write_as(admin, None, AddUser { user, is_admin: false, link }).await.map(drop),
+        }
+    };
+    let is_wanted = context.api.outgoing.mail.is_some() && (exists || address.is_some());
+    let invitation = invite_by(context, (&user, Mailing { address, is_wanted }), store).await?;
+    if name.is_some() {
+        // The link must not get lost, and its page asks for the name again.
+        let _ = context.write_as(admin, None, ChangeUser { user, change: UserChange::DisplayName(name).into() }).await;
+    }
+    Ok(invitation)
+}
+
+async fn plan(context: &Context<'_>, list: &str) -> Result<Vec<(ListedPerson, Option<Person>)>, ApiError> {
+    let (mut all, mut seen) = (Vec::new(), HashSet::new());
+    for entry in people_list::entries(list)? {
+        let found = match entry.person() {
+            Ok(person) => find(context, person).await?,
+            Err(invalid) => Err(invalid.reason.to_string()),
+        };
+        let row = ListedPerson { line: entry.line, text: entry.text(), ..ListedPerson::default() };
+        all.push(match found {
+            Ok((person, existing)) if seen.insert(person.user.clone()) => {
+                (ListedPerson { handle: Some(person.user.to_string()), existing, ..row }, Some(person))
+            }
+            Ok((Person { user, .. }, _)) => {
+                let error = format!("@{user} is on the list twice; for another person, add another username");
+                (ListedPerson { error: Some(error), ..row }, None)
+            }
+            Err(error) => (ListedPerson { error: Some(error), ..row }, None),
+        });
+    }
+    Ok(all)
+}
+
+impl Call for InviteList {
+    const SPEC: Spec = Spec::new("invite_list", Method::POST, "/v1/invitations", Rights::Admin).errors(&[
+        Code::PasswordNeeded,
+        Code::WrongPassword,
+        Code::TooManyTries,
+    ]);
+    type Body = PeopleList;
+    type Answer<'a> = ListedPeople;
+
+    async fn handle(self, context: &Context<'_>, PeopleList { list, dry_run, password }: PeopleList) -> Answered<Self> {
+        context.read(ReadAudit { limit: 1, before: None }).await?; // Only admins get this far.
+        if !dry_run {
+            confirm_admin(context, password).await?;
+        }
+        let rows = futures_util::stream::iter(plan(context, &list).await?).map(|(row, person)| async move {
+            let Some(person) = person.filter(|_| !dry_run) else { return row };
+            match invite(context, person, row.existing).await {
+                Ok(invitation) => ListedPerson { invitation: Some(invitation), ..row },
+                Err(error) => ListedPerson { error: Some(error.detail()), ..row },
+            }
+        });
+        Reply::of(&ListedPeople { people: rows.buffered(AT_ONCE).collect().await })
+    }
+}

@@ -1,0 +1,89 @@
+//! The join link, and invitations from a list.
+
+use super::accounts::{closed, operator};
+use super::attributes::{get, send};
+use super::harness::{Cluster, DEMO, Plan};
+use super::http::Request;
+use super::slack::SMALL;
+use serde_json::{Value, json};
+
+const LINK: &str = "/v1/team/join-link";
+const PASSWORD: &str = "correct horse battery";
+
+fn new_code(cluster: &Cluster, admin: &str, max_uses: u32) -> String {
+    let made = send(cluster, admin, ("POST", LINK), json!({ "days": 1, "max_uses": max_uses })).json;
+    made["link"]["url"].as_str().and_then(|url| url.split_once("/join#")).expect("a link").1.to_owned()
+}
+
+fn joining(code: &str, handle: &str, password: &str) -> Value {
+    json!({ "code": code, "handle": handle, "password": password })
+}
+
+#[test]
+fn a_join_link_keeps_its_limit_at_all_gateways_and_opens_no_existing_account() {
+    let (cluster, tokens) = closed(Plan { nodes: 1, witnesses: 0, ..DEMO });
+    let code = new_code(&cluster, &tokens["admin"], 3);
+    for (body, status) in [
+        (joining(&code, "Bob", PASSWORD), 409),
+        (joining(&code, "operator", PASSWORD), 409),
+        (joining(&code, "kim", "short"), 400),
+        (joining(&code[1..], "kim", PASSWORD), 422),
+    ] {
+        assert_eq!(
+            cluster.client(1).send(&Request::with_body("POST", "/v1/team/join", &body)).expect("an answer").status,
+            status,
+            "{body}"
+        );
+    }
+    let people = Vec::from_iter((0..8).map(|n| {
+        let (mut client, body) = (cluster.client(n % 2), joining(&code, &format!("new{n}"), PASSWORD));
+        std::thread::spawn(move || {
+            client.send(&Request::with_body("POST", "/v1/team/join", &body)).expect("an answer").status
+        })
+    }));
+    let mut statuses = Vec::from_iter(people.into_iter().map(|person| person.join().expect("no panic")));
+    statuses.sort_unstable();
+    assert_eq!(statuses, [200, 200, 200, 422, 422, 422, 422, 422]);
+    assert_eq!(get(&cluster, &tokens["admin"], "/v1/directory/users?q=new")["total"], 3);
+}
+
+#[test]
+fn a_join_link_ends_with_a_new_one_and_when_somebody_loses_access() {
+    let (cluster, tokens) = closed(SMALL);
+    let admin = &tokens["admin"];
+    operator(&cluster, &["user", "add", "eve", "--admin"]);
+    for (call, body) in [
+        (("POST", LINK), json!({ "days": 1, "max_uses": 1 })),
+        (("DELETE", LINK), json!({})),
+        (("DELETE", "/v1/users/bob"), json!({})),
+        (("PATCH", "/v1/users/eve"), json!({ "admin": false })),
+    ] {
+        let code = json!({ "code": new_code(&cluster, admin, 9) });
+        let check = || cluster.insist(&Request::with_body("POST", "/v1/team/join-link/check", &code)).status;
+        assert_eq!([check(), send(&cluster, admin, call, body).status, check()], [200, 200, 422], "{call:?}");
+    }
+}
+
+#[test]
+fn a_list_opens_an_existing_account_only_for_its_own_person() {
+    let (cluster, tokens) = closed(SMALL);
+    operator(&cluster, &["user", "add", "kim", "--email", "k.lee@example.org"]);
+    operator(&cluster, &["user", "add", "tom"]);
+    operator(&cluster, &["user", "add", "eve"]);
+    operator(&cluster, &["user", "disable", "eve"]);
+    let invite = |list: &str, dry_run: bool| {
+        let answer =
+            send(&cluster, &tokens["admin"], ("POST", "/v1/invitations"), json!({ "list": list, "dry_run": dry_run }));
+        answer.json["people"].as_array().expect("people").clone()
+    };
+    let list = "tom@example.net\n@kim kim@example.net\n@eve\nMaria Roe <maria@example.org>\nmaria@example.net\nK.Lee@example.org\n@tom";
+    for (dry_run, accounts) in [(true, 0), (false, 1), (false, 1)] {
+        let handles = Value::from_iter(invite(list, dry_run).iter().map(|person| person["handle"].clone()));
+        assert_eq!(handles, json!([null, null, null, "maria", null, "kim", "tom"]));
+        assert_eq!(get(&cluster, &tokens["admin"], "/v1/directory/users?q=Roe")["total"], accounts);
+    }
+    let link = invite("@maria", false)[0]["invitation"]["link"].clone();
+    let body = json!({ "secret": link.as_str().and_then(|link| link.rsplit('/').next()), "password": PASSWORD });
+    assert_eq!(cluster.insist(&Request::with_body("POST", "/v1/password", &body)).json["user"], "maria");
+    assert_eq!(invite("@maria", false)[0]["error"], "@maria is in the team already");
+}

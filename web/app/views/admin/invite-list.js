@@ -1,0 +1,146 @@
+// Invites the people of a pasted list: the list, a preview, and the links.
+
+import { call } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useId, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { searchPeople } from "../../store/people.js";
+import { session } from "../../store/session.js";
+import { askWithPassword } from "../account/password.js";
+import { openDialog } from "../ui/dialog.js";
+import { useFocus } from "../ui/focus.js";
+import { copy, Form, Problem } from "../ui/form.js";
+import { counted } from "../ui/pages.js";
+import { attempt, toast } from "../ui/toast.js";
+import { statusOf } from "./status.js";
+/** @import { FoundUser, ListedPerson } from "../../api/types.js" */
+
+const PEOPLE_MAX = 200;
+
+/** The accounts that have neither a user nor an open invitation, such as imported ones. */
+async function uninvited() {
+  const handles = [];
+  for (let cursor = ""; handles.length < PEOPLE_MAX;) {
+    const { users, next } = await searchPeople({ show: "without_password", limit: PEOPLE_MAX, cursor });
+    for (const user of /** @type {FoundUser[]} */ (users)) {
+      const { isPending, label } = statusOf(user, Date.now());
+      if (isPending && label !== "Invited") handles.push(`@${user.handle}`);
+    }
+    if (!(cursor = next ?? "")) break;
+  }
+  return handles.slice(0, PEOPLE_MAX);
+}
+
+/** @param {{ list: string, setList: (text: string) => void }} props */
+function ListField({ list, setList }) {
+  const id = useId();
+  useFocus("[name=list]");
+  const addImported = async () => {
+    const handles = await uninvited();
+    if (handles.length) setList([list, ...handles].join("\n").trim());
+    else toast("Everybody who has an account is invited.");
+  };
+  const placeholder = "Maria Roe <maria@example.com>\nkenji@example.com\nLena Novak @lena";
+  const onInput = (/** @type {any} */ event) => setList(event.target.value);
+  const next = session.value?.mail
+    ? "People with an address get their link by mail."
+    : "You get a link for each person.";
+  return h(
+    "div",
+    { class: "field" },
+    h("label", { class: "label", for: id }, "One person on each line"),
+    h("textarea", { id, name: "list", class: "input admin-list", required: true, placeholder, value: list, onInput }),
+    h(
+      "p",
+      { class: "meta" },
+      `You can paste from a spreadsheet or a mail. ${next} `,
+      h("button", { type: "button", class: "link", onClick: () => attempt(addImported()) }, "Add imported people"),
+    ),
+  );
+}
+
+/** @param {ListedPerson} person */
+function row({ line, text, handle, existing, invitation, error }) {
+  const { link, mailed, mail_error } = invitation ?? {};
+  const state = mailed
+    ? "Mail is on its way"
+    : mail_error
+    ? `No mail: ${mail_error}`
+    : existing
+    ? "Existing account"
+    : "New account";
+  return h(
+    "li",
+    { class: "row" },
+    h(
+      "div",
+      { class: "grow" },
+      h("b", null, h("bdi", null, text)),
+      error ? h(Problem, null, `Line ${line}: ${error}`) : h("p", { class: "meta" }, `@${handle} · ${state}`),
+    ),
+    link &&
+      h("button", {
+        type: "button",
+        class: "tool",
+        "aria-label": `Copy the link of ${handle}`,
+        onClick: () => copy(link),
+      }, icon("copy")),
+  );
+}
+
+/** @param {{ people: ListedPerson[] }} props */
+function Rows({ people }) {
+  useFocus(".admin-listed");
+  const faultyFirst = people.toSorted((a, b) => Number(!a.error) - Number(!b.error));
+  return h("ul", { class: "admin-listed", tabindex: 0, "aria-label": "People" }, faultyFirst.map(row));
+}
+
+/** @param {{ close: () => void }} props */
+function Steps({ close }) {
+  const [list, setList] = useState("");
+  const [people, setPeople] = useState(/** @type {ListedPerson[] | null} */ (null));
+  if (!people) {
+    const send = async () => setPeople((await call("POST", "/v1/invitations", { list, dry_run: true })).people);
+    return h(Form, { key: "list", action: "Continue", cancel: close, send }, h(ListField, { list, setList }));
+  }
+  const links = people.flatMap(({ text, invitation }) => invitation?.link ? [`${invitation.link}\t${text}`] : []);
+  if (links.length) {
+    const form = {
+      key: "links",
+      action: "Copy all links",
+      cancel: close,
+      cancelLabel: "Done",
+      send: () => copy(links.join("\n")),
+    };
+    return h(
+      Form,
+      form,
+      h("p", null, "Each link works once, within a week. You cannot see them again."),
+      h(Rows, { people }),
+    );
+  }
+  const send = async () => {
+    const answer = await askWithPassword("POST", "/v1/invitations", { list });
+    if (answer.status === 200) setPeople(answer.body.people);
+    return answer;
+  };
+  const count = people.filter(({ error }) => !error).length;
+  const form = {
+    key: "preview",
+    action: `Create ${counted(count, "invitation")}`,
+    disabled: !count,
+    cancelLabel: "Back",
+    send,
+  };
+  return h(Form, { ...form, cancel: () => setPeople(null) }, h(Rows, { people }));
+}
+
+/** @param {() => void} [onClosed] */
+export const inviteListButton = (onClosed) => {
+  const open = () => openDialog({ title: "Invite from a list", testid: "invite-list" }, (close) => h(Steps, { close }));
+  return h(
+    "button",
+    { type: "button", class: "button", onClick: () => open().closed.then(onClosed) },
+    "Invite from a list",
+  );
+};

@@ -1,0 +1,80 @@
+// The box with the team's join link, and the dialog that makes one.
+
+import { call, getOrNull } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { showClock, showDate } from "../../lib/time.js";
+import { askWithPassword } from "../account/password.js";
+import { openDialog } from "../ui/dialog.js";
+import { copy, Field, Form } from "../ui/form.js";
+import { openMenu } from "../ui/menu.js";
+import { attempt } from "../ui/toast.js";
+import { Lead } from "./parts.js";
+/** @import { JoinLink as Link } from "../../api/types.js" */
+
+const PATH = "/v1/team/join-link";
+
+/** @param {Link | null} link */
+function describe(link) {
+  if (!link) return "One link for the whole team. Each person chooses a username and a password.";
+  const used = `Used ${link.uses} of ${link.max_uses} times.`;
+  const end = `${showDate(link.expires_at)}, ${showClock(link.expires_at)}`;
+  return link.usable ? `Anyone with it can join until ${end}. ${used}` : `The last link has ended. ${used}`;
+}
+
+/** @param {(link: Link) => void} onMade */
+const openCreate = (onMade) =>
+  openDialog({ title: "New join link", testid: "new-join-link", class: "narrow" }, (close) => {
+    const send = async (/** @type {Record<string, string>} */ { days, max_uses }) => {
+      const answer = await askWithPassword("POST", PATH, { days: Number(days), max_uses: Number(max_uses) });
+      if (answer.status !== 200) return answer;
+      onMade(answer.body.link);
+      close();
+    };
+    const number = { type: "number", min: 1, required: true };
+    return h(
+      Form,
+      { action: "Create link", cancel: close, send },
+      h(Field, { label: "Days until it ends", name: "days", value: 7, max: 365, ...number }),
+      h(Field, { label: "Most people who can join", name: "max_uses", value: 50, max: 100_000, ...number }),
+      h(
+        "p",
+        { class: "meta" },
+        "It replaces the earlier link. It also ends when you remove a person or an admin role.",
+      ),
+    );
+  });
+
+/** It reads the link again when `accounts` changes, because a removal ends it. @param {{ accounts?: string }} props */
+export function JoinLink({ accounts }) {
+  const [link, setLink] = useState(/** @type {Link | null} */ (null));
+  useEffect(() => void getOrNull(PATH).then((answer) => setLink(answer?.link ?? null)), [accounts]);
+  const create = () => void openCreate(setLink);
+  const end = async () => void (await attempt(call("DELETE", PATH)) && setLink(null));
+  const more = (/** @type {any} */ event) =>
+    openMenu(event.currentTarget, {
+      label: "Actions for the join link",
+      align: "end",
+      items: [{ label: "New link", icon: "retry", run: create }, {
+        label: "End link",
+        icon: "delete",
+        danger: true,
+        run: end,
+      }],
+    });
+  const menu = { type: "button", class: "tool", "aria-label": "Actions for the join link", "aria-haspopup": "menu" };
+  return h(
+    Lead,
+    { icon: "link", title: "Join link", text: describe(link) },
+    link?.usable
+      ? h(
+        "div",
+        { class: "row admin-join" },
+        h("code", { class: "cut", "data-testid": "join-link" }, link.url),
+        h("button", { type: "button", class: "button", onClick: () => copy(link.url) }, icon("copy"), "Copy link"),
+        h("button", { ...menu, onClick: more }, icon("more")),
+      )
+      : h("button", { type: "button", class: "button", onClick: create }, "Create join link"),
+  );
+}
