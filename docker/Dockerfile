@@ -23,6 +23,9 @@ RUN if [ -n "$READY" ]; then cp "$READY" /lockstep; else \
     fi && chmod 755 /lockstep
 # Pushes and mails need the public authorities, which the base image lacks.
 RUN cp /etc/ssl/certs/ca-certificates.crt /authorities.pem || touch /authorities.pem
+# The licence notices come from the sources, or from an unpacked archive. A bare binary has none.
+RUN mkdir /doc && if [ -z "$READY" ]; then python3 packaging/notices.py > /doc/copyright; \
+    elif [ -d share/doc/lockstep ]; then cp share/doc/lockstep/copyright /doc; fi
 
 # An empty volume inherits its owner and permissions from this directory.
 FROM ${BASE} AS directories
@@ -32,6 +35,7 @@ FROM ${BASE}
 COPY --from=directories --chown=10001:10001 /image/ /
 COPY --from=build /lockstep /usr/local/bin/lockstep
 COPY --from=build /authorities.pem /etc/ssl/certs/ca-certificates.crt
+COPY --from=build /doc /usr/share/doc/lockstep
 USER 10001:10001
 WORKDIR /data
 STOPSIGNAL SIGTERM

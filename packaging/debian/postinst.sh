@@ -1,0 +1,33 @@
+#!/bin/sh
+# After an upgrade, restarts the service of `lockstep service install`. After a removal, brings the services back.
+# Services of `lockstep install` are not restarted: their operator chooses the order.
+set -e
+case "$1" in configure | abort-remove) ;; *) exit 0 ;; esac
+disabled=/var/lib/lockstep-disabled-units
+service=/etc/systemd/system/lockstep.service
+
+runs_our_program() {
+  [ -f "$1" ] && [ "$(realpath -mq "$(sed -En 's/^ExecStart="?([^" ]*).*/\1/p' "$1")")" = /usr/bin/lockstep ]
+}
+
+# A service that fails must not leave the package half installed.
+invoke() {
+  [ ! -d /run/systemd/system ] || deb-systemd-invoke "$1" "$2" || echo "$2 did not start. See: journalctl -u $2" >&2
+}
+
+if runs_our_program "$service"; then
+  invoke try-restart lockstep.service
+elif [ "$1" = configure ] && [ -z "$2" ] && [ ! -e /var/lib/lockstep ]; then
+  echo "To start a server, run with your host name: sudo lockstep service install chat.example.com"
+fi
+
+if [ -f "$disabled" ]; then
+  while read -r unit; do
+    if systemctl --quiet enable "$unit"; then invoke start "$unit"; fi
+  done <"$disabled"
+  rm "$disabled"
+fi
+
+if [ -e /usr/local/bin/lockstep ] && [ "$(realpath /usr/local/bin/lockstep)" != /usr/bin/lockstep ]; then
+  echo "/usr/local/bin/lockstep hides this package's program. Replace it: sudo ln -sf /usr/bin/lockstep /usr/local/bin/" >&2
+fi
