@@ -1,0 +1,87 @@
+{{/* The parts that pods share. */}}
+
+{{/* Takes the root context and the component's values. It ends with `volumes`, so that the caller can add one. */}}
+{{- define "lockstep.pod" -}}
+{{- $values := (first .).Values -}}
+{{- $name := include "lockstep.name" (first .) -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext: {{ toJson $values.podSecurityContext }}
+nodeSelector: {{ toJson (last .).nodeSelector }}
+tolerations: {{ toJson (last .).tolerations }}
+{{- with $values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+volumes:
+  - name: settings
+    configMap: {name: {{ $name }}-settings}
+  - name: secret
+    secret: {secretName: {{ $values.secrets.cluster | default (print $name "-secret") | quote }}, defaultMode: 288} # 0440
+  - name: peer-tls
+    secret: {secretName: {{ $values.secrets.peerTls | default (print $name "-peer-tls") | quote }}, defaultMode: 288}
+  {{- with $values.secrets.files }}
+  - name: files
+    secret: {secretName: {{ quote . }}, defaultMode: 288}
+  {{- end }}
+  - name: tmp
+    emptyDir: {}
+{{- end }}
+
+{{/* Takes the root context, the component, and its resources. */}}
+{{- define "lockstep.container" -}}
+{{- $root := first . -}}
+{{- $component := index . 1 -}}
+{{- $image := $root.Values.image -}}
+image: "{{ $image.repository }}:{{ $image.tag | default $root.Chart.AppVersion }}"
+imagePullPolicy: {{ $image.pullPolicy }}
+resources: {{ toJson (last .) }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+volumeMounts:
+  - {name: data, mountPath: /data}
+  - {name: tmp, mountPath: /tmp}
+  - {name: settings, mountPath: /etc/lockstep/settings}
+  - {name: secret, mountPath: /etc/lockstep/secret}
+  - {name: peer-tls, mountPath: /etc/lockstep/peer-tls}
+  {{- if $root.Values.secrets.files }}
+  - {name: files, mountPath: /etc/lockstep/files}
+  {{- end }}
+env:
+  - {name: LOCKSTEP_CONFIG, value: /etc/lockstep/settings/lockstep.toml}
+  {{- if eq $component "backup" }}
+  # Commands read the settings of a process, and those need a name.
+  - {name: LOCKSTEP__GATEWAY__NAME, value: backup}
+  {{- else }}
+  {{- $address := printf "$(POD).%s:7101" (include "lockstep.domain" (list $root $component)) }}
+  - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+  - {name: NUMBER, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
+  - {name: LOCKSTEP__METRICS__LISTEN, value: "0.0.0.0:7201"}
+  {{- if eq $component "node" }}
+  - {name: LOCKSTEP__NODE__ID, value: "$(NUMBER)"}
+  - {name: LOCKSTEP__NODE__DATA_DIR, value: /data/node}
+  - {name: LOCKSTEP__NODE__LISTEN, value: "0.0.0.0:7101"}
+  - {name: LOCKSTEP__NODE__ADDRESS, value: {{ quote $address }}}
+  {{- else }}
+  - {name: LOCKSTEP__GATEWAY__NAME, value: "gateway-$(NUMBER)"}
+  - {name: LOCKSTEP__GATEWAY__LISTEN, value: "0.0.0.0:8080"}
+  - {name: LOCKSTEP__WITNESS__DATA_DIR, value: /data/witness}
+  - {name: LOCKSTEP__WITNESS__LISTEN, value: "0.0.0.0:7101"}
+  - {name: LOCKSTEP__WITNESS__ADDRESS, value: {{ quote $address }}}
+  {{- end }}
+  {{- end }}
+{{- end }}
+
+{{/* Takes a value `storage`. */}}
+{{- define "lockstep.claim" -}}
+accessModes: [ReadWriteOnce]
+resources: {requests: {storage: {{ quote .size }}}}
+{{- with .className }}
+storageClassName: {{ quote . }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,87 @@
+# The values of Lockstep's chart. docs/run/kubernetes.md has the recipes.
+
+# Required: the address that people open, such as https://chat.example.com. The Ingress takes its host from it.
+url: ""
+
+image:
+  repository: "" # Required: the image of docker/Dockerfile, in your registry.
+  tag: "" # Empty: the version of the chart.
+  pullPolicy: IfNotPresent
+  pullSecrets: [] # Names of Secrets.
+
+nodes:
+  # A higher number adds data nodes. To remove the last one, such as number 4:
+  #   1. Lower the number by one, and wait until the pod is gone.
+  #   2. kubectl exec lockstep-node-1 -- lockstep remove node-4
+  #   3. kubectl delete pvc data-lockstep-node-4
+  replicas: 3
+  spread: required # required: each pod needs a host of its own. preferred: pods may share a host.
+  storage: {size: 20Gi, className: ""} # Fixed after the installation. An empty class is the default one.
+  resources:
+    requests: {cpu: 250m, memory: 512Mi}
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}
+
+gateways:
+  replicas: 2 # Add and remove them like data nodes, with `gateway` in place of `node`.
+  spread: preferred
+  storage: {size: 1Gi, className: ""} # For the vote of the witness.
+  resources:
+    requests: {cpu: 100m, memory: 128Mi}
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}
+
+# Tables of config/default.toml, for all processes. A change restarts the pods one by one.
+settings:
+  gateway:
+    # The network of the Ingress controller's pods. Without it, all people share the limits on wrong passwords.
+    forwarding_proxies: []
+    # A stopping gateway serves until the Service and the Ingress have dropped it.
+    stop_delay_ms: 5000
+
+# Names of your own Secrets. The chart makes the first two if they are empty, and keeps them.
+# Tools that use `helm template`, such as Argo CD, need both: they would make new ones at each run.
+secrets:
+  cluster: "" # With the key `secret`: 16 to 1,024 visible ASCII characters.
+  peerTls: "" # With the keys tls.crt, tls.key and ca.crt.
+  files: "" # Each key becomes a file in /etc/lockstep/files, for settings such as mail.password_file.
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+ingress:
+  enabled: true
+  className: ""
+  annotations: {}
+  tlsSecret: "" # The Secret with the certificate for `url`. Empty: the controller chooses a certificate.
+
+metrics:
+  podMonitor: false # Needs the Prometheus Operator. The pods always have the annotations prometheus.io/*.
+  labels: {} # The labels by which your Prometheus selects a PodMonitor.
+
+backup:
+  enabled: true
+  schedule: "0 3 * * *"
+  timeZone: Etc/UTC
+  keepDays: 14 # Older files are deleted after a successful backup.
+  storage: {size: 50Gi, className: ""}
+  resources:
+    requests: {cpu: 100m, memory: 128Mi}
+  nodeSelector: {}
+  tolerations: []
+
+# While this is true, new pods of data nodes wait in the container `hold`. Run `restore` or `recover` there.
+hold: false
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+clusterDomain: cluster.local

@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# Checks the chart without a cluster: Helm's lints, Kubernetes' schemas, and the refusal of wrong values.
+# It needs helm, and kubernetes-validate from PyPI.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+chart=(docker/chart --values docker/kubernetes/values.yaml)
+manifests="$(mktemp --suffix .yaml)"
+trap 'rm -f "$manifests"' EXIT
+
+# refused VALUE TEXT: the chart must refuse this value with this text.
+refused() {
+  local said
+  if said="$(helm template lockstep "${chart[@]}" --set "$1" 2>&1)" || [[ "$said" != *"$2"* ]]; then
+    echo "The chart must refuse $1 with \"$2\". It says: ${said:0:300}" >&2
+    return 1
+  fi
+}
+
+version="$(packaging/version.sh)"
+if [[ "$(grep -cFx -e "version: $version" -e "appVersion: \"$version\"" docker/chart/Chart.yaml)" != 2 ]]; then
+  echo "docker/chart/Chart.yaml: set version and appVersion to $version, as in Cargo.toml." >&2
+  exit 1
+fi
+
+# The validator has no schema for a PodMonitor, so only Helm sees it.
+helm lint --quiet --strict "${chart[@]}" --set metrics.podMonitor=true,metrics.labels.release=watch
+{
+  helm template lockstep docker/chart --set url=https://chat.example.com,image.repository=lockstep
+  helm template chat "${chart[@]}" --set 'hold=true,secrets.cluster=a,secrets.peerTls=b,image.pullSecrets={c}' \
+    --set ingress.className=d,nodes.storage.className=e,nodes.podAnnotations.f=g,nodes.nodeSelector.h=i
+  helm template small "${chart[@]}" --set nodes.replicas=1,gateways.replicas=1,backup.enabled=false,ingress.enabled=false
+} >"$manifests"
+kubernetes-validate --quiet --strict --kubernetes-version 1.34 "$manifests"
+
+refused url=chat.example.com "the address that people open"
+refused image.repository= "Push the image"
+refused nodes.replicas=0 minimum
+refused nodes.replica=4 "not allowed"
+refused settings.cluster.tls_required=false "The chart decides"
