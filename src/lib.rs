@@ -12,5 +12,6 @@ pub mod gateway;
 pub mod metrics;
 pub mod node;
 mod panics;
-pub mod settings;
 pub mod system;
+
+pub use lockstep_settings as settings;

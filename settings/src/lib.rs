@@ -39,7 +39,7 @@ use std::io::Write;
 use std::path::Path;
 
 /// The text of `config/default.toml`: every key, with its unit and reason.
-pub const DEFAULT_TOML: &str = include_str!("../../config/default.toml");
+pub const DEFAULT_TOML: &str = include_str!("../default.toml");
 
 /// In other servers, a setting of this name is only about `X-Forwarded-For`.
 const TRUSTED_PROXIES: &str = "`gateway.trusted_proxies` lets these proxies sign in as any user. If you want that, \
