@@ -26,6 +26,7 @@ pub mod heard;
 pub mod hosted;
 pub mod mailboxes;
 pub mod metrics;
+mod moving;
 pub mod node;
 pub mod observe;
 pub mod relay;

@@ -30,7 +30,7 @@ use lockstep_protocol::route::{self, Delivery, EnvelopeRefused};
 use lockstep_protocol::status::NodeStatus;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::scan::{copy, scan};
-use lockstep_protocol::storage::{Recovered, StorageError, StorageEvent};
+use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageEvent};
 use lockstep_protocol::store::VIEWS_MAX;
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::NEWEST;
@@ -132,14 +132,18 @@ pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
         log::error!("{failure}{}", failure.remedy());
         end(End::Halted(&failure.to_string()));
     };
-    let (storage, recovered) = storage::start_with_faults(
+    let open = |engine| {
+        let (mut storage, mut recovered) =
+            Storage::open(engine, config.voter.clone(), Incarnation(random()?), &config.limits)?;
+        crate::moving::adopt_address(&mut storage, &mut recovered, &config.address)?;
+        Ok((storage, recovered))
+    };
+    let (storage, recovered) = storage::start_opened_by(
         &config.data_dir,
-        config.voter.clone(),
-        Incarnation(random()?),
-        &config.limits,
         Box::new(on_events),
         Box::new(on_failure),
         config.faults.clone(),
+        open,
     )?;
     Ok(Opened { config, storage, recovered, executor_slot, on_end })
 }

@@ -240,11 +240,24 @@ pub fn start_with_faults(
     on_failure: OnFailure,
     faults: FaultPlan,
 ) -> Result<(StorageHandle, Recovered), StorageError> {
+    start_opened_by(directory, on_events, on_failure, faults, |engine| {
+        Storage::open(engine, voter, new_incarnation, limits)
+    })
+}
+
+/// Like [`start_with_faults`]. `open` may write before the thread starts.
+pub(crate) fn start_opened_by(
+    directory: &Path,
+    on_events: OnEvents,
+    on_failure: OnFailure,
+    faults: FaultPlan,
+    open: impl FnOnce(Engine) -> Result<(Storage<Engine>, Recovered), StorageError>,
+) -> Result<(StorageHandle, Recovered), StorageError> {
     let mut engine = Engine::open(directory, faults)?;
     let failure = FailureReporter(Arc::new(Mutex::new(Some(on_failure))));
     let watched = failure.clone();
     engine.watch(move |error| watched.report(error))?;
-    let (mut storage, recovered) = Storage::open(engine, voter, new_incarnation, limits)?;
+    let (mut storage, recovered) = open(engine)?;
     let (calls, waiting) = channel();
     let metrics = Arc::<StorageMetrics>::default();
     let freezer = Arc::new(Mutex::new(Some(storage.kv_mut().freezer())));

@@ -24,7 +24,7 @@
 //! - Writes: [`lock`], [`replica`], [`coordinator`], [`store`].
 //! - Reads and events: [`read`], [`feed`].
 //! - Failures: [`heartbeat`], [`election`], [`campaign`].
-//! - New nodes: [`bootstrap`], [`sync`].
+//! - New nodes: [`bootstrap`], [`sync`]. A new address: [`moving`].
 //! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`], [`backup`].
 //! - The simulator: [`invariant`], `sim`.
 //!
@@ -48,6 +48,7 @@ pub mod log;
 pub mod machine;
 pub mod member;
 pub mod message;
+pub mod moving;
 pub mod node;
 pub mod operation;
 pub mod operator;
