@@ -3,7 +3,7 @@
 //! Not here: parsing the command line and the settings file.
 
 use crate::metrics::server as metrics_server;
-use crate::metrics::sources::{GatewaySource, Sources};
+use crate::metrics::sources::{GatewaySource, NodeSource, Sources};
 use crate::node::{self, NodePlan, Running, Signals, Stopped};
 use crate::settings::Settings;
 use crate::system::unix_seconds;
@@ -13,21 +13,22 @@ use lockstep_api::call::{Route, Site};
 use lockstep_api::guards::limits::ClientLimits;
 use lockstep_api::guards::origins::{Origins, public_name};
 use lockstep_api::guards::proxies::Proxies;
-use lockstep_api::jobs::{self, retention};
+use lockstep_api::jobs::{self, certificate, retention};
 use lockstep_api::outgoing::OutgoingOptions;
 use lockstep_api::parse::names::fresh_key;
-use lockstep_api::server::listener as client_server;
+use lockstep_api::server::listener::{self as client_server, ClientServer};
 use lockstep_api::service::ClientService;
 use lockstep_api::service::tokens::SessionLimits;
 use lockstep_api::state::{ChannelPolicy, ClientApi, Options};
 use lockstep_net::acceptor::tls::{Plain, Tls};
 use lockstep_net::tls::TlsFiles;
+use lockstep_outgoing::acme::Wanted;
 use lockstep_peer::calls::CallClient;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::key::PeerKey;
 use lockstep_protocol::ids::ViewNumber;
 use lockstep_protocol::operation::Label;
-use std::net::SocketAddr;
+use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -47,47 +48,22 @@ pub struct GatewayPlan {
     pub tls: Option<TlsFiles>,
     /// A port for metrics, in addition to the client port.
     pub metrics: Option<SocketAddr>,
+    /// Whether the client port lacks `/metrics`.
+    pub hides_metrics: bool,
+    /// The certificate to order instead of `tls`, and the port for its challenges.
+    pub acme: Option<(Wanted, SocketAddr)>,
 }
 
 /// Runs a gateway until a signal arrives or its witness is removed. Needs an actix system. `site` builds the client port
 /// from the gateway's handle. An error tells the operator why the start failed.
 pub async fn run(plan: GatewayPlan, site: impl FnOnce(Arc<dyn GatewayHandle>) -> Site) -> Result<Stopped, String> {
-    let started_at = unix_seconds();
-    let GatewayPlan { mut config, name, url, listen, key, witness, tls, metrics } = plan;
-    let tls = tls.map(|files| Tls::read(&files, Plain::LocalOnly)).transpose()?.map(Arc::new);
     let mut signals = Signals::new()?;
-    let listener = node::listen_on(listen)?;
-    let mut witness = match witness {
+    let ports = Ports::bind(&plan)?;
+    let mut witness = match plan.witness.clone() {
         Some(plan) => Some(node::start(plan).await?),
         None => None,
     };
-    // The witness's disk may already know the cluster id. `leading` returns it for any view number.
-    config.cluster = witness.as_ref().and_then(|witness| witness.node.leading(ViewNumber(0)).cluster);
-    let seed = getrandom::u64().map_err(|error| format!("cannot get random numbers: {error}"))?;
-    let gateway = Gateway::default();
-    let gateway_metrics = Arc::<GatewayMetrics>::default();
-    let counts = gateway_metrics.clone();
-    let certificates = Certificates::new(tls.clone(), &key);
-    let reported_certificates = certificates.clone();
-    let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
-    let holder = Label::new(&name).map_err(|invalid| invalid.to_string())?;
-    let is_exposed = !listen.ip().is_loopback() || public_name(&url).is_some();
-    let on_thread = move || {
-        let port = Box::new(CallClient::new(&key, &name, Some(&url)).with_certificates(reported_certificates));
-        gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
-    };
-    let node = witness.as_ref().map(|witness| witness.source.clone());
-    let others = Sources { node, gateway: None, certificates, started_at };
-    let (site, sources) = with_metrics(site(handle), gateway_metrics, others);
-    node::serve_metrics(metrics, sources)?;
-    let (api, service) = (site.api.clone(), site.api.service.clone());
-    site.api.proxies.log();
-    let server = client_server::serve(listener, site, tls, on_thread).map_err(|error| format!("{listen}: {error}"))?;
-    actix_rt::spawn(retention::run(service.clone()));
-    actix_rt::spawn(api.signals.clone().run(api.gateway.clone()));
-    actix_rt::spawn(async move { jobs::send_out(&api, &holder).await });
-    actix_rt::spawn(warn_if_open(service, is_exposed));
-    log::info!("the client port is {listen}");
+    let server = start(plan, ports, witness.as_ref().map(|witness| witness.source.clone()), site)?;
     let stopped = tokio::select! {
         why = signals.next() => {
             log::info!("{why}: stopping");
@@ -107,6 +83,68 @@ pub async fn run(plan: GatewayPlan, site: impl FnOnce(Arc<dyn GatewayHandle>) ->
         why = signals.next() => log::warn!("{why} again: stopping at once"),
     }
     Ok(stopped)
+}
+
+/// The ports for clients, before they are served.
+pub(crate) struct Ports {
+    tls: Option<Arc<Tls>>,
+    listener: TcpListener,
+    challenges: Option<TcpListener>,
+}
+
+impl Ports {
+    pub(crate) fn bind(plan: &GatewayPlan) -> Result<Self, String> {
+        let given = plan.tls.as_ref().map(|files| Tls::read(files, Plain::LocalOnly)).transpose()?;
+        Ok(Self {
+            tls: given.or_else(|| plan.acme.as_ref().map(|_| Tls::supplied(Plain::LocalOnly))).map(Arc::new),
+            listener: node::listen_on(plan.listen)?,
+            challenges: plan.acme.as_ref().map(|(_, listen)| node::listen_on(*listen)).transpose()?,
+        })
+    }
+}
+
+/// Serves the ports, and starts the jobs. `voter` is the witness or the data node of this process.
+pub(crate) fn start(
+    plan: GatewayPlan,
+    Ports { tls, listener, challenges }: Ports,
+    voter: Option<NodeSource>,
+    site: impl FnOnce(Arc<dyn GatewayHandle>) -> Site,
+) -> Result<ClientServer, String> {
+    let GatewayPlan { mut config, name, url, listen, key, metrics, hides_metrics, acme, .. } = plan;
+    // The voter's disk may already know the cluster id. `leading` returns it for any view number.
+    config.cluster = voter.as_ref().and_then(|voter| voter.node.leading(ViewNumber(0)).cluster);
+    let seed = getrandom::u64().map_err(|error| format!("cannot get random numbers: {error}"))?;
+    let gateway = Gateway::default();
+    let gateway_metrics = Arc::<GatewayMetrics>::default();
+    let counts = gateway_metrics.clone();
+    let certificates = Certificates::new(tls.clone(), &key);
+    let reported_certificates = certificates.clone();
+    let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
+    let holder = Label::new(&name).map_err(|invalid| invalid.to_string())?;
+    let is_exposed = !listen.ip().is_loopback() || public_name(&url).is_some();
+    let on_thread = move || {
+        let port = Box::new(CallClient::new(&key, &name, Some(&url)).with_certificates(reported_certificates));
+        gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
+    };
+    let others = Sources { node: voter, gateway: None, certificates, started_at: unix_seconds() };
+    let (mut site, sources) = with_metrics(site(handle), gateway_metrics, others);
+    site.metrics.take_if(|_| hides_metrics);
+    node::serve_metrics(metrics, sources)?;
+    let (api, service) = (site.api.clone(), site.api.service.clone());
+    site.api.proxies.log();
+    let server =
+        client_server::serve(listener, site, tls.clone(), on_thread).map_err(|error| format!("{listen}: {error}"))?;
+    if let (Some((wanted, listen)), Some(challenges), Some(tls)) = (acme, challenges, tls) {
+        certificate::port::serve(challenges, api.clone()).map_err(|error| format!("{listen}: {error}"))?;
+        let (api, holder) = (api.clone(), holder.clone());
+        actix_rt::spawn(async move { certificate::run(&api, &holder, &wanted, &tls).await });
+    }
+    actix_rt::spawn(retention::run(service.clone()));
+    actix_rt::spawn(api.signals.clone().run(api.gateway.clone()));
+    actix_rt::spawn(async move { jobs::send_out(&api, &holder).await });
+    actix_rt::spawn(warn_if_open(service, is_exposed));
+    log::info!("the client port is {listen}");
+    Ok(server)
 }
 
 /// The routes of our own API, and of Slack's.
@@ -180,7 +218,7 @@ async fn warn_if_open(service: ClientService, is_exposed: bool) {
     }
 }
 
-async fn wait_until_removed(witness: Option<&mut Running>) {
+pub(crate) async fn wait_until_removed(witness: Option<&mut Running>) {
     match witness {
         Some(witness) => witness.wait_until_removed().await,
         None => std::future::pending().await,

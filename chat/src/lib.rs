@@ -15,7 +15,7 @@
 //! Each folder imports only those that are named before it. A feature's folder holds its records, `ops` and `reads`.
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
-//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`push`], [`mail`].
+//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`push`], [`mail`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
 //! 4. Features that find something: [`inbox`], [`alerts`], [`unread`], [`search`], [`directory`].
 //! 5. Whole messages: [`messages`], [`imports`], [`retention`].
@@ -60,6 +60,7 @@ mod testing;
 pub mod threads;
 pub mod types;
 pub mod unread;
+pub mod vault;
 
 // For other crates. The modules of this crate import each item from the module that defines it.
 pub use access::Authorizer;

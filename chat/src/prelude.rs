@@ -33,4 +33,5 @@ pub use crate::types::notes::{File, FileInfo, Note, Notes, Reaction};
 pub use crate::types::packed::Packed;
 pub use crate::types::refusal::Refusal;
 pub use crate::types::slack;
+pub use crate::vault::{VaultName, VaultRecord};
 pub use lockstep_text::fold;

@@ -5,8 +5,10 @@
 
 mod expiry;
 pub mod faults;
+mod memory;
 mod stream;
 
+pub use memory::Certified;
 pub use stream::ClientStream;
 
 use std::fmt::Display;

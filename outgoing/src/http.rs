@@ -92,7 +92,7 @@ impl Policy {
         }
     }
 
-    fn tls(&self) -> Result<Arc<ClientConfig>, String> {
+    pub(crate) fn tls(&self) -> Result<Arc<ClientConfig>, String> {
         let make = || {
             let mut roots = RootCertStore::empty();
             roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);

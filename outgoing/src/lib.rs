@@ -2,6 +2,7 @@
 //!
 //! Not here: what is sent, and retries (`lockstep_api::jobs`).
 
+pub mod acme;
 mod addresses;
 mod fault;
 pub mod http;

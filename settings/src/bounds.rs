@@ -62,6 +62,9 @@ pub const BOUNDS: &[Bound] = &[
     bound("idempotency.retention_hours", 1, 24 * 365, "hours"),
     bound("log.retain_entries", 1, 10_000_000, "entries"),
     bound("log.retain_bytes", 1 << 20, 1 << 40, "bytes"),
+    bound("acme.http_port", 1, 65_535, "a port"),
+    bound("backup.hour", 0, 23, "an hour in UTC"),
+    bound("backup.keep", 1, 10_000, "files"),
     bound("files.max_bytes", 0, 1 << 50, "bytes; 0 for no files"),
     bound("files.max_file_bytes", 1_024, 1_024 * MIB, BYTES),
     bound("gateway.request_timeout_ms", 100, HOUR_MS, MS),
@@ -139,6 +142,7 @@ fn check_gateway(layers: &Layers) -> Result<(), SettingsError> {
         "gateway.name",
         "a name that is not only digits: a number is the id of a data node",
     )?;
+    super::serving::check(layers)?;
     all_or_none(layers, &["gateway.tls_certificate", "gateway.tls_key"])?;
     check_mail(layers)?;
     if layers.is_empty("gateway.data_nodes") {

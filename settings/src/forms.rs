@@ -35,6 +35,7 @@ pub(super) enum Form {
 /// The texts and lists that have a more specific form. `*` stands for every table.
 const FORMS: &[(&str, Form)] = &[
     ("*.data_dir", Form::Path),
+    ("backup.dir", Form::Path),
     ("*.secret_file", Form::Path),
     ("mail.password_file", Form::Path),
     ("outgoing.allowed_hosts", Form::Addresses),

@@ -120,6 +120,11 @@ impl Layers {
         }
     }
 
+    /// The values that the file or a variable sets.
+    pub(super) fn changed(&self) -> impl Iterator<Item = (&String, &ValueKind)> {
+        self.values.iter().filter(|(_, placed)| placed.origin.is_some()).map(|(key, placed)| (key, &placed.value))
+    }
+
     /// Whether neither the file nor a variable sets the key.
     pub(super) fn is_default(&self, key: &str) -> bool {
         self.values.get(key).is_some_and(|placed| placed.origin.is_none())

@@ -13,6 +13,7 @@
 //! Not here: the effect of a setting (the protocol, and the code that reads it).
 
 mod bounds;
+mod changes;
 mod error;
 mod forms;
 mod layers;
@@ -20,14 +21,17 @@ mod outgoing;
 mod paths;
 mod schema;
 mod secret;
+mod serving;
 mod tables;
 mod text;
 mod toml_file;
 mod values;
 
 pub use bounds::{BOUNDS, Bound};
+pub use changes::Changes;
 pub use error::SettingsError;
 pub use secret::{SECRET_BYTES_MAX, SECRET_BYTES_MIN, Secret};
+pub use serving::{AcmeSettings, BackupSettings, certifiable_host, is_acme_directory};
 pub use tables::{
     BatchSettings, ChannelSettings, ClusterSettings, ElectionSettings, GatewaySettings, HeartbeatSettings,
     IdempotencySettings, LockSettings, LogSettings, LoggerSettings, MailSettings, MetricsSettings, NodeSettings,

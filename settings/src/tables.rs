@@ -296,6 +296,8 @@ pub struct Settings {
     pub mail: MailSettings,
     pub outgoing: OutgoingSettings,
     pub witness: WitnessSettings,
+    pub acme: super::AcmeSettings,
+    pub backup: super::BackupSettings,
     pub metrics: MetricsSettings,
     pub logger: LoggerSettings,
     /// Problems that do not prevent the start. [`Settings::load`] prints them.

@@ -459,7 +459,7 @@ pub async fn close_with_first_admin(operator: &Operator, admin: &str) -> Result<
     Ok(link)
 }
 
-async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, Failure> {
+pub(super) async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, Failure> {
     let mut all: Vec<Profile> = Vec::new();
     loop {
         let after = all.last().map(|last| last.account.user.clone());

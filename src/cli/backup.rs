@@ -106,16 +106,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     }
     let config = &config.find()?;
     let since = since.as_ref().map(|earlier| read(earlier, |_| Ok::<_, Failure>(()))).transpose()?;
-    let (summary, bytes) = block_on(async {
-        let source = Source::freeze_within(config, Duration::from_secs(*patience), Act::Backup, *last_resort).await?;
-        let (summary, bytes) = source.copy_to(file, *level, since.as_ref()).await?;
-        let operator = &source.operator;
-        // A copy that may be stale must not silence the alert about missing backups.
-        if source.is_current {
-            operator.notify(&operator.gateway.cluster().await, &Notice::BackupMade(summary.head.made_at)).await;
-        }
-        Ok::<_, Failure>((summary, bytes))
-    })?;
+    let (summary, bytes) = make(config, file, (*level, since.as_ref()), Duration::from_secs(*patience), *last_resort)?;
     let mut answer = summary_json(&summary);
     answer["bytes"] = json!(bytes);
     let mut lines = vec![format!("{}, {} kB: {}", file.display(), bytes / 1_000, describe(&summary))];
@@ -124,6 +115,26 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     }
     print(*json, &answer, lines);
     Ok(ExitCode::SUCCESS)
+}
+
+/// Writes a backup, and tells the data nodes. Also returns its size.
+pub fn make(
+    config: &Path,
+    file: &Path,
+    (level, since): (Option<i32>, Option<&Summary>),
+    patience: Duration,
+    is_last_resort: bool,
+) -> Result<(Summary, u64), Failure> {
+    block_on(async {
+        let source = Source::freeze_within(config, patience, Act::Backup, is_last_resort).await?;
+        let (summary, bytes) = source.copy_to(file, level, since).await?;
+        let operator = &source.operator;
+        // A copy that may be stale must not silence the alert about missing backups.
+        if source.is_current {
+            operator.notify(&operator.gateway.cluster().await, &Notice::BackupMade(summary.head.made_at)).await;
+        }
+        Ok((summary, bytes))
+    })
 }
 
 /// Reads all files, and checks that each follows the previous one. Returns the summary of all together.

@@ -3,14 +3,12 @@
 //!
 //! Each process has a folder with all of its files. The folder has the same path on the machine where the process runs.
 
-mod authority;
-
 use super::Failure;
 use super::unit::{SETTINGS_FILE, UNPRIVILEGED_PORT_MIN, Unit};
-use authority::Authority;
 use clap::Args;
 use lockstep_console::output::say;
 use lockstep_console::typed_path;
+use lockstep_server::authority::Authority;
 use std::fmt::Display;
 use std::fs;
 use std::io::Write;

@@ -42,7 +42,8 @@ pub enum Inspector {
 impl Inspector {
     pub fn new(Way { config, target }: &Way) -> Result<Self, Failure> {
         let patience = Duration::from_secs(target.patience.unwrap_or(PATIENCE_S));
-        if config.is_none() && (target.names_gateway() || !settings_file::is_variable_set()) {
+        let has_settings = || settings_file::is_variable_set() || settings_file::finds_only_a_server();
+        if config.is_none() && (target.names_gateway() || !has_settings()) {
             return Ok(Self::Gateways(target.reader()?));
         }
         let config = settings_file::find(config.as_ref().and_then(Option::as_deref), Wanted::Cluster)?;

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 use std::time::Duration;
 
-const UNITS: &str = "/etc/systemd/system";
+pub(super) const UNITS: &str = "/etc/systemd/system";
 /// How long the data nodes may take to say whether the cluster is closed.
 const PATIENCE: Duration = Duration::from_secs(30);
 
@@ -47,9 +47,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     if !std::fs::exists(PROGRAM).unwrap_or(false) {
         return Err(Failure::new(format!("the services run {PROGRAM}, which is missing. Copy the program there")));
     }
-    if execute("id", [USER]).is_err() {
-        execute("useradd", ["--system", "--user-group", "--shell", "/usr/sbin/nologin", USER])?;
-    }
+    add_user()?;
     for Service { folder, file_name, unit } in &services {
         let file = Path::new(UNITS).join(file_name);
         let failed = |error| Failure::new(format!("{}: {error}. Run the command with sudo", file.display()));
@@ -92,34 +90,45 @@ fn check(folder: &Path, may_be_open: bool) -> Result<Service, Failure> {
         )));
     }
     let witness = settings.witness_voter().map(|_| settings.witness.listen);
-    let port_min =
-        witness.into_iter().chain(settings.metrics_listen()).fold(listen.port(), |min, other| min.min(other.port()));
+    let port_min = witness
+        .into_iter()
+        .chain(settings.metrics_listen())
+        .chain(settings.acme().map(|(_, listen)| listen))
+        .fold(listen.port(), |min, other| min.min(other.port()));
     let unit = Unit { name: &name, command, folder: &folder, port_min };
     let (file_name, unit) = (unit.file_name(), unit.text());
     Ok(Service { folder, file_name, unit })
 }
 
+pub(super) fn add_user() -> Result<(), Failure> {
+    if execute("id", [USER]).is_err() {
+        execute("useradd", ["--system", "--user-group", "--shell", "/usr/sbin/nologin", USER])?;
+    }
+    Ok(())
+}
+
+/// `right` is a flag of `test`. Only the kernel knows the effect of groups and access lists. False without the user.
+pub(super) fn user_may(right: &str, path: &Path) -> bool {
+    let test = ["--reuid", USER, "--regid", USER, "--init-groups", "test", right].map(OsStr::new);
+    execute("setpriv", test.into_iter().chain([path.as_os_str()])).is_ok()
+}
+
 /// The service gets its own folder, but must also pass through all folders above it.
-fn refuse_closed_parents(folder: &Path) -> Result<(), Failure> {
+pub(super) fn refuse_closed_parents(folder: &Path) -> Result<(), Failure> {
     let is_open_to_all = |parent: &Path| parent.metadata().is_ok_and(|found| found.mode() & 0o001 != 0);
-    // Only the kernel knows the effect of groups and access lists. This fails too if the user does not exist yet.
-    let is_open_to_user = |parent: &Path| {
-        let test = ["--reuid", USER, "--regid", USER, "--init-groups", "test", "-x"].map(OsStr::new);
-        execute("setpriv", test.into_iter().chain([parent.as_os_str()])).is_ok()
-    };
     let Some(closed) =
-        folder.ancestors().skip(1).filter(|parent| !is_open_to_all(parent) && !is_open_to_user(parent)).last()
+        folder.ancestors().skip(1).filter(|parent| !is_open_to_all(parent) && !user_may("-x", parent)).last()
     else {
         return Ok(());
     };
     Err(Failure::new(format!(
-        "the service runs as the user {USER}, who cannot enter {0}. Run `sudo chmod o+x {0}`, or let `lockstep init` \
-         write the cluster into /var/lib/lockstep",
+        "the service runs as the user {USER}, who cannot enter {0}. Run `sudo chmod o+x {0}`, or keep the files in \
+         /var/lib/lockstep",
         closed.display()
     )))
 }
 
-fn execute<A: AsRef<OsStr>>(program: &str, arguments: impl IntoIterator<Item = A>) -> Result<(), Failure> {
+pub(super) fn execute<A: AsRef<OsStr>>(program: &str, arguments: impl IntoIterator<Item = A>) -> Result<(), Failure> {
     let output = Command::new(program).args(arguments).output();
     let output = output.map_err(|error| Failure::new(format!("`{program}` cannot be run: {error}")))?;
     if output.status.success() {

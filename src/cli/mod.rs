@@ -42,6 +42,7 @@ mod recover;
 mod replies;
 mod restore;
 mod search;
+mod serve;
 mod settings_file;
 mod star;
 mod stars;
@@ -113,6 +114,17 @@ struct CommandLine {
 enum Command {
     /// Try Lockstep: start a whole cluster on this machine
     Demo(demo::Arguments),
+    /// Run a whole server, with HTTPS and accounts
+    ///
+    /// One process runs a data node and a gateway. With HOST, it orders a certificate, and renews it. The flags are saved
+    /// as settings, so later starts need none
+    Serve(Box<serve::Arguments>),
+    /// Run a server as a systemd service, which starts at boot
+    Service(serve::service::Arguments),
+    /// Print a code with which one more machine joins this server
+    JoinCode(serve::JoinCode),
+    /// Add this machine to a cluster, copy the data, and serve
+    Join(lockstep_server::flags::Join),
     /// Break a test cluster under load, and check every promise
     Drill(drill::Arguments),
     /// Write the settings, certificates and units of a new cluster
@@ -215,11 +227,15 @@ pub fn command() -> clap::Command {
 pub fn main() -> ExitCode {
     let typed: Vec<_> = std::env::args_os().collect();
     let command = parse(&typed).unwrap_or_else(|error| help::end(&typed, &error));
-    if !matches!(command, Command::Node(_) | Command::Gateway(_)) {
+    if !matches!(command, Command::Node(_) | Command::Gateway(_) | Command::Serve(_) | Command::Join(_)) {
         crate::panics::abort_on_panic();
     }
     let done = match command {
         Command::Demo(arguments) => demo::run(&arguments),
+        Command::Serve(arguments) => serve::run(&arguments),
+        Command::Service(arguments) => serve::service::run(&arguments),
+        Command::JoinCode(arguments) => serve::join_code(&arguments),
+        Command::Join(flags) => serve::join(&flags),
         Command::Drill(arguments) => Ok(drill::run(&arguments)),
         Command::Init(arguments) => init::run(&arguments),
         Command::Install(arguments) => install::run(&arguments),

@@ -71,7 +71,7 @@ pub(super) fn refuse_unfinished_restore(data_dir: &std::path::Path) -> Result<()
     Ok(())
 }
 
-fn exit_code(stopped: Stopped) -> ExitCode {
+pub(super) fn exit_code(stopped: Stopped) -> ExitCode {
     match stopped {
         Stopped::Signal => ExitCode::SUCCESS,
         Stopped::Removed => ExitCode::from(EXIT_REMOVED),
@@ -90,12 +90,12 @@ fn peer_key_at(settings: &Settings, address: Option<Address>) -> Result<PeerKey,
     PeerKey::new(secret.as_str(), files.as_ref(), settings.cluster.tls_required).map_err(Failure::new)
 }
 
-fn node_plan(settings: &Settings) -> Result<NodePlan, Failure> {
+pub(super) fn node_plan(settings: &Settings) -> Result<NodePlan, Failure> {
     let config = voter_config(settings, settings.node_voter(), settings.node_address(), &settings.node.data_dir);
     Ok(NodePlan { config, listen: settings.node.listen, key: peer_key_at(settings, Some(settings.node_address()))? })
 }
 
-fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
+pub(super) fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
     let key = peer_key_at(settings, settings.witness_voter().map(|_| settings.witness_address()))?;
     let witness = settings.witness_voter().map(|voter| NodePlan {
         config: voter_config(settings, voter, settings.witness_address(), &settings.witness.data_dir),
@@ -120,6 +120,8 @@ fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
         witness,
         tls: settings.gateway_tls(),
         metrics: settings.metrics_listen(),
+        hides_metrics: false,
+        acme: settings.acme(),
     })
 }
 
@@ -141,6 +143,13 @@ fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &
 
 fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>), Failure> {
     let mut settings = Settings::load(Some(&arguments.config), role)?;
+    prepare(&mut settings, role);
+    let pid_file = arguments.pid_file.as_deref().map(PidFile::write).transpose()?;
+    Ok((settings, pid_file))
+}
+
+/// Sets up the logger, the end after a panic, and the limit on open files.
+pub(super) fn prepare(settings: &mut Settings, role: Role) {
     begin_logger(&settings.logger.level);
     crate::panics::halt_on_panic();
     let (files, clients) = (raise_open_files_max(), settings.gateway.connections_max as u64);
@@ -154,8 +163,6 @@ fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>
             "this process may open {files} files, so it takes {possible} connections; for more, raise `ulimit -n`"
         );
     }
-    let pid_file = arguments.pid_file.as_deref().map(PidFile::write).transpose()?;
-    Ok((settings, pid_file))
 }
 
 /// Logs short lines with time, level and message. `RUST_LOG` overrides the settings.

@@ -83,7 +83,10 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
         format!("{} has {}.", directory.display(), describe(&last)),
         format!("WARNING: {WARNING}"),
         sessions.to_owned(),
-        format!("Start the data node (`lockstep node --config {}`), then the gateways.", config.display()),
+        match settings.gateway.name.is_empty() {
+            true => format!("Start the data node (`lockstep node --config {}`), then the gateways.", config.display()),
+            false => "Start the server.".to_owned(),
+        },
         "Then start the other data nodes, each with an empty data directory.".to_owned(),
     ];
     print(

@@ -8,14 +8,13 @@ use super::unit::SETTINGS_FILE;
 use clap::Args;
 use lockstep_console::output::complain;
 use lockstep_console::{expand_path, typed_path};
+use lockstep_server::folder::{Folder, INSTALLED};
 use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 
 const VARIABLE: &str = "LOCKSTEP_CONFIG";
-/// The documented installation has a folder for each process here.
-const INSTALLED: &str = "/var/lib/lockstep";
 /// The default folder of `lockstep demo`.
 const DEMO: &str = "lockstep-data";
 
@@ -66,10 +65,19 @@ pub fn find(flag: Option<&Path>, wanted: Wanted) -> Result<PathBuf, Failure> {
     let (file, origin) = match (flag, variable()) {
         (Some(file), _) => return Ok(file.to_owned()),
         (None, Some(file)) => (named_by_variable(file)?, format!(", from {VARIABLE}")),
-        (None, None) => (Places { installed: INSTALLED.as_ref(), demo: DEMO.as_ref() }.find(wanted)?, String::new()),
+        (None, None) => (in_usual_places(wanted)?, String::new()),
     };
     SAID.call_once(|| complain(format_args!("lockstep: using the settings {}{origin}", file.display())));
     Ok(file)
+}
+
+fn in_usual_places(wanted: Wanted) -> Result<PathBuf, Failure> {
+    Places { server: Folder::usual(), installed: INSTALLED.as_ref(), demo: DEMO.as_ref() }.find(wanted)
+}
+
+/// Whether this user has a folder of `lockstep serve`, and no other cluster in the usual places.
+pub fn finds_only_a_server() -> bool {
+    in_usual_places(Wanted::Cluster).is_ok_and(|file| file == Folder::usual().settings())
 }
 
 fn named_by_variable(file: PathBuf) -> Result<PathBuf, Failure> {
@@ -84,6 +92,8 @@ fn named_by_variable(file: PathBuf) -> Result<PathBuf, Failure> {
 }
 
 struct Places<'a> {
+    server: Folder,
+    /// It has a folder for each process of `lockstep init`.
     installed: &'a Path,
     demo: &'a Path,
 }
@@ -97,6 +107,7 @@ impl Places<'_> {
             Wanted::DataNode => found.retain(|file| is_of_data_node(file)),
             Wanted::Gateway => found.retain(|file| !is_of_data_node(file)),
         }
+        found.extend(self.server.has_server().then(|| self.server.settings()));
         let next = format!("Name the file with --config FILE, or in {VARIABLE}");
         match &found[..] {
             [file] => Ok(file.clone()),
@@ -159,7 +170,12 @@ mod tests {
             std::fs::write(root.path().join(folder).join(SETTINGS_FILE), "").expect("written");
         }
         let relative = |text: String| text.replace(&format!("{}/", root.path().display()), "");
-        let found = Places { installed: &root.path().join("lib"), demo: &root.path().join("demo") }.find(wanted);
+        let found = Places {
+            server: Folder(root.path().join("server")),
+            installed: &root.path().join("lib"),
+            demo: &root.path().join("demo"),
+        }
+        .find(wanted);
         found.map(|file| relative(file.display().to_string())).map_err(|failure| relative(failure.to_string()))
     }
 
@@ -169,6 +185,8 @@ mod tests {
             (&["lib/gateway-1", "lib/node-2", "lib/node-1"][..], Wanted::Cluster, "lib/node-1"),
             (&["lib/gateway-1"], Wanted::Cluster, "lib/gateway-1"),
             (&["demo"], Wanted::Cluster, "demo"),
+            (&["server"], Wanted::Cluster, "server"),
+            (&["server", "demo"], Wanted::DataNode, "server"),
             (&["lib/gateway-1", "demo"], Wanted::Process, "lib/gateway-1"),
             (&["lib/gateway-1", "lib/node-2", "demo"], Wanted::DataNode, "lib/node-2"),
         ] {
@@ -180,6 +198,7 @@ mod tests {
     fn a_command_never_chooses_between_clusters_or_processes() {
         for (folders, wanted) in [
             (["lib/node-1", "demo"], Wanted::Cluster),
+            (["demo", "server"], Wanted::Cluster),
             (["lib/node-1", "lib/gateway-1"], Wanted::Process),
             (["lib/node-1", "lib/node-2"], Wanted::DataNode),
         ] {

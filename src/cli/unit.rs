@@ -29,26 +29,34 @@ impl Unit<'_> {
 
     pub fn text(&self) -> String {
         let Self { name, command, folder, port_min } = self;
-        let capability = if *port_min < UNPRIVILEGED_PORT_MIN { "CAP_NET_BIND_SERVICE" } else { "" };
-        // These two settings hide folders, and must not hide that of the process.
-        let is_outside = |hidden: &[&str]| if hidden.iter().any(|top| folder.starts_with(top)) { "no" } else { "yes" };
-        let (homes, temporary) = (is_outside(&["/home", "/root", "/run/user"]), is_outside(&["/tmp", "/var/tmp"]));
-        let (config, folder) = (quoted(&folder.join(SETTINGS_FILE)).replace('$', "$$"), quoted(folder));
-        format!(
-            "[Unit]
+        let config = quoted(&folder.join(SETTINGS_FILE)).replace('$', "$$");
+        text(name, &format!("{PROGRAM} {command} --config {config}"), &[folder], &[], *port_min)
+    }
+}
+
+/// A hardened unit that runs the command line `start`. It may write only to `written`, and also sees `read`.
+pub fn text(name: &str, start: &str, written: &[&Path], read: &[&Path], port_min: u16) -> String {
+    let capability = if port_min < UNPRIVILEGED_PORT_MIN { "CAP_NET_BIND_SERVICE" } else { "" };
+    // These two settings hide folders, and must not hide those of the process.
+    let is_needed = |top: &&str| written.iter().chain(read).any(|path| path.starts_with(top));
+    let is_outside = |hidden: &[&str]| if hidden.iter().any(is_needed) { "no" } else { "yes" };
+    let (homes, temporary) = (is_outside(&["/home", "/root", "/run/user"]), is_outside(&["/tmp", "/var/tmp"]));
+    let folders = Vec::from_iter(written.iter().map(|path| quoted(path))).join(" ");
+    format!(
+        "[Unit]
 Description=Lockstep {name}
 Wants=network-online.target
 After=network-online.target
 
 [Service]
 User={USER}
-ExecStart={PROGRAM} {command} --config {config}
+ExecStart={start}
 Restart=always
 RestartSec=3
 RestartPreventExitStatus={EXIT_REMOVED}
 LimitNOFILE=65536
 UMask=0077
-ReadWritePaths={folder}
+ReadWritePaths={folders}
 CapabilityBoundingSet={capability}
 AmbientCapabilities={capability}
 NoNewPrivileges=yes
@@ -72,11 +80,10 @@ SystemCallArchitectures=native
 [Install]
 WantedBy=multi-user.target
 "
-        )
-    }
+    )
 }
 
 /// systemd reads escapes as in C, and replaces specifiers that begin with `%`.
-fn quoted(path: &Path) -> String {
+pub fn quoted(path: &Path) -> String {
     format!("{path:?}").replace('%', "%%")
 }

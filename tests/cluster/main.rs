@@ -70,6 +70,7 @@ mod relay;
 mod rights;
 mod search_index;
 mod search_page;
+mod servers;
 mod shell_page;
 mod signals;
 mod slack;

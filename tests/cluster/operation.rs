@@ -5,4 +5,4 @@ mod certificates;
 mod diagnosis;
 mod installed;
 mod recipes;
-mod site;
+pub mod site;

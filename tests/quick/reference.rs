@@ -23,7 +23,7 @@ This page lists every command with its arguments. `lockstep help COMMAND` prints
 | 1 | Failure. For `status`: degraded. For `verify`: not equal. For `import`: complete, with losses. |
 | 2 | A wrong command line, or no settings were found (1 for `auth`, `user`, `token`, `audit`, `retain` and `webhook`). For `status`: not serving. For `import`: stopped. For `drill`: could not run. |
 | 70 | `node` or `gateway` has halted. Its log says why. |
-| 71 | `node` or `gateway` was removed from the cluster for good. |
+| 71 | `serve`, `node` or `gateway` was removed from the cluster for good. |
 
 ## Settings of a command
 
@@ -32,13 +32,14 @@ so they need the right to read the secret file. They take the first of these:
 
 1. The file that `--config` names.
 2. The file that the environment variable `LOCKSTEP_CONFIG` names. `sudo` drops this variable.
-3. A process in `/var/lib/lockstep`, or your demo in `./lockstep-data`. If there are both, the command refuses to choose.
+3. A server or a process in `/var/lib/lockstep`, your server in `~/.local/share/lockstep`, or your demo in `./lockstep-data`.
+   If there are several, the command refuses to choose.
 
 Without `--config`, a command prints which file it took on the standard error. `health`, `restore` and `recover` act on
 one process, so they take a default only if exactly one installed process fits. `node` and `gateway` always need `--config`.
 
 `status` and `why` ask a gateway, unless you add `--config`, with or without a file. `LOCKSTEP_CONFIG` has the same effect,
-unless `--gateway`, `--user` or `LOCKSTEP_GATEWAY` is given.
+and so has a server of `lockstep serve`, unless `--gateway`, `--user` or `LOCKSTEP_GATEWAY` is given.
 ";
 
 const METRICS: &str = "\

@@ -65,7 +65,7 @@ fn sources(folders: &[&str]) -> Vec<Source> {
 fn all_sources() -> Vec<Source> {
     let all = sources(&[
         "text", "chat", "index", "protocol", "actors", "net", "peer", "outgoing", "api", "slack", "web", "client",
-        "console", "settings", "lab", "src", "tests", "benches", "fuzz",
+        "console", "settings", "server", "lab", "src", "tests", "benches", "fuzz",
     ]);
     assert!(all.len() > 20, "the sources are found, or this file checks nothing");
     all
@@ -333,7 +333,7 @@ fn the_project_speaks_of_itself_alone() {
     ];
     let folders = [
         "text", "chat", "index", "protocol", "actors", "net", "peer", "outgoing", "api", "slack", "web", "client",
-        "console", "settings", "lab", "src", "tests", "benches", "fuzz", "docs", "config", "docker", ".ci",
+        "console", "settings", "server", "lab", "src", "tests", "benches", "fuzz", "docs", "config", "docker", ".ci",
     ];
     let mut paths = files(&folders, &["rs", "md", "toml", "sh", "yaml", "yml", "json", "html", "js", "css", "txt"]);
     paths.extend(

@@ -1,6 +1,7 @@
 //! Work that a gateway does without a request. `docs/internals/outgoing.md` explains the jobs for push and mail.
 
 mod alerts;
+pub mod certificate;
 mod lease;
 pub mod mail;
 pub mod push;

@@ -15,6 +15,7 @@ mod recent;
 mod renames;
 pub mod tokens;
 mod turns;
+pub mod vault;
 
 pub use caller::{Asked, Caller};
 

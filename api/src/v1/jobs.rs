@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 parameters! {
-    /// Shows which gateway sends pushes and mails, and what fails.
+    /// Shows which gateway sends pushes and mails, which renews the certificate, and what fails.
     pub(super) struct ListJobs {}
 }
 
@@ -24,7 +24,7 @@ struct TroubleJson<'a> {
 #[derive(Serialize, ToSchema)]
 #[schema(as = Job)]
 struct JobJson<'a> {
-    /// `push` or `mail`.
+    /// `push`, `mail` or `certificate`.
     name: &'static str,
     /// The gateway that took the job's lease last.
     gateway: Option<&'a str>,

@@ -26,16 +26,18 @@ const RECEIVER_BYTES: usize = 100;
 pub enum JobName {
     Push,
     Mail,
+    Certificate,
 }
 
 impl JobName {
-    pub const ALL: [Self; 2] = [Self::Push, Self::Mail];
+    pub const ALL: [Self; 3] = [Self::Push, Self::Mail, Self::Certificate];
 
     /// A stable name for programs and keys.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Push => "push",
             Self::Mail => "mail",
+            Self::Certificate => "certificate",
         }
     }
 

@@ -110,7 +110,7 @@ draws! {
         UseJoinLink,
         // The simulator has no gateway that sends pushes and mails. They change no conversation.
         TakeLease, SaveProgress, AddDevice, RemoveDevice, ProposePushKey, ChangeEmail, MailInvitation, RequestReset,
-        FinishLinkMail,
+        FinishLinkMail, WriteVault,
         // The simulator has no images.
         AddThumbnail,
         // Only operators' commands send these.

@@ -28,6 +28,7 @@ pub use crate::retention::ops::*;
 pub use crate::stars::ops::*;
 pub use crate::team::ChangeTeam;
 pub use crate::unread::ops::*;
+pub use crate::vault::WriteVault;
 pub use outcome::{Outcome, WrittenMessage};
 
 use crate::inbox::mentions::Called;
@@ -203,6 +204,7 @@ operations! {
     FinishLinkMail since 10,
     SetJoinLink since 10,
     UseJoinLink since 10,
+    WriteVault since 10,
 }
 
 impl Action {

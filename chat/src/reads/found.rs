@@ -38,6 +38,7 @@ use crate::types::notes::{File, Notes};
 use crate::types::packed::Packed;
 use crate::types::page::Messages;
 use crate::types::time::Timestamp;
+use crate::vault::VaultRecord;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -129,6 +130,7 @@ pub enum Found {
     Hits(Box<Self>, Option<Resume>),
     JoinLink(Option<JoinLink>),
     Invitee(Invitee),
+    Vault(Option<VaultRecord>),
 }
 
 impl Found {
@@ -303,6 +305,7 @@ plain_answers! {
     Audience(Vec<Audience>),
     News(Option<Box<News>>),
     ChannelKey(ChannelKey),
+    Vault(Option<VaultRecord>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

@@ -33,6 +33,7 @@ pub use crate::stars::reads::*;
 pub use crate::team::{ReadTeam, ReadTeamName};
 pub use crate::threads::reads::*;
 pub use crate::unread::reads::*;
+pub use crate::vault::ReadVault;
 pub use found::{AttributeLists, Found};
 
 use crate::access::Authorizer;
@@ -223,6 +224,7 @@ reads! {
     JoinedPage(ReadJoinedPage) since 10,
     JoinLink(ReadJoinLink) since 10,
     Invitee(ReadInvitee) since 10,
+    Vault(ReadVault) since 10,
 }
 
 impl Query {

@@ -1,12 +1,13 @@
 //! The TLS of a port, and which clients may use plain HTTP there.
 
-use crate::tls::{Reloadable, TlsFiles};
+use crate::tls::{Certified, Reloadable, TlsFiles};
 use std::io::{self, ErrorKind};
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
+use tokio::sync::watch;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::server::TlsStream;
@@ -14,6 +15,9 @@ use tokio_util::either::Either;
 
 /// The first byte of a TLS handshake. Plain HTTP begins with a letter.
 const HANDSHAKE: u8 = 0x16;
+
+/// How long a handshake waits for the first supplied certificate. After a start, it must be read from the cluster.
+const SUPPLY_WAIT: Duration = Duration::from_secs(2);
 
 const PLAIN: &[u8] =
     b"HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 43\r\nConnection: close\r\n\r\n\
@@ -37,20 +41,51 @@ struct Loaded {
     end: Option<u64>,
 }
 
+enum Source {
+    Files(Reloadable<Loaded>),
+    Supplied(watch::Sender<Option<Arc<Loaded>>>),
+}
+
 pub struct Tls {
-    loaded: Reloadable<Loaded>,
+    source: Source,
     plain: Plain,
 }
 
 impl Tls {
     pub fn read(files: &TlsFiles, plain: Plain) -> Result<Self, String> {
         let make = |files: &TlsFiles| Ok(Loaded { config: files.server()?.into(), end: files.expires_at() });
-        Ok(Self { loaded: Reloadable::read(files, make)?, plain })
+        Ok(Self { source: Source::Files(Reloadable::read(files, make)?), plain })
+    }
+
+    /// A port whose handshakes fail until `supply` is called.
+    pub fn supplied(plain: Plain) -> Self {
+        Self { source: Source::Supplied(watch::Sender::new(None)), plain }
+    }
+
+    /// Shows this certificate to new connections. A port with files ignores it.
+    pub fn supply(&self, Certified { config, validity }: Certified) {
+        if let Source::Supplied(current) = &self.source {
+            current.send_replace(Some(Loaded { config, end: Some(validity.end) }.into()));
+        }
+    }
+
+    fn current(&self) -> Option<Arc<Loaded>> {
+        match &self.source {
+            Source::Files(files) => Some(files.get()),
+            Source::Supplied(current) => current.borrow().clone(),
+        }
+    }
+
+    async fn config(&self) -> io::Result<Arc<ServerConfig>> {
+        if let Source::Supplied(current) = &self.source {
+            drop(tokio::time::timeout(SUPPLY_WAIT, current.subscribe().wait_for(Option::is_some)).await);
+        }
+        Ok(self.current().ok_or(ErrorKind::NotFound)?.config.clone())
     }
 
     /// The earliest expiry of the certificate and its authorities, in seconds since 1970. None if it is unreadable.
     pub fn expires_at(&self) -> Option<u64> {
-        self.loaded.get().end
+        self.current()?.end
     }
 
     /// Performs the TLS handshake within `patience`. Plain HTTP passes if `plain` allows it, and else gets a 400.
@@ -69,7 +104,7 @@ impl Tls {
                 stream.write_all(PLAIN).await?;
                 return Err(ErrorKind::InvalidData.into());
             }
-            Ok(Either::Right(Box::new(TlsAcceptor::from(self.loaded.get().config.clone()).accept(stream).await?)))
+            Ok(Either::Right(Box::new(TlsAcceptor::from(self.config().await?).accept(stream).await?)))
         };
         tokio::time::timeout(patience, agreed).await.unwrap_or_else(|_| Err(ErrorKind::TimedOut.into()))
     }
@@ -77,7 +112,7 @@ impl Tls {
 
 /// A connection to one of the machine's own addresses comes from that address, and never reaches the network.
 fn is_local(client: IpAddr, server: IpAddr) -> bool {
-    client.is_loopback() || client == server
+    client.to_canonical().is_loopback() || client == server
 }
 
 #[cfg(test)]

@@ -129,17 +129,21 @@ fn backup(cluster: &Value, now: Timestamp) -> Option<String> {
 }
 
 fn job(job: &Value) -> String {
-    let name = if job["name"] == "push" { "Push" } else { "Mail" };
+    let (name, verb) = match job["name"].as_str() {
+        Some("push") => ("Push", "sent"),
+        Some("certificate") => ("Certificate", "renewed"),
+        _ => ("Mail", "sent"),
+    };
     let (gateway, trouble) = (or_none(&field(job, "gateway")), &job["trouble"]);
     if trouble.is_null() {
-        return format!("{name}: sent by {gateway}");
+        return format!("{name}: {verb} by {gateway}");
     }
     let [at, host, cause] = ["at", "host", "cause"].map(|name| field(trouble, name));
-    let retrying = field(job, "retrying");
-    format!(
-        "{name}: FAILS at {gateway}; receivers that wait for a retry: {retrying}. At {} UTC, {host}: {cause}",
-        moment(&at)
-    )
+    let retrying = match name {
+        "Certificate" => String::new(),
+        _ => format!("; receivers that wait for a retry: {}", field(job, "retrying")),
+    };
+    format!("{name}: FAILS at {gateway}{retrying}. At {} UTC, {host}: {cause}", moment(&at))
 }
 
 /// Formats a time in its largest unit that gives at least 2.

@@ -23,13 +23,14 @@ stand_in_ssh() {
 
 # Runs the lines ExecStart of a unit as its User.
 start_unit() {
-  local file=/etc/systemd/system/$1 owner mask line
+  local file=/etc/systemd/system/$1 owner mask line rights=
+  ! grep -q '^AmbientCapabilities=CAP_NET_BIND_SERVICE' "$file" || rights=$(echo --{inh,ambient}-caps=+net_bind_service)
   owner=$(sed -n 's/^User=//p' "$file")
   mask=$(sed -n 's/^UMask=//p' "$file")
   umask "${mask:-0022}"
   cd /
   while read -r line; do
-    line="setpriv --reuid ${owner:-root} --regid ${owner:-root} --clear-groups ${line//%%/%}"
+    line="setpriv --reuid ${owner:-root} --regid ${owner:-root} --clear-groups $rights ${line//%%/%}"
     if grep -q '^Type=oneshot' "$file"; then
       eval "$line" </dev/null
     else
@@ -46,11 +47,11 @@ stand_in_systemctl() {
   [[ $unit == *.* ]] || unit=$unit.service
   complaints=$(systemd-analyze verify "/etc/systemd/system/$unit" 2>&1 | grep -i lockstep || true)
   [[ -z $complaints ]] || { echo "$complaints" && exit 1; }
-  if [[ $1 == restart ]]; then
+  if [[ $1 == restart || $1 == stop ]]; then
     kill "$(<"/run/$unit.pid")"
     tail --sleep-interval 0.1 --pid "$(<"/run/$unit.pid")" -f /dev/null
   fi
-  [[ $unit == *.timer ]] || start_unit "$unit"
+  [[ $unit == *.timer || $1 == stop ]] || start_unit "$unit"
 }
 
 # Runs inside the new mount namespace of a machine.

@@ -84,7 +84,7 @@ fn each_command_has_a_manual_page() {
     let page = |name: &str| std::fs::read_to_string(dir.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"));
     for name in names() {
         assert!(page(&format!("lockstep-{name}.1")).contains(&format!(".TH lockstep-{name} 1")), "{name}");
-        assert!(page("lockstep.1").contains(&format!("lockstep\\-{name}(1)")), "{name}");
+        assert!(page("lockstep.1").contains(&format!("lockstep-{name}(1)").replace('-', "\\-")), "{name}");
     }
     assert_eq!(printed(&["manual"], 80), page("lockstep.1"));
     assert_eq!(printed(&["manual", "user", "add"], 80), page("lockstep-user-add.1"));

@@ -1,4 +1,4 @@
-// Tells admins when pushes or mails fail.
+// Tells admins when pushes, mails or the orders of the certificate fail.
 
 import { getOrNull } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -8,13 +8,15 @@ import { Problem } from "../ui/form.js";
 /** @import { Job } from "../../api/types.js" */
 
 const POLL_MS = 15_000;
+/** @type {Record<string, string>} */
+const SUBJECTS = { push: "A push", mail: "A mail", certificate: "The renewal of the certificate" };
 
 /** @param {Job} job */
 const line = ({ name, retrying, trouble }) =>
   trouble && h(
     Problem,
     null,
-    `${name === "push" ? "A push" : "A mail"} failed (${showSince(trouble.at)}). ${trouble.host}: ${trouble.cause}.`,
+    `${SUBJECTS[name] ?? name} failed (${showSince(trouble.at)}). ${trouble.host}: ${trouble.cause}.`,
     retrying > 0 && ` Receivers that wait for a retry: ${retrying}.`,
   );
 

@@ -7,11 +7,12 @@
 //! All certificates have the default validity of `rcgen`, from 1975 to 4096. Apple limits the lifetime only of those
 //! that begin after July 2019.
 
-use crate::cli::Failure;
+use crate::Failure;
 use rcgen::{
     BasicConstraints, CertificateParams, CidrSubnet, DnType, ExtendedKeyUsagePurpose, GeneralSubtree, IsCa, Issuer,
     KeyPair, KeyUsagePurpose, NameConstraints,
 };
+use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 
 /// A permitted name that no real host has (RFC 2606). Without any permitted name, all names would be allowed.
@@ -49,18 +50,39 @@ impl Authority {
 
     /// A certificate for the process `name` on a host, and its key.
     pub fn issue(&self, name: &str, host: &str) -> Result<(String, String), Failure> {
-        let wrong = |error: rcgen::Error| Failure::new(format!("cannot create a certificate for {host}: {error}"));
-        let mut parameters = CertificateParams::new(vec![host.to_owned()]).map_err(wrong)?;
-        // OpenSSL would check an IP address here against the constraints for host names.
-        parameters.distinguished_name.push(DnType::CommonName, format!("Lockstep {name}"));
-        parameters.is_ca = IsCa::ExplicitNoCa;
-        parameters.use_authority_key_identifier_extension = true;
-        parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-        parameters.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
-        let key = KeyPair::generate().map_err(wrong)?;
-        let certificate = parameters.signed_by(&key, &self.issuer).map_err(wrong)?;
-        Ok((certificate.pem(), key.serialize_pem()))
+        issue(&self.issuer, name, host)
     }
+}
+
+/// An authority as its files have it, in PEM.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Signer {
+    pub certificate: String,
+    pub key: String,
+}
+
+impl Signer {
+    /// A certificate for the server on a host, and its key.
+    pub fn issue(&self, host: &str) -> Result<(String, String), Failure> {
+        let issuer = KeyPair::from_pem(&self.key).and_then(|key| Issuer::from_ca_cert_pem(&self.certificate, key));
+        let damaged =
+            |error| Failure(format!("the authority's files are damaged: {error}. Copy them from another machine"));
+        issue(&issuer.map_err(damaged)?, "server", host)
+    }
+}
+
+fn issue(issuer: &Issuer<'_, KeyPair>, name: &str, host: &str) -> Result<(String, String), Failure> {
+    let wrong = |error: rcgen::Error| Failure::new(format!("cannot create a certificate for {host}: {error}"));
+    let mut parameters = CertificateParams::new(vec![host.to_owned()]).map_err(wrong)?;
+    // OpenSSL would check an IP address here against the constraints for host names.
+    parameters.distinguished_name.push(DnType::CommonName, format!("Lockstep {name}"));
+    parameters.is_ca = IsCa::ExplicitNoCa;
+    parameters.use_authority_key_identifier_extension = true;
+    parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+    parameters.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+    let key = KeyPair::generate().map_err(wrong)?;
+    let certificate = parameters.signed_by(&key, issuer).map_err(wrong)?;
+    Ok((certificate.pem(), key.serialize_pem()))
 }
 
 /// Constraints hold only for the kinds of names that they mention. So both host names and IP addresses must appear.

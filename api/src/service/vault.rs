@@ -1,0 +1,45 @@
+//! Typed records of the vault. They are JSON, so that a later release can add fields.
+
+use super::ClientService;
+use crate::error::Failure;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{OperationError, Packed, ReadVault, Refusal, VaultName, WriteVault};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+const DAMAGED: Failure = Failure::Internal("a record of the vault has an unknown form; run one release everywhere");
+
+/// The default stands for a missing record.
+pub trait Vaulted: Clone + Default + PartialEq + Serialize + DeserializeOwned {
+    const NAME: VaultName;
+}
+
+impl ClientService {
+    pub async fn read_vault<T: Vaulted>(&self) -> Result<T, Failure> {
+        Ok(self.read_with_time().await?.0)
+    }
+
+    async fn read_with_time<T: Vaulted>(&self) -> Result<(T, Option<Timestamp>), Failure> {
+        let Some(record) = self.read_as_operator(ReadVault { name: T::NAME }).await? else {
+            return Ok((T::default(), None));
+        };
+        Ok((serde_json::from_slice(&record.content.0).map_err(|_| DAMAGED)?, Some(record.written_at)))
+    }
+
+    /// Changes a record atomically. `change` runs again if another process was faster. No change causes no write.
+    pub async fn change_vault<T: Vaulted, R>(&self, change: impl Fn(&mut T) -> R) -> Result<R, Failure> {
+        loop {
+            let (old, replaces) = self.read_with_time::<T>().await?;
+            let mut new = old.clone();
+            let result = change(&mut new);
+            if new == old {
+                return Ok(result);
+            }
+            let content = Packed(serde_json::to_vec(&new).map_err(|_| DAMAGED)?);
+            match self.write_as_operator(WriteVault { name: T::NAME, replaces, content }).await {
+                Err(Failure::Operation(OperationError::Aborted | OperationError::Refused(Refusal::LeaseLost))) => {}
+                written => return written.map(|_| result),
+            }
+        }
+    }
+}

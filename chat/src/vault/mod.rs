@@ -1,0 +1,101 @@
+//! Records that only the processes of the cluster may read, such as private keys. No admin can read them.
+//!
+//! The store does not know their content. It only lets one of two concurrent changes win.
+
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys::compose;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::packed::Packed;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// Stored: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum VaultName {
+    /// The gateways' certificate, and the state of its renewal.
+    Certificate,
+    /// The codes with which machines join.
+    JoinCodes,
+}
+
+impl VaultName {
+    fn key(self) -> Vec<u8> {
+        compose(b'S', &["v"], Some(self as u64))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VaultRecord {
+    pub written_at: Timestamp,
+    pub content: Packed,
+}
+
+/// Replaces a record. It is refused with `LeaseLost`, unless `replaces` is the `written_at` of the current one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct WriteVault {
+    pub name: VaultName,
+    pub replaces: Option<Timestamp>,
+    pub content: Packed,
+}
+
+impl Operation for WriteVault {
+    type Output = Done;
+
+    fn text_bytes(&self) -> usize {
+        self.content.0.len()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"WriteVault", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        let current = store.read::<VaultRecord>(&self.name.key())?;
+        require(current.map(|record| record.written_at) == self.replaces, Refusal::LeaseLost)?;
+        Ok(ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        let record = VaultRecord { written_at: context.at, content: self.content.clone() };
+        context.store.put(self.name.key(), encode(&record));
+        Ok(context.done())
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadVault {
+    pub name: VaultName,
+}
+
+impl Read for ReadVault {
+    type Output = Option<VaultRecord>;
+
+    const COST: Cost = Cost::Record;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        Ok(store.read(&self.name.key())?)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,125 @@
+//! Orders one certificate by ACME (RFC 8555) with the challenge HTTP-01, and names the remedy for a failure.
+
+mod transport;
+
+pub use transport::RETRY_AFTER_MAX_S;
+
+use crate::fault::{Fault, Next, Step};
+use crate::http::Policy;
+use instant_acme::{
+    Account, AuthorizationStatus, ChallengeType, Error, Identifier, NewAccount, NewOrder, Order, OrderStatus, Problem,
+    RetryPolicy,
+};
+use std::time::Duration;
+use transport::Transport;
+
+const POLLING: RetryPolicy = RetryPolicy::new().backoff(1.5).timeout(Duration::from_secs(90));
+
+/// The wanted certificate, and its source.
+#[derive(Clone, Debug)]
+pub struct Wanted {
+    pub host: String,
+    /// The URL of the authority's directory.
+    pub directory: String,
+    /// The contact of a new account. It may be empty.
+    pub email: String,
+}
+
+/// A value that the caller must store before the order goes on.
+pub enum Keep {
+    /// The credentials of a new account.
+    Account(String),
+    /// The answer that all servers of the host must give at port 80. It begins with its token and a dot.
+    Challenge(String),
+}
+
+/// Returns the chain and its new key, in PEM. `Next::Forget` means that the account is no longer usable.
+pub async fn order(
+    wanted: &Wanted,
+    policy: &Policy,
+    account: Option<&str>,
+    keep: impl AsyncFn(Keep),
+) -> Result<(String, String), Fault> {
+    let tls = policy.tls().map_err(|cause| Fault::new(&wanted.host, Step::Tls, cause))?;
+    let transport = Transport::new(&tls);
+    let ordered = async {
+        let account = sign_in(wanted, transport.clone(), account, &keep).await?;
+        let mut order = account.new_order(&NewOrder::new(&[Identifier::Dns(wanted.host.clone())])).await?;
+        prove(&mut order, &keep).await?;
+        let key = order.finalize().await?;
+        Ok((order.poll_certificate(&POLLING).await?, key))
+    };
+    ordered.await.map_err(|error| explain(wanted, &error, transport.retry_after()))
+}
+
+async fn sign_in(
+    wanted: &Wanted,
+    transport: Transport,
+    known: Option<&str>,
+    keep: &impl AsyncFn(Keep),
+) -> Result<Account, Error> {
+    let builder = Account::builder_with_http(Box::new(transport));
+    if let Some(credentials) = known.and_then(|known| serde_json::from_str(known).ok()) {
+        return builder.from_credentials(credentials).await;
+    }
+    let address = format!("mailto:{}", wanted.email);
+    let contact = &Vec::from_iter((!wanted.email.is_empty()).then_some(address.as_str()));
+    let new = NewAccount { contact, terms_of_service_agreed: true, only_return_existing: false };
+    let (account, credentials) = builder.create(&new, wanted.directory.clone(), None).await?;
+    keep(Keep::Account(serde_json::to_string(&credentials)?)).await;
+    Ok(account)
+}
+
+/// Proves the control of the order's only host, unless the authority remembers an earlier proof.
+async fn prove(order: &mut Order, keep: &impl AsyncFn(Keep)) -> Result<(), Error> {
+    let mut all = order.authorizations();
+    let mut authorization = all.next().await.ok_or("an authorization")??;
+    if authorization.status == AuthorizationStatus::Pending {
+        let mut challenge = authorization.challenge(ChallengeType::Http01).ok_or("the challenge HTTP-01")?;
+        keep(Keep::Challenge(challenge.key_authorization().as_str().to_owned())).await;
+        challenge.set_ready().await?;
+    }
+    if order.poll_ready(&POLLING).await? == OrderStatus::Ready {
+        return Ok(());
+    }
+    // Let's Encrypt gives the reason only in the challenge.
+    let mut all = order.authorizations();
+    let mut authorization = all.next().await.ok_or("an authorization")??;
+    let problem = authorization.refresh().await?.challenges.iter().find_map(|challenge| challenge.error.clone());
+    Err(problem.map_or(Error::Str("the reason for an invalid order"), Error::Api))
+}
+
+/// The remedy comes first, because a long cause is cut.
+fn explain(wanted: &Wanted, error: &Error, pause: Duration) -> Fault {
+    let Error::Api(Problem { r#type, detail, .. }) = error else {
+        let causes = std::iter::successors(Some::<&dyn std::error::Error>(error), |error| error.source());
+        let (cause, directory) = (causes.last().unwrap_or(error), &wanted.directory);
+        let remedy = "check `acme.directory`, `outgoing.tls_authority`, and this machine's access to the internet";
+        let text = format!("the authority at {directory} gives no usable answer; {remedy} ({cause})");
+        return Fault::new(&wanted.host, Step::Connection, text).then(Next::Retry(pause));
+    };
+    let kind = r#type.as_deref().and_then(|name| name.rsplit(':').next()).unwrap_or_default();
+    let fault =
+        Fault::new(&wanted.host, Step::Answer, format!("{} ({})", remedy(kind), detail.as_deref().unwrap_or(kind)));
+    fault.then(if kind == "accountDoesNotExist" { Next::Forget } else { Next::Retry(pause) })
+}
+
+/// For the errors of RFC 8555, section 6.7.
+fn remedy(kind: &str) -> &'static str {
+    match kind {
+        "dns" => "the authority finds no address for this name; add an A or AAAA record for this server to the DNS",
+        "connection" => {
+            "the authority cannot reach port 80; open it in the firewall, and check that the DNS points here"
+        }
+        "unauthorized" | "incorrectResponse" | "tls" => {
+            "another server answered the authority; let all A and AAAA records of this name point to Lockstep's machines"
+        }
+        "caa" => "a CAA record forbids this authority; allow it in the DNS",
+        "rateLimited" => "a rate limit of the authority is reached; wait, because Lockstep tries again when it ends",
+        "invalidContact" | "unsupportedContact" => "the authority refuses the contact; correct `acme.email`",
+        "accountDoesNotExist" => "the authority has lost the account; wait, because the next try makes a new one",
+        _ => {
+            "the authority refuses the order; use another host name, another `acme.directory`, or your own certificate"
+        }
+    }
+}

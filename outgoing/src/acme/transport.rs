@@ -1,0 +1,86 @@
+//! The HTTP client of the ACME library. It limits answers, and keeps the authority's `Retry-After`.
+//!
+//! The operator has named the authority, so its address need not be public.
+
+use awc::http::header::HttpDate;
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use http::header::RETRY_AFTER;
+use http::{Method, Request, Uri};
+use http_body_util::{BodyExt, Limited};
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::TokioExecutor;
+use instant_acme::{BodyWrapper, BytesResponse, Error, HttpClient};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, SystemTime};
+use tokio_rustls::rustls::ClientConfig;
+
+const ANSWER_BYTES_MAX: usize = 256 << 10;
+const TIMEOUT: Duration = Duration::from_secs(30);
+/// The longest rate limit of Let's Encrypt lasts a week.
+pub const RETRY_AFTER_MAX_S: u64 = 7 * 86_400;
+
+#[derive(Clone)]
+pub(super) struct Transport {
+    client: Client<HttpsConnector<HttpConnector>, BodyWrapper<Bytes>>,
+    retry_after_s: Arc<AtomicU64>,
+}
+
+impl Transport {
+    pub(super) fn new(tls: &ClientConfig) -> Self {
+        let connector = HttpsConnectorBuilder::new().with_tls_config(tls.clone()).https_only().enable_http1().build();
+        Self { client: Client::builder(TokioExecutor::new()).build(connector), retry_after_s: Arc::default() }
+    }
+
+    /// The pause that the last answer asked for.
+    pub(super) fn retry_after(&self) -> Duration {
+        Duration::from_secs(self.retry_after_s.load(Ordering::Relaxed))
+    }
+
+    async fn exchange(self, request: Request<BodyWrapper<Bytes>>) -> Result<BytesResponse, Error> {
+        let is_directory = request.method() == Method::GET;
+        let response = self.client.request(request).await.map_err(|error| Error::Other(error.into()))?;
+        let (mut parts, body) = response.into_parts();
+        // The library panics at a huge `Retry-After`, and at a `newNonce` that is no address.
+        let pause_s = parts.headers.remove(RETRY_AFTER).and_then(|value| seconds(value.to_str().ok()?));
+        parts.headers.extend(pause_s.map(|pause_s| (RETRY_AFTER, pause_s.into())));
+        self.retry_after_s.store(pause_s.unwrap_or(0), Ordering::Relaxed);
+        let body = Limited::new(body, ANSWER_BYTES_MAX).collect().await.map_err(Error::Other)?.to_bytes();
+        if is_directory && nonce_address(&body).is_none() {
+            return Err(Error::Other(format!("the answer {} is no ACME directory", parts.status).into()));
+        }
+        Ok(BytesResponse { parts, body: Box::new(body) })
+    }
+}
+
+impl HttpClient for Transport {
+    fn request(&self, request: Request<BodyWrapper<Bytes>>) -> BoxFuture<'static, Result<BytesResponse, Error>> {
+        let exchange = tokio::time::timeout(TIMEOUT, self.clone().exchange(request));
+        Box::pin(async { exchange.await.unwrap_or_else(|_| Err(Error::Other("no answer came in time".into()))) })
+    }
+}
+
+fn nonce_address(directory: &[u8]) -> Option<Uri> {
+    serde_json::from_slice::<serde_json::Value>(directory).ok()?["newNonce"].as_str()?.parse().ok()
+}
+
+fn seconds(retry_after: &str) -> Option<u64> {
+    let until_date = || SystemTime::from(retry_after.parse::<HttpDate>().ok()?).duration_since(SystemTime::now()).ok();
+    Some(retry_after.parse().ok().or_else(|| Some(until_date()?.as_secs()))?.min(RETRY_AFTER_MAX_S))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_at_which_the_library_would_panic_do_not_reach_it() {
+        let pauses = ["120", "18446744073709551615", "Fri, 31 Dec 9999 23:59:59 GMT", "soon"].map(seconds);
+        assert_eq!(pauses, [Some(120), Some(RETRY_AFTER_MAX_S), Some(RETRY_AFTER_MAX_S), None]);
+        let directories = [r#"{"newNonce":"https://a/n"}"#, r#"{"newNonce":"a b"}"#, "[]", "<html>"];
+        assert_eq!(directories.map(|text| nonce_address(text.as_bytes()).is_some()), [true, false, false, false]);
+    }
+}

@@ -1,0 +1,123 @@
+//! The flags of `serve` and `join`. `lockstep service` takes the same ones.
+
+use crate::folder::Folder;
+use crate::network::is_own;
+use clap::builder::TypedValueParser;
+use clap::{Args, ValueEnum};
+use lockstep_api::guards::origins::origin;
+use lockstep_console::typed_path;
+use lockstep_protocol::operation::{Invalid, UserName};
+use lockstep_settings::is_acme_directory;
+use std::net::{IpAddr, SocketAddr};
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub struct Serve {
+    /// The name that people open, such as chat.example.com [default: as before, at first only 127.0.0.1:8080]
+    #[arg(value_name = "HOST", value_parser = url)]
+    pub(crate) url: Option<String>,
+    /// The handle of the first admin. It cannot be changed [default: admin]
+    #[arg(long, value_name = "HANDLE", value_parser = handle)]
+    pub admin: Option<UserName>,
+    /// Order no certificate: a proxy at this address does HTTPS, and passes requests to port 8080
+    #[arg(long, value_name = "IP", value_delimiter = ',', requires = "url", conflicts_with = "certificate")]
+    pub(crate) proxy: Vec<IpAddr>,
+    /// Order no certificate: show this one, with its chain, in PEM
+    #[arg(long, value_name = "FILE", value_parser = absolute(), requires_all = ["url", "key"])]
+    pub(crate) certificate: Option<PathBuf>,
+    /// The key of --certificate
+    #[arg(long, value_name = "FILE", value_parser = absolute(), requires = "certificate")]
+    pub(crate) key: Option<PathBuf>,
+    /// The authority that issues the certificate. An order accepts its terms [default: Let's Encrypt]
+    #[arg(long, value_name = "URL", value_parser = directory)]
+    pub(crate) acme_directory: Option<String>,
+    /// The contact for the authority
+    #[arg(long, value_name = "ADDRESS")]
+    pub(crate) acme_email: Option<String>,
+    /// Also trust the authorities of this PEM file in outgoing connections, such as that to --acme-directory
+    #[arg(long, value_name = "FILE", value_parser = absolute())]
+    pub(crate) trust: Option<PathBuf>,
+    /// The port for the authority's challenge, and for redirects to HTTPS [default: 80]
+    #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..))]
+    pub(crate) http_port: Option<u16>,
+    #[command(flatten)]
+    pub machine: Machine,
+}
+
+#[derive(Debug, Args)]
+pub struct Join {
+    /// The code that `lockstep join-code` has printed on a machine of the cluster
+    pub(crate) code: String,
+    /// Run only one part on this machine [default: both]
+    #[arg(long, value_name = "PART", value_enum)]
+    pub(crate) only: Option<Part>,
+    #[command(flatten)]
+    pub machine: Machine,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Part {
+    /// A data node: holds a copy of all data
+    Node,
+    /// A gateway: takes the requests of clients, and votes
+    Gateway,
+}
+
+#[derive(Debug, Args)]
+pub struct Machine {
+    /// The folder for settings and data [default: /var/lib/lockstep for root, else ~/.local/share/lockstep]
+    #[arg(long, value_parser = absolute())]
+    dir: Option<PathBuf>,
+    /// Make a backup in this folder every night
+    #[arg(long, value_name = "DIR", value_parser = absolute())]
+    pub(crate) backups: Option<PathBuf>,
+    /// The port for browsers and programs [default: 443 on all interfaces with HTTPS, else 8080]
+    #[arg(long, value_name = "IP:PORT")]
+    pub(crate) listen: Option<SocketAddr>,
+    /// How the other machines of the cluster reach this one [default: taken from this machine's routes]
+    #[arg(long, value_name = "HOST", value_parser = own_host)]
+    pub(crate) address: Option<String>,
+    /// The first of three ports for the other machines [default: 7101]
+    #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1_024..=65_000))]
+    pub(crate) peer_port: Option<u16>,
+}
+
+impl Machine {
+    pub fn folder(&self) -> Folder {
+        self.dir.clone().map_or_else(Folder::usual, Folder)
+    }
+}
+
+/// Settings are text, and are read in other working directories.
+fn absolute() -> impl TypedValueParser<Value = PathBuf> {
+    typed_path().try_map(|path| {
+        std::path::absolute(path).ok().filter(|path| path.to_str().is_some()).ok_or("choose a path in UTF-8")
+    })
+}
+
+fn handle(typed: &str) -> Result<UserName, Invalid> {
+    UserName::handle(typed.trim_start_matches('@'))
+}
+
+fn is_plain(text: &str, signs: &[u8]) -> bool {
+    (1..=253).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric() || signs.contains(&b))
+}
+
+fn url(typed: &str) -> Result<String, &'static str> {
+    let url = origin(&format!("https://{}", typed.trim().trim_start_matches("https://").trim_end_matches('.')));
+    url.filter(|url| is_plain(url, b"-.:/[]"))
+        .ok_or("write a host name without http:// and without a path, such as chat.example.com")
+}
+
+fn directory(typed: &str) -> Result<String, &'static str> {
+    is_acme_directory(typed).then(|| typed.to_owned()).ok_or("write the address of an ACME directory, with https://")
+}
+
+fn own_host(typed: &str) -> Result<String, &'static str> {
+    match typed.trim_matches(['[', ']']).parse::<IpAddr>() {
+        Ok(ip) if is_own(ip) && !ip.is_unspecified() => Ok(ip.to_string()),
+        Ok(_) => Err("this machine does not have that address. Choose one that `ip address` shows, or a host name"),
+        Err(_) if is_plain(typed, b"-.") => Ok(typed.to_lowercase()),
+        Err(_) => Err("write an IP address or a host name, without a port"),
+    }
+}

@@ -1,0 +1,116 @@
+//! The folder with all files of a server: settings, secret, certificates and data. Only its owner can read it.
+
+use crate::Failure;
+use crate::authority::Signer;
+use lockstep_settings::Changes;
+use nix::unistd::geteuid;
+use std::fs::{self, DirBuilder, File, TryLockError};
+use std::io::{self, ErrorKind, Write};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::path::{Path, PathBuf};
+use tempfile::NamedTempFile;
+
+pub const INSTALLED: &str = "/var/lib/lockstep";
+const SETTINGS: &str = "lockstep.toml";
+pub(crate) const AUTHORITY: &str = "authority.pem";
+pub(crate) const AUTHORITY_KEY: &str = "authority-key.pem";
+
+const HEAD: &str = "# The settings of this server. Every other key has its default. Restart the server after a change.
+# `lockstep serve` saves its flags here, and keeps cluster.seeds current.";
+
+/// An absolute path.
+#[derive(Clone, Debug)]
+pub struct Folder(pub PathBuf);
+
+impl Folder {
+    /// The default of this user.
+    pub fn usual() -> Self {
+        let installed = Self(INSTALLED.into());
+        let home = std::env::home_dir().filter(|_| !geteuid().is_root() && !installed.has_server());
+        home.map_or(installed, |home| Self(home.join(".local/share/lockstep")))
+    }
+
+    pub fn settings(&self) -> PathBuf {
+        self.0.join(SETTINGS)
+    }
+
+    pub fn has_server(&self) -> bool {
+        self.settings().exists()
+    }
+
+    /// The path of a file, for a setting.
+    pub(crate) fn path(&self, name: &str) -> String {
+        self.0.join(name).display().to_string()
+    }
+
+    pub(crate) fn signer(&self) -> Result<Signer, Failure> {
+        Ok(Signer { certificate: read(&self.0.join(AUTHORITY))?, key: read(&self.0.join(AUTHORITY_KEY))? })
+    }
+
+    pub(crate) fn require_empty(&self) -> Result<(), Failure> {
+        let is_empty = match fs::read_dir(&self.0) {
+            Ok(entries) => entries.flatten().all(|entry| entry.file_name() == "lost+found"),
+            Err(error) if error.kind() == ErrorKind::NotFound => true,
+            Err(error) => return Err(self.unusable(&error)),
+        };
+        let problem = match self.has_server() {
+            _ if is_empty => return Ok(()),
+            true => "has a server already, which `lockstep serve` or `lockstep service install` starts",
+            false => "is not empty",
+        };
+        Err(Failure(format!(
+            "{} {problem}. Nothing was changed. For a new server, name an empty folder with --dir",
+            self.0.display()
+        )))
+    }
+
+    /// The server's own user could not open the files that root writes.
+    pub fn require_own(&self) -> Result<(), Failure> {
+        if self.settings().metadata().is_ok_and(|file| file.uid() != geteuid().as_raw()) {
+            let next = "Run the command as that user, or use `sudo lockstep service install`";
+            return Err(Failure(format!("the server in {} belongs to another user. {next}", self.0.display())));
+        }
+        Ok(())
+    }
+
+    /// Creates the folder, and keeps other servers out until the result is dropped.
+    pub fn lock(&self) -> Result<File, Failure> {
+        let made = DirBuilder::new().recursive(true).mode(0o700).create(&self.0);
+        let is_writable = made.and_then(|()| tempfile::tempfile_in(&self.0));
+        let folder = is_writable.and_then(|_| File::open(&self.0)).map_err(|error| self.unusable(&error))?;
+        match folder.try_lock() {
+            Ok(()) => Ok(folder),
+            Err(TryLockError::WouldBlock) => {
+                Err(Failure(format!("the server in {} runs already; stop it first", self.0.display())))
+            }
+            Err(TryLockError::Error(error)) => Err(self.unusable(&error)),
+        }
+    }
+
+    pub fn change_settings(&self, changes: &Changes) -> Result<(), Failure> {
+        self.write(SETTINGS, &changes.applied_to(&self.settings(), HEAD)?)
+    }
+
+    /// Replaces a file durably, in one step. It follows no link, because root writes into the service's folder.
+    pub(crate) fn write(&self, name: &str, text: &str) -> Result<(), Failure> {
+        let path = self.0.join(name);
+        if fs::read(&path).is_ok_and(|old| old == text.as_bytes()) {
+            return Ok(());
+        }
+        let written = NamedTempFile::new_in(&self.0).and_then(|mut file| {
+            file.write_all(text.as_bytes())?;
+            file.as_file().sync_all()?;
+            file.persist(path)?;
+            File::open(&self.0)?.sync_all()
+        });
+        written.map_err(|error| self.unusable(&error))
+    }
+
+    fn unusable(&self, error: &io::Error) -> Failure {
+        Failure(format!("{}: {error}. Use sudo, or name a folder that you can write with --dir", self.0.display()))
+    }
+}
+
+pub(crate) fn read(path: &Path) -> Result<String, Failure> {
+    fs::read_to_string(path).map_err(|error| Failure(format!("{} cannot be read: {error}", path.display())))
+}

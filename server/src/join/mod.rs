@@ -1,0 +1,66 @@
+//! Adds a machine: it trades a code for the cluster's secret, authority and settings, at the join port of a server.
+//!
+//! The code pins the authority, so the new machine shows it to no stranger. The replication protocol then copies the
+//! data, as for any new node.
+
+mod client;
+mod code;
+mod ledger;
+mod pinned;
+mod port;
+
+pub use client::join;
+pub use port::serve;
+
+use crate::Failure;
+use crate::authority::Signer;
+use crate::folder::{AUTHORITY, AUTHORITY_KEY, Folder};
+use crate::network::{JOIN_OFFSET, address, host_of};
+use code::{Code, Secret};
+use ledger::Ledger;
+use lockstep_api::jobs::certificate::now_s;
+use lockstep_api::service::ClientService;
+use lockstep_settings::{Changes, Settings};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+const PATH: &str = "/join/v1";
+const RELEASE: &str = env!("CARGO_PKG_VERSION");
+
+#[derive(Serialize, Deserialize)]
+struct Request {
+    secret: Secret,
+    release: String,
+    /// The peer port of the new machine.
+    address: String,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Grant {
+    /// The id of the data node, and the end of the gateway's name.
+    number: u32,
+    secret: String,
+    /// Every machine has the key, so that any of them can replace a lost one.
+    signer: Signer,
+    settings: Changes,
+    /// The texts of the files that settings name, by the setting's key.
+    files: BTreeMap<String, String>,
+}
+
+pub(crate) fn listen(settings: &Settings) -> SocketAddr {
+    SocketAddr::new(settings.node.listen.ip(), settings.node.listen.port().saturating_add(JOIN_OFFSET))
+}
+
+/// A code that leads to the server in `folder`.
+pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientService) -> Result<String, Failure> {
+    let authority = lockstep_net::tls::certificates(&folder.0.join(AUTHORITY)).unwrap_or_default();
+    let Some(authority) = authority.first().filter(|_| folder.0.join(AUTHORITY_KEY).exists()) else {
+        let next = "Add a node to another cluster as docs/run/nodes.md says";
+        return Err(Failure(format!("{} is no folder of `lockstep serve`. {next}", folder.0.display())));
+    };
+    let address = address(host_of(settings.node_address().as_str()), listen(settings).port());
+    let code = Code { secret: crate::random()?, authority: code::digest(authority), address };
+    service.change_vault(|ledger: &mut Ledger| ledger.add(&code.secret, now_s())).await?;
+    Ok(code.text())
+}

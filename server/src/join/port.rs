@@ -1,0 +1,127 @@
+//! The join port of a server. The peer port cannot do this job, because it admits only clients with a certificate.
+
+use super::ledger::{Ledger, Refused};
+use super::{Grant, PATH, RELEASE, Request};
+use crate::folder::{self, Folder};
+use crate::{Failure, network};
+use actix_web::{App, HttpResponse, web};
+use lockstep_actors::gateway::GatewayHandle;
+use lockstep_api::jobs::certificate::now_s;
+use lockstep_api::service::ClientService;
+use lockstep_net::Connections;
+use lockstep_net::acceptor::tls::{Plain, Tls};
+use lockstep_net::acceptor::{self, Port, PortLimits, Server};
+use lockstep_net::tls::Certified;
+use lockstep_settings::{Changes, Settings};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+const REQUEST_BYTES_MAX: usize = 1_024;
+
+const LIMITS: PortLimits = PortLimits {
+    header_timeout: Duration::from_secs(10),
+    idle_timeout: Duration::from_secs(1),
+    silence_max: Duration::from_secs(60),
+    connections_max: 32,
+    connections_per_address_max: 8,
+};
+
+/// The beginnings of the keys that each machine sets for itself.
+const OWN: [&str; 8] = [
+    "node.",
+    "witness.",
+    "metrics.",
+    "backup.dir",
+    "cluster.secret_file",
+    "cluster.tls_",
+    "gateway.name",
+    "gateway.data_nodes",
+];
+
+struct Source {
+    folder: Folder,
+    secret: String,
+    service: ClientService,
+    cluster: Arc<dyn GatewayHandle>,
+}
+
+/// Needs an actix system.
+pub fn serve(
+    folder: Folder,
+    settings: &Settings,
+    service: ClientService,
+    cluster: Arc<dyn GatewayHandle>,
+) -> Result<Server, Failure> {
+    let (signer, tls) = (folder.signer()?, Arc::new(Tls::supplied(Plain::Never)));
+    let (own, key) = signer.issue(network::host_of(settings.node_address().as_str()))?;
+    tls.supply(Certified::from_pem(&(own + &signer.certificate), &key).map_err(Failure)?);
+    let listener = network::listen(super::listen(settings), "choose other ports with --peer-port")?;
+    let port = Port {
+        listener,
+        limits: LIMITS,
+        connections: Connections::default(),
+        tls: Some(tls),
+        is_closed: Arc::default(),
+    };
+    let source = web::Data::new(Source { folder, secret: settings.secret()?.as_str().to_owned(), service, cluster });
+    let app = || {
+        App::new()
+            .app_data(source)
+            .app_data(web::JsonConfig::default().limit(REQUEST_BYTES_MAX))
+            .route(PATH, web::post().to(answer))
+    };
+    acceptor::serve(port, || {}, app).map_err(|error| Failure(format!("the join port: {error}")))
+}
+
+async fn answer(source: web::Data<Source>, request: web::Json<Request>) -> HttpResponse {
+    match source.admit(&request).await {
+        Ok(grant) => HttpResponse::Ok().json(grant),
+        Err(failure) => HttpResponse::Forbidden().body(failure.0),
+    }
+}
+
+impl From<Refused> for Failure {
+    fn from(refused: Refused) -> Self {
+        Self(format!("{refused}. Nothing was changed. Make a new code with `lockstep join-code`"))
+    }
+}
+
+impl Source {
+    /// The code is tried first, so that a stranger causes one read at most. It is used up last.
+    async fn admit(&self, Request { secret, release, address }: &Request) -> Result<Grant, Failure> {
+        let unavailable = || Failure::new("the cluster does not serve at the moment. Check it with `lockstep status`");
+        self.service.read_vault::<Ledger>().await.map_err(|_| unavailable())?.redeem(secret, address, now_s(), 0)?;
+        if release != RELEASE {
+            return Err(Failure(format!(
+                "the cluster runs Lockstep {RELEASE}, and this is {release}. Install the same release"
+            )));
+        }
+        let report = self.cluster.cluster().await;
+        let members = &report.primary().ok_or_else(unavailable)?.status.members;
+        if let Some(member) = members.iter().find(|member| !member.removed && member.peer.address.as_str() == address) {
+            let name = member.peer.voter.process_name();
+            return Err(Failure(format!(
+                "{name} has the address {address}. If it is gone for good, first run `lockstep remove {name}` in the cluster"
+            )));
+        }
+        let id_max = members.iter().filter_map(|member| member.peer.voter.node()).max().map_or(1, |id| id.0);
+        let ((mut settings, files), signer) = (self.shared_settings()?, self.folder.signer()?);
+        settings.set("cluster.seeds", Vec::from_iter(members.data_addresses().map(|seed| seed.to_string())));
+        let number =
+            self.service.change_vault(|ledger: &mut Ledger| ledger.redeem(secret, address, now_s(), id_max)).await??;
+        log::info!("machine {number} at {address:?} has used a join code");
+        Ok(Grant { number, secret: self.secret.clone(), signer, settings, files })
+    }
+
+    fn shared_settings(&self) -> Result<(Changes, BTreeMap<String, String>), Failure> {
+        let (mut settings, mut files) = (Changes::of(&self.folder.settings())?, BTreeMap::new());
+        settings.0.retain(|key, _| !OWN.iter().any(|own| key.starts_with(own)));
+        for (key, value) in &settings.0 {
+            if let Some(path) = value.as_str().filter(|path| Changes::is_path(key) && !path.is_empty()) {
+                files.insert(key.clone(), folder::read(path.as_ref())?);
+            }
+        }
+        Ok((settings, files))
+    }
+}

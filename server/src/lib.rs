@@ -1,0 +1,42 @@
+//! The folder of a whole server, as `lockstep serve` and `lockstep join` make it, and the way to add a machine.
+//!
+//! Reading order: [`folder`], [`authority`], [`flags`], [`plan`] (from flags to files), [`join`], and [`nightly`].
+//!
+//! Not here: the running process, and systemd (`src/cli/serve`).
+
+pub mod authority;
+pub mod flags;
+pub mod folder;
+pub mod join;
+mod network;
+pub mod nightly;
+pub mod plan;
+
+/// A sentence for the operator, with the next step.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct Failure(String);
+
+impl Failure {
+    fn new(text: impl Into<String>) -> Self {
+        Self(text.into())
+    }
+}
+
+impl From<lockstep_settings::SettingsError> for Failure {
+    fn from(error: lockstep_settings::SettingsError) -> Self {
+        Self(error.to_string())
+    }
+}
+
+impl From<lockstep_api::error::Failure> for Failure {
+    fn from(failure: lockstep_api::error::Failure) -> Self {
+        Self(lockstep_api::error::ApiError::from(failure).detail())
+    }
+}
+
+fn random<const BYTES: usize>() -> Result<[u8; BYTES], Failure> {
+    let mut bytes = [0; BYTES];
+    getrandom::fill(&mut bytes).map_err(|error| Failure(format!("cannot get random numbers: {error}")))?;
+    Ok(bytes)
+}

@@ -1,0 +1,65 @@
+//! The tables `[acme]` and `[backup]`.
+
+use super::layers::Layers;
+use super::{Settings, SettingsError};
+use lockstep_api::guards::origins::public_name;
+use lockstep_outgoing::acme::Wanted;
+use serde::Deserialize;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use url::Url;
+
+/// The `[acme]` table: a certificate that the gateways order themselves.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AcmeSettings {
+    pub enabled: bool,
+    pub directory: String,
+    pub email: String,
+    pub http_port: u16,
+}
+
+/// The `[backup]` table: the nightly backups of `lockstep serve`.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct BackupSettings {
+    /// Empty turns them off.
+    pub dir: PathBuf,
+    /// In UTC.
+    pub hour: u8,
+    pub keep: usize,
+}
+
+impl Settings {
+    /// The certificate to order, and the port for its challenges.
+    pub fn acme(&self) -> Option<(Wanted, SocketAddr)> {
+        let AcmeSettings { enabled, directory, email, http_port } = self.acme.clone();
+        let host = certifiable_host(&self.gateway.url).filter(|_| enabled)?;
+        Some((Wanted { host, directory, email }, SocketAddr::new(self.gateway.listen.ip(), http_port)))
+    }
+}
+
+/// The host of a URL, if an authority can certify it.
+pub fn certifiable_host(url: &str) -> Option<String> {
+    public_name(url).filter(|host| url.starts_with("https:") && host.contains('.'))
+}
+
+/// The ACME library panics at other addresses.
+pub fn is_acme_directory(text: &str) -> bool {
+    let is_plain = text.len() < 2_000 && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"-._~:/[]".contains(&b));
+    is_plain
+        && Url::parse(text)
+            .is_ok_and(|url| url.host_str().is_some_and(|host| text.starts_with(&format!("https://{host}"))))
+}
+
+pub(super) fn check(layers: &Layers) -> Result<(), SettingsError> {
+    let rules = [
+        ("gateway.url", certifiable_host(layers.text("gateway.url")).is_some(), "https:// and a name in the DNS"),
+        ("gateway.tls_certificate", layers.is_empty("gateway.tls_certificate"), "an empty text"),
+        ("acme.directory", is_acme_directory(layers.text("acme.directory")), "an address with https://"),
+    ];
+    match rules.iter().find(|(_, fits, _)| !fits && layers.is_true("acme.enabled")) {
+        Some((key, _, allowed)) => Err(layers.refused(key, key, &format!("{allowed}, because `acme.enabled` is set"))),
+        None => Ok(()),
+    }
+}

@@ -1,0 +1,125 @@
+//! Waits until a started server is usable, and prints its address and the link of the first admin.
+
+use super::service_of;
+use crate::cli::Failure;
+use crate::cli::accounts::{all_profiles, is_closed};
+use crate::cli::invitations::Link;
+use crate::cli::operator::{Operator, served};
+use crate::settings::Settings;
+use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodePort};
+use lockstep_api::jobs::certificate::{State, now_s};
+use lockstep_console::output::{complain, say};
+use lockstep_protocol::operation::{AddUser, CreatePasswordLink, UserName};
+use std::time::{Duration, Instant};
+
+const POLL: Duration = Duration::from_millis(250);
+const CERTIFICATE_WAIT: Duration = Duration::from_secs(180);
+
+pub(super) struct Welcome {
+    makes_link: bool,
+    admin: Option<UserName>,
+    started_at_s: u64,
+}
+
+impl Welcome {
+    /// Call it before the server starts.
+    pub fn new(makes_link: bool, admin: Option<UserName>) -> Self {
+        Self { makes_link, admin, started_at_s: now_s() }
+    }
+
+    /// A failed order is an error. The link is printed anyway, because it works once the certificate is there.
+    pub async fn print(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
+        let copies = wait_for_parts(operator, settings).await?;
+        let certificate = self.wait_for_certificate(operator, settings).await;
+        if certificate.is_ok() {
+            let place = if settings.gateway.name.is_empty() {
+                "as a data node".into()
+            } else {
+                format!("at {}", settings.gateway_url())
+            };
+            say(format_args!(
+                "Lockstep serves {place}. Copies of the data: {copies}. `lockstep join-code` adds a machine."
+            ));
+        }
+        // A new link ends the earlier one, so only the first machine makes it.
+        if self.makes_link
+            && settings.node.id == 1
+            && let Some(link) = self.first_link(operator).await?
+        {
+            let (_, secret) = link.address.split_once('#').unwrap_or_default();
+            // The data nodes may still know the gateway by its former address.
+            say(format_args!(
+                "The first admin chooses a password here, within a week:\n{}/invite#{secret}",
+                settings.gateway_url()
+            ));
+        }
+        certificate
+    }
+
+    async fn wait_for_certificate(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
+        let Some((wanted, _)) = settings.acme() else { return Ok(()) };
+        let (service, begun) = (service_of(operator), Instant::now());
+        let cause = loop {
+            match service.read_vault::<State>().await.unwrap_or_default().verdict(&wanted, self.started_at_s) {
+                Some(Ok(())) => return Ok(()),
+                Some(Err(cause)) => break cause,
+                None if begun.elapsed() > CERTIFICATE_WAIT => break "the order is not finished".to_owned(),
+                None => tokio::time::sleep(POLL).await,
+            }
+        };
+        Err(Failure::new(format!(
+            "{} has no certificate yet: {cause}. The server keeps trying, and `lockstep status` shows the result",
+            wanted.host
+        )))
+    }
+
+    /// `None` once anybody has signed in.
+    async fn first_link(&self, operator: &Operator) -> Result<Option<Link>, Failure> {
+        let accounts = Vec::from_iter(all_profiles(operator).await?.into_iter().map(|profile| profile.account));
+        if accounts.iter().any(|account| account.was_used() || (account.is_admin && account.is_disabled)) {
+            return Ok(None);
+        }
+        let is_meant = |user: &UserName| self.admin.as_ref().is_none_or(|admin| admin == user);
+        if let Some(known) = accounts.iter().find(|account| account.is_admin && is_meant(&account.user)) {
+            let again = |link| CreatePasswordLink { user: known.user.clone(), link };
+            return Link::create(operator, &known.user, again).await.map(Some);
+        }
+        let user = self.admin.clone().map_or_else(|| UserName::handle("admin"), Ok)?;
+        Link::create(operator, &user, |link| AddUser { user: user.clone(), is_admin: true, link }).await.map(Some)
+    }
+}
+
+/// Waits for the gateway, and for the data node's copy. Returns the number of copies.
+async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usize, Failure> {
+    let (name, me) = (&settings.gateway.name, settings.node_voter());
+    let has_gateway = |report: &ClusterReport| {
+        let mut all = report.reports().flat_map(|own| &own.upkeep).flat_map(|upkeep| &upkeep.gateways);
+        name.is_empty() || all.any(|gateway| gateway.name == *name && !gateway.is_overdue)
+    };
+    let copies = |report: &ClusterReport| {
+        let view =
+            served(report).filter(|view| settings.node.id == 0 || view.voter_at(&settings.node_address()).is_some())?;
+        has_gateway(report).then_some(view.replicas.len())
+    };
+    loop {
+        is_closed(operator).await?; // Explains a cluster that does not serve.
+        if let Some(copies) = copies(&operator.report_when(|report| copies(report).is_some()).await) {
+            return Ok(copies);
+        }
+        let own = operator.port.report(&settings.node_address()).await;
+        match own.ok().filter(|own| own.cluster.is_some()) {
+            Some(own) if has_gateway(&operator.gateway.cluster().await) => {
+                complain(format_args!(
+                    "lockstep: {me} still copies the data, and has applied entry {}",
+                    own.status.applied
+                ));
+            }
+            _ => {
+                let address = settings.node_address();
+                return Err(Failure::new(format!(
+                    "this machine takes no part yet. Check that the others reach {address} and the next port, and read its log"
+                )));
+            }
+        }
+    }
+}

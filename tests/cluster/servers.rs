@@ -1,0 +1,8 @@
+//! `lockstep serve`, `join` and `service` on machines that are network namespaces, with Pebble as the authority.
+//!
+//! These tests need root: `cargo test --workspace --test cluster -- --ignored servers::`.
+
+mod certificates;
+mod growth;
+mod network;
+mod single;
