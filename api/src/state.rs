@@ -50,6 +50,8 @@ pub struct ClientApi {
     pub outgoing: Outgoing,
     /// For adding and testing devices.
     pub device_quotas: Quotas<UserName>,
+    /// For the steps of single sign-on, by the client's address. A whole office may share one.
+    pub sign_on_quotas: Quotas<Option<IpNet>>,
     /// For the mails of lost passwords, by the client's address.
     pub reset_quotas: Quotas<Option<IpNet>>,
     /// The code of a mail needs no sign-in, and outlasts its account.
@@ -96,6 +98,7 @@ impl ClientApi {
             signals: Signals::default(),
             outgoing: Outgoing::new(options.outgoing, &options.secret),
             device_quotas: Quotas::new(30, Duration::from_secs(10)),
+            sign_on_quotas: Quotas::new(600, Duration::from_secs(1)),
             reset_quotas: Quotas::new(10, Duration::from_secs(60)),
             unsubscribe_quotas: Quotas::new(10, Duration::from_secs(60)),
             proxies: options.proxies,

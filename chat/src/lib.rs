@@ -15,7 +15,7 @@
 //! Each folder imports only those that are named before it. A feature's folder holds its records, `ops` and `reads`.
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
-//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`push`], [`mail`].
+//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`push`], [`mail`], [`sign_in`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
 //! 4. Features that find something: [`inbox`], [`alerts`], [`unread`], [`search`], [`directory`].
 //! 5. Whole messages: [`messages`], [`imports`], [`retention`].
@@ -52,6 +52,7 @@ pub mod recall;
 pub mod request;
 pub mod retention;
 pub mod search;
+pub mod sign_in;
 pub mod stars;
 pub mod table;
 pub mod team;

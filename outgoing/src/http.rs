@@ -12,7 +12,7 @@ use crate::fault::{Fault, Next, Step};
 use actix_service::fn_service;
 use actix_tls::connect::{ConnectError as TcpError, ConnectInfo, Connection};
 use awc::error::{ConnectError, SendRequestError};
-use awc::http::{Uri, header};
+use awc::http::{Method, Uri, header};
 use futures_util::StreamExt;
 use lockstep_net::tls::{ClientStream, provider, server_name};
 use std::cell::RefCell;
@@ -52,6 +52,12 @@ pub struct Policy {
 impl Policy {
     pub fn new(allowed_hosts: Vec<String>, authorities: Vec<CertificateDer<'static>>) -> Self {
         Self { allowed_hosts, authorities, tls: OnceLock::new() }
+    }
+
+    /// The same rules, with one more exception: `host:port`.
+    pub(crate) fn with_exception(&self, host: String) -> Self {
+        let allowed_hosts = self.allowed_hosts.iter().cloned().chain([host]).collect();
+        Self { allowed_hosts, authorities: self.authorities.clone(), tls: self.tls().into() }
     }
 
     fn is_exception(&self, host: &str, port: u16) -> bool {
@@ -183,11 +189,22 @@ impl Client {
         headers: &[(&'static str, &str)],
         body: Vec<u8>,
     ) -> Result<Response, Fault> {
+        self.send((Method::POST, address), headers, body, ANSWER_BYTES_MAX).await
+    }
+
+    /// Reads the first `bytes_max` bytes of the answer.
+    pub(crate) async fn send(
+        &self,
+        (method, address): (Method, &str),
+        headers: &[(&str, &str)],
+        body: Vec<u8>,
+        bytes_max: usize,
+    ) -> Result<Response, Fault> {
         let url = self.policy.parse(address)?;
         let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default());
         let client = self.pool(&url);
         let mut request =
-            client.post(format!("http://{host}:{port}{}", &url[Position::BeforePath..Position::AfterQuery]));
+            client.request(method, format!("http://{host}:{port}{}", &url[Position::BeforePath..Position::AfterQuery]));
         for &pair in [("host", &url[Position::BeforeHost..Position::AfterPort])].iter().chain(headers) {
             request = request.insert_header(pair);
         }
@@ -197,10 +214,10 @@ impl Client {
             let seconds =
                 response.headers().get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
             let mut text = Vec::new();
-            while text.len() < ANSWER_BYTES_MAX
+            while text.len() < bytes_max
                 && let Some(Ok(part)) = response.next().await
             {
-                text.extend(part.iter().take(ANSWER_BYTES_MAX - text.len()));
+                text.extend(part.iter().take(bytes_max - text.len()));
             }
             Ok(Response {
                 host: host.to_owned(),

@@ -7,6 +7,7 @@ mod addresses;
 mod fault;
 pub mod http;
 pub mod mail;
+pub mod openid;
 pub mod push;
 
 pub use fault::{Fault, Next, Step};

@@ -7,7 +7,8 @@ use super::invitations::{Link, add_user, set_email};
 use super::operator::Operator;
 use super::settings_file::SettingsFile;
 use super::terminal::{field, moment, print};
-use super::{Failure, block_on, private_channels};
+use super::{Failure, block_on, private_channels, sign_in};
+use crate::settings::Settings;
 use clap::{Args, Subcommand, ValueEnum};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_api::guards::secrets;
@@ -20,10 +21,10 @@ use lockstep_api::v1::users::UserList;
 use lockstep_console::output::complain;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, AccountPage, Act, Action, AddMemberAsOperator, AddUser, Answer, ChangeChannel, ChangeUser, ChannelChange,
-    CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Invalid, Label, OperationError, Outcome, PAGE_MAX,
-    Profile, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens, RecordAct, Refusal, RevokeToken, Scope, TokenKind,
-    TypedRead, UserChange, UserName,
+    Account, AccountPage, Act, Action, AddMemberAsOperator, AddUser, Answer, ChangeChannel, ChangeFactor, ChangeUser,
+    ChannelChange, CloseCluster, CreatePasswordLink, CreateToken, DisableUser, FactorChange, Invalid, Label,
+    OperationError, Outcome, PAGE_MAX, Profile, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens, RecordAct,
+    Refusal, RevokeToken, Scope, TokenKind, TypedRead, UserChange, UserName,
 };
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -58,6 +59,8 @@ pub struct Auth {
 enum AuthCommand {
     /// Close the cluster permanently: it cannot be opened again
     On,
+    #[command(flatten)]
+    Rules(sign_in::Command),
 }
 
 #[derive(Debug, Args)]
@@ -101,6 +104,11 @@ enum UserCommand {
         /// Also mail the link to the user's address
         #[arg(long)]
         mail: bool,
+    },
+    /// Remove a user's second factor, and end the user's sessions
+    ResetSecondFactor {
+        /// The handle
+        handle: String,
     },
     /// Change a user's display name or address, or make the user an admin
     #[command(group(clap::ArgGroup::new("change").required(true)))]
@@ -198,9 +206,14 @@ impl From<Invalid> for Failure {
     }
 }
 
-/// Closes the cluster: from then on, callers must authenticate.
+/// Closes the cluster, so that callers must authenticate, or changes how they do.
 pub fn auth(arguments: &Auth) -> Result<ExitCode, Failure> {
-    let Auth { what: AuthCommand::On, target } = arguments;
+    let Auth { what, target } = arguments;
+    if let AuthCommand::Rules(command) = what {
+        let (answer, lines) = block_on(sign_in::run(command, target))?;
+        print(target.json, &answer, lines);
+        return Ok(ExitCode::SUCCESS);
+    }
     target.write(CloseCluster {})?;
     let said = "the cluster is closed: callers must prove who they are. Add users with `lockstep user add`";
     print(target.json, &json!({ "cluster": "closed" }), [said.to_owned()]);
@@ -230,6 +243,7 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
                 Ok(Link::create(operator, &user, create).await?.finish(operator, *mail).await)
             }
             UserCommand::Disable { handle } => disable_user(operator, account(operator, handle).await?.user).await,
+            UserCommand::ResetSecondFactor { handle } => reset_factor(operator, active(operator, handle).await?).await,
             UserCommand::Change { handle, admin, email, .. } => {
                 // A disabled user can lose the admin role, because the account may be enabled again.
                 let user = if *admin == Some(false) {
@@ -278,6 +292,11 @@ pub(super) type Output = (Value, Vec<String>);
 
 fn label(name: Option<&str>) -> Result<Option<Label>, Failure> {
     Ok(name.map(str::trim).filter(|name| !name.is_empty()).map(Label::new).transpose()?)
+}
+
+async fn reset_factor(operator: &Operator, user: UserName) -> Result<Output, Failure> {
+    write(operator, ChangeFactor { user: user.clone(), change: FactorChange::Reset.into() }).await?;
+    Ok((json!({ "handle": user.as_str() }), vec![format!("{user} has no second factor now, and is signed out")]))
 }
 
 async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, Failure> {
@@ -433,6 +452,10 @@ impl Target {
         // Without settings, these commands have ended with exit code 1 since 0.2.0.
         let config = self.config.find().map_err(|failure| Failure::new(failure.text))?;
         Operator::new(&config, Duration::from_secs(self.patience))
+    }
+
+    pub(super) fn settings(&self) -> Result<Settings, Failure> {
+        Ok(Settings::load_any(&self.config.find()?)?.0)
     }
 
     /// Executes an operation, and returns its timestamp.

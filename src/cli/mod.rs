@@ -44,6 +44,7 @@ mod restore;
 mod search;
 mod serve;
 mod settings_file;
+mod sign_in;
 mod star;
 mod stars;
 mod status;
@@ -145,7 +146,7 @@ enum Command {
     Drain(operator::Drain),
     /// Finish an upgrade, and refuse older programs from then on
     Upgrade(operator::Upgrade),
-    /// Close the cluster: callers must then prove who they are
+    /// Close the cluster, and set the rules for the sign-in
     Auth(accounts::Auth),
     /// Manage users: add, list, disable, reset
     User(accounts::User),

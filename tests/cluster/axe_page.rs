@@ -65,6 +65,7 @@ const SCREENS: &[(&str, &str)] = &[
     ("/admin/people", "[data-testid=user]"),
     ("/admin/webhooks", "[data-testid=webhook]"),
     ("/admin/team", "[data-testid=default-channels]"),
+    ("/admin/sign-in", "[data-testid=factor-rule]"),
     ("/admin/audit", "[data-testid=audit-entry]"),
     ("/channels", "main[data-testid=channels] [data-testid=result]"),
 ];

@@ -72,6 +72,7 @@ mod search_index;
 mod search_page;
 mod servers;
 mod shell_page;
+mod sign_on;
 mod signals;
 mod slack;
 mod threads_page;

@@ -21,6 +21,7 @@ pub const SCREENS: &[&str] = &[
     "/setup",
     "/channels",
     "/unsubscribe",
+    "/sso",
     "/people",
     "/search",
     "/stars",

@@ -221,6 +221,7 @@ impl Shared {
                     Query::Access(ReadAccess)
                         | Query::Token(_)
                         | Query::Password(_)
+                        | Query::SignIn(_)
                         | Query::Jobs(_)
                         | Query::LinkMails(_)
                 )

@@ -40,6 +40,12 @@ codes! {
     ForeignOrigin: FORBIDDEN, "foreign_origin", "A page of another website may not do this.";
     ForeignHost: FORBIDDEN, "foreign_host", "An open cluster does not answer browsers under this host name.";
     PasswordNeeded: FORBIDDEN, "password_needed", "Send the user's `password` with this call.";
+    PasswordsOff: FORBIDDEN, "passwords_off", "The team allows this user no password. Use single sign-on.";
+    SignInNeeded: FORBIDDEN, "sign_in_needed", "A user without a password must have signed in within 10 minutes.";
+    CodeNeeded: FORBIDDEN, "code_needed", "Send a one-time code or a recovery code in `one_time_code`.";
+    WrongCode: FORBIDDEN, "wrong_code", "The one-time code or the recovery code is wrong, or was used already.";
+    SecondFactorNeeded: FORBIDDEN, "second_factor_needed", "The team requires a second factor. Send `factor_secret` and `one_time_code`.";
+    SsoRefused: FORBIDDEN, "sso_refused", "This sign-in at the provider opens no account. `detail` has the reason.";
     NotFound: NOT_FOUND, "not_found", "No call has this path.";
     ChannelNotFound: NOT_FOUND, "channel_not_found", "The channel does not exist, or the caller may not see it.";
     MessageNotFound: NOT_FOUND, "message_not_found", "The message does not exist, or the caller may not see it.";
@@ -87,10 +93,13 @@ codes! {
     AccountInUse: UNPROCESSABLE_ENTITY, "account_in_use", "Only the user or an operator sets the address of an account that was used.";
     LastAdmin: UNPROCESSABLE_ENTITY, "last_admin", "Add another admin first.";
     TooManyTokens: UNPROCESSABLE_ENTITY, "too_many_tokens", "Revoke a token first.";
+    SecondFactorState: UNPROCESSABLE_ENTITY, "second_factor_state", "The account has a second factor already, or has none to change.";
+    SsoOff: UNPROCESSABLE_ENTITY, "sso_off", "The team has no provider, or the caller's account is not connected to it.";
+    ProviderFailed: FAILED_DEPENDENCY, "provider_failed", "The provider cannot be reached, or its answer is invalid.";
     TooManyRequests: TOO_MANY_REQUESTS, "too_many_requests",
         "This client sends too many requests. Try again after `Retry-After` seconds.";
     TooManyTries: TOO_MANY_REQUESTS, "too_many_tries",
-        "Too many wrong passwords came for this user or from this address. Try again after `Retry-After` seconds.";
+        "Too many wrong passwords or codes came for this user or from this address. Try again after `Retry-After` seconds.";
     TooManyMails: TOO_MANY_REQUESTS, "too_many_mails", "The account has asked for three such mails lately. Try again in 20 minutes.";
     HeaderTooLarge: REQUEST_HEADER_FIELDS_TOO_LARGE, "too_large", "The header is larger than the limit.";
     Internal: INTERNAL_SERVER_ERROR, "internal", "The gateway failed. A write may have taken effect.";

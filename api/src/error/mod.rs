@@ -10,7 +10,7 @@ pub use codes::Code;
 use actix_web::http::StatusCode;
 use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::{HttpResponse, ResponseError};
-use lockstep_protocol::operation::{IdempotencyKey, Invalid, OperationError, Refusal};
+use lockstep_protocol::operation::{IdempotencyKey, Invalid, OperationError, Refusal, SignInRefusal};
 use serde::Serialize;
 use std::borrow::Cow;
 use std::fmt;
@@ -84,6 +84,8 @@ pub enum ApiError {
     WrongPassword,
     /// A browser's session asked for a token or a link without the password.
     PasswordNeeded,
+    /// The provider for single sign-on failed, for this reason.
+    ProviderFailed(String),
     /// There were too many wrong passwords recently. The caller must wait for `seconds`.
     TooManyTries {
         seconds: u64,
@@ -138,6 +140,7 @@ impl ApiError {
             Self::UnsupportedMediaType(_) => (Code::UnsupportedMediaType, "The body's media type is not supported"),
             Self::ForeignOrigin => (Code::ForeignOrigin, "A page of another website may not do this"),
             Self::ForeignHost => (Code::ForeignHost, "This gateway has another name"),
+            Self::ProviderFailed(_) => (Code::ProviderFailed, "Single sign-on failed"),
             Self::PasswordNeeded => (Code::PasswordNeeded, "This needs your password"),
             Self::TooManyStreams { .. } => (Code::TooManyStreams, "Too many clients follow events here"),
             Self::TooManyOwnStreams { .. } => (Code::TooManyStreams, "This user has too many streams here"),
@@ -179,6 +182,7 @@ impl ApiError {
             Self::ForeignHost => "an open cluster answers browsers only at an IP address, at localhost, and at the host of the \
                                   setting gateway.url; use one of them, or set gateway.url to this address"
                 .to_owned(),
+            Self::ProviderFailed(fault) => format!("single sign-on failed at {fault}. Try again, or tell your admin"),
             Self::PasswordNeeded => "send your own password in the field `password`".to_owned(),
             Self::TooManyStreams { streams_max } => {
                 format!("this gateway follows events for {streams_max} clients at most; try another gateway")
@@ -224,6 +228,10 @@ impl ApiError {
     pub fn retry_after_s(&self) -> Option<u64> {
         match self {
             Self::TooManyTries { seconds } | Self::TooOften { seconds } => Some(*seconds),
+            Self::Operation {
+                error: OperationError::Refused(Refusal::SignIn(SignInRefusal::Paused { seconds })),
+                ..
+            } => Some(*seconds),
             Self::TooManyRequests { .. } | Self::TooMuchMemory { .. } => Some(RETRY_AFTER_S),
             _ => (self.status() == StatusCode::SERVICE_UNAVAILABLE).then_some(RETRY_AFTER_S),
         }
@@ -284,6 +292,7 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::TooManyStars(_) => Code::TooManyStars,
         Refusal::ChannelNotEmpty(_) => Code::ChannelNotEmpty,
         Refusal::Unauthenticated => Code::Unauthenticated,
+        Refusal::SignIn(refusal) => sign_in_code(refusal),
         Refusal::AdminNeeded => Code::AdminNeeded,
         Refusal::TokenTooWeak => Code::TokenTooWeak,
         Refusal::UserNotFound(_) => Code::UserNotFound,
@@ -317,6 +326,27 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::NoEmail(_) => Code::NoEmail,
         Refusal::AccountInUse(_) => Code::AccountInUse,
         Refusal::TooManyMails => Code::TooManyMails,
+    }
+}
+
+fn sign_in_code(refusal: &SignInRefusal) -> Code {
+    use SignInRefusal as No;
+    match refusal {
+        No::PasswordsOff => Code::PasswordsOff,
+        No::NoProvider | No::NotConnected => Code::SsoOff,
+        No::NotAllowed
+        | No::Unverified
+        | No::Removed
+        | No::Protected
+        | No::AddressTaken
+        | No::OtherAccount(_)
+        | No::Stale => Code::SsoRefused,
+        No::NotRecent => Code::SignInNeeded,
+        No::CodeNeeded => Code::CodeNeeded,
+        No::FactorNeeded => Code::SecondFactorNeeded,
+        No::WrongCode | No::WrongRecovery | No::CodeUsed => Code::WrongCode,
+        No::Paused { .. } => Code::TooManyTries,
+        No::NoFactor | No::HasFactor => Code::SecondFactorState,
     }
 }
 
@@ -370,6 +400,12 @@ impl From<Failure> for ApiError {
             Failure::Operation(error) => Self::Operation { error, key: None },
             Failure::Internal(reason) => Self::Internal(reason),
         }
+    }
+}
+
+impl From<SignInRefusal> for ApiError {
+    fn from(refusal: SignInRefusal) -> Self {
+        Failure::Operation(Refusal::SignIn(refusal).into()).into()
     }
 }
 

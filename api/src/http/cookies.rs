@@ -59,6 +59,20 @@ pub fn set(api: &ClientApi, identity: Identity<'_>) -> Vec<String> {
     of_host.into_iter().chain([cookie(TOKEN, token, "/v1"), cookie(USER, &user, "/v1")]).collect()
 }
 
+fn sign_on_name(api: &ClientApi) -> &'static str {
+    if api.is_https() { "__Host-lockstep_sso" } else { "lockstep_sso" }
+}
+
+/// The state of a sign-in at the provider.
+pub fn sign_on(api: &ClientApi, headers: &HeaderMap) -> Option<String> {
+    value(headers, sign_on_name(api))
+}
+
+pub fn set_sign_on(api: &ClientApi, value: &str, max_age_s: u64) -> String {
+    let secure = if api.is_https() { "; Secure" } else { "" };
+    format!("{}={value}; Path=/; Max-Age={max_age_s}; HttpOnly; SameSite=Strict{secure}", sign_on_name(api))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -87,6 +87,7 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
             | AccountChange::ResetRequested { .. }
             | AccountChange::Disabled { .. }
             | AccountChange::PasswordSet { .. }
+            | AccountChange::SignIn { .. }
             | AccountChange::RoleChanged { .. } => {}
         }
         json

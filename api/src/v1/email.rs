@@ -1,6 +1,7 @@
 //! The caller's e-mail address, the mail for a lost password, and the end of mails about missed messages.
 
 use super::passwords::{check, stored};
+use super::sign_in::gate::require_passwords;
 use crate::call::document::Schemas;
 use crate::call::parameters::Value;
 use crate::call::reply::{Answer, RawAnswer};
@@ -143,7 +144,7 @@ impl JsonBody for LostPassword {
 impl Call for Forgotten {
     const SPEC: Spec = Spec::new("forgotten_password", Method::POST, "/v1/password/forgotten", Rights::Everybody)
         .statuses(&[StatusCode::ACCEPTED])
-        .errors(&[Code::MailOff])
+        .errors(&[Code::MailOff, Code::PasswordsOff])
         .answer_bytes(0);
     type Body = LostPassword;
     type Answer<'a> = Accepted;
@@ -154,6 +155,7 @@ impl Call for Forgotten {
         let counted = api.reset_quotas.count(context.address.map(subscriber), Instant::now());
         counted.map_err(|seconds| ApiError::TooOften { seconds })?;
         api.service.ready().await?;
+        require_passwords(context).await?;
         let link = (secrets::hash(&api.outgoing.mail_keys.link_secret(LinkKind::Reset, &nonce)), nonce).into();
         // The answer does not wait, because its duration would tell whether the address is known.
         let service = api.service.clone();

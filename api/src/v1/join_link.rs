@@ -2,6 +2,7 @@
 
 use super::passwords::confirm_admin;
 use super::session::{SignedIn, begin};
+use super::sign_in::gate::{Offered, Pass};
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code, Failure};
 use crate::guards::secrets;
@@ -177,6 +178,10 @@ pub(super) struct Newcomer {
     handle: String,
     /// 10 to 200 characters.
     password: String,
+    /// After `second_factor_needed`: a new secret.
+    factor_secret: Option<String>,
+    /// A code that belongs to `factor_secret`.
+    one_time_code: Option<String>,
 }
 
 impl JsonBody for Newcomer {
@@ -187,7 +192,7 @@ impl Call for Join {
     const SPEC: Spec = Spec::new("join_team", Method::POST, "/v1/team/join", Rights::Everybody).errors(&[
         Code::DeadLink,
         Code::UserExists,
-        Code::HandleReserved,
+        Code::HandleReserved, Code::PasswordsOff, Code::WrongCode, Code::SecondFactorNeeded,
         Code::TooManyTries,
     ]);
     type Body = Http<Newcomer>;
@@ -197,12 +202,14 @@ impl Call for Join {
         let nonce = link_of(context, &body.code).await?.nonce;
         let user = UserName::handle(&body.handle.trim().trim_start_matches('@').to_ascii_lowercase())?;
         let password = context.api.passwords.hash(&user, &body.password).await?;
+        let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };
+        let pass = Pass::of_newcomer(context, offered).await?;
         let join = UseJoinLink { nonce, password: password.clone() };
         if let Err(error) = context.write_as((user.clone(), Proof::Operator), None, join).await {
             link_of(context, &body.code).await?; // A write that loses the race for the last use is only aborted.
             return Err(error);
         }
-        begin(context, &request, user, password).await
+        begin(context, &request, user, (password, pass)).await
     }
 }
 

@@ -27,6 +27,7 @@ mod preferences;
 mod reactions;
 mod search;
 mod session;
+pub mod sign_in;
 mod signals;
 mod socket;
 mod stars;
@@ -115,7 +116,7 @@ pub fn routes() -> Vec<Route> {
         Route::of::<health::Metrics>(),
         Route::of::<openapi::GetDocument>(),
     ];
-    all.extend(inbox::routes());
+    all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
     all.extend(notification_routes());
     all
 }

@@ -3,6 +3,8 @@
 //! Not here: their rules, hashes and pauses (`guards/passwords.rs`).
 
 use super::session::{SignedIn, begin};
+use super::sign_in;
+use super::sign_in::gate::{Offered, Pass, require_passwords};
 use crate::call::{Answered, Call, Context, Http, JsonBody, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::guards::passwords::{Attempt, Verdict};
@@ -13,10 +15,13 @@ use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_protocol::operation::{
     AccountAttributes, By, Caller, ChangeEmail, EmailChange, Invalid, OperationError, Password, Proof, ReadAccess,
-    ReadAudit, ReadPassword, SetPassword, TokenKind, UsePasswordLink, UserName,
+    ReadAudit, ReadPassword, ReadSignIn, SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,
 };
 use serde::Deserialize;
 use utoipa::ToSchema;
+
+/// For this time after its start, a session of single sign-on may do what others need their password for.
+const RECENT_US: u64 = 10 * 60 * 1_000_000;
 
 parameters! {
     /// Sets a password, and signs the browser in. This ends the user's other sessions.
@@ -31,6 +36,10 @@ pub(super) struct NewPassword {
     secret: Option<String>,
     /// The caller's current password.
     old: Option<String>,
+    /// A one-time code or a recovery code, if the account has a second factor.
+    one_time_code: Option<String>,
+    /// After `second_factor_needed`: the new secret that `one_time_code` belongs to.
+    factor_secret: Option<String>,
 }
 
 impl JsonBody for NewPassword {
@@ -42,39 +51,58 @@ impl Call for ChangePassword {
         Code::DeadLink,
         Code::WrongPassword,
         Code::TooManyTries,
+        Code::PasswordsOff,
+        Code::CodeNeeded,
+        Code::WrongCode,
+        Code::SecondFactorNeeded,
     ]);
     type Body = Http<NewPassword>;
     type Answer<'a> = SignedIn<'a>;
 
     async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
-        let (user, password) = match (body.secret, body.old) {
-            (Some(secret), _) => use_link(context, &secret, &body.password).await?,
+        require_passwords(context).await?;
+        let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };
+        let (user, checked) = match (body.secret, body.old) {
+            (Some(secret), _) => use_link(context, &secret, &body.password, offered).await?,
             (None, Some(old)) => {
                 let user = names::user(caller::of(context.api, &request).await?.user.as_deref())?;
-                (user.clone(), replace(context, user, old, &body.password).await?)
+                (user.clone(), replace(context, user, old, &body.password, offered).await?)
             }
             (None, None) => {
                 return Err(Invalid::new("old", "is missing: the current password, or a link's secret").into());
             }
         };
-        begin(context, &request, user, password).await
+        begin(context, &request, user, checked).await
     }
 }
 
-async fn replace(context: &Context<'_>, user: UserName, old: String, new: &str) -> Result<Password, ApiError> {
+async fn replace(
+    context: &Context<'_>,
+    user: UserName,
+    old: String,
+    new: &str,
+    offered: Offered<'_>,
+) -> Result<(Password, Pass), ApiError> {
     let old = check(context, &user, old).await?;
     let password = context.api.passwords.hash(&user, new).await?;
+    let pass = Pass::check(context, &user, offered).await?;
     let set = SetPassword { old: old.clone(), password: password.clone() };
     if let Err(error) = context.write_as((user.clone(), Proof::Gateway), None, set).await {
         let is_replaced = may_have_lost_race(&error) && stored(context, &user).await? != Some(old);
         return Err(if is_replaced { ApiError::WrongPassword } else { error });
     }
-    Ok(password)
+    Ok((password, pass))
 }
 
-async fn use_link(context: &Context<'_>, secret: &str, new: &str) -> Result<(UserName, Password), ApiError> {
+async fn use_link(
+    context: &Context<'_>,
+    secret: &str,
+    new: &str,
+    offered: Offered<'_>,
+) -> Result<(UserName, (Password, Pass)), ApiError> {
     let (link, user) = (secrets::hash(secret), user_of_link(context, secret).await?);
     let password = context.api.passwords.hash(&user, new).await?;
+    let pass = Pass::check(context, &user, offered).await?;
     let set = UsePasswordLink { link: link.into(), password: password.clone() };
     if let Err(error) = context.write_as((user.clone(), Proof::Token(link)), None, set).await {
         if may_have_lost_race(&error) {
@@ -83,7 +111,7 @@ async fn use_link(context: &Context<'_>, secret: &str, new: &str) -> Result<(Use
         return Err(error);
     }
     let _ = offer_confirmation(context, &user).await; // The user can also ask for this mail in the settings.
-    Ok((user, password))
+    Ok((user, (password, pass)))
 }
 
 /// Mails a confirmation to the address that an admin has named for the invitation.
@@ -107,7 +135,7 @@ fn may_have_lost_race(error: &ApiError) -> bool {
     error.is_unauthenticated() || matches!(error, ApiError::Operation { error: OperationError::Aborted, .. })
 }
 
-async fn user_of_link(context: &Context<'_>, secret: &str) -> Result<UserName, ApiError> {
+pub(super) async fn user_of_link(context: &Context<'_>, secret: &str) -> Result<UserName, ApiError> {
     let mut token =
         context.api.service.token(secrets::hash(secret)).await.map_err(|failure| match ApiError::from(failure) {
             error if error.is_unauthenticated() => ApiError::DeadLink,
@@ -126,14 +154,19 @@ pub(super) async fn confirm(context: &Context<'_>, password: Option<String>) -> 
         return Ok(());
     }
     // The cache may have a revoked session, which must not test passwords.
-    let user = service.valid_token(hash).await?.user;
-    check(context, &user, password.ok_or(ApiError::PasswordNeeded)?).await.map(drop)
+    let session = service.valid_token(hash).await?;
+    let state = sign_in::state(context, ReadSignIn::User(session.user.clone())).await?;
+    if state.is_connected && !state.uses_password() {
+        let is_recent = now().0.saturating_sub(session.id.0) < RECENT_US;
+        return if is_recent { Ok(()) } else { Err(SignInRefusal::NotRecent.into()) };
+    }
+    check(context, &session.user, password.ok_or(ApiError::PasswordNeeded)?).await.map(drop)
 }
 
 /// Like `confirm`, but does not ask for a password that would not help. Only admins may read the audit trail.
 pub(super) async fn confirm_admin(context: &Context<'_>, password: Option<String>) -> Result<(), ApiError> {
     let confirmed = confirm(context, password).await;
-    if confirmed == Err(ApiError::PasswordNeeded) {
+    if confirmed == Err(ApiError::PasswordNeeded) || confirmed == Err(SignInRefusal::NotRecent.into()) {
         context.read(ReadAudit { limit: 1, before: None }).await?;
     }
     confirmed

@@ -6,6 +6,9 @@
 //! Not here: passwords (`passwords.rs`), the cookies (`http/cookies.rs`), and the end of a session (`service/tokens.rs`).
 
 use super::passwords::{check, stored};
+use super::sign_in;
+use super::sign_in::gate::{Offered, Pass, require_passwords};
+use super::sign_in::sign_in_rules::RulesJson;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::guards::secrets;
@@ -16,8 +19,10 @@ use crate::parse::names;
 use crate::service::Caller;
 use actix_web::HttpRequest;
 use actix_web::http::Method;
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Access, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadTeamName, RevokeToken, TokenKind, UserName,
+    Access, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadSignIn, ReadTeamName, RevokeToken,
+    SignInRules, TokenKind, UserName,
 };
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
@@ -33,6 +38,11 @@ async fn access(context: &Context<'_>, caller: &Caller<'_>) -> Result<Option<Acc
         Ok(Err(failure)) if failure.is_unauthenticated() => Err(failure.into()),
         answered => Ok(answered.ok().and_then(Result::ok)),
     }
+}
+
+async fn rules(context: &Context<'_>) -> Option<RulesJson> {
+    let rules = tokio::time::timeout(TIMEOUT, sign_in::state(context, ReadSignIn::Rules)).await.ok()?.ok()?.rules;
+    (rules != SignInRules::default()).then(|| RulesJson::from(&rules))
 }
 
 parameters! {
@@ -58,6 +68,9 @@ pub(super) struct Session<'a> {
     /// Whether this gateway sends mail.
     #[serde(skip_serializing_if = "Not::not")]
     mail: bool,
+    /// Left out if the team has only passwords, and requires no second factor.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sign_in: Option<RulesJson>,
     #[serde(flatten)]
     attributes: AttributesJson,
 }
@@ -82,6 +95,7 @@ impl<'a> Session<'a> {
             edits: is_closed || has_account || context.api.rules.edits,
             cluster: if is_closed { "closed" } else { "open" },
             team: None,
+            sign_in: None,
             mail: context.api.outgoing.mail.is_some(),
             attributes,
         }
@@ -96,27 +110,32 @@ impl Call for GetSession {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let (anonymous, known) = (Caller::default(), async { access(context, context.named()?).await });
         let team = tokio::time::timeout(TIMEOUT, context.read_as_it_is(ReadTeamName));
-        let (known, team) = tokio::join!(known, team);
+        let (known, team, sign_in) = tokio::join!(known, team, rules(context));
         let team = team.ok().and_then(Result::ok).flatten();
         let (caller, access) = match known {
             // The token is invalid, so the browser must sign in again.
             Err(error) if error.is_unauthenticated() => (&anonymous, access(context, &anonymous).await?),
             known => (context.caller, known?),
         };
-        Reply::of(&Session { team: team.as_ref().map(Label::as_str), ..Session::of(context, caller, access.as_ref()) })
+        let team = team.as_ref().map(Label::as_str);
+        Reply::of(&Session { team, sign_in, ..Session::of(context, caller, access.as_ref()) })
     }
 }
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct SignedIn<'a> {
     user: Option<&'a str>,
+    /// The recovery codes of a second factor that this call has set up. They are shown only now.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    recovery_codes: Option<Vec<String>>,
 }
 
 fn signed_in<C>(context: &Context<'_>, user: Option<&UserName>, identity: Identity<'_>) -> Answered<C>
 where
     C: for<'a> Call<Answer<'a> = SignedIn<'a>>,
 {
-    Ok(Reply::of(&SignedIn { user: user.map(UserName::as_str) })?.with_cookies(cookies::set(context.api, identity)))
+    let answer = SignedIn { user: user.map(UserName::as_str), recovery_codes: None };
+    Ok(Reply::of(&answer)?.with_cookies(cookies::set(context.api, identity)))
 }
 
 parameters! {
@@ -129,6 +148,10 @@ pub(super) struct Credentials {
     handle: String,
     /// An open cluster also believes a handle without a password.
     password: Option<String>,
+    /// A one-time code or a recovery code, if the account has a second factor.
+    one_time_code: Option<String>,
+    /// After `second_factor_needed`: the new secret that `one_time_code` belongs to.
+    factor_secret: Option<String>,
 }
 
 impl JsonBody for Credentials {
@@ -136,8 +159,14 @@ impl JsonBody for Credentials {
 }
 
 impl Call for SignIn {
-    const SPEC: Spec = Spec::new("sign_in", Method::POST, "/v1/session", Rights::Everybody)
-        .errors(&[Code::WrongPassword, Code::TooManyTries]);
+    const SPEC: Spec = Spec::new("sign_in", Method::POST, "/v1/session", Rights::Everybody).errors(&[
+        Code::WrongPassword,
+        Code::TooManyTries,
+        Code::PasswordsOff,
+        Code::CodeNeeded,
+        Code::WrongCode,
+        Code::SecondFactorNeeded,
+    ]);
     type Body = Http<Credentials>;
     type Answer<'a> = SignedIn<'a>;
 
@@ -150,9 +179,12 @@ impl Call for SignIn {
             revoke_session(context, &request).await?;
             return signed_in(context, Some(&user), Identity::User(user.as_str()));
         };
+        require_passwords(context).await?;
         let user = account_meant(context, user).await?;
         let checked = check(context, &user, password).await?;
-        begin(context, &request, user, checked).await
+        let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };
+        let pass = Pass::check(context, &user, offered).await?;
+        begin(context, &request, user, (checked, pass)).await
     }
 }
 
@@ -168,22 +200,34 @@ pub(super) async fn begin<C>(
     context: &Context<'_>,
     request: &HttpRequest,
     user: UserName,
-    checked: Password,
+    (checked, pass): (Password, Pass),
 ) -> Answered<C>
 where
     C: for<'a> Call<Answer<'a> = SignedIn<'a>>,
 {
+    let (token, id) = create(context, request, &user).await?;
+    let is_current = stored(context, &user).await? == Some(checked);
+    let finished = if is_current { pass.finish(context, &user, id).await } else { Err(ApiError::WrongPassword) };
+    if finished.is_err() {
+        // Nobody learns the token, and the change that came first may have revoked it.
+        let _ = context.write_as((user.clone(), Proof::Gateway), None, RevokeToken { user: user.clone(), id }).await;
+    }
+    let answer = SignedIn { user: Some(user.as_str()), recovery_codes: finished? };
+    context.api.service.report_sign_in(&user, id, context.address).await;
+    Ok(Reply::of(&answer)?.with_cookies(cookies::set(context.api, Identity::Token(&token))))
+}
+
+/// Replaces the browser's session, without any check. Returns the new token and its id.
+pub(super) async fn create(
+    context: &Context<'_>,
+    request: &HttpRequest,
+    user: &UserName,
+) -> Result<(String, Timestamp), ApiError> {
     revoke_session(context, request).await?;
-    let (token, vouched) = (secrets::generate_token()?, || (user.clone(), Proof::Gateway));
+    let token = secrets::generate_token()?;
     let create =
         CreateToken { user: user.clone(), token: secrets::hash(&token).into(), kind: TokenKind::Browser.into() };
-    let id = context.write_as(vouched(), None, create).await?.at;
-    if stored(context, &user).await? != Some(checked) {
-        context.write_as(vouched(), None, RevokeToken { user: user.clone(), id }).await?;
-        return Err(ApiError::WrongPassword);
-    }
-    context.api.service.report_sign_in(&user, id, context.address).await;
-    signed_in(context, Some(&user), Identity::Token(&token))
+    Ok((token, context.write_as((user.clone(), Proof::Gateway), None, create).await?.at))
 }
 
 parameters! {

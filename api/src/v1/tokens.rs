@@ -107,6 +107,7 @@ impl Call for Create {
             Code::UserNotFound,
             Code::TooManyTokens,
             Code::PasswordNeeded,
+            Code::SignInNeeded,
             Code::WrongPassword,
             Code::TooManyTries,
         ])

@@ -117,6 +117,7 @@ impl Call for Add {
             Code::UserExists,
             Code::HandleReserved,
             Code::PasswordNeeded,
+            Code::SignInNeeded,
             Code::WrongPassword,
             Code::TooManyTries,
         ])
@@ -160,7 +161,13 @@ impl JsonBody for Confirmation {
 impl Call for Link {
     const SPEC: Spec = Spec::new("link_user", Method::POST, "/v1/users/{handle}/link", Rights::Admin)
         .statuses(&[StatusCode::CREATED])
-        .errors(&[Code::UserNotFound, Code::PasswordNeeded, Code::WrongPassword, Code::TooManyTries])
+        .errors(&[
+            Code::UserNotFound,
+            Code::PasswordNeeded,
+            Code::SignInNeeded,
+            Code::WrongPassword,
+            Code::TooManyTries,
+        ])
         .answer_bytes(0);
     type Body = Option<Confirmation>;
     type Answer<'a> = Invitation;
@@ -271,7 +278,14 @@ parameters! {
 
 impl Call for Change {
     const SPEC: Spec = Spec::new("change_user", Method::PATCH, "/v1/users/{handle}", Rights::Admin)
-        .errors(&[Code::UserNotFound, Code::LastAdmin, Code::PasswordNeeded, Code::WrongPassword, Code::TooManyTries])
+        .errors(&[
+            Code::UserNotFound,
+            Code::LastAdmin,
+            Code::PasswordNeeded,
+            Code::SignInNeeded,
+            Code::WrongPassword,
+            Code::TooManyTries,
+        ])
         .answer_bytes(0);
     type Body = UserPatch;
     type Answer<'a> = ChangedUser;
@@ -293,6 +307,7 @@ impl Call for ChangeMe {
             Code::AdminNeeded,
             Code::LastAdmin,
             Code::PasswordNeeded,
+            Code::SignInNeeded,
             Code::WrongPassword,
             Code::TooManyTries,
         ])

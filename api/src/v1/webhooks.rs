@@ -118,6 +118,7 @@ impl Call for Create {
             Code::TooManyTokens,
             Code::TooManyConversations,
             Code::PasswordNeeded,
+            Code::SignInNeeded,
             Code::WrongPassword,
             Code::TooManyTries,
         ])

@@ -14,7 +14,7 @@ use crate::table::overlay::Overlay;
 use crate::types::events::Event;
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
-use crate::{access, team};
+use crate::{access, sign_in, team};
 
 /// Applies the operations of one log entry in order.
 pub struct Applier<'e> {
@@ -64,7 +64,10 @@ fn apply<'e>(action: &'e Action, context: &mut Context<'_, '_, 'e>) -> Result<Ou
         Action::UseJoinLink(_) => team::welcome(context, context.user)?,
         Action::AddUser(added) => team::welcome(context, &added.user)?,
         // A thief may have set the address, and could ask for a password there.
-        Action::DisableUser(disabled) if context.has_guards() => addresses::set(context, &disabled.user, None)?,
+        Action::DisableUser(disabled) if context.has_guards() => {
+            sign_in::disable(context.store, &disabled.user)?;
+            addresses::set(context, &disabled.user, None)?;
+        }
         Action::CreatePasswordLink(link) if context.has_guards() => addresses::end_proposal(context, &link.user)?,
         Action::Post(post) if context.has_guards() && post.channel.is_direct() => {
             arrivals::posted(context, &post.channel, None)?;

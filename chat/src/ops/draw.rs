@@ -107,7 +107,7 @@ draws! {
         SetPicture, ChangeTeam, SetJoinLink,
         // The simulator has no passwords and no tokens.
         CreatePasswordLink, UsePasswordLink, SetPassword, DisableUser, CreateToken, RevokeToken, RecordTokenUse,
-        UseJoinLink,
+        UseJoinLink, ChangeSignIn, ChangeFactor, SignOn,
         // The simulator has no gateway that sends pushes and mails. They change no conversation.
         TakeLease, SaveProgress, AddDevice, RemoveDevice, ProposePushKey, ChangeEmail, MailInvitation, RequestReset,
         FinishLinkMail, WriteVault,

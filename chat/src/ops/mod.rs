@@ -25,6 +25,9 @@ pub use crate::push::{AddDevice, ProposePushKey, RemoveDevice};
 pub use crate::reactions::ops::*;
 pub use crate::request::operation::Done;
 pub use crate::retention::ops::*;
+pub use crate::sign_in::factor::ChangeFactor;
+pub use crate::sign_in::identity::SignOn;
+pub use crate::sign_in::rules::ChangeSignIn;
 pub use crate::stars::ops::*;
 pub use crate::team::ChangeTeam;
 pub use crate::unread::ops::*;
@@ -205,6 +208,9 @@ operations! {
     SetJoinLink since 10,
     UseJoinLink since 10,
     WriteVault since 10,
+    ChangeSignIn since 10,
+    ChangeFactor since 10,
+    SignOn since 10,
 }
 
 impl Action {

@@ -29,6 +29,7 @@ use crate::messages::history;
 use crate::push::{Device, PushKey};
 use crate::request::read::{Annotated, Selection};
 use crate::search::ranked::{Hits, Ranked, Resume};
+use crate::sign_in::SignInState;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::team::Team;
@@ -131,6 +132,7 @@ pub enum Found {
     JoinLink(Option<JoinLink>),
     Invitee(Invitee),
     Vault(Option<VaultRecord>),
+    SignIn(Box<SignInState>),
 }
 
 impl Found {
@@ -302,6 +304,7 @@ plain_answers! {
     Devices(Vec<Device>),
     PushKey(Option<PushKey>),
     LinkMails(Vec<(LinkMail, bool)>),
+    SignIn(Box<SignInState>),
     Audience(Vec<Audience>),
     News(Option<Box<News>>),
     ChannelKey(ChannelKey),

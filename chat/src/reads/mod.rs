@@ -29,6 +29,7 @@ pub use crate::request::read::{Annotated, Cost, Target};
 pub use crate::retention::reads::*;
 pub use crate::search::ranked::{Hits, Resume};
 pub use crate::search::reads::*;
+pub use crate::sign_in::ReadSignIn;
 pub use crate::stars::reads::*;
 pub use crate::team::{ReadTeam, ReadTeamName};
 pub use crate::threads::reads::*;
@@ -225,6 +226,7 @@ reads! {
     JoinLink(ReadJoinLink) since 10,
     Invitee(ReadInvitee) since 10,
     Vault(ReadVault) since 10,
+    SignIn(ReadSignIn) since 10,
 }
 
 impl Query {

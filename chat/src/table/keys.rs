@@ -71,6 +71,7 @@
 //! | `G` `i` | the team's join link |
 //! | `G` `n`, name | the key of the public channel that got this name by a rename |
 //! | `G` `t`, name | when a public channel got this name by a rename, or was restored under it |
+//! | `G` `sign-in` | single sign-on and second factors: `sign_in/mod.rs` |
 //! | `G` `f`, user | the size of the files that the user has posted since cluster version 10 |
 //! | `G` `c`, user, channel | when the user closed this direct conversation |
 //! | `G` `r`, channel | the former record of a removed channel, which lists then need not skip |

@@ -2,6 +2,7 @@
 
 use crate::types::caller::TokenKind;
 use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::sign_in::SignInAct;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -66,6 +67,11 @@ pub enum AccountChange {
     JoinLinkSet {
         is_on: bool,
     },
+    /// A change of the team's rules has no `user`.
+    SignIn {
+        user: Option<UserName>,
+        act: SignInAct,
+    },
 }
 
 /// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
@@ -100,6 +106,7 @@ impl AccountChange {
             Self::Added { .. } => "user_added",
             Self::Linked { .. } => "link_created",
             Self::Disabled { .. } => "user_disabled",
+            Self::SignIn { act, .. } => act.name(),
             Self::PasswordSet { .. } => "password_set",
             Self::TokenCreated { kind: TokenKind::Browser, .. } => "signed_in",
             Self::TokenCreated { .. } => "token_created",
@@ -131,7 +138,7 @@ impl AccountChange {
             | Self::JoinLinkSet { .. }
             | Self::RetentionSet { .. }
             | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore) => None,
-            Self::Reported(Act::SignInPause { user, .. }) => user.as_ref(),
+            Self::Reported(Act::SignInPause { user, .. }) | Self::SignIn { user, .. } => user.as_ref(),
             Self::Added { user, .. }
             | Self::Linked { user }
             | Self::EmailChanged { user }

@@ -11,5 +11,6 @@ pub mod notes;
 pub mod packed;
 pub mod page;
 pub mod refusal;
+pub mod sign_in;
 pub mod slack;
 pub mod time;

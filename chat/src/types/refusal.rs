@@ -2,6 +2,7 @@
 
 use crate::types::model::STARS_MAX;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::sign_in::SignInRefusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -106,6 +107,8 @@ pub enum Refusal {
     TooManyMails,
     #[error("this join link has ended, is used up, or is not complete; ask an admin for a new one")]
     JoinLinkEnded,
+    #[error("{0}")]
+    SignIn(SignInRefusal),
 }
 
 impl Refusal {
@@ -117,6 +120,7 @@ impl Refusal {
             Self::TooManyStars(_) => "too_many_stars",
             Self::ChannelNotEmpty(_) => "channel_not_empty",
             Self::Unauthenticated => "unauthenticated",
+            Self::SignIn(refusal) => refusal.code(),
             Self::AdminNeeded => "admin_needed",
             Self::TokenTooWeak => "token_too_weak",
             Self::UserNotFound(_) => "user_not_found",

@@ -11,8 +11,8 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Page, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
-    Action, Answer, Channel, ChannelKey, ChannelName, Found, Message, Operation, Outcome, Query, Receipt, Text, Token,
-    UserName,
+    Action, Answer, Channel, ChannelKey, ChannelName, Found, Message, Operation, Outcome, Query, Receipt, SignInState,
+    Text, Token, UserName,
 };
 use lockstep_protocol::page::Messages;
 use serde_json::Value;
@@ -41,6 +41,7 @@ pub struct Fake {
     pub is_closed: Mutex<bool>,
     /// If this is set, every secret stands for this token, and records of its use succeed.
     pub token: Mutex<Option<Token>>,
+    pub sign_in: Mutex<SignInState>,
     /// Prepared answers wait while a test holds this lock.
     pub gate: Arc<tokio::sync::Mutex<()>>,
 }
@@ -58,6 +59,9 @@ impl GatewayHandle for Fake {
         }
         let own = match &call {
             ClientCall::Read(Query::TeamName(_)) => Some(Found::TeamName(None)),
+            ClientCall::Read(query) if matches!(query.split().1, Query::SignIn(_)) => {
+                Some(Found::SignIn(self.sign_in.lock().expect("a state").clone().into()))
+            }
             ClientCall::Read(Query::ChannelKey(read)) => {
                 Some(Found::ChannelKey(ChannelKey { key: read.name.clone(), since: None }))
             }

@@ -67,6 +67,8 @@ fn only_calls_with_bytes_a_stream_or_cookies_need_http() {
             "picture",
             "set_picture",
             "metrics",
+            "begin_sso",
+            "finish_sso",
             "offer_unsubscribe"
         ]
     );

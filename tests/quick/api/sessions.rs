@@ -127,6 +127,15 @@ async fn a_link_ends_after_a_week_although_ids_are_ahead() {
     }
 }
 
+#[actix_rt::test]
+async fn an_old_session_of_single_sign_on_creates_no_token() {
+    let server = Server::start();
+    server.fake.sign_in.lock().expect("a state").is_connected = true;
+    store(&server, token(TokenKind::Browser, HOUR_US / 6, 0));
+    let headers = [COOKIE, ("Content-Type", "application/json")];
+    server.send("POST", "/v1/tokens", &headers, br#"{"name": "x"}"#).await.is_problem(403, "sign_in_needed");
+}
+
 fn guesser(user: &str, address: u32) -> Guesser {
     Guesser { user: user.to_owned(), address: Some(IpAddr::from(Ipv4Addr::from_bits(address)).into()) }
 }

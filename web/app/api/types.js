@@ -66,6 +66,13 @@
 
 /**
  * @typedef {{
+ *   one_time_code?: string | null,
+ *   password?: string | null,
+ * }} BothFactors
+ */
+
+/**
+ * @typedef {{
  *   asked_by: number,
  *   reasons: Array<Reason>,
  *   seen_by: Array<Sign>,
@@ -231,7 +238,9 @@
 
 /**
  * @typedef {{
+ *   factor_secret?: string | null,
  *   handle: string,
+ *   one_time_code?: string | null,
  *   password?: string | null,
  * }} Credentials
  */
@@ -314,6 +323,19 @@
  *   type: string,
  *   user: string,
  * }} Event
+ */
+
+/**
+ * @typedef {{
+ *   handle?: string | null,
+ *   secret?: string | null,
+ * }} FactorOwner
+ */
+
+/**
+ * @typedef {{
+ *   password?: string | null,
+ * }} FactorReset
  */
 
 /**
@@ -546,6 +568,14 @@
 
 /**
  * @typedef {{
+ *   factor_secret: string,
+ *   one_time_code: string,
+ *   password: string,
+ * }} NewFactor
+ */
+
+/**
+ * @typedef {{
  *   broadcast?: boolean,
  *   channel: string,
  *   edited?: boolean,
@@ -573,7 +603,9 @@
 
 /**
  * @typedef {{
+ *   factor_secret?: string | null,
  *   old?: string | null,
+ *   one_time_code?: string | null,
  *   password: string,
  *   secret?: string | null,
  * }} NewPassword
@@ -660,6 +692,15 @@
 
 /**
  * @typedef {{
+ *   password: boolean,
+ *   recovery_codes_left: number,
+ *   second_factor: boolean,
+ *   sso: boolean,
+ * }} OwnSignIn
+ */
+
+/**
+ * @typedef {{
  *   accept_ms?: number | null,
  *   finish_ms: number,
  *   promise_ms?: number | null,
@@ -693,6 +734,27 @@
  *   title: string,
  *   type: string,
  * }} Problem
+ */
+
+/**
+ * @typedef {{
+ *   factor_secret: string,
+ *   qr: Array<string>,
+ *   uri: string,
+ * }} ProposedFactor
+ */
+
+/**
+ * @typedef {{
+ *   url: string,
+ * }} ProviderAddress
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ *   state: string,
+ * }} ProviderAnswer
  */
 
 /**
@@ -743,8 +805,20 @@
 
 /**
  * @typedef {{
+ *   recovery_codes: Array<string>,
+ * }} RecoveryCodes
+ */
+
+/**
+ * @typedef {{
  *   id: Id,
  * }} RemovedDevice
+ */
+
+/**
+ * @typedef {{
+ *   removed: boolean,
+ * }} RemovedFactor
  */
 
 /**
@@ -769,6 +843,7 @@
  *   display_name?: string | null,
  *   edits: boolean,
  *   mail?: boolean,
+ *   sign_in?: SignInRules | null,
  *   team?: string | null,
  *   user?: string | null,
  * }} Session
@@ -784,8 +859,42 @@
 
 /**
  * @typedef {{
+ *   password?: string | null,
+ *   passwords?: string | null,
+ *   second_factor_required?: boolean | null,
+ * }} SignInPatch
+ */
+
+/**
+ * @typedef {{
+ *   passwords: string,
+ *   provider?: string | null,
+ *   second_factor_required: boolean,
+ * }} SignInRules
+ */
+
+/**
+ * @typedef {{
+ *   connect?: boolean,
+ *   next?: string | null,
+ *   one_time_code?: string | null,
+ *   password?: string | null,
+ *   secret?: string | null,
+ * }} SignOnWish
+ */
+
+/**
+ * @typedef {{
+ *   recovery_codes?: Array<string> | null,
  *   user?: string | null,
  * }} SignedIn
+ */
+
+/**
+ * @typedef {{
+ *   next: string,
+ *   user: string,
+ * }} SignedOn
  */
 
 /**

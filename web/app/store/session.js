@@ -1,6 +1,6 @@
 // The user of this page, and the team.
 
-import { ApiError, askOverHttp, bodyOf, getOrNull, link, pause, pauseAfter } from "../api/client.js";
+import { askOverHttp, getOrNull, link, pause, pauseAfter } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 import { forgetAll, onOtherTab, read, seal, SNAPSHOT, write } from "./keep.js";
 /** @import { Session as Plain } from "../api/types.js" */
@@ -69,17 +69,6 @@ export async function loadSession() {
 export async function loadTeam() {
   const team = await getOrNull("/v1/team");
   if (team && session.value) session.value = { ...session.value, team: team.name };
-}
-
-/**
- * Posts to `/v1/session` or `/v1/password`, and starts the page for that user. It throws an `ApiError`.
- * @param {string} path @param {Record<string, unknown>} fields
- */
-export async function signIn(path, fields) {
-  const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(fields) };
-  const answer = await fetch(path, request).catch(() => null);
-  if (!answer?.ok) throw new ApiError(answer?.status ?? 0, answer ? bodyOf(answer.status, await answer.text()) : {});
-  await loadSession();
 }
 
 /** Signs out, and removes all that the browser holds. It throws if the cluster does not answer. */

@@ -18,13 +18,17 @@ import { useNotifications } from "./notifications.js";
 import { PASSWORD_RULE, passwordField } from "./password.js";
 import { Portrait } from "./portrait.js";
 import { offerToRevoke } from "./revoke.js";
+import { ProviderFirst } from "./single-sign-on.js";
 import { Welcome } from "./welcome.js";
 
 export function Invitation() {
   const { hash, screen } = route.value;
   if (me() && (!hash || screen === "join")) return h(Arrived, null);
   const [handle, secret] = hash.split("/");
-  if (secret) return h(Join, { key: hash, handle: new URLSearchParams(`is=${handle}`).get("is") ?? "", secret });
+  if (secret) {
+    const form = h(Join, { key: hash, handle: new URLSearchParams(`is=${handle}`).get("is") ?? "", secret });
+    return h(ProviderFirst, { title: `Welcome to ${teamName()}`, secret }, form);
+  }
   const text = "Copy all of it, or ask an admin for a new one.";
   return h(Welcome, { title: "This link is not complete", text }, h("a", { class: "button l", href: "/" }, "Sign in"));
 }

@@ -5,6 +5,8 @@ import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { route } from "../../store/router.js";
 import { Join } from "./invitation.js";
+import { SignIn } from "./sign-in.js";
+import { rules } from "./single-sign-on.js";
 import { Welcome } from "./welcome.js";
 
 export function JoinTeam() {
@@ -15,6 +17,7 @@ export function JoinTeam() {
     askOverHttp("POST", "/v1/team/join-link/check", { body: { code } })
       .then(({ body }) => body.code === "dead_link" && setDead(code), () => {});
   }, [code]);
+  if (rules().passwords !== "on") return h(SignIn, null);
   if (code && code !== dead) return h(Join, { code });
   const text = "It has ended, is used up, or was not copied whole. Ask an admin for a new one.";
   return h(Welcome, { title: "This link does not work", text }, h("a", { class: "button l", href: "/" }, "Sign in"));

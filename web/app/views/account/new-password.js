@@ -1,8 +1,9 @@
 // Sets a password. This ends the session of the page's socket, so the page starts again with the new cookie.
 
-import { ApiError, askOverHttp, link } from "../../api/client.js";
+import { ApiError, link } from "../../api/client.js";
 import { read, write } from "../../store/keep.js";
 import { restart } from "../../store/session.js";
+import { askWithCode } from "./codes.js";
 
 const NOTE = "new-password";
 
@@ -18,7 +19,7 @@ export async function setPassword(body, then) {
   link.onUnauthorized = () => {};
   // A link may belong to another account than this page.
   if (body.secret) link.user = "";
-  const answer = await askOverHttp("POST", body.code ? "/v1/team/join" : "/v1/password", { body }).catch(() => null);
+  const answer = await askWithCode("POST", body.code ? "/v1/team/join" : "/v1/password", body).catch(() => null);
   if (answer?.status !== 200) {
     Object.assign(link, { onUnauthorized, user });
     throw new ApiError(answer?.status ?? 0, answer?.body ?? {});

@@ -5,6 +5,8 @@ import { h } from "../../lib/dom.js";
 import { me } from "../../store/session.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
+import { askWithCode } from "./codes.js";
+import { offerNewSignIn } from "./single-sign-on.js";
 /** @import { Answer } from "../../api/client.js" */
 /** @import { Props } from "../../lib/dom.js" */
 
@@ -34,6 +36,7 @@ export const PASSWORD_RULE = "At least 10 characters. Several words are easy to 
  */
 export async function askWithPassword(method, path, body) {
   const first = await askOverHttp(method, path, { body });
+  if (first.body.code === "sign_in_needed") await offerNewSignIn();
   if (first.body.code !== "password_needed") return first;
   /** @type {Answer} */
   let last = {
@@ -42,7 +45,7 @@ export async function askWithPassword(method, path, body) {
   };
   await openDialog({ title: "Confirm your password", testid: "password-needed", class: "narrow" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { password }) => {
-      const answer = await askOverHttp(method, path, { body: { ...body, password } }).catch(() => null);
+      const answer = await askWithCode(method, path, { ...body, password }).catch(() => null);
       if (!answer || ["wrong_password", "too_many_tries"].includes(answer.body.code)) return answer;
       last = answer;
       close();

@@ -17,6 +17,7 @@ import { PASSWORD_RULE, passwordField, username } from "./password.js";
 import { Portrait } from "./portrait.js";
 import { askToSignOut } from "./sign-out.js";
 import { Tokens } from "./tokens.js";
+import { WaysIn } from "./ways-in.js";
 /** @import { Route } from "../../store/router.js" */
 
 /**
@@ -111,7 +112,7 @@ function Account() {
         ["adds", "Starts a new line", "Ctrl+Enter sends the message."],
       ]),
     ),
-    hasAccount && setting("Password", "A new password signs your other browsers out.", passwordForm()),
+    hasAccount && h(WaysIn, null, setting("Password", "A new password signs your other browsers out.", passwordForm())),
     hasAccount && setting("Browsers and programs", "Each has a token, and acts in your name.", h(Tokens, null)),
   ];
 }

@@ -1,19 +1,23 @@
 // The sign-in. In an open cluster, a username is enough.
 
-import { call } from "../../api/client.js";
+import { ApiError, call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
-import { session, signIn, teamName } from "../../store/session.js";
+import { loadSession, session, teamName } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
 import { Field, Form } from "../ui/form.js";
+import { askWithCode } from "./codes.js";
 import { passwordField } from "./password.js";
+import { ProviderFirst } from "./single-sign-on.js";
 import { Welcome } from "./welcome.js";
 
 /** The server's sentence says "handle", which the page calls a username. @param {Record<string, string>} fields */
-const send = (fields) =>
-  signIn("/v1/session", fields).catch((error) => {
-    throw error.code === "wrong_password" ? new Error("The username or the password is wrong.") : error;
-  });
+async function send(fields) {
+  const answer = await askWithCode("POST", "/v1/session", fields).catch(() => null);
+  if (answer?.body.code === "wrong_password") throw new Error("The username or the password is wrong.");
+  if (answer?.status !== 200) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+  await loadSession();
+}
 
 /** @param {{ back: () => void }} props */
 function Forgotten({ back }) {
@@ -37,9 +41,10 @@ function Forgotten({ back }) {
 
 export function SignIn() {
   const [hasForgotten, setForgotten] = useState(false);
-  return hasForgotten
+  const screen = hasForgotten
     ? h(Forgotten, { back: () => setForgotten(false) })
     : h(Credentials, { forget: () => setForgotten(true) });
+  return h(ProviderFirst, { title: `Sign in to ${teamName()}` }, screen);
 }
 
 /** @param {{ forget: () => void }} props */

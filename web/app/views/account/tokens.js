@@ -17,7 +17,7 @@ import { offerToRevoke, ownTokens, tokenName } from "./revoke.js";
 /** @param {Token} token */
 async function revoke(token) {
   const question = token.kind === "browser"
-    ? { title: "Sign this browser out?", text: "It needs your password to sign in again." }
+    ? { title: "Sign this browser out?", text: "It must then sign in again." }
     : { title: `Revoke “${tokenName(token)}”?`, text: "It stops working at once." };
   if (!await confirmed({ ...question, action: "Revoke", danger: true })) return;
   isDone(await ask("DELETE", `/v1/tokens/${token.id}`).catch(() => null));

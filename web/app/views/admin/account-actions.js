@@ -72,6 +72,17 @@ async function removePicture({ handle }) {
   if (await confirmed(question)) await attempt(call("DELETE", `${pathOf(handle)}/picture`));
 }
 
+/** @param {FoundUser} user */
+async function resetFactor({ handle }) {
+  const text =
+    "This signs the person out, and their password then needs no code. Make sure that the request is theirs.";
+  if (
+    !await confirmed({ title: `Reset the second factor of ${nameOf(handle)}?`, text, action: "Reset", danger: true })
+  ) return;
+  const answer = await askWithPassword("POST", `${pathOf(handle)}/second-factor/reset`).catch(() => null);
+  if (isDone(answer)) toast(`${nameOf(handle)} has no second factor now.`);
+}
+
 /** @param {HTMLElement} anchor @param {FoundUser} user @param {() => void} onChange */
 export function openAccountMenu(anchor, user, onChange) {
   const run = (/** @type {(user: FoundUser) => Promise<void>} */ action) => () => action(user).then(onChange);
@@ -86,6 +97,8 @@ export function openAccountMenu(anchor, user, onChange) {
       { label: statusOf(user, Date.now()).action, icon: "key", run: run(makeLink) },
       session.value?.mail && !user.disabled && user.kind !== "bot" &&
       { label: "Mail a link", icon: "send", run: run(mailLink) },
+      !user.disabled && (user.has_password || user.seen_at) &&
+      { label: "Reset second factor", icon: "key", run: run(resetFactor) },
       user.picture && { label: "Remove photo", icon: "image", run: run(removePicture) },
       "-",
       !user.disabled && { label: "Remove", icon: "delete", danger: true, run: run(remove) },

@@ -6,6 +6,7 @@ import { Empty, Screen } from "../ui/screen.js";
 import { Audit } from "./audit.js";
 import { DeliveryTroubles } from "./delivery.js";
 import { People } from "./people.js";
+import { SignInRules } from "./sign-in.js";
 import { Team } from "./team.js";
 import { Webhooks } from "./webhooks.js";
 /** @import { Route } from "../../store/router.js" */
@@ -14,6 +15,7 @@ const TABS = [
   { name: "people", label: "People", View: People },
   { name: "webhooks", label: "Webhooks", View: Webhooks },
   { name: "team", label: "Team", View: Team },
+  { name: "sign-in", label: "Sign-in", View: SignInRules },
   { name: "audit", label: "Audit log", View: Audit },
 ];
 

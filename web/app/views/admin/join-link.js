@@ -6,6 +6,7 @@ import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showClock, showDate } from "../../lib/time.js";
 import { askWithPassword } from "../account/password.js";
+import { rules } from "../account/single-sign-on.js";
 import { openDialog } from "../ui/dialog.js";
 import { copy, Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
@@ -50,6 +51,7 @@ const openCreate = (onMade) =>
 export function JoinLink({ accounts }) {
   const [link, setLink] = useState(/** @type {Link | null} */ (null));
   useEffect(() => void getOrNull(PATH).then((answer) => setLink(answer?.link ?? null)), [accounts]);
+  if (rules().passwords !== "on") return null;
   const create = () => void openCreate(setLink);
   const end = async () => void (await attempt(call("DELETE", PATH)) && setLink(null));
   const more = (/** @type {any} */ event) =>

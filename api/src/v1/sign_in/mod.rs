@@ -1,0 +1,41 @@
+//! Single sign-on, the second factor, and the team's rules for both.
+//!
+//! Not here: passwords (`passwords.rs`), and sessions (`session.rs`).
+
+mod codes;
+pub(super) mod gate;
+mod second_factor;
+pub mod sign_in_rules;
+pub mod single_sign_on;
+mod visitors;
+
+use crate::call::{Context, Route};
+use crate::error::{ApiError, Failure};
+use lockstep_protocol::operation::{OperationError, ReadSignIn, SignInState};
+
+/// Reads with the gateway's own rights. Cluster version 9 has only passwords.
+pub(super) async fn state(context: &Context<'_>, read: ReadSignIn) -> Result<SignInState, ApiError> {
+    match context.api.service.read_as_operator(read).await {
+        Err(Failure::Operation(OperationError::UpgradeUnfinished)) => Ok(SignInState::default()),
+        read => Ok(*read?),
+    }
+}
+
+/// Fails unless the caller has a valid session, or a token with all rights.
+async fn own_state(context: &Context<'_>) -> Result<SignInState, ApiError> {
+    Ok(*context.read_own(ReadSignIn::User(context.me()?)).await?)
+}
+
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::of::<single_sign_on::Begin>(),
+        Route::of::<single_sign_on::Finish>(),
+        Route::of::<second_factor::Propose>(),
+        Route::of::<second_factor::Add>(),
+        Route::of::<second_factor::Remove>(),
+        Route::of::<second_factor::Renew>(),
+        Route::of::<second_factor::Reset>(),
+        Route::of::<sign_in_rules::GetOwn>(),
+        Route::of::<sign_in_rules::Change>(),
+    ]
+}

@@ -1,0 +1,206 @@
+//! Sets a second factor up, renews its recovery codes, and removes it.
+
+use super::gate::{self, Enrolment};
+use super::{codes, own_state};
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::parse::names;
+use crate::v1::passwords::{check, confirm_admin, user_of_link};
+use actix_web::http::Method;
+use lockstep_protocol::operation::{ChangeFactor, FactorChange, Proof, UserName};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use qrcode::{Color, QrCode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+const ERRORS: &[Code] = &[
+    Code::PasswordNeeded,
+    Code::WrongPassword,
+    Code::CodeNeeded,
+    Code::WrongCode,
+    Code::TooManyTries,
+    Code::SecondFactorState,
+];
+
+parameters! {
+    /// Makes a secret for an authenticator app, with its QR code. It stores nothing.
+    pub(super) struct Propose {}
+
+    /// Gives the caller a second factor. This ends the caller's other sessions.
+    pub(super) struct Add {}
+
+    /// Removes the caller's second factor. If the team requires one, this ends the caller's sessions.
+    pub(super) struct Remove {}
+
+    /// Replaces the caller's recovery codes.
+    pub(super) struct Renew {}
+
+    /// Removes a user's second factor, and ends the user's sessions.
+    pub(super) struct Reset {
+        /// The user's handle.
+        handle: UserName,
+    }
+}
+
+/// Names the entry in the app. Send one of the fields.
+#[derive(Deserialize, ToSchema)]
+pub(super) struct FactorOwner {
+    handle: Option<String>,
+    /// The secret of a password link.
+    secret: Option<String>,
+}
+
+impl JsonBody for FactorOwner {
+    const EXAMPLE: &str = r#"{"handle": "ada"}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ProposedFactor {
+    /// In Base32.
+    factor_secret: String,
+    /// An `otpauth:` address.
+    uri: String,
+    /// The rows of the QR code for `uri`, without its margin. `1` is dark, and `0` is light.
+    qr: Vec<String>,
+}
+
+fn proposal(user: &UserName, gateway_url: &str) -> Result<ProposedFactor, ApiError> {
+    let (factor_secret, url) = (codes::generate_secret()?, url::Url::parse(gateway_url).ok());
+    let account = format!("{user}@{}", url.as_ref().and_then(url::Url::domain).unwrap_or("localhost"));
+    let account = utf8_percent_encode(&account, NON_ALPHANUMERIC);
+    let uri = format!("otpauth://totp/Lockstep:{account}?secret={factor_secret}&issuer=Lockstep");
+    let code = QrCode::new(&uri).map_err(|_| ApiError::Internal("the gateway's address is too long for a QR code"))?;
+    let row = |colors: &[Color]| colors.iter().map(|color| color.select('1', '0')).collect();
+    Ok(ProposedFactor { factor_secret, uri, qr: code.to_colors().chunks(code.width()).map(row).collect() })
+}
+
+impl Call for Propose {
+    const SPEC: Spec = Spec::new("propose_factor", Method::POST, "/v1/second-factor/secret", Rights::Everybody)
+        .errors(&[Code::DeadLink]);
+    type Body = FactorOwner;
+    type Answer<'a> = ProposedFactor;
+
+    async fn handle(self, context: &Context<'_>, owner: FactorOwner) -> Answered<Self> {
+        let user = match owner.secret {
+            Some(secret) => user_of_link(context, &secret).await?,
+            None => names::handle(&owner.handle.unwrap_or_default())?,
+        };
+        Reply::of(&proposal(&user, &context.api.url)?)
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct NewFactor {
+    /// From `POST /v1/second-factor/secret`.
+    factor_secret: String,
+    /// The app's current code.
+    one_time_code: String,
+    /// The caller's own password.
+    password: String,
+}
+
+impl JsonBody for NewFactor {
+    const EXAMPLE: &str = r#"{"factor_secret": "...", "one_time_code": "123456", "password": "..."}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct RecoveryCodes {
+    /// Each replaces a one-time code once. They are shown only now.
+    recovery_codes: Vec<String>,
+}
+
+impl Call for Add {
+    const SPEC: Spec = Spec::new("add_factor", Method::PUT, "/v1/me/second-factor", Rights::All).errors(ERRORS);
+    type Body = NewFactor;
+    type Answer<'a> = RecoveryCodes;
+
+    async fn handle(self, context: &Context<'_>, new: NewFactor) -> Answered<Self> {
+        own_state(context).await?;
+        let (user, enrolment) = (context.me()?, Enrolment::check(&new.factor_secret, &new.one_time_code)?);
+        check(context, &user, new.password).await?;
+        let kept = match context.caller.proof {
+            Proof::Token(hash) => Some(context.api.service.resolve_token(hash).await?.id),
+            Proof::Claimed | Proof::Gateway | Proof::Operator => None,
+        };
+        Reply::of(&RecoveryCodes { recovery_codes: enrolment.store(context, &user, kept).await? })
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct BothFactors {
+    /// The caller's own password. Without it, the answer is `password_needed`.
+    password: Option<String>,
+    /// A one-time code or a recovery code.
+    one_time_code: Option<String>,
+}
+
+impl JsonBody for BothFactors {
+    const EXAMPLE: &str = r#"{"one_time_code": "123456"}"#;
+}
+
+async fn change(context: &Context<'_>, both: BothFactors, change: FactorChange) -> Result<(), ApiError> {
+    let (user, state) = (context.me()?, own_state(context).await?);
+    check(context, &user, both.password.ok_or(ApiError::PasswordNeeded)?).await?;
+    gate::use_code(context, &state, both.one_time_code.as_deref()).await?;
+    gate::write(context, &user, change).await
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct RemovedFactor {
+    removed: bool,
+}
+
+impl Call for Remove {
+    const SPEC: Spec =
+        Spec::new("remove_factor", Method::POST, "/v1/me/second-factor/remove", Rights::All).errors(ERRORS);
+    type Body = BothFactors;
+    type Answer<'a> = RemovedFactor;
+
+    async fn handle(self, context: &Context<'_>, both: BothFactors) -> Answered<Self> {
+        change(context, both, FactorChange::Remove).await?;
+        Reply::of(&RemovedFactor { removed: true })
+    }
+}
+
+impl Call for Renew {
+    const SPEC: Spec =
+        Spec::new("renew_recovery_codes", Method::POST, "/v1/me/recovery-codes", Rights::All).errors(ERRORS);
+    type Body = BothFactors;
+    type Answer<'a> = RecoveryCodes;
+
+    async fn handle(self, context: &Context<'_>, both: BothFactors) -> Answered<Self> {
+        let (recovery_codes, hashes) = codes::generate_recovery()?;
+        change(context, both, FactorChange::Renew(hashes)).await?;
+        Reply::of(&RecoveryCodes { recovery_codes })
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct FactorReset {
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for FactorReset {
+    const EXAMPLE: &str = r#"{"password": "your own"}"#;
+}
+
+impl Call for Reset {
+    const SPEC: Spec = Spec::new("reset_factor", Method::POST, "/v1/users/{handle}/second-factor/reset", Rights::Admin)
+        .errors(&[
+            Code::UserNotFound,
+            Code::SecondFactorState,
+            Code::PasswordNeeded,
+            Code::SignInNeeded,
+            Code::WrongPassword,
+            Code::TooManyTries,
+        ]);
+    type Body = Option<FactorReset>;
+    type Answer<'a> = RemovedFactor;
+
+    async fn handle(self, context: &Context<'_>, sent: Option<FactorReset>) -> Answered<Self> {
+        confirm_admin(context, sent.and_then(|sent| sent.password)).await?;
+        context.write(ChangeFactor { user: self.handle, change: FactorChange::Reset.into() }).await?;
+        Reply::of(&RemovedFactor { removed: true })
+    }
+}

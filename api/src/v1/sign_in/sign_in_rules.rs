@@ -1,0 +1,99 @@
+//! The team's rules for the sign-in, and the caller's own ways in. `GET /v1/session` also has the rules.
+
+use super::{own_state, state};
+use crate::call::bodies::malformed;
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::Code;
+use crate::v1::passwords::confirm_admin;
+use actix_web::http::Method;
+use lockstep_protocol::operation::{ChangeSignIn, Invalid, PasswordUse, ReadSignIn, SignInRules};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = SignInRules)]
+pub struct RulesJson {
+    /// The name of the provider for single sign-on.
+    provider: Option<String>,
+    /// `on`, `admins` or `off`.
+    passwords: &'static str,
+    /// Whether a sign-in with a password needs a second factor.
+    second_factor_required: bool,
+}
+
+impl From<&SignInRules> for RulesJson {
+    fn from(rules: &SignInRules) -> Self {
+        let provider = rules.provider.as_ref().map(|provider| provider.name.to_string());
+        Self { provider, passwords: rules.passwords.name(), second_factor_required: rules.requires_factor }
+    }
+}
+
+parameters! {
+    /// Shows how the caller can sign in.
+    pub(super) struct GetOwn {}
+
+    /// Changes one rule for the sign-in. Only an operator sets the provider.
+    pub(super) struct Change {}
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct OwnSignIn {
+    /// Whether the account has a password, and the team allows it.
+    password: bool,
+    /// Whether the account is connected to the provider.
+    sso: bool,
+    second_factor: bool,
+    recovery_codes_left: usize,
+}
+
+impl Call for GetOwn {
+    const SPEC: Spec = Spec::new("own_sign_in", Method::GET, "/v1/me/sign-in", Rights::All).answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = OwnSignIn;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let state = own_state(context).await?;
+        Reply::of(&OwnSignIn {
+            password: state.uses_password(),
+            sso: state.is_connected,
+            second_factor: state.factor.is_some(),
+            recovery_codes_left: state.factor.map_or(0, |factor| factor.recovery.len()),
+        })
+    }
+}
+
+/// Send exactly one field, beside `password`.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct SignInPatch {
+    /// `on`, `admins` or `off`. Sessions stay.
+    passwords: Option<String>,
+    /// True ends the sessions of all users who have a password and no second factor.
+    second_factor_required: Option<bool>,
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for SignInPatch {
+    const EXAMPLE: &str = r#"{"passwords": "on"}"#;
+}
+
+impl Call for Change {
+    const SPEC: Spec = Spec::new("change_sign_in", Method::PATCH, "/v1/team/sign-in", Rights::Admin)
+        .errors(&[Code::SsoOff, Code::PasswordNeeded, Code::SignInNeeded, Code::WrongPassword, Code::TooManyTries])
+        .answer_bytes(0);
+    type Body = SignInPatch;
+    type Answer<'a> = RulesJson;
+
+    async fn handle(self, context: &Context<'_>, patch: SignInPatch) -> Answered<Self> {
+        let unknown = || Invalid::new("passwords", "is one of on, admins and off");
+        let change = match (patch.passwords, patch.second_factor_required) {
+            (Some(name), None) => ChangeSignIn::Passwords(PasswordUse::named(&name).ok_or_else(unknown)?),
+            (None, Some(is_required)) => ChangeSignIn::RequiresFactor(is_required),
+            _ => return Err(malformed::<SignInPatch>("one field at a time")),
+        };
+        confirm_admin(context, patch.password).await?;
+        context.write(change).await?;
+        Reply::of(&RulesJson::from(&state(context, ReadSignIn::Rules).await?.rules))
+    }
+}

@@ -1,0 +1,230 @@
+//! The two steps of a sign-in with OpenID Connect. A signed cookie carries all state between them.
+//!
+//! The provider sends the browser back to the page `/sso`, which makes the second call. So that call comes from our own
+//! site, and the cookie can be `SameSite=Strict`.
+
+use super::{gate, state, visitors};
+use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::guards::proxies::subscriber;
+use crate::guards::secrets;
+use crate::http::caller;
+use crate::http::cookies::{self, Identity};
+use crate::parse::instants::now;
+use crate::v1::passwords::{check, user_of_link};
+use crate::v1::session;
+use actix_web::HttpRequest;
+use actix_web::http::Method;
+use data_encoding::HEXLOWER;
+use lockstep_outgoing::Fault;
+use lockstep_outgoing::http::Policy;
+use lockstep_outgoing::openid::{Attempt, OpenId, Registration};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{Invalid, Provider, ReadSignIn, SignInRefusal, SignOn, TokenHash, UserName};
+use serde::{Deserialize, Serialize};
+use std::time::Instant;
+use utoipa::ToSchema;
+
+/// The path of the redirect address.
+pub const CALLBACK: &str = "/sso";
+const PURPOSE: &str = "single sign-on";
+const LIFE_S: u64 = 15 * 60;
+/// The path must fit into a cookie.
+const NEXT_BYTES_MAX: usize = 1_000;
+
+/// The content of the cookie.
+#[derive(Serialize, Deserialize)]
+struct Begun {
+    state: [u8; 16],
+    nonce: [u8; 16],
+    verifier: [u8; 32],
+    at: Timestamp,
+    /// The second gateway may have another `gateway.url`.
+    redirect: String,
+    next: String,
+    voucher: Option<TokenHash>,
+}
+
+impl Begun {
+    fn new(gateway_url: &str, next: Option<String>, voucher: Option<TokenHash>) -> Result<Self, ApiError> {
+        let (state, nonce, verifier) = (secrets::random()?, secrets::random()?, secrets::random()?);
+        let next = next.filter(|next| is_own_path(next)).unwrap_or_else(|| "/".to_owned());
+        Ok(Self { state, nonce, verifier, at: now(), redirect: format!("{gateway_url}{CALLBACK}"), next, voucher })
+    }
+
+    fn attempt(&self) -> Attempt {
+        let [state, nonce] = [self.state, self.nonce].map(|random| HEXLOWER.encode(&random));
+        Attempt { redirect: self.redirect.clone(), state, nonce, verifier: self.verifier }
+    }
+
+    /// The state shows that this browser began the sign-in. Otherwise a link could sign it in as somebody else.
+    fn fits(&self, state: &str, now: Timestamp) -> bool {
+        self.attempt().state == state && now.0.abs_diff(self.at.0) <= LIFE_S * 1_000_000
+    }
+}
+
+/// Browsers take `//host` and `/\host` for another site, and skip tabs and line breaks.
+fn is_own_path(next: &str) -> bool {
+    let is_plain = next.len() <= NEXT_BYTES_MAX && next.bytes().all(|byte| byte.is_ascii_graphic());
+    is_plain && next.strip_prefix('/').is_some_and(|rest| !rest.starts_with(['/', '\\']))
+}
+
+/// Reads the provider's metadata and keys.
+pub async fn discover(policy: &Policy, provider: &Provider) -> Result<OpenId, Fault> {
+    let Provider { issuer, client_id, client_secret, .. } = provider;
+    OpenId::discover(policy, Registration { issuer, client_id, client_secret: &client_secret.0 }).await
+}
+
+fn failed(fault: Fault) -> ApiError {
+    log::warn!("single sign-on failed: {fault}");
+    ApiError::ProviderFailed(fault.to_string())
+}
+
+async fn contact(context: &Context<'_>) -> Result<(Provider, OpenId), ApiError> {
+    let provider = state(context, ReadSignIn::Rules).await?.rules.provider.ok_or(SignInRefusal::NoProvider)?;
+    let counted = context.api.sign_on_quotas.count(context.address.map(subscriber), Instant::now());
+    counted.map_err(|seconds| ApiError::TooOften { seconds })?;
+    let client = discover(&context.api.outgoing.policy, &provider).await.map_err(failed)?;
+    Ok((provider, client))
+}
+
+parameters! {
+    /// Begins a sign-in at the team's provider. The answer sets a cookie for 15 minutes.
+    pub(super) struct Begin {}
+
+    /// Finishes a sign-in at the provider, through any gateway. The answer sets the cookie of a session.
+    pub(super) struct Finish {}
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct SignOnWish {
+    /// The path that the page opens afterwards. Any other text counts as `/`.
+    next: Option<String>,
+    /// The secret of a password link. Its account is connected to the provider.
+    secret: Option<String>,
+    /// Connects the account of this browser's session to the provider. This needs `password`.
+    #[serde(default)]
+    connect: bool,
+    password: Option<String>,
+    /// A one-time code or a recovery code, if the account to connect has a second factor.
+    one_time_code: Option<String>,
+}
+
+impl JsonBody for SignOnWish {
+    const EXAMPLE: &str = r#"{"next": "/c/general"}"#;
+}
+
+/// The link or the session whose account is to be connected. The provider then replaces both factors, so both count.
+async fn voucher(
+    context: &Context<'_>,
+    request: &HttpRequest,
+    wish: &SignOnWish,
+) -> Result<Option<TokenHash>, ApiError> {
+    let (user, hash) = if let Some(secret) = &wish.secret {
+        (user_of_link(context, secret).await?, secrets::hash(secret))
+    } else if wish.connect {
+        let hash = caller::cookie_token(context.api, request.headers());
+        let hash = hash.ok_or_else(|| Invalid::new("connect", "needs the cookie of a session; sign in first"))?;
+        let user = context.api.service.valid_token(hash).await?.user;
+        check(context, &user, wish.password.clone().ok_or(ApiError::PasswordNeeded)?).await?;
+        (user, hash)
+    } else {
+        return Ok(None);
+    };
+    gate::use_code(context, &state(context, ReadSignIn::User(user)).await?, wish.one_time_code.as_deref()).await?;
+    Ok(Some(hash))
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ProviderAddress {
+    /// The browser opens this address.
+    url: String,
+}
+
+impl Call for Begin {
+    const SPEC: Spec = Spec::new("begin_sso", Method::POST, "/v1/sso", Rights::Everybody).errors(&[
+        Code::SsoOff,
+        Code::ProviderFailed,
+        Code::DeadLink,
+        Code::Unauthenticated,
+        Code::PasswordNeeded,
+        Code::WrongPassword,
+        Code::CodeNeeded,
+        Code::WrongCode,
+        Code::TooManyTries,
+    ]);
+    type Body = Http<SignOnWish>;
+    type Answer<'a> = ProviderAddress;
+
+    async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
+        let (api, (provider, client)) = (context.api, contact(context).await?);
+        let voucher = voucher(context, &request, &body).await?;
+        let begun = Begun::new(&api.url, body.next, voucher)?;
+        let url = client.address(&begun.attempt(), &provider.scopes).map_err(failed)?;
+        let cookie = cookies::set_sign_on(api, &api.outgoing.mail_keys.seal(PURPOSE, begun), LIFE_S);
+        Ok(Reply::of(&ProviderAddress { url })?.with_cookies(vec![cookie]))
+    }
+}
+
+/// The parameters that the provider has added to the redirect address.
+#[derive(Deserialize, ToSchema)]
+pub(super) struct ProviderAnswer {
+    code: String,
+    state: String,
+}
+
+impl JsonBody for ProviderAnswer {
+    const EXAMPLE: &str = r#"{"code": "...", "state": "..."}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct SignedOn<'a> {
+    user: &'a str,
+    next: &'a str,
+}
+
+async fn account(context: &Context<'_>, begun: &Begun, code: String) -> Result<UserName, ApiError> {
+    let (provider, client) = contact(context).await?;
+    let claims = client.redeem(&begun.attempt(), code, &visitors::wanted_claims(&provider)).await.map_err(failed)?;
+    let visitor = visitors::of(&provider, &claims, begun.voucher)?;
+    let read = ReadSignIn::Subject(visitor.subject);
+    context.api.service.write_as_operator(SignOn { visitor: visitor.into() }).await?;
+    let state = state(context, read).await?;
+    Ok(state.account.filter(|_| state.is_connected).ok_or(SignInRefusal::Removed)?.user)
+}
+
+impl Call for Finish {
+    const SPEC: Spec = Spec::new("finish_sso", Method::POST, "/v1/sso/finish", Rights::Everybody).errors(&[
+        Code::SsoOff,
+        Code::SsoRefused,
+        Code::ProviderFailed,
+    ]);
+    type Body = Http<ProviderAnswer>;
+    type Answer<'a> = SignedOn<'a>;
+
+    async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
+        let (api, cookie) = (context.api, cookies::sign_on(context.api, request.headers()));
+        let begun = cookie.and_then(|cookie| api.outgoing.mail_keys.open::<Begun>(PURPOSE, &cookie));
+        let begun = begun.filter(|begun| begun.fits(&body.state, now())).ok_or(SignInRefusal::Stale)?;
+        let user = account(context, &begun, body.code).await?;
+        let (token, id) = session::create(context, &request, &user).await?;
+        api.service.report_sign_in(&user, id, context.address).await;
+        let mut cookies = cookies::set(api, Identity::Token(&token));
+        cookies.push(cookies::set_sign_on(api, "", 0));
+        Ok(Reply::of(&SignedOn { user: user.as_str(), next: &begun.next })?.with_cookies(cookies))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_sign_in_lasts_15_minutes_and_leads_to_no_other_site() {
+        let begin = |next: &str| Begun::new("", Some(next.to_owned()), None).expect("random numbers");
+        assert_eq!(["//x.org", "/\\x.org", "/\t/x.org", "https://x.org", ""].map(|next| begin(next).next), ["/"; 5]);
+        let begun = begin("/");
+        let fits = |seconds: u64| begun.fits(&begun.attempt().state, Timestamp(begun.at.0 + seconds * 1_000_000));
+        assert_eq!([900, 901].map(fits), [true, false]);
+    }
+}

@@ -1,0 +1,214 @@
+//! Decides which account a person of the provider gets.
+//!
+//! The issuer and the subject identify a person. An address counts only at the first sign-in, because it can change
+//! its owner.
+
+use super::rules::{self, SignInRules};
+use super::{ensure, factor, key, record};
+use crate::accounts::{self, Record, attributes, audit};
+use crate::mail::addresses;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::team;
+use crate::types::audit::AccountChange;
+use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::sign_in::{SignInAct, SignInRefusal};
+use serde::{Deserialize, Serialize};
+
+/// These words have another meaning in the audit trail or after an `@`.
+const RESERVED: [&str; 5] = ["operator", "anonymous", "channel", "here", "everyone"];
+/// A taken handle gets a number up to this one.
+const NUMBER_MAX: u32 = 9_999;
+
+/// A hash of the claims `iss` and `sub`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct SubjectHash(pub [u8; 32]);
+
+#[derive(Serialize, Deserialize)]
+struct Identity {
+    issuer: String,
+    subject: SubjectHash,
+    /// The person came with a voucher from outside the allowed domains and groups, which therefore do not apply.
+    is_guest: bool,
+    /// The account was disabled since. The record stays, or the person would get a new account.
+    is_suspended: bool,
+}
+
+fn subject_key(subject: &SubjectHash) -> Vec<u8> {
+    [&key("s", "")[..], &subject.0].concat()
+}
+
+pub(super) fn removed_key(address: &EmailAddress) -> Vec<u8> {
+    key("x", &address.as_str().to_ascii_lowercase())
+}
+
+fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Identity>> {
+    store.read(&key("u", user.as_str()))
+}
+
+pub(super) fn owner(store: &Overlay<'_>, subject: &SubjectHash) -> Result<Option<UserName>> {
+    store.read(&subject_key(subject))
+}
+
+pub(super) fn is_connected(store: &Overlay<'_>, rules: &SignInRules, user: &UserName) -> Result<bool> {
+    let both = find(store, user)?.zip(rules.provider.as_ref());
+    Ok(both.is_some_and(|(identity, provider)| !identity.is_suspended && identity.issuer == provider.issuer))
+}
+
+pub(super) fn suspend(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    if let Some(identity) = find(store, user)? {
+        store.put(key("u", user.as_str()), encode(&Identity { is_suspended: true, ..identity }));
+    }
+    Ok(())
+}
+
+/// A person whose ID token a gateway has checked.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Visitor {
+    pub issuer: String,
+    pub subject: SubjectHash,
+    pub address: Option<EmailAddress>,
+    pub is_verified: bool,
+    /// Whether the person is in an allowed domain or group.
+    pub is_allowed: bool,
+    /// For a new account. It leaves room for four digits.
+    pub handle: UserName,
+    pub name: Option<Label>,
+    /// A password link or a session, whose account the person gets. The gateway has checked its second factor.
+    pub voucher: Option<TokenHash>,
+}
+
+impl Visitor {
+    /// The account to connect, which may be new. `None` if the person has an account already.
+    fn account(&self, store: &Overlay<'_>) -> Result<Option<UserName>, Failure> {
+        let rules = rules::stored(store)?;
+        ensure(rules.provider.as_ref().is_some_and(|provider| provider.issuer == self.issuer), SignInRefusal::Stale)?;
+        let owner = owner(store, &self.subject)?;
+        let known = owner.as_ref().map(|user| find(store, user)).transpose()?.flatten();
+        if let Some(voucher) = &self.voucher {
+            let user = accounts::token(store, voucher)?.ok_or(Refusal::SignIn(SignInRefusal::Stale))?.user;
+            if let Some((other, identity)) = owner.zip(known) {
+                ensure(other == user || identity.is_suspended, SignInRefusal::OtherAccount(other))?;
+            }
+            return Ok(Some(user));
+        }
+        let is_unverified = self.address.is_some() && !self.is_verified;
+        let outside = if is_unverified { SignInRefusal::Unverified } else { SignInRefusal::NotAllowed };
+        ensure(self.is_allowed || known.as_ref().is_some_and(|identity| identity.is_guest), outside)?;
+        if let Some(identity) = known {
+            return ensure(!identity.is_suspended, SignInRefusal::Removed).map(|()| None);
+        }
+        self.claimed(store, &rules)?.map_or_else(|| self.free_handle(store), Ok).map(Some)
+    }
+
+    /// The account with the person's address.
+    fn claimed(&self, store: &Overlay<'_>, rules: &SignInRules) -> Result<Option<UserName>, Failure> {
+        let Some(address) = &self.address else { return Ok(None) };
+        let Some(user) = addresses::owner(store, address)? else {
+            return ensure(!store.has(&removed_key(address))?, SignInRefusal::Removed).map(|()| None);
+        };
+        ensure(self.is_verified, SignInRefusal::Unverified)?;
+        ensure(accounts::find_active(store, &user)?.is_some(), SignInRefusal::Removed)?;
+        ensure(!is_connected(store, rules, &user)?, SignInRefusal::AddressTaken)?;
+        // Otherwise the mailbox alone would open the account.
+        ensure(factor::find(store, &user)?.is_none(), SignInRefusal::Protected)?;
+        Ok(Some(user))
+    }
+
+    fn free_handle(&self, store: &Overlay<'_>) -> Result<UserName, Failure> {
+        let numbered = (2..=NUMBER_MAX).filter_map(|number| UserName::handle(&format!("{}{number}", self.handle)).ok());
+        for handle in std::iter::once(self.handle.clone()).chain(numbered) {
+            if !RESERVED.contains(&handle.as_str()) && accounts::find(store, &handle)?.is_none() {
+                return Ok(handle);
+            }
+        }
+        Err(Refusal::UserExists(self.handle.clone()).into())
+    }
+
+    /// A link replaces the password, which may be stolen. The owner also notices if somebody else used the link.
+    fn use_link(&self, store: &mut Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+        let voucher = self.voucher.map(|hash| accounts::token(store, &hash)).transpose()?.flatten();
+        if voucher.is_some_and(|token| token.kind == TokenKind::Link) {
+            let mut account = accounts::require_known(store, user)?;
+            account.password = None;
+            accounts::put(store, user, &account);
+            accounts::revoke_all(store, user, |kind| *kind == TokenKind::Browser)?;
+        }
+        Ok(())
+    }
+
+    /// Creates the account if it is new, and fills in a missing name and address.
+    fn complete(&self, context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+        let found = accounts::find(context.store, user)?;
+        let mut account = found.clone().unwrap_or_else(|| Record::new(context.at, false));
+        account.display_name = account.display_name.or_else(|| self.name.clone());
+        account.seen_at = Some(context.at);
+        accounts::put(context.store, user, &account);
+        if found.is_none() {
+            audit::add_and_emit(context, AccountChange::Added { user: user.clone(), is_admin: false })?;
+            team::welcome(context, user)?;
+        }
+        context.emit(Change::UserChanged { user: user.clone() });
+        if let Some(address) = self.address.as_ref().filter(|_| self.is_verified)
+            && attributes::of(context.store, user)?.email.is_none()
+            && addresses::owner(context.store, address)?.is_none()
+        {
+            addresses::set(context, user, Some(address))?;
+        }
+        Ok(())
+    }
+
+    /// Ends the account's links. The sessions of a replaced identity end, too.
+    fn connect(&self, store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+        if let Some(earlier) = owner(store, &self.subject)? {
+            store.delete(key("u", earlier.as_str()));
+        }
+        if let Some(replaced) = find(store, user)? {
+            store.delete(subject_key(&replaced.subject));
+            accounts::revoke_all(store, user, |kind| *kind == TokenKind::Browser)?;
+        }
+        let (issuer, subject) = (self.issuer.clone(), self.subject);
+        let identity = Identity { issuer, subject, is_guest: !self.is_allowed, is_suspended: false };
+        store.put(key("u", user.as_str()), encode(&identity));
+        store.put(subject_key(&subject), encode(user));
+        accounts::revoke_all(store, user, |kind| *kind == TokenKind::Link)
+    }
+}
+
+/// Lets a person of the provider in. `ReadSignIn::Subject` then names the account.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct SignOn {
+    /// Boxed to keep `Action` small.
+    pub visitor: Box<Visitor>,
+}
+
+impl Operation for SignOn {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"SignOn", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        self.visitor.account(store).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let Some(user) = self.visitor.account(context.store)? else { return Ok(context.done()) };
+        self.visitor.use_link(context.store, &user)?;
+        self.visitor.complete(context, &user)?;
+        self.visitor.connect(context.store, &user)?;
+        record(context, Some(&user), SignInAct::Connected)
+    }
+}

@@ -1,0 +1,129 @@
+//! The ways into an account beyond its password: the team's rules, single sign-on, and the second factor.
+//!
+//! Gateways check codes and ID tokens. The store has all state, so each step of a sign-in may reach another gateway.
+//!
+//! | key, after `G` `sign-in` | value |
+//! | --- | --- |
+//! | `r` | the team's rules |
+//! | `f`, user | the user's second factor |
+//! | `u`, user | the user's identity at the provider |
+//! | `s`, subject | the user with this identity |
+//! | `x`, address | nothing: a removed account had this address |
+
+pub mod factor;
+pub mod identity;
+pub mod rules;
+
+use crate::accounts::{self, Account, attributes, audit};
+use crate::request::context::Context;
+use crate::request::operation::Done;
+use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys::compose;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::audit::AccountChange;
+use crate::types::names::UserName;
+use crate::types::refusal::Refusal;
+use crate::types::sign_in::{SignInAct, SignInRefusal};
+use factor::Factor;
+use identity::SubjectHash;
+use rules::SignInRules;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// A secret that `Debug` leaves out.
+#[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Concealed<T>(pub T);
+
+impl<T> fmt::Debug for Concealed<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Concealed(..)")
+    }
+}
+
+fn key(kind: &str, name: &str) -> Vec<u8> {
+    compose(b'G', &["sign-in", kind, name], None)
+}
+
+fn ensure(is_fine: bool, refusal: SignInRefusal) -> Result<(), Failure> {
+    require(is_fine, Refusal::SignIn(refusal))
+}
+
+/// The event makes the streams of `user` check their sessions. Without a user, all streams do.
+fn record(context: &mut Context<'_, '_, '_>, user: Option<&UserName>, act: SignInAct) -> Result<Done, Failure> {
+    audit::add_and_emit(context, AccountChange::SignIn { user: user.cloned(), act })
+}
+
+/// Runs for a disabled account, before it loses its address. A thief may have set the factor or the identity.
+pub(crate) fn disable(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    store.delete(key("f", user.as_str()));
+    if let Some(address) = attributes::of(store, user)?.email {
+        store.put(identity::removed_key(&address), Vec::new());
+    }
+    identity::suspend(store, user)
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SignInState {
+    pub rules: SignInRules,
+    pub account: Option<Account>,
+    pub factor: Option<Factor>,
+    /// Whether the account has an identity at the current provider.
+    pub is_connected: bool,
+}
+
+impl SignInState {
+    pub fn allows_password(&self) -> bool {
+        self.rules.passwords.allows(self.account.as_ref().is_some_and(|account| account.is_admin))
+    }
+
+    /// Whether the account has a password that signs it in.
+    pub fn uses_password(&self) -> bool {
+        self.allows_password() && self.account.as_ref().is_some_and(|account| account.has_password)
+    }
+}
+
+/// The team's rules, and the state of one account. The answer has secrets, which gateways must not pass on.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum ReadSignIn {
+    Rules,
+    User(UserName),
+    Subject(SubjectHash),
+}
+
+impl Read for ReadSignIn {
+    type Output = Box<SignInState>;
+
+    const COST: Cost = Cost::Record;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(match self {
+            Self::User(user) => Right::OwnerOrAdmin(user),
+            Self::Rules | Self::Subject(_) => Right::Operator,
+        })
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        let mut state = SignInState { rules: rules::stored(store)?, ..SignInState::default() };
+        let user = match self {
+            Self::Rules => None,
+            Self::User(user) => Some(user.clone()),
+            Self::Subject(subject) => identity::owner(store, subject)?,
+        };
+        if let Some(user) = user {
+            state.account = accounts::find_account(store, &user)?;
+            state.factor = factor::find(store, &user)?;
+            state.is_connected = identity::is_connected(store, &state.rules, &user)?;
+        }
+        Ok(state.into())
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,168 @@
+//! Tests of the rules, of the choice of an account, and of the second factor.
+
+use crate::testing::prelude::*;
+use SignInRefusal as No;
+
+fn provider(issuer: &str) -> ChangeSignIn {
+    let (client_id, scopes, domains, groups, groups_claim) = Default::default();
+    ChangeSignIn::Provider(Some(Box::new(Provider {
+        name: Label::new("Acme").expect("a name"),
+        issuer: issuer.to_owned(),
+        client_id,
+        client_secret: Concealed(String::new()),
+        scopes,
+        domains,
+        groups,
+        groups_claim,
+        allows_anyone: false,
+        trusts_addresses: false,
+    })))
+}
+
+/// Bob has the address of `visitor(_, "bob")`.
+fn team() -> Cluster {
+    let mut cluster = Cluster::team(10);
+    cluster.operate(provider("first"));
+    let address = EmailAddress::new("Bob@example.org").expect("an address");
+    cluster.operate(ChangeEmail { user: user("bob"), change: EmailChange::Assign(address).into() });
+    cluster
+}
+
+fn visitor(subject: u8, name: &str) -> Visitor {
+    Visitor {
+        issuer: "first".to_owned(),
+        subject: SubjectHash([subject; 32]),
+        address: EmailAddress::new(&format!("{name}@example.org")).ok(),
+        is_verified: true,
+        is_allowed: true,
+        handle: user(name),
+        name: None,
+        voucher: None,
+    }
+}
+
+fn reason(result: Result<Outcome, Refusal>) -> Result<(), No> {
+    result.map(drop).map_err(|refusal| if let Refusal::SignIn(reason) = refusal { reason } else { panic!("{refusal}") })
+}
+
+fn sign_on(cluster: &mut Cluster, visitor: Visitor) -> Result<UserName, No> {
+    let read = ReadSignIn::Subject(visitor.subject);
+    reason(cluster.try_it("operator", Proof::Operator, SignOn { visitor: visitor.into() }))?;
+    Ok(cluster.read("operator", read).expect("a state").account.expect("an account").user)
+}
+
+fn of_bob(change: FactorChange) -> ChangeFactor {
+    ChangeFactor { user: user("bob"), change: change.into() }
+}
+
+fn protected_team() -> Cluster {
+    let (mut cluster, factor) = (team(), Factor::new(Concealed([7; 20]), 10, vec![token(70)]));
+    cluster.done("bob", Proof::Gateway, of_bob(FactorChange::Add { factor, kept: None }));
+    cluster
+}
+
+#[test]
+fn only_a_verified_address_claims_an_account_and_only_once() {
+    let cluster = &mut team();
+    assert_eq!(sign_on(cluster, Visitor { is_verified: false, ..visitor(1, "bob") }), Err(No::Unverified));
+    assert_eq!(sign_on(cluster, Visitor { is_allowed: false, ..visitor(1, "bob") }), Err(No::NotAllowed));
+    assert_eq!(sign_on(cluster, visitor(1, "bob")), Ok(user("bob")));
+    assert_eq!(sign_on(cluster, visitor(1, "renamed")), Ok(user("bob")));
+    assert_eq!(sign_on(cluster, visitor(2, "bob")), Err(No::AddressTaken));
+    assert_eq!(sign_on(cluster, Visitor { is_allowed: false, ..visitor(1, "bob") }), Err(No::NotAllowed));
+    cluster.operate(provider("second"));
+    assert_eq!(sign_on(cluster, visitor(1, "bob")), Err(No::Stale));
+    assert_eq!(sign_on(cluster, Visitor { issuer: "second".to_owned(), ..visitor(2, "bob") }), Ok(user("bob")));
+}
+
+#[test]
+fn an_address_claims_no_account_with_a_second_factor() {
+    assert_eq!(sign_on(&mut protected_team(), visitor(1, "bob")), Err(No::Protected));
+}
+
+#[test]
+fn a_new_account_gets_a_free_handle_and_the_default_channels() {
+    let cluster = &mut team();
+    cluster.operate(ChangeTeam { change: TeamChange::DefaultChannels(vec![channel("general")]).into() });
+    assert_eq!(sign_on(cluster, visitor(1, "ada")), Ok(user("ada2")));
+    assert!(cluster.changes().contains(&Change::MemberAdded { channel: channel("general"), member: user("ada2") }));
+    assert_eq!(sign_on(cluster, visitor(2, "operator")), Ok(user("operator2")));
+    assert_eq!(sign_on(cluster, Visitor { is_verified: false, ..visitor(3, "joe") }), Ok(user("joe")));
+    assert_eq!(sign_on(cluster, visitor(4, "joe")), Ok(user("joe2")), "an unverified address is not stored");
+}
+
+#[test]
+fn a_removed_person_comes_back_only_with_a_link() {
+    let cluster = &mut team();
+    assert_eq!(sign_on(cluster, visitor(1, "joe")), Ok(user("joe")));
+    for (subject, name) in [(1, "joe"), (2, "bob")] {
+        cluster.operate(DisableUser { user: user(name) });
+        cluster.operate(CreatePasswordLink { user: user(name), link: token(9).into() });
+        assert_eq!(sign_on(cluster, visitor(subject, name)), Err(No::Removed));
+        assert_eq!(sign_on(cluster, Visitor { voucher: Some(token(9)), ..visitor(subject, name) }), Ok(user(name)));
+        assert_eq!(sign_on(cluster, visitor(subject, name)), Ok(user(name)));
+    }
+}
+
+#[test]
+fn a_link_lets_one_guest_in() {
+    let cluster = &mut team();
+    cluster.add("guest", false, 9);
+    let guest =
+        |subject, link: Option<u8>| Visitor { is_allowed: false, voucher: link.map(token), ..visitor(subject, "x") };
+    assert_eq!(sign_on(cluster, guest(1, Some(9))), Ok(user("guest")));
+    assert_eq!(sign_on(cluster, guest(2, Some(9))), Err(No::Stale));
+    assert_eq!(sign_on(cluster, guest(1, None)), Ok(user("guest")));
+    cluster.add("other", false, 8);
+    assert_eq!(sign_on(cluster, guest(1, Some(8))), Err(No::OtherAccount(user("guest"))));
+    cluster.operate(DisableUser { user: user("guest") });
+    assert_eq!(sign_on(cluster, guest(1, Some(8))), Ok(user("other")));
+}
+
+#[test]
+fn a_link_replaces_the_password_and_the_sessions() {
+    let cluster = &mut team();
+    cluster.operate(CreatePasswordLink { user: user("bob"), link: token(9).into() });
+    assert_eq!(sign_on(cluster, Visitor { voucher: Some(token(9)), ..visitor(1, "x") }), Ok(user("bob")));
+    assert_eq!(cluster.read("operator", ReadPassword { user: user("bob") }), Ok(None));
+    assert!(!cluster.reads("bob", Proof::Token(token(2))));
+}
+
+#[test]
+fn an_admin_cannot_lock_the_team_out() {
+    let (cluster, off) = (&mut team(), || ChangeSignIn::Passwords(PasswordUse::Off));
+    assert_eq!(cluster.by("ada", provider("own")), refused(Refusal::AdminNeeded));
+    assert_eq!(reason(cluster.by("ada", off())), Err(No::NotConnected));
+    assert_eq!(sign_on(cluster, Visitor { voucher: Some(token(1)), ..visitor(1, "x") }), Ok(user("ada")));
+    assert_eq!(reason(cluster.by("ada", off())), Ok(()));
+    cluster.operate(ChangeSignIn::Provider(None));
+    assert_eq!(cluster.read("operator", ReadSignIn::Rules).expect("rules").rules.passwords, PasswordUse::On);
+    assert_eq!(reason(cluster.by("ada", off())), Err(No::NoProvider));
+}
+
+#[test]
+fn a_code_works_once_even_within_one_batch() {
+    let mut cluster = protected_team();
+    for change in [FactorChange::Try { step: Some(11), now_s: 0 }, FactorChange::Recover(token(70))] {
+        let both = [(); 2].map(|()| cluster.operation("bob", Proof::Gateway, of_bob(change.clone())));
+        cluster.assert_first_invalidates_second(both);
+    }
+}
+
+#[test]
+fn pauses_double_up_to_a_day_and_hide_whether_a_code_is_right() {
+    let (mut cluster, mut now_s) = (protected_team(), 1_000);
+    let mut send = |change| reason(cluster.by("bob", of_bob(change)));
+    for _ in 0..4 {
+        assert_eq!(send(FactorChange::Try { step: None, now_s }), Ok(()));
+    }
+    for seconds in (0..70).map(|doublings: u32| (60 << doublings.min(20)).min(86_400)) {
+        assert_eq!(send(FactorChange::Try { step: None, now_s }), Ok(()));
+        for step in [None, Some(10), Some(11)] {
+            assert_eq!(send(FactorChange::Try { step, now_s }), Err(No::Paused { seconds }));
+        }
+        now_s += seconds;
+    }
+    assert_eq!(send(FactorChange::Recover(token(70))), Ok(()));
+    assert_eq!(send(FactorChange::Try { step: Some(11), now_s: now_s - 1 }), Ok(()));
+}

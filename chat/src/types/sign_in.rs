@@ -1,0 +1,140 @@
+//! The refusals and the audit entries of single sign-on and of the second factor.
+
+use crate::types::names::UserName;
+use serde::{Deserialize, Serialize};
+
+/// The users who may sign in with a password. Stored: add new variants at the end.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum PasswordUse {
+    #[default]
+    On,
+    Admins,
+    Off,
+}
+
+impl PasswordUse {
+    pub const ALL: [Self; 3] = [Self::On, Self::Admins, Self::Off];
+
+    /// A stable name for programs.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::On => "on",
+            Self::Admins => "admins",
+            Self::Off => "off",
+        }
+    }
+
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|known| known.name() == name)
+    }
+
+    pub fn allows(self, is_admin: bool) -> bool {
+        self == Self::On || (self == Self::Admins && is_admin)
+    }
+}
+
+/// Sent between processes: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
+pub enum SignInRefusal {
+    #[error("this team has switched passwords off; use single sign-on")]
+    PasswordsOff,
+    #[error("this team has no single sign-on; an operator sets it up with `lockstep auth sso`")]
+    NoProvider,
+    #[error("you could not sign in without a password; first connect your account to the provider, in your settings")]
+    NotConnected,
+    #[error("you are in no domain or group that this team allows; use another account, or ask for an invitation")]
+    NotAllowed,
+    #[error("the provider has not verified your e-mail address; verify it there, or ask an admin for an invitation")]
+    Unverified,
+    #[error("your account was removed from this team; ask an admin for a new link")]
+    Removed,
+    #[error(
+        "the account with your address has a second factor; connect it in its settings, or ask an admin for a link"
+    )]
+    Protected,
+    #[error("the account with your address belongs to another user of the provider; ask an admin for a link")]
+    AddressTaken,
+    #[error("you are already {0} in this team; sign in as {0}, or ask an admin to remove that account first")]
+    OtherAccount(UserName),
+    #[error("this sign-in began in another browser, at another address, or over 15 minutes ago; begin again")]
+    Stale,
+    #[error("this needs a sign-in within the last 10 minutes; sign in again, and repeat it")]
+    NotRecent,
+    #[error("this account has a second factor; send a one-time code or a recovery code in the field `one_time_code`")]
+    CodeNeeded,
+    #[error(
+        "this team requires a second factor; set it up on the web page, or send `factor_secret` and `one_time_code`"
+    )]
+    FactorNeeded,
+    #[error("this code is wrong; check your device's clock, and type the current code")]
+    WrongCode,
+    #[error("this recovery code is wrong or used; try another one, or ask an admin to reset your second factor")]
+    WrongRecovery,
+    #[error("this code was used already; wait for the next one")]
+    CodeUsed,
+    #[error("too many codes were wrong; try again in {} min, or use a recovery code", seconds.div_ceil(60))]
+    Paused { seconds: u64 },
+    #[error("this account has no second factor; its user can set one up in the settings")]
+    NoFactor,
+    #[error("this account has a second factor already; turn that one off first")]
+    HasFactor,
+}
+
+impl SignInRefusal {
+    /// A stable name for programs.
+    pub fn code(&self) -> &'static str {
+        match self {
+            Self::PasswordsOff => "passwords_off",
+            Self::NoProvider | Self::NotConnected => "sso_off",
+            Self::NotAllowed
+            | Self::Unverified
+            | Self::Removed
+            | Self::Protected
+            | Self::AddressTaken
+            | Self::OtherAccount(_)
+            | Self::Stale => "sso_refused",
+            Self::NotRecent => "sign_in_needed",
+            Self::CodeNeeded => "code_needed",
+            Self::FactorNeeded => "second_factor_needed",
+            Self::WrongCode | Self::WrongRecovery | Self::CodeUsed => "wrong_code",
+            Self::Paused { .. } => "too_many_tries",
+            Self::NoFactor | Self::HasFactor => "second_factor_state",
+        }
+    }
+}
+
+/// Stored: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SignInAct {
+    ProviderSet,
+    ProviderRemoved,
+    Passwords(PasswordUse),
+    RequiresFactor(bool),
+    Connected,
+    FactorAdded,
+    FactorRemoved,
+    CodesPaused,
+    RecoveryUsed,
+    RecoveryRenewed,
+}
+
+impl SignInAct {
+    /// A stable name for programs.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::ProviderSet => "sso_set",
+            Self::ProviderRemoved => "sso_removed",
+            Self::Passwords(PasswordUse::On) => "passwords_on",
+            Self::Passwords(PasswordUse::Admins) => "passwords_for_admins",
+            Self::Passwords(PasswordUse::Off) => "passwords_off",
+            Self::RequiresFactor(true) => "second_factor_required",
+            Self::RequiresFactor(false) => "second_factor_optional",
+            Self::Connected => "sso_connected",
+            Self::FactorAdded => "second_factor_added",
+            Self::FactorRemoved => "second_factor_removed",
+            Self::CodesPaused => "second_factor_paused",
+            Self::RecoveryUsed => "recovery_code_used",
+            Self::RecoveryRenewed => "recovery_codes_renewed",
+        }
+    }
+}

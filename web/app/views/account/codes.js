@@ -1,0 +1,102 @@
+// The dialogs of the second factor: a one-time code, the set-up with its QR code, and the recovery codes.
+
+import { askOverHttp, link } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { openDialog } from "../ui/dialog.js";
+import { Field, Form, Secret } from "../ui/form.js";
+/** @import { Answer } from "../../api/client.js" */
+/** @import { ProposedFactor } from "../../api/types.js" */
+/** @import { Child } from "../../lib/dom.js" */
+
+/** Sends the request with these further fields. @typedef {(fields: object) => Promise<Answer>} Repeat */
+
+/** Scanners need this many light modules around the code. */
+const MARGIN = 4;
+const CANCELLED = { code: "cancelled", detail: "Nothing was done, because this needs a one-time code." };
+const CODE = { name: "one_time_code", autocomplete: "one-time-code", required: true, spellcheck: false, maxlength: 40 };
+
+/** Black on white in both themes, because not every scanner reads an inverted code. @param {string[]} rows */
+function qrCode(rows) {
+  const size = rows.length + 2 * MARGIN;
+  const dark = rows.flatMap((row, y) =>
+    [...row].map((bit, x) => bit === "1" ? `M${x + MARGIN} ${y + MARGIN}h1v1h-1z` : "")
+  );
+  return h(
+    "svg",
+    { class: "qr", viewBox: `0 0 ${size} ${size}`, role: "img", "aria-label": "QR code for your authenticator app" },
+    h("rect", { width: size, height: size, fill: "#fff" }),
+    h("path", { d: dark.join(""), fill: "#000" }),
+  );
+}
+
+/** Stays open after a wrong entry. @param {string} title @param {Repeat} repeat @param {Child[]} fields */
+async function askUntilRight(title, repeat, fields) {
+  /** @type {Promise<Answer | null> | null} */
+  let last = null;
+  const isFinal = (/** @type {Answer} */ { body }) =>
+    !["wrong_code", "wrong_password", "too_many_tries"].includes(body.code);
+  await openDialog({ title, class: "narrow" }, (close) => {
+    const send = async (/** @type {object} */ typed) => {
+      last = repeat(typed).catch(() => null);
+      const answer = await last;
+      return answer && isFinal(answer) ? close() : answer;
+    };
+    const blame = { wrong_code: CODE.name, wrong_password: "password" };
+    return h(Form, { testid: "one-time-code", action: "Confirm", cancel: close, blame, send }, fields);
+  }).closed;
+  // A request that is under way counts even if the dialog was closed. Its answer may have the recovery codes.
+  const answer = /** @type {Answer | null} */ (await last);
+  return answer && isFinal(answer) ? answer : { status: 403, body: CANCELLED };
+}
+
+/** @param {Answer} answer */
+export async function showRecoveryCodes({ body: { recovery_codes } }) {
+  if (!recovery_codes) return;
+  const label = "Each signs you in once without your app. Keep them in a safe place: you cannot see them again.";
+  await openDialog({ title: "Your recovery codes", class: "narrow recovery" }, (close) => [
+    h(Secret, { label, secret: recovery_codes.join("\n") }),
+    h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, "Done")),
+  ]).closed;
+}
+
+/**
+ * @param {{ handle?: string, secret?: string }} owner the username, or the secret of a link
+ * @param {Repeat} repeat
+ * @param {{ reason?: string, more?: Child }} options
+ */
+export async function setUpFactor({ handle, secret }, repeat, { reason = "", more }) {
+  /** @type {Answer<ProposedFactor>} */
+  const proposed = await askOverHttp("POST", "/v1/second-factor/secret", { body: { handle, secret } });
+  if (proposed.status !== 200) return proposed;
+  const { factor_secret, uri, qr } = proposed.body;
+  const key = h(
+    "a",
+    { class: "link", href: uri, "data-testid": "factor-secret" },
+    factor_secret.replace(/.{4}\B/g, "$& "),
+  );
+  const answer = await askUntilRight("Set up a second factor", (typed) => repeat({ ...typed, factor_secret }), [
+    h("p", { class: "muted" }, reason, "Scan this with an authenticator app, or type the key into the app."),
+    h("div", { class: "factor" }, qrCode(qr), key),
+    h(Field, { ...CODE, label: "Code from the app", inputmode: "numeric" }),
+    more,
+  ]);
+  await showRecoveryCodes(answer);
+  return answer;
+}
+
+/**
+ * Sends a request, and asks for the second factor if the gateway wants it. It rejects if there is no first answer.
+ * @param {string} method @param {string} path @param {Record<string, any>} [body]
+ * @returns {Promise<Answer>}
+ */
+export async function askWithCode(method, path, body) {
+  const first = await askOverHttp(method, path, { body });
+  /** @type {Repeat} */
+  const repeat = (fields) => askOverHttp(method, path, { body: { ...body, ...fields } });
+  if (first.body.code === "second_factor_needed") {
+    return setUpFactor({ handle: link.user, ...body }, repeat, { reason: "Your team requires it. " });
+  }
+  if (first.body.code !== "code_needed") return first;
+  const hint = "From your authenticator app. A recovery code works, too.";
+  return askUntilRight("Enter your code", repeat, [h(Field, { ...CODE, label: "One-time code", hint })]);
+}

@@ -1,0 +1,78 @@
+// Single sign-on: the button that leads to the provider, and the screen `/sso` to which the provider leads back.
+
+import { askOverHttp } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { seal, SNAPSHOT, write } from "../../store/keep.js";
+import { route } from "../../store/router.js";
+import { session } from "../../store/session.js";
+import { openDialog } from "../ui/dialog.js";
+import { Form } from "../ui/form.js";
+import { problem } from "../ui/toast.js";
+import { askWithCode } from "./codes.js";
+import { Welcome } from "./welcome.js";
+/** @import { Answer } from "../../api/client.js" */
+/** @import { SignInRules } from "../../api/types.js" */
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @returns {SignInRules} */
+export const rules = () => session.value?.sign_in ?? { passwords: "on", second_factor_required: false };
+
+/** @param {Answer | null} answer of `POST /v1/sso` */
+export function leaveForProvider(answer) {
+  if (answer?.status === 200) location.assign(answer.body.url);
+  return answer;
+}
+
+/** With the `secret` of a link, the person gets that link's account. @param {{ secret?: string }} props */
+export function ProviderButton({ secret }) {
+  const body = secret ? { secret } : { next: route.value.address };
+  const send = () => askWithCode("POST", "/v1/sso", body).then(leaveForProvider, () => null);
+  return h(Form, { testid: "sso", action: `Continue with ${rules().provider}`, large: true, send });
+}
+
+/**
+ * Offers the provider first, if the team has one. `children` is the screen for a password.
+ * @param {{ title: string, secret?: string, children?: Child }} props
+ */
+export function ProviderFirst({ title, secret, children }) {
+  const [wantsPassword, setWanted] = useState(false);
+  const { provider, passwords } = rules();
+  if (!provider || wantsPassword) return children;
+  const label = passwords === "on" ? "Use a password instead" : "Admins: use a password";
+  const note = passwords !== "off" &&
+    h("button", { type: "button", class: "link", onClick: () => setWanted(true) }, label);
+  return h(Welcome, { title, text: location.host, note }, h(ProviderButton, { secret }));
+}
+
+export const offerNewSignIn = () =>
+  openDialog({ title: "Sign in again", class: "narrow" }, () => [
+    h("p", { class: "muted" }, "This needs a recent sign-in. You come back here, and have 10 minutes to repeat it."),
+    h(ProviderButton, {}),
+  ]).closed;
+
+/** Gives the reason of a failure. @param {URLSearchParams} query */
+async function finish(query) {
+  const [code, state] = [query.get("code"), query.get("state")];
+  history.replaceState(history.state, "", location.pathname);
+  if (!code || !state) {
+    // Anybody can write such an address, so the page shows no free text from it.
+    const error = query.get("error")?.match(/^[a-z_]{1,40}$/)?.[0] ?? "no code";
+    return `The provider did not confirm the sign-in (${error}). Try again, or tell your admin.`;
+  }
+  const answer = await askOverHttp("POST", "/v1/sso/finish", { body: { code, state } }).catch(() => null);
+  if (answer?.status !== 200) return problem(answer);
+  // The snapshot may be another user's.
+  write(SNAPSHOT, undefined);
+  seal();
+  location.replace(answer.body.next);
+  return "";
+}
+
+export function Callback() {
+  const [failure, setFailure] = useState("");
+  useEffect(() => void finish(route.value.query).then(setFailure), []);
+  if (!failure) return h(Welcome, { title: "Signing you in…", text: location.host });
+  const text = h("span", { role: "alert", "data-testid": "sso-failure" }, failure);
+  return h(Welcome, { title: "The sign-in failed", text }, h("a", { class: "button l", href: "/" }, "Back"));
+}
