@@ -87,3 +87,15 @@ fn a_list_opens_an_existing_account_only_for_its_own_person() {
     assert_eq!(cluster.insist(&Request::with_body("POST", "/v1/password", &body)).json["user"], "maria");
     assert_eq!(invite("@maria", false)[0]["error"], "@maria is in the team already");
 }
+
+#[test]
+fn a_join_link_is_no_way_around_a_required_second_factor() {
+    let (cluster, tokens) = closed(SMALL);
+    let body = joining(&new_code(&cluster, &tokens["admin"], 1), "kim", PASSWORD);
+    operator(&cluster, &["auth", "second-factor", "required"]);
+    assert_eq!(
+        cluster.insist(&Request::with_body("POST", "/v1/team/join", &body)).json["code"],
+        "second_factor_needed"
+    );
+    assert_eq!(get(&cluster, &tokens["admin"], LINK)["link"]["uses"], 0);
+}

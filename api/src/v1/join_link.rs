@@ -192,7 +192,10 @@ impl Call for Join {
     const SPEC: Spec = Spec::new("join_team", Method::POST, "/v1/team/join", Rights::Everybody).errors(&[
         Code::DeadLink,
         Code::UserExists,
-        Code::HandleReserved, Code::PasswordsOff, Code::WrongCode, Code::SecondFactorNeeded,
+        Code::HandleReserved,
+        Code::PasswordsOff,
+        Code::WrongCode,
+        Code::SecondFactorNeeded,
         Code::TooManyTries,
     ]);
     type Body = Http<Newcomer>;
