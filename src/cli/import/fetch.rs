@@ -7,7 +7,7 @@ use super::cluster::at_once;
 use super::progress::Phase;
 use crate::cli::Failure;
 use crate::settings::Settings;
-use lockstep_outgoing::fault::Step;
+use lockstep_outgoing::Step;
 use lockstep_outgoing::http::{Client, Download};
 use lockstep_slack::archive::remote::RemoteFile;
 use lockstep_slack::archive::walk::Walk;
