@@ -166,6 +166,7 @@ fn axe_finds_nothing_on_any_screen() {
         audit.check(&[&format!("go('{path}')")], selector);
     }
     audit.check(&["one('[data-testid=create-channel]').click()"], "[data-testid=new-channel]");
+    audit.checks |= 1; // Only a phone has this button, and every second look is a phone.
     audit.check(&["one('dialog').close()", "press('Home')"], ".app:not(:has(dialog)) [data-testid=sidebar]");
     assert!(audit.faults.is_empty(), "{}", audit.faults.join("\n"));
 }
