@@ -25,7 +25,7 @@ fn a_join_link_keeps_its_limit_at_all_gateways_and_opens_no_existing_account() {
     let code = new_code(&cluster, &tokens["admin"], 3);
     for (body, status) in [
         (joining(&code, "Bob", PASSWORD), 409),
-        (joining(&code, "operator", PASSWORD), 409),
+        (joining(&code, "everyone", PASSWORD), 400),
         (joining(&code, "kim", "short"), 400),
         (joining(&code[1..], "kim", PASSWORD), 422),
     ] {
@@ -54,13 +54,18 @@ fn a_join_link_ends_with_a_new_one_and_when_somebody_loses_access() {
     operator(&cluster, &["user", "add", "eve", "--admin"]);
     for (call, body) in [
         (("POST", LINK), json!({ "days": 1, "max_uses": 1 })),
-        (("DELETE", LINK), json!({})),
-        (("DELETE", "/v1/users/bob"), json!({})),
+        (("DELETE", LINK), Value::Null),
+        (("DELETE", "/v1/users/bob"), Value::Null),
         (("PATCH", "/v1/users/eve"), json!({ "admin": false })),
     ] {
         let code = json!({ "code": new_code(&cluster, admin, 9) });
         let check = || cluster.insist(&Request::with_body("POST", "/v1/team/join-link/check", &code)).status;
-        assert_eq!([check(), send(&cluster, admin, call, body).status, check()], [200, 200, 422], "{call:?}");
+        let end = if body.is_null() { Request::new(call.0, call.1) } else { Request::with_body(call.0, call.1, &body) };
+        assert_eq!(
+            [check(), cluster.insist(&end.with("Authorization", admin)).status, check()],
+            [200, 200, 422],
+            "{call:?}"
+        );
     }
 }
 

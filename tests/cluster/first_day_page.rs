@@ -50,5 +50,5 @@ fn the_first_admin_sets_the_team_up_and_a_person_joins_by_the_link() {
     page.run(&format!("{}.select()", one("[name=handle]")));
     fill(page, "[name=handle]", "sol");
     wait_for_title(page, "general");
-    shows(page, "[data-testid=me]", "María Sol");
+    shows(page, "button.me", "María Sol");
 }

@@ -338,6 +338,7 @@ fn sign_in_code(refusal: &SignInRefusal) -> Code {
         | No::Unverified
         | No::Removed
         | No::Protected
+        | No::Invited
         | No::AddressTaken
         | No::OtherAccount(_)
         | No::Stale => Code::SsoRefused,

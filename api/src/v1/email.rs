@@ -1,6 +1,6 @@
 //! The caller's e-mail address, the mail for a lost password, and the end of mails about missed messages.
 
-use super::passwords::{check, stored};
+use super::passwords::{check, confirm, stored};
 use super::sign_in::gate::require_passwords;
 use crate::call::document::Schemas;
 use crate::call::parameters::Value;
@@ -78,7 +78,14 @@ impl JsonBody for NewEmail {
 impl Call for Request {
     const SPEC: Spec = Spec::new("request_email", Method::PUT, "/v1/me/email", Rights::All)
         .statuses(&[StatusCode::ACCEPTED])
-        .errors(&[Code::MailOff, Code::TooManyMails, Code::PasswordNeeded, Code::WrongPassword, Code::TooManyTries])
+        .errors(&[
+            Code::MailOff,
+            Code::TooManyMails,
+            Code::PasswordNeeded,
+            Code::SignInNeeded,
+            Code::WrongPassword,
+            Code::TooManyTries,
+        ])
         .answer_bytes(0);
     type Body = NewEmail;
     type Answer<'a> = Accepted;
@@ -89,6 +96,8 @@ impl Call for Request {
         let address = names::email(&new.email)?;
         if stored(context, &context.me()?).await?.is_some() {
             check(context, &context.me()?, new.password.ok_or(ApiError::PasswordNeeded)?).await?;
+        } else {
+            confirm(context, None).await?;
         }
         change(context, EmailChange::Request(address, mail_keys::nonce()?)).await?;
         Reply::of(&ACCEPTED)

@@ -8,7 +8,7 @@ use crate::parse::people_list::{self, Person};
 use actix_web::http::Method;
 use futures_util::StreamExt;
 use lockstep_protocol::operation::{
-    AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadAudit, ReadInvitee, TokenHash, UserChange, UserName,
+    AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadAudit, ReadInvitee, TokenHash, UserChange,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
@@ -62,7 +62,7 @@ async fn find(context: &Context<'_>, person: Person) -> Result<Result<(Person, b
     let read =
         ReadInvitee { user: person.user.clone(), is_guessed: person.is_guessed, address: person.address.clone() };
     Ok(match context.read(read).await? {
-        Invitee::New if person.user != UserName::operator() => Ok((person, false)),
+        Invitee::New if !person.user.is_reserved() => Ok((person, false)),
         Invitee::Awaited { user, owns_address } => {
             Ok((Person { user, address: person.address.filter(|_| !owns_address), name: None, ..person }, true))
         }
@@ -123,6 +123,7 @@ async fn plan(context: &Context<'_>, list: &str) -> Result<Vec<(ListedPerson, Op
 impl Call for InviteList {
     const SPEC: Spec = Spec::new("invite_list", Method::POST, "/v1/invitations", Rights::Admin).errors(&[
         Code::PasswordNeeded,
+        Code::SignInNeeded,
         Code::WrongPassword,
         Code::TooManyTries,
     ]);

@@ -100,6 +100,7 @@ impl JsonBody for NewJoinLink {
 impl Call for Create {
     const SPEC: Spec = Spec::new("create_join_link", Method::POST, "/v1/team/join-link", Rights::Admin).errors(&[
         Code::PasswordNeeded,
+        Code::SignInNeeded,
         Code::WrongPassword,
         Code::TooManyTries,
     ]);
@@ -192,7 +193,6 @@ impl Call for Join {
     const SPEC: Spec = Spec::new("join_team", Method::POST, "/v1/team/join", Rights::Everybody).errors(&[
         Code::DeadLink,
         Code::UserExists,
-        Code::HandleReserved,
         Code::PasswordsOff,
         Code::WrongCode,
         Code::SecondFactorNeeded,
@@ -204,6 +204,9 @@ impl Call for Join {
     async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
         let nonce = link_of(context, &body.code).await?.nonce;
         let user = UserName::handle(&body.handle.trim().trim_start_matches('@').to_ascii_lowercase())?;
+        if user.is_reserved() {
+            return Err(Invalid::new("handle", "has a special meaning here; choose another one").into());
+        }
         let password = context.api.passwords.hash(&user, &body.password).await?;
         let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };
         let pass = Pass::of_newcomer(context, offered).await?;

@@ -98,12 +98,6 @@ pub fn routes() -> Vec<Route> {
         Route::of::<pictures::Remove>(),
         Route::of::<closing::Close>(),
         Route::of::<closing::Reopen>(),
-        Route::of::<invitation_lists::InviteList>(),
-        Route::of::<join_link::Get>(),
-        Route::of::<join_link::Create>(),
-        Route::of::<join_link::End>(),
-        Route::of::<join_link::Check>(),
-        Route::of::<join_link::Join>(),
         Route::of::<team::GetTeam>(),
         Route::of::<team::Change>(),
         Route::of::<webhooks::ListWebhooks>(),
@@ -117,8 +111,19 @@ pub fn routes() -> Vec<Route> {
         Route::of::<openapi::GetDocument>(),
     ];
     all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
-    all.extend(notification_routes());
+    all.extend(notification_routes().into_iter().chain(invitation_routes()));
     all
+}
+
+fn invitation_routes() -> Vec<Route> {
+    vec![
+        Route::of::<invitation_lists::InviteList>(),
+        Route::of::<join_link::Get>(),
+        Route::of::<join_link::Create>(),
+        Route::of::<join_link::End>(),
+        Route::of::<join_link::Check>(),
+        Route::of::<join_link::Join>(),
+    ]
 }
 
 fn notification_routes() -> Vec<Route> {

@@ -97,6 +97,11 @@ fn reset_key(user: &UserName) -> Vec<u8> {
     compose(b'S', &["r", user.as_str()], None)
 }
 
+/// Whether a link comes from `RequestReset`, and not from an admin.
+pub(crate) fn is_reset(store: &Overlay<'_>, link: &Token) -> Result<bool> {
+    Ok(store.read(&reset_key(&link.user))? == Some(link.id))
+}
+
 /// Revokes the link of the last `RequestReset`. The links of admins stay.
 pub(super) fn end_reset(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     if let Some(id) = store.read(&reset_key(user))? {

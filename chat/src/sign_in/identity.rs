@@ -6,7 +6,7 @@
 use super::rules::{self, SignInRules};
 use super::{ensure, factor, key, record};
 use crate::accounts::{self, Record, attributes, audit};
-use crate::mail::addresses;
+use crate::mail::{addresses, links};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::right::Right;
@@ -22,8 +22,6 @@ use crate::types::refusal::Refusal;
 use crate::types::sign_in::{SignInAct, SignInRefusal};
 use serde::{Deserialize, Serialize};
 
-/// These words have another meaning in the audit trail or after an `@`.
-const RESERVED: [&str; 5] = ["operator", "anonymous", "channel", "here", "everyone"];
 /// A taken handle gets a number up to this one.
 const NUMBER_MAX: u32 = 9_999;
 
@@ -35,7 +33,7 @@ pub struct SubjectHash(pub [u8; 32]);
 struct Identity {
     issuer: String,
     subject: SubjectHash,
-    /// The person came with a voucher from outside the allowed domains and groups, which therefore do not apply.
+    /// The person came with an admin's link from outside the allowed domains and groups, which therefore do not apply.
     is_guest: bool,
     /// The account was disabled since. The record stays, or the person would get a new account.
     is_suspended: bool,
@@ -86,6 +84,26 @@ pub struct Visitor {
 }
 
 impl Visitor {
+    /// Without domains and groups, nobody is outside of them.
+    fn is_outside(&self, rules: &SignInRules) -> bool {
+        !self.is_allowed
+            && rules.provider.as_ref().is_some_and(|one| !(one.domains.is_empty() && one.groups.is_empty()))
+    }
+
+    fn not_allowed(&self) -> SignInRefusal {
+        if self.address.is_some() && !self.is_verified { SignInRefusal::Unverified } else { SignInRefusal::NotAllowed }
+    }
+
+    /// The account of a voucher. One that people can get by themselves makes no new guest.
+    fn vouched(&self, store: &Overlay<'_>, rules: &SignInRules, voucher: &TokenHash) -> Result<UserName, Failure> {
+        let token =
+            accounts::token(store, voucher)?.filter(|token| matches!(token.kind, TokenKind::Link | TokenKind::Browser));
+        let token = token.ok_or(Refusal::SignIn(SignInRefusal::Stale))?;
+        let is_invited = token.kind == TokenKind::Link && !links::is_reset(store, &token)?;
+        let is_guest = find(store, &token.user)?.is_some_and(|identity| identity.is_guest && !identity.is_suspended);
+        ensure(is_invited || is_guest || !self.is_outside(rules), self.not_allowed()).map(|()| token.user)
+    }
+
     /// The account to connect, which may be new. `None` if the person has an account already.
     fn account(&self, store: &Overlay<'_>) -> Result<Option<UserName>, Failure> {
         let rules = rules::stored(store)?;
@@ -93,15 +111,14 @@ impl Visitor {
         let owner = owner(store, &self.subject)?;
         let known = owner.as_ref().map(|user| find(store, user)).transpose()?.flatten();
         if let Some(voucher) = &self.voucher {
-            let user = accounts::token(store, voucher)?.ok_or(Refusal::SignIn(SignInRefusal::Stale))?.user;
+            let user = self.vouched(store, &rules, voucher)?;
             if let Some((other, identity)) = owner.zip(known) {
                 ensure(other == user || identity.is_suspended, SignInRefusal::OtherAccount(other))?;
             }
             return Ok(Some(user));
         }
-        let is_unverified = self.address.is_some() && !self.is_verified;
-        let outside = if is_unverified { SignInRefusal::Unverified } else { SignInRefusal::NotAllowed };
-        ensure(self.is_allowed || known.as_ref().is_some_and(|identity| identity.is_guest), outside)?;
+        let is_kept = known.as_ref().is_some_and(|identity| identity.is_guest || !self.is_outside(&rules));
+        ensure(self.is_allowed || is_kept, self.not_allowed())?;
         if let Some(identity) = known {
             return ensure(!identity.is_suspended, SignInRefusal::Removed).map(|()| None);
         }
@@ -112,6 +129,11 @@ impl Visitor {
     fn claimed(&self, store: &Overlay<'_>, rules: &SignInRules) -> Result<Option<UserName>, Failure> {
         let Some(address) = &self.address else { return Ok(None) };
         let Some(user) = addresses::owner(store, address)? else {
+            let named = attributes::of(store, &self.handle)?.new_email;
+            ensure(
+                !named.is_some_and(|named| named.as_str().eq_ignore_ascii_case(address.as_str())),
+                SignInRefusal::Invited,
+            )?;
             return ensure(!store.has(&removed_key(address))?, SignInRefusal::Removed).map(|()| None);
         };
         ensure(self.is_verified, SignInRefusal::Unverified)?;
@@ -125,7 +147,7 @@ impl Visitor {
     fn free_handle(&self, store: &Overlay<'_>) -> Result<UserName, Failure> {
         let numbered = (2..=NUMBER_MAX).filter_map(|number| UserName::handle(&format!("{}{number}", self.handle)).ok());
         for handle in std::iter::once(self.handle.clone()).chain(numbered) {
-            if !RESERVED.contains(&handle.as_str()) && accounts::find(store, &handle)?.is_none() {
+            if !handle.is_reserved() && accounts::find(store, &handle)?.is_none() {
                 return Ok(handle);
             }
         }
@@ -138,6 +160,7 @@ impl Visitor {
         if voucher.is_some_and(|token| token.kind == TokenKind::Link) {
             let mut account = accounts::require_known(store, user)?;
             account.password = None;
+            store.delete(key("f", user.as_str())); // A factor guards only the password.
             accounts::put(store, user, &account);
             accounts::revoke_all(store, user, |kind| *kind == TokenKind::Browser)?;
         }
@@ -175,7 +198,8 @@ impl Visitor {
             accounts::revoke_all(store, user, |kind| *kind == TokenKind::Browser)?;
         }
         let (issuer, subject) = (self.issuer.clone(), self.subject);
-        let identity = Identity { issuer, subject, is_guest: !self.is_allowed, is_suspended: false };
+        let identity =
+            Identity { issuer, subject, is_guest: self.is_outside(&rules::stored(store)?), is_suspended: false };
         store.put(key("u", user.as_str()), encode(&identity));
         store.put(subject_key(&subject), encode(user));
         accounts::revoke_all(store, user, |kind| *kind == TokenKind::Link)

@@ -59,7 +59,8 @@ fn record(context: &mut Context<'_, '_, '_>, user: Option<&UserName>, act: SignI
 /// Runs for a disabled account, before it loses its address. A thief may have set the factor or the identity.
 pub(crate) fn disable(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     store.delete(key("f", user.as_str()));
-    if let Some(address) = attributes::of(store, user)?.email {
+    let known = attributes::of(store, user)?;
+    if let Some(address) = known.email.or(known.new_email) {
         store.put(identity::removed_key(&address), Vec::new());
     }
     identity::suspend(store, user)

@@ -4,7 +4,11 @@ use crate::testing::prelude::*;
 use SignInRefusal as No;
 
 fn provider(issuer: &str) -> ChangeSignIn {
-    let (client_id, scopes, domains, groups, groups_claim) = Default::default();
+    provider_for(issuer, vec!["example.org".to_owned()])
+}
+
+fn provider_for(issuer: &str, domains: Vec<String>) -> ChangeSignIn {
+    let (client_id, scopes, groups, groups_claim) = Default::default();
     ChangeSignIn::Provider(Some(Box::new(Provider {
         name: Label::new("Acme").expect("a name"),
         issuer: issuer.to_owned(),
@@ -165,4 +169,36 @@ fn pauses_double_up_to_a_day_and_hide_whether_a_code_is_right() {
     }
     assert_eq!(send(FactorChange::Recover(token(70))), Ok(()));
     assert_eq!(send(FactorChange::Try { step: Some(11), now_s: now_s - 1 }), Ok(()));
+}
+
+#[test]
+fn people_cannot_exempt_themselves_from_the_domains() {
+    let (cluster, outside) = (&mut team(), Visitor { is_allowed: false, ..visitor(1, "bob") });
+    let link = (token(9), Nonce { random: [0; 16], at: Timestamp(1) }).into();
+    cluster.operate(RequestReset { address: outside.address.clone().expect("an address"), link });
+    let with = |voucher| Visitor { voucher: Some(token(voucher)), ..outside.clone() };
+    assert_eq!([2, 9].map(|voucher| sign_on(cluster, with(voucher))), [Err(No::NotAllowed), Err(No::NotAllowed)]);
+    cluster.operate(provider_for("first", Vec::new()));
+    assert_eq!([with(2), outside.clone()].map(|one| sign_on(cluster, one)), [Ok(user("bob")), Ok(user("bob"))]);
+    cluster.operate(provider("first"));
+    assert_eq!(sign_on(cluster, outside), Err(No::NotAllowed));
+}
+
+#[test]
+fn the_token_of_a_program_connects_no_account() {
+    let (cluster, name) = (&mut team(), Label::new("script").expect("a name"));
+    let kind = TokenKind::Program { name, scope: Scope::Read }.into();
+    cluster.operate(CreateToken { user: user("bob"), token: token(9).into(), kind });
+    assert_eq!(sign_on(cluster, Visitor { voucher: Some(token(9)), ..visitor(1, "x") }), Err(No::Stale));
+}
+
+#[test]
+fn the_address_of_an_invitation_gets_no_second_account() {
+    let (cluster, joe) = (&mut team(), visitor(1, "joe"));
+    cluster.add("joe", false, 9);
+    let change = EmailChange::Propose(joe.address.clone().expect("an address")).into();
+    cluster.operate(ChangeEmail { user: user("joe"), change });
+    assert_eq!(sign_on(cluster, joe.clone()), Err(No::Invited));
+    cluster.operate(DisableUser { user: user("joe") });
+    assert_eq!(sign_on(cluster, joe), Err(No::Removed));
 }

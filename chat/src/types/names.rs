@@ -317,6 +317,11 @@ impl UserName {
         fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("handle", reason))
     }
 
+    /// These words have another meaning in the audit trail or after an `@`. People cannot choose them.
+    pub fn is_reserved(&self) -> bool {
+        ["operator", "anonymous", "channel", "here", "everyone"].contains(&self.as_str())
+    }
+
     pub(crate) fn check(text: &str) -> Result<(), Invalid> {
         let reason = "a user's name is 1 to 80 visible ASCII characters without spaces";
         is_visible_ascii(text, USER_BYTES_MAX).then_some(()).ok_or_else(|| Invalid::new("user", reason))

@@ -78,6 +78,8 @@ pub enum SignInRefusal {
     NoFactor,
     #[error("this account has a second factor already; turn that one off first")]
     HasFactor,
+    #[error("an account was made for your address; open your invitation link, or connect the account in its settings")]
+    Invited,
 }
 
 impl SignInRefusal {
@@ -90,6 +92,7 @@ impl SignInRefusal {
             | Self::Unverified
             | Self::Removed
             | Self::Protected
+            | Self::Invited
             | Self::AddressTaken
             | Self::OtherAccount(_)
             | Self::Stale => "sso_refused",

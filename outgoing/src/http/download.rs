@@ -2,7 +2,7 @@
 
 use super::{Client, RETRY_AFTER_MAX_S, TIMEOUT, fault_of};
 use crate::fault::{Fault, Step};
-use awc::http::header::{CONTENT_TYPE, HOST, HeaderName, RETRY_AFTER};
+use awc::http::header::{CONTENT_LENGTH, CONTENT_TYPE, HOST, HeaderName, RETRY_AFTER, TRANSFER_ENCODING};
 use futures_util::StreamExt;
 use futures_util::stream::LocalBoxStream;
 use std::time::Duration;
@@ -14,6 +14,8 @@ const SILENCE_MAX: Duration = TIMEOUT.saturating_mul(3);
 pub struct Download {
     pub status: u16,
     pub media_type: String,
+    /// Without a length or chunks, a broken connection looks like the end.
+    pub is_framed: bool,
     /// Zero without such a header.
     pub retry_after: Duration,
     host: String,
@@ -47,6 +49,7 @@ impl Client {
         Ok(Download {
             status: response.status().as_u16(),
             media_type: header(CONTENT_TYPE).to_ascii_lowercase(),
+            is_framed: !(header(CONTENT_LENGTH).is_empty() && header(TRANSFER_ENCODING).is_empty()),
             retry_after: Duration::from_secs(header(RETRY_AFTER).parse().unwrap_or(0).min(RETRY_AFTER_MAX_S)),
             host: host.to_owned(),
             parts: response.map(|part| part.map(Vec::from).map_err(|error| error.to_string())).boxed_local(),

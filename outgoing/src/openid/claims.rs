@@ -45,7 +45,10 @@ impl Claims {
 
     /// `None` if the provider says nothing about the address.
     pub fn is_verified(&self) -> Option<bool> {
-        VERIFIED.iter().find_map(|name| self.0.get(*name)).map(|value| *value == true || *value == "true")
+        VERIFIED
+            .iter()
+            .find_map(|name| self.0.get(*name))
+            .map(|value| *value == true || *value == "true" || *value == "1")
     }
 }
 
@@ -61,6 +64,7 @@ mod tests {
         };
         assert_eq!(merged(r#"{"sub": "1"}"#), Some(Some(true)));
         assert_eq!(merged(r#"{"sub": "1", "email": "b@x"}"#), Some(None));
+        assert_eq!(merged(r#"{"sub": "1", "email": "b@x", "xms_edov": "1"}"#), Some(Some(true)));
         assert_eq!(merged(r#"{"sub": "2"}"#), None);
     }
 }

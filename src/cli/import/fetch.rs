@@ -73,9 +73,13 @@ impl Fetcher<'_> {
             408 | 429 | 500.. => return Err(Miss::Busy(download.retry_after)),
             _ => return Err(Miss::Lost(REFUSED)),
         }
+        let bytes = self.save(&mut download, part).await?;
         // Without a valid token, Slack may answer with its sign-in page.
-        if self.save(&mut download, part).await? != file.bytes && download.media_type.starts_with("text/html") {
+        if bytes != file.bytes && download.media_type.starts_with("text/html") {
             return Err(Miss::Lost(REFUSED));
+        }
+        if bytes < file.bytes && (bytes == 0 || !download.is_framed) {
+            return Err(Miss::Busy(Duration::ZERO));
         }
         fs::rename(part, whole).map_err(|error| Miss::Stop(unwritable(whole, &error)))
     }

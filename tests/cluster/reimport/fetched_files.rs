@@ -13,6 +13,7 @@ fn answer(name: &str, is_first: bool) -> String {
     let (head, body) = match name {
         "busy" if is_first => ("429 Later\r\nRetry-After: 1", String::new()),
         "cut" if is_first => return "HTTP/1.1 200 OK\r\nContent-Length: 50\r\n\r\n\"c".to_owned(),
+        "short" if is_first => return "HTTP/1.0 200 OK\r\n\r\n1".to_owned(),
         "moved" => ("302 Found\r\nLocation: /elsewhere?t=xoxe-1", String::new()),
         "late" if is_first => ("200 OK\r\nContent-Type: text/html", "<h1>Sign in</h1>".to_owned()),
         "huge" => ("200 OK", "x".repeat(2 << 20)),
@@ -42,7 +43,7 @@ fn file_host() -> (String, Receiver<String>) {
 #[test]
 fn files_come_whole_and_only_from_the_file_host_and_a_second_run_fetches_the_rest() {
     let (mut team, (host, asked)) = (Team::new(), file_host());
-    let names = ["plain", "busy", "cut", "moved", "late", "huge", "foreign"];
+    let names = ["plain", "busy", "cut", "short", "moved", "late", "huge", "foreign"];
     let day = Vec::from_iter((1..).zip(names).map(|(n, name)| {
         let origin = if name == "foreign" { format!("http://{host}") } else { "https://files.slack.com".to_owned() };
         let file = json!({ "id": format!("F{n}"), "name": name, "size": 5, "url_private": format!("{origin}/{name}?t=xoxe-1") });
@@ -69,17 +70,17 @@ fn files_come_whole_and_only_from_the_file_host_and_a_second_run_fetches_the_res
         (asked.join(" "), printed)
     };
     for (allowed, flags, words) in
-        [(host.as_str(), &["--dry-run"][..], "will fetch 6 files"), ("localhost:1", &[], "nothing was imported")]
+        [(host.as_str(), &["--dry-run"][..], "will fetch 7 files"), ("localhost:1", &[], "nothing was imported")]
     {
         let (asked, printed) = import(allowed, flags);
         assert!(asked.is_empty() && printed.contains(words) && !team.accounts().contains_key("ann"), "{printed}");
     }
     let (first, printed) = import(&host, &[]);
-    assert_eq!(first, "busy busy cut cut huge late moved plain");
+    assert_eq!(first, "busy busy cut cut huge late moved plain short short");
     assert!(printed.contains("token is revoked") && printed.contains("download is larger"), "{printed}");
-    assert_eq!(team.file_names(), ["plain", "busy", "cut"]);
+    assert_eq!(team.file_names(), ["plain", "busy", "cut", "short"]);
     assert_eq!(import(&host, &[]).0, "huge late moved");
-    assert_eq!(team.file_names(), ["plain", "busy", "cut", "late"]);
+    assert_eq!(team.file_names(), ["plain", "busy", "cut", "short", "late"]);
     for (name, path) in team.files() {
         assert_eq!(team.send("ann", Request::new("GET", &path)).json, Value::from(name));
     }

@@ -69,7 +69,8 @@ fn only_calls_with_bytes_a_stream_or_cookies_need_http() {
             "metrics",
             "begin_sso",
             "finish_sso",
-            "offer_unsubscribe"
+            "offer_unsubscribe",
+            "join_team"
         ]
     );
 }

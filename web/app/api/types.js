@@ -247,6 +247,12 @@
 
 /**
  * @typedef {{
+ *   link?: JoinLink | null,
+ * }} CurrentJoinLink
+ */
+
+/**
+ * @typedef {{
  *   accepted: Array<string>,
  *   ballot: string,
  *   promised: Array<string>,
@@ -448,6 +454,22 @@
  */
 
 /**
+ * @typedef {{
+ *   expires_at: Instant,
+ *   max_uses: number,
+ *   url: string,
+ *   usable: boolean,
+ *   uses: number,
+ * }} JoinLink
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ * }} JoinLinkCode
+ */
+
+/**
  * @typedef {"all" | "mentions" | "mute"} Level
  */
 
@@ -456,6 +478,23 @@
  *   file_bytes_max: number,
  *   files_max: number,
  * }} Limits
+ */
+
+/**
+ * @typedef {{
+ *   people: Array<ListedPerson>,
+ * }} ListedPeople
+ */
+
+/**
+ * @typedef {{
+ *   error?: string | null,
+ *   existing: boolean,
+ *   handle?: string | null,
+ *   invitation?: Invitation | null,
+ *   line: number,
+ *   text: string,
+ * }} ListedPerson
  */
 
 /**
@@ -587,6 +626,14 @@
 
 /**
  * @typedef {{
+ *   days: number,
+ *   max_uses: number,
+ *   password?: string | null,
+ * }} NewJoinLink
+ */
+
+/**
+ * @typedef {{
  *   handle: string,
  * }} NewMember
  */
@@ -634,6 +681,16 @@
  *   channel: string,
  *   password?: string | null,
  * }} NewWebhook
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ *   factor_secret?: string | null,
+ *   handle: string,
+ *   one_time_code?: string | null,
+ *   password: string,
+ * }} Newcomer
  */
 
 /**
@@ -697,6 +754,14 @@
  *   second_factor: boolean,
  *   sso: boolean,
  * }} OwnSignIn
+ */
+
+/**
+ * @typedef {{
+ *   dry_run?: boolean,
+ *   list: string,
+ *   password?: string | null,
+ * }} PeopleList
  */
 
 /**
@@ -987,6 +1052,12 @@
  * @typedef {{
  *   file: Attachment,
  * }} UploadedFile
+ */
+
+/**
+ * @typedef {{
+ *   expires_at: Instant,
+ * }} UsableJoinLink
  */
 
 /**

@@ -76,7 +76,7 @@ export function Join({ handle: given, secret, code }) {
   const send = (/** @type {Record<string, string>} */ { password }) =>
     setPassword(code ? { code, handle, password } : { secret, password }, () => saveProfile(name.trim(), picture))
       .catch((error) => {
-        if (!["user_exists", "handle_reserved"].includes(error.code)) throw error;
+        if (error.code !== "user_exists") throw error;
         const taken = "This username is taken. If it is yours, sign in, or ask an admin for your own link.";
         throw Object.assign(new Error(taken), { body: { field: "handle" } });
       });
