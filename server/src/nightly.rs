@@ -13,8 +13,25 @@ const ABANDONED_AFTER: Duration = Duration::from_secs(3_600);
 
 /// The file of the last night, if it is missing.
 pub fn due(settings: &BackupSettings, now: Timestamp) -> Option<PathBuf> {
+    current(settings, now).filter(|file| !file.exists())
+}
+
+/// After a restore, the file of the last night has other data, perhaps those of an empty installation. This renames it,
+/// so that a backup is due. Returns the new name.
+pub fn set_aside(settings: &BackupSettings, now: Timestamp, restored: &[PathBuf]) -> io::Result<Option<PathBuf>> {
+    let file = current(settings, now)
+        .filter(|_| !settings.dir.as_os_str().is_empty())
+        .and_then(|file| file.canonicalize().ok());
+    let Some(file) = file.filter(|file| !restored.iter().flat_map(fs::canonicalize).any(|one| one == *file)) else {
+        return Ok(None);
+    };
+    let aside = file.with_added_extension(format!("before-restore-{}", now.as_second()));
+    fs::rename(file, &aside).map(|()| Some(aside))
+}
+
+fn current(settings: &BackupSettings, now: Timestamp) -> Option<PathBuf> {
     let night = Offset::UTC.to_datetime(now.checked_sub(SignedDuration::from_hours(settings.hour.into())).ok()?).date();
-    Some(settings.dir.join(name(night))).filter(|file| !file.exists())
+    Some(settings.dir.join(name(night)))
 }
 
 fn name(night: Date) -> String {
@@ -51,6 +68,12 @@ mod tests {
         all.iter().for_each(|file| fs::write(file, "").expect("written"));
         let due = |time: &str| due(&settings, time.parse().expect("a time"));
         assert_eq!([due("2030-01-04T02:59Z"), due("2030-01-04T03:00Z")], [None, Some(file("2030-01-04"))]);
+        let (night, last) = ("2030-01-04T03:00Z", [file("2030-01-04")]);
+        fs::write(&last[0], "").expect("written");
+        for (restored, is_due) in [(&last[..], false), (&all[..1], true)] {
+            let aside = set_aside(&settings, night.parse().expect("a time"), restored).expect("renamed");
+            assert_eq!([due(night).is_some(), aside.is_some_and(|file| file.exists())], [is_due; 2]);
+        }
         prune(&settings, &all[2]).expect("pruned");
         assert_eq!(all.map(|file| file.exists()), [false, true, true, true, true, true]);
     }

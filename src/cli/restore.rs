@@ -14,6 +14,7 @@ use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_api::parse::instants;
 use lockstep_api::parse::names::fresh_key;
+use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_protocol::backup::Record;
 use lockstep_protocol::change::{Cause, Reason};
@@ -26,6 +27,7 @@ use lockstep_protocol::operation::{Act, ChannelName, LoggedOperation, Operation,
 use lockstep_protocol::storage::{PaxosState, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::store;
 use lockstep_protocol::view::{Seat, View};
+use lockstep_server::nightly;
 use serde_json::json;
 use std::fs;
 use std::io::ErrorKind;
@@ -71,6 +73,16 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
         hand_over(directory, config).map_err(|error| {
             Failure::new(format!("{}: {error}; give the directory to the user that runs the node", directory.display()))
         })?;
+    }
+    match nightly::set_aside(&settings.backup, jiff::Timestamp::now(), files) {
+        Ok(None) => {}
+        Ok(Some(file)) => complain(format_args!(
+            "lockstep: the last nightly backup is now {}; the server makes a new one",
+            file.display()
+        )),
+        Err(error) => {
+            complain(format_args!("lockstep: the last nightly backup has other data, and cannot be renamed: {error}"))
+        }
     }
     let sessions = match (sign_out, is_signed_out) {
         (_, true) => "All browser sessions and password links are ended.",
@@ -193,8 +205,13 @@ fn install(
             installer.end((part.end.index, part.end.hash))?;
         }
     }
-    if store::members(installer.storage.kv_mut()).map_err(StorageError::from)?.has_left(&voter) {
-        return Err(Failure::new(format!("{voter} was removed from that cluster for good; choose another node.id")));
+    let members = store::members(installer.storage.kv_mut()).map_err(StorageError::from)?;
+    if members.has_left(&voter) {
+        let free =
+            members.iter().filter_map(|member| member.peer.voter.node()).max().map_or(1, |id| id.0.saturating_add(1));
+        return Err(Failure::new(format!(
+            "{voter} was removed from that cluster for good; choose another node.id in the settings, such as {free}, and restore again"
+        )));
     }
     let is_signed_out = sign_out && record_restore(&mut installer)?;
     let view = first_view(settings, incarnation, last)?;

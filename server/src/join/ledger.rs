@@ -2,6 +2,7 @@
 
 use super::code::Secret;
 use lockstep_api::service::vault::Vaulted;
+use lockstep_protocol::ids::ClusterId;
 use lockstep_protocol::operation::VaultName;
 use serde::{Deserialize, Serialize};
 
@@ -24,11 +25,15 @@ pub(super) enum Refused {
     Used(String),
     #[error("the code is older than an hour")]
     Old,
+    #[error("the code was made before a restore")]
+    Restored,
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Ledger {
+    /// A restore founds another cluster. The codes end with it, because they may have been used after the backup.
+    cluster: String,
     /// The newest first.
     codes: Vec<Entry>,
     last_number: u32,
@@ -39,9 +44,16 @@ impl Vaulted for Ledger {
 }
 
 impl Ledger {
-    pub fn add(&mut self, secret: &Secret, now: u64) {
+    pub fn add(&mut self, secret: &Secret, now: u64, cluster: ClusterId) {
+        if !self.is_of(cluster) {
+            (self.cluster, self.codes) = (cluster.to_string(), Vec::new());
+        }
         self.codes.insert(0, Entry { hash: blake3::hash(secret).to_string(), made_at: now, used_by: None });
         self.codes.truncate(CODES_MAX);
+    }
+
+    pub fn is_of(&self, cluster: ClusterId) -> bool {
+        self.cluster == cluster.to_string()
     }
 
     /// Uses a code up, and returns a number for the machine. The number is new, and above `id_max`.
@@ -67,7 +79,7 @@ mod tests {
     #[test]
     fn a_code_works_once_and_for_an_hour_and_no_number_is_given_twice() {
         let mut ledger = Ledger::default();
-        (1..=3).for_each(|secret| ledger.add(&[secret; 16], 0));
+        (1..=3).for_each(|secret| ledger.add(&[secret; 16], 0, ClusterId(1)));
         assert_eq!(ledger.redeem(&[1; 16], "a", LIFETIME_S, 5), Ok(6));
         assert_eq!(ledger.redeem(&[2; 16], "b", 0, 5), Ok(7), "the first machine is not in the view yet");
         let before = ledger.clone();
@@ -75,5 +87,7 @@ mod tests {
         assert_eq!(ledger.redeem(&[3; 16], "c", LIFETIME_S + 1, 5), Err(Refused::Old));
         assert_eq!(ledger.redeem(&[4; 16], "c", 0, 5), Err(Refused::Unknown));
         assert!(ledger == before);
+        ledger.add(&[4; 16], 0, ClusterId(2));
+        assert_eq!(ledger.redeem(&[3; 16], "c", 0, 5), Err(Refused::Unknown), "it is from before a restore");
     }
 }

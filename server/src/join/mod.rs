@@ -61,6 +61,11 @@ pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientSer
     };
     let address = address(host_of(settings.node_address().as_str()), listen(settings).port());
     let code = Code { secret: crate::random()?, authority: code::digest(authority), address };
-    service.change_vault(|ledger: &mut Ledger| ledger.add(&code.secret, now_s())).await?;
+    let view = service
+        .cluster()
+        .await
+        .view
+        .ok_or_else(|| Failure::new("no data node answers. Check them with `lockstep status`"))?;
+    service.change_vault(|ledger: &mut Ledger| ledger.add(&code.secret, now_s(), view.cluster)).await?;
     Ok(code.text())
 }

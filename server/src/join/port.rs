@@ -91,13 +91,17 @@ impl Source {
     /// The code is tried first, so that a stranger causes one read at most. It is used up last.
     async fn admit(&self, Request { secret, release, address }: &Request) -> Result<Grant, Failure> {
         let unavailable = || Failure::new("the cluster does not serve at the moment. Check it with `lockstep status`");
-        self.service.read_vault::<Ledger>().await.map_err(|_| unavailable())?.redeem(secret, address, now_s(), 0)?;
+        let mut ledger = self.service.read_vault::<Ledger>().await.map_err(|_| unavailable())?;
+        ledger.redeem(secret, address, now_s(), 0)?;
         if release != RELEASE {
             return Err(Failure(format!(
                 "the cluster runs Lockstep {RELEASE}, and this is {release}. Install the same release"
             )));
         }
         let report = self.cluster.cluster().await;
+        if !ledger.is_of(report.view.as_ref().ok_or_else(unavailable)?.cluster) {
+            return Err(Refused::Restored.into());
+        }
         let members = &report.primary().ok_or_else(unavailable)?.status.members;
         if let Some(member) = members.iter().find(|member| !member.removed && member.peer.address.as_str() == address) {
             let name = member.peer.voter.process_name();

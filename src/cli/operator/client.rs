@@ -13,6 +13,7 @@ use lockstep_peer::calls::CallClient;
 use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::outlook::FaultTolerance;
+use std::cell::Cell;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -36,6 +37,8 @@ pub struct Operator {
     pub file_bytes_max: u32,
     pub mail_keys: MailKeys,
     pub(super) patience: Duration,
+    /// Of many calls that wait together, only one asks for the cause, and prints it.
+    has_told_of_wait: Cell<bool>,
 }
 
 impl Operator {
@@ -63,6 +66,7 @@ impl Operator {
             file_bytes_max: settings.files.max_file_bytes,
             mail_keys: MailKeys::new(settings.secret()?.as_str()),
             patience,
+            has_told_of_wait: Cell::new(false),
         })
     }
 
@@ -70,7 +74,7 @@ impl Operator {
     pub async fn call(&self, call: ClientCall) -> Result<Answer, Failure> {
         let notice = async {
             tokio::time::sleep(NOTICE_AFTER).await;
-            if !self.gateway.ready().await && self.patience > 2 * NOTICE_AFTER {
+            if !self.gateway.ready().await && self.patience > 2 * NOTICE_AFTER && !self.has_told_of_wait.replace(true) {
                 let cause = Failure::unavailable(&self.gateway.cluster().await);
                 complain(format_args!("lockstep: {cause}; retrying for {} s", self.patience.as_secs()));
             }
@@ -80,6 +84,7 @@ impl Operator {
             answer = self.gateway.call(call) => answer,
             never = notice => never,
         };
+        self.has_told_of_wait.set(false);
         if matches!(answer, Answer::Failed(OperationError::NotPrimary { .. })) {
             return Err(Failure::unavailable(&self.gateway.cluster().await));
         }

@@ -63,7 +63,7 @@ impl Welcome {
             match service.read_vault::<State>().await.unwrap_or_default().verdict(&wanted, self.started_at_s) {
                 Some(Ok(())) => return Ok(()),
                 Some(Err(cause)) => break cause,
-                None if begun.elapsed() > CERTIFICATE_WAIT => break "the order is not finished".to_owned(),
+                None if begun.elapsed() > CERTIFICATE_WAIT => break "the order is not finished, or other machines have another host name. Give all of them the same one".to_owned(),
                 None => tokio::time::sleep(POLL).await,
             }
         };

@@ -68,6 +68,7 @@ fn the_service_prints_the_link_backs_up_and_is_restored_as_the_manual_says() {
         run(&curl(1, &password(output))).is(0, &["HTTP/1.1 200"]);
         run("grep invite /var/log/lockstep.service").is(1, &[]);
         run("on 1 lockstep serve").is(1, &["belongs to another user"]);
+        let old_code = code(1);
         assert!(!run("on 1 lockstep service install --backups /var/lib/backups").is(0, &[]).contains("/invite"));
         run("grep ^ReadWrite /etc/systemd/system/lockstep.service").is(0, &["/var/lib/backups"]);
         until("on 1 lockstep status", " ago, at ");
@@ -81,6 +82,9 @@ fn the_service_prints_the_link_backs_up_and_is_restored_as_the_manual_says() {
         }
         assert!(!run("on 1 lockstep user list").is(0, &["admin"]).contains("later"));
         until(&curl(1, "/readyz"), "HTTP/1.1 200");
+
+        run("ls /var/lib/backups").is(0, &["before-restore"]);
+        run(&format!("on 3 lockstep join {old_code}")).is(1, &["before a restore"]);
 
         // The machines share /etc.
         run("rm /etc/systemd/system/lockstep.service").is(0, &[]);

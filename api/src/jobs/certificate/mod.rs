@@ -97,7 +97,14 @@ async fn order(api: &ClientApi, wanted: &Wanted, account: Option<&str>) -> Resul
     let unusable = |reason| Fault::new(&wanted.host, Step::Answer, format!("{reason}; check `acme.directory`"));
     let validity = Certified::from_pem(&chain, &key).map_err(unusable)?.validity;
     let lifetime_s = validity.end.saturating_sub(validity.start);
-    Ok(Issued { chain, key, directory: wanted.directory.clone(), received_at: now_s(), lifetime_s })
+    Ok(Issued {
+        chain,
+        key,
+        host: wanted.host.clone(),
+        directory: wanted.directory.clone(),
+        received_at: now_s(),
+        lifetime_s,
+    })
 }
 
 /// A failure leaves the old certificate in place.

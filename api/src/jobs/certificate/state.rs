@@ -20,6 +20,8 @@ const MARGIN_S: u64 = 31 * DAY_S;
 pub(super) struct Issued {
     pub chain: String,
     pub key: String,
+    /// The certificate stays until an order for another host succeeds, because that name may be mistyped.
+    pub host: String,
     pub directory: String,
     /// By the gateway's clock, so that a wrong clock does not cause one order after the other.
     pub received_at: u64,
@@ -56,7 +58,7 @@ impl Vaulted for State {
 
 impl State {
     pub(super) fn issued_for(&self, host: &str) -> Option<&Issued> {
-        self.issued.as_ref().filter(|_| self.host == host)
+        self.issued.as_ref().filter(|issued| issued.host == host)
     }
 
     /// Whether a gateway that started at `started_at` has a certificate, or why not. `None` while it still orders one.
@@ -73,11 +75,14 @@ impl State {
     pub(super) fn begin_order(&mut self, wanted: &Wanted, now: u64, is_restart: bool) -> bool {
         self.adopt(wanted);
         let is_fresh = |issued: &Issued| {
-            issued.directory == wanted.directory && now.abs_diff(issued.received_at) < issued.renews_after_s()
+            let is_plausible = issued.received_at <= now + DAY_S; // Otherwise the clock was ahead.
+            is_plausible
+                && issued.directory == wanted.directory
+                && now.abs_diff(issued.received_at) < issued.renews_after_s()
         };
         let pause_s = PAUSES_S.iter().take(self.failures).next_back().copied().unwrap_or(0);
         let backs_off = !is_restart && self.orders.last().is_some_and(|at| now.abs_diff(*at) < pause_s);
-        if self.issued.as_ref().is_some_and(is_fresh) || backs_off || !self.is_within_limits(now) {
+        if self.issued_for(&wanted.host).is_some_and(is_fresh) || backs_off || !self.is_within_limits(now) {
             return false;
         }
         self.orders.retain(|at| now.abs_diff(*at) < HOUR_S);
@@ -96,7 +101,7 @@ impl State {
     fn adopt(&mut self, Wanted { host, directory, .. }: &Wanted) {
         if self.host != *host || self.directory != *directory {
             let account = self.account.take().filter(|_| self.directory == *directory);
-            let issued = self.issued_for(host).cloned();
+            let issued = self.issued.take();
             *self = Self { host: host.clone(), directory: directory.clone(), account, issued, ..Self::default() };
         }
     }
@@ -112,7 +117,7 @@ mod tests {
 
     fn state(lifetime_days: u64) -> State {
         let (chain, key, lifetime_s) = (String::new(), String::new(), lifetime_days * DAY_S);
-        let issued = Some(Issued { chain, key, directory: "d".into(), received_at: 0, lifetime_s });
+        let issued = Some(Issued { chain, key, host: "h".into(), directory: "d".into(), received_at: 0, lifetime_s });
         State { host: "h".into(), directory: "d".into(), account: Some("a".into()), issued, ..State::default() }
     }
 
@@ -136,11 +141,18 @@ mod tests {
     }
 
     #[test]
+    fn a_clock_that_was_ahead_does_not_postpone_the_renewal() {
+        let issued = state(90).issued.map(|issued| Issued { received_at: 40 * DAY_S, ..issued });
+        assert_eq!(orders(State { issued, ..state(90) }, true)[0], 0);
+    }
+
+    #[test]
     fn another_host_keeps_the_account_and_another_authority_the_certificate() {
         for (host, directory, kept) in [("new", "d", (true, false)), ("h", "new", (false, true))] {
             let mut state = state(90);
             assert!(state.begin_order(&wanted(host, directory), 1, false));
             assert_eq!((state.account.is_some(), state.issued_for(host).is_some()), kept);
+            assert!(!state.begin_order(&wanted("h", "d"), 2, true), "the way back needs no order");
         }
     }
 }
