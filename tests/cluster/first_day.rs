@@ -74,17 +74,17 @@ fn a_list_opens_an_existing_account_only_for_its_own_person() {
     let (cluster, tokens) = closed(SMALL);
     operator(&cluster, &["user", "add", "kim", "--email", "k.lee@example.org"]);
     operator(&cluster, &["user", "add", "tom"]);
-    operator(&cluster, &["user", "add", "eve"]);
+    operator(&cluster, &["user", "add", "eve", "--email", "gone@example.org"]);
     operator(&cluster, &["user", "disable", "eve"]);
     let invite = |list: &str, dry_run: bool| {
         let answer =
             send(&cluster, &tokens["admin"], ("POST", "/v1/invitations"), json!({ "list": list, "dry_run": dry_run }));
         answer.json["people"].as_array().expect("people").clone()
     };
-    let list = "tom@example.net\n@kim kim@example.net\n@eve\nMaria Roe <maria@example.org>\nmaria@example.net\nK.Lee@example.org\n@tom";
+    let list = "tom@example.net\n@kim kim@example.net\n@eve\ngone@example.org\nMaria Roe <maria@example.org>\nmaria@example.net\nK.Lee@example.org\n@tom";
     for (dry_run, accounts) in [(true, 0), (false, 1), (false, 1)] {
         let handles = Value::from_iter(invite(list, dry_run).iter().map(|person| person["handle"].clone()));
-        assert_eq!(handles, json!([null, null, null, "maria", null, "kim", "tom"]));
+        assert_eq!(handles, json!([null, null, null, null, "maria", null, "kim", "tom"]));
         assert_eq!(get(&cluster, &tokens["admin"], "/v1/directory/users?q=Roe")["total"], accounts);
     }
     let link = invite("@maria", false)[0]["invitation"]["link"].clone();

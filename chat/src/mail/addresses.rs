@@ -20,6 +20,11 @@ fn key(address: &EmailAddress) -> Vec<u8> {
     compose(b'S', &["a", &address.as_str().to_ascii_lowercase()], None)
 }
 
+/// Marks an address that a removed account had.
+pub(crate) fn removed_key(address: &EmailAddress) -> Vec<u8> {
+    compose(b'S', &["x", &address.as_str().to_ascii_lowercase()], None)
+}
+
 pub(crate) fn owner(store: &Overlay<'_>, address: &EmailAddress) -> Result<Option<UserName>> {
     store.read(&key(address))
 }

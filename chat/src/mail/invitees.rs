@@ -18,7 +18,8 @@ pub enum Invitee {
         owns_address: bool,
     },
     Active(UserName),
-    Disabled(UserName),
+    /// The account is disabled, or a disabled one had the address.
+    Removed,
     /// The handle has an account, which may be another person's.
     Namesake,
 }
@@ -47,7 +48,8 @@ impl Read for ReadInvitee {
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Invitee, Failure> {
         let owner = self.address.as_ref().map(|address| addresses::owner(store, address)).transpose()?.flatten();
         let Some(Profile { account, attributes }) = Profile::find(store, owner.as_ref().unwrap_or(&self.user))? else {
-            return Ok(Invitee::New);
+            let mark = self.address.as_ref().map(addresses::removed_key);
+            return Ok(if mark.map_or(Ok(false), |mark| store.has(&mark))? { Invitee::Removed } else { Invitee::New });
         };
         let is_same = match &self.address {
             Some(_) if owner.is_some() || attributes.new_email == self.address => true,
@@ -57,7 +59,7 @@ impl Read for ReadInvitee {
         Ok(if !is_same {
             Invitee::Namesake
         } else if account.is_disabled {
-            Invitee::Disabled(account.user)
+            Invitee::Removed
         } else if account.was_used() || attributes.kind == Some(AccountKind::Bot) {
             Invitee::Active(account.user)
         } else {

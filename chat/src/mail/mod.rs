@@ -6,6 +6,7 @@
 //! | `l` user, kind | a `LinkMail` |
 //! | `q` user, kind | the time at which the user's quota of such mails is full again |
 //! | `r` user | the id of the last password link that a mail asked for |
+//! | `x` address | nothing: a removed account had it |
 
 pub mod addresses;
 pub mod invitees;

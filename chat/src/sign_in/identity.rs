@@ -35,16 +35,14 @@ struct Identity {
     subject: SubjectHash,
     /// The person came with an admin's link from outside the allowed domains and groups, which therefore do not apply.
     is_guest: bool,
+    /// The person came with a link or a session. Without domains and groups, only these people get in.
+    is_vouched: bool,
     /// The account was disabled since. The record stays, or the person would get a new account.
     is_suspended: bool,
 }
 
 fn subject_key(subject: &SubjectHash) -> Vec<u8> {
     [&key("s", "")[..], &subject.0].concat()
-}
-
-pub(super) fn removed_key(address: &EmailAddress) -> Vec<u8> {
-    key("x", &address.as_str().to_ascii_lowercase())
 }
 
 fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Identity>> {
@@ -99,7 +97,13 @@ impl Visitor {
         let token =
             accounts::token(store, voucher)?.filter(|token| matches!(token.kind, TokenKind::Link | TokenKind::Browser));
         let token = token.ok_or(Refusal::SignIn(SignInRefusal::Stale))?;
-        let is_invited = token.kind == TokenKind::Link && !links::is_reset(store, &token)?;
+        let is_reset = links::is_reset(store, &token)?;
+        // Otherwise the mailbox alone would open an account that only the provider may open.
+        ensure(
+            !is_reset || rules.passwords.allows(accounts::is_admin(store, &token.user)?),
+            SignInRefusal::PasswordsOff,
+        )?;
+        let is_invited = token.kind == TokenKind::Link && !is_reset;
         let is_guest = find(store, &token.user)?.is_some_and(|identity| identity.is_guest && !identity.is_suspended);
         ensure(is_invited || is_guest || !self.is_outside(rules), self.not_allowed()).map(|()| token.user)
     }
@@ -117,7 +121,9 @@ impl Visitor {
             }
             return Ok(Some(user));
         }
-        let is_kept = known.as_ref().is_some_and(|identity| identity.is_guest || !self.is_outside(&rules));
+        let is_kept = known
+            .as_ref()
+            .is_some_and(|identity| identity.is_guest || (identity.is_vouched && !self.is_outside(&rules)));
         ensure(self.is_allowed || is_kept, self.not_allowed())?;
         if let Some(identity) = known {
             return ensure(!identity.is_suspended, SignInRefusal::Removed).map(|()| None);
@@ -134,7 +140,7 @@ impl Visitor {
                 !named.is_some_and(|named| named.as_str().eq_ignore_ascii_case(address.as_str())),
                 SignInRefusal::Invited,
             )?;
-            return ensure(!store.has(&removed_key(address))?, SignInRefusal::Removed).map(|()| None);
+            return ensure(!store.has(&addresses::removed_key(address))?, SignInRefusal::Removed).map(|()| None);
         };
         ensure(self.is_verified, SignInRefusal::Unverified)?;
         ensure(accounts::find_active(store, &user)?.is_some(), SignInRefusal::Removed)?;
@@ -198,8 +204,13 @@ impl Visitor {
             accounts::revoke_all(store, user, |kind| *kind == TokenKind::Browser)?;
         }
         let (issuer, subject) = (self.issuer.clone(), self.subject);
-        let identity =
-            Identity { issuer, subject, is_guest: self.is_outside(&rules::stored(store)?), is_suspended: false };
+        let identity = Identity {
+            issuer,
+            subject,
+            is_guest: self.is_outside(&rules::stored(store)?),
+            is_vouched: self.voucher.is_some(),
+            is_suspended: false,
+        };
         store.put(key("u", user.as_str()), encode(&identity));
         store.put(subject_key(&subject), encode(user));
         accounts::revoke_all(store, user, |kind| *kind == TokenKind::Link)

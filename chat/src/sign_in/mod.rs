@@ -8,13 +8,13 @@
 //! | `f`, user | the user's second factor |
 //! | `u`, user | the user's identity at the provider |
 //! | `s`, subject | the user with this identity |
-//! | `x`, address | nothing: a removed account had this address |
 
 pub mod factor;
 pub mod identity;
 pub mod rules;
 
 use crate::accounts::{self, Account, attributes, audit};
+use crate::mail::addresses;
 use crate::request::context::Context;
 use crate::request::operation::Done;
 use crate::request::read::{Cost, Read, Reader, Target};
@@ -61,7 +61,7 @@ pub(crate) fn disable(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     store.delete(key("f", user.as_str()));
     let known = attributes::of(store, user)?;
     if let Some(address) = known.email.or(known.new_email) {
-        store.put(identity::removed_key(&address), Vec::new());
+        store.put(addresses::removed_key(&address), Vec::new());
     }
     identity::suspend(store, user)
 }

@@ -202,3 +202,19 @@ fn the_address_of_an_invitation_gets_no_second_account() {
     cluster.operate(DisableUser { user: user("joe") });
     assert_eq!(sign_on(cluster, joe), Err(No::Removed));
 }
+
+#[test]
+fn without_domains_and_groups_an_uninvited_person_is_no_longer_allowed() {
+    let cluster = &mut team();
+    assert_eq!(sign_on(cluster, visitor(1, "joe")), Ok(user("joe")));
+    cluster.operate(provider_for("first", Vec::new()));
+    assert_eq!(sign_on(cluster, Visitor { is_allowed: false, ..visitor(1, "joe") }), Err(No::NotAllowed));
+}
+
+#[test]
+fn a_link_for_a_lost_password_connects_nobody_who_may_not_use_one() {
+    let (cluster, link) = (&mut team(), (token(9), Nonce { random: [0; 16], at: Timestamp(1) }).into());
+    cluster.operate(ChangeSignIn::Passwords(PasswordUse::Admins));
+    cluster.operate(RequestReset { address: visitor(1, "bob").address.expect("an address"), link });
+    assert_eq!(sign_on(cluster, Visitor { voucher: Some(token(9)), ..visitor(1, "x") }), Err(No::PasswordsOff));
+}

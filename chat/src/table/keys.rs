@@ -42,7 +42,7 @@
 //! | `S` `j`, job | its lease and progress; `S` `w`, job, user, device is a receiver that waits (`jobs`) |
 //! | `S` `v`, number | a record that no user may read (`vault`) |
 //! | `S` `d`, user | the user's devices; `S` `k` is the cluster's key for them (`push`) |
-//! | `S` `a`, `l`, `q` or `r` | addresses, and mails with a link: `mail/mod.rs` |
+//! | `S` `a`, `l`, `q`, `r` or `x` | addresses, and mails with a link: `mail/mod.rs` |
 //! | `E` channel, id | the extras of the message: a JSON object |
 //! | `I` `f`, name | the local channel that imports this source channel |
 //! | `I` `o`, channel | the name of its source channel |

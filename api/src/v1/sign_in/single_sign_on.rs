@@ -197,6 +197,7 @@ impl Call for Finish {
     const SPEC: Spec = Spec::new("finish_sso", Method::POST, "/v1/sso/finish", Rights::Everybody).errors(&[
         Code::SsoOff,
         Code::SsoRefused,
+        Code::PasswordsOff,
         Code::ProviderFailed,
     ]);
     type Body = Http<ProviderAnswer>;
