@@ -117,6 +117,7 @@ impl Day<'_> {
     }
 
     async fn lose_servers(&self, each: Duration) -> Result<(), Failure> {
+        let primary = self.servers.primary().await?; // The gateway that is left may be too busy to tell it.
         self.phase("a gateway dies", async {
             sleep(each / 10).await; // The last posts of the talk arrive meanwhile.
             *self.office.killed.borrow_mut() = Some((self.office.gateways.borrow_mut().remove(0), Instant::now()));
@@ -124,7 +125,6 @@ impl Day<'_> {
             sleep(each).await;
         })
         .await;
-        let primary = self.servers.primary().await?;
         self.phase("the primary dies", async {
             self.servers.kill(primary);
             sleep(each).await;
