@@ -47,11 +47,11 @@ stand_in_systemctl() {
   [[ $unit == *.* ]] || unit=$unit.service
   complaints=$(systemd-analyze verify "/etc/systemd/system/$unit" 2>&1 | grep -i lockstep || true)
   [[ -z $complaints ]] || { echo "$complaints" && exit 1; }
-  if [[ $1 == restart || $1 == stop ]]; then
+  if [[ $1 == restart || $1 == stop || $1 == disable ]]; then
     kill "$(<"/run/$unit.pid")"
     tail --sleep-interval 0.1 --pid "$(<"/run/$unit.pid")" -f /dev/null
   fi
-  [[ $unit == *.timer || $1 == stop ]] || start_unit "$unit"
+  [[ $unit == *.timer || $1 == stop || $1 == disable ]] || start_unit "$unit"
 }
 
 # Runs inside the new mount namespace of a machine.
