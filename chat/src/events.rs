@@ -195,6 +195,7 @@ impl<'k> Subjects<'k> {
             | Change::MemberAdded { channel, .. }
             | Change::MemberRemoved { channel, .. }
             | Change::ChannelChanged { channel }
+            | Change::ChannelEdited { channel, .. }
             | Change::MessagesImported { channel }
             | Change::ConversationClosed { channel, .. }
             | Change::ConversationRead { channel, .. } => {

@@ -1,7 +1,8 @@
 //! Fuzzes blocks and attachments. The input is a JSON object with the parameters of `chat.postMessage`.
 //!
 //! A refused post stores nothing. An accepted post stores one message with a visible text, and both APIs can show it.
-//! Programs get back what they sent. An edit that names no field changes no text. Lists may also be sent as strings.
+//! Programs get back what they sent, but for ids and unknown blocks.
+//! An edit that names no field changes no text. Lists may also be sent as strings.
 
 #![no_main]
 
@@ -9,6 +10,7 @@ use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::port::Port;
 use lockstep_fuzz::team::ADA;
+use lockstep_slack::methods::blocks;
 use serde_json::{Value, json};
 
 const LISTS: [&str; 2] = ["blocks", "attachments"];
@@ -27,12 +29,34 @@ fn is_exact(value: &Value, levels: u32) -> bool {
     }
 }
 
+/// The gateway adds ids, and drops blocks of unknown types.
+fn comparable(message: &Value) -> Value {
+    let mut fields = message.as_object().cloned().unwrap_or_default();
+    for list in blocks::lists(&mut fields) {
+        list.retain(blocks::has_known_type);
+        list.iter_mut().for_each(remove_ids);
+    }
+    fields.into()
+}
+
+fn remove_ids(value: &mut Value) {
+    match value {
+        Value::Array(all) => all.iter_mut().for_each(remove_ids),
+        Value::Object(all) => {
+            all.retain(|name, _| name != "block_id" && name != "action_id");
+            all.values_mut().for_each(remove_ids);
+        }
+        _ => {}
+    }
+}
+
 fn check_reads(port: &Port, sent: &Value, text: &str) {
     let history = port.slack(ADA, "conversations.history", &json!({ "channel": "general" }));
     let is_kept = is_exact(sent, LEVELS_MAX) && sent.to_string().len() <= BYTES_MAX;
+    let (sent, shown) = (comparable(sent), comparable(&history["messages"][0]));
     for name in LISTS {
         if is_kept && sent[name].as_array().is_some_and(|list| !list.is_empty()) {
-            assert_eq!(history["messages"][0][name], sent[name], "{name}");
+            assert_eq!(shown[name], sent[name], "{name}");
         }
     }
     let (status, page) = port.call(ADA, TestRequest::get().uri("/v1/channels/general/messages"));

@@ -7,6 +7,7 @@
 use super::backup::{LAST_RESORT, Source};
 use super::import::progress::Phase;
 use super::interruption::{INTERRUPTED, on_interruption};
+use super::operator::Operator;
 use super::private_channels::{self, Candidate};
 use super::restore::Installer;
 use super::settings_file::SettingsFile;
@@ -18,7 +19,7 @@ use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::operation::export::{ExportedConversation, list, read};
-use lockstep_protocol::operation::{Act, ReadChannelKey, UserName};
+use lockstep_protocol::operation::{Act, ReadChannelKey};
 use lockstep_protocol::storage::StorageError;
 use lockstep_protocol::storage::kv::ReadKv;
 use lockstep_slack::archive::writer::{ExportError, Progress, Writer, lines};
@@ -28,6 +29,7 @@ use std::io::ErrorKind;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::time::Duration;
 use tempfile::{NamedTempFile, TempDir};
 use tokio_util::sync::CancellationToken;
 
@@ -141,10 +143,17 @@ fn write(
     let channels = chosen(&kv, channels, wanted)?;
     let progress = Writing { phase: Phase::of("exporting conversations", channels.len()), stop };
     let messages = match what {
-        ExportCommand::Slack(_) => Writer::new(&kv, file, UserName::operator(), &progress).write(&channels)?,
+        ExportCommand::Slack(_) => {
+            Writer::new(&kv, file, block_on(gateway_url(wanted))?, &progress).write(&channels)?
+        }
         ExportCommand::Jsonl(_) => lines(&kv, file, &channels, &progress)?,
     };
     Ok((channels.len(), messages))
+}
+
+/// Empty if no gateway runs. The archive then has only the paths of its files.
+async fn gateway_url(wanted: &ExportArguments) -> Result<String, Failure> {
+    Ok(Operator::new(&wanted.config.find()?, Duration::from_secs(2))?.gateway_url().await.unwrap_or_default())
 }
 
 async fn copy_to(directory: &Path, wanted: &ExportArguments) -> Result<Installer, Failure> {

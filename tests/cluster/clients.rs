@@ -8,6 +8,7 @@ use super::accounts::{closed, operator};
 use super::gate::{eventually, free_address};
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::{Client, Request};
+use super::slack_bots::Team;
 use serde_json::{Value, json};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -21,7 +22,7 @@ fn python(arguments: &[&str]) {
     assert!(output.status.success() && said[0].ends_with("done\n"), "{}\n{}\n{}", output.status, said[0], said[1]);
 }
 
-fn script(name: &str) -> String {
+pub fn script(name: &str) -> String {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients").join(name).to_string_lossy().into_owned()
 }
 
@@ -62,6 +63,14 @@ fn clients_an_app_made_with_bolt_answers() {
 }
 
 #[test]
+#[ignore = "needs Python's slack_bolt"]
+fn clients_two_bots_share_files_in_a_thread_and_do_not_answer_each_other() {
+    let team = Team::start();
+    let [one, two, bob] = [&team.bot, &team.add_bot("other"), &team.bob].map(|bearer| bearer.replace("Bearer ", ""));
+    python(&[&script("bots.py"), &url(&team.cluster, 0), &url(&team.cluster, 1), &one, &two, &bob]);
+}
+
+#[test]
 #[ignore = "needs Python's apprise"]
 fn clients_apprise_posts_through_a_webhook_of_mattermosts_form() {
     let (cluster, webhook) = with_webhook("");
@@ -87,9 +96,9 @@ fn clients_a_generated_client_posts_reads_reacts_and_searches() {
 }
 
 /// Killed on drop.
-struct Alertmanager(Child);
+pub struct Program(pub Child);
 
-impl Drop for Alertmanager {
+impl Drop for Program {
     fn drop(&mut self) {
         let _ = self.0.kill(); // It may have ended by itself.
         let _ = self.0.wait();
@@ -112,7 +121,7 @@ fn clients_alertmanager_delivers_an_alert_once() {
     command.arg(format!("--config.file={}", path.display())).arg(format!("--web.listen-address={address}"));
     command.arg(format!("--storage.path={}", cluster.path("alertmanager").display()));
     let command = command.arg("--cluster.listen-address=").stdout(Stdio::null()).stderr(Stdio::null());
-    let _running = Alertmanager(command.spawn().expect(NEEDS));
+    let _running = Program(command.spawn().expect(NEEDS));
     let ask = |request: &Request<'_>| Client::new(address).send(request).ok();
     eventually("Alertmanager", || ask(&Request::new("GET", "/-/ready")).filter(|reply| reply.status == 200));
     let alert = json!([{ "labels": { "alertname": "DiskFull" }, "annotations": { "summary": "node-1" } }]);

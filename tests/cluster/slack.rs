@@ -38,10 +38,10 @@ pub fn webhook(cluster: &Cluster, arguments: &[&str]) -> String {
     url::Url::parse(made["url"].as_str().expect("an address")).expect("an address").path().to_owned()
 }
 
-struct Socket(actix_codec::Framed<awc::BoxedSocket, Codec>);
+pub struct Socket(actix_codec::Framed<awc::BoxedSocket, Codec>);
 
 impl Socket {
-    async fn open(cluster: &Cluster, bearer: &str, method: &str) -> Self {
+    pub async fn open(cluster: &Cluster, bearer: &str, method: &str) -> Self {
         let answer = call(cluster, bearer, method, json!({}));
         let request = awc::Client::builder().timeout(WIDE).finish().ws(answer["url"].as_str().expect("an address"));
         let mut socket = Self(request.connect().await.expect("a socket").1);
@@ -54,7 +54,7 @@ impl Socket {
     }
 
     /// The next text frame. Null after the end.
-    async fn json(&mut self) -> Value {
+    pub async fn json(&mut self) -> Value {
         let deadline = std::time::Instant::now() + WIDE;
         loop {
             match self.frame().await {
@@ -66,7 +66,7 @@ impl Socket {
     }
 
     /// Skips frames until one has this value at this JSON pointer.
-    async fn until(&mut self, pointer: &str, value: &str) -> Value {
+    pub async fn until(&mut self, pointer: &str, value: &str) -> Value {
         loop {
             let frame = self.json().await;
             assert!(!frame.is_null(), "the socket ended before {value}");
@@ -74,6 +74,13 @@ impl Socket {
                 return frame;
             }
         }
+    }
+
+    /// Acknowledges the next envelope, and returns its event.
+    pub async fn next_event(&mut self) -> Value {
+        let mut envelope = self.json().await;
+        self.say(json!({ "envelope_id": envelope["envelope_id"] })).await;
+        envelope["payload"]["event"].take()
     }
 
     async fn say(&mut self, frame: Value) {

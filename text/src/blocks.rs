@@ -50,7 +50,7 @@ fn item(line: &str) -> Option<(BlockKind, &str)> {
 }
 
 /// The texts before, within and behind the next code block. Four backticks may enclose three.
-fn next_fence(text: &str) -> Option<(&str, &str, &str)> {
+pub fn next_fence(text: &str) -> Option<(&str, &str, &str)> {
     let (before, rest) = text.split_at(text.find("```")?);
     ["````", "```"].into_iter().find_map(|fence| {
         let inner = rest.strip_prefix(fence)?;

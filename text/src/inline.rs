@@ -160,18 +160,24 @@ fn is_technical(before: char, signs: &str, after: char) -> bool {
 /// The spans of a link. A label that repeats the address has no markup.
 fn labelled(label: &str, link: &Rc<str>) -> Vec<Span> {
     let shown = unescaped(label);
-    let spans = if link.ends_with(&shown) { vec![Span::plain(shown)] } else { scan(label, true) };
+    let spans = if link.ends_with(&shown) { vec![Span::plain(shown)] } else { scan(label, true).styled() };
     spans.into_iter().map(|span| Span { link: Some(Rc::clone(link)), ..span }).collect()
 }
 
-fn scan(line: &str, is_label: bool) -> Vec<Span> {
+fn scan(line: &str, is_label: bool) -> Scanner<'_> {
     let (mut scanner, mut at) = (Scanner { line, is_label, ..Scanner::default() }, 0);
     while let Some(sign) = line[at..].chars().next() {
         at = scanner.read(at, sign).unwrap_or(at + sign.len_utf8());
     }
-    scanner.styled()
+    scanner
 }
 
 pub fn spans_of(line: &str) -> Vec<Span> {
-    scan(line, false)
+    scan(line, false).styled()
+}
+
+/// The names, links, code and emoji of a line, each with its place.
+pub fn markup_of(line: &str) -> impl Iterator<Item = (Range<usize>, Vec<Span>)> {
+    let tokens = scan(line, false).tokens.into_iter();
+    tokens.filter_map(|(range, token)| if let Token::Spans(spans) = token { Some((range, spans)) } else { None })
 }

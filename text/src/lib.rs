@@ -16,6 +16,7 @@ mod links;
 mod names;
 mod parts;
 mod plain;
+mod strict;
 mod tokens;
 
 pub use angles::{escaped, people_in_angles};
@@ -23,4 +24,5 @@ pub use blocks::parse;
 pub use fold::{contains_at_word_start, fold, without_accents};
 pub use parts::{Block, BlockKind, Span, SpanKind, Style};
 pub use plain::{MENTIONED_MAX, Parts, has_markup};
+pub use strict::strict;
 pub use tokens::{Token, tokens};

@@ -42,6 +42,8 @@ pub struct Spec {
     pub is_lenient: bool,
     pub is_for_any_site: bool,
     pub is_for_any_host: bool,
+    /// For a foreign route whose body is a file. Its handler limits the size, and holds one part at a time.
+    pub takes_file: bool,
 }
 
 impl Spec {
@@ -57,6 +59,7 @@ impl Spec {
             is_lenient: false,
             is_for_any_site: false,
             is_for_any_host: false,
+            takes_file: false,
         }
     }
 

@@ -44,12 +44,12 @@ impl MailKeys {
     }
 
     /// Signs the content, which stays readable.
-    pub(crate) fn seal(&self, purpose: &str, content: impl Serialize) -> String {
+    pub fn seal(&self, purpose: &str, content: impl Serialize) -> String {
         let content = postcard::to_stdvec(&content).unwrap_or_default();
         BASE64.encode(&[self.signature(purpose, &content).as_bytes(), &content[..]].concat())
     }
 
-    pub(crate) fn open<T: DeserializeOwned>(&self, purpose: &str, code: &str) -> Option<T> {
+    pub fn open<T: DeserializeOwned>(&self, purpose: &str, code: &str) -> Option<T> {
         let bytes = BASE64.decode(code.trim().as_bytes()).ok()?;
         let (signature, content) = bytes.split_first_chunk()?;
         (self.signature(purpose, content) == *signature).then(|| postcard::from_bytes(content).ok())?

@@ -80,9 +80,13 @@ async fn in_share<T>(
     shares.run(holder, caller::confirm_token(api, request), work).await
 }
 
+fn own_body_limit(route: &Route) -> Option<usize> {
+    if route.spec.takes_file { Some(usize::MAX) } else { route.call()?.body_bytes_max }
+}
+
 /// The checks that come before any work for a request.
 async fn admit(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Result<(), ApiError> {
-    api.limits.check(request, route.and_then(|route| route.call()?.body_bytes_max))?;
+    api.limits.check(request, route.and_then(own_body_limit))?;
     // The route's own path, because a request can spell it in several ways.
     check_rate_limit(api, request, route.map_or(request.path(), |route| route.spec.path))?;
     match route {
@@ -160,7 +164,7 @@ async fn answer(
     if found.route.call().is_some() && is_counted(found.route.spec.path) {
         caller::admit(&site.api, request, None)?;
     }
-    let is_upload = found.route.call().is_some_and(|call| call.body_bytes_max.is_some());
+    let is_upload = own_body_limit(found.route).is_some();
     let bytes_held = if is_upload { metered::UPLOAD_BYTES_HELD } else { usize::MAX };
     let is_socket = found.route.spec.opens_socket();
     let payload = if is_socket { payload } else { metered::payload(&site.api, request, payload, bytes_held).await? };

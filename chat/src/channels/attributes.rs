@@ -1,6 +1,7 @@
 //! The attributes of a conversation. Everybody who may see the conversation sees them.
 
-use crate::types::names::{ChannelName, Purpose};
+use crate::types::events::ChannelEdit;
+use crate::types::names::{ChannelName, Purpose, UserName};
 use crate::types::time::Timestamp;
 
 crate::types::attributes::attributes! {
@@ -15,6 +16,21 @@ crate::types::attributes::attributes! {
     Name(name: ChannelName) since 10,
     /// When a private channel got its present title.
     NamedAt(named_at: Timestamp) since 10,
+    TopicSet(topic_set: Setter) since 10,
+    PurposeSet(purpose_set: Setter) since 10,
+}
+
+/// Who set a text, and when.
+pub type Setter = Box<(UserName, Timestamp)>;
+
+impl ChannelAttribute {
+    pub fn edit(&self) -> Option<ChannelEdit> {
+        match self {
+            Self::Purpose(_) => Some(ChannelEdit::Purpose),
+            Self::Name(_) => Some(ChannelEdit::Name),
+            Self::NamedAt(_) | Self::TopicSet(_) | Self::PurposeSet(_) => None,
+        }
+    }
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::{Direction, ReadKv, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{keys, scan};
+use crate::types::events::ChannelEdit;
 use crate::types::model::Channel;
 use crate::types::names::{ChannelName, Label, Topic, UserName};
 use crate::types::refusal::Refusal;
@@ -30,6 +31,18 @@ pub enum ChannelChange {
     Archived(bool),
     /// The retention period in microseconds. `None` keeps messages forever. Only operators may change it.
     Retention(Option<u64>),
+}
+
+impl ChannelChange {
+    /// `None` if bots would see no difference.
+    pub fn edit(&self, channel: &ChannelName, old: &Details) -> Option<ChannelEdit> {
+        match self {
+            Self::Title(title) => (channel.is_private() && *title != old.title).then_some(ChannelEdit::Name),
+            Self::Topic(topic) => (*topic != old.topic).then_some(ChannelEdit::Topic),
+            Self::Archived(on) => (*on != old.is_archived).then_some(ChannelEdit::Archived(*on)),
+            Self::Retention(_) => None,
+        }
+    }
 }
 
 /// The changeable properties of a channel, stored apart from its record.

@@ -3,9 +3,11 @@
 //! There is no index. A search reads all accounts or channels page by page, and keeps only the best ones in memory.
 
 mod channels;
+mod references;
 mod users;
 
 pub use channels::*;
+pub use references::*;
 pub use users::*;
 
 use crate::types::model::PAGE_MAX;

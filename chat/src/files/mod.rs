@@ -3,6 +3,7 @@
 //! - A file is uploaded in parts, one operation each. So an upload can continue after an election, or at another
 //!   gateway.
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
+//! - Slack's clients name the channel after the upload. Until `PlaceFile`, such a file is in `ChannelName::accounts`.
 //! - An image can have a thumbnail, which its uploader supplies. It has the readers of its file, and is removed with it.
 //! - Until a message has it, only its uploader sees a file. `uploads.rs` limits such files.
 

@@ -3,14 +3,15 @@
 use crate::channels::conversations;
 use crate::files;
 use crate::files::uploads;
-use crate::request::context::Context;
+use crate::request::context::{Context, GUARDS_SINCE};
 use crate::request::operation::{Done, Operation, Validated, channel_request, whole_request};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::names::{ChannelName, UserName};
+use crate::types::events::ACCOUNTS;
+use crate::types::names::{ChannelName, MimeType, UserName};
 use crate::types::notes::FileInfo;
 use crate::types::packed::Packed;
 use crate::types::refusal::Refusal;
@@ -32,7 +33,7 @@ impl Operation for BeginFile {
     type Output = Done;
 
     fn content_since(&self) -> u16 {
-        self.info.since()
+        if self.channel == *ACCOUNTS { GUARDS_SINCE } else { self.info.since() }
     }
 
     fn request_identity(&self) -> Vec<u8> {
@@ -44,7 +45,9 @@ impl Operation for BeginFile {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        conversations::require_writable(store, &self.channel, user)?;
+        if self.channel != *ACCOUNTS {
+            conversations::require_writable(store, &self.channel, user)?;
+        }
         require(uploads::has_room(store, user, self.info.bytes, self.bytes_max)?, Refusal::FilesFull)?;
         Ok(self.channel.clone())
     }
@@ -57,6 +60,41 @@ impl Operation for BeginFile {
             uploads::begin(context.store, context.at, context.user, &self.info, self.bytes_max)?;
         }
         files::begin(context.store, context.at, (&self.channel, context.user), &self.info)?;
+        Ok(context.done())
+    }
+}
+
+/// Gives the caller's complete file its channel, before a message has it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct PlaceFile {
+    pub id: Timestamp,
+    pub channel: ChannelName,
+    /// The type and the pixels, which only the content tells. Boxed to keep `Action` small.
+    pub content: Box<(MimeType, Option<(u32, u32)>)>,
+}
+
+impl Operation for PlaceFile {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"PlaceFile", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Post(&self.channel)
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        conversations::require_writable(store, &self.channel, user)?;
+        files::attachable(store, (&files::require_own(store, self.id, user)?.channel, user), &[self.id])?;
+        Ok(self.channel.clone())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let mut file = files::require_own(context.store, self.id, context.user)?;
+        file.channel = self.validate(context.store, context.user)?;
+        (file.info.kind, file.info.pixels) = (*self.content).clone();
+        context.store.put(keys::file(self.id), encode(&file));
         Ok(context.done())
     }
 }

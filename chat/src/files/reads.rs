@@ -5,6 +5,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::File;
 use crate::types::packed::Packed;
 use crate::types::refusal::Refusal;
@@ -35,6 +36,35 @@ impl Read for ReadFile {
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<FileState, Failure> {
+        let FilePlace { file, received, .. } = *ReadFilePlace { id: self.id }.answer(store, reader)?;
+        Ok(FileState { file, received })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FilePlace {
+    pub file: File,
+    pub received: u32,
+    pub user: UserName,
+    pub message: Option<(ChannelName, Timestamp)>,
+}
+
+/// Like [`ReadFile`], with the uploader and the message.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadFilePlace {
+    pub id: Timestamp,
+}
+
+impl Read for ReadFilePlace {
+    type Output = Box<FilePlace>;
+
+    const COST: Cost = Cost::Record;
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Box<FilePlace>, Failure> {
         let id = self.id;
         let files::Record { info, channel, user, received, message, .. } =
             files::find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
@@ -42,7 +72,7 @@ impl Read for ReadFile {
         let is_foreign = matches!(reader, Reader::User(Some(reader)) if *reader != user);
         let is_hidden = message.is_none() && is_foreign && accounts::is_closed(store)?;
         require(!is_hidden && reader.may_see(store, &channel)?, Refusal::FileNotFound(id))?;
-        Ok(FileState { file: File { id, info }, received })
+        Ok(FilePlace { file: File { id, info }, received, user, message: Some(channel).zip(message) }.into())
     }
 }
 

@@ -113,6 +113,7 @@ draws! {
         FinishLinkMail, WriteVault,
         // The simulator has no images.
         AddThumbnail,
+        PlaceFile,
         // Only operators' commands send these.
         RecordAct, BeginImport, Import, ImportFile, RecordImport, ImportPeople, ImportConversation, UpdateImported,
         MarkImportRead, UndoImport, ReleaseImport,

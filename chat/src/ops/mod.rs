@@ -211,6 +211,7 @@ operations! {
     ChangeSignIn since 10,
     ChangeFactor since 10,
     SignOn since 10,
+    PlaceFile since 10,
 }
 
 impl Action {

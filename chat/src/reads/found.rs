@@ -16,8 +16,8 @@ use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
 use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, MemberPage};
 use crate::channels::renames::ChannelKey;
-use crate::directory::{FoundChannel, FoundUser, Matches};
-use crate::files::reads::FileState;
+use crate::directory::{FoundChannel, FoundUser, Matches, References};
+use crate::files::reads::{FilePlace, FileState};
 use crate::imports::reads::ImportAnswer;
 use crate::inbox::reads::{Summary, ThreadState};
 use crate::inbox::rules::Reason;
@@ -133,6 +133,8 @@ pub enum Found {
     Invitee(Invitee),
     Vault(Option<VaultRecord>),
     SignIn(Box<SignInState>),
+    FilePlace(Box<FilePlace>),
+    References(Box<References>),
 }
 
 impl Found {
@@ -286,6 +288,8 @@ plain_answers! {
     Tokens(Vec<Token>),
     Audit(AuditPage) { entries, has_more },
     File(FileState) { file, received },
+    FilePlace(Box<FilePlace>),
+    References(Box<References>),
     FilePart(Packed),
     ChannelsToExpire(Vec<ChannelName>),
     FoundUsers(Matches<FoundUser>),

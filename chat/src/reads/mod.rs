@@ -227,6 +227,8 @@ reads! {
     Invitee(ReadInvitee) since 10,
     Vault(ReadVault) since 10,
     SignIn(ReadSignIn) since 10,
+    FilePlace(ReadFilePlace) since 10,
+    References(ReadReferences) since 10,
 }
 
 impl Query {

@@ -121,12 +121,34 @@ pub enum Change {
     PreferencesChanged {
         user: UserName,
     },
+    /// Replaces `ChannelChanged` from cluster version 10 on, where bots need to know the kind of change.
+    ChannelEdited {
+        channel: ChannelName,
+        edit: ChannelEdit,
+    },
+}
+
+/// Stored on disk: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ChannelEdit {
+    /// Also the title of a private channel.
+    Name,
+    Topic,
+    Purpose,
+    Archived(bool),
 }
 
 /// The pseudo-channel of account events.
 pub static ACCOUNTS: LazyLock<ChannelName> = LazyLock::new(ChannelName::accounts);
 
 impl Change {
+    pub fn of_channel(channel: ChannelName, edit: Option<ChannelEdit>) -> Self {
+        match edit {
+            Some(edit) => Self::ChannelEdited { channel, edit },
+            None => Self::ChannelChanged { channel },
+        }
+    }
+
     pub fn account(&self) -> Option<&AccountChange> {
         if let Self::Account(change) = self { Some(change) } else { None }
     }
@@ -163,7 +185,7 @@ impl Change {
             Self::ConversationOpened { .. } => "conversation_opened",
             Self::MemberAdded { .. } => "member_added",
             Self::MemberRemoved { .. } => "member_removed",
-            Self::ChannelChanged { .. } => "channel_changed",
+            Self::ChannelChanged { .. } | Self::ChannelEdited { .. } => "channel_changed",
             Self::UserChanged { .. } => "user_changed",
             Self::ConversationRead { .. } => "conversation_read",
             Self::MessagesImported { .. } => "messages_imported",
@@ -189,6 +211,7 @@ impl Change {
             | Self::MemberAdded { channel, .. }
             | Self::MemberRemoved { channel, .. }
             | Self::ChannelChanged { channel }
+            | Self::ChannelEdited { channel, .. }
             | Self::MessagesImported { channel }
             | Self::ConversationClosed { channel, .. }
             | Self::ConversationRead { channel, .. } => channel,

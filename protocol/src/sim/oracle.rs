@@ -221,7 +221,7 @@ impl Oracle {
             Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.access)),
             Action::MarkRead(read) => Some(self.mark_read(index, logged, read)),
             Action::ChangeChannel(change) => Some(self.change_channel(index, logged, change)),
-            Action::SetChannelAttribute(set) => done_if(self.set_channel_attribute(index, user, set)),
+            Action::SetChannelAttribute(set) => done_if(self.set_channel_attribute(index, logged.at, user, set)),
             Action::SetAccountAttribute(set) => done_if(self.set_account_attribute(index, set)),
             Action::SetClosed(set) => done_if(self.set_closed(index, user, set)),
             undrawn::operations!() => None,
@@ -365,6 +365,7 @@ impl Oracle {
             return Outcome::Aborted;
         }
         let mut details = self.access.details(channel, index);
+        let edit = change.edit(channel, &details).filter(|_| self.uploads.has_guards);
         match &**change {
             ChannelChange::Title(title) => {
                 if self.uploads.has_guards && channel.is_private() && *title != details.title {
@@ -372,17 +373,29 @@ impl Oracle {
                 }
                 details.title.clone_from(title);
             }
-            ChannelChange::Topic(topic) => details.topic.clone_from(topic),
+            ChannelChange::Topic(topic) => {
+                if edit.is_some() {
+                    let setter = topic.as_ref().map(|_| (user.clone(), logged.at).into());
+                    self.access.set_channel_attribute(channel, index, &ChannelAttribute::TopicSet(setter));
+                }
+                details.topic.clone_from(topic);
+            }
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
             ChannelChange::Retention(retention_us) => details.retention_us = *retention_us,
         }
         self.access.describe(channel, index, details);
-        self.change = Some(Change::ChannelChanged { channel: channel.clone() });
+        self.change = Some(Change::of_channel(channel.clone(), edit));
         Outcome::Done(logged.at)
     }
 
     /// Returns false if the operation is aborted.
-    fn set_channel_attribute(&mut self, index: Index, user: &UserName, set: &SetChannelAttribute) -> bool {
+    fn set_channel_attribute(
+        &mut self,
+        index: Index,
+        at: Timestamp,
+        user: &UserName,
+        set: &SetChannelAttribute,
+    ) -> bool {
         let SetChannelAttribute { channel, attribute } = set;
         let is_creator =
             !channel.is_direct() && self.channel_or_removed(channel).is_some_and(|known| known.created_by == *user);
@@ -390,7 +403,11 @@ impl Oracle {
             && self.access.sees(channel, user, index)
             && (is_creator || self.access.manages(user, index));
         if may && self.access.set_channel_attribute(channel, index, attribute) {
-            self.change = Some(Change::ChannelChanged { channel: channel.clone() });
+            if let ChannelAttribute::Purpose(purpose) = &**attribute {
+                let setter = purpose.as_ref().map(|_| (user.clone(), at).into());
+                self.access.set_channel_attribute(channel, index, &ChannelAttribute::PurposeSet(setter));
+            }
+            self.change = Some(Change::of_channel(channel.clone(), attribute.edit()));
         }
         may
     }

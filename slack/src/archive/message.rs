@@ -4,6 +4,7 @@ use super::markup::without_tokens;
 use super::people::bot_name;
 use super::walk::Walk;
 use super::{OURS, strings, text};
+use crate::methods::blocks::has_known_type;
 use crate::methods::content::Content;
 use crate::methods::parameters::Parameters;
 use lockstep_api::parse::json_guard::has_reserved_key;
@@ -238,19 +239,23 @@ impl<'a> Reader<'a> {
         let list = |name: &str| record[name].as_array().map_or(&[][..], Vec::as_slice);
         let mut fields = Map::new();
         fields.insert("text".to_owned(), self.cut(said, place).into());
-        fields.insert("blocks".to_owned(), list("blocks").into());
+        let kept = list("blocks").iter().filter(|block| has_known_type(block) || !block["type"].is_string());
+        fields.insert("blocks".to_owned(), kept.cloned().collect());
         fields.insert("attachments".to_owned(), list("attachments").iter().cloned().chain(files).collect());
         // In the message of a person, `username` only repeats the author. Otherwise it marks the message of a bot.
         if record["user"].is_null() {
             let name = Some(bot_name(record)).filter(|name| !name.is_empty());
             fields.extend(name.map(|name| ("username".to_owned(), name.into())));
         }
+        if list("blocks").iter().any(|block| block["type"].is_string() && !has_known_type(block)) {
+            self.walk.report.lose("block of an unknown type", place);
+        }
         let mut parameters = Parameters(fields);
         let mut content = Content::of(&parameters);
         for part in ["blocks", "attachments"] {
             if content.as_ref().is_err_and(|refused| refused.code != "no_text") {
                 if parameters.0.remove(part) != Some(json!([])) {
-                    self.walk.report.lose(&format!("list of {part} that is too long, or has an unknown type"), place);
+                    self.walk.report.lose(&format!("list of {part} that is too long or malformed"), place);
                 }
                 content = Content::of(&parameters);
             }
@@ -259,7 +264,7 @@ impl<'a> Reader<'a> {
         let text = self.cut(self.walk.ids.translate_ids(&without_tokens(text.as_str())), place);
         // Slack adds `rich_text` blocks to every typed message. They only repeat its text.
         // `is_rich` means that the message has more than these blocks. Only then are its extras kept.
-        let is_rich = list("blocks").iter().any(|block| block["type"] != "rich_text")
+        let is_rich = list("blocks").iter().any(|block| block["type"] != "rich_text" && has_known_type(block))
             || parameters.0.get("attachments").is_some_and(|all| !all[0].is_null())
             || parameters.0.contains_key("username");
         let mut extras: Option<Value> = extras.filter(|_| is_rich).and_then(|extras| extras.as_str().parse().ok());

@@ -8,15 +8,16 @@ use super::channels::LISTS;
 use super::{OURS, UPLOADS};
 use crate::methods::content::current;
 use crate::methods::json::{Renderer, user};
+use crate::methods::view::{View, referred};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::export::{self, ExportedConversation};
 use lockstep_protocol::operation::{
-    ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadFilePart, ReadHistory, ReadReplies, TypedRead,
-    UserName, slack,
+    ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadFilePart, ReadHistory, ReadReferences, ReadReplies,
+    Referred, TypedRead, UserName, slack,
 };
 use lockstep_protocol::page::MessageRef;
 use lockstep_protocol::storage::kv::{ReadKv, TableError};
-use lockstep_text::{escaped, people_in_angles};
+use lockstep_text::{fold, people_in_angles, without_accents};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -61,18 +62,31 @@ pub struct Writer<'k, K> {
     users: BTreeSet<UserName>,
     /// The caller for whom messages are shown.
     me: UserName,
+    /// The URL of a gateway, for the links to files.
+    url: String,
     pub messages: u64,
 }
 
 /// The messages of one day, and all threads of the channel so far.
 struct Channel<'c> {
     name: &'c ChannelName,
+    folder: &'c str,
     /// The date of the current file, in days since 1970. It only grows, because file names in a zip must be unique.
     day: u64,
     /// The JSON list of this day, without its end.
     messages: Vec<u8>,
     /// The `ts` of the first message of each thread, by its id.
     threads: BTreeMap<Timestamp, Timestamp>,
+}
+
+/// A free folder for a private channel, in ASCII, because some importers fail on other names. None if no letter is left.
+fn folder_of(title: &str, taken: &mut BTreeSet<String>) -> Option<String> {
+    let folded = fold(title);
+    let plain = without_accents(&folded);
+    let words = plain.split(|sign: char| !sign.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    let name = Some(format!("{:.70}", Vec::from_iter(words).join("-"))).filter(|name| !name.is_empty())?;
+    let numbered = (2..u32::MAX).map(|number| format!("{name}-{number}"));
+    std::iter::once(name.clone()).chain(numbered).find(|name| taken.insert(name.clone()))
 }
 
 /// Visits each message on all pages of `query`, oldest first.
@@ -100,8 +114,16 @@ fn walk<K: ReadKv>(
 }
 
 impl<'k, K: ReadKv> Writer<'k, K> {
-    pub fn new(kv: &'k K, file: File, me: UserName, progress: &'k dyn Progress) -> Self {
-        Self { kv, progress, zip: ZipWriter::new(BufWriter::new(file)), users: BTreeSet::new(), me, messages: 0 }
+    pub fn new(kv: &'k K, file: File, url: String, progress: &'k dyn Progress) -> Self {
+        Self {
+            kv,
+            progress,
+            zip: ZipWriter::new(BufWriter::new(file)),
+            users: BTreeSet::new(),
+            me: UserName::operator(),
+            url,
+            messages: 0,
+        }
     }
 
     fn put(&mut self, path: &str, json: &impl serde::Serialize) -> Result<(), ExportError> {
@@ -120,6 +142,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         let exported_at = lockstep_api::parse::instants::now().to_string();
         let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());
+        let mut taken = channels.iter().map(|one| one.channel.name.as_str().to_lowercase()).collect();
         for ExportedConversation { channel, details, attributes, members } in channels {
             self.users.extend(members.iter().cloned().chain([channel.created_by.clone()]));
             let mut json = Renderer { me: &self.me, url: "" }.channel(channel, details, attributes, members);
@@ -131,11 +154,14 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                 (.., true) => "mpims.json",
                 _ => "groups.json",
             };
-            // The folder uses the ASCII name, because some importers fail on a Unicode title.
-            json["name"] = json!(channel.name);
+            let title = details.title.as_ref().filter(|_| list == "groups.json");
+            let folder = title
+                .and_then(|title| folder_of(title.as_str(), &mut taken))
+                .unwrap_or_else(|| channel.name.to_string());
+            json["name"] = json!(folder);
             json[OURS] = json!({ "created_at": channel.created_at.to_string(), "title": details.title, "exported_at": exported_at });
             json.as_object_mut().map(|fields| fields.remove("user")); // It depends on the caller.
-            self.channel(&channel.name)?;
+            self.channel(&channel.name, &folder)?;
             lists.entry(list).or_default().push(json);
             self.progress.conversation_done();
         }
@@ -154,8 +180,8 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         Ok(self.messages)
     }
 
-    fn channel(&mut self, name: &ChannelName) -> Result<(), ExportError> {
-        let mut channel = Channel { name, day: 0, messages: Vec::new(), threads: BTreeMap::new() };
+    fn channel(&mut self, name: &ChannelName, folder: &str) -> Result<(), ExportError> {
+        let mut channel = Channel { name, folder, day: 0, messages: Vec::new(), threads: BTreeMap::new() };
         let kv = self.kv;
         walk(
             kv,
@@ -170,9 +196,21 @@ impl<'k, K: ReadKv> Writer<'k, K> {
             return Ok(());
         }
         let day = lockstep_api::json::instant(Timestamp(channel.day * DAY_US));
-        self.zip.start_file(format!("{}/{day:.10}.json", channel.name), SimpleFileOptions::default())?;
+        self.zip.start_file(format!("{}/{day:.10}.json", channel.folder), SimpleFileOptions::default())?;
         channel.messages.extend(b"\n]\n");
         Ok(self.zip.write_all(&std::mem::take(&mut channel.messages))?)
+    }
+
+    /// A message as a bot sees it. A `root` would have the wrong `ts` after an import, and stars have their own field.
+    fn shown(&self, message: MessageRef<'_>, notes: &[Note]) -> Result<Option<Value>, ExportError> {
+        let wanted = Referred { repliers: BTreeSet::new(), ..referred([(message, notes)]) };
+        let known = export::read(self.kv, &ReadReferences(wanted.into()))?.unwrap_or_default();
+        let view = View { renderer: Renderer { me: &self.me, url: &self.url }, known, is_exact: true };
+        let mut json = view.message(message, notes);
+        if let Some(Value::Object(fields)) = &mut json {
+            fields.retain(|name, _| name != "root" && name != "pinned_to");
+        }
+        Ok(json)
     }
 
     fn message(
@@ -183,17 +221,18 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     ) -> Result<(), ExportError> {
         self.progress.go_on()?;
         let ts = self.ts(channel.name, message.id, notes)?;
-        let Some(mut json) = (Renderer { me: &self.me, url: "" }).message(message, notes) else { return Ok(()) };
+        let Some(mut json) = self.shown(message, notes)? else { return Ok(()) };
         if ts.0 / DAY_US > channel.day || channel.messages.len() > DAY_BYTES_MAX {
             self.end_day(channel)?;
             channel.day = (ts.0 / DAY_US).max(channel.day + 1);
         }
         json[OURS] = json!({ "id": message.id.to_string(), "starred_by": message.starred_by });
-        json["text"] = json!(escaped(json["text"].as_str().unwrap_or_default()));
         if json["text"] != message.text {
             json[OURS]["text"] = json!(message.text);
         }
-        let mentioned = people_in_angles(message.text).filter_map(|handle| UserName::new(&handle).ok());
+        let mentioned = people_in_angles(message.text)
+            .chain(people_in_angles(super::text(&json, "text")))
+            .filter_map(|handle| UserName::new(&handle).ok());
         self.users.extend(message.starred_by.iter().cloned().chain(mentioned));
         json["ts"] = json!(ts.to_string());
         self.users.extend(UserName::new(message.user));

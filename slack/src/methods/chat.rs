@@ -1,16 +1,20 @@
 //! `chat.*`: messages are posted, edited and deleted.
 
 use super::content::{Content, current};
+use super::links::permalink;
+use super::markdown::{Sender, converted};
+use super::parameters::Parameters;
 use super::refused::SlackError;
-use super::request::{SlackRequest, key_of};
+use super::request::{SlackRequest, addressee, key_of};
 use super::table::Answer;
+use super::view::{self, thread_of};
 use lockstep_api::v1::messages::may_edit;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Action, ChannelName, DeleteMessage, EditMessage, ExtrasEdit, KnownEdit, Message, Note, NotedMessage, Outcome, Post,
     PostPart, RichPost, TypedWrite, WrittenMessage, slack,
 };
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 /// How often an edit is tried while the message is edited by others.
 const EDITS_MAX: u32 = 5;
@@ -20,6 +24,16 @@ const EDITS_MAX: u32 = 5;
 pub struct AnyPost(Action);
 
 impl AnyPost {
+    pub(super) fn with_files(self, ids: Vec<Timestamp>) -> Self {
+        let mut rich = match self.0 {
+            Action::Post(post) => RichPost { post: post.into(), with: Vec::new() },
+            Action::RichPost(rich) => rich,
+            other => return Self(other),
+        };
+        rich.with.push(PostPart::Files(ids));
+        Self(rich.into())
+    }
+
     /// Lets the post create its public channel, or restore a removed one.
     pub(super) fn creating_channel(mut self) -> Self {
         if let Action::Post(post) = &mut self.0 {
@@ -61,31 +75,51 @@ pub fn posted(
 
 impl SlackRequest<'_> {
     /// A retry has no message after the message has expired, or after the caller has lost access.
-    fn shown(&self, channel: &ChannelName, written: &WrittenMessage) -> Value {
+    async fn shown(&self, channel: &ChannelName, written: &WrittenMessage) -> Value {
         // The caller may have used a further name of the channel.
         let channel = written.message.as_ref().map_or(channel, |noted| &noted.message.channel);
         let mut json = json!({ "channel": slack::channel_id(channel), "ts": written.id.to_string() });
-        if let Some(NotedMessage { message, notes }) = &written.message {
-            json["message"] = json!(self.renderer().message(message.into(), notes));
+        if let Some(noted) = &written.message {
+            // A failed read must not hide that the write took effect.
+            let plain = |_| json!(self.renderer().message((&noted.message).into(), &noted.notes));
+            json["message"] = view::message(self.api, &self.me, noted).await.unwrap_or_else(plain);
         }
         json
     }
 
+    /// Like `Content::changed`, with the rules for bots.
+    async fn content(&self, old: &str, extras: Map<String, Value>) -> Result<Content, SlackError> {
+        let mut changed = None;
+        if let Some(text) = self.parameters.text("markdown_text")
+            && self.is_bot().await?
+            && let Some(text) = converted(text, Sender::OfMarkdown)
+        {
+            changed.insert(Parameters(self.parameters.0.clone())).0.insert("markdown_text".to_owned(), text.into());
+        }
+        let content = Content::changed(changed.as_ref().unwrap_or(&self.parameters), old, extras)?;
+        match content.require_whole(&self.parameters) {
+            Err(refused) if self.is_bot().await? => Err(refused),
+            _ => Ok(content),
+        }
+    }
+
+    /// Like `destination`. For a user, it opens the direct conversation.
+    pub async fn conversation_for(&self, to: &str) -> Result<ChannelName, SlackError> {
+        let Some(user) = addressee(to) else { return self.destination(to).await };
+        let unknown = if to.contains('@') { "channel_not_found" } else { "user_not_found" };
+        Ok(self.open_with(vec![user]).await.map_err(|refused| refused.replace_code("user_not_found", unknown))?.name)
+    }
+
     pub async fn post(&self) -> Answer {
-        let to = self.parameters.needed("channel")?;
-        let channel = match slack::user_of(to) {
-            Some(user) => self.open_with(vec![user]).await?.name,
-            None => self.destination(to).await?,
-        };
+        let channel = self.conversation_for(self.parameters.needed("channel")?).await?;
         let client_id = self.parameters.text("client_msg_id");
         let key = client_id.map(|id| key_of(&channel, id)).or(self.key.clone());
         let (thread, is_shown) = (self.parameters.text("thread_ts"), self.parameters.is_true("reply_broadcast"));
-        let post = posted((channel.clone(), thread), is_shown, Content::of(&self.parameters)?)?;
+        let post = posted((channel.clone(), thread), is_shown, self.content("", Map::new()).await?)?;
         let written = self.write_with_key(key.as_deref(), post).await;
-        Ok(self.shown(
-            &channel,
-            &written.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?,
-        ))
+        Ok(self
+            .shown(&channel, &written.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?)
+            .await)
     }
 
     /// Edits a message. Omitted fields may keep their values, so the message is read first.
@@ -111,7 +145,7 @@ impl SlackRequest<'_> {
             }
         }
         let extras = extras.map(|extras| current(extras, message.text.as_str()));
-        let content = Content::changed(&self.parameters, message.text.as_str(), extras.unwrap_or_default())?;
+        let content = self.content(message.text.as_str(), extras.unwrap_or_default()).await?;
         let (text, extras) = (content.text.into(), content.extras.map_or(ExtrasEdit::Remove, ExtrasEdit::Set).into());
         let edit = EditMessage { id: message.id, text, known_edit: KnownEdit::of(edited_at), extras };
         // `known_edit` differs in a retry, so the edit cannot use the key of the request.
@@ -119,9 +153,15 @@ impl SlackRequest<'_> {
             .write_with_key(None, edit)
             .await
             .map_err(|refused| refused.replace_code("not_author", "cant_update_message"))?;
-        let mut json = self.shown(&message.channel, &written);
+        let mut json = self.shown(&message.channel, &written).await;
         json["text"] = json["message"]["text"].clone();
         Ok(json)
+    }
+
+    pub async fn permalink(&self) -> Answer {
+        let NotedMessage { message, notes } = self.message("message_ts").await?;
+        let link = permalink(&self.api.url, &message.channel, message.id, thread_of(&notes).map(|(first, _)| first));
+        Ok(json!({ "channel": slack::channel_id(&message.channel), "permalink": link }))
     }
 
     pub async fn delete(&self) -> Answer {

@@ -1,10 +1,12 @@
 //! Splits a program's post into a text for people and extras for programs.
 //!
-//! The extras hold the blocks and attachments unchanged. They also hold the original text if people see a different
-//! one. So programs get back what they sent. If the extras would exceed 32 KiB, these three fields are dropped.
+//! The extras hold the blocks and attachments, with ids for their controls. They also hold the original text if people
+//! see a different one. So programs get back what they sent.
+//! If the extras would exceed 32 KiB, these three fields are dropped.
 
+use super::blocks::{self, has_known_type};
 use super::parameters::Parameters;
-use super::plain::{shown, with_strings};
+use super::plain::{labels, shown, with_strings};
 use super::refused::SlackError;
 use lockstep_api::parse::json_guard;
 use lockstep_api::parse::post_options;
@@ -19,31 +21,10 @@ const EXTRAS_TREE_BYTES_MAX: usize = 1 << 20;
 /// The mark at the end of a webhook's text that was cut.
 const CUT: &str = " […]";
 
-/// The types of blocks that Slack knows. Some clients cannot read a page with any other.
-const BLOCKS: &[&str] = &[
-    "actions",
-    "context",
-    "context_actions",
-    "divider",
-    "file",
-    "header",
-    "image",
-    "input",
-    "markdown",
-    "rich_text",
-    "section",
-    "table",
-    "video",
-];
-
 #[derive(Debug, PartialEq, Eq)]
 pub struct Content {
     pub text: Text,
     pub extras: Option<Extras>,
-}
-
-fn has_known_type(block: &Value) -> bool {
-    block["type"].as_str().is_some_and(|kind| BLOCKS.contains(&kind))
 }
 
 /// A parameter that holds a list. None if the caller omits it.
@@ -61,17 +42,35 @@ fn cut(text: &str) -> &str {
 }
 
 /// The text for people. Slack takes the mentions from `text`, also where blocks replace it. So a `text` that mentions
-/// further users stands above the blocks.
+/// further users stands above the blocks. So does the `text` beside a block that people cannot see.
 fn for_people(text: &str, blocks: &[Value], attachments: &[Value]) -> String {
     let readable = |all: &[Value]| all.iter().map(|one| with_strings("", one)).collect::<Vec<_>>();
     let shown = shown(text, &readable(blocks), &readable(attachments));
-    if Called::of(&shown).includes(&Called::of(text)) { shown } else { format!("{text}\n{shown}") }
+    if shown.trim().is_empty() {
+        return labels(blocks::all(blocks, attachments));
+    }
+    let is_whole = !blocks.iter().any(blocks::is_only_kept) || shown.starts_with(text);
+    if is_whole && Called::of(&shown).includes(&Called::of(text)) { shown } else { format!("{text}\n{shown}") }
 }
 
 impl Content {
     /// The content of a new message.
     pub fn of(parameters: &Parameters) -> Result<Self, SlackError> {
         Self::changed(parameters, "", Map::new())
+    }
+
+    /// Refuses a message that has lost its controls because of its size. Its app would wait for a click in vain.
+    pub fn require_whole(&self, sent: &Parameters) -> Result<(), SlackError> {
+        let [blocks, attachments] =
+            ["blocks", "attachments"].map(|name| list(sent, name, "").ok().flatten().unwrap_or_default());
+        let is_kept = |extras: &Extras| !blocks::lists(&mut current(extras, self.text.as_str())).is_empty();
+        let has_controls =
+            blocks::all(&blocks, &attachments).flat_map(blocks::controls).any(|one| one["url"].is_null());
+        if has_controls && !self.extras.as_ref().is_some_and(is_kept) {
+            let reason = "blocks with buttons or menus have at most 32 KiB and 1,500 objects; split the message";
+            return Err(SlackError::because("msg_blocks_too_long", reason));
+        }
+        Ok(())
     }
 
     /// Like `of`, but cuts a text that is too long. Senders of alerts do not retry a refusal.
@@ -106,10 +105,11 @@ impl Content {
         }
         extras.extend(attachments.map(|all| ("attachments".to_owned(), all.into())));
         extras.extend(beside_text(parameters));
+        prepare_blocks(&mut extras);
         let part = |name: &str| extras.get(name).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
         let (blocks, attachments) = (part("blocks"), part("attachments"));
         if blocks.len() > BLOCKS_MAX || !blocks.iter().all(has_known_type) {
-            let reason = format!("blocks: at most {BLOCKS_MAX}, each with one of the types {}", BLOCKS.join(", "));
+            let reason = format!("blocks: at most {BLOCKS_MAX}, each an object with a `type`");
             return Err(SlackError::because("invalid_blocks", reason));
         }
         if attachments.len() > ATTACHMENTS_MAX {
@@ -129,6 +129,15 @@ impl Content {
         })?;
         Ok(Self { text: shown, extras })
     }
+}
+
+/// Drops the blocks of unknown types, and gives ids to those that people can click.
+fn prepare_blocks(extras: &mut Map<String, Value>) {
+    let mut lists = blocks::lists(extras);
+    for list in &mut lists {
+        list.retain(|block| has_known_type(block) || !block["type"].is_string());
+    }
+    blocks::add_ids(lists.into_iter().flatten().filter(|block| blocks::controls(block).next().is_some()));
 }
 
 /// The small extras: the displayed name and icon, the metadata, and the client's message id.
@@ -220,7 +229,7 @@ mod tests {
             (json!({ "text": " " }), "no_text"),
             (json!({ "blocks": [{ "type": "divider" }], "text": "x".repeat(40_001) }), "msg_too_long"),
             (json!({ "text": "x", "blocks": "[" }), "invalid_blocks_format"),
-            (json!({ "text": "x", "blocks": [{ "type": "nonsense" }] }), "invalid_blocks"),
+            (json!({ "text": "x", "blocks": [{ "text": "no type" }] }), "invalid_blocks"),
             (json!({ "text": "x", "blocks": [7] }), "invalid_blocks"),
             (json!({ "text": "x", "attachments": vec![json!({}); 101] }), "too_many_attachments"),
             (json!({ "text": "x", "metadata": { "event_type": "x".repeat(33_000) } }), "msg_too_long"),

@@ -1,20 +1,20 @@
-//! `conversations.*`: channels, private conversations, and their members.
-//!
-//! Every user can read and post in public channels. So this API shows every user as a member.
-//! `conversations.join` writes nothing, unlike a join through `/v1`.
+//! `conversations.*`: channels and private conversations. `members.rs` has their members.
 
 use super::history::paged;
+use super::json::unname_direct;
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_api::parse::names;
-use lockstep_api::v1::conversations::open_operation;
+use lockstep_api::v1::conversations::{direct_name, open_operation};
 use lockstep_protocol::operation::{
-    CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelAttributes, ChannelChange, ChannelName, CreateChannel,
-    DIRECT_MEMBERS_MAX, DescribedChannel, JoinedFilter, Label, ListedConversation, Opening, PAGE_MAX, ReadAccounts,
-    ReadChannel, ReadChannels, ReadJoinedPage, ReadMembers, Topic, UserName, slack,
+    AddMember, CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelAttribute, ChannelAttributes, ChannelChange,
+    ChannelName, CreateChannel, DIRECT_MEMBERS_MAX, DescribedChannel, JoinedFilter, Label, ListedConversation, Opening,
+    PAGE_MAX, Purpose, ReadChannel, ReadChannels, ReadJoinedPage, ReadMembers, SetChannelAttribute, Topic, UserName,
+    slack,
 };
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 /// Slack's conversation types, each with the JSON field that marks it.
 const TYPES: [(&str, &str); 4] =
@@ -39,7 +39,7 @@ fn check_name(name: &str) -> Result<(), SlackError> {
     ))
 }
 
-fn users_of(list: &str) -> Result<Vec<UserName>, SlackError> {
+pub fn users_of(list: &str) -> Result<Vec<UserName>, SlackError> {
     let user = |id: &str| slack::user_of(id).or_else(|| UserName::new(id.trim_start_matches('@')).ok());
     let users: Option<Vec<_>> = list.split(',').map(|id| user(id.trim())).collect();
     users.ok_or_else(|| SlackError::because("user_not_found", "users: must be ids of users, with commas between them"))
@@ -54,12 +54,12 @@ fn private_filter(types: &[&str]) -> Option<JoinedFilter> {
     }
 }
 
-fn is_archived(found: &DescribedChannel) -> bool {
+pub fn is_archived(found: &DescribedChannel) -> bool {
     found.details.as_ref().is_some_and(|details| details.is_archived)
 }
 
 impl SlackRequest<'_> {
-    async fn described(&self, channel: ChannelName) -> Result<DescribedChannel, SlackError> {
+    pub async fn described(&self, channel: ChannelName) -> Result<DescribedChannel, SlackError> {
         self.read(ReadChannel { channel }).await
     }
 
@@ -67,10 +67,14 @@ impl SlackRequest<'_> {
         Ok(self.read(ReadMembers { channel: channel.clone(), limit, after: None }).await?.members)
     }
 
-    async fn channel_json(&self, found: &DescribedChannel) -> Answer {
+    pub async fn channel_json(&self, found: &DescribedChannel) -> Answer {
         let name = &found.channel.name;
         let members = if name.is_direct() { self.members_of(name, PAGE_MAX).await? } else { Vec::new() };
-        Ok(self.renderer().described(found, &members))
+        let mut json = self.renderer().described(found, &members);
+        if name.is_direct() && self.is_bot().await? {
+            unname_direct(&mut json);
+        }
+        Ok(json)
     }
 
     pub async fn info(&self) -> Answer {
@@ -82,13 +86,34 @@ impl SlackRequest<'_> {
         Ok(json!({ "channel": json }))
     }
 
-    pub async fn create(&self) -> Answer {
+    fn new_name(&self) -> Result<&str, SlackError> {
         let name = self.parameters.text("name").unwrap_or_default().trim().trim_start_matches('#');
-        check_name(name)?;
+        check_name(name).map(|()| name)
+    }
+
+    async fn require_free_title(&self, title: &str) -> Result<(), SlackError> {
+        let is_free = self.titled(self.caller.proof, title).await?.is_empty();
+        is_free
+            .then_some(())
+            .ok_or_else(|| SlackError::because("name_taken", "you are in a private channel of this name"))
+    }
+
+    pub async fn rename(&self) -> Answer {
+        let (name, channel) = (self.new_name()?, self.running_channel().await?.channel.name);
+        if channel.is_private() {
+            self.require_free_title(name).await?;
+            self.write(ChangeChannel { channel, change: ChannelChange::Title(Some(Label::new(name)?)).into() }).await?;
+        } else {
+            let attribute = ChannelAttribute::Name(Some(names::channel(name)?)).into();
+            self.write(SetChannelAttribute { channel, attribute }).await?;
+        }
+        self.info().await
+    }
+
+    pub async fn create(&self) -> Answer {
+        let name = self.new_name()?;
         let written = if self.parameters.is_true("is_private") {
-            if !self.titled(self.caller.proof, name).await?.is_empty() {
-                return Err(SlackError::because("name_taken", "you are in a private channel of this name"));
-            }
+            self.require_free_title(name).await?;
             let opening = Opening { title: Some(Label::new(name)?), members: vec![self.me.clone()] };
             self.write(open_operation(opening)?).await?
         } else {
@@ -97,64 +122,12 @@ impl SlackRequest<'_> {
         if !written.created {
             return Err(SlackError::because("name_taken", "there is a channel of this name"));
         }
+        if self.is_bot().await? {
+            self.write_with_key(None, AddMember { channel: written.channel.name.clone(), member: self.me.clone() })
+                .await?;
+        }
         let found = self.described(written.channel.name).await?;
         Ok(json!({ "channel": self.channel_json(&found).await? }))
-    }
-
-    pub async fn join(&self) -> Answer {
-        let found = self.described(self.channel()?).await?;
-        if is_archived(&found) {
-            return Err(SlackError::new("is_archived"));
-        }
-        let warning = "already_in_channel";
-        Ok(json!({
-            "channel": self.channel_json(&found).await?,
-            "warning": warning,
-            "response_metadata": { "warnings": [warning] },
-        }))
-    }
-
-    /// Members, and the cursor of the next page.
-    async fn page_of_members(
-        &self,
-        channel: &ChannelName,
-        (limit, after): (u32, Option<UserName>),
-    ) -> Result<(Vec<UserName>, Option<UserName>), SlackError> {
-        let is_first = after.is_none();
-        let (members, last) = if channel.is_private() {
-            let page = self.read(ReadMembers { channel: channel.clone(), limit, after }).await?;
-            let last = page.members.last().filter(|_| page.has_more).cloned();
-            (page.members, last)
-        } else {
-            let page = self.read(ReadAccounts { limit, after }).await?;
-            let last = page.profiles.last().filter(|_| page.has_more).map(|last| last.account.user.clone());
-            let active =
-                page.profiles.into_iter().map(|profile| profile.account).filter(|account| !account.is_disabled);
-            (active.map(|account| account.user).collect(), last)
-        };
-        // An open cluster may have no accounts. The caller is then listed as the only member.
-        let is_open = members.is_empty() && last.is_none() && is_first;
-        Ok((if is_open { vec![self.me.clone()] } else { members }, last))
-    }
-
-    async fn count_members(&self, channel: &ChannelName) -> Result<usize, SlackError> {
-        let (mut count, mut after) = (0, None);
-        loop {
-            let (members, last) = self.page_of_members(channel, (PAGE_MAX, after)).await?;
-            count += members.len();
-            if last.is_none() {
-                return Ok(count);
-            }
-            after = last;
-        }
-    }
-
-    pub async fn members(&self) -> Answer {
-        let channel = self.described(self.channel()?).await?.channel;
-        let page = (self.parameters.limit()?, self.user_before()?);
-        let (members, last) = self.page_of_members(&channel.name, page).await?;
-        let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
-        Ok(paged(json!({ "members": ids }), last.map(|last| slack::user_id(last.as_str()))))
     }
 
     /// The direct conversation of the caller and these users.
@@ -167,14 +140,24 @@ impl SlackRequest<'_> {
         if self.parameters.text("channel").is_some() {
             return self.info().await;
         }
-        let users = users_of(self.parameters.needed("users")?)?;
+        if self.parameters.text("users").is_none() && self.is_bot().await? {
+            return Err(SlackError::because("users_list_not_supplied", "send `users` or `channel`"));
+        }
+        let mut users = users_of(self.parameters.needed("users")?)?;
         if users.len() >= DIRECT_MEMBERS_MAX {
             return Err(SlackError::because(
                 "too_many_users",
                 format!("at most {DIRECT_MEMBERS_MAX} users, with yourself"),
             ));
         }
-        let channel = self.open_with(users).await?;
+        let channel = if self.parameters.is_true("prevent_creation") {
+            users.push(self.me.clone());
+            users.sort_unstable();
+            users.dedup();
+            self.described(direct_name(&users)).await?.channel
+        } else {
+            self.open_with(users).await?
+        };
         let opened = DescribedChannel { channel, details: None, attributes: ChannelAttributes::default() };
         Ok(json!({ "channel": self.channel_json(&opened).await? }))
     }
@@ -189,19 +172,31 @@ impl SlackRequest<'_> {
     }
 
     pub async fn set_topic(&self) -> Answer {
-        let mut found = self.described(self.channel()?).await?;
-        let details = found.details.get_or_insert_default();
-        let topic = names::line("topic", self.parameters.text("topic"), Topic::new);
-        details.topic = topic
+        let mut line = self.parameters.text("topic").map(str::to_owned);
+        if self.is_bot().await? {
+            line = line.map(|text| text.replace(char::is_control, " "));
+        }
+        let topic = names::line("topic", line.as_deref(), Topic::new)
             .map_err(|_| SlackError::because("too_long", "a topic has at most 250 characters, and no line breaks"))?;
-        let change = ChannelChange::Topic(details.topic.clone()).into();
-        self.write(ChangeChannel { channel: found.channel.name.clone(), change }).await?;
-        Ok(json!({ "channel": self.channel_json(&found).await? }))
+        self.write(ChangeChannel { channel: self.channel()?, change: ChannelChange::Topic(topic).into() }).await?;
+        self.info().await
+    }
+
+    pub async fn set_purpose(&self) -> Answer {
+        let line = self.parameters.text("purpose").map(|text| text.replace(char::is_control, " "));
+        let purpose = names::line("purpose", line.as_deref(), Purpose::new);
+        let purpose = purpose.map_err(|error| SlackError::from(error).replace_code("invalid_arguments", "too_long"))?;
+        self.write(SetChannelAttribute {
+            channel: self.channel()?,
+            attribute: ChannelAttribute::Purpose(purpose).into(),
+        })
+        .await?;
+        self.info().await
     }
 
     /// Lists the caller's private conversations, and then the public channels. A cursor is the last id of the previous
-    /// page.
-    pub async fn channels(&self) -> Answer {
+    /// page. `only` has the ids that may be listed.
+    pub async fn channels(&self, only: Option<BTreeSet<String>>) -> Answer {
         let types = self.parameters.text("types").unwrap_or(TYPES[0].0);
         let types: Vec<_> = types.split(',').map(str::trim).collect();
         if !types.iter().all(|wanted| TYPES.iter().any(|(name, _)| name == wanted)) {
@@ -210,7 +205,8 @@ impl SlackRequest<'_> {
         let leaves_archived_out = self.parameters.is_true("exclude_archived");
         let is_wanted = |json: &Value| {
             let is_of_type = TYPES.iter().any(|(name, field)| types.contains(name) && json[field] == true);
-            is_of_type && !(leaves_archived_out && json["is_archived"] == true)
+            let is_listed = only.as_ref().is_none_or(|only| only.contains(json["id"].as_str().unwrap_or_default()));
+            is_of_type && is_listed && !(leaves_archived_out && json["is_archived"] == true)
         };
         let after = self.parameters.text("cursor").map(|cursor| {
             slack::channel_of(cursor)
@@ -234,6 +230,9 @@ impl SlackRequest<'_> {
         }
         let has_more = all.len() > limit;
         all.truncate(limit);
+        if types.contains(&"im") && self.is_bot().await? {
+            all.iter_mut().for_each(unname_direct);
+        }
         let cursor = all.last().filter(|_| has_more).and_then(|last| last["id"].as_str().map(str::to_owned));
         Ok(paged(json!({ "channels": all }), cursor))
     }

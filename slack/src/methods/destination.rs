@@ -7,8 +7,7 @@ use super::refused::SlackError;
 use super::request::{SlackRequest, channel};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    By, Caller, Channel, ChannelName, JoinedFilter, Page, Proof, ReadChannel, ReadJoinedPage, ReadSearch, Term,
-    TypedRead, slack,
+    By, Caller, Channel, ChannelName, JoinedFilter, Page, Proof, ReadChannel, ReadJoinedPage, ReadSearch, Term, slack,
 };
 
 /// How many channels of one title are searched for a message of the caller. Other users control their number.
@@ -26,10 +25,6 @@ fn ambiguous() -> SlackError {
 }
 
 impl SlackRequest<'_> {
-    async fn read_with<R: TypedRead>(&self, proof: Proof, read: R) -> Result<R::Answer, SlackError> {
-        Ok(self.api.service.read(By { caller: Caller { user: self.me.clone(), proof }, read }).await?)
-    }
-
     /// The caller's private channels with this title, in upper or lower case, oldest first.
     pub async fn titled(&self, proof: Proof, title: &str) -> Result<Vec<Named>, SlackError> {
         if proof == Proof::Claimed {

@@ -1,106 +1,266 @@
-//! Events as Slack's clients know them.
+//! Events as Slack's clients know them. `view.rs` says why bots get other forms than the remaining readers.
 
 use super::TEAM;
-use super::json::{Renderer, user};
-use lockstep_protocol::feed::{Change, FeedEvent, Subject};
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, Message, Note, mentioned, slack};
+use super::json::{Renderer, unname_direct, user};
+use super::refused::SlackError;
+use super::view::{View, referred, thread_of};
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::feed::{Change, Event, FeedEvent, Subject};
+use lockstep_protocol::operation::{
+    AccountChange, By, Caller, ChannelEdit, DescribedChannel, Message, Note, Proof, ReadChannel, ReadMembers, Referred,
+    TypedRead, UserName, mentioned, slack,
+};
 use serde_json::{Value, json};
 
 const SECOND_US: u64 = 1_000_000;
 
-/// Slack's `channel_type`.
-fn kind(channel: &ChannelName, is_group: bool) -> &'static str {
-    match (channel.is_direct(), channel.is_private()) {
-        (true, _) if is_group => "mpim",
-        (true, _) => "im",
-        (false, true) => "group",
-        (false, false) => "channel",
+/// None if `me` has lost access since the event.
+async fn read_now<R: TypedRead>(api: &ClientApi, me: &UserName, read: R) -> Result<Option<R::Answer>, SlackError> {
+    let caller = Caller { user: me.clone(), proof: Proof::Gateway };
+    match api.service.read(By { caller, read }).await.map_err(SlackError::from) {
+        Err(refused) if matches!(refused.code, "channel_not_found" | "invalid_auth") => Ok(None),
+        found => found.map(Some),
     }
 }
 
-/// The Slack events for one change. Most changes give one event. `is_group` marks a direct conversation with more than
-/// two members.
-pub fn of(renderer: Renderer<'_>, feed_event: &FeedEvent, is_group: bool) -> Vec<Value> {
-    let (event, by) = (&feed_event.event, slack::user_id(feed_event.event.user.as_str()));
-    let mut all = match (&event.change, &feed_event.subject) {
-        (Change::MessagePosted { is_first, .. }, Subject::Message(message, notes)) => {
-            let created = is_first.then(|| created(&message.channel, event.at, &by));
-            created.into_iter().chain(posted(renderer, message, notes)).collect()
+/// The Slack events for one change that `me` may see. Fails if the cluster does not answer.
+pub async fn for_reader(api: &ClientApi, me: &UserName, feed_event: &FeedEvent) -> Result<Vec<Value>, SlackError> {
+    let FeedEvent { event, subject, .. } = feed_event;
+    let wanted = match (&event.change, subject) {
+        (_, Subject::Message(message, notes)) => {
+            Referred { repliers: [].into(), ..referred([(message.into(), &notes[..])]) }
         }
-        (Change::MessageEdited { .. }, Subject::Message(message, notes)) => {
-            let json = renderer.message(message.into(), notes);
-            vec![json!({ "type": "message", "subtype": "message_changed", "hidden": true, "message": json })]
-        }
-        (Change::MessageDeleted { id, .. }, _) => {
-            let id = id.to_string();
-            vec![json!({ "type": "message", "subtype": "message_deleted", "hidden": true, "deleted_ts": id })]
-        }
-        (Change::MessageStarred { .. }, Subject::Message(message, notes)) => {
-            vec![star("star_added", &by, renderer, (message, notes))]
-        }
-        (Change::MessageUnstarred { .. }, Subject::Message(message, notes)) => {
-            vec![star("star_removed", &by, renderer, (message, notes))]
-        }
-        (Change::MessageReacted { name, on, channel, id }, Subject::Message(message, _)) => {
-            let item = json!({ "type": "message", "channel": slack::channel_id(channel), "ts": id.to_string() });
-            let (kind, author) =
-                (if *on { "reaction_added" } else { "reaction_removed" }, slack::user_id(message.user.as_str()));
-            vec![json!({ "type": kind, "user": by, "reaction": name.as_str(), "item": item, "item_user": author })]
-        }
-        (Change::ChannelCreated { channel }, _) => vec![created(channel, event.at, &by)],
-        (Change::ConversationOpened { members, .. }, subject) => {
-            let opened = subject.channel().map(|channel| renderer.described(&channel, members));
-            opened.map(|channel| json!({ "type": "group_joined", "channel": channel })).into_iter().collect()
-        }
-        (Change::MemberAdded { member, .. }, _) => vec![member_changed("member_joined_channel", member.as_str())],
-        (Change::MemberRemoved { member, .. }, _) => vec![member_changed("member_left_channel", member.as_str())],
-        (Change::UserChanged { .. }, subject) => {
-            let changed = subject.profile().map(|profile| user(&profile.account.user, Some(&profile)));
-            changed.map(|user| json!({ "type": "user_change", "user": user })).into_iter().collect()
-        }
-        // The other changes are not sent to Slack's clients.
-        _ => Vec::new(),
+        (
+            Change::UserChanged { user }
+            | Change::Account(
+                AccountChange::Added { user, .. }
+                | AccountChange::Disabled { user }
+                | AccountChange::RoleChanged { user, .. },
+            ),
+            _,
+        ) => Referred { users: [user.clone()].into(), ..Referred::default() },
+        (change, _) if change.only_for().is_some() || *subject == Subject::Account => return Ok(Vec::new()),
+        _ => Referred { users: [event.user.clone()].into(), ..Referred::default() },
     };
-    let (channel, at) = (event.change.channel(), event.at.to_string());
-    for json in &mut all {
-        json["event_ts"] = json!(at);
-        // The test of `team` selects the events of `member_changed`, which also name their channel.
-        if json["type"] == "message" || json["type"] == "app_mention" || json["team"] == TEAM {
-            json["channel"] = json!(slack::channel_id(channel));
-            json["channel_type"] = json!(kind(channel, is_group));
-        }
-        if json["type"] == "message" && json["ts"].is_null() {
-            json["ts"] = json!(at);
+    let (view, channel) = (View::read(api, me, wanted).await?, event.change.channel().clone());
+    let mut teller = Teller { view, event, described: subject.channel(), is_group: false };
+    if channel.is_direct() {
+        let members = read_now(api, me, ReadMembers { channel: channel.clone(), limit: 2, after: None }).await?;
+        teller.is_group = members.is_some_and(|page| page.has_more);
+    }
+    // The event of a private conversation has neither title nor topic.
+    if channel.is_private()
+        && teller.described.is_some()
+        && (teller.view.is_exact || matches!(event.change, Change::ChannelEdited { .. }))
+    {
+        teller.described = read_now(api, me, ReadChannel { channel }).await?;
+    }
+    Ok(teller.all(subject))
+}
+
+/// Like `for_reader`, without a read. It knows no bots.
+pub fn of(renderer: Renderer<'_>, FeedEvent { event, subject, .. }: &FeedEvent, is_group: bool) -> Vec<Value> {
+    let view = View { renderer, known: Box::default(), is_exact: false };
+    Teller { view, event, described: subject.channel(), is_group }.all(subject)
+}
+
+struct Teller<'a> {
+    view: View<'a>,
+    event: &'a Event,
+    described: Option<DescribedChannel>,
+    /// Marks a direct conversation with more than two members.
+    is_group: bool,
+}
+
+impl Teller<'_> {
+    fn by(&self) -> String {
+        slack::user_id(self.event.user.as_str())
+    }
+
+    fn channel(&self) -> String {
+        slack::channel_id(self.event.change.channel())
+    }
+
+    /// Slack's `channel_type`.
+    fn kind(&self) -> &'static str {
+        let channel = self.event.change.channel();
+        match (channel.is_direct(), channel.is_private()) {
+            (true, _) if self.is_group => "mpim",
+            (true, _) => "im",
+            (false, true) => "group",
+            (false, false) => "channel",
         }
     }
-    all
-}
 
-/// The event of a new message. A mentioned user also gets `app_mention`, which apps listen for.
-fn posted(renderer: Renderer<'_>, message: &Message, notes: &[Note]) -> Vec<Value> {
-    let Some(json) = renderer.message(message.into(), notes) else { return Vec::new() };
-    let is_for_caller = message.user != *renderer.me && mentioned(message.text.as_str()).contains(renderer.me);
-    let mention = is_for_caller.then(|| {
-        let mut mention = json.clone();
-        mention["type"] = json!("app_mention");
-        mention
-    });
-    std::iter::once(json).chain(mention).collect()
-}
+    /// Such as `channel_archive` or `group_archive`.
+    fn type_of(&self, action: &str) -> String {
+        format!("{}_{action}", if self.kind() == "channel" { "channel" } else { "group" })
+    }
 
-fn created(channel: &ChannelName, at: Timestamp, by: &str) -> Value {
-    let (id, created) = (slack::channel_id(channel), at.0 / SECOND_US);
-    json!({ "type": "channel_created", "channel": { "id": id, "name": channel.as_str(), "created": created, "creator": by } })
-}
+    fn all(&self, subject: &Subject) -> Vec<Value> {
+        let mut all = match subject {
+            Subject::Message(message, notes) => self.of_message(message, notes),
+            Subject::Account | Subject::User(_) | Subject::Profile(_) => Vec::from_iter(self.of_user(subject)),
+            Subject::Channel(_) | Subject::WithDetails(..) | Subject::DescribedChannel(_) => self.of_channel(),
+        };
+        for json in &mut all {
+            json["event_ts"] = json!(self.event.at.to_string());
+            if json["type"] == "message" || json["type"] == "app_mention" {
+                (json["channel"], json["channel_type"]) = (json!(self.channel()), json!(self.kind()));
+                if json["ts"].is_null() {
+                    json["ts"] = json["event_ts"].clone();
+                }
+            }
+        }
+        all
+    }
 
-fn star(kind: &str, by: &str, renderer: Renderer<'_>, (message, notes): (&Message, &[Note])) -> Value {
-    let (channel, date) = (slack::channel_id(&message.channel), message.id.0 / SECOND_US);
-    let shown = renderer.message(message.into(), notes);
-    let item = json!({ "type": "message", "channel": channel, "message": shown, "date_create": date });
-    json!({ "type": kind, "user": by, "item": item })
-}
+    fn of_user(&self, subject: &Subject) -> Option<Value> {
+        let (kind, name) = match &self.event.change {
+            Change::Account(AccountChange::Added { user, .. }) => ("team_join", user),
+            Change::UserChanged { user } => ("user_change", user),
+            change => ("user_change", change.account()?.user()?),
+        };
+        let profile = self.view.known.users.get(name).cloned().or_else(|| subject.profile())?;
+        Some(json!({ "type": kind, "user": user(name, Some(&profile)) }))
+    }
 
-fn member_changed(kind: &str, member: &str) -> Value {
-    json!({ "type": kind, "user": slack::user_id(member), "team": TEAM })
+    fn of_message(&self, message: &Message, notes: &[Note]) -> Vec<Value> {
+        let (shown, ts) = (self.view.message(message.into(), notes), message.id.to_string());
+        let author = slack::user_id(message.user.as_str());
+        let hidden = |subtype: &str, field: &str, value: Value| {
+            // An earlier text never shows again.
+            let mut previous = json!({ "type": "message", "ts": ts, "user": author, "text": "" });
+            self.view.mark_bot(&mut previous, message.user.as_str());
+            if let Some((first, _)) = thread_of(notes) {
+                previous["thread_ts"] = json!(first.to_string());
+            }
+            let mut json = json!({ "type": "message", "subtype": subtype, "hidden": true });
+            (json[field], json["previous_message"]) = (value, previous);
+            vec![json]
+        };
+        match &self.event.change {
+            Change::MessagePosted { is_first, .. } => {
+                let posted = shown.into_iter().flat_map(|json| self.posted(message, json));
+                is_first.then(|| self.created()).into_iter().chain(posted).collect()
+            }
+            Change::MessageDeleted { .. } => hidden("message_deleted", "deleted_ts", json!(ts)),
+            Change::MessageReacted { name, .. } => vec![json!({
+                "type": self.event.change.name(), "user": self.by(), "reaction": name.as_str(), "item_user": author,
+                "item": { "type": "message", "channel": self.channel(), "ts": ts },
+            })],
+            _ if shown.is_none() && self.view.is_exact => Vec::new(),
+            Change::MessageEdited { .. } => hidden("message_changed", "message", json!(shown)),
+            Change::MessageStarred { .. } => self.starred("added", message, &json!(shown)),
+            Change::MessageUnstarred { .. } => self.starred("removed", message, &json!(shown)),
+            _ => Vec::new(),
+        }
+    }
+
+    /// A mentioned reader also gets `app_mention`, which apps listen for.
+    fn posted(&self, message: &Message, json: Value) -> Vec<Value> {
+        let (me, is_exact, mut more) = (self.view.renderer.me, self.view.is_exact, Vec::new());
+        if message.user != *me && !(is_exact && self.kind() == "im") && mentioned(message.text.as_str()).contains(me) {
+            let mut mention = json.clone();
+            mention["type"] = json!("app_mention");
+            more.push(mention);
+        }
+        for file in json["files"].as_array().filter(|_| is_exact).into_iter().flatten() {
+            more.push(json!({
+                "type": "file_shared", "file_id": file["id"], "file": { "id": file["id"] },
+                "user_id": self.by(), "channel_id": self.channel(),
+            }));
+        }
+        std::iter::once(json).chain(more).collect()
+    }
+
+    fn starred(&self, action: &str, message: &Message, shown: &Value) -> Vec<Value> {
+        let (channel, date, by) = (self.channel(), message.id.0 / SECOND_US, self.by());
+        let item = json!({ "type": "message", "channel": channel, "message": shown, "date_create": date });
+        let mut all = vec![json!({ "type": format!("star_{action}"), "user": by, "item": item })];
+        if self.view.is_exact {
+            all.push(json!({ "type": format!("pin_{action}"), "user": by, "channel_id": channel, "item": item }));
+        }
+        all
+    }
+
+    fn created(&self) -> Value {
+        let (name, created) = (self.event.change.channel().as_str(), self.event.at.0 / SECOND_US);
+        let channel = json!({ "id": self.channel(), "name": name, "created": created, "creator": self.by() });
+        json!({ "type": "channel_created", "channel": channel })
+    }
+
+    fn of_channel(&self) -> Vec<Value> {
+        let shown =
+            |members: &[UserName]| self.described.as_ref().map(|one| self.view.renderer.described(one, members));
+        match &self.event.change {
+            Change::ChannelCreated { .. } => vec![self.created()],
+            Change::ChannelRemoved { channel } if !channel.is_direct() => {
+                vec![json!({ "type": self.type_of("deleted"), "channel": self.channel() })]
+            }
+            Change::ConversationOpened { members, .. } => {
+                shown(members).map_or_else(Vec::new, |shown| self.opened(shown))
+            }
+            Change::ChannelEdited { edit, .. } => {
+                Vec::from_iter(shown(&[]).and_then(|shown| self.edited(*edit, &shown)))
+            }
+            Change::MemberAdded { member, .. } => self.member_changed(("channel_join", "joined"), member),
+            Change::MemberRemoved { member, .. } => self.member_changed(("channel_leave", "left"), member),
+            // The other changes are not sent to Slack's clients.
+            _ => Vec::new(),
+        }
+    }
+
+    fn opened(&self, mut channel: Value) -> Vec<Value> {
+        if self.view.is_exact && channel["is_im"] == true {
+            unname_direct(&mut channel);
+            return vec![json!({ "type": "im_created", "user": channel["user"], "channel": channel })];
+        }
+        let mut all = vec![json!({ "type": "group_joined", "channel": channel })];
+        if self.view.is_exact {
+            all.extend(self.member_changed(("channel_join", "joined"), self.view.renderer.me));
+        }
+        all
+    }
+
+    /// A message that no history has. Only bots get it, because other readers would take it for a post.
+    fn notice(&self, subtype: &str, user: &str, deed: &str) -> Option<Value> {
+        let text = format!("<@{user}> {deed}");
+        self.view.is_exact.then(|| json!({ "type": "message", "subtype": subtype, "user": user, "text": text }))
+    }
+
+    fn edited(&self, edit: ChannelEdit, channel: &Value) -> Option<Value> {
+        let field = match edit {
+            ChannelEdit::Name => return Some(json!({ "type": self.type_of("rename"), "channel": channel })),
+            ChannelEdit::Archived(on) => {
+                let kind = self.type_of(if on { "archive" } else { "unarchive" });
+                return Some(json!({ "type": kind, "channel": self.channel(), "user": self.by() }));
+            }
+            ChannelEdit::Topic => "topic",
+            ChannelEdit::Purpose => "purpose",
+        };
+        let value = self.view.text(channel[field]["value"].as_str()?);
+        let mut json =
+            self.notice(&format!("channel_{field}"), &self.by(), &format!("set the channel {field}: {value}"))?;
+        json[field] = json!(value);
+        self.view.mark_bot(&mut json, self.event.user.as_str());
+        Some(json)
+    }
+
+    fn member_changed(&self, (subtype, deed): (&str, &str), member: &UserName) -> Vec<Value> {
+        let kind = match self.kind() {
+            kind if !self.view.is_exact => kind,
+            "channel" => "C",
+            _ => "G",
+        };
+        let (user, name) = (slack::user_id(member.as_str()), format!("member_{deed}_channel"));
+        let event =
+            json!({ "type": name, "user": user, "team": TEAM, "channel": self.channel(), "channel_type": kind });
+        let mut all = vec![event];
+        all.extend(self.notice(subtype, &user, &format!("has {deed} the channel")));
+        if deed == "joined" && *member != self.event.user {
+            all.iter_mut().for_each(|json| json["inviter"] = json!(self.by()));
+        }
+        all
+    }
 }

@@ -5,10 +5,11 @@
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
+use super::view::{self, thread_of};
 use lockstep_api::parse::json_guard;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    MessagePage, Note, NotedMessage, Page, ReadMessage, ReadReplies, ReadWithoutHiddenReplies, TypedRead,
+    MessagePage, Note, NotedMessage, PAGE_MAX, Page, ReadMessage, ReadReplies, ReadWithoutHiddenReplies, TypedRead,
 };
 use serde_json::{Value, json};
 
@@ -35,9 +36,9 @@ pub fn paged(mut json: Value, next: Option<String>) -> Value {
 }
 
 /// A page ends early once its messages take this much of the gateway's memory.
-const PAGE_BYTES_MAX: usize = 16 << 20;
+pub const PAGE_BYTES_MAX: usize = 16 << 20;
 
-fn rendered_bytes(note: &Note) -> usize {
+pub fn rendered_bytes(note: &Note) -> usize {
     note.bytes() + if let Note::Extras(extras) = note { json_guard::tree_bytes(extras.as_str()) } else { 0 }
 }
 
@@ -50,8 +51,7 @@ impl SlackRequest<'_> {
     }
 
     /// The requested page. `oldest` and `latest` are exclusive, unless `inclusive` is set.
-    fn page(&self, ascending: bool) -> Result<Page, SlackError> {
-        let limit = self.parameters.limit()?;
+    fn page(&self, ascending: bool, limit: u32) -> Result<Page, SlackError> {
         let (oldest, latest) = (self.bound("oldest", "invalid_ts_oldest")?, self.bound("latest", "invalid_ts_latest")?);
         let more = u64::from(self.parameters.is_true("inclusive"));
         let page = Page {
@@ -84,9 +84,12 @@ impl SlackRequest<'_> {
         let mut claim = self.budget.claim(0);
         loop {
             let found = self.read(query(page)).await?;
+            let view = self.view_of(&found).await?;
             for one in found.messages.iter() {
                 let notes = found.notes_of(one.id);
-                shown.extend(self.renderer().message(one, notes));
+                let json = view.message(one, notes);
+                bytes += json.as_ref().and_then(|json| json["root"]["text"].as_str()).map_or(0, str::len);
+                shown.extend(json);
                 bytes += one.text.len() + notes.iter().map(rendered_bytes).sum::<usize>();
                 claim.try_set(bytes)?;
                 if bytes >= PAGE_BYTES_MAX && (found.has_more || found.messages.last() != Some(one.id)) {
@@ -104,7 +107,7 @@ impl SlackRequest<'_> {
     pub async fn history(&self) -> Answer {
         let channel = self.channel()?;
         let query = |page| ReadWithoutHiddenReplies { channel: channel.clone(), page };
-        let (messages, next) = self.messages(self.page(false)?, query).await?;
+        let (messages, next) = self.messages(self.page(false, self.parameters.limit()?)?, query).await?;
         Ok(paged(json!({ "messages": messages, "pin_count": 0 }), next))
     }
 
@@ -112,23 +115,19 @@ impl SlackRequest<'_> {
     async fn thread(&self) -> Result<NotedMessage, SlackError> {
         let found = self.find_message("ts").await;
         let found = found.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?;
-        let first = found.notes.iter().find_map(|note| match note {
-            Note::Thread { first, .. } => Some(*first),
-            _ => None,
-        });
-        match first {
-            Some(id) => self.read(ReadMessage { id }).await,
+        match thread_of(&found.notes) {
+            Some((id, _)) => self.read(ReadMessage { id }).await,
             None => Ok(found),
         }
     }
 
     /// A thread: its first message, and then the replies, the oldest one first.
     pub async fn replies(&self) -> Answer {
-        let NotedMessage { message: first, notes } = &self.thread().await?;
+        let root @ NotedMessage { message: first, notes } = &self.thread().await?;
         let id = first.id;
-        let (mut page, mut messages) = (self.page(true)?, Vec::new());
+        let (mut page, mut messages) = (self.page(true, self.parameters.limit_or(PAGE_MAX)?)?, Vec::new());
         if self.cursor()?.is_none() {
-            messages.extend(self.renderer().message(first.into(), notes));
+            messages.extend(Some(view::message(self.api, &self.me, root).await?).filter(Value::is_object));
             page.limit -= 1;
         }
         if !notes.iter().any(|note| matches!(note, Note::Replies { .. })) {

@@ -3,9 +3,10 @@
 
 use super::TEAM;
 use super::content::current;
+use super::links::compact;
 use lockstep_protocol::operation::{
-    AccountKind, Channel, ChannelAttributes, DescribedChannel, Details, File, Label, Note, Profile, Purpose, Reaction,
-    Topic, UserName, slack,
+    AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Label, Note, Profile,
+    Purpose, Reaction, Setter, Topic, UserName, slack,
 };
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Map, Value, json};
@@ -43,7 +44,9 @@ impl Renderer<'_> {
                     json["latest_reply"] = json!(last_at.to_string());
                 }
                 Note::Reactions(all) => json["reactions"] = all.iter().map(reaction).collect(),
-                Note::Files(files) => json["files"] = files.iter().map(|one| self.file(one)).collect(),
+                Note::Files(files) => {
+                    json["files"] = files.iter().map(|one| self.file(one, user, Some(message.channel))).collect()
+                }
                 Note::Extras(extras) => add_extras(&mut json, current(extras, text)),
                 Note::PostedAt(_) | Note::HasReactions | Note::HasExtras => {}
             }
@@ -63,15 +66,25 @@ impl Renderer<'_> {
         Some(json)
     }
 
-    fn file(self, File { id, info }: &File) -> Value {
+    /// `channel` is that of the file's message.
+    pub fn file(self, File { id, info }: &File, user: &str, channel: Option<&ChannelName>) -> Value {
+        let extension = info.name.as_str().rsplit_once('.').map_or("binary", |(_, end)| end).to_lowercase();
         let address = format!("{}/v1/files/{id}", self.url);
         json!({
-            "id": format!("F{}", id.to_string().replace('.', "").to_ascii_uppercase()),
+            "id": compact('F', *id),
             "created": id.0 / SECOND_US,
             "name": info.name.as_str(),
             "title": info.name.as_str(),
             "mimetype": info.kind.as_str(),
             "size": info.bytes,
+            "timestamp": id.0 / SECOND_US,
+            "filetype": if extension == "txt" { "text" } else { &extension },
+            "pretty_type": extension.to_uppercase(),
+            "mode": "hosted",
+            "user": slack::user_id(user),
+            "is_external": false,
+            "is_public": channel.is_some_and(|channel| !channel.is_private()),
+            "permalink": address,
             "url_private": address,
             "url_private_download": address,
         })
@@ -101,7 +114,6 @@ impl Renderer<'_> {
             false => attributes.name.as_ref().unwrap_or(&channel.name).to_string(),
         };
         let creator = slack::user_id(channel.created_by.as_str());
-        let label = |value: &str| json!({ "value": value, "creator": "", "last_set": 0 });
         let mut json = json!({
             "id": slack::channel_id(&channel.name),
             "name": shown,
@@ -114,11 +126,14 @@ impl Renderer<'_> {
             "is_mpim": is_direct && !is_im,
             "is_private": is_private,
             "is_archived": details.is_archived,
+            "is_shared": false,
+            "is_ext_shared": false,
+            "is_org_shared": false,
             "is_general": name == "general",
             // Everybody reads and posts in public channels.
             "is_member": true,
-            "topic": label(details.topic.as_ref().map_or("", Topic::as_str)),
-            "purpose": label(attributes.purpose.as_ref().map_or("", Purpose::as_str)),
+            "topic": label(details.topic.as_ref().map_or("", Topic::as_str), attributes.topic_set.as_ref()),
+            "purpose": label(attributes.purpose.as_ref().map_or("", Purpose::as_str), attributes.purpose_set.as_ref()),
         });
         if is_im {
             let other = members.iter().find(|member| *member != self.me).unwrap_or(self.me);
@@ -126,6 +141,40 @@ impl Renderer<'_> {
         }
         json
     }
+}
+
+/// At Slack, a conversation of two has no name.
+pub fn unname_direct(channel: &mut Value) {
+    if channel["is_im"] == true
+        && let Some(fields) = channel.as_object_mut()
+    {
+        fields.retain(|field, _| !field.starts_with("name"));
+    }
+}
+
+/// A topic or a purpose.
+fn label(value: &str, setter: Option<&Setter>) -> Value {
+    let (creator, at) =
+        setter.map(|setter| (slack::user_id(setter.0.as_str()), setter.1.0 / SECOND_US)).unwrap_or_default();
+    json!({ "value": value, "creator": creator, "last_set": at })
+}
+
+pub fn is_bot(profile: &Profile) -> bool {
+    profile.attributes.kind == Some(AccountKind::Bot)
+}
+
+pub fn bot(Profile { account, .. }: &Profile) -> Value {
+    let name = account.user.as_str();
+    json!({
+        "id": slack::bot_id(name),
+        "app_id": lockstep_text::ids::id('A', name),
+        "user_id": slack::user_id(name),
+        "team_id": TEAM,
+        "name": name,
+        "deleted": account.is_disabled,
+        "updated": account.added_at.0 / SECOND_US,
+        "icons": {},
+    })
 }
 
 fn reaction(Reaction { name, count, users }: &Reaction) -> Value {
@@ -157,14 +206,40 @@ fn add_extras(json: &mut Value, mut extras: Map<String, Value>) {
 pub fn user(name: &UserName, profile: Option<&Profile>) -> Value {
     let account = profile.map(|profile| &profile.account);
     let shown = account.and_then(|account| account.display_name.as_ref()).map_or(name.as_str(), Label::as_str);
-    json!({
+    let mut json = json!({
         "id": slack::user_id(name.as_str()),
         "team_id": TEAM,
         "name": name.as_str(),
         "real_name": shown,
         "deleted": account.is_some_and(|account| account.is_disabled),
         "is_admin": account.is_some_and(|account| account.is_admin),
-        "is_bot": profile.is_some_and(|profile| profile.attributes.kind == Some(AccountKind::Bot)),
-        "profile": { "display_name": shown, "real_name": shown },
-    })
+        "is_bot": profile.is_some_and(is_bot),
+        "updated": account.map_or(0, |account| account.added_at.0 / SECOND_US),
+        "tz": "UTC",
+        "tz_label": "UTC",
+        "tz_offset": 0,
+        "profile": user_profile(shown, profile),
+    });
+    for flag in ["is_app_user", "is_owner", "is_primary_owner", "is_restricted", "is_ultra_restricted"] {
+        json[flag] = json!(false);
+    }
+    json
+}
+
+fn user_profile(shown: &str, profile: Option<&Profile>) -> Value {
+    let status = profile.and_then(|profile| profile.attributes.status.as_ref()).map_or("", Label::as_str);
+    let mut json = json!({ "team": TEAM, "status_text": status, "fields": {} });
+    for name in ["display_name", "display_name_normalized", "real_name", "real_name_normalized"] {
+        json[name] = json!(shown);
+    }
+    for unknown in ["avatar_hash", "title", "phone", "skype", "status_emoji"] {
+        json[unknown] = json!("");
+    }
+    if let Some(address) = profile.and_then(|profile| profile.attributes.email.as_ref()) {
+        json["email"] = json!(address.as_str());
+    }
+    if let Some(mut bot) = profile.filter(|profile| is_bot(profile)).map(bot) {
+        (json["bot_id"], json["api_app_id"]) = (bot["id"].take(), bot["app_id"].take());
+    }
+    json
 }

@@ -196,7 +196,7 @@ fn is_nested_deeply(text: &str) -> bool {
 }
 
 /// The text in Slack's markup. `None` if it needs no change.
-fn converted(text: &str, sender: Sender) -> Option<String> {
+pub fn converted(text: &str, sender: Sender) -> Option<String> {
     if text.len() > BYTES_MAX || (sender == Sender::OfSlack && !text.contains("## ")) || is_nested_deeply(text) {
         return None;
     }

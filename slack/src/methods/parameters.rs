@@ -128,11 +128,14 @@ impl Parameters {
 
     /// The page size, from `limit` or `count`.
     pub fn limit(&self) -> Result<u32, SlackError> {
-        const DEFAULT: u32 = 100;
+        self.limit_or(100)
+    }
+
+    pub fn limit_or(&self, default: u32) -> Result<u32, SlackError> {
         const MAX: u32 = 1_000;
-        let Some(text) = self.text("limit").or(self.text("count")) else { return Ok(DEFAULT) };
+        let Some(text) = self.text("limit").or(self.text("count")) else { return Ok(default) };
         match text.parse::<u32>() {
-            Ok(0) => Ok(DEFAULT),
+            Ok(0) => Ok(default),
             Ok(limit) => Ok(limit.min(MAX)),
             Err(_) => Err(SlackError::because("invalid_limit", "limit: must be a whole number")),
         }

@@ -3,6 +3,7 @@
 //!
 //! Source: Slack's documentation of Block Kit, and of attachments.
 
+use super::blocks::{controls, is_only_kept};
 use serde_json::Value;
 use std::borrow::Cow;
 
@@ -162,6 +163,16 @@ fn link_of_action(action: &Value) -> String {
 
 fn blocks<'v>(all: impl Iterator<Item = &'v Value>) -> String {
     lines(all.map(block))
+}
+
+/// Stands in for the text of a message that has only controls, or blocks that people cannot see.
+pub fn labels<'v>(all: impl Iterator<Item = &'v Value>) -> String {
+    let all = Vec::from_iter(all.filter(|block| is_only_kept(block) || controls(block).next().is_some()));
+    let own = |control: &'v Value| [&control["text"], &control["placeholder"]];
+    let labels =
+        all.iter().copied().flat_map(|block| std::iter::once(&block["label"]).chain(controls(block).flat_map(own)));
+    let labels = joined(labels.map(|label| text(label).into_owned()), " · ");
+    if labels.is_empty() && !all.is_empty() { "…".to_owned() } else { labels }
 }
 
 /// The fields that hold a text for people, or a list of such texts.

@@ -3,6 +3,7 @@
 use super::json::Renderer;
 use super::parameters::Parameters;
 use super::refused::SlackError;
+use super::view::{self, View};
 use actix_web::HttpRequest;
 use lockstep_api::error::Failure;
 use lockstep_api::guards::memory::Budget;
@@ -14,8 +15,8 @@ use lockstep_api::service::ClientService;
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, IdempotencyKey, Note, NotedMessage, OperationError, Proof, ReadMessage, Refusal, ScopedKey, TypedRead,
-    TypedWrite, UserName, slack,
+    By, Caller as QueryCaller, ChannelName, IdempotencyKey, MessagePage, Note, NotedMessage, OperationError, Proof,
+    ReadChannel, ReadMessage, Referred, Refusal, ScopedKey, TypedRead, TypedWrite, UserName, slack,
 };
 use std::borrow::Cow;
 
@@ -75,6 +76,7 @@ async fn caller_of(
     let token = caller::bearers(request.headers()).next().or(parameters.text("token"));
     let token =
         token.ok_or_else(|| SlackError::because("not_authed", "send a token as `Authorization: Bearer TOKEN`"))?;
+    let token = ["xoxb-", "xapp-"].iter().find_map(|prefix| token.strip_prefix(prefix)).unwrap_or(token);
     if token.starts_with(TOKEN_PREFIX) {
         let hash = secrets::hash(token);
         let user = api.service.user_of_token(hash).await?;
@@ -107,6 +109,29 @@ impl<'a> SlackRequest<'a> {
         Renderer { me: &self.me, url: &self.api.url }
     }
 
+    pub async fn view(&self, referred: Referred) -> Result<View<'_>, SlackError> {
+        View::read(self.api, &self.me, referred).await
+    }
+
+    pub async fn view_of(&self, page: &MessagePage) -> Result<View<'_>, SlackError> {
+        self.view(view::referred(page.messages.iter().map(|one| (one, page.notes_of(one.id))))).await
+    }
+
+    pub async fn is_bot(&self) -> Result<bool, SlackError> {
+        view::is_bot(self.api, &self.me).await
+    }
+
+    /// The URL of this gateway, with the host that the client used.
+    pub fn asked_url(&self) -> String {
+        let (scheme, own) = self.api.url.split_once("://").unwrap_or(("http", &self.api.url));
+        format!("{scheme}://{}", self.host.as_deref().unwrap_or(own))
+    }
+
+    /// `Proof::Gateway` helps a token that may only post. Check that token first.
+    pub async fn read_with<R: TypedRead>(&self, proof: Proof, read: R) -> Result<R::Answer, SlackError> {
+        Ok(self.api.service.read(By { caller: QueryCaller { user: self.me.clone(), proof }, read }).await?)
+    }
+
     pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, SlackError> {
         Ok(self.api.service.read(self.caller.attach_if_authenticated(read)?).await?)
     }
@@ -137,11 +162,14 @@ impl<'a> SlackRequest<'a> {
     pub async fn find_message(&self, field: &str) -> Result<NotedMessage, SlackError> {
         let (channel, text) = (self.channel()?, self.parameters.needed(field)?);
         let id = Timestamp::parse(text).map_err(|reason| SlackError::because("bad_timestamp", reason))?;
-        let found = self.read(ReadMessage { id }).await?;
-        if found.message.channel == channel || found.message.channel == self.api.service.key_of(&channel).await?.key {
-            Ok(found)
-        } else {
-            Err(Failure::Operation(Refusal::MessageNotFound(id).into()).into())
+        match self.read(ReadMessage { id }).await {
+            Ok(found) if found.message.channel == channel => Ok(found),
+            Err(refused) if refused.code != "message_not_found" => Err(refused),
+            found => {
+                let key = self.read(ReadChannel { channel }).await?.channel.name;
+                let found = found.ok().filter(|found| found.message.channel == key);
+                found.ok_or_else(|| Failure::Operation(Refusal::MessageNotFound(id).into()).into())
+            }
         }
     }
 
@@ -159,4 +187,11 @@ impl<'a> SlackRequest<'a> {
 pub fn channel(text: &str) -> Result<ChannelName, SlackError> {
     let known = slack::channel_of(text.trim()).map_or_else(|| names::channel(text.trim()), Ok);
     known.map_err(|_| SlackError::because("channel_not_found", "no channel can have this name"))
+}
+
+/// The user whom a post names in the place of a channel: by id, or as `@ada`.
+pub fn addressee(to: &str) -> Option<UserName> {
+    let named =
+        || to.trim().strip_prefix('@').and_then(|name| slack::user_of(name).or_else(|| UserName::new(name).ok()));
+    slack::user_of(to).or_else(named)
 }

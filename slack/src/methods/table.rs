@@ -24,7 +24,12 @@ pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload:
         return Ok(test(&parameters));
     }
     let asked = SlackRequest::of(api, request, parameters).await?;
-    let mut json = asked.answer(method).await?;
+    let mut json = match asked.answer(method).await {
+        Err(refused) if refused.code == "bad_timestamp" && method.starts_with("chat.") && asked.is_bot().await? => {
+            return Err(refused.replace_code("bad_timestamp", "message_not_found"));
+        }
+        answer => answer?,
+    };
     // Lists are the only large answers. They write nothing, so a refusal hides no effect.
     if json.get("response_metadata").is_some_and(|about| about.get("next_cursor").is_some()) {
         asked.budget.claim(0).try_set(json_guard::bytes_of(&json))?;
@@ -53,7 +58,8 @@ impl SlackRequest<'_> {
             "chat.delete" => self.delete().await,
             "conversations.history" | "channels.history" => self.history().await,
             "conversations.replies" => self.replies().await,
-            "conversations.list" | "users.conversations" => self.channels().await,
+            "conversations.list" => self.channels(None).await,
+            "users.conversations" => self.conversations_of_user().await,
             "conversations.info" => self.info().await,
             "conversations.create" => self.create().await,
             "conversations.join" => self.join().await,
@@ -62,6 +68,19 @@ impl SlackRequest<'_> {
             "conversations.archive" => self.archive(true).await,
             "conversations.unarchive" => self.archive(false).await,
             "conversations.setTopic" => self.set_topic().await,
+            "conversations.setPurpose" => self.set_purpose().await,
+            "conversations.rename" => self.rename().await,
+            "conversations.invite" => self.invite().await,
+            "conversations.kick" => self.kick().await,
+            "conversations.leave" => self.leave().await,
+            "chat.getPermalink" => self.permalink().await,
+            "files.getUploadURLExternal" => self.upload_address().await,
+            "files.completeUploadExternal" => self.complete_upload().await,
+            "files.info" => self.file().await,
+            "search.messages" => self.search().await,
+            "pins.add" => self.pin(true).await,
+            "pins.remove" => self.pin(false).await,
+            "pins.list" => self.pins().await,
             "stars.add" => self.star(true).await,
             "stars.remove" => self.star(false).await,
             "stars.list" => self.stars().await,
@@ -70,13 +89,17 @@ impl SlackRequest<'_> {
             "reactions.get" => self.reactions().await,
             "users.list" => self.users().await,
             "users.info" => self.user().await,
+            "users.profile.get" => self.profile().await,
+            "users.lookupByEmail" => self.user_by_email().await,
+            "bots.info" => self.bot().await,
+            "usergroups.list" => self.check_token().await.map(|()| json!({ "usergroups": [] })),
             "team.info" => self.team().await,
             "rtm.connect" | "rtm.start" => self.connect(Kind::Rtm).await,
             "apps.connections.open" => self.connect(Kind::App).await,
             "emoji.list" => self.check_token().await.map(|()| json!({ "emoji": {} })),
             _ => Err(SlackError::because(
                 "unknown_method",
-                "docs/build/slack-apps.md lists the methods of Slack that this server has",
+                "docs/build/slack-methods.md lists the methods of Slack that this server has",
             )),
         }
     }
@@ -108,10 +131,8 @@ impl SlackRequest<'_> {
         let caller = Caller { user: self.me.clone(), proof: self.caller.proof };
         let ticket =
             self.api.tickets.issue(caller, kind, now()).ok_or(ApiError::Internal("cannot serialize a ticket"))?;
-        let (scheme, own) = self.api.url.split_once("://").unwrap_or(("http", &self.api.url));
-        let (scheme, host) = (if scheme == "https" { "wss" } else { "ws" }, self.host.as_deref().unwrap_or(own));
         Ok(json!({
-            "url": format!("{scheme}://{host}/rtm/{ticket}"),
+            "url": format!("{}/rtm/{ticket}", self.asked_url().replacen("http", "ws", 1)),
             "self": { "id": slack::user_id(self.me.as_str()), "name": self.me.as_str() },
             "team": { "id": TEAM, "name": self.team_name().await, "domain": "lockstep" },
         }))
@@ -120,7 +141,10 @@ impl SlackRequest<'_> {
     async fn team(&self) -> Answer {
         self.read_own(ReadAccess).await?;
         let (name, url) = (self.team_name().await, format!("{}/", self.api.url));
-        Ok(json!({ "team": { "id": TEAM, "name": name, "domain": "lockstep", "url": url } }))
+        Ok(json!({ "team": {
+            "id": TEAM, "name": name, "domain": "lockstep", "url": url,
+            "email_domain": "", "icon": { "image_default": true },
+        } }))
     }
 
     /// A cluster that has not finished its upgrade cannot tell a name.

@@ -1,13 +1,16 @@
-//! `users.*`: accounts. In an open cluster every name is a user, and needs no account.
+//! `users.*` and `bots.info`: accounts. In an open cluster every name is a user, and needs no account.
 
-use super::history::paged;
-use super::json::user;
+use super::history::{PAGE_BYTES_MAX, paged};
+use super::json::{bot, user};
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
+use lockstep_api::parse::json_guard;
 use lockstep_api::parse::names::page_of_account;
-use lockstep_protocol::operation::{Profile, ReadAccounts, UserName, slack};
-use serde_json::json;
+use lockstep_protocol::operation::{
+    EmailAddress, PAGE_MAX, Profile, ReadAccess, ReadAccounts, Referred, UserName, slack,
+};
+use serde_json::{Value, json};
 
 impl SlackRequest<'_> {
     /// The last user of the previous page.
@@ -17,13 +20,34 @@ impl SlackRequest<'_> {
         slack::user_of(cursor).map(Some).ok_or_else(wrong)
     }
 
+    /// A bot also gets the addresses.
+    async fn users_json(&self, profiles: &[Profile]) -> Result<Vec<Value>, SlackError> {
+        let mut known = std::collections::BTreeMap::new();
+        if self.is_bot().await? {
+            let users = profiles.iter().map(|profile| profile.account.user.clone()).collect();
+            known = self.view(Referred { users, ..Referred::default() }).await?.known.users;
+        }
+        Ok(profiles.iter().map(|one| user(&one.account.user, known.get(&one.account.user).or(Some(one)))).collect())
+    }
+
+    /// Without a limit, the page has as many users as fit.
     pub async fn users(&self) -> Answer {
-        let query = ReadAccounts { limit: self.parameters.limit()?, after: self.user_before()? };
-        let page = self.read(query).await?;
-        let members: Vec<_> = page.profiles.iter().map(|profile| user(&profile.account.user, Some(profile))).collect();
-        let next =
-            page.profiles.last().filter(|_| page.has_more).map(|last| slack::user_id(last.account.user.as_str()));
-        Ok(paged(json!({ "members": members }), next))
+        let (limit, mut after) = (self.parameters.limit_or(u32::MAX)?, self.user_before()?);
+        let (mut members, mut claim) = (Vec::new(), self.budget.claim(0));
+        loop {
+            let page = self.read(ReadAccounts { limit: limit.min(PAGE_MAX), after }).await?;
+            let more = self.users_json(&page.profiles).await?;
+            let bytes: usize = more.iter().map(json_guard::bytes_of).sum();
+            claim.try_set(claim.bytes() + bytes)?;
+            members.extend(more);
+            after = page.profiles.last().filter(|_| page.has_more).map(|last| last.account.user.clone());
+            if after.is_none() || limit <= PAGE_MAX || claim.bytes() + bytes > PAGE_BYTES_MAX {
+                return Ok(paged(
+                    Value::from_iter([("members", members)]),
+                    after.map(|last| slack::user_id(last.as_str())),
+                ));
+            }
+        }
     }
 
     async fn account(&self, name: &UserName) -> Result<Option<Profile>, SlackError> {
@@ -31,13 +55,48 @@ impl SlackRequest<'_> {
         Ok(page.profiles.into_iter().find(|profile| profile.account.user == *name))
     }
 
-    pub async fn user(&self) -> Answer {
+    async fn user_with_id(&self, id: &str) -> Answer {
         let unknown = || SlackError::because("user_not_found", "there is no user with this id");
-        let name = slack::user_of(self.parameters.needed("user")?).ok_or_else(unknown)?;
+        let name = slack::user_of(id).ok_or_else(unknown)?;
         let account = self.account(&name).await?;
         if account.is_none() && self.api.service.refresh_is_closed().await {
             return Err(unknown());
         }
-        Ok(json!({ "user": user(&name, account.as_ref()) }))
+        Ok(self.users_json(account.as_slice()).await?.pop().unwrap_or_else(|| user(&name, None)))
+    }
+
+    pub async fn user(&self) -> Answer {
+        Ok(json!({ "user": self.user_with_id(self.parameters.needed("user")?).await? }))
+    }
+
+    pub async fn profile(&self) -> Answer {
+        let own = slack::user_id(self.me.as_str());
+        Ok(json!({ "profile": self.user_with_id(self.parameters.text("user").unwrap_or(&own)).await?["profile"] }))
+    }
+
+    pub async fn user_by_email(&self) -> Answer {
+        let (is_closed, wanted) = (self.read_own(ReadAccess).await?.is_closed, self.parameters.needed("email")?.trim());
+        let view = self.view(Referred { address: EmailAddress::new(wanted).ok(), ..Referred::default() }).await?;
+        if !(is_closed && view.is_exact) {
+            return Err(SlackError::because(
+                "not_allowed_token_type",
+                "only the bots of a closed cluster see addresses; use a bot's token",
+            ));
+        }
+        let has_it =
+            |one: &&Profile| one.attributes.email.as_ref().is_some_and(|own| own.as_str().eq_ignore_ascii_case(wanted));
+        let found = view.known.users.values().find(has_it).filter(|found| !found.account.is_disabled);
+        let found = found
+            .ok_or_else(|| SlackError::because("users_not_found", "no active account has confirmed this address"))?;
+        Ok(json!({ "user": user(&found.account.user, Some(found)) }))
+    }
+
+    /// Any account can have a bot's id, because `auth.test` and webhooks give it one.
+    pub async fn bot(&self) -> Answer {
+        let unknown = || SlackError::because("bot_not_found", "there is no bot with this id");
+        let name =
+            lockstep_text::ids::name('B', self.parameters.needed("bot")?).and_then(|name| UserName::new(&name).ok());
+        let account = self.account(&name.ok_or_else(unknown)?).await?;
+        Ok(json!({ "bot": bot(&account.ok_or_else(unknown)?) }))
     }
 }

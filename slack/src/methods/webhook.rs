@@ -1,4 +1,5 @@
 //! Incoming webhooks: `POST /services/T/B/SECRET` as in Slack, and `POST /hooks/SECRET` as in Mattermost.
+//! Slack's oldest form has the secret in the query: `POST /services/hooks/incoming-webhook?token=SECRET`.
 //!
 //! A webhook is a token that can only post. The answers use the short texts and the statuses that alerting tools
 //! expect. Some tools give up on 429 but retry on 503, so a rate-limited request gets 503.
@@ -11,7 +12,8 @@ use super::discord;
 use super::markdown::{self, Sender};
 use super::parameters::Parameters;
 use super::refused::SlackError;
-use super::request::{channel, key_of, write};
+use super::request::{addressee, channel, key_of, write};
+use super::view::is_bot;
 use actix_web::http::StatusCode;
 use actix_web::http::header::RETRY_AFTER;
 use actix_web::{HttpRequest, HttpResponse, web};
@@ -19,8 +21,11 @@ use lockstep_api::guards::memory::Holder;
 use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
 use lockstep_api::http::caller;
 use lockstep_api::parse::names::{KEY_HEADER, single};
+use lockstep_api::service::Caller;
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::operation::{Proof, TokenKind};
+use lockstep_api::v1::conversations::open_operation;
+use lockstep_api::v1::webhooks::USER;
+use lockstep_protocol::operation::{ChannelName, Opening, Proof, TokenKind, UserName};
 
 const PLAIN: &str = "text/plain; charset=utf-8";
 /// The header with the cause of a refusal. The body cannot hold it, because senders compare the whole body.
@@ -36,6 +41,8 @@ pub async fn answer(api: &ClientApi, secret: &str, request: &HttpRequest, payloa
 }
 
 async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web::Payload) -> Result<(), SlackError> {
+    let in_query = request.query_string().split('&').find_map(|pair| pair.strip_prefix("token="));
+    let secret = in_query.filter(|_| secret.is_empty()).unwrap_or(secret);
     let hash = secrets::hash(&format!("{TOKEN_PREFIX}{secret}"));
     let token = api.service.resolve_token(hash).await?;
     let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
@@ -51,14 +58,34 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     // A name marks the message as a program's, so that bots do not answer it.
     sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
     // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
-    let to = sent.text("channel").filter(|_| !own.is_private()).map_or_else(|| Ok(own.clone()), channel)?;
+    let to = sent.text("channel").filter(|_| !own.is_private());
+    let (content, proof) = (Content::of_webhook(&sent), Proof::Token(hash));
+    let (to, proof) = match to.and_then(addressee) {
+        Some(user) if content.is_ok() => (direct(api, (&token.user, proof), user).await?, Proof::Gateway),
+        Some(_) => return content.map(drop),
+        None => (to.map_or_else(|| Ok(own.clone()), channel)?, proof),
+    };
     let restores = to == *own && !own.is_private();
-    let post = posted((to, sent.text("thread_ts")), sent.is_true("reply_broadcast"), Content::of_webhook(&sent)?)?;
+    let post = posted((to, sent.text("thread_ts")), sent.is_true("reply_broadcast"), content?)?;
     // The creator of a channel may remove it while it is empty. That must not end its webhook.
     let post = if restores { post.creating_channel() } else { post };
     // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.
     let key = single(request.headers(), KEY_HEADER)?.map(|key| key_of(own, &format!("{} {key}", token.id)));
-    write(&api.service, (&token.user, Proof::Token(hash)), key.as_deref(), post).await.map(drop)
+    write(&api.service, (&token.user, proof), key.as_deref(), post).await.map(drop)
+}
+
+/// Opens the webhook's conversation with a user. A webhook under a person's name must not write into theirs.
+async fn direct(api: &ClientApi, (me, proof): (&UserName, Proof), user: UserName) -> Result<ChannelName, SlackError> {
+    api.service.may_enter(&Caller { proof, ..Caller::default() }).await?;
+    if me.as_str() != USER && !is_bot(api, me).await? {
+        return Err(SlackError::because(
+            "channel_not_found",
+            "only the webhook of a bot can write to a user; name a channel",
+        ));
+    }
+    let open = open_operation(Opening { title: None, members: vec![me.clone(), user] })?;
+    let opened = write(&api.service, (me, Proof::Gateway), None, open).await;
+    Ok(opened.map_err(|refused| refused.replace_code("user_not_found", "channel_not_found"))?.channel.name)
 }
 
 pub fn refusal(refused: &SlackError) -> HttpResponse {

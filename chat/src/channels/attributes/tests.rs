@@ -31,7 +31,7 @@ fn an_admin_sets_a_purpose_and_every_read_of_the_channel_shows_it() {
     cluster.by("ada", ChangeChannel { channel: general.clone(), change }).expect("changed");
     assert_eq!(cluster.by("bob", set_purpose(&general, purpose())), refused(Refusal::AdminNeeded));
     cluster.by("ada", set_purpose(&general, purpose())).expect("set");
-    assert_eq!(cluster.changes(), [Change::ChannelChanged { channel: general.clone() }]);
+    assert_eq!(cluster.changes(), [Change::ChannelEdited { channel: general.clone(), edit: ChannelEdit::Purpose }]);
 
     let one = cluster.read("bob", ReadChannel { channel: general.clone() }).expect("a channel");
     assert_eq!(one.details.and_then(|details| details.topic), topic, "both wrappers arrive");

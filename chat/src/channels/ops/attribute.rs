@@ -53,8 +53,11 @@ impl Operation for SetChannelAttribute {
             }
         }
         if attributes.set(attribute) {
+            if let ChannelAttribute::Purpose(purpose) = &*self.attribute {
+                attributes.purpose_set = purpose.as_ref().map(|_| (context.user.clone(), context.at).into());
+            }
             conversations::put_attributes(context.store, &channel, &attributes);
-            context.emit(Change::ChannelChanged { channel });
+            context.emit(Change::of_channel(channel, self.attribute.edit()));
         }
         Ok(context.done())
     }

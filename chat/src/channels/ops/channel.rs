@@ -161,6 +161,7 @@ impl Operation for ChangeChannel {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let mut details = conversations::details(context.store, &self.channel)?;
+        let edit = self.change.edit(&self.channel, &details).filter(|_| context.has_guards());
         match &*self.change {
             ChannelChange::Title(title) => {
                 let lower = |title: &Option<Label>| title.as_ref().map(|title| title.as_str().to_lowercase());
@@ -171,7 +172,14 @@ impl Operation for ChangeChannel {
                 }
                 details.title.clone_from(title);
             }
-            ChannelChange::Topic(topic) => details.topic.clone_from(topic),
+            ChannelChange::Topic(topic) => {
+                if edit.is_some() {
+                    let mut attributes = conversations::attributes(context.store, &self.channel)?;
+                    attributes.topic_set = topic.as_ref().map(|_| (context.user.clone(), context.at).into());
+                    conversations::put_attributes(context.store, &self.channel, &attributes);
+                }
+                details.topic.clone_from(topic);
+            }
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
             &ChannelChange::Retention(retention_us) => {
                 details.retention_us = retention_us;
@@ -182,7 +190,7 @@ impl Operation for ChangeChannel {
         }
         conversations::put_details(context.store, &self.channel, &details);
         context.hints.forget_channel(&self.channel); // The channel may be archived now.
-        context.emit(Change::ChannelChanged { channel: self.channel.clone() });
+        context.emit(Change::of_channel(self.channel.clone(), edit));
         Ok(context.done())
     }
 }

@@ -1,0 +1,113 @@
+//! Slack's methods and events as a bot gets them, beside the forms that plain tokens keep.
+
+mod channels;
+mod files;
+mod messages;
+
+use super::accounts::{closed, operator};
+use super::harness::{Cluster, Plan};
+use super::http::Request;
+use super::slack::{SMALL, call, send};
+use serde_json::{Value, json};
+
+const BOT: &str = "UBOTZ9Z9Z9";
+const BOB: &str = "UBOBZ9Z9Z9";
+const ADA: &str = "UADAZ9Z9Z9";
+
+/// A closed cluster with the channel `general`. The texts are values of `Authorization`.
+pub struct Team {
+    pub cluster: Cluster,
+    pub bot: String,
+    pub bob: String,
+    ada: String,
+    /// Bob's token that may only post.
+    poster: String,
+}
+
+fn in_general(mut fields: Value) -> Value {
+    fields.as_object_mut().expect("an object").entry("channel").or_insert(json!("general"));
+    fields
+}
+
+/// Compares the named fields. Null stands for a missing one.
+#[track_caller]
+fn has(found: &Value, expected: Value) {
+    for (path, value) in expected.as_object().expect("an object") {
+        assert_eq!(found.pointer(&format!("/{path}")).unwrap_or(&Value::Null), value, "{path} of {found}");
+    }
+}
+
+impl Team {
+    pub fn start() -> Self {
+        let (cluster, tokens) = closed(Plan { gateways: 2, ..SMALL });
+        let [ada, bob, poster] = ["admin", "member", "post"].map(|role| tokens[role].clone());
+        let mut team = Self { cluster, ada, bob, poster, bot: String::new() };
+        team.bot = team.add_bot("bot");
+        team.typed("First");
+        team
+    }
+
+    pub fn add_bot(&self, name: &str) -> String {
+        operator(&self.cluster, &["user", "add", name]);
+        self.own_api(&self.ada, ("PATCH", &format!("/v1/users/{name}")), &json!({ "kind": "bot" }));
+        format!(
+            "Bearer {}",
+            operator(&self.cluster, &["token", "create", name, "run"])["token"].as_str().expect("a token")
+        )
+    }
+
+    fn own_api(&self, bearer: &str, (method, path): (&str, &str), body: &Value) -> Value {
+        let reply = self.cluster.insist(&Request::with_body(method, path, body).with("Authorization", bearer));
+        assert!(reply.status < 300, "{reply:?}");
+        reply.json
+    }
+
+    /// Bob posts as the page does. Returns the id.
+    pub fn typed(&self, text: &str) -> Value {
+        self.own_api(&self.bob, ("POST", "/v1/channels/general/messages"), &json!({ "text": text }))["message"]["id"]
+            .take()
+    }
+
+    pub fn ask(&self, method: &str, fields: Value) -> Value {
+        call(&self.cluster, &self.bot, method, in_general(fields))
+    }
+
+    fn bob_asks(&self, method: &str, fields: Value) -> Value {
+        call(&self.cluster, &self.bob, method, in_general(fields))
+    }
+
+    pub fn post(&self, fields: Value) -> Value {
+        self.ask("chat.postMessage", fields)["message"].take()
+    }
+
+    fn error(&self, method: &str, fields: Value) -> Value {
+        self.error_for(&self.bot, method, fields)
+    }
+
+    fn error_for(&self, bearer: &str, method: &str, fields: Value) -> Value {
+        send(&self.cluster, bearer, method, &in_general(fields)).json["error"].take()
+    }
+}
+
+#[test]
+fn a_bot_knows_itself_and_only_bots_see_addresses() {
+    let team = Team::start();
+    let me = send(&team.cluster, &team.bot.replace("lst_", "xoxb-lst_"), "auth.test", &json!({}));
+    assert!(me.header("x-oauth-scopes").is_some_and(|all| all.contains(",chat:write,")));
+    let id = &me.json["bot_id"];
+    has(&team.ask("bots.info", json!({ "bot": id })), json!({ "bot/user_id": BOT, "bot/app_id": "ABOTZ9Z9Z9" }));
+    has(&team.ask("users.profile.get", json!({})), json!({ "profile/bot_id": id }));
+    assert_eq!(team.error("bots.info", json!({ "bot": "BEVEZ9Z9Z9" })), "bot_not_found");
+    assert_eq!(team.ask("usergroups.list", json!({}))["usergroups"], json!([]));
+
+    operator(&team.cluster, &["user", "add", "abe", "--email", "abe@example.org"]);
+    let wanted = json!({ "email": "Abe@example.org" });
+    has(&team.ask("users.lookupByEmail", wanted.clone()), json!({ "user/name": "abe", "user/is_bot": false }));
+    assert_eq!(team.error_for(&team.ada, "users.lookupByEmail", wanted), "not_allowed_token_type");
+    assert_eq!(team.error("users.lookupByEmail", json!({ "email": "x@example.org" })), "users_not_found");
+    has(&team.bob_asks("users.list", json!({})), json!({ "members/0/name": "abe", "members/0/profile/email": null }));
+    for number in 0..100 {
+        team.own_api(&team.ada, ("POST", "/v1/users"), &json!({ "handle": format!("u{number}") }));
+    }
+    has(&team.ask("users.list", json!({})), json!({ "members/0/profile/email": "abe@example.org", "has_more": false }));
+}
