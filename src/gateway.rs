@@ -141,6 +141,7 @@ pub(crate) fn start(
     }
     actix_rt::spawn(retention::run(service.clone()));
     actix_rt::spawn(api.signals.clone().run(api.gateway.clone()));
+    actix_rt::spawn(lockstep_slack::apps::deliver_events(api.clone(), holder.clone()));
     actix_rt::spawn(async move { jobs::send_out(&api, &holder).await });
     actix_rt::spawn(warn_if_open(service, is_exposed));
     log::info!("the client port is {listen}");
@@ -149,7 +150,11 @@ pub(crate) fn start(
 
 /// The routes of our own API, and of Slack's.
 pub fn routes() -> Vec<Route> {
-    lockstep_api::v1::routes().into_iter().chain(lockstep_slack::methods::routes()).collect()
+    lockstep_api::v1::routes()
+        .into_iter()
+        .chain(lockstep_slack::methods::routes())
+        .chain(lockstep_slack::apps::routes())
+        .collect()
 }
 
 /// Mounts the APIs and the web page, without mail.

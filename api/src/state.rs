@@ -8,6 +8,7 @@ use crate::guards::passwords::Passwords;
 use crate::guards::proxies::Proxies;
 use crate::guards::quotas::Quotas;
 use crate::guards::rates::Rates;
+use crate::guards::seals::Seals;
 use crate::guards::shares::{Share, Shares};
 use crate::guards::tickets::Tickets;
 use crate::outgoing::{Outgoing, OutgoingOptions};
@@ -44,6 +45,7 @@ pub struct ClientApi {
     shares: Shares,
     pub proxies: Proxies,
     pub tickets: Tickets,
+    pub seals: Seals,
     /// The URL at which browsers reach this gateway. Links begin with it. With `https`, cookies are `Secure`.
     pub url: Arc<str>,
     pub signals: Signals,
@@ -56,6 +58,8 @@ pub struct ClientApi {
     pub reset_quotas: Quotas<Option<IpNet>>,
     /// The code of a mail needs no sign-in, and outlasts its account.
     pub unsubscribe_quotas: Quotas<UserName>,
+    /// For interactions, views and ephemeral messages, which reach all gateways.
+    pub signal_quotas: Quotas<UserName>,
 }
 
 /// The settings of a client port.
@@ -95,12 +99,14 @@ impl ClientApi {
             memory: Memory::default(),
             shares: Shares::default(),
             tickets: Tickets::new(&options.secret),
+            seals: Seals::new(&options.secret),
             signals: Signals::default(),
             outgoing: Outgoing::new(options.outgoing, &options.secret),
             device_quotas: Quotas::new(30, Duration::from_secs(10)),
             sign_on_quotas: Quotas::new(600, Duration::from_secs(1)),
             reset_quotas: Quotas::new(10, Duration::from_secs(60)),
             unsubscribe_quotas: Quotas::new(10, Duration::from_secs(60)),
+            signal_quotas: Quotas::new(300, Duration::from_millis(20)),
             proxies: options.proxies,
             url: options.url.trim_end_matches('/').into(),
             gateway,

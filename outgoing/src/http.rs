@@ -55,7 +55,7 @@ impl Policy {
     }
 
     /// The same rules, with one more exception: `host:port`.
-    pub(crate) fn with_exception(&self, host: String) -> Self {
+    pub fn with_exception(&self, host: String) -> Self {
         let allowed_hosts = self.allowed_hosts.iter().cloned().chain([host]).collect();
         Self { allowed_hosts, authorities: self.authorities.clone(), tls: self.tls().into() }
     }
@@ -138,6 +138,7 @@ impl Policy {
 pub struct Response {
     pub host: String,
     pub status: u16,
+    pub headers: header::HeaderMap,
     /// Zero without such a header.
     pub retry_after: Duration,
     /// The beginning of the body.
@@ -193,7 +194,7 @@ impl Client {
     }
 
     /// Reads the first `bytes_max` bytes of the answer.
-    pub(crate) async fn send(
+    pub async fn send(
         &self,
         (method, address): (Method, &str),
         headers: &[(&str, &str)],
@@ -222,6 +223,7 @@ impl Client {
             Ok(Response {
                 host: host.to_owned(),
                 status: response.status().as_u16(),
+                headers: response.headers().clone(),
                 retry_after: Duration::from_secs(seconds.unwrap_or(0).min(RETRY_AFTER_MAX_S)),
                 text: String::from_utf8_lossy(&text).trim().to_owned(),
             })

@@ -116,7 +116,7 @@ impl Pusher {
     }
 }
 
-fn judge(Response { host, status, retry_after, text }: Response) -> Result<(), Fault> {
+fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<(), Fault> {
     let retry = Next::Retry(retry_after);
     let (step, meaning, next) = match status {
         200..300 => return Ok(()),

@@ -1,5 +1,6 @@
 //! All that knows Slack's formats. [`methods`] has its Web API, its sockets and its webhooks. [`archive`] reads and
-//! writes its exports.
+//! writes its exports. [`apps`] has commands, interactions and the delivery of events.
 
+pub mod apps;
 pub mod archive;
 pub mod methods;

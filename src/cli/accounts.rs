@@ -3,7 +3,7 @@
 //! These commands use the peer ports and the cluster's secret, as `operator.rs` does. So they also work before there is
 //! any admin, and after the last password was lost.
 
-use super::invitations::{Link, add_user, set_email};
+use super::invitations::{Link, add_bot, add_user, set_email};
 use super::operator::Operator;
 use super::settings_file::SettingsFile;
 use super::terminal::{field, moment, print};
@@ -80,6 +80,9 @@ enum UserCommand {
         /// Let the user manage users and tokens
         #[arg(long)]
         admin: bool,
+        /// The account is for a program. It gets no password; give it a token with `lockstep token create`
+        #[arg(long, conflicts_with = "email")]
+        bot: bool,
         /// The handle is a name that was used before there were accounts, and may have another form
         #[arg(long)]
         earlier: bool,
@@ -232,9 +235,12 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
     let (answer, lines) = block_on(async {
         let operator = &target.operator()?;
         match what {
-            UserCommand::Add { handle, admin, earlier, .. } => {
+            UserCommand::Add { handle, admin, earlier, bot, .. } => {
                 let handle = handle.trim_start_matches('@');
                 let user = if *earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
+                if *bot {
+                    return add_bot(operator, (user, *admin), name).await;
+                }
                 add_user(operator, (user, *admin), (name, address)).await
             }
             UserCommand::Reset { handle, mail } => {
@@ -417,6 +423,8 @@ fn user_line(user: &Value) -> String {
     }
     if user["disabled"] == true {
         signs.push("disabled");
+    } else if user["kind"] == "bot" {
+        signs.push("bot");
     } else if user["has_password"] == false {
         signs.push("has no password yet");
     }
@@ -516,7 +524,7 @@ pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Res
     }
 }
 
-async fn ask(operator: &Operator, query: Query) -> Result<Answer, Failure> {
+pub(super) async fn ask(operator: &Operator, query: Query) -> Result<Answer, Failure> {
     operator.call(ClientCall::Read(query.by(as_operator::caller()))).await
 }
 
@@ -547,7 +555,7 @@ pub(super) async fn gateway_url(operator: &Operator) -> String {
     })
 }
 
-fn refusal(answer: Answer) -> Failure {
+pub(super) fn refusal(answer: Answer) -> Failure {
     match answer {
         Answer::Failed(OperationError::Refused(refusal @ Refusal::UserExists(_))) => Failure::new(refusal.to_string()),
         Answer::Failed(error) if error.is_retryable() => {

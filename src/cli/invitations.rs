@@ -3,13 +3,13 @@
 //! A link is shown only once. So a step that fails after its creation is only a warning.
 
 use super::Failure;
-use super::accounts::{Output, gateway_url, try_read, write};
+use super::accounts::{Output, gateway_url, read, try_read, write};
 use super::operator::Operator;
 use lockstep_api::guards::{mail_keys, secrets};
 use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
-    Action, AddUser, ChangeEmail, ChangeUser, EmailAddress, EmailChange, JobName, Label, LinkKind, MailInvitation,
-    Nonce, ReadJobs, TokenHash, UserChange, UserName,
+    AccountAttribute, AccountKind, Action, AddUser, ChangeEmail, ChangeUser, EmailAddress, EmailChange, JobName, Label,
+    LinkKind, MailInvitation, Nonce, ReadJobs, SetAccountAttribute, TokenHash, UserChange, UserName,
 };
 use serde_json::json;
 
@@ -56,6 +56,25 @@ impl Link {
 /// `None` removes the address.
 pub(super) fn set_email(user: &UserName, address: Option<EmailAddress>) -> ChangeEmail {
     ChangeEmail { user: user.clone(), change: address.map_or(EmailChange::Remove, EmailChange::Assign).into() }
+}
+
+pub(super) async fn add_bot(
+    operator: &Operator,
+    (user, is_admin): (UserName, bool),
+    name: Option<Label>,
+) -> Result<Output, Failure> {
+    // Fails during an upgrade, before an account without its kind exists.
+    read(operator, ReadJobs).await?;
+    // Nobody learns this link.
+    let link = TokenHash(secrets::random().map_err(|error| Failure::new(error.detail()))?).into();
+    write(operator, AddUser { user: user.clone(), is_admin, link }).await?;
+    let attribute = AccountAttribute::Kind(Some(AccountKind::Bot)).into();
+    write(operator, SetAccountAttribute { user: user.clone(), attribute }).await?;
+    if name.is_some() {
+        write(operator, ChangeUser { user: user.clone(), change: UserChange::DisplayName(name).into() }).await?;
+    }
+    let said = format!("{user} is a bot. Give it a token with `lockstep token create {user} NAME`");
+    Ok((json!({ "handle": user.as_str(), "kind": "bot" }), vec![said]))
 }
 
 pub(super) async fn add_user(

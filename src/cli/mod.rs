@@ -13,6 +13,7 @@
 
 mod accounts;
 mod api;
+mod app;
 mod backup;
 mod channels;
 mod company;
@@ -154,6 +155,8 @@ enum Command {
     Token(accounts::Token),
     /// Create a URL to which programs post, such as build servers
     Webhook(webhook::Webhook),
+    /// Manage apps: bots with commands, buttons and stored events
+    App(app::App),
     /// Test the settings for mail
     Mail(mail::Arguments),
     /// Show sign-ins, and changes to users and tokens
@@ -250,6 +253,7 @@ pub fn main() -> ExitCode {
         Command::User(arguments) => accounts::user(&arguments),
         Command::Token(arguments) => accounts::token(&arguments),
         Command::Webhook(arguments) => webhook::run(&arguments),
+        Command::App(arguments) => app::run(&arguments),
         Command::Audit(arguments) => accounts::audit(&arguments),
         Command::Retain(arguments) => accounts::retain(&arguments),
         Command::Verify(arguments) => block_on(verify::run(arguments)),

@@ -54,7 +54,7 @@ const fn label(name: &'static str, meaning: &'static str, values: &'static [&'st
     Label { name, meaning, values }
 }
 
-const JOBS: &[&str] = &["push", "mail"];
+const JOBS: &[&str] = &["push", "mail", "apps"];
 const PORTS: &[&str] = &["clients", "peers"];
 pub(super) const ROLES: [&str; 6] = ["waiting", "primary", "replica", "syncing", "drained", "witness"];
 pub(super) const SYNC_PHASES: [&str; 4] = ["beginning", "snapshot", "entries", "ending"];
@@ -153,11 +153,11 @@ families! {
 
     "Gateways", "If several clients request the same page at once, `lockstep_answers_total` and the four metrics of calls count one read." {
         RETENTION_FAILURES = COUNTER("lockstep_retention_failures_total", "Checks for expired messages that failed at this gateway");
-        DELIVERIES = COUNTER("lockstep_deliveries_total", "Tries of this gateway to send a push or a mail") by [
+        DELIVERIES = COUNTER("lockstep_deliveries_total", "Tries of this gateway to send a push, a mail or an app's event") by [
             label("medium", "the kind of delivery", JOBS),
             label("outcome", "a delivery that is given up also counts as failed", &["sent", "failed", "given_up"]),
         ];
-        RETRYING = GAUGE("lockstep_deliveries_retrying", "Receivers whose push or mail has failed, and waits for a retry at this gateway") by [
+        RETRYING = GAUGE("lockstep_deliveries_retrying", "Receivers whose push, mail or event has failed, and waits for a retry at this gateway") by [
             label("medium", "the kind of delivery", JOBS),
         ];
         STREAMS = GAUGE("lockstep_event_streams", "Clients that follow events at this gateway. At most 3 in 4 connections may do this");

@@ -205,7 +205,7 @@ fn add_envelopes(page: &mut Page, envelopes: &LaneMetrics) {
 
 fn add_deliveries(page: &mut Page, all: &[Counts]) {
     let (jobs, value) = (
-        || [JobName::Push, JobName::Mail].map(JobName::as_str).into_iter().zip(all),
+        || [JobName::Push, JobName::Mail, JobName::Apps].map(|job| (job.as_str(), &all[job as usize])).into_iter(),
         |count: &AtomicU64| count.load(Ordering::Relaxed) as f64,
     );
     let outcomes = jobs().flat_map(|(job, Counts { sent, failed, given_up, .. })| {

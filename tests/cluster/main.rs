@@ -21,6 +21,7 @@ pub mod view;
 
 mod accounts;
 mod admin_page;
+mod apps;
 mod attributes;
 mod axe_page;
 mod bars;

@@ -9,7 +9,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpStream};
 
 /// The signals of a stream for the client 1.
-fn signals(gateway: SocketAddr, token: &str) -> impl Iterator<Item = Value> + use<> {
+pub fn signals(gateway: SocketAddr, token: &str) -> impl Iterator<Item = Value> + use<> {
     let mut stream = TcpStream::connect(gateway).expect("a connection");
     stream.set_read_timeout(Some(super::gate::WIDE)).expect("a limit");
     write!(stream, "GET /v1/events?signals=1 HTTP/1.1\r\nHost: test\r\nAuthorization: {token}\r\n\r\n").expect("sent");
@@ -17,7 +17,7 @@ fn signals(gateway: SocketAddr, token: &str) -> impl Iterator<Item = Value> + us
     let mut lines = BufReader::new(stream).lines().map_while(Result::ok).take(200);
     assert!(lines.any(|line| line.starts_with("id: ")), "the stream has begun");
     let all = lines.filter_map(|line| serde_json::from_str::<Value>(line.strip_prefix("data: ")?).ok());
-    all.filter(|item| item["id"].is_null())
+    all.filter(|item| item["at"].is_null())
 }
 
 #[test]

@@ -21,7 +21,7 @@ pub mod values;
 
 pub use bodies::{Body, Http, JsonBody};
 pub use context::Context;
-pub(crate) use parameters::parameters;
+pub use parameters::parameters;
 pub use reply::{Answered, Reply};
 pub use route::{Call, Route};
 pub use site::Site;

@@ -54,6 +54,8 @@ codes! {
     TokenNotFound: NOT_FOUND, "token_not_found", "The caller has no such token. It may be revoked already.";
     PictureNotFound: NOT_FOUND, "picture_not_found", "The picture was replaced or removed. Read the account again.";
     DeviceNotFound: NOT_FOUND, "device_not_found", "The caller has no such device. Its session may have ended.";
+    AppNotFound: NOT_FOUND, "app_not_found", "No app has this name, or its bot is disabled.";
+    UnknownCommand: NOT_FOUND, "unknown_command", "No app has this command. Nothing was posted.";
     MethodNotAllowed: METHOD_NOT_ALLOWED, "method_not_allowed", "The header `Allow` lists the methods of this path.";
     RequestTimeout: REQUEST_TIMEOUT, "request_timeout", "The body did not come in time.";
     Aborted: CONFLICT, "aborted",
@@ -63,6 +65,12 @@ codes! {
     HandleReserved: CONFLICT, "handle_reserved", "`operator` stands for the command line. Choose another handle.";
     NameTaken: CONFLICT, "name_taken", "Another channel has or had this name. Choose another one.";
     EmailTaken: CONFLICT, "email_taken", "Another account has this e-mail address.";
+    AppConflict: CONFLICT, "app_conflict", "Another app has this name or command, or the team has 100 apps.";
+    AppNotConnected: CONFLICT, "app_not_connected", "The app has no socket, or its address cannot be reached.";
+    AppTimeout: CONFLICT, "app_timeout", "The app did not answer within 3 s. It may have acted.";
+    AppFailed: CONFLICT, "app_failed", "The app answered with an error, or its answer is invalid.";
+    AppNotInConversation: CONFLICT, "app_not_in_conversation", "The app may not read this message. Add its bot first.";
+    InteractionOutdated: CONFLICT, "interaction_outdated", "The message or the view no longer has this element, or is closed.";
     BodyTooLarge: PAYLOAD_TOO_LARGE, "too_large", "The body is larger than the limit.";
     UnsupportedMediaType: UNSUPPORTED_MEDIA_TYPE, "unsupported_media_type",
         "The call cannot read a body of this type, or a page of another website sent it.";

@@ -105,6 +105,8 @@ pub enum ApiError {
     /// This gateway has no mail server.
     MailOff,
     DeviceNotFound,
+    /// An interaction with an app failed. The text is for the person.
+    Interaction(Code, String),
     /// The link for a new password is unknown, too old, used or replaced.
     DeadLink,
     /// The author's name is not verified, and the gateway does not allow edits or deletions in that case.
@@ -149,6 +151,7 @@ impl ApiError {
             Self::TooManyRequests { .. } => (Code::TooManyRequests, "This client sends too many requests"),
             Self::TooMuchMemory { .. } => (Code::TooManyRequests, "This client has too much data under way"),
             Self::TooOften { .. } => (Code::TooManyRequests, "This client has made this call too often"),
+            Self::Interaction(code, _) => (*code, "The interaction with the app failed"),
             Self::MailOff => (Code::MailOff, "This gateway sends no mail"),
             Self::DeviceNotFound => (Code::DeviceNotFound, "There is no such device"),
             Self::DeadLink => (Code::DeadLink, "This link cannot be used any more"),
@@ -161,7 +164,7 @@ impl ApiError {
 
     pub fn detail(&self) -> String {
         match self {
-            Self::Malformed(reason) => reason.clone(),
+            Self::Malformed(reason) | Self::Interaction(_, reason) => reason.clone(),
             Self::InvalidArgument(invalid) => invalid.reason.clone(),
             Self::NotFound => "no call of the API has this path".to_owned(),
             Self::MethodNotAllowed { allow } => format!("allowed here: {allow}"),
@@ -326,6 +329,8 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::NoEmail(_) => Code::NoEmail,
         Refusal::AccountInUse(_) => Code::AccountInUse,
         Refusal::TooManyMails => Code::TooManyMails,
+        Refusal::AppNotFound(_) => Code::AppNotFound,
+        Refusal::AppExists(_) | Refusal::CommandTaken(_) | Refusal::TooManyApps => Code::AppConflict,
     }
 }
 

@@ -209,6 +209,8 @@ impl StreamItem {
                     .to_string()
                     .into()
             }
+            Self::Signal(Notice::OfApp { json, .. }) => json.clone(),
+            Self::Signal(Notice::AppsChanged) => json!({ "type": "apps_changed" }).to_string().into(),
             Self::Stopping => json!({ "type": "stopping" }).to_string().into(),
             Self::SignedOut => json!({ "type": "signed_out" }).to_string().into(),
         }

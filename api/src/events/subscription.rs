@@ -162,7 +162,7 @@ impl Subscription {
             Ok(()) = self.news.changed(), if self.follower.place().is_none() || self.unchecked_start.is_some() => {}
             Some(Some(notice)) = signal => match &notice {
                 Notice::Typing { channel, .. } if !self.scope.may_see(channel) => {}
-                Notice::Typing { .. } | Notice::Presence { .. } => items.push(StreamItem::Signal(notice)),
+                Notice::Typing { .. } | Notice::Presence { .. } | Notice::OfApp { .. } | Notice::AppsChanged => items.push(StreamItem::Signal(notice)),
             },
             () = sleep_until(keep_alive.into()) => {}
         }

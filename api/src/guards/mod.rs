@@ -9,6 +9,7 @@ pub(crate) mod places;
 pub mod proxies;
 pub mod quotas;
 pub mod rates;
+pub mod seals;
 pub mod secrets;
 pub mod shares;
 pub mod tickets;

@@ -11,6 +11,11 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 pub const TOKEN_PREFIX: &str = "lst_";
 const TOKEN_BYTES: usize = 32;
 
+/// Some programs for Slack refuse a token that does not begin as Slack's do.
+pub fn without_slack_prefix(token: &str) -> &str {
+    ["xoxb-", "xapp-", "xoxp-"].iter().find_map(|prefix| token.strip_prefix(prefix)).unwrap_or(token)
+}
+
 pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], ApiError> {
     let mut bytes = [0; BYTES];
     getrandom::fill(&mut bytes).map_err(|_| ApiError::Internal("the system's random number generator failed"))?;

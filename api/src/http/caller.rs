@@ -8,7 +8,7 @@ use crate::error::ApiError;
 use crate::guards::memory::{Budget, Holder};
 use crate::guards::proxies::subscriber;
 use crate::guards::rates::Sender;
-use crate::guards::secrets::{TOKEN_PREFIX, hash};
+use crate::guards::secrets::{TOKEN_PREFIX, hash, without_slack_prefix};
 use crate::http::cookies;
 use crate::parse::names::{USER_HEADER, single};
 use crate::service::Caller;
@@ -33,7 +33,7 @@ pub fn cookie_token(api: &ClientApi, headers: &HeaderMap) -> Option<TokenHash> {
 pub fn bearers(headers: &HeaderMap) -> impl Iterator<Item = &str> {
     headers.get_all(AUTHORIZATION).filter_map(|value| {
         let (scheme, token) = value.to_str().ok()?.trim().split_once(' ')?;
-        scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
+        scheme.eq_ignore_ascii_case("bearer").then(|| without_slack_prefix(token.trim()))
     })
 }
 

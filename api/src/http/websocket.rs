@@ -18,6 +18,7 @@ use futures_util::{Stream, StreamExt, stream};
 use lockstep_net::acceptor;
 use std::mem::take;
 use std::task::Poll;
+use std::time::Instant;
 
 /// The most fragments of one message. Empty fragments would never reach the limit in bytes.
 const FRAGMENTS_MAX: usize = 65_536;
@@ -132,6 +133,8 @@ pub struct Reader {
     payload: web::Payload,
     assembler: Assembler,
     claim: Claim,
+    /// When the client last sent anything. A pong counts.
+    pub heard_at: Instant,
 }
 
 impl Reader {
@@ -147,6 +150,7 @@ impl Reader {
                 Some(Ok(bytes)) => self.assembler.push(&bytes),
                 Some(Err(_)) | None => return Ok(Incoming::Close),
             }
+            self.heard_at = Instant::now();
         }
     }
 }
@@ -193,7 +197,8 @@ pub fn accept(
     let (sender, receiver) = queue::channel(OUTGOING_BYTES_MAX);
     let body = acceptor::keep_alive(BodyStream::new(encoded(receiver)));
     let response = HttpResponse::from(response.finish().set_body(body)).map_into_boxed_body();
-    let reader = Reader { payload, assembler: Assembler::new(bytes_max), claim: budget.claim(0) };
+    let reader =
+        Reader { payload, assembler: Assembler::new(bytes_max), claim: budget.claim(0), heard_at: Instant::now() };
     Ok((response, Writer(sender, budget.clone()), reader))
 }
 

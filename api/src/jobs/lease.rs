@@ -8,6 +8,7 @@ use lockstep_outgoing::Fault;
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{
     JobName, Label, OperationError, Progress, ReadJobs, Refusal, SaveProgress, Saved, TakeLease, Trouble, TypedRead,
+    TypedWrite,
 };
 use std::cell::{Cell, RefCell};
 use std::sync::atomic::Ordering;
@@ -27,13 +28,13 @@ const TROUBLE_RENEWAL_US: u64 = 60_000_000;
 const TROUBLE_KEPT_US: u64 = 3_600_000_000;
 
 /// Another gateway has taken the lease.
-pub(super) struct Lost;
+pub struct Lost;
 
 /// A job, while this gateway holds its lease.
-pub(super) struct Lease<'a> {
-    pub(super) api: &'a ClientApi,
+pub struct Lease<'a> {
+    pub api: &'a ClientApi,
     pub(super) job: JobName,
-    pub(super) number: Timestamp,
+    pub number: Timestamp,
     /// As the former holder left it.
     pub(super) found: Progress,
     trouble: RefCell<Option<Trouble>>,
@@ -42,7 +43,7 @@ pub(super) struct Lease<'a> {
 }
 
 /// Runs `work` under each lease that this gateway gets. `work` is cancelled when the lease is lost.
-pub(super) async fn compete(api: &ClientApi, job: JobName, gateway: &Label, work: impl AsyncFn(&Lease<'_>)) {
+pub async fn compete(api: &ClientApi, job: JobName, gateway: &Label, work: impl AsyncFn(&Lease<'_>)) {
     let mut is_first = true;
     let verb = if job == JobName::Certificate { "renews it" } else { "sends" };
     loop {
@@ -74,8 +75,8 @@ async fn acquire<'a>(
 ) -> Result<Option<Lease<'a>>, Failure> {
     let read = async || Ok::<_, Failure>(api.service.read_as_operator(ReadJobs).await?.remove(&job));
     let known = read().await?;
-    // The first device begins the push job. Until then, a cluster writes nothing for it.
-    if known.is_none() && job == JobName::Push {
+    // The first device begins the push job, and the first app that of apps. Until then, nothing is written for them.
+    if known.is_none() && matches!(job, JobName::Push | JobName::Apps) {
         return Ok(None);
     }
     let (current, is_restart) = (known.and_then(|known| known.lease), std::mem::take(is_first));
@@ -99,7 +100,7 @@ async fn acquire<'a>(
 
 impl Lease<'_> {
     /// Retries until the primary answers from a state that includes `entry`. Replicas can report an entry earlier.
-    pub(super) async fn read<R: TypedRead>(&self, read: R, entry: Index) -> R::Answer {
+    pub async fn read<R: TypedRead>(&self, read: R, entry: Index) -> R::Answer {
         loop {
             match self.api.service.fetch_as_operator(read.clone()).await {
                 Ok((answer, receipt)) if receipt.index >= entry => return answer,
@@ -111,17 +112,21 @@ impl Lease<'_> {
 
     /// Retries until it is stored. Returns the timestamp of the write.
     pub(super) async fn save(&self, saved: Saved) -> Result<Timestamp, Lost> {
-        let save = SaveProgress { job: self.job, lease: self.number, saved: saved.into() };
+        self.write(SaveProgress { job: self.job, lease: self.number, saved: saved.into() }).await.map(|done| done.at)
+    }
+
+    /// Retries a write that names this lease.
+    pub async fn write<W: TypedWrite + Clone>(&self, write: W) -> Result<W::Answer, Lost> {
         loop {
-            match self.api.service.write_as_operator(save.clone()).await {
-                Ok(done) => return Ok(done.at),
+            match self.api.service.write_as_operator(write.clone()).await {
+                Ok(done) => return Ok(done),
                 Err(Failure::Operation(OperationError::Refused(Refusal::LeaseLost))) => return Err(Lost),
                 Err(_) => sleep(HEARTBEAT).await,
             }
         }
     }
 
-    pub(super) fn counts(&self) -> &Counts {
+    pub fn counts(&self) -> &Counts {
         &self.api.outgoing.counts[self.job as usize]
     }
 

@@ -2,7 +2,7 @@
 
 mod alerts;
 pub mod certificate;
-mod lease;
+pub mod lease;
 pub mod mail;
 pub mod push;
 mod quiet;

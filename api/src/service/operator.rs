@@ -29,7 +29,7 @@ impl ClientService {
         Ok(self.fetch_as_operator(read).await?.0)
     }
 
-    pub(crate) async fn fetch_as_operator<R: TypedRead>(&self, read: R) -> Result<(R::Answer, Receipt), Failure> {
+    pub async fn fetch_as_operator<R: TypedRead>(&self, read: R) -> Result<(R::Answer, Receipt), Failure> {
         let reading = self.fetch(By { caller: caller(), read }).await?;
         let receipt = reading.receipt();
         Ok((reading.answer()?, receipt))

@@ -1,7 +1,9 @@
 //! The clients at this gateway that send or want signals. A client is one tab or one app of a user.
 
+use bytestring::ByteString;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChannelName, UserName};
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{BuildHasher, RandomState};
 use std::time::Instant;
@@ -13,7 +15,7 @@ const CLIENTS_MAX: usize = 20;
 const NOTICES_MAX: usize = 64;
 
 /// A client chooses its id. Each user has ids of their own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ClientId(pub u64);
 
 /// A client's state.
@@ -29,8 +31,22 @@ pub struct Interest {
 /// A signal, as a client gets it.
 #[derive(Clone, Debug)]
 pub enum Notice {
-    Presence { user: UserName, is_active: bool },
-    Typing { user: UserName, channel: ChannelName, thread: Option<Timestamp> },
+    Presence {
+        user: UserName,
+        is_active: bool,
+    },
+    Typing {
+        user: UserName,
+        channel: ChannelName,
+        thread: Option<Timestamp>,
+    },
+    /// For one client of the user, or for all.
+    OfApp {
+        user: UserName,
+        client: Option<ClientId>,
+        json: ByteString,
+    },
+    AppsChanged,
 }
 
 /// The hash of a user or of a conversation.
@@ -148,9 +164,19 @@ impl Clients {
         let (topic, except) = match notice {
             Notice::Presence { user, .. } => (self.hasher.hash_one(user), None),
             Notice::Typing { user, channel, .. } => (self.of_channel(channel), Some(user)),
+            Notice::OfApp { user, client, .. } => {
+                let all = self.by_user.get(user).into_iter().flatten();
+                let chosen = all.filter(|(id, _)| client.is_none_or(|client| client == **id));
+                return self.send(chosen.map(|(_, client)| &client.number), None, notice);
+            }
+            Notice::AppsChanged => return self.send(self.receivers.streams.keys(), None, notice),
         };
-        let Receivers { by_topic, streams } = &self.receivers;
-        let all = by_topic.range((topic, 0)..=(topic, u64::MAX)).filter_map(|(_, number)| streams.get(number));
+        let all = self.receivers.by_topic.range((topic, 0)..=(topic, u64::MAX));
+        self.send(all.map(|(_, number)| number), except, notice);
+    }
+
+    fn send<'a>(&self, numbers: impl Iterator<Item = &'a u64>, except: Option<&UserName>, notice: &Notice) {
+        let all = numbers.filter_map(|number| self.receivers.streams.get(number));
         for (_, stream) in all.filter(|(owner, _)| Some(owner) != except) {
             let _ = stream.try_send(notice.clone()); // A signal may be lost.
         }

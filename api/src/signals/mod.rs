@@ -1,10 +1,15 @@
-//! Signals: presence, "is typing", and the heartbeats of leases. They pass between gateways in memory, and may be lost.
+//! Signals: presence, "is typing", the heartbeats of leases, and the traffic of apps.
+//! They pass between gateways in memory, and may be lost.
 //!
 //! Not here: the rights of a receiver (`events/subscription.rs`), and the relay (`lockstep_peer::signals`).
 
+mod apps;
 mod clients;
+mod ledger;
 
+pub use apps::{Shown, SocketLine, SocketReply, SocketRequest};
 pub use clients::{ClientId, Interest, Notice};
+pub use ledger::{Serial, Step, Surface, Verdict};
 
 use clients::Clients;
 use lockstep_actors::gateway::{GatewayHandle, SIGNAL_WAIT, SignalCursor};
@@ -21,6 +26,8 @@ use tokio::time::sleep;
 const ACTIVE_FOR: Duration = Duration::from_secs(75);
 /// The shortest time between two packets of a gateway, and between two polls.
 const PAUSE: Duration = Duration::from_millis(50);
+/// The same after a signal of an app, because a person may wait for the next one.
+const APP_PAUSE: Duration = Duration::from_millis(2);
 const RETRY: Duration = Duration::from_millis(250);
 const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -31,6 +38,7 @@ enum Signal {
     Active(UserName, bool),
     Typing(UserName, ChannelName, Option<Timestamp>),
     Holds(JobName, Timestamp),
+    App(Box<apps::AppSignal>),
 }
 
 /// A packet has only the last signal of each topic. So no user can flood the gateways.
@@ -41,20 +49,11 @@ enum Topic {
     Holds(JobName),
 }
 
-impl Signal {
-    fn topic(&self) -> Topic {
-        match self {
-            Self::Active(user, _) => Topic::Active(user.clone()),
-            Self::Typing(user, ..) => Topic::Typing(user.clone()),
-            Self::Holds(job, _) => Topic::Holds(*job),
-        }
-    }
-}
-
 #[derive(Default)]
 struct State {
     unsent: BTreeMap<Topic, Signal>,
     clients: Clients,
+    apps: apps::Apps,
     /// For each active user: the gateways that say so, and when they last did.
     active: HashMap<UserName, BTreeMap<u64, Instant>>,
     /// How long this gateway has been able to hear signals. A failover does not count.
@@ -79,12 +78,15 @@ impl State {
             }
             Signal::Typing(user, channel, thread) => self.clients.tell(&Notice::Typing { user, channel, thread }),
             Signal::Holds(job, lease) => drop(self.heartbeats.insert(job, (lease, self.listened))),
+            Signal::App(signal) => self.hear_of_app(*signal),
         }
     }
 
     fn sweep(&mut self, now: Instant) {
-        let inactive = self.clients.expire(now).into_iter().map(|user| Signal::Active(user, false));
-        self.unsent.extend(inactive.map(|signal| (signal.topic(), signal)));
+        let inactive =
+            self.clients.expire(now).into_iter().map(|user| (Topic::Active(user.clone()), Signal::Active(user, false)));
+        self.unsent.extend(inactive);
+        self.apps.sweep(now);
         let all = self.active.iter().flat_map(|(user, all)| all.iter().map(move |(gateway, at)| (user, gateway, at)));
         let old = all.filter(|(.., at)| now.duration_since(**at) > ACTIVE_FOR);
         for (user, gateway) in Vec::from_iter(old.map(|(user, gateway, _)| (user.clone(), *gateway))) {
@@ -102,11 +104,17 @@ struct Shared {
     id: u64,
     state: Mutex<State>,
     has_unsent: Notify,
+    has_unsent_of_apps: Notify,
 }
 
 impl Default for Signals {
     fn default() -> Self {
-        Self(Arc::new(Shared { id: fastrand::u64(..), state: Mutex::default(), has_unsent: Notify::new() }))
+        Self(Arc::new(Shared {
+            id: fastrand::u64(apps::SENDER + 1..),
+            state: Mutex::default(),
+            has_unsent: Notify::new(),
+            has_unsent_of_apps: Notify::new(),
+        }))
     }
 }
 
@@ -115,8 +123,8 @@ impl Signals {
         self.0.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn emit(&self, signal: Signal) {
-        self.state().unsent.insert(signal.topic(), signal);
+    fn emit(&self, topic: Topic, signal: Signal) {
+        self.state().unsent.insert(topic, signal);
         self.0.has_unsent.notify_one();
     }
 
@@ -127,11 +135,11 @@ impl Signals {
     /// Stores the state of a client for `ACTIVE_FOR`.
     pub fn update(&self, user: &UserName, client: ClientId, interest: &Interest) {
         let is_active = self.state().clients.update((user, client), interest, Instant::now() + ACTIVE_FOR);
-        self.emit(Signal::Active(user.clone(), is_active));
+        self.emit(Topic::Active(user.clone()), Signal::Active(user.clone(), is_active));
     }
 
     pub fn types(&self, user: UserName, channel: ChannelName, thread: Option<Timestamp>) {
-        self.emit(Signal::Typing(user, channel, thread));
+        self.emit(Topic::Typing(user.clone()), Signal::Typing(user, channel, thread));
     }
 
     /// The notices for a client's stream. The client ends with it.
@@ -142,7 +150,7 @@ impl Signals {
 
     /// Tells the other gateways that this one still works under a lease.
     pub fn holds(&self, job: JobName, lease: Timestamp) {
-        self.emit(Signal::Holds(job, lease));
+        self.emit(Topic::Holds(job), Signal::Holds(job, lease));
     }
 
     /// The lease of a job's last heartbeat.
@@ -176,7 +184,7 @@ impl Signals {
                 self.0.has_unsent.notify_one();
             }
         };
-        tokio::join!(self.send(&*gateway), self.receive(&*gateway), sweep);
+        tokio::join!(self.send(&*gateway), self.send_for_apps(&*gateway), self.receive(&*gateway), sweep);
     }
 
     fn hear_all(&self, gateway: u64, signals: Vec<Signal>) {
@@ -207,9 +215,13 @@ impl Signals {
             // A longer gap means that this process stood still.
             self.state().listened += std::mem::replace(&mut since, Instant::now()).elapsed().min(SIGNAL_WAIT + RETRY);
             let packets = page.packets.iter().filter_map(|packet| postcard::from_bytes(packet).ok());
-            packets.filter(|(from, _)| *from != self.0.id).for_each(|(from, signals)| self.hear_all(from, signals));
+            let mut pause = PAUSE;
+            for (from, signals) in packets.filter(|(from, _)| *from != self.0.id) {
+                self.hear_all(from, signals);
+                pause = if from == apps::SENDER { APP_PAUSE } else { pause };
+            }
             cursor = page.cursor;
-            sleep(PAUSE).await;
+            sleep(pause).await;
         }
     }
 }
@@ -232,7 +244,7 @@ impl Drop for Listener {
     fn drop(&mut self) {
         self.notices.close();
         let is_active = self.signals.state().clients.remove_closed(&self.user);
-        self.signals.emit(Signal::Active(self.user.clone(), is_active));
+        self.signals.emit(Topic::Active(self.user.clone()), Signal::Active(self.user.clone(), is_active));
     }
 }
 

@@ -81,6 +81,9 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
             )
             | AccountChange::Closed
             | AccountChange::JoinLinkSet { .. }
+            | AccountChange::AppAdded { .. }
+            | AccountChange::AppChanged { .. }
+            | AccountChange::AppRemoved { .. }
             | AccountChange::Added { .. }
             | AccountChange::Linked { .. }
             | AccountChange::EmailChanged { .. }

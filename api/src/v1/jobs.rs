@@ -24,7 +24,7 @@ struct TroubleJson<'a> {
 #[derive(Serialize, ToSchema)]
 #[schema(as = Job)]
 struct JobJson<'a> {
-    /// `push`, `mail` or `certificate`.
+    /// `push`, `mail`, `certificate` or `apps`. The `host` in a trouble of `apps` is the app's name.
     name: &'static str,
     /// The gateway that took the job's lease last.
     gateway: Option<&'a str>,

@@ -21,7 +21,7 @@ mod members;
 pub mod messages;
 mod openapi;
 mod paging;
-mod passwords;
+pub mod passwords;
 mod pictures;
 mod preferences;
 mod reactions;

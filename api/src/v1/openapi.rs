@@ -6,7 +6,7 @@ use crate::error::ApiError;
 use actix_web::http::Method;
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
-use std::sync::LazyLock;
+use std::sync::OnceLock;
 use utoipa::ToSchema;
 
 parameters! {
@@ -24,9 +24,10 @@ impl Call for GetDocument {
     type Body = ();
     type Answer<'a> = Document<'a>;
 
-    async fn handle(self, _: &Context<'_>, (): ()) -> Answered<Self> {
-        static JSON: LazyLock<Option<Box<RawValue>>> = LazyLock::new(|| to_raw_value(&document(&super::routes())).ok());
-        let json = JSON.as_deref().ok_or(ApiError::Internal("cannot serialize the document"))?;
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        static JSON: OnceLock<Option<Box<RawValue>>> = OnceLock::new();
+        let json = JSON.get_or_init(|| to_raw_value(&document(&context.site.routes.0)).ok());
+        let json = json.as_deref().ok_or(ApiError::Internal("cannot serialize the document"))?;
         Reply::sized(&Document(json), json.get().len())
     }
 }

@@ -148,7 +148,7 @@ pub(super) async fn user_of_link(context: &Context<'_>, secret: &str) -> Result<
 
 /// Requires the password if the caller is a browser's session. Otherwise a minute at somebody's browser would be enough
 /// for lasting access. Programs and the users of a sign-in proxy have no password to give.
-pub(super) async fn confirm(context: &Context<'_>, password: Option<String>) -> Result<(), ApiError> {
+pub async fn confirm(context: &Context<'_>, password: Option<String>) -> Result<(), ApiError> {
     let (Proof::Token(hash), service) = (context.caller.proof, &context.api.service) else { return Ok(()) };
     if service.resolve_token(hash).await?.kind != TokenKind::Browser {
         return Ok(());

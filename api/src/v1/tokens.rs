@@ -128,7 +128,7 @@ impl Call for Create {
 }
 
 /// Whether the cluster has this token. False after a repeated request, and also if the lookup fails.
-pub(super) async fn is_stored(context: &Context<'_>, hash: TokenHash) -> bool {
+pub async fn is_stored(context: &Context<'_>, hash: TokenHash) -> bool {
     context.api.service.token(hash).await.is_ok()
 }
 

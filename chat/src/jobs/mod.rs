@@ -27,10 +27,11 @@ pub enum JobName {
     Push,
     Mail,
     Certificate,
+    Apps,
 }
 
 impl JobName {
-    pub const ALL: [Self; 3] = [Self::Push, Self::Mail, Self::Certificate];
+    pub const ALL: [Self; 4] = [Self::Push, Self::Mail, Self::Certificate, Self::Apps];
 
     /// A stable name for programs and keys.
     pub fn as_str(self) -> &'static str {
@@ -38,6 +39,7 @@ impl JobName {
             Self::Push => "push",
             Self::Mail => "mail",
             Self::Certificate => "certificate",
+            Self::Apps => "apps",
         }
     }
 
@@ -116,7 +118,14 @@ pub(crate) fn begin(context: &mut Context<'_, '_, '_>, name: JobName) -> Result<
     Ok(())
 }
 
-fn require_lease(store: &Overlay<'_>, name: JobName, number: Option<Timestamp>) -> Validated {
+/// Also begins the job.
+pub(crate) fn set_progress(context: &mut Context<'_, '_, '_>, name: JobName, progress: Progress) -> Result<()> {
+    let job = Job { progress, ..find_or_new(context.store, name, context.at)? };
+    context.store.put(name.key(), encode(&job));
+    Ok(())
+}
+
+pub(crate) fn require_lease(store: &Overlay<'_>, name: JobName, number: Option<Timestamp>) -> Validated {
     let lease = store.read::<Job>(&name.key())?.and_then(|job| job.lease);
     require(lease.map(|lease| lease.number) == number, Refusal::LeaseLost)?;
     Ok(ChannelName::accounts())
@@ -192,8 +201,7 @@ impl Operation for SaveProgress {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
-        let job = Job { progress: self.saved.progress.clone(), ..find_or_new(context.store, self.job, context.at)? };
-        context.store.put(self.job.key(), encode(&job));
+        set_progress(context, self.job, self.saved.progress.clone())?;
         for (receiver, waiting) in self.saved.receivers.iter().take(RECEIVERS_MAX) {
             context.store.set(self.job.waiting_key(receiver), waiting.map(|waiting| encode(&(receiver, waiting))));
         }

@@ -12,6 +12,7 @@ pub use crate::access::ops::*;
 pub use crate::accounts::join_link::{SetJoinLink, UseJoinLink};
 pub use crate::accounts::ops::*;
 pub use crate::accounts::pictures::SetPicture;
+pub use crate::apps::ops::*;
 pub use crate::channels::closing::SetClosed;
 pub use crate::channels::ops::*;
 pub use crate::files::ops::*;
@@ -212,6 +213,8 @@ operations! {
     ChangeFactor since 10,
     SignOn since 10,
     PlaceFile since 10,
+    ChangeApp since 10,
+    SaveAppProgress since 10,
 }
 
 impl Action {

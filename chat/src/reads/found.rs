@@ -11,6 +11,7 @@ use crate::accounts::reads::{AccountPage, AuditPage};
 use crate::accounts::{Account, Token};
 use crate::alerts::audience::Audience;
 use crate::alerts::news::News;
+use crate::apps::StoredApp;
 use crate::channels::attributes::ChannelAttributes;
 use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
@@ -135,6 +136,7 @@ pub enum Found {
     SignIn(Box<SignInState>),
     FilePlace(Box<FilePlace>),
     References(Box<References>),
+    Apps(Vec<StoredApp>),
 }
 
 impl Found {
@@ -313,6 +315,7 @@ plain_answers! {
     News(Option<Box<News>>),
     ChannelKey(ChannelKey),
     Vault(Option<VaultRecord>),
+    Apps(Vec<StoredApp>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

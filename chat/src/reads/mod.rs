@@ -12,6 +12,7 @@ pub use crate::accounts::pictures::ReadPicture;
 pub use crate::accounts::reads::*;
 pub use crate::alerts::audience::{Audience, CIRCLES_MAX, Circle, ReadAudience};
 pub use crate::alerts::news::{Excerpt, Missed, News, ReadNews};
+pub use crate::apps::ReadApps;
 pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
 pub use crate::channels::renames::{ChannelKey, ReadChannelKey};
@@ -229,6 +230,7 @@ reads! {
     SignIn(ReadSignIn) since 10,
     FilePlace(ReadFilePlace) since 10,
     References(ReadReferences) since 10,
+    Apps(ReadApps) since 10,
 }
 
 impl Query {

@@ -40,6 +40,7 @@
 //! | `M` user, channel, id | the message mentions the user: one byte, or nothing before cluster version 10 |
 //! | `N` | the inbox: `inbox/keys.rs` |
 //! | `S` `j`, job | its lease and progress; `S` `w`, job, user, device is a receiver that waits (`jobs`) |
+//! | `S` `app`, name | an app; `S` `app-progress`, name is its position (`apps`) |
 //! | `S` `v`, number | a record that no user may read (`vault`) |
 //! | `S` `d`, user | the user's devices; `S` `k` is the cluster's key for them (`push`) |
 //! | `S` `a`, `l`, `q`, `r` or `x` | addresses, and mails with a link: `mail/mod.rs` |

@@ -72,6 +72,15 @@ pub enum AccountChange {
         user: Option<UserName>,
         act: SignInAct,
     },
+    AppAdded {
+        user: UserName,
+    },
+    AppChanged {
+        user: UserName,
+    },
+    AppRemoved {
+        user: UserName,
+    },
 }
 
 /// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
@@ -103,6 +112,9 @@ impl AccountChange {
     pub fn name(&self) -> &'static str {
         match self {
             Self::Closed => "cluster_closed",
+            Self::AppAdded { .. } => "app_added",
+            Self::AppChanged { .. } => "app_changed",
+            Self::AppRemoved { .. } => "app_removed",
             Self::Added { .. } => "user_added",
             Self::Linked { .. } => "link_created",
             Self::Disabled { .. } => "user_disabled",
@@ -141,6 +153,9 @@ impl AccountChange {
             Self::Reported(Act::SignInPause { user, .. }) | Self::SignIn { user, .. } => user.as_ref(),
             Self::Added { user, .. }
             | Self::Linked { user }
+            | Self::AppAdded { user }
+            | Self::AppChanged { user }
+            | Self::AppRemoved { user }
             | Self::EmailChanged { user }
             | Self::ResetRequested { user }
             | Self::Disabled { user }

@@ -1,7 +1,7 @@
 //! The reasons for which an operation or a read is refused.
 
 use crate::types::model::STARS_MAX;
-use crate::types::names::{ChannelName, UserName};
+use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::sign_in::SignInRefusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -109,6 +109,14 @@ pub enum Refusal {
     JoinLinkEnded,
     #[error("{0}")]
     SignIn(SignInRefusal),
+    #[error("there is no app {0}; an admin may have removed it")]
+    AppNotFound(UserName),
+    #[error("there is an app {0} already; change that one, or choose another name")]
+    AppExists(UserName),
+    #[error("another app has the command {0}; remove it there, or choose another one")]
+    CommandTaken(Label),
+    #[error("a team has at most 100 apps; remove one first")]
+    TooManyApps,
 }
 
 impl Refusal {
@@ -155,6 +163,8 @@ impl Refusal {
             Self::NoEmail(_) => "no_email",
             Self::AccountInUse(_) => "account_in_use",
             Self::TooManyMails => "too_many_mails",
+            Self::AppNotFound(_) => "app_not_found",
+            Self::AppExists(_) | Self::CommandTaken(_) | Self::TooManyApps => "app_conflict",
         }
     }
 }

@@ -18,12 +18,18 @@ pub enum Consumer {
     Client(Option<UserName>),
     /// Like `Client`, with only the messages of the user's conversations and inbox, and of these channels.
     Joined(UserName, Vec<ChannelName>),
+    /// An app may read all kept events, except personal ones. Without a position, it begins with the oldest.
+    App,
 }
 
 impl Consumer {
     /// With more entries to catch up on, it is cheaper to load again. Entries with only personal events do not count.
     pub(super) fn entries_behind_max(&self) -> u64 {
-        if matches!(self, Self::Joined(..)) { 2_000 } else { 10_000 }
+        match self {
+            Self::Joined(..) => 2_000,
+            Self::Unknown | Self::Gateway | Self::Client(_) => 10_000,
+            Self::App => u64::MAX,
+        }
     }
 
     /// Needs no lookup.
@@ -32,13 +38,14 @@ impl Consumer {
             Self::Unknown | Self::Gateway => true,
             Self::Client(user) => user.as_ref() == Some(only),
             Self::Joined(user, _) => user == only,
+            Self::App => false,
         })
     }
 
     /// The value of `FeedEvent::concerned`. `None` if the event is not wanted.
     pub(super) fn wants(&self, kv: &dyn ReadKv, event: &Event) -> Result<Option<Vec<UserName>>> {
         Ok(match self {
-            Self::Unknown | Self::Client(_) => Some(Vec::new()),
+            Self::Unknown | Self::Client(_) | Self::App => Some(Vec::new()),
             Self::Gateway => Some(concerned(kv, event, None)?),
             Self::Joined(user, named) => {
                 let (users, channel) = (concerned(kv, event, Some(user))?, event.change.channel());

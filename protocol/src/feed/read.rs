@@ -32,6 +32,7 @@ pub fn read_for<K: ReadKv>(
     }
     let Some(kept_from) = events::kept_from(kv)? else { return Ok(Feed::NoEvents) };
     let applied = store::state(kv)?.index;
+    let after = if after.is_none() && *consumer == Consumer::App { oldest(kv, kept_from)? } else { after };
     let from = after.map_or(applied, |after| after.index);
     let views = events::views_from(kv, from.min(applied))?;
     let Some(newest) = views.last().map(|(_, view)| *view) else { return Ok(Feed::Reset) };
@@ -54,6 +55,12 @@ pub fn read_for<K: ReadKv>(
     assert!(through.sort_key() >= after.sort_key(), "a page never ends before the requested position");
     let began = views.into_iter().filter(|(entry, _)| (after.index.next()..=through.index).contains(entry));
     Ok(Feed::Page(Page { events, views: began.collect(), through }))
+}
+
+fn oldest<K: ReadKv>(kv: &K, kept_from: Index) -> Result<Option<Position>, TableError> {
+    Ok(events::views_from(kv, kept_from)?
+        .first()
+        .map(|(first, view)| Position::after_entry(*view, kept_from.max(*first))))
 }
 
 /// The view that an entry belongs to.

@@ -151,6 +151,8 @@ fn s6_events_expire_with_the_keys_of_their_entry() {
     assert_eq!(names(&bench.page("3-4")).len(), 3, "those of slots 3 and 4 went");
     assert_eq!(bench.after("3-3"), Feed::Reset);
     assert_eq!(bench.after("3-4-0"), Feed::Reset, "the second event of slot 4 went, too");
+    let oldest = read_for(&bench.disk, &Consumer::App, None, MANY).expect("reads");
+    assert_eq!(oldest, bench.after("3-4"), "an app continues with the oldest event");
 }
 
 #[test]
@@ -294,4 +296,12 @@ fn s6_the_read_positions_of_others_cause_no_reset_and_are_left_out() {
     };
     assert_eq!((names(&page), page.through), (vec![("3-4-0".into(), "channel_created")], at("3-2084")));
     assert_eq!(add(3_000..5_000, &create), Feed::Reset);
+}
+
+#[test]
+fn an_app_may_be_further_behind_than_a_client() {
+    let mut bench = Bench::new();
+    posts(&mut bench, 10_002);
+    assert_eq!(bench.after("3-3"), Feed::Reset);
+    assert!(matches!(read_for(&bench.disk, &Consumer::App, Some(at("3-3")), MANY), Ok(Feed::Page(_))));
 }

@@ -35,6 +35,22 @@ impl Envelope {
     }
 }
 
+/// Slack's wrapper of an event.
+pub fn callback(event: &Value, id: &str, user_id: &str) -> Value {
+    let authorization = json!({ "team_id": TEAM, "user_id": user_id, "is_bot": true, "is_enterprise_install": false });
+    let seconds = event["event_ts"].as_str().and_then(|at| at.split('.').next()?.parse::<u64>().ok());
+    json!({
+        "type": "event_callback",
+        "team_id": TEAM,
+        "api_app_id": "ALOCKSTEP",
+        "event_id": format!("Ev{id}"),
+        "event_time": seconds.unwrap_or_default(),
+        "authorizations": [authorization],
+        "is_ext_shared_channel": false,
+        "event": event,
+    })
+}
+
 /// The envelopes of one socket that wait for an acknowledgement.
 #[derive(Default)]
 pub struct Envelopes {
@@ -47,20 +63,17 @@ impl Envelopes {
     /// Puts an event in an envelope. `user_id` is the app's own user.
     pub fn wrap(&mut self, event: &Value, user_id: &str, now: Instant) -> String {
         let id = fresh_key();
-        let authorization =
-            json!({ "team_id": TEAM, "user_id": user_id, "is_bot": true, "is_enterprise_install": false });
-        let seconds = event["event_ts"].as_str().and_then(|at| at.split('.').next()?.parse::<u64>().ok());
-        let payload = json!({
-            "type": "event_callback",
-            "team_id": TEAM,
-            "api_app_id": "ALOCKSTEP",
-            "event_id": format!("Ev{}", id.replace('-', "").to_ascii_uppercase()),
-            "event_time": seconds.unwrap_or_default(),
-            "authorizations": [authorization],
-            "is_ext_shared_channel": false,
-            "event": event,
-        });
-        let envelope = Envelope { number: self.count, payload: payload.to_string(), sent_at: now, tries: 1 };
+        let payload = callback(event, &id.replace('-', "").to_ascii_uppercase(), user_id).to_string();
+        self.add(id, payload, now)
+    }
+
+    pub fn has(&self, id: &str) -> bool {
+        self.by_id.contains_key(id)
+    }
+
+    /// Returns the text of the new envelope.
+    pub fn add(&mut self, id: String, payload: String, now: Instant) -> String {
+        let envelope = Envelope { number: self.count, payload, sent_at: now, tries: 1 };
         let text = envelope.text(&id);
         (self.bytes, self.count) = (self.bytes + envelope.bytes(), self.count + 1);
         self.by_id.insert(id, envelope);

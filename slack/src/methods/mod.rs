@@ -15,12 +15,12 @@
 //! `events`. `json` renders records, and `view` adds the forms that bots expect.
 
 pub mod blocks;
-mod chat;
+pub(crate) mod chat;
 pub mod content;
 mod conversations;
 mod destination;
 mod discord;
-mod envelopes;
+pub(crate) mod envelopes;
 pub mod events;
 mod files;
 mod history;
@@ -32,10 +32,10 @@ mod members;
 pub mod parameters;
 mod plain;
 pub mod refused;
-mod request;
+pub(crate) mod request;
 mod search;
 pub mod socket;
-mod table;
+pub(crate) mod table;
 pub mod upload;
 mod users;
 pub mod view;

@@ -3,13 +3,17 @@
 //! Python's client does not reassemble frames, so each event is one frame. That client also disconnects unless a pong
 //! echoes the payload of its ping. A client that reconnects gets no missed events. It reads the history after its last
 //! message instead.
+//!
+//! Not here: the sockets of apps, whose events wait (`apps/socket.rs`).
 
 use super::envelopes::Envelopes;
 use super::events;
-use super::json::Renderer;
 use super::parameters::Parameters;
+use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
+use super::view;
+use crate::apps::socket::{AppSocket, is_of_app};
 use actix_http::ws::CloseCode;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_api::error::ApiError;
@@ -23,14 +27,14 @@ use lockstep_api::parse::instants::now;
 use lockstep_api::parse::json_guard;
 use lockstep_api::service::Caller;
 use lockstep_api::state::ClientApi;
+use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::operation::{
-    By, Caller as QueryCaller, ChannelName, OperationError, Proof, ReadMembers, Refusal, UserName, slack,
+    Caller as QueryCaller, ChannelName, OperationError, Proof, Refusal, UserName, slack,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use std::borrow::Cow;
-use std::collections::HashMap;
 use std::time::{Duration, Instant};
 use tokio::time::{interval, interval_at};
 
@@ -70,8 +74,6 @@ struct Socket {
     envelopes: Option<Envelopes>,
     posts: queue::Sender<(String, Claim)>,
     budget: Budget,
-    /// Caches `is_group`. The members of a direct conversation never change.
-    groups: HashMap<ChannelName, bool>,
 }
 
 pub async fn open(
@@ -82,16 +84,31 @@ pub async fn open(
 ) -> Result<HttpResponse, ApiError> {
     let (me, caller, kind) = caller_of(api, ticket)?;
     let budget = admit(api, request, caller.holder())?;
-    let events = api.events.follow(caller.clone(), None, Wanted::default(), &budget).await?;
+    let is_app = kind == Kind::App && is_of_app(api, &me, &caller).await?;
+    let wanted = Wanted { is_joined: false, channels: is_app.then(ChannelName::accounts).into_iter().collect() };
+    let events = api.events.follow(caller.clone(), None, wanted, &budget).await?;
     let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max, &budget)?;
+    match caller.holder().filter(|_| is_app) {
+        Some(holder) => api.spawn_for(holder, AppSocket::new(api, &me, writer, budget.claim(0)).serve(reader, events)),
+        None => start(api, request, (me, caller, kind), (writer, reader), (events, budget)),
+    }
+    Ok(response)
+}
+
+fn start(
+    api: &Api,
+    request: &HttpRequest,
+    (me, caller, kind): (UserName, Caller<'static>, Kind),
+    (writer, reader): (Writer, Reader),
+    (events, budget): (Subscription, Budget),
+) {
     let sender = if let Proof::Token(hash) = caller.proof { Sender::Token(hash) } else { sender(api, request) };
     let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
     let holder = caller.holder().unwrap_or_else(|| holder(api, request));
     api.spawn_for(holder.clone(), post_all(api.clone(), (caller, me.clone(), sender), queue, writer.clone()));
     let envelopes = (kind == Kind::App).then(Envelopes::default);
-    let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, budget, groups: HashMap::new() };
+    let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, budget };
     api.spawn_for(holder, socket.serve(reader));
-    Ok(response)
 }
 
 fn caller_of(api: &ClientApi, ticket: &str) -> Result<(UserName, Caller<'static>, Kind), ApiError> {
@@ -224,16 +241,14 @@ impl Socket {
         Ok(())
     }
 
-    /// Whether a channel is a direct conversation with more than two members. False if the cluster does not answer.
-    async fn is_group(&mut self, channel: &ChannelName) -> bool {
-        if channel.is_direct() && !self.groups.contains_key(channel) {
-            let caller = QueryCaller { user: self.me.clone(), proof: Proof::Gateway };
-            let read = ReadMembers { channel: channel.clone(), limit: 2, after: None };
-            if let Ok(page) = self.api.service.read(By { caller, read }).await {
-                self.groups.insert(channel.clone(), page.has_more);
-            }
+    async fn render(&self, change: &FeedEvent) -> Result<Vec<Value>, SlackError> {
+        let mut all = events::for_reader(&self.api, &self.me, change).await?;
+        // Slack's RTM has no such event. Plain tokens have always got it.
+        let is_mention = |event: &Value| event["type"] == "app_mention";
+        if self.envelopes.is_none() && all.iter().any(is_mention) && view::is_bot(&self.api, &self.me).await? {
+            all.retain(|event| !is_mention(event));
         }
-        self.groups.get(channel) == Some(&true)
+        Ok(all)
     }
 
     /// Sends one item of the event stream. Returns a close code if the stream ends. The client then reconnects at any
@@ -250,14 +265,20 @@ impl Socket {
                 return Ok(Some(CloseCode::Away));
             }
             StreamItem::Event(frame) | StreamItem::ForYou(frame) => {
-                let is_group = self.is_group(frame.feed_event().event.change.channel()).await;
-                let renderer = Renderer { me: &self.me, url: &self.api.url };
+                let all = loop {
+                    match self.render(frame.feed_event()).await {
+                        Ok(all) => break all,
+                        Err(SlackError { code: "invalid_auth", .. }) => return Ok(Some(CloseCode::Policy)),
+                        Err(_) => self.writer.ping().await?,
+                    }
+                    tokio::time::sleep(POLL_INTERVAL).await;
+                };
                 let text_of = |event: Value| match &mut self.envelopes {
                     Some(envelopes) => envelopes.wrap(&event, &slack::user_id(self.me.as_str()), Instant::now()),
                     None => event.to_string(),
                 };
                 // No parsed event waits for a client that does not read.
-                let texts = Vec::from_iter(events::of(renderer, frame.feed_event(), is_group).into_iter().map(text_of));
+                let texts = Vec::from_iter(all.into_iter().map(text_of));
                 for text in texts {
                     self.writer.text(text).await?;
                 }

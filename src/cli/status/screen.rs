@@ -131,6 +131,7 @@ fn backup(cluster: &Value, now: Timestamp) -> Option<String> {
 fn job(job: &Value) -> String {
     let (name, verb) = match job["name"].as_str() {
         Some("push") => ("Push", "sent"),
+        Some("apps") => ("Delivery to apps", "done"),
         Some("certificate") => ("Certificate", "renewed"),
         _ => ("Mail", "sent"),
     };

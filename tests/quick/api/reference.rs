@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 fn derived() -> Value {
-    serde_json::to_value(document(&lockstep_api::v1::routes())).expect("JSON")
+    serde_json::to_value(document(&lockstep::gateway::routes())).expect("JSON")
 }
 
 #[test]

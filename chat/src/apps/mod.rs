@@ -1,0 +1,135 @@
+//! Apps. An app is a bot's account with settings, a signing secret, and a position in the events.
+//!
+//! The store keeps names and commands unique. Only gateways understand the other settings.
+
+pub mod ops;
+
+use crate::accounts;
+use crate::jobs::{self, JobName, Progress, Trouble};
+use crate::request::context::Context;
+use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::right::Right;
+use crate::sign_in::Concealed;
+use crate::table::failure::Failure;
+use crate::table::keys::{compose, under};
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, decode};
+use crate::types::names::{Label, UserName};
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// How long the state of the job shows a gap.
+const GAP_SHOWN_US: u64 = 24 * 3_600 * 1_000_000;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct AppSettings {
+    /// The bot's display name.
+    pub title: Label,
+    pub commands: Vec<Label>,
+    /// All settings. They are JSON, so that a later release can add fields.
+    pub json: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AppRecord {
+    /// Also the handle of the bot.
+    pub name: UserName,
+    pub created_at: Timestamp,
+    pub settings: AppSettings,
+    pub signing_secret: Concealed<String>,
+    /// An operator has allowed these addresses, so they may be private.
+    pub allowed_urls: Vec<String>,
+}
+
+/// How far the delivery of an app's events has come.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct AppProgress {
+    /// The app has all events up to this position.
+    pub position: String,
+    /// The time of the last event before `position`.
+    pub through: Timestamp,
+    /// The ids of later events that the app has, too.
+    pub finished: Vec<u64>,
+    /// Whether events wait because the app cannot be reached.
+    pub is_waiting: bool,
+    pub trouble: Option<Trouble>,
+    /// When the job last found that events had expired before the app got them.
+    pub gap_at: Option<Timestamp>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredApp {
+    pub record: AppRecord,
+    /// False while the bot's account is disabled.
+    pub is_active: bool,
+    pub progress: AppProgress,
+}
+
+fn key(name: &UserName) -> Vec<u8> {
+    compose(b'S', &["app", name.as_str()], None)
+}
+
+fn progress_key(name: &UserName) -> Vec<u8> {
+    compose(b'S', &["app-progress", name.as_str()], None)
+}
+
+fn all(store: &Overlay<'_>) -> Result<Vec<AppRecord>> {
+    let pairs = store.pairs(&under(&compose(b'S', &["app"], None), None))?;
+    pairs.into_iter().map(|(key, value)| decode(&key, &value)).collect()
+}
+
+/// Sums up all apps in the record of their job, which `lockstep status` shows.
+fn report(context: &mut Context<'_, '_, '_>) -> Result<()> {
+    let mut sum = Progress::default();
+    for AppRecord { name, .. } in all(context.store)? {
+        let one: AppProgress = context.store.read(&progress_key(&name))?.unwrap_or_default();
+        let gap = one.gap_at.filter(|at| context.at.0.saturating_sub(at.0) < GAP_SHOWN_US).map(|at| Trouble {
+            at,
+            host: name.to_string(),
+            cause: "the app has missed events that the cluster no longer keeps".to_owned(),
+        });
+        sum.retrying += u32::from(one.is_waiting);
+        sum.trouble = [sum.trouble, one.trouble, gap].into_iter().flatten().max_by_key(|trouble| trouble.at);
+    }
+    jobs::set_progress(context, JobName::Apps, sum)
+}
+
+/// Apps by name, with their secrets. For gateways and operators.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum ReadApps {
+    All,
+    Named(UserName),
+    WithCommand(Label),
+}
+
+impl Read for ReadApps {
+    type Output = Vec<StoredApp>;
+
+    const COST: Cost = Cost::Page;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        let records = match self {
+            Self::All => all(store)?,
+            Self::Named(name) => Vec::from_iter(store.read(&key(name))?),
+            Self::WithCommand(name) => {
+                all(store)?.into_iter().filter(|app| app.settings.commands.contains(name)).collect()
+            }
+        };
+        let complete = |record: AppRecord| {
+            let is_active = accounts::find_active(store, &record.name)?.is_some();
+            Ok(StoredApp { is_active, progress: store.read(&progress_key(&record.name))?.unwrap_or_default(), record })
+        };
+        records.into_iter().map(complete).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,49 @@
+//! Tests of the records of apps.
+
+use crate::testing::prelude::*;
+
+fn change(name: &str, change: AppChange) -> ChangeApp {
+    ChangeApp { name: UserName::new(name).expect("a name"), change: change.into() }
+}
+
+fn add(name: &str) -> ChangeApp {
+    let title = Label::new("/deploy").expect("a label");
+    let settings = AppSettings { commands: vec![title.clone()], title, json: String::new() };
+    let secrets = AppSecrets { token: TokenHash([77; 32]), signing_secret: Concealed(String::new()) };
+    change(name, AppChange::Add { settings, secrets, position: "1-1".to_owned() })
+}
+
+#[test]
+fn only_one_of_two_apps_gets_a_command() {
+    let mut cluster = Cluster::team(10);
+    let both = ["one", "two"].map(|name| cluster.operation("ada", Proof::Gateway, add(name)));
+    cluster.assert_first_invalidates_second(both);
+}
+
+#[test]
+fn an_admin_neither_reads_the_secrets_nor_allows_an_address() {
+    let mut cluster = Cluster::team(10);
+    cluster.operate(add("one"));
+    let allow = change("one", AppChange::Allow(Vec::new()));
+    assert_eq!(cluster.try_it("ada", Proof::Gateway, allow), refused(Refusal::AdminNeeded));
+    assert_eq!(cluster.read("ada", ReadApps::All), Err(Refusal::AdminNeeded));
+}
+
+#[test]
+fn progress_needs_the_lease_and_does_not_pass_to_a_later_app_of_the_name() {
+    let mut cluster = Cluster::team(10);
+    let first = cluster.operate(add("one"));
+    let lease =
+        cluster.operate(TakeLease { job: JobName::Apps, holder: Label::new("a").expect("a name"), replaces: None });
+    let progress = AppProgress { gap_at: Some(lease), ..AppProgress::default() };
+    let save = |lease| SaveAppProgress { lease, apps: vec![(add("one").name, first, progress.clone())] };
+    let has_trouble =
+        |cluster: &Cluster| cluster.read("ada", ReadJobs).expect("jobs")[&JobName::Apps].progress.trouble.is_some();
+    assert_eq!(cluster.try_it("operator", Proof::Operator, save(first)), refused(Refusal::LeaseLost));
+    cluster.operate(save(lease));
+    assert!(has_trouble(&cluster));
+    cluster.operate(change("one", AppChange::Remove));
+    cluster.operate(add("one"));
+    cluster.operate(save(lease));
+    assert!(!has_trouble(&cluster));
+}

@@ -1,0 +1,296 @@
+//! The calls with which admins manage apps.
+
+use super::app::{App, Credentials, not_found};
+use super::endpoint;
+use super::manifest::Draft;
+use super::settings::Settings;
+use actix_web::http::{Method, StatusCode};
+use lockstep_api::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_api::error::{ApiError, Code};
+use lockstep_api::json::Instant;
+use lockstep_api::v1::passwords::confirm;
+use lockstep_api::v1::tokens::is_stored;
+use lockstep_protocol::feed::Position;
+use lockstep_protocol::operation::{
+    AppChange, AppSecrets, ChangeApp, Invalid, ReadApps, ReadJobs, StoredApp, UserName,
+};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+const CHANGE_ERRORS: &[Code] = &[
+    Code::AppNotFound,
+    Code::AppConflict,
+    Code::UserExists,
+    Code::HandleReserved,
+    Code::PasswordNeeded,
+    Code::SignInNeeded,
+    Code::WrongPassword,
+    Code::TooManyTries,
+];
+
+parameters! {
+    /// Lists the apps without their secrets.
+    pub(super) struct List {}
+
+    /// Creates an app and its bot. An existing bot of this name becomes the app's.
+    pub(super) struct Create {}
+
+    /// Replaces the settings of an app.
+    pub(super) struct Change {
+        /// The app's name.
+        app: UserName,
+    }
+
+    /// Replaces the signing secret and all tokens of an app. A disabled bot is active again.
+    pub(super) struct Renew {
+        /// The app's name.
+        app: UserName,
+    }
+
+    /// Tests whether an app has a socket, or answers `url_verification`.
+    pub(super) struct Check {
+        /// The app's name.
+        app: UserName,
+    }
+
+    /// Removes an app, and revokes its tokens. The bot's messages stay.
+    pub(super) struct Remove {
+        /// The app's name.
+        app: UserName,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+struct AppTrouble {
+    at: Instant,
+    cause: String,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = App)]
+pub struct AppJson {
+    /// Also the handle of its bot.
+    name: String,
+    settings: Settings,
+    created_at: Instant,
+    /// Its open sockets, at all gateways.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = usize, required)]
+    sockets: Option<usize>,
+    /// Why events wait, or why the last one was given up.
+    trouble: Option<AppTrouble>,
+    /// When the gateway last found that the app had missed events.
+    gap_at: Option<Instant>,
+}
+
+impl From<StoredApp> for AppJson {
+    fn from(StoredApp { record, progress, .. }: StoredApp) -> Self {
+        Self {
+            name: record.name.to_string(),
+            created_at: Instant(record.created_at),
+            settings: App::from(record).settings,
+            sockets: None,
+            trouble: progress.trouble.map(|trouble| AppTrouble { at: Instant(trouble.at), cause: trouble.cause }),
+            gap_at: progress.gap_at.map(Instant),
+        }
+    }
+}
+
+fn shown(context: &Context<'_>, app: StoredApp) -> AppJson {
+    AppJson { sockets: Some(context.api.signals.sockets_of(&app.record.name).len()), ..app.into() }
+}
+
+/// The gateway reads apps as the operator. So another read must check the caller. Returns the position of that read.
+async fn require_admin(context: &Context<'_>) -> Result<Position, ApiError> {
+    context.read(ReadJobs).await?;
+    let receipt = context.receipt().ok_or(ApiError::Internal("a read has no receipt"))?;
+    Ok(Position::after_entry(receipt.view, receipt.index))
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct AppList {
+    apps: Vec<AppJson>,
+}
+
+impl Call for List {
+    const SPEC: Spec = Spec::new("apps", Method::GET, "/v1/apps", Rights::Admin);
+    type Body = ();
+    type Answer<'a> = AppList;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        require_admin(context).await?;
+        let all = context.api.service.read_as_operator(ReadApps::All).await?;
+        Reply::of(&AppList { apps: all.into_iter().map(|app| shown(context, app)).collect() })
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct AppDraft {
+    /// The handle of a new app's bot. The default follows from the manifest or the title.
+    name: Option<String>,
+    /// The text of a Slack app manifest, in JSON or YAML. It takes the place of `settings`.
+    manifest: Option<String>,
+    settings: Option<Settings>,
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for AppDraft {
+    const EXAMPLE: &str = r#"{"settings": {"title": "Deploy", "commands": [{"command": "/deploy"}]}}"#;
+}
+
+impl AppDraft {
+    fn read(&mut self) -> Result<Draft, Invalid> {
+        match (&self.manifest, self.settings.take()) {
+            (Some(text), None) => Draft::of_manifest(text),
+            (None, Some(settings)) => Ok(Draft { settings, ..Draft::default() }),
+            _ => Err(Invalid::new("settings", "send either `settings` or `manifest`")),
+        }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct ChangedApp {
+    app: AppJson,
+    /// The parts of the request that will not work.
+    warnings: Vec<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct CreatedApp {
+    #[serde(flatten)]
+    changed: ChangedApp,
+    #[serde(flatten)]
+    credentials: Credentials,
+}
+
+async fn change(
+    context: &Context<'_>,
+    name: UserName,
+    change: AppChange,
+    mut warnings: Vec<String>,
+) -> Result<ChangedApp, ApiError> {
+    context.write(ChangeApp { name: name.clone(), change: change.into() }).await?;
+    let stored = context.api.service.read_as_operator(ReadApps::Named(name.clone())).await?.pop();
+    let stored = stored.ok_or_else(|| not_found(&name))?;
+    let app = App::from(stored.record.clone());
+    if let Some(url) = &app.settings.url
+        && endpoint::policy(context.api, &app, url).check(url).await.is_err()
+    {
+        warnings.push(format!("The app gets no requests yet: {}.", endpoint::not_allowed(&app)));
+    }
+    Ok(ChangedApp { app: shown(context, stored), warnings })
+}
+
+async fn change_with_secrets(
+    context: &Context<'_>,
+    name: UserName,
+    make: impl FnOnce(AppSecrets) -> AppChange,
+    warnings: Vec<String>,
+) -> Result<CreatedApp, ApiError> {
+    let (credentials, secrets) = Credentials::generate(&context.api.url)?;
+    let token = secrets.token;
+    let changed = change(context, name, make(secrets), warnings).await?;
+    if !is_stored(context, token).await {
+        let cause =
+            "this request has taken effect, but its secrets cannot be shown again; make new secrets for the app";
+        return Err(ApiError::Interaction(Code::AppConflict, cause.to_owned()));
+    }
+    Ok(CreatedApp { changed, credentials })
+}
+
+impl Call for Create {
+    const SPEC: Spec = Spec::new("create_app", Method::POST, "/v1/apps", Rights::Admin)
+        .statuses(&[StatusCode::CREATED])
+        .errors(CHANGE_ERRORS);
+    type Body = AppDraft;
+    type Answer<'a> = CreatedApp;
+
+    async fn handle(self, context: &Context<'_>, mut body: AppDraft) -> Answered<Self> {
+        let position = require_admin(context).await?.to_string();
+        let draft = if body.manifest.is_none() && body.settings.is_none() { Draft::default() } else { body.read()? };
+        let name = draft.name(body.name.as_deref())?;
+        let settings = draft.settings.stored(&name)?;
+        confirm(context, body.password).await?;
+        let add = |secrets| AppChange::Add { settings, secrets, position };
+        Reply::of(&change_with_secrets(context, name, add, draft.warnings).await?)
+    }
+}
+
+impl Call for Change {
+    const SPEC: Spec = Spec::new("change_app", Method::PUT, "/v1/apps/{app}", Rights::Admin).errors(CHANGE_ERRORS);
+    type Body = AppDraft;
+    type Answer<'a> = ChangedApp;
+
+    async fn handle(self, context: &Context<'_>, mut body: AppDraft) -> Answered<Self> {
+        require_admin(context).await?;
+        if body.name.as_ref().is_some_and(|name| name != self.app.as_str()) {
+            return Err(Invalid::new("name", "an app keeps its name; change its title instead").into());
+        }
+        let draft = body.read()?;
+        let settings = draft.settings.stored(&self.app)?;
+        confirm(context, body.password).await?;
+        Reply::of(&change(context, self.app, AppChange::Set(settings), draft.warnings).await?)
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct AppRenewal {
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for AppRenewal {
+    const EXAMPLE: &str = "{}";
+}
+
+impl Call for Renew {
+    const SPEC: Spec =
+        Spec::new("renew_app", Method::POST, "/v1/apps/{app}/secrets", Rights::Admin).errors(CHANGE_ERRORS);
+    type Body = Option<AppRenewal>;
+    type Answer<'a> = CreatedApp;
+
+    async fn handle(self, context: &Context<'_>, body: Self::Body) -> Answered<Self> {
+        require_admin(context).await?;
+        confirm(context, body.and_then(|body| body.password)).await?;
+        Reply::of(&change_with_secrets(context, self.app, AppChange::Renew, Vec::new()).await?)
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct AppCheck {
+    ok: bool,
+    cause: Option<String>,
+}
+
+impl Call for Check {
+    const SPEC: Spec =
+        Spec::new("check_app", Method::POST, "/v1/apps/{app}/check", Rights::Admin).errors(&[Code::AppNotFound]);
+    type Body = ();
+    type Answer<'a> = AppCheck;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        require_admin(context).await?;
+        let cause = App::named(context.api, &self.app).await?.check(context.api).await.err();
+        Reply::of(&AppCheck { ok: cause.is_none(), cause })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct RemovedApp {
+    name: String,
+    removed: bool,
+}
+
+impl Call for Remove {
+    const SPEC: Spec =
+        Spec::new("remove_app", Method::DELETE, "/v1/apps/{app}", Rights::Admin).errors(&[Code::AppNotFound]);
+    type Body = ();
+    type Answer<'a> = RemovedApp;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(ChangeApp { name: self.app.clone(), change: AppChange::Remove.into() }).await?;
+        Reply::of(&RemovedApp { name: self.app.to_string(), removed: true })
+    }
+}

@@ -1,0 +1,95 @@
+//! The job that delivers events. The holder of its lease runs one `courier` for each app, and stores their progress.
+
+mod backlog;
+mod courier;
+
+use actix_web::web;
+use courier::Courier;
+use tokio::task::JoinSet;
+use lockstep_api::jobs::lease::{Lease, Lost, compete};
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::ids::{Index, Timestamp};
+use lockstep_protocol::operation::{AppProgress, JobName, Label, ReadApps, SaveAppProgress, StoredApp};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+/// How often the job reads the apps and stores its progress. After a crash, the events of this time come again.
+const INTERVAL: Duration = Duration::from_secs(1);
+
+struct Running {
+    stored: StoredApp,
+    progress: Rc<RefCell<AppProgress>>,
+    /// Dropping it ends the courier.
+    _task: JoinSet<()>,
+}
+
+/// Delivers whenever this gateway holds the lease. Needs an actix thread.
+pub async fn deliver_events(api: web::Data<ClientApi>, gateway: Label) {
+    let work = async |lease: &Lease<'_>| {
+        let mut job = Job { api: &api, lease, running: BTreeMap::new() };
+        while job.save().await.is_ok() {
+            job.follow(lease.read(ReadApps::All, Index(0)).await);
+            tokio::time::sleep(INTERVAL).await;
+        }
+    };
+    compete(&api, JobName::Apps, &gateway, work).await;
+}
+
+struct Job<'a> {
+    api: &'a web::Data<ClientApi>,
+    lease: &'a Lease<'a>,
+    /// By the app's time of creation.
+    running: BTreeMap<Timestamp, Running>,
+}
+
+impl Job<'_> {
+    /// Starts, replaces and ends couriers. A replacement continues from the progress in memory.
+    fn follow(&mut self, apps: Vec<StoredApp>) {
+        let (mut former, mut has_changed) = (std::mem::take(&mut self.running), false);
+        for stored in apps {
+            let running = match former.remove(&stored.record.created_at) {
+                Some(old) if (&old.stored.record, old.stored.is_active) == (&stored.record, stored.is_active) => {
+                    Running { stored, ..old }
+                }
+                old => {
+                    has_changed = true;
+                    let progress = old.map_or_else(|| Rc::new(stored.progress.clone().into()), |old| old.progress);
+                    let courier = Courier {
+                        api: self.api.clone(),
+                        app: stored.record.clone().into(),
+                        progress: progress.clone(),
+                    };
+                    let mut task = JoinSet::new();
+                    task.spawn_local(courier.run(stored.is_active));
+                    Running { stored, progress, _task: task }
+                }
+            };
+            self.running.insert(running.stored.record.created_at, running);
+        }
+        if has_changed || !former.is_empty() {
+            self.api.signals.apps_changed();
+        }
+    }
+
+    async fn save(&self) -> Result<(), Lost> {
+        let waiting = self.running.values().filter(|one| one.progress.borrow().is_waiting).count();
+        self.lease.counts().retrying.store(waiting as u64, Ordering::Relaxed);
+        let changed = self.running.values().filter_map(|Running { stored, progress, .. }| {
+            let now = progress.borrow().clone();
+            // The job's own writes move only the position. They must not cause further ones.
+            let is_news = AppProgress { position: now.position.clone(), ..stored.progress.clone() } != now;
+            is_news.then(|| (stored.record.name.clone(), stored.record.created_at, now))
+        });
+        let save = SaveAppProgress { lease: self.lease.number, apps: changed.collect() };
+        if save.apps.is_empty() { Ok(()) } else { self.lease.write(save).await.map(drop) }
+    }
+}
+
+impl Drop for Job<'_> {
+    fn drop(&mut self) {
+        self.lease.counts().retrying.store(0, Ordering::Relaxed);
+    }
+}

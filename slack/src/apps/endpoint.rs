@@ -1,0 +1,73 @@
+//! Sends requests to one address of an app, with Slack's signature.
+
+use super::app::{ANSWER_BYTES_MAX, App};
+use actix_web::http::Method;
+use data_encoding::HEXLOWER;
+use lockstep_api::call::bodies::JSON;
+use lockstep_api::parse::instants::now;
+use lockstep_api::parse::names::fresh_key;
+use lockstep_api::state::ClientApi;
+use lockstep_outgoing::http::{Client, Policy, Response};
+use lockstep_outgoing::{Next, Step};
+use ring::hmac;
+use serde_json::json;
+use std::sync::Arc;
+use url::Url;
+
+pub(super) struct Endpoint<'a> {
+    app: &'a App,
+    url: &'a str,
+    client: Client,
+}
+
+/// The gateway's rules, with an exception if an operator has allowed exactly this address.
+pub(super) fn policy(api: &ClientApi, app: &App, url: &String) -> Arc<Policy> {
+    let allowed = Url::parse(url).ok().filter(|_| app.record.allowed_urls.contains(url));
+    let host = allowed.and_then(|url| Some(format!("{}:{}", url.host_str()?, url.port_or_known_default()?)));
+    host.map_or_else(|| api.outgoing.policy.clone(), |host| api.outgoing.policy.with_exception(host).into())
+}
+
+pub(super) fn not_allowed(app: &App) -> String {
+    format!("the address is private or has no TLS; an operator allows it with `lockstep app allow {}`", app.name())
+}
+
+impl<'a> Endpoint<'a> {
+    pub(super) fn new(api: &ClientApi, app: &'a App, url: &'a String) -> Self {
+        Self { app, url, client: Client::new(policy(api, app, url)) }
+    }
+
+    /// The error is the cause, for admins.
+    pub(super) async fn post(&self, media_type: &str, body: &str, more: &[(&str, &str)]) -> Result<Response, String> {
+        let key = hmac::Key::new(hmac::HMAC_SHA256, self.app.record.signing_secret.0.as_bytes());
+        let seconds = (now().0 / 1_000_000).to_string();
+        let signature = hmac::sign(&key, format!("v0:{seconds}:{body}").as_bytes());
+        let signature = format!("v0={}", HEXLOWER.encode(signature.as_ref()));
+        let headers =
+            [("content-type", media_type), ("x-slack-request-timestamp", &seconds), ("x-slack-signature", &signature)];
+        let sent =
+            self.client.send((Method::POST, self.url), &[&headers, more].concat(), body.into(), ANSWER_BYTES_MAX).await;
+        sent.map_err(|fault| {
+            if (fault.step, fault.next) == (Step::Address, Next::GiveUp) {
+                not_allowed(self.app)
+            } else {
+                fault.to_string()
+            }
+        })
+    }
+
+    /// Slack's `url_verification`. It shows that the app itself answers, and not only a proxy before it.
+    pub(super) async fn verify(&self) -> Result<(), String> {
+        let challenge = fresh_key();
+        let mut payload = json!({ "type": "url_verification", "challenge": challenge });
+        self.app.address(&mut payload);
+        let Response { host, status, text, .. } = self.post(JSON, &payload.to_string(), &[]).await?;
+        match status {
+            200..300 if text.contains(&challenge) => Ok(()),
+            200..300 => Err(format!("{host} does not return the challenge of url_verification; check the address")),
+            401 | 403 => Err(format!("{host} answers with status {status}; check the app's signing secret")),
+            _ => Err(format!(
+                "{host} answers url_verification with status {status}; check the address and the app's log"
+            )),
+        }
+    }
+}

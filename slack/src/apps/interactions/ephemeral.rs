@@ -1,0 +1,112 @@
+//! Messages that only one person sees. They reach the person's open clients, and are never stored.
+
+use super::charge;
+use super::responses::Place;
+use crate::apps::app::read_as;
+use crate::methods::content::{Content, current};
+use crate::methods::refused::SlackError;
+use crate::methods::request::SlackRequest;
+use crate::methods::table::Answer;
+use lockstep_api::error::ApiError;
+use lockstep_api::guards::seals::Sealed;
+use lockstep_api::json::Id;
+use lockstep_api::signals::{Serial, Shown, Step, Surface, Verdict};
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{ChannelName, CheckWriter, Proof, Scope, TokenKind, UserName, slack};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// A view or an ephemeral message, as its client keeps it for later interactions.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Kept {
+    pub(super) surface: Surface,
+    /// `None` for a view.
+    pub(super) place: Option<Place>,
+    /// The view, or the extras of the message.
+    pub(super) json: String,
+}
+
+impl Sealed for Kept {
+    const PURPOSE: &str = "surface";
+}
+
+pub(super) async fn delete(api: &ClientApi, id: Serial, user: &UserName) -> Result<(), ApiError> {
+    let json = json!({ "type": "ephemeral_deleted", "id": Id(id.at()) }).to_string();
+    api.signals.agree(Step::Close(vec![id]), Some(Shown { user: user.clone(), client: None, json })).await.map(drop)
+}
+
+impl SlackRequest<'_> {
+    /// Fails unless the caller may post there. Returns the channel's key.
+    async fn check_poster(&self, channel: ChannelName) -> Result<ChannelName, SlackError> {
+        let check = CheckWriter { channel };
+        let checked = self.read_own(check.clone()).await;
+        if let (Err(SlackError { code: "missing_scope", .. }), Proof::Token(hash)) = (&checked, self.caller.proof)
+            && let TokenKind::Program { scope: Scope::Post, .. } = self.api.service.resolve_token(hash).await?.kind
+        {
+            return Ok(read_as(self.api, &self.me, check).await?);
+        }
+        checked
+    }
+
+    /// `chat.postEphemeral`. It needs a proof, because invented names would evade the quota.
+    pub async fn post_ephemeral(&self) -> Answer {
+        self.caller.require_proof()?;
+        let user = slack::user_of(self.parameters.needed("user")?);
+        let user = user.ok_or_else(|| SlackError::because("user_not_found", "user: must be the id of a user"))?;
+        let to = self.parameters.needed("channel")?;
+        let channel = match slack::user_of(to) {
+            Some(other) => self.open_with(vec![other]).await?.name,
+            None => self.destination(to).await?,
+        };
+        let id = Serial::fresh();
+        self.show_ephemeral(id, &user, self.check_poster(channel).await?).await?;
+        Ok(json!({ "message_ts": id.at().to_string() }))
+    }
+
+    /// Shows the message of this request, or replaces the one with this id.
+    pub(super) async fn show_ephemeral(
+        &self,
+        id: Serial,
+        user: &UserName,
+        channel: ChannelName,
+    ) -> Result<(), SlackError> {
+        let thread = self.parameters.text("thread_ts").map(Timestamp::parse).transpose();
+        let place =
+            Place { channel, thread: thread.map_err(|reason| SlackError::because("invalid_thread_ts", reason))? };
+        if !place.admits(self.api, user).await? {
+            return Err(SlackError::because("user_not_in_channel", "the user may not read this conversation"));
+        }
+        let content = Content::of(&self.parameters)?;
+        content.require_whole(&self.parameters)?;
+        let Content { text, extras } = content;
+        let extras = json!(extras.map(|extras| current(&extras, text.as_str())));
+        let (app, version) = (self.me.clone(), Serial::fresh());
+        let surface = Surface {
+            id,
+            version,
+            app,
+            user: user.clone(),
+            client: None,
+            below: Vec::new(),
+            external_id: String::new(),
+        };
+        let kept = Kept { surface, place: Some(place.clone()), json: extras.to_string() };
+        let signal = json!({
+            "type": "ephemeral",
+            "id": Id(id.at()),
+            "channel": place.channel,
+            "thread": place.thread.map(Id),
+            "user": self.me,
+            "text": text.as_str(),
+            "extras": extras,
+            "seal": self.api.seals.seal(&kept)?,
+        });
+        let shown = Shown { user: user.clone(), client: None, json: signal.to_string() };
+        charge(self.api, &self.me, shown.json.len())?;
+        match self.api.signals.agree(Step::Put { surface: kept.surface, replaces: None }, Some(shown)).await? {
+            Verdict::Done => Ok(()),
+            Verdict::Ended | Verdict::Replaced(_) => Err(SlackError::new("message_not_found")),
+        }
+    }
+}

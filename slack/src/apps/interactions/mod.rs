@@ -1,0 +1,228 @@
+//! The calls with which people use apps: commands, clicks, shortcuts and views.
+//!
+//! A client only names an element and a choice. The gateway builds the payload from the app's own blocks.
+
+mod actions;
+mod commands;
+mod ephemeral;
+mod inputs;
+pub(super) mod responses;
+mod submissions;
+mod views;
+
+use super::app::App;
+use super::settings::{Command, Shortcut};
+use crate::methods::TEAM;
+use crate::methods::refused::SlackError;
+use actix_web::http::Method;
+use lockstep_api::call::parameters::Value as _;
+use lockstep_api::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_api::error::{ApiError, Code};
+use lockstep_api::parse::json_guard;
+use lockstep_api::signals::{ClientId, Serial};
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::operation::{Invalid, ReadAccess, ReadApps, UserName, slack};
+use serde::{Deserialize, Serialize};
+use serde_json::value::RawValue;
+use serde_json::{Value, json};
+use std::time::Instant;
+use utoipa::ToSchema;
+use views::Trigger;
+
+const DOMAIN: &str = "lockstep";
+/// A signal counts once more in its sender's quota for each such part.
+const QUOTA_BYTES: usize = 8 << 10;
+
+parameters! {
+    /// Lists the apps with their commands and shortcuts.
+    pub(super) struct ListCommands {}
+
+    /// Sends a command, a click, a shortcut or a view to its app, and waits up to 3 s. A repeated request acts again.
+    pub(super) struct Interact {}
+}
+
+#[derive(Serialize, ToSchema)]
+struct AppOffer {
+    /// The app gets the clicks in the messages of this user.
+    name: String,
+    title: String,
+    commands: Vec<Command>,
+    shortcuts: Vec<Shortcut>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct CommandList {
+    apps: Vec<AppOffer>,
+}
+
+impl Call for ListCommands {
+    const SPEC: Spec = Spec::new("commands", Method::GET, "/v1/commands", Rights::Read);
+    type Body = ();
+    type Answer<'a> = CommandList;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.read_own(ReadAccess).await?;
+        let offer = |App { record, mut settings }| {
+            settings.set_url(None);
+            AppOffer {
+                name: record.name.to_string(),
+                title: settings.title,
+                commands: settings.commands,
+                shortcuts: settings.shortcuts,
+            }
+        };
+        Reply::of(&CommandList { apps: App::find(context.api, ReadApps::All).await?.into_iter().map(offer).collect() })
+    }
+}
+
+#[derive(Clone, Copy, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+enum InteractionKind {
+    Command,
+    Action,
+    Options,
+    Shortcut,
+    Submit,
+    Close,
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Interaction {
+    /// The id that the client's stream has in `signals`. Views open there.
+    client: String,
+    r#type: InteractionKind,
+    /// The conversation of a command.
+    channel: Option<String>,
+    thread: Option<String>,
+    /// The whole command, such as `/deploy web`.
+    text: Option<String>,
+    /// The id of the message that has the element, or that a shortcut is for.
+    message: Option<String>,
+    /// The seal of a view or of an ephemeral message.
+    seal: Option<String>,
+    /// `block_id`, `action_id`, and the element's value in Slack's form.
+    #[schema(value_type = Option<Object>)]
+    action: Option<Box<RawValue>>,
+    /// The values of all inputs, as in Slack's `state.values`.
+    #[schema(value_type = Option<Object>)]
+    values: Option<Box<RawValue>>,
+    /// The app of a shortcut.
+    app: Option<String>,
+    callback_id: Option<String>,
+    /// Whether `close` also closes the views below.
+    #[serde(default)]
+    all: bool,
+}
+
+impl JsonBody for Interaction {
+    const EXAMPLE: &str = r#"{"client": "5f3a9c", "type": "command", "channel": "general", "text": "/deploy web"}"#;
+}
+
+/// Empty, or with `options`, `option_groups`, `errors`, or `view_action` and `view`.
+#[derive(Serialize, ToSchema)]
+#[schema(value_type = Object)]
+pub(super) struct InteractionResult(Value);
+
+impl Call for Interact {
+    const SPEC: Spec = Spec::new("interact", Method::POST, "/v1/interactions", Rights::All).errors(&[
+        Code::UnknownCommand,
+        Code::AppNotFound,
+        Code::AppNotConnected,
+        Code::AppTimeout,
+        Code::AppFailed,
+        Code::AppNotInConversation,
+        Code::InteractionOutdated,
+        Code::ChannelNotFound,
+        Code::ChannelArchived,
+        Code::MessageNotFound,
+    ]);
+    type Body = Interaction;
+    type Answer<'a> = InteractionResult;
+
+    async fn handle(self, context: &Context<'_>, sent: Interaction) -> Answered<Self> {
+        let (api, user, client) = (context.api, context.me()?, ClientId::parse("client", &sent.client)?);
+        context.caller.require_proof()?;
+        context.check_writer(None).await?;
+        let trees = [&sent.action, &sent.values].into_iter().flatten().map(|json| json_guard::tree_bytes(json.get()));
+        let mut claim = api.memory.budget(responses::holder(&user)).claim(0);
+        claim.try_set(trees.sum())?;
+        let (action, values) = (tree("action", sent.action.as_deref())?, tree("values", sent.values.as_deref())?);
+        let person = Person { context, api, user, client, sent, action, values };
+        let answer = match person.sent.r#type {
+            InteractionKind::Command => person.command().await.map(|()| json!({})),
+            InteractionKind::Action => person.act().await.map(|()| json!({})),
+            InteractionKind::Shortcut => person.shortcut().await.map(|()| json!({})),
+            InteractionKind::Close => person.close().await.map(|()| json!({})),
+            InteractionKind::Options => person.options().await,
+            InteractionKind::Submit => person.submit().await,
+        };
+        Reply::of(&InteractionResult(answer?))
+    }
+}
+
+fn tree(field: &str, json: Option<&RawValue>) -> Result<Value, Invalid> {
+    let object = json_guard::tree(json.map_or("{}", RawValue::get)).filter(Value::is_object);
+    object.ok_or_else(|| Invalid::new(field, "must be a JSON object with few parts"))
+}
+
+fn needed<'a>(field: &str, text: &'a Option<String>) -> Result<&'a str, Invalid> {
+    text.as_deref().ok_or_else(|| Invalid::new(field, "is missing; this type of interaction needs it"))
+}
+
+fn text_of(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+fn list_of(value: &Value) -> &[Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
+}
+
+fn outdated() -> ApiError {
+    ApiError::Interaction(
+        Code::InteractionOutdated,
+        "this has changed or ended meanwhile. Look again, or start over".to_owned(),
+    )
+}
+
+fn invalid_answer(app: &App, error: &SlackError) -> ApiError {
+    let cause = error.detail.as_deref().unwrap_or(error.code);
+    app.error(Code::AppFailed, format!("got your request, but its answer cannot be shown: {cause}"))
+}
+
+/// Signals reach all gateways, so each sender has a quota.
+fn charge(api: &ClientApi, sender: &UserName, bytes: usize) -> Result<(), ApiError> {
+    let counted = (0..=bytes / QUOTA_BYTES).try_for_each(|_| api.signal_quotas.count(sender.clone(), Instant::now()));
+    counted.map_err(|_| ApiError::TooOften { seconds: 1 })
+}
+
+/// One interaction of a person who may write.
+struct Person<'a> {
+    context: &'a Context<'a>,
+    api: &'a ClientApi,
+    user: UserName,
+    client: ClientId,
+    sent: Interaction,
+    action: Value,
+    values: Value,
+}
+
+impl Person<'_> {
+    /// `stack` has the person's open views, from the bottom.
+    fn trigger(&self, app: &App, stack: Vec<Serial>) -> Result<String, ApiError> {
+        let (app, user) = (app.name().clone(), self.user.clone());
+        self.api.seals.seal(&Trigger { id: Serial::fresh(), app, user, client: self.client, stack })
+    }
+
+    /// Completes and sends an interactive payload. Returns the app's answer, or null.
+    async fn ask(&self, app: &App, kind: &str, mut payload: Value) -> Result<Value, ApiError> {
+        let name = self.user.as_str();
+        payload["type"] = json!(kind);
+        payload["user"] = json!({ "id": slack::user_id(name), "username": name, "name": name, "team_id": TEAM });
+        payload["team"] = json!({ "id": TEAM, "domain": DOMAIN });
+        (payload["enterprise"], payload["is_enterprise_install"]) = (Value::Null, json!(false));
+        charge(self.api, &self.user, payload.to_string().len())?;
+        let url = app.settings.options_url.as_ref().filter(|_| kind == "block_suggestion");
+        Ok(json_guard::tree(&app.ask(self.api, url, payload).await?).filter(Value::is_object).unwrap_or_default())
+    }
+}

@@ -1,0 +1,228 @@
+//! `response_url`: an address with which an app answers one interaction, without a token and at any gateway.
+
+use super::ephemeral;
+use crate::apps::app::{App, read_as};
+use crate::methods::chat::posted;
+use crate::methods::content::Content;
+use crate::methods::parameters::Parameters;
+use crate::methods::refused::SlackError;
+use crate::methods::request::{SlackRequest, write};
+use crate::methods::webhook;
+use actix_web::HttpResponse;
+use actix_web::http::Method;
+use lockstep_api::call::route::{Foreign, ForeignRequest, Handler};
+use lockstep_api::call::{Rights, Route, Spec};
+use lockstep_api::error::ApiError;
+use lockstep_api::guards::memory::Holder;
+use lockstep_api::guards::seals::Sealed;
+use lockstep_api::http::caller;
+use lockstep_api::service::Caller;
+use lockstep_api::signals::{Serial, Step, Verdict};
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{ChannelName, CheckWriter, Proof, ReadChannel, Text, UserName, slack};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::time::Duration;
+
+const LIFE: Duration = Duration::from_secs(30 * 60);
+const USES_MAX: u8 = 5;
+const ONLY_FOR_YOU: &str =
+    "This answer was meant for everybody here, but the app is not a member of this conversation.";
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Place {
+    pub(super) channel: ChannelName,
+    pub(super) thread: Option<Timestamp>,
+}
+
+impl Place {
+    /// The id and the name. The app does not learn the title of a private conversation here.
+    pub(super) async fn describe(&self, api: &ClientApi) -> Result<Value, ApiError> {
+        let name = match &self.channel {
+            channel if channel.is_direct() => "directmessage".to_owned(),
+            channel if channel.is_private() => "privategroup".to_owned(),
+            channel => {
+                let found = api.service.read_as_operator(ReadChannel { channel: channel.clone() }).await?;
+                found.attributes.name.as_ref().unwrap_or(channel).to_string()
+            }
+        };
+        Ok(json!({ "id": slack::channel_id(&self.channel), "name": name }))
+    }
+
+    pub(super) async fn admits(&self, api: &ClientApi, user: &UserName) -> Result<bool, ApiError> {
+        match read_as(api, user, CheckWriter { channel: self.channel.clone() }).await {
+            Err(error) if error.status().is_client_error() => Ok(false),
+            checked => checked.map(|_| true),
+        }
+    }
+}
+
+/// The message that `replace_original` and `delete_original` act on.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(super) enum Original {
+    Message(Timestamp),
+    Ephemeral(Serial),
+    /// The first ephemeral answer to a command or a shortcut. It has the id of the grant.
+    Answer,
+}
+
+/// The content of a `response_url`.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Grant {
+    id: Serial,
+    app: UserName,
+    /// Ends the address when the app gets new secrets.
+    secret_hash: [u8; 4],
+    user: UserName,
+    pub(super) place: Place,
+    original: Original,
+}
+
+impl Sealed for Grant {
+    const PURPOSE: &str = "response_url";
+}
+
+fn secret_hash(app: &App) -> [u8; 4] {
+    let hash = blake3::hash(app.record.signing_secret.0.as_bytes());
+    std::array::from_fn(|byte| hash.as_bytes()[byte])
+}
+
+pub(super) fn holder(user: &UserName) -> Holder {
+    Holder::User(user.to_string())
+}
+
+fn is_for_all(message: &Parameters) -> bool {
+    message.text("response_type") == Some("in_channel")
+}
+
+fn has_content(message: &Parameters) -> bool {
+    let has = |name| message.json(name).is_some_and(|json| json.is_none_or(|json| *json != json!([])));
+    ["text", "markdown_text", "blocks", "attachments"].into_iter().any(has)
+}
+
+impl Grant {
+    pub(super) fn new(app: &App, user: &UserName, place: Place, original: Original) -> Self {
+        Self {
+            id: Serial::fresh(),
+            app: app.name().clone(),
+            secret_hash: secret_hash(app),
+            user: user.clone(),
+            place,
+            original,
+        }
+    }
+
+    pub(super) fn url(&self, api: &ClientApi) -> Result<String, ApiError> {
+        Ok(format!("{}/responses/{}", api.url, api.seals.seal(self)?))
+    }
+
+    /// A call of Slack's API as the bot. The app cannot name another conversation or message in it.
+    fn request<'a>(&self, api: &'a ClientApi, mut parameters: Parameters) -> SlackRequest<'a> {
+        parameters.0.insert("channel".to_owned(), slack::channel_id(&self.place.channel).into());
+        if let Original::Message(id) = self.original {
+            parameters.0.insert("ts".to_owned(), id.to_string().into());
+        }
+        if let Some(thread) = self.place.thread.filter(|_| parameters.text("thread_ts").is_none()) {
+            parameters.0.insert("thread_ts".to_owned(), thread.to_string().into());
+        }
+        let caller =
+            Caller { user: Some(self.app.to_string().into()), proof: Proof::Gateway, needs_origin_check: false };
+        let budget = api.memory.budget(holder(&self.app));
+        SlackRequest { api, parameters, caller, me: self.app.clone(), key: None, host: None, budget }
+    }
+
+    /// Others see the typed command only if the answer is for them, too.
+    pub(super) async fn answer_command(
+        &self,
+        api: &ClientApi,
+        typed: Text,
+        answer: Parameters,
+    ) -> Result<(), SlackError> {
+        if is_for_all(&answer) && self.place.admits(api, &self.app).await? {
+            let thread = self.place.thread.map(|id| id.to_string());
+            let post =
+                posted((self.place.channel.clone(), thread.as_deref()), false, Content { text: typed, extras: None })?;
+            write(&api.service, (&self.user, Proof::Gateway), None, post).await?;
+        }
+        if has_content(&answer) { self.add(&self.request(api, answer)).await } else { Ok(()) }
+    }
+
+    async fn show(&self, request: &SlackRequest<'_>, id: Serial) -> Result<(), SlackError> {
+        request.show_ephemeral(id, &self.user, self.place.channel.clone()).await
+    }
+
+    async fn add(&self, request: &SlackRequest<'_>) -> Result<(), SlackError> {
+        let api = request.api;
+        if is_for_all(&request.parameters) {
+            if self.place.admits(api, &self.app).await? {
+                return request.post().await.map(drop);
+            }
+            let note = Parameters::of_json(&json!({ "text": ONLY_FOR_YOU }).to_string())?;
+            self.show(request, Serial::fresh()).await?;
+            return self.show(&self.request(api, note), Serial::fresh()).await;
+        }
+        // The grant's own id counts the uses of the address, so its neighbour counts the answers.
+        let first = Step::Use { id: Serial(self.id.0 + 1), uses_max: 1 };
+        let is_first =
+            matches!(self.original, Original::Answer) && api.signals.agree(first, None).await? == Verdict::Done;
+        self.show(request, if is_first { self.id } else { Serial::fresh() }).await
+    }
+
+    async fn respond(&self, request: &SlackRequest<'_>) -> Result<(), SlackError> {
+        let sent = &request.parameters;
+        // After a click, replacing is the default. But an answer for one person must not land in a message for all.
+        let replaces_by_default = match self.original {
+            Original::Message(_) => sent.text("response_type") != Some("ephemeral"),
+            Original::Ephemeral(_) => true,
+            Original::Answer => false,
+        };
+        let replaces = sent.text("replace_original").map_or(replaces_by_default, |_| sent.is_true("replace_original"));
+        let deletes = sent.is_true("delete_original");
+        let id = if let Original::Ephemeral(id) = self.original { id } else { self.id };
+        match self.original {
+            _ if !deletes && !replaces => return self.add(request).await,
+            Original::Message(_) if deletes => drop(request.delete().await?),
+            Original::Message(_) => return request.update().await.map(drop),
+            Original::Ephemeral(_) | Original::Answer if !deletes && !is_for_all(sent) => {
+                return self.show(request, id).await;
+            }
+            Original::Ephemeral(_) | Original::Answer => ephemeral::delete(request.api, id, &self.user).await?,
+        }
+        if has_content(sent) { self.add(request).await } else { Ok(()) }
+    }
+}
+
+async fn receive(ForeignRequest { api, variables, request, payload }: ForeignRequest<'_>) -> Result<(), SlackError> {
+    let grant = api.seals.open::<Grant>(&variables.get("seal").unwrap_or_default());
+    let grant = grant.ok_or_else(|| SlackError::new("invalid_token"))?;
+    if grant.id.age() > LIFE || secret_hash(&App::named(api, &grant.app).await?) != grant.secret_hash {
+        return Err(SlackError::new("expired_url"));
+    }
+    caller::admit(api, request, Some(holder(&grant.app)))?;
+    let mut sent = Parameters::of(api, request, payload).await?;
+    if let Some(json) = sent.text("payload") {
+        sent = Parameters::of_json(json)?;
+    }
+    if api.signals.agree(Step::Use { id: grant.id, uses_max: USES_MAX }, None).await? != Verdict::Done {
+        return Err(SlackError::new("used_url"));
+    }
+    grant.respond(&grant.request(api, sent)).await
+}
+
+async fn serve(request: ForeignRequest<'_>) -> HttpResponse {
+    match receive(request).await.map_err(|error| error.replace_code("app_not_found", "expired_url")) {
+        Ok(()) => HttpResponse::Ok().content_type("text/plain").body("ok"),
+        Err(SlackError { code: code @ ("invalid_token" | "expired_url" | "used_url"), .. }) => {
+            HttpResponse::NotFound().content_type("text/plain").body(code)
+        }
+        Err(error) => webhook::refusal(&error),
+    }
+}
+
+pub(in crate::apps) fn route() -> Route {
+    let foreign =
+        Foreign { serve: |request| Box::pin(serve(request)), refuse: |error| webhook::refusal(&error.into()) };
+    let spec = Spec::new("response_url", Method::POST, "/responses/{seal}", Rights::Everybody).for_any_host();
+    Route { spec, handler: Handler::Foreign(foreign) }
+}

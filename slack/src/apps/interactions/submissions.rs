@@ -1,0 +1,82 @@
+//! A person submits or closes a view.
+
+use super::views::{View, stack_of};
+use super::{Person, invalid_answer, outdated};
+use crate::apps::app::App;
+use crate::methods::refused::SlackError;
+use crate::methods::table::Answer;
+use lockstep_api::error::ApiError;
+use lockstep_api::parse::json_guard;
+use lockstep_api::signals::{Serial, Step, Surface};
+use serde_json::{Value, json};
+use std::time::Duration;
+
+impl Person<'_> {
+    async fn view(&self, grace: Duration) -> Result<(App, Surface, Value), ApiError> {
+        let kept = self.kept(grace).await?;
+        let view = json_guard::tree(&kept.json).filter(|_| kept.place.is_none()).ok_or_else(outdated)?;
+        Ok((App::named(self.api, &kept.surface.app).await?, kept.surface, view))
+    }
+
+    pub(super) async fn submit(&self) -> Result<Value, ApiError> {
+        let (app, surface, mut view) = self.view(Duration::ZERO).await?;
+        if view["submit"].is_null() {
+            return Err(outdated());
+        }
+        let (state, errors) = self.state(&app, &view);
+        if !errors.is_empty() {
+            return Ok(json!({ "errors": errors }));
+        }
+        view["state"] = state;
+        let payload =
+            json!({ "view": view, "response_urls": [], "trigger_id": self.trigger(&app, stack_of(&surface))? });
+        let answer = self.ask(&app, "view_submission", payload).await?;
+        match self.obey(surface, &answer).await {
+            // The app's call of `views.update` has overtaken its acknowledgement.
+            Err(SlackError { code: "hash_conflict", .. }) => Ok(json!({})),
+            obeyed => obeyed.map_err(|error| invalid_answer(&app, &error)),
+        }
+    }
+
+    async fn obey(&self, surface: Surface, answer: &Value) -> Answer {
+        let (action, stack, version) =
+            (answer["response_action"].as_str().unwrap_or_default(), stack_of(&surface), surface.version);
+        let surface = match action {
+            "errors" if answer["errors"].as_object().is_some_and(|all| all.values().all(Value::is_string)) => {
+                return Ok(json!({ "errors": answer["errors"] }));
+            }
+            "" | "clear" => {
+                let (closed, action) = if action == "clear" { (stack, action) } else { (vec![surface.id], "close") };
+                // The app has the submission. An error would make the person send it again.
+                let _ = self.api.signals.agree(Step::Close(closed), None).await;
+                return Ok(json!({ "view_action": action }));
+            }
+            "update" => surface,
+            "push" => Surface { id: Serial::fresh(), below: stack, external_id: String::new(), ..surface },
+            _ => {
+                return Err(SlackError::because(
+                    "invalid_arguments",
+                    "response_action is errors with texts, update, push or clear",
+                ));
+            }
+        };
+        let view = View::new(surface, &answer["view"])?;
+        let signal = view.signal(self.api, action)?;
+        view.store(self.api, Some(version), None).await?;
+        Ok(json!({ "view_action": action, "view": signal }))
+    }
+
+    pub(super) async fn close(&self) -> Result<(), ApiError> {
+        let (app, surface, mut view) = self.view(Duration::MAX).await?;
+        let is_cleared = self.sent.all || view["clear_on_close"] == true;
+        self.api
+            .signals
+            .agree(Step::Close(if is_cleared { stack_of(&surface) } else { vec![surface.id] }), None)
+            .await?;
+        if view["notify_on_close"] == true {
+            view["state"] = self.state(&app, &view).0;
+            self.ask(&app, "view_closed", json!({ "view": view, "is_cleared": is_cleared })).await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,145 @@
+//! Reads Slack's app manifest, in JSON or YAML.
+
+use super::settings::{BYTES_MAX, Command, Settings, Shortcut};
+use lockstep_protocol::operation::{Invalid, UserName};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+
+#[derive(Deserialize)]
+struct Manifest {
+    display_information: Display,
+    #[serde(default)]
+    features: Features,
+    #[serde(default)]
+    settings: Connection,
+    functions: Option<IgnoredAny>,
+}
+
+#[derive(Deserialize)]
+struct Display {
+    name: String,
+    description: Option<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Features {
+    bot_user: Option<BotUser>,
+    slash_commands: Vec<Command>,
+    shortcuts: Vec<Shortcut>,
+    app_home: Home,
+    assistant_view: Option<IgnoredAny>,
+    workflow_steps: Option<IgnoredAny>,
+    unfurl_domains: Option<IgnoredAny>,
+}
+
+#[derive(Deserialize)]
+struct BotUser {
+    display_name: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Home {
+    home_tab_enabled: bool,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Connection {
+    socket_mode_enabled: bool,
+    event_subscriptions: Subscriptions,
+    interactivity: Interactivity,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Subscriptions {
+    request_url: Option<String>,
+    bot_events: Vec<String>,
+    user_events: Vec<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Interactivity {
+    request_url: Option<String>,
+    message_menu_options_url: Option<String>,
+}
+
+/// An app as an admin has described it.
+#[derive(Default)]
+pub struct Draft {
+    /// The bot's name in a manifest.
+    pub bot_name: Option<String>,
+    pub settings: Settings,
+    /// The parts of a manifest that have no effect.
+    pub warnings: Vec<String>,
+}
+
+fn parse(text: &str) -> Result<Manifest, String> {
+    if text.len() > 2 * BYTES_MAX {
+        return Err("it has more than 64 KiB".to_owned());
+    }
+    if text.trim_start().starts_with('{') {
+        return serde_json::from_str(text).map_err(|error| error.to_string());
+    }
+    // Aliases can make a short text very large.
+    let options = serde_saphyr::options! {
+        budget: serde_saphyr::budget! { max_aliases: 100, max_depth: 32, max_total_scalar_bytes: 4 * BYTES_MAX, },
+        with_snippet: false,
+    };
+    serde_saphyr::from_str_with_options(text, options).map_err(|error| error.to_string())
+}
+
+impl Manifest {
+    fn warnings(&self) -> Vec<String> {
+        let Self { features, settings, functions, .. } = self;
+        let lacks = [
+            (features.app_home.home_tab_enabled, "home tab"),
+            (features.assistant_view.is_some(), "assistant view"),
+            (features.workflow_steps.is_some() || functions.is_some(), "workflows"),
+            (features.unfurl_domains.is_some(), "link previews from apps"),
+            (!settings.event_subscriptions.user_events.is_empty(), "events on behalf of users"),
+        ];
+        let used = lacks.into_iter().filter(|(is_used, _)| *is_used);
+        used.map(|(_, lack)| format!("Lockstep has no {lack}. This part of the manifest has no effect.")).collect()
+    }
+}
+
+impl Draft {
+    pub fn of_manifest(text: &str) -> Result<Self, Invalid> {
+        let unreadable =
+            |cause| Invalid::new("manifest", format!("this is no Slack app manifest in JSON or YAML: {cause}"));
+        let manifest = parse(text.trim_start_matches('\u{feff}')).map_err(unreadable)?;
+        let warnings = manifest.warnings();
+        let Manifest { display_information: display, features, settings: connection, .. } = manifest;
+        let mut settings = Settings {
+            title: display.name,
+            description: display.description.unwrap_or_default(),
+            url: connection.interactivity.request_url,
+            events_url: connection.event_subscriptions.request_url,
+            options_url: connection.interactivity.message_menu_options_url,
+            events: Some(connection.event_subscriptions.bot_events),
+            commands: features.slash_commands,
+            shortcuts: features.shortcuts,
+        };
+        let first = settings.urls().next().cloned().filter(|_| !connection.socket_mode_enabled);
+        if first.is_none() || settings.urls().all(|url| Some(url) == first.as_ref()) {
+            settings.set_url(None);
+        }
+        settings.url = first;
+        Ok(Self { bot_name: features.bot_user.map(|bot| bot.display_name), settings, warnings })
+    }
+
+    /// The chosen name, or else one that is made from the bot's name or the title.
+    pub fn name(&self, chosen: Option<&str>) -> Result<UserName, Invalid> {
+        let shown = self.bot_name.as_ref().unwrap_or(&self.settings.title).to_ascii_lowercase();
+        let words = shown.split(|one: char| !one.is_ascii_alphanumeric() && one != '_').filter(|word| !word.is_empty());
+        let made = Vec::from_iter(words).join("-");
+        let name = chosen.map(|name| name.trim().trim_start_matches('@')).filter(|name| !name.is_empty());
+        let unfit =
+            |invalid: Invalid| Invalid::new("name", format!("give the app a name for its bot: {}", invalid.reason));
+        UserName::handle(name.unwrap_or(&made)).map_err(unfit)
+    }
+}

@@ -1,0 +1,31 @@
+//! Apps: bots with commands, buttons and views, whose events wait for them. `docs/internals/apps.md` has the design.
+//!
+//! Reading order: `settings`, `manifest` and `app` (what an app is), `admin` (its calls), `endpoint` and `socket` (the
+//! two ways to it), `delivery` (events), `interactions` (people).
+
+pub mod admin;
+pub mod app;
+mod delivery;
+mod endpoint;
+mod interactions;
+pub mod manifest;
+pub mod settings;
+pub(crate) mod socket;
+
+pub use delivery::deliver_events;
+
+use lockstep_api::call::Route;
+
+pub fn routes() -> Vec<Route> {
+    vec![
+        Route::of::<interactions::ListCommands>(),
+        Route::of::<interactions::Interact>(),
+        Route::of::<admin::List>(),
+        Route::of::<admin::Create>(),
+        Route::of::<admin::Change>(),
+        Route::of::<admin::Renew>(),
+        Route::of::<admin::Check>(),
+        Route::of::<admin::Remove>(),
+        interactions::responses::route(),
+    ]
+}

@@ -1,0 +1,148 @@
+//! The settings of an app, and their limits.
+
+use lockstep_protocol::operation::{AppSettings, Invalid, Label, UserName};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use url::Url;
+use utoipa::ToSchema;
+
+pub(super) const BYTES_MAX: usize = 32 << 10;
+const COMMANDS_MAX: usize = 50;
+const COMMAND_CHARS_MAX: usize = 32;
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schema(as = AppSettings)]
+pub struct Settings {
+    /// The name that people see. The default is the app's name.
+    pub title: String,
+    pub description: String,
+    /// The address for signed requests. Without it, the app uses Socket Mode.
+    pub url: Option<String>,
+    /// Replaces `url` for events.
+    pub events_url: Option<String>,
+    /// Replaces `url` for the options of menus.
+    pub options_url: Option<String>,
+    /// Slack's names, such as `app_mention` and `message.im`. Null means all events.
+    pub events: Option<Vec<String>>,
+    pub commands: Vec<Command>,
+    pub shortcuts: Vec<Shortcut>,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
+#[schema(as = AppCommand)]
+pub struct Command {
+    /// Such as `/deploy`.
+    pub command: String,
+    #[serde(default)]
+    pub description: String,
+    #[serde(default)]
+    pub usage_hint: String,
+    /// Replaces the app's `url`. Only admins see it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub url: Option<String>,
+    /// Whether the app gets people, channels and links in Slack's markup.
+    #[serde(default)]
+    pub should_escape: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ShortcutKind {
+    Global,
+    Message,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
+#[schema(as = AppShortcut)]
+pub struct Shortcut {
+    pub r#type: ShortcutKind,
+    pub callback_id: String,
+    pub name: String,
+    #[serde(default)]
+    pub description: String,
+}
+
+fn require(is_fine: bool, field: &str, rule: impl Into<String>) -> Result<(), Invalid> {
+    if is_fine { Ok(()) } else { Err(Invalid::new(field, rule.into())) }
+}
+
+impl Settings {
+    pub fn urls(&self) -> impl Iterator<Item = &String> {
+        [&self.url, &self.events_url, &self.options_url]
+            .into_iter()
+            .chain(self.commands.iter().map(|one| &one.url))
+            .flatten()
+    }
+
+    /// Replaces all addresses. `None` chooses Socket Mode.
+    pub fn set_url(&mut self, url: Option<String>) {
+        (self.url, self.events_url, self.options_url) = (url, None, None);
+        self.commands.iter_mut().for_each(|command| command.url = None);
+    }
+
+    pub(super) fn wants(&self, event: &Value) -> bool {
+        let kind = event["type"].as_str().unwrap_or_default();
+        let narrow = match event["channel_type"].as_str().filter(|_| kind == "message") {
+            Some("channel") => "message.channels",
+            Some("group") => "message.groups",
+            Some("im") => "message.im",
+            Some("mpim") => "message.mpim",
+            _ => kind,
+        };
+        self.events.as_ref().is_none_or(|all| all.iter().any(|name| name == kind || name == narrow))
+    }
+
+    fn check_urls(&self) -> Result<(), Invalid> {
+        for text in self.urls() {
+            let fits = |url: Url| matches!(url.scheme(), "http" | "https") && !url.authority().contains('@');
+            let rule = format!("an address begins with https:// or http://, and has no user name; correct {text:?}");
+            require(Url::parse(text).is_ok_and(fits), "url", rule)?;
+            require(
+                self.url.is_some(),
+                "url",
+                "an app in Socket Mode has no addresses; set `url`, or remove the others",
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Also gives each command its slash and lower case.
+    fn command_names(&mut self) -> Result<Vec<Label>, Invalid> {
+        require(
+            self.commands.len() <= COMMANDS_MAX,
+            "commands",
+            format!("an app has at most {COMMANDS_MAX} commands"),
+        )?;
+        let mut names = Vec::new();
+        for Command { command, .. } in &mut self.commands {
+            let word = command.trim().trim_start_matches('/').to_lowercase();
+            let fits = (1..=COMMAND_CHARS_MAX).contains(&word.chars().count())
+                && word.chars().all(|one| one.is_alphanumeric() || "-_.".contains(one));
+            let rule =
+                format!("a command has 1 to {COMMAND_CHARS_MAX} letters, digits, dots, - and _; correct {command:?}");
+            require(fits, "commands", rule)?;
+            *command = format!("/{word}");
+            let name = Label::new(command)?;
+            require(!names.contains(&name), "commands", format!("{name} is listed twice; remove one"))?;
+            names.push(name);
+        }
+        Ok(names)
+    }
+
+    /// Checks the settings, and returns their stored form.
+    pub fn stored(mut self, name: &UserName) -> Result<AppSettings, Invalid> {
+        self.title = Some(self.title.trim()).filter(|title| !title.is_empty()).unwrap_or(name.as_str()).to_owned();
+        let title = Label::new(&self.title).map_err(|invalid| Invalid::new("title", invalid.reason))?;
+        self.check_urls()?;
+        let are_named = self.shortcuts.iter().all(|one| Label::new(&one.name).is_ok() && !one.callback_id.is_empty());
+        require(are_named, "shortcuts", "each shortcut needs a callback_id, and a name of 1 to 80 characters")?;
+        let (commands, json) = (self.command_names()?, json!(self).to_string());
+        require(
+            json.len() <= BYTES_MAX,
+            "settings",
+            "the settings of an app have at most 32 KiB; shorten the descriptions",
+        )?;
+        Ok(AppSettings { title, commands, json })
+    }
+}

@@ -1,0 +1,186 @@
+//! One socket of an app. It passes on the events and interactions that any gateway hands to it.
+//!
+//! Bolt acknowledges no event that it has no listener for. So later events do not wait for an acknowledgement.
+
+use super::app::{ANSWER_BYTES_MAX, App, PATIENCE, app_id};
+use crate::methods::envelopes::Envelopes;
+use actix_http::ws::CloseCode;
+use lockstep_api::error::{ApiError, Failure};
+use lockstep_api::events::{StreamItem, Subscription};
+use lockstep_api::guards::memory::Claim;
+use lockstep_api::http::queue::Closed;
+use lockstep_api::http::websocket::{Incoming, Reader, Writer};
+use lockstep_api::parse::names::fresh_key;
+use lockstep_api::service::Caller;
+use lockstep_api::signals::{SocketLine, SocketReply, SocketRequest};
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::operation::{ChannelName, CheckWriter, OperationError, ReadApps, Refusal, UserName};
+use serde::Deserialize;
+use serde_json::json;
+use serde_json::value::RawValue;
+use std::collections::HashMap;
+use std::time::{Duration, Instant};
+use tokio::time::{interval, interval_at, timeout};
+
+/// For each app, at all gateways together.
+const SOCKETS_MAX: usize = 10;
+const TICK: Duration = Duration::from_secs(1);
+const PING: Duration = Duration::from_secs(4);
+/// A socket without even a pong for this time is closed, so that another one gets its events.
+const SILENCE_MAX: Duration = Duration::from_secs(30);
+/// A closed socket still reports its last acknowledgements for this time. Those events are then not repeated.
+const LINGER: Duration = Duration::from_secs(5);
+
+#[derive(Deserialize)]
+struct Acknowledgement<'a> {
+    envelope_id: String,
+    #[serde(borrow)]
+    payload: Option<&'a RawValue>,
+}
+
+pub(crate) struct AppSocket {
+    line: SocketLine,
+    writer: Writer,
+    hello: String,
+    envelopes: Envelopes,
+    /// The envelope of each event that is not finished.
+    events: HashMap<u64, String>,
+    given_up: Vec<u64>,
+    /// The calls that wait for an acknowledgement, by envelope.
+    interactions: HashMap<String, (u64, Instant)>,
+    claim: Claim,
+}
+
+/// Whether the caller is an app. A claimed name is not enough, nor is a token that may only read.
+pub(crate) async fn is_of_app(api: &ClientApi, me: &UserName, caller: &Caller<'_>) -> Result<bool, ApiError> {
+    if caller.proven().is_none() || App::find(api, ReadApps::Named(me.clone())).await?.is_empty() {
+        return Ok(false);
+    }
+    match api.service.read(caller.asks_as(me, CheckWriter { channel: ChannelName::accounts() })).await {
+        Err(Failure::Operation(OperationError::Refused(Refusal::TokenTooWeak))) => return Ok(false),
+        checked => checked?,
+    };
+    let streams = api.signals.sockets_of(me).len();
+    if streams < SOCKETS_MAX { Ok(true) } else { Err(ApiError::TooManyOwnStreams { streams }) }
+}
+
+impl AppSocket {
+    pub(crate) fn new(api: &ClientApi, me: &UserName, writer: Writer, claim: Claim) -> Self {
+        let (line, count) = (api.signals.add_socket(me.clone()), api.signals.sockets_of(me).len());
+        let hello = json!({ "type": "hello", "num_connections": count, "connection_info": { "app_id": app_id(me) } });
+        let (envelopes, events, given_up, interactions) = Default::default();
+        Self { line, writer, hello: hello.to_string(), envelopes, events, given_up, interactions, claim }
+    }
+
+    /// `session` only tells when the token is revoked, or when the gateway stops.
+    pub(crate) async fn serve(mut self, reader: Reader, session: Subscription) {
+        let code = self.serve_until_closed(reader, session).await.unwrap_or_default();
+        self.line.announce(false);
+        let writer = self.writer.clone();
+        let _ = timeout(LINGER, async { tokio::join!(writer.close(code), self.linger()) }).await; // It never ends sooner.
+    }
+
+    async fn linger(&mut self) {
+        while let Some((call, request)) = self.line.requests.recv().await {
+            match request {
+                SocketRequest::Events(events) => {
+                    self.events.extend(events.into_iter().map(|(id, _)| (id, String::new())));
+                    self.report(call, false);
+                }
+                SocketRequest::Interaction { .. } => self.line.reply(call, SocketReply::Closed),
+            }
+        }
+    }
+
+    async fn serve_until_closed(
+        &mut self,
+        mut reader: Reader,
+        mut session: Subscription,
+    ) -> Result<Option<CloseCode>, Closed> {
+        let (mut items, mut tick, mut ping) =
+            (Vec::new(), interval(TICK), interval_at((Instant::now() + PING).into(), PING));
+        self.writer.text(std::mem::take(&mut self.hello)).await?;
+        loop {
+            self.claim.set(self.envelopes.bytes());
+            tokio::select! {
+                biased;
+                () = session.next(&mut items) => for item in items.drain(..) {
+                    if matches!(item, StreamItem::SignedOut) {
+                        return Ok(Some(CloseCode::Policy));
+                    } else if matches!(item, StreamItem::Stopping) {
+                        self.writer.text(json!({ "type": "disconnect", "reason": "refresh_requested" }).to_string()).await?;
+                        return Ok(Some(CloseCode::Away));
+                    }
+                },
+                incoming = reader.next() => match incoming {
+                    Ok(Incoming::Text(text)) => self.hear(text.as_bytes()),
+                    Ok(Incoming::Binary(bytes)) => self.hear(&bytes),
+                    Ok(Incoming::Ping(asked)) => self.writer.pong(asked).await?,
+                    Ok(Incoming::Close) => return Ok(None),
+                    Err(code) => return Ok(Some(code)),
+                },
+                _ = ping.tick() => self.writer.ping().await?,
+                _ = tick.tick() => match reader.heard_at.elapsed() > SILENCE_MAX {
+                    true => return Ok(Some(CloseCode::Away)),
+                    false => self.tick(reader.heard_at).await?,
+                },
+                Some((call, request)) = self.line.requests.recv() => self.pass_on(call, request).await?,
+            }
+        }
+    }
+
+    async fn tick(&mut self, heard_at: Instant) -> Result<(), Closed> {
+        self.line.announce(true);
+        self.interactions.retain(|_, (_, at)| at.elapsed() < PATIENCE);
+        // The envelopes' clock stands while the app is silent. So a frozen app uses up no tries.
+        for again in self.envelopes.overdue(heard_at) {
+            self.writer.text(again).await?;
+        }
+        self.given_up.extend(self.events.extract_if(|_, envelope| !self.envelopes.has(envelope)).map(|(id, _)| id));
+        Ok(())
+    }
+
+    fn hear(&mut self, message: &[u8]) {
+        let Ok(Acknowledgement { envelope_id, payload }) = serde_json::from_slice(message) else { return };
+        if let Some((call, _)) = self.interactions.remove(&envelope_id) {
+            let text = payload.map_or("", RawValue::get);
+            self.line
+                .reply(call, SocketReply::Acknowledged(text[..text.ceil_char_boundary(ANSWER_BYTES_MAX)].to_owned()));
+        } else if self.envelopes.has(&envelope_id) {
+            self.envelopes.acknowledge(&envelope_id);
+            self.events.retain(|_, envelope| *envelope != envelope_id);
+        }
+    }
+
+    fn report(&mut self, call: u64, is_open: bool) {
+        let (unfinished, given_up) = (self.events.keys().copied().collect(), std::mem::take(&mut self.given_up));
+        self.line.reply(call, SocketReply::Events { unfinished, given_up, is_open });
+    }
+
+    async fn pass_on(&mut self, call: u64, request: SocketRequest) -> Result<(), Closed> {
+        let mut texts = Vec::new();
+        match request {
+            SocketRequest::Events(events) => {
+                for (id, payload) in events {
+                    self.events.entry(id).or_insert_with(|| {
+                        let envelope = fresh_key();
+                        texts.push(self.envelopes.add(envelope.clone(), payload, Instant::now()));
+                        envelope
+                    });
+                }
+                self.report(call, true);
+            }
+            SocketRequest::Interaction { kind, payload } => {
+                let id = fresh_key();
+                texts.push(format!(
+                    r#"{{"type":"{kind}","envelope_id":"{id}","accepts_response_payload":true,"payload":{payload}}}"#
+                ));
+                self.interactions.insert(id, (call, Instant::now()));
+            }
+        }
+        for text in texts {
+            self.writer.text(text).await?;
+        }
+        Ok(())
+    }
+}

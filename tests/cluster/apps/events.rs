@@ -1,0 +1,126 @@
+//! The events of apps. An event that must not come is checked after a later one.
+
+use super::program::Program;
+use super::{NONE, private_channel, text};
+use crate::accounts::closed;
+use crate::gate::eventually;
+use crate::harness::{DEMO, Plan, gateway_name};
+use crate::http::Request;
+use crate::inbox::Person;
+use crate::push::job;
+use crate::slack::SMALL;
+use serde_json::json;
+use std::collections::BTreeMap;
+
+const CHANNELS: [&str; 4] = ["one", "two", "three", "four"];
+
+fn say(person: &Person<'_>, channel: &str, text: &str) -> String {
+    let path = format!("/v1/channels/{channel}/messages");
+    eventually("a post that no failover aborts", || {
+        let key = fastrand::u64(..).to_string();
+        let reply =
+            person.0.insist(&Request::post(&path, text).with("Authorization", person.1).with("Idempotency-Key", &key));
+        reply.json["message"]["id"].as_str().map(str::to_owned)
+    })
+}
+
+/// The ids of a channel's messages in the order of their first arrival. Checks the ids of repeats.
+fn arrivals(program: &Program, channel: &str) -> Vec<String> {
+    let (mut ids, mut first) = (BTreeMap::new(), Vec::new());
+    for one in program.state().heard.iter().filter(|one| one["event"]["text"] == channel) {
+        let ts = text(&one["event"]["ts"]).to_owned();
+        match ids.insert(text(&one["event_id"]).to_owned(), ts.clone()) {
+            Some(earlier) => assert_eq!(earlier, ts, "two events have one id"),
+            None => first.push(ts),
+        }
+    }
+    first
+}
+
+#[test]
+fn each_of_1000_events_arrives_in_order_while_the_app_its_gateway_and_the_primary_die() {
+    let (mut cluster, tokens) = closed(DEMO);
+    let (admin, web) = (&tokens["admin"], Program::over_http(&cluster, "web"));
+    let holder =
+        eventually("a lease", || (0..2).find(|n| job(&Person(&cluster, admin), "apps")["gateway"] == gateway_name(*n)));
+    let gateways = [holder, 1 - holder].map(|n| cluster.client_ports[n]);
+    let (programs, mut posted) =
+        ([web, Program::add(&cluster, "socket", &[]).connect(&gateways)], BTreeMap::<_, Vec<_>>::new());
+    for (n, channel) in CHANNELS.into_iter().cycle().take(1_000).enumerate() {
+        match n {
+            150 | 300 => programs.iter().for_each(|program| program.state().is_down = n == 150),
+            500 => cluster.gateways[holder].kill(),
+            600 => drop(programs.each_ref().map(|program| program.texts_through("taken over"))),
+            800 => {
+                cluster.gateways[holder].start();
+                let (_, primary) = cluster.primary();
+                cluster.node(primary).kill();
+            }
+            550 => drop(say(&Person(&cluster, admin), "general", "taken over")),
+            _ => {}
+        }
+        posted.entry(channel).or_default().push(say(&Person(&cluster, admin), channel, channel));
+    }
+    for (channel, posted) in posted {
+        for program in &programs {
+            let arrived = eventually("the last event", || {
+                Some(arrivals(program, channel)).filter(|all| all.contains(&posted[249]))
+            });
+            assert_eq!(arrived, posted);
+        }
+    }
+}
+
+#[test]
+fn waiting_events_obey_the_rights_of_today_and_reach_one_socket() {
+    let (cluster, tokens) = closed(Plan { gateways: 2, ..SMALL });
+    let (ada, app) = (Person(&cluster, &tokens["admin"]), Program::add(&cluster, "bot", &[]));
+    let [never, left, joined] = [&[][..], &["bot"], &["bot"]].map(|members| private_channel(&ada, members));
+    let deleted = say(&ada, "general", "deleted");
+    let direct = ada.does("POST", "/v1/conversations", &json!({ "members": ["bot"] }));
+    for (channel, said) in
+        [(&*never, "never"), (&left, "left"), (&joined, "joined"), (text(&direct["channel"]["name"]), "unwanted")]
+    {
+        say(&ada, channel, said);
+    }
+    eventually("a trouble", || (job(&ada, "apps")["trouble"]["host"] == "bot").then_some(()));
+    ada.does("DELETE", &format!("/v1/channels/{left}/members/bot"), NONE);
+    ada.does("DELETE", &format!("/v1/messages/{deleted}"), NONE);
+    say(&ada, "general", "last");
+    let first = app.connect(&cluster.client_ports[..1]);
+    let mut heard = first.texts_through("last");
+    heard.retain(|text| !text.contains("<@"));
+    assert_eq!(heard, ["joined", "last"]);
+    eventually("no trouble", || job(&ada, "apps")["trouble"].is_null().then_some(()));
+
+    let replicas = [first, app.connect(&cluster.client_ports[1..])];
+    let posted = Vec::from_iter((0..20).map(|_| say(&ada, "one", "one")));
+    let both =
+        || Some(replicas.each_ref().map(|one| arrivals(one, "one")).concat()).filter(|all| all.contains(&posted[19]));
+    assert_eq!(eventually("the last event", both), posted);
+}
+
+#[test]
+fn an_event_that_the_app_fails_on_does_not_stop_later_ones() {
+    let (cluster, tokens) = closed(SMALL);
+    let (web, socket) =
+        (Program::over_http(&cluster, "web"), Program::add(&cluster, "socket", &[]).connect(&cluster.client_ports));
+    for said in ["fails", "next"] {
+        say(&Person(&cluster, &tokens["admin"]), "general", said);
+    }
+    assert_eq!(socket.texts_through("next")[0], "fails");
+    assert_eq!(web.texts_through("next"), ["fails", "fails", "fails", "fails", "next"]);
+    assert!(cluster.gateway_metrics(0).expect("metrics").contains(r#"medium="apps",outcome="given_up"} 1"#));
+}
+
+#[test]
+#[ignore = "waits 30 s for the end of a silent socket"]
+fn the_events_of_a_frozen_socket_go_to_another_one() {
+    let (cluster, tokens) = closed(SMALL);
+    let spare = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);
+    let frozen = spare.connect(&cluster.client_ports);
+    frozen.state().is_frozen = true;
+    say(&Person(&cluster, &tokens["admin"]), "general", "hello");
+    assert_eq!(spare.texts_through("hello"), ["hello"]);
+    frozen.state().is_frozen = false;
+}
