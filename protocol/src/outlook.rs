@@ -6,8 +6,8 @@
 //! Not here: finding out which voters answer (the gateway does), and whether a primary serves.
 
 use crate::change::join;
-use crate::ids::{Address, NodeId, Voter};
-use crate::view::View;
+use crate::ids::{NodeId, Voter};
+use crate::view::{View, machine_of};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The search stops at this number of failures. More would be expensive, and add little.
@@ -110,7 +110,7 @@ impl MachineTolerance {
     pub fn new(view: &View, answers: &BTreeSet<Voter>, copies_min: u32) -> Option<Self> {
         let copies_min = usize::try_from(copies_min).unwrap_or(usize::MAX).max(1);
         let live = view.voters().filter(|peer| answers.contains(&peer.voter));
-        let host_of: BTreeMap<Voter, String> = live.map(|peer| (peer.voter, host(&peer.address))).collect();
+        let host_of: BTreeMap<Voter, String> = live.map(|peer| (peer.voter, machine_of(&peer.address))).collect();
         let hosts: Vec<&String> = BTreeSet::from_iter(host_of.values()).into_iter().collect();
         let survives = |gone: &[&String]| {
             let rest = host_of.iter().filter(|(_, host)| !gone.contains(host));
@@ -133,11 +133,6 @@ impl MachineTolerance {
             more => format!("any {} of the {count} machines may fail at once", number(more)),
         }
     }
-}
-
-fn host(address: &Address) -> String {
-    let host = address.as_str().rsplit_once(':').map_or(address.as_str(), |(host, _)| host).to_ascii_lowercase();
-    if host == "localhost" || host == "[::1]" { "127.0.0.1".to_owned() } else { host }
 }
 
 /// Whether the live voters could decide the next view, and hold enough copies in it.

@@ -99,12 +99,32 @@ impl View {
         self.voters().find(|peer| peer.address == *address).map(|peer| peer.voter)
     }
 
+    /// The votes that are lost with the machine at this address.
+    pub(crate) fn votes_near(&self, address: &Address) -> usize {
+        let machine = machine_of(address);
+        self.voters().filter(|peer| machine_of(&peer.address) == machine).count()
+    }
+
+    /// whether an unlisted witness gets a free place, or that of a witness whose machine has two votes more.
+    /// Each such exchange spreads the votes more evenly, so the exchanges end.
+    pub fn wants_witness_at(&self, address: &Address) -> bool {
+        let own = self.votes_near(address);
+        self.witnesses.len() + 1 < self.replicas.len()
+            || self.witnesses.values().any(|seat| self.votes_near(&seat.address) > own + 1)
+    }
+
     /// Section 3: more than half of the votes, or exactly half with the primary among them. Any two quorums intersect.
     pub fn is_quorum(&self, votes: &BTreeSet<Voter>) -> bool {
         let all = self.replicas.len() + self.witnesses.len();
         let yes = votes.iter().filter(|voter| self.seat(voter).is_some()).count();
         yes * 2 > all || (yes * 2 == all && votes.contains(&Voter::Replica(self.primary)))
     }
+}
+
+/// Voters with the same host in their address share a machine. No safety rule depends on it.
+pub(crate) fn machine_of(address: &Address) -> String {
+    let host = address.as_str().rsplit_once(':').map_or(address.as_str(), |(host, _)| host).to_ascii_lowercase();
+    if host == "localhost" || host == "[::1]" { "127.0.0.1".to_owned() } else { host }
 }
 
 #[cfg(test)]

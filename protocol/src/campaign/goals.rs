@@ -89,11 +89,12 @@ impl Goals {
         self.replica = Some(peer);
     }
 
-    /// returns true if the witness is a new goal and the view has room for it.
+    /// returns true if the witness is a new goal and the view has a place for it.
     pub fn add_witness(&mut self, now: Now, view: &View, peer: Peer) -> bool {
         let Voter::Witness(name) = &peer.voter else { return false };
         let room = view.witnesses.len() + self.witnesses.len() + 1 < view.replicas.len();
-        if !room || view.witnesses.contains_key(name) || self.witnesses.contains_key(name) {
+        let has_place = room || (self.witnesses.is_empty() && view.wants_witness_at(&peer.address));
+        if !has_place || view.witnesses.contains_key(name) || self.witnesses.contains_key(name) {
             return false;
         }
         self.add_primary_reason(now, Reason::WitnessJoined { name: name.clone() });
@@ -146,15 +147,19 @@ impl Goals {
         for (name, peer) in &self.witnesses {
             witnesses.entry(name.clone()).or_insert_with(|| Seat::of(peer));
         }
-        while witnesses.len() >= replicas.len() {
-            let spare = witnesses.keys().rev().find(|name| !view.witnesses.contains_key(*name));
-            let spare = spare.or_else(|| witnesses.keys().next_back()).cloned()?;
-            witnesses.remove(&spare);
-        }
         assert!(replicas.len() <= view.replicas.len() + 1, "one replica joins at a time (R-22)");
         assert!(view.replicas.contains_key(&primary), "the next primary is a replica of this view (S1)");
         let number = view.number.next();
-        Some(View { cluster: view.cluster, number, primary, replicas, witnesses, cause: cause.into() })
+        let mut next = View { cluster: view.cluster, number, primary, replicas, witnesses, cause: cause.into() };
+        while next.witnesses.len() >= next.replicas.len() {
+            // The machine with most votes gives one up. Among equals, a listed witness keeps its place.
+            let rank = |(name, seat): &(&WitnessName, &Seat)| {
+                (next.votes_near(&seat.address), !view.witnesses.contains_key(*name))
+            };
+            let spare = next.witnesses.iter().max_by_key(rank)?.0.clone();
+            next.witnesses.remove(&spare);
+        }
+        Some(next)
     }
 
     /// The cause that is decided with the view. It includes the voters' observations of a lost primary.

@@ -373,6 +373,20 @@ fn r24_a_witness_is_listed_when_there_is_room() {
     assert!(campaign.run.is_some());
 }
 
+#[test]
+fn r24_a_witness_on_a_machine_of_its_own_replaces_one_beside_a_replica() {
+    let on = |n, address| Peer { address: crate::ids::Address::new(address), ..witness(n) };
+    let ask = |view: &View, peer| {
+        let (mut goals, all) = (Goals::default(), view.voters().map(|peer| peer.voter).collect());
+        goals.add_witness(at(0), view, peer).then(|| goals.proposal(view, &node(2), &all, (*view.cause).clone()))?
+    };
+    let shared = ask(&view(1, 2, &[1, 2], 0), on(1, "1:2")).expect("a free place");
+    assert_eq!(ask(&shared, on(2, "2:2")), None, "no more machines could fail");
+    let spread = ask(&shared, on(3, "3:2")).expect("an exchange");
+    assert_eq!(Vec::from_iter(spread.voters()), [node(1), node(2), on(3, "3:2")]);
+    assert_eq!([on(1, "1:2"), on(4, "4:2")].map(|peer| ask(&spread, peer)), [None, None]);
+}
+
 /// Leaving out a slow replica would also remove the witness's place. Both would join again, in an endless loop
 /// (`lockstep sim --liveness --seed 66497`).
 #[test]

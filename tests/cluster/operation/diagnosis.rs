@@ -42,8 +42,8 @@ fn status_says_that_a_cluster_has_not_started_yet() {
 
 #[test]
 fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
-    // The view has room for one witness. The other gateways are known only by their probes.
-    let mut site = Site::new(&[1, 2], &[1, 2, 3]);
+    // The view has room for one witness, and the first has a machine of its own. The others are known only by their probes.
+    let mut site = Site::new(&[4, 2], &[1, 2, 3]);
     site.start(&["node-1", "node-2", "gateway-1"]);
     let gateway = |site: &Site, machine| format!("http://{}:8080", site.host(machine));
     site.wait_for(&["status", "--gateway", &gateway(&site, 1)], 0, &["witnesses gateway-1"]);
@@ -61,7 +61,7 @@ fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     let status = site.wait_for(&["status", "--gateway", &gateway(&site, 1)], 1, &["degraded", "silent for"]);
     assert!(status.lines().any(|line| line.starts_with("gateway-2 ") && line.contains("offline")), "{status}");
     site.operate(&["remove", "gateway-2"]).is(0, &["had no vote"]);
-    site.wait_for(STATUS, 0, &[&format!("Machines: the cluster stops without {}.", site.host(1))]);
+    site.wait_for(STATUS, 0, &["Machines: any one of the 3 machines may fail"]);
     site.operate(&["remove", "gateway-3"]).is(1, &["still runs"]);
 
     // The cluster expects a gateway that has voted even after the data nodes have forgotten its probes.
