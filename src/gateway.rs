@@ -13,7 +13,7 @@ use lockstep_api::call::{Route, Site};
 use lockstep_api::guards::limits::ClientLimits;
 use lockstep_api::guards::origins::{Origins, public_name};
 use lockstep_api::guards::proxies::Proxies;
-use lockstep_api::jobs::{self, certificate, retention};
+use lockstep_api::jobs::{self, certificate, chores, retention};
 use lockstep_api::outgoing::OutgoingOptions;
 use lockstep_api::parse::names::fresh_key;
 use lockstep_api::server::listener::{self as client_server, ClientServer};
@@ -137,7 +137,13 @@ pub(crate) fn start(
     if let (Some((wanted, listen)), Some(challenges), Some(tls)) = (acme, challenges, tls) {
         certificate::port::serve(challenges, api.clone()).map_err(|error| format!("{listen}: {error}"))?;
         let (api, holder) = (api.clone(), holder.clone());
-        actix_rt::spawn(async move { certificate::run(&api, &holder, &wanted, &tls).await });
+        actix_rt::spawn(async move { certificate::run(&api, holder.as_str(), &wanted, &tls).await });
+    } else {
+        let (service, holder) = (service.clone(), holder.clone());
+        actix_rt::spawn(async move {
+            service.learn_access().await; // Waits for a primary.
+            chores::report(&service, chores::CERTIFICATE, holder.as_str(), None).await
+        });
     }
     actix_rt::spawn(retention::run(service.clone()));
     actix_rt::spawn(api.signals.clone().run(api.gateway.clone()));

@@ -95,11 +95,11 @@ pub async fn run(plan: NodePlan, metrics: Option<SocketAddr>) -> Result<Stopped,
 }
 
 /// Serves the metrics port, if one is configured.
-pub fn serve_metrics(listen: Option<SocketAddr>, sources: Sources) -> Result<(), String> {
-    let Some(listen) = listen else { return Ok(()) };
-    drop(metrics_server::serve(listen_on(listen)?, sources).map_err(|error| format!("{listen}: {error}"))?);
+pub fn serve_metrics(listen: Option<SocketAddr>, sources: Sources) -> Result<Option<Server>, String> {
+    let Some(listen) = listen else { return Ok(None) };
+    let server = metrics_server::serve(listen_on(listen)?, sources).map_err(|error| format!("{listen}: {error}"))?;
     log::info!("serving metrics at {listen}");
-    Ok(())
+    Ok(Some(server))
 }
 
 /// The signals that stop a process.

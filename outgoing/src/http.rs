@@ -183,6 +183,15 @@ impl Client {
         pool
     }
 
+    /// The pool's connector does TLS, so the library always sees `http`.
+    fn request(&self, method: Method, url: &Url) -> awc::ClientRequest {
+        let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default());
+        let plain = format!("http://{host}:{port}{}", &url[Position::BeforePath..Position::AfterQuery]);
+        self.pool(url)
+            .request(method, plain)
+            .insert_header((header::HOST, &url[Position::BeforeHost..Position::AfterPort]))
+    }
+
     /// Any status is a `Response`.
     pub async fn post(
         &self,
@@ -202,18 +211,13 @@ impl Client {
         bytes_max: usize,
     ) -> Result<Response, Fault> {
         let url = self.policy.parse(address)?;
-        let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default());
-        let client = self.pool(&url);
-        let mut request =
-            client.request(method, format!("http://{host}:{port}{}", &url[Position::BeforePath..Position::AfterQuery]));
-        for &pair in [("host", &url[Position::BeforeHost..Position::AfterPort])].iter().chain(headers) {
+        let (host, mut request) = (url.host_str().unwrap_or_default(), self.request(method, &url));
+        for &pair in headers {
             request = request.insert_header(pair);
         }
         let exchange = async {
             let _place = self.places.acquire().await;
             let mut response = request.send_body(body).await.map_err(|error| fault_of(host, &error))?;
-            let seconds =
-                response.headers().get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
             let mut text = Vec::new();
             while text.len() < bytes_max
                 && let Some(Ok(part)) = response.next().await
@@ -224,13 +228,18 @@ impl Client {
                 host: host.to_owned(),
                 status: response.status().as_u16(),
                 headers: response.headers().clone(),
-                retry_after: Duration::from_secs(seconds.unwrap_or(0).min(RETRY_AFTER_MAX_S)),
+                retry_after: retry_after(response.headers()),
                 text: String::from_utf8_lossy(&text).trim().to_owned(),
             })
         };
         let silent = || Fault::new(host, Step::Answer, format!("no answer came within {} s", TIMEOUT.as_secs()));
         timeout(TIMEOUT, exchange).await.unwrap_or_else(|_| Err(silent()))
     }
+}
+
+fn retry_after(headers: &header::HeaderMap) -> Duration {
+    let seconds = headers.get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
+    Duration::from_secs(seconds.unwrap_or(0).min(RETRY_AFTER_MAX_S))
 }
 
 fn fault_of(host: &str, error: &SendRequestError) -> Fault {

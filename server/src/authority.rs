@@ -38,7 +38,7 @@ impl Authority {
         limited.name_constraints = Some(only(gateway_hosts));
         limited.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
         // The default serial number comes from the key, and two certificates of one issuer must not share it.
-        let serial = getrandom::u64().map_err(|error| Failure::new(format!("cannot get random numbers: {error}")))?;
+        let serial = u64::from_le_bytes(crate::random()?);
         limited.serial_number = Some((serial | 1).into());
         Ok(Self {
             certificate: parameters.self_signed(&key).map_err(wrong)?.pem(),

@@ -2,11 +2,11 @@
 
 use crate::Failure;
 use crate::authority::Signer;
-use lockstep_settings::Changes;
+use lockstep_settings::{Changes, Settings};
 use nix::unistd::geteuid;
 use std::fs::{self, DirBuilder, File, TryLockError};
 use std::io::{self, ErrorKind, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, fchown};
 use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
 
@@ -14,6 +14,8 @@ pub const INSTALLED: &str = "/var/lib/lockstep";
 const SETTINGS: &str = "lockstep.toml";
 pub(crate) const AUTHORITY: &str = "authority.pem";
 pub(crate) const AUTHORITY_KEY: &str = "authority-key.pem";
+/// It lies beside the data directory, so that it outlasts the loss of that one.
+const FOUNDED: &str = "founded";
 
 const HEAD: &str = "# The settings of this server. Every other key has its default. Restart the server after a change.
 # `lockstep serve` saves its flags here, and keeps cluster.seeds current.";
@@ -28,6 +30,59 @@ impl Folder {
         let installed = Self(INSTALLED.into());
         let home = std::env::home_dir().filter(|_| !geteuid().is_root() && !installed.has_server());
         home.map_or(installed, |home| Self(home.join(".local/share/lockstep")))
+    }
+
+    /// The folder of a settings file, if `serve` or `join` has made it.
+    pub fn of(settings: &Path) -> Option<Self> {
+        let folder = Self(std::path::absolute(settings).ok()?.parent()?.to_owned());
+        (settings.ends_with(SETTINGS) && folder.0.join(AUTHORITY_KEY).exists()).then_some(folder)
+    }
+
+    pub fn mark_founded(&self) -> Result<(), Failure> {
+        self.write(FOUNDED, "This server has had data. While this file exists, it founds no empty cluster.\n")
+    }
+
+    pub fn is_founded(&self) -> bool {
+        self.0.join(FOUNDED).exists()
+    }
+
+    /// Fails if the data are gone, and no other data node can have a copy.
+    pub fn require_data(&self, settings: &Settings) -> Result<(), Failure> {
+        let data = &settings.node.data_dir;
+        if self.is_founded() && crate::plan::is_single(settings) && !data.join("engine").exists() {
+            let (data, mark) = (data.display(), self.path(FOUNDED));
+            return Err(Failure(format!(
+                "this server has had data, but {data} has none. Put them back, or run `lockstep restore BACKUP`. \
+                 To begin with an empty team, delete {mark} and the folder `witness` beside it"
+            )));
+        }
+        Ok(())
+    }
+
+    /// Moves directories into a new folder, and returns it. `None` if they are all empty.
+    pub fn set_aside(&self, directories: &[&Path]) -> Result<Option<PathBuf>, Failure> {
+        let used = Vec::from_iter(directories.iter().filter(|dir| Self(dir.to_path_buf()).require_empty().is_err()));
+        if used.is_empty() {
+            return Ok(None);
+        }
+        let aside =
+            tempfile::TempDir::with_prefix_in("before-", &self.0).map_err(|error| self.unusable(&error))?.keep();
+        for dir in used {
+            fs::rename(dir, aside.join(dir.file_name().unwrap_or_default())).map_err(|error| {
+                Failure(format!(
+                    "{} cannot be moved: {error}. Move its files away, and repeat the command",
+                    dir.display()
+                ))
+            })?;
+        }
+        Ok(Some(aside))
+    }
+
+    /// After a restore or a recovery, the other machines have another history, which this one must not follow.
+    pub fn forget_other_seeds(&self, settings: &Settings) -> Result<(), Failure> {
+        let mut changes = Changes::default();
+        changes.set("cluster.seeds", vec![settings.node_address().to_string()]);
+        self.change_settings(&changes)
     }
 
     pub fn settings(&self) -> PathBuf {
@@ -80,9 +135,10 @@ impl Folder {
         let folder = is_writable.and_then(|_| File::open(&self.0)).map_err(|error| self.unusable(&error))?;
         match folder.try_lock() {
             Ok(()) => Ok(folder),
-            Err(TryLockError::WouldBlock) => {
-                Err(Failure(format!("the server in {} runs already; stop it first", self.0.display())))
-            }
+            Err(TryLockError::WouldBlock) => Err(Failure(format!(
+                "the server in {} runs already, or is being restored; stop it first",
+                self.0.display()
+            ))),
             Err(TryLockError::Error(error)) => Err(self.unusable(&error)),
         }
     }
@@ -99,6 +155,9 @@ impl Folder {
         }
         let written = NamedTempFile::new_in(&self.0).and_then(|mut file| {
             file.write_all(text.as_bytes())?;
+            if let Some(owner) = self.settings().metadata().ok().filter(|_| geteuid().is_root()) {
+                fchown(file.as_file(), Some(owner.uid()), Some(owner.gid()))?;
+            }
             file.as_file().sync_all()?;
             file.persist(path)?;
             File::open(&self.0)?.sync_all()

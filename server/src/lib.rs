@@ -35,8 +35,7 @@ impl From<lockstep_api::error::Failure> for Failure {
     }
 }
 
-fn random<const BYTES: usize>() -> Result<[u8; BYTES], Failure> {
-    let mut bytes = [0; BYTES];
-    getrandom::fill(&mut bytes).map_err(|error| Failure(format!("cannot get random numbers: {error}")))?;
-    Ok(bytes)
+/// Bytes from the system's secure generator.
+pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], Failure> {
+    lockstep_api::guards::secrets::random().map_err(|error| Failure(error.to_string()))
 }

@@ -37,6 +37,7 @@ impl Plan {
             Self::fresh(folder, Signer { certificate, key }, &secret, (1, None))
         };
         let old = plan.settings()?;
+        plan.folder.require_data(&old)?;
         let host = flags.machine.address.clone().map_or_else(|| usual_host(flags, &old), Ok)?;
         if let Some(url) = &flags.url {
             plan.publish(url, flags, &old, network::listen_ip(&host))?;
@@ -170,9 +171,14 @@ impl Plan {
     }
 }
 
+/// Whether the server knows of no other data node.
+pub fn is_single(settings: &Settings) -> bool {
+    settings.cluster.seeds.iter().all(|seed| *seed == settings.node.address)
+}
+
 /// A server without a host name opens no port to other machines. Only a single server follows a changed address.
 fn usual_host(flags: &Serve, old: &Settings) -> Result<String, Failure> {
-    let (ip, is_single) = (old.node.listen.ip(), old.cluster.seeds.iter().all(|seed| *seed == old.node.address));
+    let (ip, is_single) = (old.node.listen.ip(), is_single(old));
     if is_single && ip == LOOPBACK && flags.url.is_some() && old.gateway.url.is_empty() {
         return Ok(network::main_address().unwrap_or(LOOPBACK).to_string());
     }

@@ -4,7 +4,7 @@
 //! Each process has a folder with all of its files. The folder has the same path on the machine where the process runs.
 
 use super::Failure;
-use super::unit::{SETTINGS_FILE, UNPRIVILEGED_PORT_MIN, Unit};
+use super::unit::{PROGRAMS, SETTINGS_FILE, UNPRIVILEGED_PORT_MIN, Unit, installed_program};
 use clap::Args;
 use lockstep_console::output::say;
 use lockstep_console::typed_path;
@@ -130,7 +130,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
             ("certificate.pem", certificate),
             ("key.pem", key),
             (SETTINGS_FILE, settings(&folder, member, &seeds)),
-            (&unit.file_name(), unit.text()),
+            (&unit.file_name(), unit.text(installed_program().unwrap_or(PROGRAMS[0]).as_ref())),
         ];
         files.iter().try_for_each(|(file, text)| write(&folder.join(file), text))?;
     }

@@ -67,7 +67,8 @@ impl Inspector {
             match self {
                 Self::Gateways(client) => client.ask(&call::jobs()).await.ok(),
                 Self::PeerPorts(operator) => {
-                    Some(json!(JobList::from(&accounts::read(operator, ReadJobs).await.ok()?)))
+                    let chores = operator.service().read_vault().await.ok()?;
+                    Some(json!(JobList::new(&accounts::read(operator, ReadJobs).await.ok()?, &chores)))
                 }
             }
         };

@@ -7,7 +7,7 @@
 
 use super::accounts::is_closed;
 use super::operator::Operator;
-use super::unit::{PROGRAM, SETTINGS_FILE, USER, Unit};
+use super::unit::{SETTINGS_FILE, USER, Unit, installed_program};
 use super::{Failure, block_on};
 use crate::settings::{Role, Settings};
 use clap::Args;
@@ -38,17 +38,18 @@ pub struct Arguments {
 struct Service {
     folder: PathBuf,
     file_name: String,
-    unit: String,
+    name: String,
+    command: &'static str,
+    port_min: u16,
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let services = arguments.folders.iter().map(|folder| check(folder, arguments.open));
     let services = services.collect::<Result<Vec<_>, _>>()?;
-    if !std::fs::exists(PROGRAM).unwrap_or(false) {
-        return Err(Failure::new(format!("the services run {PROGRAM}, which is missing. Copy the program there")));
-    }
     add_user()?;
-    for Service { folder, file_name, unit } in &services {
+    let program = program()?;
+    for Service { folder, file_name, name, command, port_min } in &services {
+        let unit = Unit { name, command, folder, port_min: *port_min }.text(&program);
         let file = Path::new(UNITS).join(file_name);
         let failed = |error| Failure::new(format!("{}: {error}. Run the command with sudo", file.display()));
         std::fs::write(&file, unit).map_err(failed)?;
@@ -95,9 +96,22 @@ fn check(folder: &Path, may_be_open: bool) -> Result<Service, Failure> {
         .chain(settings.metrics_listen())
         .chain(settings.acme().map(|(_, listen)| listen))
         .fold(listen.port(), |min, other| min.min(other.port()));
-    let unit = Unit { name: &name, command, folder: &folder, port_min };
-    let (file_name, unit) = (unit.file_name(), unit.text());
-    Ok(Service { folder, file_name, unit })
+    let file_name = Unit { name: &name, command, folder: &folder, port_min }.file_name();
+    Ok(Service { folder, file_name, name, command, port_min })
+}
+
+/// The services run this very program.
+pub(super) fn program() -> Result<PathBuf, Failure> {
+    let program = installed_program().map_or_else(std::env::current_exe, |path| Ok(path.into()));
+    let program = program.map_err(|error| Failure::new(format!("cannot find this program: {error}")))?;
+    require("-x", &program, "Copy the program to /usr/local/bin, and run it from there with sudo")?;
+    Ok(program)
+}
+
+pub(super) fn require(right: &str, path: &Path, remedy: &str) -> Result<(), Failure> {
+    let refusal =
+        || Failure::new(format!("the service runs as the user {USER}, who cannot use {}. {remedy}", path.display()));
+    user_may(right, path).then_some(()).ok_or_else(refusal)
 }
 
 pub(super) fn add_user() -> Result<(), Failure> {
@@ -108,7 +122,7 @@ pub(super) fn add_user() -> Result<(), Failure> {
 }
 
 /// `right` is a flag of `test`. Only the kernel knows the effect of groups and access lists. False without the user.
-pub(super) fn user_may(right: &str, path: &Path) -> bool {
+fn user_may(right: &str, path: &Path) -> bool {
     let test = ["--reuid", USER, "--regid", USER, "--init-groups", "test", right].map(OsStr::new);
     execute("setpriv", test.into_iter().chain([path.as_os_str()])).is_ok()
 }

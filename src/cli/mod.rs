@@ -59,6 +59,7 @@ mod why;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use lockstep_console::output::{self, complain};
 use lockstep_lab::{bench, drill, sim};
+use lockstep_server::random;
 use std::ffi::OsString;
 use std::process::ExitCode;
 
@@ -307,13 +308,6 @@ fn parse(typed: &[OsString]) -> Result<Command, clap::Error> {
         }
         post::read_again(typed).map(Command::Post).ok_or_else(|| post::refusal(typed, error))
     })
-}
-
-/// Bytes from the system's secure generator.
-fn random<const BYTES: usize>() -> Result<[u8; BYTES], Failure> {
-    let mut bytes = [0; BYTES];
-    getrandom::fill(&mut bytes).map_err(|error| Failure::new(format!("cannot get random numbers: {error}")))?;
-    Ok(bytes)
 }
 
 /// Runs one asynchronous command on this thread.

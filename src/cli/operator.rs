@@ -16,6 +16,7 @@ use super::{Failure, block_on};
 use clap::Args;
 use client::{NODE_TIMEOUT, POLL_INTERVAL};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle, NodePort};
+use lockstep_api::jobs::chores::Chores;
 use lockstep_console::output::say;
 use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::ids::{Address, NodeId, ViewNumber, Voter, WitnessName};
@@ -104,15 +105,31 @@ impl Operator {
 
     /// Makes the data nodes forget a gateway that never voted. Returns None if they know no such gateway.
     async fn forget(&self, name: String) -> Option<Result<String, Failure>> {
-        let report = self.gateway.cluster().await;
-        let upkeeps = report.reports().flat_map(|report| &report.upkeep);
-        upkeeps.flat_map(|upkeep| &upkeep.gateways).find(|gateway| gateway.name == name)?;
-        if report.missing_gateways().iter().all(|missing| missing.name != name) {
-            let remedy = "Stop it, and remove it when `lockstep status` shows it as offline";
-            return Some(Err(Failure::new(format!("{name} still runs, and has no vote to remove. {remedy}"))));
+        let is_heard = |report: &ClusterReport| {
+            let upkeeps = report.reports().flat_map(|report| &report.upkeep);
+            upkeeps.flat_map(|upkeep| &upkeep.gateways).any(|gateway| gateway.name == name)
+        };
+        let runs =
+            |report: &ClusterReport| is_heard(report) && report.missing_gateways().iter().all(|one| one.name != name);
+        // A gateway that has just stopped is not missed yet.
+        let begin = Instant::now();
+        let report = self.report_when(|report| !runs(report) || begin.elapsed() > NODE_TIMEOUT).await;
+        if runs(&report) {
+            return Some(Err(Failure::new(format!("{name} still runs, and has no vote to remove. Stop it first"))));
+        }
+        // The data nodes forget a silent gateway, but not the data node of the same server.
+        let twin = name.strip_prefix("gateway-").and_then(|number| data_node(number).ok()).map(Voter::Replica);
+        let has_twin = twin.zip(report.primary()).is_some_and(|(twin, primary)| primary.status.members.knows(&twin));
+        if !(self.forget_chores(&name).await || is_heard(&report) || has_twin) {
+            return None;
         }
         self.notify(&report, &Notice::GatewayGone(name.clone())).await;
         Some(Ok(format!("{name} had no vote; the cluster does not expect it any more")))
+    }
+
+    /// Returns whether the process had any. A cluster before version 10 has none.
+    async fn forget_chores(&self, process: &str) -> bool {
+        self.service().change_vault(|chores: &mut Chores| chores.forget(process)).await.unwrap_or(false)
     }
 
     async fn remove(&self, voter: Voter) -> Result<String, Failure> {
@@ -126,8 +143,13 @@ impl Operator {
         judge(answer)?;
         let view =
             self.wait_until_out_of_view(&voter, "it is removed, and leaves as soon as another copy is there").await?;
-        let is_data = voter.node().is_some();
-        let rest = if is_data { "; its data is not needed any more" } else { "" };
+        let rest = match (voter.node(), self.forget_chores(&voter.process_name()).await) {
+            (Some(_), true) => {
+                "; its data is not needed any more. It made nightly backups: give another machine --backups"
+            }
+            (Some(_), false) => "; its data is not needed any more",
+            (None, _) => "",
+        };
         Ok(format!("{voter} is removed for good, and out of view {}: {}{rest}", view.number, copies(&view)))
     }
 
@@ -146,7 +168,7 @@ impl Operator {
         ))
     }
 
-    async fn drain(&self, id: NodeId, on: bool) -> Result<String, Failure> {
+    pub(super) async fn drain(&self, id: NodeId, on: bool) -> Result<String, Failure> {
         let voter = Voter::Replica(id);
         let address = self.address_of(&voter).await?;
         let asked = self.port.call(&address, ViewNumber(u64::MAX), ClientCall::Operator(OperatorCall::Drain { on }));

@@ -20,6 +20,7 @@ use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::kv::Kv;
 use lockstep_protocol::storage::{PaxosState, Recovered, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::view::{Seat, View};
+use lockstep_server::folder::Folder;
 use nix::unistd::{geteuid, setgid, setuid};
 use std::io::{BufRead, Write};
 use std::os::unix::fs::MetadataExt;
@@ -47,7 +48,11 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let config = settings_file::find(arguments.config.as_deref(), Wanted::DataNode)?;
     let settings = Settings::load(Some(&config), Role::Node)?;
     become_owner(&settings.node.data_dir)?;
-    recover(&settings, &mut std::io::stdin().lock(), &mut std::io::stdout().lock())
+    let ended = recover(&settings, &mut std::io::stdin().lock(), &mut std::io::stdout().lock())?;
+    if let Some(server) = Folder::of(&config).filter(|_| ended == ExitCode::SUCCESS) {
+        server.forget_other_seeds(&settings)?;
+    }
+    Ok(ended)
 }
 
 /// Even a look at the data writes files, and the node could not open those of root. So root acts as the directory's owner.

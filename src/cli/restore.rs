@@ -9,7 +9,7 @@ use super::recover::{VIEWS_SKIPPED, fresh_incarnation, now, write_vote};
 use super::settings_file::{self, Wanted};
 use super::terminal::print;
 use crate::backup::{Summary, read};
-use crate::settings::{Role, Settings};
+use crate::settings::{Changes, Role, Settings};
 use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_api::parse::instants;
@@ -27,7 +27,7 @@ use lockstep_protocol::operation::{Act, ChannelName, LoggedOperation, Operation,
 use lockstep_protocol::storage::{PaxosState, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::store;
 use lockstep_protocol::view::{Seat, View};
-use lockstep_server::nightly;
+use lockstep_server::folder::Folder;
 use serde_json::json;
 use std::fs;
 use std::io::ErrorKind;
@@ -38,6 +38,7 @@ use std::process::ExitCode;
 const WARNING: &str = "The accounts are as they were at the backup. Users who were disabled later are active again, and \
                        revoked tokens and replaced passwords work again. Before you start the gateways, disable these \
                        users and revoke these tokens again. Also correct the e-mail addresses that have changed.";
+const OTHER_NODES: &str = "Then start the other data nodes, each with an empty data directory.";
 
 #[derive(Debug, Args)]
 pub struct Restore {
@@ -48,6 +49,9 @@ pub struct Restore {
     /// else the only data node in /var/lib/lockstep]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: Option<PathBuf>,
+    /// For a stopped server of `serve` or `service`: move its data into a folder `before-…` first
+    #[arg(long)]
+    replace: bool,
     /// End all browser sessions and password links, and add the restore to the audit trail
     #[arg(long)]
     sign_out: bool,
@@ -57,15 +61,33 @@ pub struct Restore {
 }
 
 pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
-    let Restore { files, config, sign_out, json } = arguments;
+    let Restore { files, config, replace, sign_out, json } = arguments;
     let config = &settings_file::find(config.as_deref(), Wanted::DataNode)?;
-    let settings = Settings::load(Some(config), Role::Node)?;
+    let (settings, server) = (Settings::load(Some(config), Role::Node)?, Folder::of(config));
+    let _lock = server.as_ref().map(Folder::lock).transpose()?;
     let last = check_chain(files)?;
     let directory = &settings.node.data_dir;
-    refuse_used(directory)?;
+    match &server {
+        Some(folder) => clear_server(folder, &settings, *replace)?,
+        None => refuse_used(directory, "stop its node, and move its files away")?,
+    }
     let draft = directory.join(DRAFT);
-    remove(&draft)?;
-    let (cluster, is_signed_out) = install(&settings, &draft, files, &last, *sign_out)?;
+    let mut installer = fill(&settings, &draft, files)?;
+    let settings = &match server.as_ref().zip(installer.free_names(&settings)?) {
+        Some((folder, (free, changes))) => {
+            complain(format_args!(
+                "lockstep: that cluster has removed {}, so this server is node {free}",
+                settings.node_voter()
+            ));
+            folder.change_settings(&changes)?;
+            let renamed = Settings::load(Some(config), Role::Node)?;
+            drop(installer); // A data directory has its id from the beginning.
+            installer = fill(&renamed, &draft, files)?;
+            renamed
+        }
+        None => settings.clone(),
+    };
+    let (cluster, is_signed_out) = found(installer, settings, &last, *sign_out)?;
     let is_root = fs::metadata(&draft).is_ok_and(|made| made.uid() == 0);
     Engine::relocate(&draft, directory).map_err(StorageError::from)?;
     remove(&draft)?;
@@ -73,16 +95,6 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
         hand_over(directory, config).map_err(|error| {
             Failure::new(format!("{}: {error}; give the directory to the user that runs the node", directory.display()))
         })?;
-    }
-    match nightly::set_aside(&settings.backup, jiff::Timestamp::now(), files) {
-        Ok(None) => {}
-        Ok(Some(file)) => complain(format_args!(
-            "lockstep: the last nightly backup is now {}; the server makes a new one",
-            file.display()
-        )),
-        Err(error) => {
-            complain(format_args!("lockstep: the last nightly backup has other data, and cannot be renamed: {error}"))
-        }
     }
     let sessions = match (sign_out, is_signed_out) {
         (_, true) => "All browser sessions and password links are ended.",
@@ -95,11 +107,15 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
         format!("{} has {}.", directory.display(), describe(&last)),
         format!("WARNING: {WARNING}"),
         sessions.to_owned(),
-        match settings.gateway.name.is_empty() {
-            true => format!("Start the data node (`lockstep node --config {}`), then the gateways.", config.display()),
-            false => "Start the server.".to_owned(),
+        match server {
+            Some(_) => {
+                "Start the server. Other machines must be removed, and join again with empty folders.".to_owned()
+            }
+            None => format!(
+                "Start the data node (`lockstep node --config {}`), then the gateways.\n{OTHER_NODES}",
+                config.display()
+            ),
         },
-        "Then start the other data nodes, each with an empty data directory.".to_owned(),
     ];
     print(
         *json,
@@ -121,13 +137,25 @@ fn hand_over(path: &Path, config: &Path) -> std::io::Result<()> {
     Ok(())
 }
 
-fn refuse_used(directory: &Path) -> Result<(), Failure> {
+/// From here on, the server does not start until a restore has succeeded. Its witness belongs to the former cluster.
+fn clear_server(folder: &Folder, settings: &Settings, replace: bool) -> Result<(), Failure> {
+    let mut old = vec![settings.witness.data_dir.as_path()];
+    match refuse_used(&settings.node.data_dir, "add --replace, which moves the present data aside") {
+        Err(_) if replace => old.insert(0, &settings.node.data_dir),
+        checked => checked?,
+    }
+    folder.mark_founded()?;
+    if let Some(aside) = folder.set_aside(&old)? {
+        complain(format_args!("lockstep: the earlier data are now in {}", aside.display()));
+    }
+    Ok(folder.forget_other_seeds(settings)?)
+}
+
+fn refuse_used(directory: &Path, remedy: &str) -> Result<(), Failure> {
     let mut names = fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.file_name());
     match names.all(|name| name == DRAFT || name == "lost+found") {
         true => Ok(()),
-        false => {
-            Err(Failure::new(format!("{} must be empty: stop its node, and move its files away", directory.display())))
-        }
+        false => Err(Failure::new(format!("{} must be empty: {remedy}", directory.display()))),
     }
 }
 
@@ -143,6 +171,7 @@ fn remove(folder: &Path) -> Result<(), Failure> {
 /// A data directory that is being filled.
 pub struct Installer {
     pub storage: Storage<Engine>,
+    incarnation: Incarnation,
     writes: u64,
 }
 
@@ -152,7 +181,7 @@ impl Installer {
         let engine = Engine::open(directory, FaultPlan::default()).map_err(StorageError::from)?;
         let (mut storage, _) = Storage::open(engine, voter, incarnation, limits)?;
         storage.perform(vec![StorageRequest::InstallBegin]).map_err(StorageError::from)?;
-        Ok(Self { storage, writes: 0 })
+        Ok(Self { storage, incarnation, writes: 0 })
     }
 
     /// Adds a record of a backup.
@@ -172,6 +201,19 @@ impl Installer {
         self.write(|write| StorageRequest::InstallEnd { write, index, hash })
     }
 
+    /// If the backup's cluster has removed this node: an unused number, and the settings that take it.
+    fn free_names(&mut self, settings: &Settings) -> Result<Option<(u32, Changes)>, Failure> {
+        let members = store::members(self.storage.kv_mut()).map_err(StorageError::from)?;
+        let numbers =
+            members.iter().filter_map(|one| one.peer.voter.process_name().rsplit('-').next()?.parse::<u32>().ok());
+        let (free, mut changes) = (numbers.max().unwrap_or(0).saturating_add(1), Changes::default());
+        changes.set("node.id", free);
+        if settings.witness_voter().is_some_and(|witness| members.has_left(&witness)) {
+            changes.set("gateway.name", format!("gateway-{free}"));
+        }
+        Ok(members.has_left(&settings.node_voter()).then_some((free, changes)))
+    }
+
     /// Performs a write, and checks that it is durable.
     fn write(&mut self, request: impl FnOnce(WriteId) -> StorageRequest) -> Result<(), Failure> {
         self.writes += 1;
@@ -189,32 +231,33 @@ impl Installer {
     }
 }
 
-/// Returns the new cluster, and whether everybody was signed out.
-fn install(
-    settings: &Settings,
-    directory: &Path,
-    files: &[PathBuf],
-    last: &Summary,
-    sign_out: bool,
-) -> Result<(ClusterId, bool), Failure> {
-    let (voter, incarnation) = (settings.node_voter(), fresh_incarnation()?);
-    let mut installer = Installer::begin(directory, voter.clone(), incarnation, &settings.limits())?;
+fn fill(settings: &Settings, draft: &Path, files: &[PathBuf]) -> Result<Installer, Failure> {
+    remove(draft)?;
+    let mut installer = Installer::begin(draft, settings.node_voter(), fresh_incarnation()?, &settings.limits())?;
     for file in files {
         let part = read(file, |record| installer.put(record))?;
         if part.head.since.is_none() {
             installer.end((part.end.index, part.end.hash))?;
         }
     }
-    let members = store::members(installer.storage.kv_mut()).map_err(StorageError::from)?;
-    if members.has_left(&voter) {
-        let free =
-            members.iter().filter_map(|member| member.peer.voter.node()).max().map_or(1, |id| id.0.saturating_add(1));
+    Ok(installer)
+}
+
+/// Returns the new cluster, and whether everybody was signed out.
+fn found(
+    mut installer: Installer,
+    settings: &Settings,
+    last: &Summary,
+    sign_out: bool,
+) -> Result<(ClusterId, bool), Failure> {
+    if let Some((free, _)) = installer.free_names(settings)? {
+        let voter = settings.node_voter();
         return Err(Failure::new(format!(
             "{voter} was removed from that cluster for good; choose another node.id in the settings, such as {free}, and restore again"
         )));
     }
     let is_signed_out = sign_out && record_restore(&mut installer)?;
-    let view = first_view(settings, incarnation, last)?;
+    let view = first_view(settings, installer.incarnation, last)?;
     let cluster = view.cluster;
     write_vote(&mut installer.storage, PaxosState { view, promised: None, accepted: None })?;
     Ok((cluster, is_signed_out))
@@ -285,8 +328,8 @@ mod tests {
         writer.put(&Record::Entries(vec![removal.clone().into()])).expect("written");
         writer.finish((removal.index, removal.hash), None).expect("written");
         let last = check_chain(&files).expect("the backups follow each other");
-        let refused =
-            install(&settings, &folder.path().join(DRAFT), &files, &last, false).expect_err("node 1 was removed");
+        let installer = fill(&settings, &folder.path().join(DRAFT), &files).expect("filled");
+        let refused = found(installer, &settings, &last, false).expect_err("node 1 was removed");
         assert!(refused.to_string().contains("choose another node.id"), "{refused}");
     }
 }

@@ -7,6 +7,7 @@ use super::inspector::{Inspector, Way};
 use super::interruption::INTERRUPTED;
 use super::terminal::{field, print};
 use clap::Args;
+use lockstep_api::jobs::chores::{BACKUP, CERTIFICATE};
 use lockstep_console::output::{self, complain};
 use serde_json::Value;
 use std::cell::Cell;
@@ -33,6 +34,8 @@ pub enum Health {
     Healthy,
     /// The cluster serves, but a member is missing.
     Degraded,
+    /// The order of a certificate, or a nightly backup, has failed.
+    ChoreFails,
     /// The primary refuses writes, because there are too few copies.
     NoWrites,
     /// There is no primary. The command also uses this exit code if its request fails.
@@ -55,13 +58,21 @@ impl Health {
         let all_in = nodes.iter().all(|state| state == "primary" || state == "replica");
         let lacks_gateway = cluster["missing_gateways"].as_array().is_some_and(|missing| !missing.is_empty());
         let missing = !all_in || lacks_gateway || witnesses.iter().any(|state| state == "offline");
-        if missing { Self::Degraded } else { Self::Healthy }
+        let fails = |job: &Value| (job["name"] == BACKUP || job["name"] == CERTIFICATE) && !job["trouble"].is_null();
+        if missing {
+            Self::Degraded
+        } else if cluster["jobs"].as_array().is_some_and(|jobs| jobs.iter().any(fails)) {
+            Self::ChoreFails
+        } else {
+            Self::Healthy
+        }
     }
 
     fn word(self) -> &'static str {
         match self {
             Self::Healthy => "healthy",
             Self::Degraded => "degraded: it serves, but a member is missing",
+            Self::ChoreFails => "degraded: a certificate or a nightly backup fails",
             Self::NoWrites => "NOT SERVING WRITES: too few copies",
             Self::NotServing => "NOT SERVING: no primary",
         }
@@ -70,7 +81,7 @@ impl Health {
     fn code(self) -> u8 {
         match self {
             Self::Healthy => 0,
-            Self::Degraded => 1,
+            Self::Degraded | Self::ChoreFails => 1,
             Self::NoWrites | Self::NotServing => 2,
         }
     }
@@ -115,12 +126,12 @@ async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode
             return Ok(not_serving(&failure));
         }
     };
-    let health = Health::of(&answer);
-    if health != Health::NotServing
+    if Health::of(&answer) != Health::NotServing
         && let Some((jobs, all)) = inspector.jobs().await.zip(answer.as_object_mut())
     {
         all.insert("jobs".to_owned(), jobs);
     }
+    let health = Health::of(&answer);
     output::write(clear);
     let width = terminal_size_of(std::io::stdout()).map(|(Width(columns), _)| usize::from(columns));
     print(json, &answer, screen::screen(&answer, health, width));

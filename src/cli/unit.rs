@@ -5,7 +5,8 @@ use std::path::Path;
 
 /// The user of all services.
 pub const USER: &str = "lockstep";
-pub const PROGRAM: &str = "/usr/local/bin/lockstep";
+/// The places of a copied program, and of the package's.
+pub const PROGRAMS: [&str; 2] = ["/usr/local/bin/lockstep", "/usr/bin/lockstep"];
 /// The name of the settings in the folder of a process.
 pub const SETTINGS_FILE: &str = "lockstep.toml";
 /// Listening at a lower port needs a capability.
@@ -27,11 +28,17 @@ impl Unit<'_> {
         format!("lockstep-{}.service", self.name)
     }
 
-    pub fn text(&self) -> String {
+    pub fn text(&self, program: &Path) -> String {
         let Self { name, command, folder, port_min } = self;
         let config = quoted(&folder.join(SETTINGS_FILE)).replace('$', "$$");
-        text(name, &format!("{PROGRAM} {command} --config {config}"), &[folder], &[], *port_min)
+        text(name, &format!("{} {command} --config {config}", quoted(program)), &[folder], &[program], *port_min)
     }
+}
+
+/// The usual place that has this program. A link there stays in the unit, because an upgrade may change its target.
+pub fn installed_program() -> Option<&'static str> {
+    let own = std::env::current_exe().ok()?;
+    PROGRAMS.into_iter().rfind(|place| std::fs::canonicalize(place).is_ok_and(|found| found == own))
 }
 
 /// A hardened unit that runs the command line `start`. It may write only to `written`, and also sees `read`.

@@ -8,7 +8,9 @@ use crate::parse::names;
 use crate::service::Caller;
 use crate::state::ClientApi;
 use actix_web::web;
-use lockstep_protocol::operation::{By, ChannelName, CheckWriter, Proof, Receipt, TypedRead, TypedWrite, UserName};
+use lockstep_protocol::operation::{
+    By, ChannelName, CheckWriter, Proof, ReadAudit, Receipt, TypedRead, TypedWrite, UserName,
+};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -70,6 +72,11 @@ impl<'a> Context<'a> {
     pub async fn read_own<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
         let read: By<R> = self.caller.asks_as(&self.me()?, read);
         self.read_as_it_is(read).await
+    }
+
+    /// Fails unless the caller is an admin. Only admins may read the audit trail.
+    pub async fn require_admin(&self) -> Result<(), ApiError> {
+        self.read(ReadAudit { limit: 1, before: None }).await.map(drop)
     }
 
     /// Fails unless the caller may write, into this conversation if there is one. Returns its key.

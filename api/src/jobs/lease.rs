@@ -45,13 +45,12 @@ pub struct Lease<'a> {
 /// Runs `work` under each lease that this gateway gets. `work` is cancelled when the lease is lost.
 pub async fn compete(api: &ClientApi, job: JobName, gateway: &Label, work: impl AsyncFn(&Lease<'_>)) {
     let mut is_first = true;
-    let verb = if job == JobName::Certificate { "renews it" } else { "sends" };
     loop {
         let Ok(Some(lease)) = acquire(api, job, gateway, &mut is_first).await else {
             sleep(POLL).await;
             continue;
         };
-        log::info!("{}: this gateway {verb} from now on", job.as_str());
+        log::info!("{}: this gateway sends from now on", job.as_str());
         let heartbeats = async {
             while api.signals.last_holder(job) <= Some(lease.number) {
                 api.signals.holds(job, lease.number);
@@ -62,7 +61,7 @@ pub async fn compete(api: &ClientApi, job: JobName, gateway: &Label, work: impl 
             () = heartbeats => {}
             () = work(&lease) => {}
         }
-        log::info!("{}: this gateway no longer {verb}", job.as_str());
+        log::info!("{}: this gateway no longer sends", job.as_str());
     }
 }
 

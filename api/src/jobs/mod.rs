@@ -2,6 +2,7 @@
 
 mod alerts;
 pub mod certificate;
+pub mod chores;
 pub mod lease;
 pub mod mail;
 pub mod push;

@@ -4,13 +4,21 @@ use crate::error::ApiError;
 use actix_web::http::header::HeaderMap;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, EmailAddress, IdempotencyKey, Invalid, ReadAccounts, ScopedKey, USER_BYTES_MAX, UserName,
+    ChannelName, EmailAddress, HANDLE_BYTES_MAX, IdempotencyKey, Invalid, ReadAccounts, ScopedKey, USER_BYTES_MAX,
+    UserName,
 };
 use uuid::Uuid;
 
 /// The caller's name. This header proves nothing by itself.
 pub const USER_HEADER: &str = "Lockstep-User";
 pub const KEY_HEADER: &str = "Idempotency-Key";
+
+/// Makes a handle out of a name or an address. It leaves room for a number of four digits.
+pub fn guess_handle(text: &str) -> Option<UserName> {
+    let letters = lockstep_text::fold(text.split('@').next()?).replace([' ', '+'], ".");
+    let kept = letters.chars().filter(|sign| sign.is_ascii_alphanumeric() || "._-".contains(*sign));
+    UserName::handle(String::from_iter(kept.take(HANDLE_BYTES_MAX - 4)).trim_matches(['.', '_', '-'])).ok()
+}
 
 /// The value of a header. A repeated header is refused as ambiguous.
 pub fn single<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, ApiError> {

@@ -2,11 +2,9 @@
 
 use crate::parse::names;
 use lockstep_protocol::operation::{EmailAddress, Invalid, Label, UserName};
-use lockstep_text::fold;
 
 const PEOPLE_MAX: usize = 200;
 const BYTES_MAX: usize = 64 << 10;
-const HANDLE_CHARS_MAX: usize = 40;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Column {
@@ -70,19 +68,12 @@ impl<'a> Entry<'a> {
         let (address, name) = (self.address.map(names::email).transpose()?, self.name.join(" "));
         let user = match self.handle {
             Some(handle) => UserName::handle(&handle.trim_start_matches('@').to_ascii_lowercase())?,
-            None => guess(self.address.and_then(|address| address.split('@').next()).unwrap_or(&name))?,
+            None => names::guess_handle(self.address.unwrap_or(&name))
+                .ok_or_else(|| Invalid::new("handle", "no username follows from this name; add one, such as @maria"))?,
         };
         let name = (!name.is_empty()).then(|| Label::new(&name)).transpose()?;
         Ok(Person { user, is_guessed: self.handle.is_none(), name, address })
     }
-}
-
-fn guess(source: &str) -> Result<UserName, Invalid> {
-    let is_allowed = |letter: &char| letter.is_ascii_alphanumeric() || "._-".contains(*letter);
-    let handle =
-        String::from_iter(fold(source).replace([' ', '+'], ".").chars().filter(is_allowed).take(HANDLE_CHARS_MAX));
-    UserName::handle(handle.trim_matches(['.', '_', '-']))
-        .map_err(|_| Invalid::new("handle", "no username follows from this name; add one, such as @maria"))
 }
 
 fn cells<'a>(line: &'a str, separators: &[char]) -> impl Iterator<Item = &'a str> {

@@ -8,7 +8,7 @@ use crate::parse::people_list::{self, Person};
 use actix_web::http::Method;
 use futures_util::StreamExt;
 use lockstep_protocol::operation::{
-    AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadAudit, ReadInvitee, TokenHash, UserChange,
+    AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadInvitee, TokenHash, UserChange,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
@@ -129,7 +129,7 @@ impl Call for InviteList {
     type Answer<'a> = ListedPeople;
 
     async fn handle(self, context: &Context<'_>, PeopleList { list, dry_run, password }: PeopleList) -> Answered<Self> {
-        context.read(ReadAudit { limit: 1, before: None }).await?; // Only admins get this far.
+        context.require_admin().await?;
         if !dry_run {
             confirm_admin(context, password).await?;
         }

@@ -1,6 +1,7 @@
 //! Shows admins the state of the outgoing work.
 
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use crate::jobs::chores::Chores;
 use crate::json::Instant;
 use actix_web::http::Method;
 use lockstep_protocol::operation::{Job, JobName, ReadJobs, Trouble};
@@ -9,7 +10,7 @@ use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 parameters! {
-    /// Shows which gateway sends pushes and mails, which renews the certificate, and what fails.
+    /// Shows which gateway sends pushes and mails, and what fails. Also shows the certificate and the nightly backups.
     pub(super) struct ListJobs {}
 }
 
@@ -24,9 +25,10 @@ struct TroubleJson<'a> {
 #[derive(Serialize, ToSchema)]
 #[schema(as = Job)]
 struct JobJson<'a> {
-    /// `push`, `mail`, `certificate` or `apps`. The `host` in a trouble of `apps` is the app's name.
-    name: &'static str,
-    /// The gateway that took the job's lease last.
+    /// `push`, `mail`, `apps`, `certificate` or `backup`. The last two are listed for each process at which they fail.
+    /// The `host` in a trouble of `apps` is the app's name.
+    name: &'a str,
+    /// The gateway that took the job's lease last, or the process that does the work.
     gateway: Option<&'a str>,
     /// The receivers whose delivery has failed, and will be tried again.
     retrying: u32,
@@ -40,8 +42,8 @@ pub struct JobList<'a> {
     jobs: Vec<JobJson<'a>>,
 }
 
-impl<'a> From<&'a BTreeMap<JobName, Job>> for JobList<'a> {
-    fn from(all: &'a BTreeMap<JobName, Job>) -> Self {
+impl<'a> JobList<'a> {
+    pub fn new(all: &'a BTreeMap<JobName, Job>, chores: &'a Chores) -> Self {
         let trouble = |Trouble { at, host, cause }: &'a Trouble| TroubleJson { at: Instant(*at), host, cause };
         let job = |(name, Job { lease, progress }): (&JobName, &'a Job)| JobJson {
             name: name.as_str(),
@@ -49,7 +51,13 @@ impl<'a> From<&'a BTreeMap<JobName, Job>> for JobList<'a> {
             retrying: progress.retrying,
             trouble: progress.trouble.as_ref().map(trouble),
         };
-        Self { jobs: all.iter().map(job).collect() }
+        let chores = chores.summary().map(|(name, process, fault)| JobJson {
+            name,
+            gateway: Some(process),
+            retrying: 0,
+            trouble: fault.map(trouble),
+        });
+        Self { jobs: all.iter().map(job).chain(chores).collect() }
     }
 }
 
@@ -59,6 +67,6 @@ impl Call for ListJobs {
     type Answer<'a> = JobList<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        Reply::of(&JobList::from(&context.read(ReadJobs).await?))
+        Reply::of(&JobList::new(&context.read(ReadJobs).await?, &context.api.service.read_vault().await?))
     }
 }

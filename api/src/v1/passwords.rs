@@ -15,7 +15,7 @@ use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_protocol::operation::{
     AccountAttributes, By, Caller, ChangeEmail, EmailChange, Invalid, OperationError, Password, Proof, ReadAccess,
-    ReadAudit, ReadPassword, ReadSignIn, SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,
+    ReadPassword, ReadSignIn, SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,
 };
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -83,7 +83,7 @@ async fn replace(
     new: &str,
     offered: Offered<'_>,
 ) -> Result<(Password, Pass), ApiError> {
-    let old = check(context, &user, old).await?;
+    let old = check_for_session(context, &user, old).await?;
     let password = context.api.passwords.hash(&user, new).await?;
     let pass = Pass::check(context, &user, offered).await?;
     let set = SetPassword { old: old.clone(), password: password.clone() };
@@ -163,11 +163,11 @@ pub async fn confirm(context: &Context<'_>, password: Option<String>) -> Result<
     check(context, &session.user, password.ok_or(ApiError::PasswordNeeded)?).await.map(drop)
 }
 
-/// Like `confirm`, but does not ask for a password that would not help. Only admins may read the audit trail.
+/// Like `confirm`, but does not ask for a password that would not help.
 pub(super) async fn confirm_admin(context: &Context<'_>, password: Option<String>) -> Result<(), ApiError> {
     let confirmed = confirm(context, password).await;
     if confirmed == Err(ApiError::PasswordNeeded) || confirmed == Err(SignInRefusal::NotRecent.into()) {
-        context.read(ReadAudit { limit: 1, before: None }).await?;
+        context.require_admin().await?;
     }
     confirmed
 }
@@ -178,7 +178,25 @@ pub(super) async fn stored(context: &Context<'_>, user: &UserName) -> Result<Opt
 
 /// Checks a password, and returns its stored hash.
 pub(super) async fn check(context: &Context<'_>, user: &UserName, typed: String) -> Result<Password, ApiError> {
-    let stored = stored(context, user).await?;
+    compare(context, user, typed, stored(context, user).await?).await
+}
+
+/// A password that may begin no session counts as wrong. So the answer shows neither that it is right, nor who is an admin.
+pub(super) async fn check_for_session(
+    context: &Context<'_>,
+    user: &UserName,
+    typed: String,
+) -> Result<Password, ApiError> {
+    let is_allowed = sign_in::state(context, ReadSignIn::User(user.clone())).await?.allows_password();
+    compare(context, user, typed, stored(context, user).await?.filter(|_| is_allowed)).await
+}
+
+async fn compare(
+    context: &Context<'_>,
+    user: &UserName,
+    typed: String,
+    stored: Option<Password>,
+) -> Result<Password, ApiError> {
     let attempt = Attempt { user: user.clone(), address: context.address, typed, stored: stored.clone() };
     match context.api.passwords.check(attempt).await? {
         Verdict::Right => stored.ok_or(ApiError::WrongPassword),

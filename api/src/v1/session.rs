@@ -5,7 +5,7 @@
 //!
 //! Not here: passwords (`passwords.rs`), the cookies (`http/cookies.rs`), and the end of a session (`service/tokens.rs`).
 
-use super::passwords::{check, stored};
+use super::passwords::{check_for_session, stored};
 use super::sign_in;
 use super::sign_in::gate::{Offered, Pass, require_passwords};
 use super::sign_in::sign_in_rules::RulesJson;
@@ -181,7 +181,7 @@ impl Call for SignIn {
         };
         require_passwords(context).await?;
         let user = account_meant(context, user).await?;
-        let checked = check(context, &user, password).await?;
+        let checked = check_for_session(context, &user, password).await?;
         let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };
         let pass = Pass::check(context, &user, offered).await?;
         begin(context, &request, user, (checked, pass)).await

@@ -31,6 +31,8 @@ pub struct ImportedPerson {
     /// Whether the person gets a disabled account.
     pub is_disabled: bool,
     pub email: Option<EmailAddress>,
+    /// The address of a leaver. It opens no account, and gets no new one by single sign-on.
+    pub former_email: Option<EmailAddress>,
 }
 
 /// How far a conversation follows its source.

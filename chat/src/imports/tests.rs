@@ -73,7 +73,14 @@ fn an_imported_address_reaches_only_an_unused_account_and_moves_with_its_person(
     cluster.add("invited", false, 9);
     let mut import_as = |name: &str| {
         let source = Label::new("T1/U1").expect("a name");
-        let person = ImportedPerson { source, user: user(name), name: None, is_disabled: false, email: email.clone() };
+        let person = ImportedPerson {
+            source,
+            user: user(name),
+            name: None,
+            is_disabled: false,
+            email: email.clone(),
+            former_email: None,
+        };
         cluster.operate(ImportPeople { people: vec![person] });
         let address = |name| cluster.read(name, ReadAccess).ok()?.profile?.attributes.email;
         assert_eq!(address("invited"), None);
@@ -225,7 +232,14 @@ fn only_operators_ask_about_imports_and_nobody_is_imported_as_the_operator() {
     assert_eq!(ask(Proof::Gateway), Err(Refusal::AdminNeeded));
     assert_eq!(cluster.try_it("ada", Proof::Gateway, undo(&[1])), refused(Refusal::AdminNeeded));
     let source = Label::new("T1/U1").expect("a label");
-    let people = vec![ImportedPerson { source, user: user("operator"), name: None, is_disabled: false, email: None }];
+    let people = vec![ImportedPerson {
+        source,
+        user: user("operator"),
+        name: None,
+        is_disabled: false,
+        email: None,
+        former_email: None,
+    }];
     let outcome = cluster.try_it("operator", Proof::Operator, ImportPeople { people });
     assert_eq!(outcome, refused(Refusal::HandleReserved(user("operator"))));
 }

@@ -26,19 +26,17 @@ const RECEIVER_BYTES: usize = 100;
 pub enum JobName {
     Push,
     Mail,
-    Certificate,
     Apps,
 }
 
 impl JobName {
-    pub const ALL: [Self; 4] = [Self::Push, Self::Mail, Self::Certificate, Self::Apps];
+    pub const ALL: [Self; 3] = [Self::Push, Self::Mail, Self::Apps];
 
     /// A stable name for programs and keys.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Push => "push",
             Self::Mail => "mail",
-            Self::Certificate => "certificate",
             Self::Apps => "apps",
         }
     }

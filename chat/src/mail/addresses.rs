@@ -25,6 +25,17 @@ pub(crate) fn removed_key(address: &EmailAddress) -> Vec<u8> {
     compose(b'S', &["x", &address.as_str().to_ascii_lowercase()], None)
 }
 
+fn invited_key(address: &EmailAddress) -> Vec<u8> {
+    compose(b'S', &["i", &address.as_str().to_ascii_lowercase()], None)
+}
+
+/// The account that an admin has made for this address, unless it has another one by now. It proves no ownership.
+pub(crate) fn invitee(store: &Overlay<'_>, address: &EmailAddress) -> Result<Option<UserName>> {
+    let Some(user) = store.read::<UserName>(&invited_key(address))? else { return Ok(None) };
+    let known = attributes::of(store, &user)?;
+    Ok(known.email.or(known.new_email).is_none_or(|named| key(&named) == key(address)).then_some(user))
+}
+
 pub(crate) fn owner(store: &Overlay<'_>, address: &EmailAddress) -> Result<Option<UserName>> {
     store.read(&key(address))
 }
@@ -134,6 +145,7 @@ impl Operation for ChangeEmail {
             EmailChange::Assign(address) => set(context, &self.user, Some(address))?,
             EmailChange::Propose(address) => {
                 put(context, &self.user, None)?;
+                context.store.put(invited_key(address), encode(&self.user));
                 attributes::set(context, &self.user, [AccountAttribute::NewEmail(Some(address.clone()))])?;
             }
             EmailChange::Remove => set(context, &self.user, None)?,

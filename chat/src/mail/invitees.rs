@@ -47,7 +47,10 @@ impl Read for ReadInvitee {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Invitee, Failure> {
         let owner = self.address.as_ref().map(|address| addresses::owner(store, address)).transpose()?.flatten();
-        let Some(Profile { account, attributes }) = Profile::find(store, owner.as_ref().unwrap_or(&self.user))? else {
+        let named = self.address.as_ref().filter(|_| self.is_guessed);
+        let invited = named.map(|address| addresses::invitee(store, address)).transpose()?.flatten();
+        let user = owner.as_ref().or(invited.as_ref()).unwrap_or(&self.user);
+        let Some(Profile { account, attributes }) = Profile::find(store, user)? else {
             let mark = self.address.as_ref().map(addresses::removed_key);
             return Ok(if mark.map_or(Ok(false), |mark| store.has(&mark))? { Invitee::Removed } else { Invitee::New });
         };

@@ -3,6 +3,7 @@
 //! | key after `S` | value |
 //! | --- | --- |
 //! | `a` address in lower case | the user who has this confirmed address |
+//! | `i` address | the user whom an admin has last invited at it |
 //! | `l` user, kind | a `LinkMail` |
 //! | `q` user, kind | the time at which the user's quota of such mails is full again |
 //! | `r` user | the id of the last password link that a mail asked for |

@@ -135,6 +135,11 @@ impl Visitor {
     fn claimed(&self, store: &Overlay<'_>, rules: &SignInRules) -> Result<Option<UserName>, Failure> {
         let Some(address) = &self.address else { return Ok(None) };
         let Some(user) = addresses::owner(store, address)? else {
+            if let Some(invitee) = addresses::invitee(store, address)? {
+                ensure(accounts::find_active(store, &invitee)?.is_some(), SignInRefusal::Removed)?;
+                ensure(is_connected(store, rules, &invitee)?, SignInRefusal::Invited)?;
+            }
+            // Users can ask for any address, so theirs counts only together with the handle.
             let named = attributes::of(store, &self.handle)?.new_email;
             ensure(
                 !named.is_some_and(|named| named.as_str().eq_ignore_ascii_case(address.as_str())),

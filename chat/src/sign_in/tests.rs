@@ -194,10 +194,14 @@ fn the_token_of_a_program_connects_no_account() {
 
 #[test]
 fn the_address_of_an_invitation_gets_no_second_account() {
-    let (cluster, joe) = (&mut team(), visitor(1, "joe"));
+    let (cluster, joe) = (&mut team(), visitor(1, "j.roe"));
     cluster.add("joe", false, 9);
     let change = EmailChange::Propose(joe.address.clone().expect("an address")).into();
     cluster.operate(ChangeEmail { user: user("joe"), change });
+    assert_eq!(sign_on(cluster, joe.clone()), Err(No::Invited));
+    let again = ReadInvitee { user: joe.handle.clone(), is_guessed: true, address: joe.address.clone() };
+    assert_eq!(cluster.read("ada", again), Ok(Invitee::Awaited { user: user("joe"), owns_address: false }));
+    cluster.operate(CreatePasswordLink { user: user("joe"), link: token(8).into() });
     assert_eq!(sign_on(cluster, joe.clone()), Err(No::Invited));
     cluster.operate(DisableUser { user: user("joe") });
     assert_eq!(sign_on(cluster, joe), Err(No::Removed));
@@ -217,4 +221,15 @@ fn a_link_for_a_lost_password_connects_nobody_who_may_not_use_one() {
     cluster.operate(ChangeSignIn::Passwords(PasswordUse::Admins));
     cluster.operate(RequestReset { address: visitor(1, "bob").address.expect("an address"), link });
     assert_eq!(sign_on(cluster, Visitor { voucher: Some(token(9)), ..visitor(1, "x") }), Err(No::PasswordsOff));
+}
+
+#[test]
+fn a_link_removes_the_second_factor_with_the_password() {
+    let cluster = &mut protected_team();
+    cluster.operate(CreatePasswordLink { user: user("bob"), link: token(9).into() });
+    let has_factor =
+        |cluster: &Cluster| cluster.read("operator", ReadSignIn::User(user("bob"))).expect("a state").factor.is_some();
+    assert!(has_factor(cluster));
+    assert_eq!(sign_on(cluster, Visitor { voucher: Some(token(9)), ..visitor(1, "x") }), Ok(user("bob")));
+    assert!(!has_factor(cluster));
 }

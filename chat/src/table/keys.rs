@@ -43,7 +43,7 @@
 //! | `S` `app`, name | an app; `S` `app-progress`, name is its position (`apps`) |
 //! | `S` `v`, number | a record that no user may read (`vault`) |
 //! | `S` `d`, user | the user's devices; `S` `k` is the cluster's key for them (`push`) |
-//! | `S` `a`, `l`, `q`, `r` or `x` | addresses, and mails with a link: `mail/mod.rs` |
+//! | `S` `a`, `i`, `l`, `q`, `r` or `x` | addresses, and mails with a link: `mail/mod.rs` |
 //! | `E` channel, id | the extras of the message: a JSON object |
 //! | `I` `f`, name | the local channel that imports this source channel |
 //! | `I` `o`, channel | the name of its source channel |

@@ -23,6 +23,8 @@ pub enum VaultName {
     Certificate,
     /// The codes with which machines join.
     JoinCodes,
+    /// The results of the work that each process does for itself, such as nightly backups.
+    Chores,
 }
 
 impl VaultName {

@@ -31,8 +31,14 @@ fn users(people: &[usize]) -> Result<Vec<UserName>, Invalid> {
 
 fn account<O: Operator>(person: usize, token: &str) -> Actions {
     let (user, name) = (UserName::new(&chart::handle(person))?, Label::new(&format!("Person {person}"))?);
-    let one =
-        ImportedPerson { source: name.clone(), user: user.clone(), name: Some(name), is_disabled: false, email: None };
+    let one = ImportedPerson {
+        source: name.clone(),
+        user: user.clone(),
+        name: Some(name),
+        is_disabled: false,
+        email: None,
+        former_email: None,
+    };
     let session = CreateToken { user, token: O::hash(token).into(), kind: TokenKind::Browser.into() };
     Ok(vec![ImportPeople { people: vec![one] }.into(), session.into()])
 }

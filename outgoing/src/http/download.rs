@@ -1,13 +1,13 @@
 //! Reads a large answer in parts. The timeout counts for each part.
 
-use super::{Client, RETRY_AFTER_MAX_S, TIMEOUT, fault_of};
+use super::{Client, TIMEOUT, fault_of, retry_after};
 use crate::fault::{Fault, Step};
-use awc::http::header::{CONTENT_LENGTH, CONTENT_TYPE, HOST, HeaderName, RETRY_AFTER, TRANSFER_ENCODING};
+use awc::http::Method;
+use awc::http::header::{CONTENT_LENGTH, CONTENT_TYPE, HeaderName, TRANSFER_ENCODING};
 use futures_util::StreamExt;
 use futures_util::stream::LocalBoxStream;
 use std::time::Duration;
 use tokio::time::timeout;
-use url::Position;
 
 const SILENCE_MAX: Duration = TIMEOUT.saturating_mul(3);
 
@@ -38,10 +38,7 @@ impl Client {
     /// Any status is a `Download`. The caller limits its size.
     pub async fn download(&self, address: &str) -> Result<Download, Fault> {
         let url = self.policy.parse(address)?;
-        let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default());
-        let request =
-            self.pool(&url).get(format!("http://{host}:{port}{}", &url[Position::BeforePath..Position::AfterQuery]));
-        let sent = request.insert_header((HOST, &url[Position::BeforeHost..Position::AfterPort])).send();
+        let (host, sent) = (url.host_str().unwrap_or_default(), self.request(Method::GET, &url).send());
         let response =
             timeout(SILENCE_MAX, sent).await.map_err(|_| silent(host))?.map_err(|error| fault_of(host, &error))?;
         let header =
@@ -50,7 +47,7 @@ impl Client {
             status: response.status().as_u16(),
             media_type: header(CONTENT_TYPE).to_ascii_lowercase(),
             is_framed: !(header(CONTENT_LENGTH).is_empty() && header(TRANSFER_ENCODING).is_empty()),
-            retry_after: Duration::from_secs(header(RETRY_AFTER).parse().unwrap_or(0).min(RETRY_AFTER_MAX_S)),
+            retry_after: retry_after(response.headers()),
             host: host.to_owned(),
             parts: response.map(|part| part.map(Vec::from).map_err(|error| error.to_string())).boxed_local(),
         })

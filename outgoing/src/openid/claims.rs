@@ -2,6 +2,10 @@
 
 use data_encoding::BASE64URL_NOPAD;
 use serde_json::{Map, Value};
+use std::time::UNIX_EPOCH;
+
+/// How far the provider's clock may be ahead.
+const SKEW_S: f64 = 300.0;
 
 /// Microsoft Entra sends the second claim instead of the first.
 const VERIFIED: [&str; 2] = ["email_verified", "xms_edov"];
@@ -27,6 +31,12 @@ impl Claims {
         more.0.retain(|name, _| !self.has(name));
         self.0.extend(more.0);
         Some(())
+    }
+
+    /// The library does not check `nbf` (RFC 7519, section 4.1.5).
+    pub(super) fn is_early(&self) -> bool {
+        let latest = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs_f64() + SKEW_S;
+        self.has("nbf") && self.0.get("nbf").and_then(Value::as_f64).is_none_or(|start| start > latest)
     }
 
     pub fn has(&self, name: &str) -> bool {

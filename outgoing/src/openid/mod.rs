@@ -132,7 +132,7 @@ impl OpenId {
         Ok(url.into())
     }
 
-    /// Redeems the code, and checks the ID token's signature, issuer, audience, nonce and end. If the token lacks one
+    /// Redeems the code, and checks the ID token's signature, issuer, audience, nonce and times. If the token lacks one
     /// of the `wanted` claims, it also asks the UserInfo endpoint.
     pub async fn redeem(&self, attempt: &Attempt, code: String, wanted: &[&str]) -> Result<Claims, Fault> {
         let (client, host) = (self.client_for(attempt)?, &self.host);
@@ -146,6 +146,13 @@ impl OpenId {
         let checked = token.claims(&client.id_token_verifier(), &Nonce::new(attempt.nonce.clone()));
         checked.map_err(|error| fault(host, "its ID token is invalid", &error))?;
         let mut claims = Claims::of_checked_token(&token.to_string()).ok_or_else(missing)?;
+        if claims.is_early() {
+            return Err(Fault::new(
+                host,
+                Step::SignIn,
+                "its ID token is not valid yet; check the clocks of both sides",
+            ));
+        }
         if let Some(url) = client.user_info_url().filter(|_| !wanted.iter().all(|name| claims.has(name))) {
             let bearer = format!("Bearer {}", tokens.access_token().secret());
             let headers = [("authorization", bearer.as_str()), ("accept", "application/json")];

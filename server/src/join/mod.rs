@@ -18,7 +18,7 @@ use crate::folder::{AUTHORITY, AUTHORITY_KEY, Folder};
 use crate::network::{JOIN_OFFSET, address, host_of};
 use code::{Code, Secret};
 use ledger::Ledger;
-use lockstep_api::jobs::certificate::now_s;
+use lockstep_api::parse::instants::now_s;
 use lockstep_api::service::ClientService;
 use lockstep_settings::{Changes, Settings};
 use serde::{Deserialize, Serialize};
@@ -48,7 +48,8 @@ struct Grant {
     files: BTreeMap<String, String>,
 }
 
-pub(crate) fn listen(settings: &Settings) -> SocketAddr {
+/// A server opens this port last.
+pub fn listen(settings: &Settings) -> SocketAddr {
     SocketAddr::new(settings.node.listen.ip(), settings.node.listen.port().saturating_add(JOIN_OFFSET))
 }
 

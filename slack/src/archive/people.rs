@@ -108,9 +108,16 @@ impl Walk {
         };
         let is_guest = record["is_restricted"] == true || record["is_ultra_restricted"] == true;
         let has_left = record["deleted"] == true;
-        let email = EmailAddress::new(text(profile, "email").trim()).ok().filter(|_| !has_left);
-        let person =
-            ImportedPerson { source, name: display_name(name, &user), user, is_disabled: has_left || is_guest, email };
+        let email = EmailAddress::new(text(profile, "email").trim()).ok();
+        let (email, former_email) = if has_left { (None, email) } else { (email, None) };
+        let person = ImportedPerson {
+            source,
+            name: display_name(name, &user),
+            user,
+            is_disabled: has_left || is_guest,
+            email,
+            former_email,
+        };
         if known.as_ref() != Some(&person.user) {
             self.match_account(&person, is_chosen);
             self.people.reassigned.extend(known.map(|old| (id.to_owned(), old, person.user.clone())));
@@ -187,7 +194,14 @@ impl Walk {
         Some(self.add(
             id,
             handle,
-            ImportedPerson { source, name: display_name(name, &user), user, is_disabled: true, email: None },
+            ImportedPerson {
+                source,
+                name: display_name(name, &user),
+                user,
+                is_disabled: true,
+                email: None,
+                former_email: None,
+            },
         ))
     }
 

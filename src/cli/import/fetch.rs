@@ -24,6 +24,7 @@ const PAUSE: Duration = Duration::from_millis(250);
 
 const REFUSED: &str = "file that Slack refuses: it was deleted, or the export's token is revoked; make a new export";
 const FAILED: &str = "file whose download failed: run the import again";
+const OTHER_SIZE: &str = "file of another size than the export says: it is imported as it came, so check it";
 const TOO_LARGE: &str = "file whose download is larger than files.max_file_bytes";
 
 enum Miss {
@@ -148,7 +149,15 @@ pub async fn all(walk: &mut Walk, Slack { archive, file_host, .. }: &Slack, conf
         at_once(AT_ONCE, &files, async |file| fetcher.fetch(file).await.inspect(|_| phase.advance(1))).await?;
     for (file, fetched) in files.iter().zip(fetched) {
         match fetched {
-            Ok(path) => walk.add_download(&file.id, path),
+            Ok(path) => {
+                // The download is whole, and no better copy exists.
+                if let Some(bytes) =
+                    path.metadata().ok().map(|found| found.len()).filter(|bytes| file.bytes > 0 && *bytes != file.bytes)
+                {
+                    walk.report.lose(OTHER_SIZE, &format!("{}: {bytes} bytes instead of {}", file.place, file.bytes));
+                }
+                walk.add_download(&file.id, path);
+            }
             Err(reason) => walk.report.lose(reason, &file.place),
         }
     }

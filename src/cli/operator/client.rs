@@ -8,6 +8,8 @@ use crate::settings::Settings;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle};
 use lockstep_api::guards::mail_keys::MailKeys;
+use lockstep_api::service::ClientService;
+use lockstep_api::service::tokens::SessionLimits;
 use lockstep_console::output::complain;
 use lockstep_peer::calls::CallClient;
 use lockstep_peer::upkeep::Notice;
@@ -70,13 +72,22 @@ impl Operator {
         })
     }
 
+    /// For the vault. It serves no session.
+    pub fn service(&self) -> ClientService {
+        ClientService::new(Arc::new(self.gateway.clone()), SessionLimits { idle_hours: 0, lifetime_hours: 0 })
+    }
+
     /// Sends a call to the primary. If there is none until the patience ends, the error names the cause.
     pub async fn call(&self, call: ClientCall) -> Result<Answer, Failure> {
+        self.call_telling(call, |notice| complain(format_args!("lockstep: {notice}"))).await
+    }
+
+    async fn call_telling(&self, call: ClientCall, tell: impl Fn(String)) -> Result<Answer, Failure> {
         let notice = async {
             tokio::time::sleep(NOTICE_AFTER).await;
             if !self.gateway.ready().await && self.patience > 2 * NOTICE_AFTER && !self.has_told_of_wait.replace(true) {
                 let cause = Failure::unavailable(&self.gateway.cluster().await);
-                complain(format_args!("lockstep: {cause}; retrying for {} s", self.patience.as_secs()));
+                tell(format!("{cause}; retrying for {} s", self.patience.as_secs()));
             }
             std::future::pending().await
         };
@@ -148,5 +159,35 @@ impl Failure {
             Some(outlook) if !outlook.can_serve => format!("no data node leads; {} ({states})", outlook.text()),
             Some(_) => "no data node leads at the moment; it is safe to run the command again".to_owned(),
         }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_protocol::operation::ReadAccess;
+
+    #[actix_rt::test]
+    async fn calls_that_wait_together_print_one_notice() {
+        let (folder, closed) =
+            (tempfile::tempdir().expect("a folder"), tokio::net::TcpSocket::new_v4().expect("a socket"));
+        closed.bind(([127, 0, 0, 1], 0).into()).expect("a port");
+        let (config, secret, seed) =
+            (folder.path().join("a.toml"), folder.path().join("secret"), closed.local_addr().expect("bound"));
+        let settings = format!("[gateway]\nname = 'a'\n[cluster]\nseeds = ['{seed}']\nsecret_file = {secret:?}\n");
+        std::fs::write(&config, settings).and_then(|()| std::fs::write(secret, "s".repeat(32))).expect("written");
+        let operator = Operator::new(&config, Duration::from_secs(60)).expect("settings");
+        let (tell, mut notices) = tokio::sync::mpsc::unbounded_channel();
+        let call =
+            |_| operator.call_telling(ClientCall::Read(ReadAccess.into()), |notice| tell.send(notice).expect("heard"));
+        let first = async {
+            assert!(notices.recv().await.is_some_and(|notice| notice.contains("no data node answers")));
+            operator.gateway.cluster().await // The other calls would have asked for the cause before this.
+        };
+        tokio::select! {
+            _ = join_all((0..5).map(call)) => panic!("no notice came"),
+            _ = first => {}
+        }
+        assert!(notices.is_empty());
     }
 }

@@ -1,21 +1,27 @@
 //! The work that a server does for its operator: nightly backups, and a current list of seeds.
 
+use crate::backup::{BackupError, read};
 use crate::cli::operator::Operator;
 use crate::cli::{Failure, backup};
 use crate::settings::{BackupSettings, Changes, Settings};
 use lockstep_actors::gateway::GatewayHandle;
+use lockstep_api::jobs::chores::{self, BACKUP};
+use lockstep_api::parse::instants::now;
+use lockstep_protocol::ids::ClusterId;
+use lockstep_protocol::operation::Trouble;
 use lockstep_server::folder::Folder;
 use lockstep_server::nightly;
 use std::collections::BTreeSet;
 use std::convert::Infallible;
-use std::path::Path;
-use std::time::Duration;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
+use tokio::sync::watch;
 
 const SEEDS_INTERVAL: Duration = Duration::from_secs(5);
-const BACKUP_POLL: Duration = Duration::from_secs(60);
+const BACKUP_POLL: Duration = Duration::from_secs(5);
 const BACKUP_RETRY: Duration = Duration::from_secs(600);
 
-/// With old seeds, a gateway might find no data node after a restart. An emptied first node would found a new cluster.
+/// With old seeds, a gateway might find no data node after a restart.
 pub(super) async fn keep_seeds(folder: &Folder, settings: &Settings, operator: &Operator) -> Infallible {
     let mut known = BTreeSet::from_iter(settings.seeds());
     loop {
@@ -36,31 +42,91 @@ pub(super) async fn keep_seeds(folder: &Folder, settings: &Settings, operator: &
     }
 }
 
-/// Starts a thread, because a backup waits for the disk.
-pub(super) fn back_up_nightly(folder: &Folder, settings: &BackupSettings) {
-    if settings.dir.as_os_str().is_empty() {
-        return;
+/// Starts a thread, because a backup waits for the disk. Tells the cluster each new result.
+pub(super) async fn back_up_nightly(folder: &Folder, settings: &Settings, operator: &Operator) -> Infallible {
+    let (tell, mut results) = watch::channel(None);
+    if settings.backup.dir.as_os_str().is_empty() {
+        results.mark_changed(); // Ends a failure from earlier settings.
+    } else {
+        let cluster = loop {
+            if let Some(view) = operator.report_when(|report| report.view.is_some()).await.view {
+                break view.cluster;
+            }
+        };
+        let (nightly, tell) = (
+            Nightly { config: folder.settings(), settings: settings.backup.clone(), cluster, checked: None },
+            tell.clone(),
+        );
+        std::thread::spawn(move || nightly.run(&tell));
     }
-    let (config, settings) = (folder.settings(), settings.clone());
-    std::thread::spawn(move || {
-        loop {
-            let pause = back_up_if_due(&config, &settings).map_or_else(
-                |failure| {
-                    log::warn!("the nightly backup has failed: {failure}; retrying in {} s", BACKUP_RETRY.as_secs());
-                    BACKUP_RETRY
-                },
-                |()| BACKUP_POLL,
-            );
-            std::thread::sleep(pause);
+    let process =
+        if settings.node.id > 0 { settings.node_voter().process_name() } else { settings.gateway.name.clone() };
+    let trouble = |cause| Trouble { at: now(), host: settings.backup.dir.display().to_string(), cause };
+    while results.changed().await.is_ok() {
+        let result = results.borrow_and_update().clone().map(|result| result.map_err(trouble));
+        while chores::report(&operator.service(), BACKUP, &process, result.clone()).await.is_err() {
+            tokio::time::sleep(BACKUP_POLL).await;
         }
-    });
+    }
+    std::future::pending().await
 }
 
-fn back_up_if_due(config: &Path, settings: &BackupSettings) -> Result<(), Failure> {
-    let Some(file) = nightly::due(settings, jiff::Timestamp::now()) else { return Ok(()) };
-    let failed = |error| Failure::new(format!("`backup.dir` {}: {error}", settings.dir.display()));
-    std::fs::create_dir_all(&settings.dir).map_err(failed)?;
-    let (summary, _) = backup::make(config, &file, (None, None), super::PATIENCE, false)?;
-    log::info!("the nightly backup {} has {}", file.display(), backup::describe(&summary));
-    nightly::prune(settings, &file).map_err(failed)
+struct Nightly {
+    config: PathBuf,
+    settings: BackupSettings,
+    cluster: ClusterId,
+    /// The size and the time of the file that was last read to its end.
+    checked: Option<(u64, SystemTime)>,
+}
+
+impl Nightly {
+    fn run(mut self, tell: &watch::Sender<Option<Result<(), String>>>) {
+        loop {
+            let file = nightly::current(&self.settings, self.cluster, jiff::Timestamp::now());
+            let damaged = file.with_added_extension("damaged");
+            let (result, pause) = match self.keep_whole(&file, &damaged) {
+                Err(failure) => {
+                    (Err(format!("{failure}. The server tries again every 10 minutes, and at a restart")), BACKUP_RETRY)
+                }
+                Ok(()) if damaged.exists() => (
+                    Err(format!(
+                        "the last backup was damaged, and is replaced. Check the disk, and delete {}",
+                        damaged.display()
+                    )),
+                    BACKUP_POLL,
+                ),
+                Ok(()) => (Ok(()), BACKUP_POLL),
+            };
+            if tell.borrow().as_ref() != Some(&result) {
+                tell.send_replace(Some(result.inspect_err(|cause| log::warn!("nightly backup: {cause}"))));
+            }
+            std::thread::sleep(pause);
+        }
+    }
+
+    /// Makes the file if it is missing or damaged. Older backups go only after it was read back.
+    fn keep_whole(&mut self, file: &Path, damaged: &Path) -> Result<(), Failure> {
+        let stamp = || file.metadata().and_then(|found| Ok((found.len(), found.modified()?))).ok();
+        let mut seen = stamp();
+        if seen.is_some() && seen == self.checked {
+            return Ok(());
+        }
+        let failed = |error| Failure::new(format!("`backup.dir` {}: {error}", self.settings.dir.display()));
+        let check = || read(file, |_| Ok::<_, BackupError>(()));
+        if let Err(error) = check() {
+            if matches!(error, BackupError::Damaged(_) | BackupError::Other(_)) && seen.is_some() {
+                std::fs::rename(file, damaged).map_err(failed)?;
+            } else if seen.is_some() {
+                return Err(error.into());
+            }
+            std::fs::create_dir_all(&self.settings.dir).map_err(failed)?;
+            backup::make(&self.config, file, (None, None), super::PATIENCE, false)?;
+            seen = stamp();
+            let summary = check()?;
+            log::info!("the nightly backup {} has {}", file.display(), backup::describe(&summary));
+        }
+        nightly::prune(&self.settings, self.cluster, file).map_err(failed)?;
+        self.checked = seen;
+        Ok(())
+    }
 }

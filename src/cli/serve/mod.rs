@@ -3,6 +3,7 @@
 //! Not here: the server's files, and the trade of a code (`lockstep_server`).
 
 mod chores;
+mod moving;
 mod parts;
 pub mod service;
 mod welcome;
@@ -14,15 +15,12 @@ use super::terminal::print;
 use super::{Failure, block_on, process};
 use crate::settings::{Role, Settings};
 use clap::Args;
-use lockstep_api::service::ClientService;
-use lockstep_api::service::tokens::SessionLimits;
 use lockstep_console::output::complain;
 use lockstep_server::flags;
 use lockstep_server::folder::Folder;
 use lockstep_server::plan::{Plan, check_ports};
 use serde_json::json;
 use std::process::ExitCode;
-use std::sync::Arc;
 use std::time::Duration;
 use welcome::Welcome;
 
@@ -36,6 +34,9 @@ pub struct Arguments {
     /// Make no first admin, so that no link gets into the log
     #[arg(long, conflicts_with = "admin")]
     no_link: bool,
+    /// Fail if the folder has no server, instead of making a new one
+    #[arg(long)]
+    existing: bool,
 }
 
 #[derive(Debug, Args)]
@@ -53,11 +54,17 @@ impl From<lockstep_server::Failure> for Failure {
     }
 }
 
-pub fn run(Arguments { flags, no_link }: &Arguments) -> Result<ExitCode, Failure> {
-    flags.machine.folder().require_own()?;
+pub fn run(Arguments { flags, no_link, existing }: &Arguments) -> Result<ExitCode, Failure> {
+    let folder = flags.machine.folder();
+    if *existing && !folder.has_server() {
+        let next = "Mount its disk, or make a new server with `lockstep service install` or `lockstep service join`";
+        return Err(Failure::new(format!("{} has no server. {next}", folder.0.display())));
+    }
+    folder.require_own()?;
     let plan = Plan::of(flags)?;
     let _lock = plan.folder.lock()?;
     check_ports(&plan.settings()?)?;
+    moving::leave_old_address(&plan)?;
     plan.write()?;
     run_in(&plan.folder, &Welcome::new(!no_link, flags.admin.clone()))
 }
@@ -96,7 +103,7 @@ pub fn join_code(JoinCode { config, json }: &JoinCode) -> Result<ExitCode, Failu
     let code = block_on(async {
         let operator = Operator::new(&file, PATIENCE)?;
         is_closed(&operator).await?; // Explains a cluster that does not serve.
-        Ok::<_, Failure>(lockstep_server::join::make_code(&folder, &settings, &service_of(&operator)).await?)
+        Ok::<_, Failure>(lockstep_server::join::make_code(&folder, &settings, &operator.service()).await?)
     })?;
     if settings.node.listen.ip().is_loopback() {
         let listen = settings.node.listen;
@@ -111,9 +118,4 @@ pub fn join_code(JoinCode { config, json }: &JoinCode) -> Result<ExitCode, Failu
     ];
     print(*json, &json!({ "code": code }), lines);
     Ok(ExitCode::SUCCESS)
-}
-
-/// For the vault. It serves no session.
-fn service_of(operator: &Operator) -> ClientService {
-    ClientService::new(Arc::new(operator.gateway.clone()), SessionLimits { idle_hours: 0, lifetime_hours: 0 })
 }

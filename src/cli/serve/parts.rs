@@ -3,11 +3,11 @@
 //! The voters start first, because the cluster may need them. The client port opens only when the cluster is closed.
 
 use super::welcome::Welcome;
-use super::{PATIENCE, chores, service_of};
+use super::{PATIENCE, chores};
 use crate::cli::operator::{Operator, served};
 use crate::cli::{Failure, accounts, process};
 use crate::gateway::{self, GatewayPlan, Ports, wait_until_removed};
-use crate::metrics::sources::Sources;
+use crate::metrics::sources::{NodeSource, Sources};
 use crate::node::{self, NodePlan, Running, Signals, Stopped};
 use crate::settings::Settings;
 use crate::system::unix_seconds;
@@ -53,44 +53,54 @@ async fn start(plan: Option<NodePlan>) -> Result<Option<Running>, Failure> {
     OptionFuture::from(plan.map(node::start)).await.transpose().map_err(Failure::new)
 }
 
+/// Only a seed founds a cluster. So a server that has had data is none of its own seeds.
+fn node_plan(folder: &Folder, settings: &Settings) -> Result<NodePlan, Failure> {
+    let mut plan = process::node_plan(settings)?;
+    plan.config.seeds.retain(|seed| *seed != settings.node_address() || !folder.is_founded());
+    Ok(plan)
+}
+
 impl Parts {
     async fn serve(&mut self, folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<(), Failure> {
         process::refuse_unfinished_restore(&settings.node.data_dir)?;
         let mut plan = (!settings.gateway.name.is_empty()).then(|| process::gateway_plan(settings)).transpose()?;
         let operator = Operator::new(&folder.settings(), PATIENCE)?;
         wait_until_old_seats_are_gone(&operator, settings).await;
-        self.node = start((settings.node.id > 0).then(|| process::node_plan(settings)).transpose()?).await?;
+        self.node = start((settings.node.id > 0).then(|| node_plan(folder, settings)).transpose()?).await?;
         self.witness = start(plan.as_mut().and_then(|plan| plan.witness.take())).await?;
         if let Some(running) = &self.node {
             actix_rt::spawn(log_missing_voters(running.node.clone(), process::peer_key(settings)?));
         }
+        let certificates = Certificates::new(None, &process::peer_key(settings)?);
+        let sources = Sources { node: self.voter(), gateway: None, certificates, started_at: unix_seconds() };
+        let metrics = node::serve_metrics(settings.metrics_listen(), sources).map_err(Failure::new)?;
         while let Err(failure) = close(&operator).await {
             log::warn!("waiting for the cluster: {failure}");
             tokio::time::sleep(RETRY).await;
         }
-        self.open_ports(plan, settings)?;
-        lockstep_server::join::serve(
-            folder.clone(),
-            settings,
-            service_of(&operator),
-            Arc::new(operator.gateway.clone()),
-        )?;
-        chores::back_up_nightly(folder, &settings.backup);
+        folder.mark_founded()?;
+        if let Some(plan) = plan {
+            if let Some(metrics) = metrics {
+                metrics.stop_at_once().await; // The gateway takes the port, and adds its own metrics.
+            }
+            self.open_ports(plan, settings)?;
+        }
+        lockstep_server::join::serve(folder.clone(), settings, operator.service(), Arc::new(operator.gateway.clone()))?;
         tokio::select! {
+            never = chores::back_up_nightly(folder, settings, &operator) => match never {},
             never = greet(welcome, &operator, settings) => match never {},
             never = chores::keep_seeds(folder, settings, &operator) => match never {},
             () = self.stop_removed_parts() => Ok(()),
         }
     }
 
+    fn voter(&self) -> Option<NodeSource> {
+        self.node.as_ref().or(self.witness.as_ref()).map(|running| running.source.clone())
+    }
+
     /// The client port faces the internet, so only the metrics port shows metrics.
-    fn open_ports(&mut self, plan: Option<GatewayPlan>, settings: &Settings) -> Result<(), Failure> {
-        let voter = self.node.as_ref().or(self.witness.as_ref()).map(|running| running.source.clone());
-        let Some(plan) = plan.map(|plan| GatewayPlan { hides_metrics: true, ..plan }) else {
-            let certificates = Certificates::new(None, &process::peer_key(settings)?);
-            let sources = Sources { node: voter, gateway: None, certificates, started_at: unix_seconds() };
-            return node::serve_metrics(settings.metrics_listen(), sources).map_err(Failure::new);
-        };
+    fn open_ports(&mut self, plan: GatewayPlan, settings: &Settings) -> Result<(), Failure> {
+        let (voter, plan) = (self.voter(), GatewayPlan { hides_metrics: true, ..plan });
         let outgoing = settings.outgoing()?;
         let site = |handle| gateway::mount(gateway::client_api(handle, settings, outgoing));
         self.clients =

@@ -2,7 +2,7 @@
 
 use super::PATIENCE;
 use super::welcome::Welcome;
-use crate::cli::install::{UNITS, add_user, execute, refuse_closed_parents, user_may};
+use crate::cli::install::{UNITS, add_user, execute, program, refuse_closed_parents, require};
 use crate::cli::operator::Operator;
 use crate::cli::unit::{self, USER};
 use crate::cli::{Failure, block_on};
@@ -56,16 +56,7 @@ fn prepare_machine() -> Result<PathBuf, Failure> {
         Failure::new(format!("{failure}. Without systemd, use `lockstep serve` or `lockstep join`"))
     })?;
     add_user()?;
-    let program =
-        std::env::current_exe().map_err(|error| Failure::new(format!("cannot find this program: {error}")))?;
-    require("-x", &program, "Copy the program to /usr/local/bin, and run it from there")?;
-    Ok(program)
-}
-
-fn require(right: &str, path: &Path, remedy: &str) -> Result<(), Failure> {
-    let refusal =
-        || Failure::new(format!("the service runs as the user {USER}, who cannot use {}. {remedy}", path.display()));
-    user_may(right, path).then_some(()).ok_or_else(refusal)
+    program()
 }
 
 fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitCode, Failure> {
@@ -73,6 +64,9 @@ fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitC
     plan.folder.has_server().then(|| super::load(&plan.folder)).transpose()?;
     let (settings, file) = (plan.settings()?, Path::new(UNITS).join(UNIT));
     let (unit, is_installed) = (unit_text(&plan.folder.0, &settings, program)?, file.exists());
+    // A server that runs in the foreground must not be drained in vain.
+    drop((!is_installed).then(|| plan.folder.lock()).transpose()?);
+    super::moving::leave_old_address(plan)?;
     if is_installed {
         execute("systemctl", ["stop", UNIT])?;
     }
@@ -115,7 +109,11 @@ fn unit_text(folder: &Path, settings: &Settings, program: &Path) -> Result<Strin
         }
         require("-w", dir, "Give the folder to this user, or name a new one")?;
     }
-    let start = format!("{} serve --dir {} --no-link", unit::quoted(program), unit::quoted(folder).replace('$', "$$"));
+    let start = format!(
+        "{} serve --dir {} --existing --no-link",
+        unit::quoted(program),
+        unit::quoted(folder).replace('$', "$$")
+    );
     let port_min = ports(settings).iter().map(|(listen, _)| listen.port()).min().unwrap_or_default();
     let written = Vec::from_iter([folder].into_iter().chain(backups));
     Ok(unit::text("server", &start, &written, &[&given[..], &[program]].concat(), port_min))

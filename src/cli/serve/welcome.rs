@@ -1,15 +1,16 @@
 //! Waits until a started server is usable, and prints its address and the link of the first admin.
 
-use super::service_of;
 use crate::cli::Failure;
 use crate::cli::accounts::{all_profiles, is_closed};
 use crate::cli::invitations::Link;
 use crate::cli::operator::{Operator, served};
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodePort};
-use lockstep_api::jobs::certificate::{State, now_s};
+use lockstep_api::jobs::certificate::Certificates;
+use lockstep_api::parse::instants::now_s;
 use lockstep_console::output::{complain, say};
 use lockstep_protocol::operation::{AddUser, CreatePasswordLink, UserName};
+use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
 const POLL: Duration = Duration::from_millis(250);
@@ -58,12 +59,12 @@ impl Welcome {
 
     async fn wait_for_certificate(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
         let Some((wanted, _)) = settings.acme() else { return Ok(()) };
-        let (service, begun) = (service_of(operator), Instant::now());
+        let (service, begun) = (operator.service(), Instant::now());
         let cause = loop {
-            match service.read_vault::<State>().await.unwrap_or_default().verdict(&wanted, self.started_at_s) {
+            match service.read_vault::<Certificates>().await.unwrap_or_default().verdict(&wanted, self.started_at_s) {
                 Some(Ok(())) => return Ok(()),
                 Some(Err(cause)) => break cause,
-                None if begun.elapsed() > CERTIFICATE_WAIT => break "the order is not finished, or other machines have another host name. Give all of them the same one".to_owned(),
+                None if begun.elapsed() > CERTIFICATE_WAIT => break "the order is not finished".to_owned(),
                 None => tokio::time::sleep(POLL).await,
             }
         };
@@ -89,6 +90,21 @@ impl Welcome {
     }
 }
 
+/// The number of copies, once this machine has all its votes at its current address. A removed part needs none.
+fn copies_if_seated(report: &ClusterReport, settings: &Settings) -> Option<usize> {
+    let (view, members) = (served(report)?, &report.primary()?.status.members);
+    let (live, _) = report.live_voters(&view);
+    let is_settled = |voter, address, is_wanted: bool| match view.seat(&voter) {
+        Some(seat) => seat.address == address && live.contains(&voter),
+        None => !is_wanted || members.has_left(&voter),
+    };
+    let is_wanted = view.wants_witness_at(&settings.witness_address());
+    let has_witness =
+        settings.witness_voter().is_none_or(|voter| is_settled(voter, settings.witness_address(), is_wanted));
+    (has_witness && is_settled(settings.node_voter(), settings.node_address(), settings.node.id > 0))
+        .then_some(view.replicas.len())
+}
+
 /// Waits for the gateway, and for the data node's copy. Returns the number of copies.
 async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usize, Failure> {
     let (name, me) = (&settings.gateway.name, settings.node_voter());
@@ -96,19 +112,22 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
         let mut all = report.reports().flat_map(|own| &own.upkeep).flat_map(|upkeep| &upkeep.gateways);
         name.is_empty() || all.any(|gateway| gateway.name == *name && !gateway.is_overdue)
     };
-    let copies = |report: &ClusterReport| {
-        let view =
-            served(report).filter(|view| settings.node.id == 0 || view.voter_at(&settings.node_address()).is_some())?;
-        has_gateway(report).then_some(view.replicas.len())
-    };
+    // The cluster remembers the former process for some seconds, so only the port shows that the new one runs.
+    let is_up = || TcpStream::connect_timeout(&lockstep_server::join::listen(settings), POLL).is_ok();
+    let copies = |report: &ClusterReport| copies_if_seated(report, settings).filter(|_| has_gateway(report) && is_up());
     loop {
         is_closed(operator).await?; // Explains a cluster that does not serve.
         if let Some(copies) = copies(&operator.report_when(|report| copies(report).is_some()).await) {
             return Ok(copies);
         }
         let own = operator.port.report(&settings.node_address()).await;
+        let report = operator.gateway.cluster().await;
+        if let Some(copies) = copies(&report) {
+            return Ok(copies);
+        }
+        let is_copying = report.primary().is_some_and(|primary| primary.status.sync.is_some());
         match own.ok().filter(|own| own.cluster.is_some()) {
-            Some(own) if has_gateway(&operator.gateway.cluster().await) => {
+            Some(own) if is_copying && has_gateway(&report) => {
                 complain(format_args!(
                     "lockstep: {me} still copies the data, and has applied entry {}",
                     own.status.applied

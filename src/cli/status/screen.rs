@@ -133,6 +133,7 @@ fn job(job: &Value) -> String {
         Some("push") => ("Push", "sent"),
         Some("apps") => ("Delivery to apps", "done"),
         Some("certificate") => ("Certificate", "renewed"),
+        Some("backup") => ("Nightly backup", "made"),
         _ => ("Mail", "sent"),
     };
     let (gateway, trouble) = (or_none(&field(job, "gateway")), &job["trouble"]);
@@ -141,7 +142,7 @@ fn job(job: &Value) -> String {
     }
     let [at, host, cause] = ["at", "host", "cause"].map(|name| field(trouble, name));
     let retrying = match name {
-        "Certificate" => String::new(),
+        "Certificate" | "Nightly backup" => String::new(),
         _ => format!("; receivers that wait for a retry: {}", field(job, "retrying")),
     };
     format!("{name}: FAILS at {gateway}{retrying}. At {} UTC, {host}: {cause}", moment(&at))

@@ -67,6 +67,7 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
         "sudo openssl verify -x509_strict -purpose sslserver -CAfile /var/lib/lockstep/node-1/authority.pem certificate.pem".into(),
         "curl -si --cacert /var/lib/lockstep/authority-for-clients.pem https://127.0.0.2:8080/v1/channels".into(),
         "echo units: $(ls /etc/systemd/system | grep ^lockstep).    # on 127.0.0.2 and 127.0.0.3".into(),
+        "grep ^ExecStart /etc/systemd/system/lockstep-node-1.service".into(),
         "echo owners: $(stat -c %U /var/lib/lockstep/authority /var/lib/lockstep/node-1).".into(),
     ]);
     all.extend(
@@ -91,6 +92,7 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
             "HTTP/1.1 401",
             "units: lockstep-gateway-2.service lockstep-node-2.service.",
             "units: lockstep-node-3.service.",
+            "ExecStart=\"/usr/local/lib/lockstep\" node",
             "owners: root lockstep.",
         ],
     );

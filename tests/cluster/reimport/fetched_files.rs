@@ -78,6 +78,7 @@ fn files_come_whole_and_only_from_the_file_host_and_a_second_run_fetches_the_res
     let (first, printed) = import(&host, &[]);
     assert_eq!(first, "busy busy cut cut huge late moved plain short short");
     assert!(printed.contains("token is revoked") && printed.contains("download is larger"), "{printed}");
+    assert!(printed.contains("7 bytes instead of 5") && !printed.contains("5 bytes instead"), "{printed}");
     assert_eq!(team.file_names(), ["plain", "busy", "cut", "short"]);
     assert_eq!(import(&host, &[]).0, "huge late moved");
     assert_eq!(team.file_names(), ["plain", "busy", "cut", "short", "late"]);

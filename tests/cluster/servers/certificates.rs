@@ -43,6 +43,16 @@ fn each_failed_order_names_its_remedy_and_restarts_make_four_orders_an_hour() {
             assert!(fails(ORDERING, remedy));
         }
         assert!(!fails("", elsewhere.1), "a fifth order");
+
+        let first = Server::start(1, "serve");
+        first.says("has no certificate yet");
+        run(&format!("on 2 lockstep service join {} --only gateway", code(1))).is(1, &[elsewhere.1]);
+        until("on 1 lockstep status", "Certificate: FAILS at gateway-2");
+        run("systemctl stop lockstep && on 1 lockstep remove gateway-2").is(0, &["had no vote"]);
+        run("on 1 lockstep status").is(1, &["degraded: a certificate"]);
+        first.stop();
+        let _first = Server::ready(1, "serve chat.example.com --proxy 127.0.0.1");
+        until("on 1 lockstep status", "healthy");
     });
 }
 
@@ -54,24 +64,30 @@ fn any_gateway_answers_the_challenge_and_the_certificate_outlasts_a_failed_order
         point_dns("10.0.0.2");
         let first = Server::start(1, &format!("serve {ORDERING}"));
         first.says("has no certificate yet");
-        let second = Server::start(2, &format!("join {} --only gateway", code(1)));
+        let second = Server::ready(2, &format!("join {} --only gateway", code(1)));
         until("curl -si 'http://10.0.0.2//c/a?b=1'", "location: https://chat.example.com/c/a?b=1");
-        first.stop();
-        let first = Server::ready(1, "serve");
         for machine in [1, 2] {
             until(&curl(machine, "/v1/channels"), "HTTP/1.1 401");
             run(&curl(machine, "/metrics")).is(0, &["HTTP/1.1 404"]);
         }
         until("on 2 lockstep status", "Certificate: renewed by");
         run("ls /var/lib/2/data").is(2, &[]);
+
+        // Machine 2 answers the challenge for the new name of machine 1, and keeps its own.
+        first.stop();
+        let first = Server::ready(1, "serve new.example.com");
+        until(&curl(1, "/readyz").replace("chat.", "new."), "HTTP/1.1 200");
+        second.stop();
+        let second = Server::ready(2, "serve");
+        until(&curl(2, "/readyz"), "HTTP/1.1 200");
         second.stop();
         first.stop();
 
-        let first = Server::ready(1, "serve --acme-directory https://10.0.0.100:15000/roots/0");
+        let first = Server::ready(1, "serve chat.example.com --acme-directory https://10.0.0.100:15000/roots/0");
         first.says("is no ACME directory");
         first.stop();
         let _first = Server::ready(1, "serve");
-        assert_eq!(issued(), [eventually("the old certificate", || shown(1))]);
+        assert_eq!((issued().len(), issued()[0]), (2, eventually("the old certificate", || shown(1))));
     });
 }
 

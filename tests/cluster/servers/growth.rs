@@ -132,14 +132,65 @@ fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
         first.stop();
         second.stop();
         run("rm -r /var/lib/1/* key.pem").is(0, &[]);
-        let _second = Server::ready(2, "serve");
+        let second = Server::ready(2, "serve");
         let third = Server::ready(3, &format!("join {} --only node", code(2)));
-        let _fourth = Server::ready(1, &format!("join {}", code(3)));
+        let fourth = Server::ready(1, &format!("join {}", code(3)));
         until(
             "curl -s --cacert certificate.pem --resolve chat.example.com:443:10.0.0.1 https://chat.example.com/readyz",
             "ready",
         );
         run("on 1 lockstep remove node-3").is(0, &["nodes 2, 4"]);
         assert_eq!(third.exit_code(), Some(71));
+
+        run("on 1 lockstep remove gateway-1 && on 1 lockstep backup late.backup && rm -r /var/lib/3/*").is(0, &[]);
+        second.kill();
+        fourth.kill();
+        Server::ready(3, "serve").stop();
+        run("on 3 lockstep restore late.backup --replace").is(0, &["this server is node 5"]);
+        let _restored = Server::ready(3, "serve");
+        run("on 3 lockstep status").is(1, &["primary 5"]);
+    });
+}
+
+#[test]
+#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+fn two_data_nodes_and_a_gateway_survive_the_loss_of_any_machine() {
+    isolated(|| {
+        let first = Server::ready(1, &format!("serve {GIVEN}"));
+        let second = Server::ready(2, &format!("join {}", code(1)));
+        let third = Server::ready(3, &format!("join {} --only gateway", code(1)));
+        let mut restarted = Vec::new();
+        for (machine, server) in (1..).zip([first, second, third]) {
+            until("on 3 lockstep status", "any one of the 3 machines may fail");
+            server.kill();
+            run(&format!("on {} lockstep user add without{machine}", machine % 3 + 1)).is(0, &[]);
+            restarted.push(Server::ready(machine, "serve"));
+        }
+    });
+}
+
+#[test]
+#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+fn one_of_two_machines_changes_its_address_or_is_refused() {
+    isolated(|| {
+        run("on 1 lockstep service install chat.example.com --proxy 127.0.0.1").is(0, &[]);
+        let second = Server::ready(2, &format!("join {}", code(1)));
+        run("on 1 ip address add 10.0.0.11/24 dev eth0").is(0, &[]);
+        run("on 1 lockstep service install --address 10.0.0.11").is(0, &["Copies of the data: 2"]);
+        let status = run("on 2 lockstep status");
+        assert!(!status.is(0, &["10.0.0.11:7101"]).contains("10.0.0.1:"));
+
+        // Both stop at once, so the last view needs both.
+        run(&format!("kill -STOP {} $(</run/lockstep.service.pid)", second.process.id())).is(0, &[]);
+        second.kill();
+        run("kill -9 $(</run/lockstep.service.pid); cp /var/lib/2/lockstep.toml before").is(0, &[]);
+        run("on 2 lockstep serve --peer-port 7301").is(1, &["nothing was changed", "lockstep drain 2"]);
+        run("cmp before /var/lib/2/lockstep.toml && rm -r /var/lib/[12]/{data,witness}").is(0, &[]);
+
+        run("on 1 systemctl start lockstep").is(0, &[]);
+        let second = Server::start(2, "serve");
+        second.says("no cluster yet");
+        until("on 2 curl -s 127.0.0.1:7201/metrics | grep ^lockstep_last", "lockstep_last_backup_seconds");
+        second.says("founds no cluster");
     });
 }

@@ -83,7 +83,7 @@ fn the_service_prints_the_link_backs_up_and_is_restored_as_the_manual_says() {
         assert!(!run("on 1 lockstep user list").is(0, &["admin"]).contains("later"));
         until(&curl(1, "/readyz"), "HTTP/1.1 200");
 
-        run("ls /var/lib/backups").is(0, &["before-restore"]);
+        run("on 1 lockstep restore monday.backup --replace").is(1, &["stop it first"]);
         run(&format!("on 3 lockstep join {old_code}")).is(1, &["before a restore"]);
 
         // The machines share /etc.
@@ -119,5 +119,31 @@ fn a_single_server_follows_its_new_address_and_can_still_grow() {
         run("on 2 lockstep serve").is(1, &["no longer has the address 10.0.0.2", "--address"]);
         let _second = Server::ready(2, "serve --address 10.0.0.12");
         until("on 1 lockstep status | grep 10.0.0.12:7101", "replica");
+    });
+}
+
+#[test]
+#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+fn lost_data_and_failed_backups_are_named_and_a_new_cluster_spares_old_backups() {
+    isolated(|| {
+        run("on 1 lockstep serve --existing").is(1, &["has no server"]);
+        let server = Server::ready(1, "serve --backups key.pem/backups");
+        assert!(until("on 1 lockstep status", "Nightly backup: FAILS at node-1").contains("degraded"));
+        server.stop();
+        let server = Server::ready(1, "serve --backups backups");
+        until("on 1 lockstep status", "Nightly backup: made by node-1");
+        run("truncate -s 40 backups/*.backup").is(0, &[]);
+        until("on 1 lockstep status", "was damaged, and is replaced");
+        server.stop();
+
+        run("cd backups && new=$(ls *.backup | tail -1) && mv $new lockstep-2001-01-01-${new##*-}").is(0, &[]);
+        run("on 1 lockstep restore backups/*-2001-*").is(1, &["--replace"]);
+        run("on 1 lockstep restore backups/*.damaged --replace").is(1, &["damaged"]);
+        run("rm -r /var/lib/1/{data,witness}").is(0, &[]);
+        run("on 1 lockstep serve").is(1, &["has had data", "/var/lib/lockstep/founded"]);
+        run(r"rm /var/lib/1/founded && sed -i '/^\[backup/a keep = 1' /var/lib/1/lockstep.toml").is(0, &[]);
+        let _empty = Server::ready(1, "serve");
+        until("on 1 lockstep status", "Nightly backup: made by node-1");
+        run("lockstep backup check backups/*-2001-*").is(0, &["is whole"]);
     });
 }

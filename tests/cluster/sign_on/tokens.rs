@@ -14,7 +14,8 @@ fn begin(cluster: &Cluster, (issuer, key): (&str, Option<&KeyPair>), wish: &Valu
     let url = url::Url::parse(begun.json["url"].as_str().expect("a text")).expect("an address");
     let asked = |name| url.query_pairs().find(|(known, _)| known == name).map(|(_, value)| value);
     let mut claims = json!({
-        "iss": issuer, "aud": "lockstep", "sub": "1", "nonce": asked("nonce"), "iat": 1, "exp": 9_000_000_000_u64,
+        "iss": issuer, "aud": "lockstep", "sub": "1", "nonce": asked("nonce"), "iat": 1, "nbf": 1,
+        "exp": 9_000_000_000_u64,
         "email": "bob@example.org", "email_verified": true,
     });
     claims.as_object_mut().expect("an object").extend(changes.as_object().expect("an object").clone());
@@ -43,6 +44,7 @@ fn a_wrong_token_signs_nobody_in() {
         (json!({ "nonce": "other" }), "provider_failed", "nonce"),
         (json!({ "nonce": null }), "provider_failed", "nonce"),
         (json!({ "exp": 2 }), "provider_failed", "expired"),
+        (json!({ "nbf": 8_000_000_000_u64 }), "provider_failed", "not valid yet"),
         (json!({ "sub": "" }), "provider_failed", "subject"),
         (json!({ "email_verified": false }), "sso_refused", "not verified"),
     ] {
@@ -78,6 +80,18 @@ fn a_domain_a_group_or_an_invitation_lets_a_person_in() {
     let guest = json!({ "sub": "guest", "email": "ada@example.net", "groups": ["other"] });
     is_refused(&sign_on(none, &guest), "sso_refused", "no domain or group");
     assert_eq!(sign_on(&json!({ "secret": link_secret(cluster, "ada") }), &guest).json["user"], "ada");
+
+    let leaver = json!({ "id": "U1", "team_id": "T1", "name": "lee", "deleted": true, "profile": { "email": "Lee@example.org" } });
+    let export = crate::moves::archive(
+        &cluster.path("export"),
+        &[("users.json", json!([leaver])), ("channels.json", json!([]))],
+    );
+    run(cluster, &format!("import slack {export}"));
+    is_refused(
+        &sign_on(none, &json!({ "sub": "lee", "email": "lee@example.org", "groups": [] })),
+        "sso_refused",
+        "was removed",
+    );
 }
 
 #[test]
@@ -97,8 +111,9 @@ fn the_operator_lets_an_admin_in_while_the_provider_is_down() {
         ["passwords_off"; 3]
     );
     run(cluster, "auth passwords admins");
-    assert_eq!([with_password("bob").code(), with_link("bob").code()], ["passwords_off"; 2]);
+    assert_eq!([with_password("bob").code(), with_link("bob").code()], ["wrong_password", "passwords_off"]);
     assert_eq!([cookie(&with_link("ada")), bob].map(|cookie| user_of(cluster, &cookie)), ["ada", "bob"]);
+    assert_eq!(with_password("ada").status, 200);
     run(cluster, "auth sso-off");
     assert_eq!(with_password("bob").status, 200);
 }

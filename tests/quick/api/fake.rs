@@ -2,7 +2,7 @@
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use lockstep::gateway::{site, with_metrics};
+use lockstep::gateway::{client_api, mount, with_metrics};
 use lockstep::metrics::sources::Sources;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
@@ -156,7 +156,12 @@ impl Server {
         let fake = Arc::new(Fake::default());
         let port = serve(
             listener,
-            with_metrics(site(fake.clone(), &settings), Arc::default(), Sources::default()).0,
+            with_metrics(
+                mount(client_api(fake.clone(), &settings, settings.outgoing().expect("options"))),
+                Arc::default(),
+                Sources::default(),
+            )
+            .0,
             None,
             || {},
         )

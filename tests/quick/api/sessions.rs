@@ -128,12 +128,23 @@ async fn a_link_ends_after_a_week_although_ids_are_ahead() {
 }
 
 #[actix_rt::test]
-async fn an_old_session_of_single_sign_on_creates_no_token() {
-    let server = Server::start();
+async fn an_old_session_of_single_sign_on_creates_no_token_and_sets_no_address() {
+    let server = Server::with(&[
+        ("LOCKSTEP__MAIL__HOST", "localhost"),
+        ("LOCKSTEP__MAIL__FROM", "chat@example.org"),
+        ("LOCKSTEP__GATEWAY__URL", "http://localhost"),
+    ]);
     server.fake.sign_in.lock().expect("a state").is_connected = true;
     store(&server, token(TokenKind::Browser, HOUR_US / 6, 0));
     let headers = [COOKIE, ("Content-Type", "application/json")];
     server.send("POST", "/v1/tokens", &headers, br#"{"name": "x"}"#).await.is_problem(403, "sign_in_needed");
+    for found in [Found::ChannelName(super::fake::channel_name()), Found::Password(None)] {
+        server.will_answer(Answer::Read(found, READ_RECEIPT));
+    }
+    server
+        .send("PUT", "/v1/me/email", &headers, br#"{"email": "x@example.org"}"#)
+        .await
+        .is_problem(403, "sign_in_needed");
 }
 
 fn guesser(user: &str, address: u32) -> Guesser {

@@ -1,6 +1,6 @@
 //! Port 80 of a gateway: answers the authority's challenge from the vault, and sends all other clients to HTTPS.
 
-use super::State;
+use super::Certificates;
 use crate::state::ClientApi;
 use actix_web::http::header::LOCATION;
 use actix_web::{App, HttpRequest, HttpResponse, web};
@@ -33,11 +33,9 @@ async fn answer(api: web::Data<ClientApi>, request: HttpRequest) -> HttpResponse
         let path = request.uri().path_and_query().map_or("", |path| path.as_str()).trim_start_matches('/');
         return HttpResponse::PermanentRedirect().insert_header((LOCATION, format!("{}/{path}", api.url))).finish();
     };
-    match api.service.read_vault::<State>().await.map(|state| state.challenge) {
-        Ok(Some(answer)) if answer.split('.').next() == Some(token) => {
-            HttpResponse::Ok().content_type("text/plain").body(answer)
-        }
-        Ok(_) => HttpResponse::NotFound().body("Lockstep has no such challenge"),
+    match api.service.read_vault::<Certificates>().await.map(|all| all.answer_to(token)) {
+        Ok(Some(answer)) => HttpResponse::Ok().content_type("text/plain").body(answer),
+        Ok(None) => HttpResponse::NotFound().body("Lockstep has no such challenge"),
         Err(_) => HttpResponse::ServiceUnavailable().body("Lockstep has no primary at the moment"),
     }
 }

@@ -1,4 +1,4 @@
-//! The stored state of the certificate, and the rule for the time of the next order. Times are seconds since 1970.
+//! The stored state of the certificates, and the rule for the time of the next order. Times are seconds since 1970.
 //!
 //! An order is recorded before it begins. So neither crashes nor restarts nor several gateways exceed the limits.
 
@@ -11,6 +11,10 @@ const HOUR_S: u64 = 3_600;
 const DAY_S: u64 = 24 * HOUR_S;
 /// Let's Encrypt allows five failed proofs an hour for one host.
 const ORDERS_PER_HOUR_MAX: usize = 4;
+/// More than the limit, so that gateways with different clocks do not erase each other's orders.
+const ORDERS_KEPT: usize = 4 * ORDERS_PER_HOUR_MAX;
+/// After this time, a gateway with an unfinished order counts as dead.
+const ORDER_S: u64 = 300;
 /// The pause after each failure in a row. The last one repeats.
 const PAUSES_S: [u64; 7] = [60, 300, 900, 2_700, HOUR_S, 2 * HOUR_S, 4 * HOUR_S];
 /// `lockstep status` and the alert `CertificateEnds` warn at 30 days.
@@ -20,9 +24,6 @@ const MARGIN_S: u64 = 31 * DAY_S;
 pub(super) struct Issued {
     pub chain: String,
     pub key: String,
-    /// The certificate stays until an order for another host succeeds, because that name may be mistyped.
-    pub host: String,
-    pub directory: String,
     /// By the gateway's clock, so that a wrong clock does not cause one order after the other.
     pub received_at: u64,
     pub lifetime_s: u64,
@@ -34,15 +35,18 @@ impl Issued {
     }
 }
 
+/// Limits hold for one host at one authority.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct State {
+pub(super) struct State {
     host: String,
     directory: String,
     pub(super) account: Option<String>,
     pub(super) challenge: Option<String>,
     pub(super) issued: Option<Issued>,
-    /// The beginnings of the latest orders.
+    /// The gateway whose order is unfinished.
+    pub(super) ordering: Option<String>,
+    /// The beginnings of the latest orders, the newest first.
     orders: Vec<u64>,
     /// The orders since the last success.
     pub(super) failures: usize,
@@ -52,58 +56,94 @@ pub struct State {
     pub(super) fault: Option<(String, u64)>,
 }
 
-impl Vaulted for State {
+/// Gateways may differ in host and authority, because an operator changes one machine after the other.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Certificates {
+    states: Vec<State>,
+}
+
+impl Vaulted for Certificates {
     const NAME: VaultName = VaultName::Certificate;
 }
 
-impl State {
-    pub(super) fn issued_for(&self, host: &str) -> Option<&Issued> {
-        self.issued.as_ref().filter(|issued| issued.host == host)
+impl Certificates {
+    /// Adds the state if it is new. All hosts share the account at an authority.
+    pub(super) fn state(&mut self, wanted: &Wanted) -> &mut State {
+        let place = self.states.iter().position(|state| state.is_for(wanted)).unwrap_or_else(|| {
+            let Wanted { host, directory, .. } = wanted.clone();
+            let account =
+                self.states.iter().filter(|one| one.directory == directory).find_map(|one| one.account.clone());
+            self.states.push(State { host, directory, account, ..State::default() });
+            self.states.len() - 1
+        });
+        &mut self.states[place]
+    }
+
+    /// The certificate of another authority serves until the wanted one has issued its own.
+    pub(super) fn issued_for(&self, wanted: &Wanted) -> Option<&Issued> {
+        let of_host = self.states.iter().filter(|state| state.host == wanted.host);
+        let issued = of_host.filter_map(|state| Some((state.is_for(wanted), state.issued.as_ref()?)));
+        Some(issued.max_by_key(|(is_wanted, issued)| (*is_wanted, issued.received_at))?.1)
+    }
+
+    pub(super) fn answer_to(self, token: &str) -> Option<String> {
+        self.states
+            .into_iter()
+            .filter_map(|state| state.challenge)
+            .find(|answer| answer.split('.').next() == Some(token))
     }
 
     /// Whether a gateway that started at `started_at` has a certificate, or why not. `None` while it still orders one.
     pub fn verdict(&self, wanted: &Wanted, started_at: u64) -> Option<Result<(), String>> {
-        if self.issued_for(&wanted.host).is_some() {
+        if self.issued_for(wanted).is_some() {
             return Some(Ok(()));
         }
-        let is_ours = self.host == wanted.host && self.directory == wanted.directory;
-        let (cause, at) = self.fault.as_ref().filter(|_| is_ours)?;
-        (*at >= started_at || !self.is_within_limits(started_at)).then(|| Err(cause.clone()))
+        let state = self.states.iter().find(|state| state.is_for(wanted) && state.ordering.is_none())?;
+        let (cause, at) = state.fault.as_ref()?;
+        (*at >= started_at || !state.is_within_limits(started_at)).then(|| Err(cause.clone()))
     }
 
     /// Records the beginning of an order, if one is due. A restart skips the back-off, but no limit.
-    pub(super) fn begin_order(&mut self, wanted: &Wanted, now: u64, is_restart: bool) -> bool {
-        self.adopt(wanted);
-        let is_fresh = |issued: &Issued| {
-            let is_plausible = issued.received_at <= now + DAY_S; // Otherwise the clock was ahead.
-            is_plausible
-                && issued.directory == wanted.directory
-                && now.abs_diff(issued.received_at) < issued.renews_after_s()
-        };
-        let pause_s = PAUSES_S.iter().take(self.failures).next_back().copied().unwrap_or(0);
-        let backs_off = !is_restart && self.orders.last().is_some_and(|at| now.abs_diff(*at) < pause_s);
-        if self.issued_for(&wanted.host).is_some_and(is_fresh) || backs_off || !self.is_within_limits(now) {
+    pub(super) fn begin_order(&mut self, wanted: &Wanted, gateway: &str, now: u64, is_restart: bool) -> bool {
+        let state = self.state(wanted);
+        if !state.is_due(gateway, now, is_restart) {
             return false;
         }
-        self.orders.retain(|at| now.abs_diff(*at) < HOUR_S);
-        self.orders.push(now);
-        (self.failures, self.fault) = (self.failures + 1, None);
+        state.orders.insert(0, now);
+        state.orders.truncate(ORDERS_KEPT);
+        (state.failures, state.ordering) = (state.failures + 1, Some(gateway.to_owned()));
+        // Forgets the hosts that no gateway has any more.
+        self.states
+            .retain(|one| one.has_ordered(now, MARGIN_S + one.issued.as_ref().map_or(0, |issued| issued.lifetime_s)));
         true
+    }
+}
+
+impl State {
+    fn is_for(&self, wanted: &Wanted) -> bool {
+        self.host == wanted.host && self.directory == wanted.directory
+    }
+
+    fn has_ordered(&self, now: u64, within_s: u64) -> bool {
+        self.orders.iter().any(|at| now.abs_diff(*at) < within_s)
+    }
+
+    fn is_due(&self, gateway: &str, now: u64, is_restart: bool) -> bool {
+        let is_fresh = self.issued.as_ref().is_some_and(|issued| {
+            let is_plausible = issued.received_at <= now + DAY_S; // Otherwise the clock was ahead.
+            is_plausible && now.abs_diff(issued.received_at) < issued.renews_after_s()
+        });
+        let is_taken = self.ordering.as_ref().is_some_and(|other| other != gateway) && self.has_ordered(now, ORDER_S);
+        let pause_s = PAUSES_S.iter().take(self.failures).next_back().copied().unwrap_or(0);
+        let backs_off = !is_restart && self.has_ordered(now, pause_s);
+        !is_fresh && !is_taken && !backs_off && self.is_within_limits(now)
     }
 
     /// A time far in the future comes from a wrong clock, and does not count.
     fn is_within_limits(&self, now: u64) -> bool {
         let recent = self.orders.iter().filter(|at| now.abs_diff(**at) < HOUR_S).count();
         recent < ORDERS_PER_HOUR_MAX && !(1..=RETRY_AFTER_MAX_S + DAY_S).contains(&self.not_before.saturating_sub(now))
-    }
-
-    /// Limits hold for one host at one authority.
-    fn adopt(&mut self, Wanted { host, directory, .. }: &Wanted) {
-        if self.host != *host || self.directory != *directory {
-            let account = self.account.take().filter(|_| self.directory == *directory);
-            let issued = self.issued.take();
-            *self = Self { host: host.clone(), directory: directory.clone(), account, issued, ..Self::default() };
-        }
     }
 }
 
@@ -117,14 +157,15 @@ mod tests {
 
     fn state(lifetime_days: u64) -> State {
         let (chain, key, lifetime_s) = (String::new(), String::new(), lifetime_days * DAY_S);
-        let issued = Some(Issued { chain, key, host: "h".into(), directory: "d".into(), received_at: 0, lifetime_s });
+        let issued = Some(Issued { chain, key, received_at: 0, lifetime_s });
         State { host: "h".into(), directory: "d".into(), account: Some("a".into()), issued, ..State::default() }
     }
 
     /// The minutes of the first six orders, which all fail.
-    fn orders(mut state: State, is_restart: bool) -> Vec<u64> {
-        let wanted = wanted("h", "d");
-        (0..).filter(|minute| state.begin_order(&wanted, minute * 60, is_restart)).take(6).collect()
+    fn orders(state: State, is_restart: bool) -> Vec<u64> {
+        let (host, directory) = ("h".into(), "d".into());
+        let mut all = Certificates { states: vec![State { host, directory, ..state }] };
+        (0..).filter(|minute| all.begin_order(&wanted("h", "d"), "g", minute * 60, is_restart)).take(6).collect()
     }
 
     #[test]
@@ -149,10 +190,21 @@ mod tests {
     #[test]
     fn another_host_keeps_the_account_and_another_authority_the_certificate() {
         for (host, directory, kept) in [("new", "d", (true, false)), ("h", "new", (false, true))] {
-            let mut state = state(90);
-            assert!(state.begin_order(&wanted(host, directory), 1, false));
-            assert_eq!((state.account.is_some(), state.issued_for(host).is_some()), kept);
-            assert!(!state.begin_order(&wanted("h", "d"), 2, true), "the way back needs no order");
+            let (mut all, new) =
+                (Certificates { states: vec![State { orders: vec![0], ..state(90) }] }, wanted(host, directory));
+            assert!(all.begin_order(&new, "g", 1, false));
+            assert_eq!((all.state(&new).account.is_some(), all.issued_for(&new).is_some()), kept);
+            assert!(!all.begin_order(&wanted("h", "d"), "g", 2, true), "the way back needs no order");
         }
+    }
+
+    #[test]
+    fn one_gateway_orders_at_a_time() {
+        let mut all = Certificates::default();
+        let tries = [("a", 0), ("b", 1), ("b", ORDER_S - 1), ("b", ORDER_S)];
+        assert_eq!(
+            tries.map(|(gateway, now)| all.begin_order(&wanted("h", "d"), gateway, now, true)),
+            [true, false, false, true]
+        );
     }
 }

@@ -5,16 +5,12 @@
 use super::{codes, state};
 use crate::call::Context;
 use crate::error::ApiError;
-use crate::parse::instants::now;
+use crate::parse::instants::now_s;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     ChangeFactor, Factor, FactorChange, FactorSecret, OperationError, PasswordUse, Proof, ReadSignIn, SignInRefusal,
     SignInState, UserName,
 };
-
-fn now_s() -> u64 {
-    now().0 / 1_000_000
-}
 
 /// A try that loses against a parallel one is aborted. Its repetition gets the reason.
 pub(super) async fn write(context: &Context<'_>, user: &UserName, change: FactorChange) -> Result<(), ApiError> {

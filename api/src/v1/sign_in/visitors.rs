@@ -1,10 +1,9 @@
 //! Reads a person out of the provider's claims, and applies the allowed domains and groups.
 
 use crate::parse::names;
-use icu_normalizer::DecomposingNormalizerBorrowed;
 use lockstep_outgoing::openid::Claims;
 use lockstep_protocol::operation::{
-    HANDLE_BYTES_MAX, Invalid, LABEL_CHARS_MAX, Label, Provider, SubjectHash, TokenHash, UserName, Visitor,
+    Invalid, LABEL_CHARS_MAX, Label, Provider, SubjectHash, TokenHash, UserName, Visitor,
 };
 
 /// A private Google account can have a company's address, and keeps it for ever. Only managed accounts have `hd`.
@@ -13,13 +12,6 @@ const GOOGLE: &str = "https://accounts.google.com";
 /// The claims that are worth a further request.
 pub(super) fn wanted_claims(provider: &Provider) -> Vec<&str> {
     ["email"].into_iter().chain((!provider.groups.is_empty()).then_some(provider.groups_claim.as_str())).collect()
-}
-
-fn handle(text: &str) -> Option<UserName> {
-    let letters = DecomposingNormalizerBorrowed::new_nfkd().normalize(text.split('@').next()?.trim());
-    let letters = letters.to_ascii_lowercase().replace(' ', ".");
-    let kept = letters.chars().filter(|sign| sign.is_ascii_alphanumeric() || "._-".contains(*sign));
-    UserName::handle(String::from_iter(kept.take(HANDLE_BYTES_MAX - 4)).trim_matches(['.', '_', '-'])).ok()
 }
 
 fn display_name(text: &str) -> Option<Label> {
@@ -35,7 +27,7 @@ pub(super) fn of(provider: &Provider, claims: &Claims, voucher: Option<TokenHash
         || provider.domains.iter().any(|allowed| Some(allowed.as_str()) == domain)
         || claims.list(&provider.groups_claim).any(|group| provider.groups.iter().any(|allowed| allowed == group));
     let subject = format!("{}\0{}", provider.issuer, claims.text("sub").unwrap_or_default());
-    let wish = ["preferred_username", "email", "name"].iter().find_map(|name| handle(claims.text(name)?));
+    let wish = ["preferred_username", "email", "name"].iter().find_map(|name| names::guess_handle(claims.text(name)?));
     Ok(Visitor {
         issuer: provider.issuer.clone(),
         subject: SubjectHash(*blake3::hash(subject.as_bytes()).as_bytes()),
@@ -84,7 +76,8 @@ mod tests {
 
     #[test]
     fn a_handle_keeps_the_letters_that_it_may_have() {
-        let handles = ["Zoë O'Neil", "_Ada@acme.org", "李 明"].map(|text| handle(text).map(|one| one.to_string()));
+        let handles =
+            ["Zoë O'Neil", "_Ada@acme.org", "李 明"].map(|text| names::guess_handle(text).map(|one| one.to_string()));
         assert_eq!(handles, [Some("zoe.oneil".to_owned()), Some("ada".to_owned()), None]);
     }
 }

@@ -74,6 +74,9 @@ fn follow_address(
 ) -> Result<()> {
     let account = accounts::find_account(context.store, &person.user)?.filter(|account| !account.was_used());
     let is_unused = account.is_some();
+    if let Some(former) = &person.former_email {
+        context.store.put(addresses::removed_key(former), Vec::new());
+    }
     if let Some(ImportedPerson { user, email: Some(old), .. }) = before
         && (*user != person.user || (is_unused && person.email.as_ref() != Some(old)))
         && addresses::owner(context.store, old)?.as_ref() == Some(user)

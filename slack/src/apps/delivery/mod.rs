@@ -5,7 +5,6 @@ mod courier;
 
 use actix_web::web;
 use courier::Courier;
-use tokio::task::JoinSet;
 use lockstep_api::jobs::lease::{Lease, Lost, compete};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::ids::{Index, Timestamp};
@@ -15,6 +14,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
+use tokio::task::JoinSet;
 
 /// How often the job reads the apps and stores its progress. After a crash, the events of this time come again.
 const INTERVAL: Duration = Duration::from_secs(1);

@@ -1,0 +1,49 @@
+//! The results of the work that each process does without a lease. `lockstep status` and `GET /v1/jobs` show them.
+
+use crate::error::Failure;
+use crate::service::ClientService;
+use crate::service::vault::Vaulted;
+use lockstep_protocol::operation::{Trouble, VaultName};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+pub const BACKUP: &str = "backup";
+pub const CERTIFICATE: &str = "certificate";
+
+/// The last result, by chore and then by process.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Chores(BTreeMap<String, BTreeMap<String, Result<(), Trouble>>>);
+
+impl Vaulted for Chores {
+    const NAME: VaultName = VaultName::Chores;
+}
+
+impl Chores {
+    /// For each chore: the processes at which it fails, or else one that does it.
+    pub fn summary(&self) -> impl Iterator<Item = (&str, &str, Option<&Trouble>)> {
+        self.0.iter().flat_map(|(chore, results)| {
+            let example = results.first_key_value().filter(|_| results.values().all(Result::is_ok));
+            let shown = results.iter().filter(|(_, result)| result.is_err()).chain(example);
+            shown.map(move |(process, result)| (chore.as_str(), process.as_str(), result.as_ref().err()))
+        })
+    }
+
+    /// Returns whether the process had a chore.
+    pub fn forget(&mut self, process: &str) -> bool {
+        self.0.values_mut().filter_map(|results| results.remove(process)).count() > 0
+    }
+}
+
+/// `None` says that the process does not do this chore. An unchanged result causes no write.
+pub async fn report(
+    service: &ClientService,
+    chore: &str,
+    process: &str,
+    result: Option<Result<(), Trouble>>,
+) -> Result<(), Failure> {
+    let change = |Chores(all): &mut Chores| match &result {
+        Some(result) => all.entry(chore.to_owned()).or_default().insert(process.to_owned(), result.clone()),
+        None => all.get_mut(chore)?.remove(process),
+    };
+    service.change_vault(change).await.map(drop)
+}
