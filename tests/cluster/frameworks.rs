@@ -15,15 +15,15 @@ use std::fs::{File, read_to_string};
 use std::path::PathBuf;
 use std::process::Command;
 
-/// Starts a program as the bot `name`, and waits for its socket.
+/// Starts a program as the app `name`, and waits for its socket.
 fn start(team: &Team, name: &str, arguments: &[&str]) -> Program {
     let python = PathBuf::from(std::env::var("LOCKSTEP_TEST_PYTHON").expect("see the top of this file"));
-    let (token, path) = (team.add_bot(name), team.cluster.path(&format!("{name}.log")));
+    let (app, path) = (operator(&team.cluster, &["app", "add", name]), team.cluster.path(&format!("{name}.log")));
     let (mut command, log) = (Command::new(python.with_file_name(name)), File::create(&path).expect("a log"));
     command.args(arguments).current_dir(team.cluster.path("")).env_clear().envs([
         ("SLACK_API_URL", format!("http://{}/api/", team.cluster.client_ports[1])),
-        ("SLACK_BOT_TOKEN", token.replace("Bearer ", "xoxb-")),
-        ("SLACK_APP_TOKEN", token.replace("Bearer ", "xapp-")),
+        ("SLACK_BOT_TOKEN", app["bot_token"].as_str().expect("a token").to_owned()),
+        ("SLACK_APP_TOKEN", app["app_token"].as_str().expect("a token").to_owned()),
         ("PYTHONPATH", script("frameworks")),
     ]);
     command.env("PYTHONDONTWRITEBYTECODE", "1").stdout(log.try_clone().expect("a log")).stderr(log);

@@ -7,7 +7,7 @@ mod messages;
 use super::accounts::{closed, operator};
 use super::harness::{Cluster, Plan};
 use super::http::Request;
-use super::slack::{SMALL, call, send};
+use super::slack::{SMALL, Socket, call, send};
 use serde_json::{Value, json};
 
 const BOT: &str = "UBOTZ9Z9Z9";
@@ -48,8 +48,7 @@ impl Team {
     }
 
     pub fn add_bot(&self, name: &str) -> String {
-        operator(&self.cluster, &["user", "add", name]);
-        self.own_api(&self.ada, ("PATCH", &format!("/v1/users/{name}")), &json!({ "kind": "bot" }));
+        operator(&self.cluster, &["user", "add", name, "--bot"]);
         format!(
             "Bearer {}",
             operator(&self.cluster, &["token", "create", name, "run"])["token"].as_str().expect("a token")
@@ -110,4 +109,17 @@ fn a_bot_knows_itself_and_only_bots_see_addresses() {
         team.own_api(&team.ada, ("POST", "/v1/users"), &json!({ "handle": format!("u{number}") }));
     }
     has(&team.ask("users.list", json!({})), json!({ "members/0/profile/email": "abe@example.org", "has_more": false }));
+}
+
+#[actix_rt::test]
+async fn an_app_hears_of_users_who_come_and_go() {
+    let team = Team::start();
+    let app = operator(&team.cluster, &["app", "add", "greeter"]);
+    let bearer = format!("Bearer {}", app["app_token"].as_str().expect("a token"));
+    let mut socket = Socket::open(&team.cluster, &bearer, "apps.connections.open").await;
+    for (command, kind, is_gone) in [("add", "team_join", false), ("disable", "user_change", true)] {
+        operator(&team.cluster, &["user", command, "eve"]);
+        let told = socket.until("/payload/event/type", kind).await;
+        has(&told["payload"]["event"]["user"], json!({ "name": "eve", "deleted": is_gone }));
+    }
 }

@@ -271,7 +271,7 @@ fn a_webhook_names_the_cause_of_a_refusal_in_a_header() {
     for (body, text, cause) in [
         (r#"{"text": "say "hi""}"#, "invalid_payload", "line 1 column 16"),
         (&quoted, "invalid_payload", "invalid JSON"),
-        (r#"{"text": "x", "blocks": [{"type": "nonsense"}]}"#, "invalid_blocks", "one of the types"),
+        (r#"{"text": "x", "blocks": [{"text": "x"}]}"#, "invalid_blocks", "with a `type`"),
         (r#"{"text": "x", "channel": "nowhere"}"#, "channel_not_found", "nowhere"),
     ] {
         let reply = hook.send(body);

@@ -20,7 +20,7 @@ crate::types::attributes::attributes! {
     PurposeSet(purpose_set: Setter) since 10,
 }
 
-/// Who set a text, and when.
+/// The user who set a text, and the time.
 pub type Setter = Box<(UserName, Timestamp)>;
 
 impl ChannelAttribute {

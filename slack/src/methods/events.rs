@@ -1,7 +1,7 @@
 //! Events as Slack's clients know them. `view.rs` says why bots get other forms than the remaining readers.
 
 use super::TEAM;
-use super::json::{Renderer, unname_direct, user};
+use super::json::{unname_direct, user};
 use super::refused::SlackError;
 use super::view::{View, referred, thread_of};
 use lockstep_api::state::ClientApi;
@@ -56,12 +56,6 @@ pub async fn for_reader(api: &ClientApi, me: &UserName, feed_event: &FeedEvent) 
         teller.described = read_now(api, me, ReadChannel { channel }).await?;
     }
     Ok(teller.all(subject))
-}
-
-/// Like `for_reader`, without a read. It knows no bots.
-pub fn of(renderer: Renderer<'_>, FeedEvent { event, subject, .. }: &FeedEvent, is_group: bool) -> Vec<Value> {
-    let view = View { renderer, known: Box::default(), is_exact: false };
-    Teller { view, event, described: subject.channel(), is_group }.all(subject)
 }
 
 struct Teller<'a> {

@@ -84,6 +84,7 @@ impl SlackRequest<'_> {
         let mut claim = self.budget.claim(0);
         loop {
             let found = self.read(query(page)).await?;
+            claim.try_set(bytes + found.messages.bytes())?;
             let view = self.view_of(&found).await?;
             for one in found.messages.iter() {
                 let notes = found.notes_of(one.id);

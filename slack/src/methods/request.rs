@@ -76,7 +76,7 @@ async fn caller_of(
     let token = caller::bearers(request.headers()).next().or(parameters.text("token"));
     let token =
         token.ok_or_else(|| SlackError::because("not_authed", "send a token as `Authorization: Bearer TOKEN`"))?;
-    let token = ["xoxb-", "xapp-"].iter().find_map(|prefix| token.strip_prefix(prefix)).unwrap_or(token);
+    let token = secrets::without_slack_prefix(token);
     if token.starts_with(TOKEN_PREFIX) {
         let hash = secrets::hash(token);
         let user = api.service.user_of_token(hash).await?;

@@ -32,6 +32,11 @@ pub fn thread_of(notes: &[Note]) -> Option<(Timestamp, bool)> {
         .find_map(|note| if let Note::Thread { first, is_shown } = note { Some((*first, *is_shown)) } else { None })
 }
 
+/// A search for one character is much faster than one for any of several.
+fn has_names(text: &str) -> bool {
+    text.contains('@') || text.contains('#') || text.contains('＠')
+}
+
 /// All that a page of messages refers to.
 pub fn referred<'m>(messages: impl IntoIterator<Item = (MessageRef<'m>, &'m [Note])>) -> Referred {
     let mut all = Referred::default();
@@ -40,7 +45,7 @@ pub fn referred<'m>(messages: impl IntoIterator<Item = (MessageRef<'m>, &'m [Not
         all.roots.extend(thread_of(notes).map(|(first, _)| first));
         all.repliers.extend(notes.iter().any(|note| matches!(note, Note::Replies { .. })).then_some(message.id));
         // The other half stays free for the authors.
-        if all.users.len() + all.channels.len() < REFERENCES_MAX / 2 && message.text.contains(['@', '＠', '#']) {
+        if all.users.len() + all.channels.len() < REFERENCES_MAX / 2 && has_names(message.text) {
             let parts = parse(message.text);
             all.users.extend(parts.mentions().into_iter().flat_map(UserName::new));
             let channels = parts.spans().filter(|span| span.kind == SpanKind::Channel).take(MENTIONED_MAX);

@@ -36,7 +36,8 @@ fn a_thread_comes_whole_and_search_counts_its_pages() {
     }
     let thread = &team.ask("conversations.replies", json!({ "ts": ts }))["messages"];
     has(thread, json!({ "0/reply_users": [BOT], "0/reply_users_count": 1, "101/parent_user_id": BOB }));
-    has(thread, json!({ "1/subtype": "thread_broadcast", "1/root/text": "Question", "2/subtype": null }));
+    has(&thread[1], json!({ "subtype": "thread_broadcast", "root/text": "Question" }));
+    has(&thread[2], json!({ "subtype": null }));
     has(&history(&team.cluster, &team.bob, "general")[0], json!({ "subtype": null, "bot_id": "BBOTZ9Z9Z9" }));
 
     team.bob_asks("chat.postMessage", json!({ "channel": "@ada", "text": "a private answer" }));
