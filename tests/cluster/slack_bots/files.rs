@@ -86,7 +86,7 @@ fn a_token_that_only_posts_repeats_a_broken_upload_as_a_form() {
 async fn a_file_is_private_until_its_uploader_shares_it_once() {
     let team = Team::start();
     let mut socket = Socket::open(&team.cluster, &team.bot, "rtm.connect").await;
-    let id = team.upload("GIF89a\x02\0\x03\0\0\0\0\0\0\0;");
+    let id = team.upload("GIF89a\x02\0\x03\0\0\0\0,\0\0\0\0\x02\0\x03\0\0\x02\x01,\0;");
     let to = |channel: &str| json!({ "file": id, "files": [{ "id": id, "title": null }], "channel_id": channel });
     team.ask(COMPLETE, to(""));
     for method in ["files.info", COMPLETE] {
