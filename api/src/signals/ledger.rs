@@ -64,7 +64,8 @@ pub enum Step {
         surface: Surface,
         replaces: Option<Serial>,
     },
-    Close(Vec<Serial>),
+    /// Also closes the views above it.
+    Close(Serial),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -106,7 +107,12 @@ impl Ledger {
                 }
                 Some(Some(_)) | None => drop(self.surfaces.insert(surface.id, Some(surface))),
             },
-            Step::Close(ids) => self.surfaces.extend(ids.into_iter().map(|id| (id, None))),
+            Step::Close(id) => {
+                self.surfaces.insert(id, None);
+                for (_, later) in self.surfaces.range_mut(id..) {
+                    later.take_if(|surface| surface.below.contains(&id));
+                }
+            }
         }
         Verdict::Done
     }

@@ -40,6 +40,7 @@ fn arrivals(program: &Program, channel: &str) -> Vec<String> {
 #[test]
 fn each_of_1000_events_arrives_in_order_while_the_app_its_gateway_and_the_primary_die() {
     let (mut cluster, tokens) = closed(DEMO);
+    cluster.authorization = Some(tokens["admin"].clone());
     let (admin, web) = (&tokens["admin"], Program::over_http(&cluster, "web"));
     let holder =
         eventually("a lease", || (0..2).find(|n| job(&Person(&cluster, admin), "apps")["gateway"] == gateway_name(*n)));
@@ -84,7 +85,7 @@ fn waiting_events_obey_the_rights_of_today_and_reach_one_socket() {
         say(&ada, channel, said);
     }
     eventually("a trouble", || (job(&ada, "apps")["trouble"]["host"] == "bot").then_some(()));
-    ada.does("DELETE", &format!("/v1/channels/{left}/members/bot"), NONE);
+    ada.does("DELETE", &format!("/v1/channels/{left}/members?handle=bot"), NONE);
     ada.does("DELETE", &format!("/v1/messages/{deleted}"), NONE);
     say(&ada, "general", "last");
     let first = app.connect(&cluster.client_ports[..1]);

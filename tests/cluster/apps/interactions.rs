@@ -198,5 +198,7 @@ fn a_view_belongs_to_one_person_and_one_app_and_outlasts_its_gateway() {
     let pushed = &submit(&team.bob, &shown, json!({ "response_action": "push", "view": form() }))["view"];
     assert_eq!(pushed["view"]["previous_view_id"], view["id"]);
     assert_eq!(submit(&team.bob, pushed, json!({ "response_action": "clear" }))["view_action"], "clear");
-    assert_eq!(submit(&team.bob, &shown, Value::Null)["code"], "interaction_outdated");
+    for closed in [&shown, pushed] {
+        assert_eq!(submit(&team.bob, closed, Value::Null)["code"], "interaction_outdated");
+    }
 }

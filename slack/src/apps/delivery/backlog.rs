@@ -83,6 +83,12 @@ impl<'a> Backlog<'a> {
         Ok(Vec::new())
     }
 
+    /// Begins again at the first unfinished event.
+    pub(super) fn rewind(&mut self) {
+        self.advance();
+        *self = Self { is_behind: self.is_behind, ..Self::new(self.api, self.app, self.progress) };
+    }
+
     /// The position has expired, or is from before a restore. An app that was up to date has missed nothing.
     fn begin_with_oldest(&mut self) {
         if std::mem::take(&mut self.is_behind) {

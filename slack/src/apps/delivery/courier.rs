@@ -17,13 +17,15 @@ use std::collections::HashSet;
 use std::convert::Infallible;
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
 const FEED_WAIT: Duration = Duration::from_secs(1);
 /// How often a socket is asked for its acknowledgements, and the first pause after a failure.
 const POLL: Duration = Duration::from_millis(200);
 const PAUSE_MAX: Duration = Duration::from_secs(10);
+/// The unsent events of an older batch are read again, because rights and texts may have changed.
+const FRESH_FOR: Duration = Duration::from_secs(2);
 /// How many conversations have a request under way.
 const REQUESTS_MAX: usize = 8;
 /// The pause before each try of an event, while the app itself is up.
@@ -127,17 +129,22 @@ impl Courier {
             }
             batch.sort_by(|one, other| one.channel.cmp(&other.channel));
             // A failure lets the requests under way end. Cancelling them would cause repeats.
-            let failure = OnceCell::new();
+            let (failure, read_at) = (OnceCell::new(), Instant::now());
             let send_all = async |events: &[Event]| {
                 for event in events.iter().take_while(|_| failure.get().is_none()) {
                     if let Err(cause) = self.post(endpoint, event).await {
                         failure.get_or_init(|| cause);
+                    } else if read_at.elapsed() > FRESH_FOR {
+                        break;
                     }
                 }
             };
             let conversations = stream::iter(batch.chunk_by(|one, other| one.channel == other.channel));
-            conversations.map(|events| send_all(events)).buffer_unordered(REQUESTS_MAX).count().await;
+            conversations.map(&send_all).buffer_unordered(REQUESTS_MAX).count().await;
             failure.into_inner().map_or(Ok(()), Err)?;
+            if read_at.elapsed() > FRESH_FOR {
+                backlog.rewind();
+            }
         }
     }
 

@@ -33,7 +33,7 @@ impl Sealed for Kept {
 
 pub(super) async fn delete(api: &ClientApi, id: Serial, user: &UserName) -> Result<(), ApiError> {
     let json = json!({ "type": "ephemeral_deleted", "id": Id(id.at()) }).to_string();
-    api.signals.agree(Step::Close(vec![id]), Some(Shown { user: user.clone(), client: None, json })).await.map(drop)
+    api.signals.agree(Step::Close(id), Some(Shown { user: user.clone(), client: None, json })).await.map(drop)
 }
 
 impl SlackRequest<'_> {

@@ -46,7 +46,7 @@ impl Person<'_> {
                 return Ok(json!({ "errors": answer["errors"] }));
             }
             "" | "clear" => {
-                let (closed, action) = if action == "clear" { (stack, action) } else { (vec![surface.id], "close") };
+                let (closed, action) = if action == "clear" { (stack[0], action) } else { (surface.id, "close") };
                 // The app has the submission. An error would make the person send it again.
                 let _ = self.api.signals.agree(Step::Close(closed), None).await;
                 return Ok(json!({ "view_action": action }));
@@ -69,10 +69,7 @@ impl Person<'_> {
     pub(super) async fn close(&self) -> Result<(), ApiError> {
         let (app, surface, mut view) = self.view(Duration::MAX).await?;
         let is_cleared = self.sent.all || view["clear_on_close"] == true;
-        self.api
-            .signals
-            .agree(Step::Close(if is_cleared { stack_of(&surface) } else { vec![surface.id] }), None)
-            .await?;
+        self.api.signals.agree(Step::Close(if is_cleared { stack_of(&surface)[0] } else { surface.id }), None).await?;
         if view["notify_on_close"] == true {
             view["state"] = self.state(&app, &view).0;
             self.ask(&app, "view_closed", json!({ "view": view, "is_cleared": is_cleared })).await?;
