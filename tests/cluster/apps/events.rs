@@ -85,7 +85,7 @@ fn waiting_events_obey_the_rights_of_today_and_reach_one_socket() {
         say(&ada, channel, said);
     }
     eventually("a trouble", || (job(&ada, "apps")["trouble"]["host"] == "bot").then_some(()));
-    ada.does("DELETE", &format!("/v1/channels/{left}/members?handle=bot"), NONE);
+    ada.does("DELETE", &format!("/v1/channels/{left}/members?user=bot"), NONE);
     ada.does("DELETE", &format!("/v1/messages/{deleted}"), NONE);
     say(&ada, "general", "last");
     let first = app.connect(&cluster.client_ports[..1]);
