@@ -45,6 +45,7 @@ fn an_admin_sets_a_purpose_and_every_read_of_the_channel_shows_it() {
     cluster.by("ada", set_purpose(&general, purpose())).expect("set again");
     assert_eq!(cluster.changes(), [], "nothing has changed");
     cluster.by("ada", set_purpose(&general, None)).expect("removed");
+    cluster.by("ada", ChangeChannel { channel: general, change: ChannelChange::Topic(None).into() }).expect("removed");
     assert_eq!((listed(&cluster), cluster.count(b'C')), (vec![None, None], 0));
 }
 
