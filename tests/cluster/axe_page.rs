@@ -78,16 +78,25 @@ fn axe_source() -> String {
     std::fs::read_to_string(path).expect("axe.min.js: see the top of this file")
 }
 
-struct Audit {
-    browser: Browser,
+pub struct Audit {
+    pub browser: Browser,
     axe: String,
     checks: usize,
     faults: Vec<String>,
 }
 
 impl Audit {
+    pub fn start() -> Self {
+        let checks = std::env::var("LOCKSTEP_AXE_SHIFT").map_or(0, |shift| shift.parse().expect("a number"));
+        Self { browser: Browser::start(LAPTOP), axe: axe_source(), checks, faults: Vec::new() }
+    }
+
+    pub fn finish(self) {
+        assert!(self.faults.is_empty(), "{}", self.faults.join("\n"));
+    }
+
     /// Takes the next look, runs the scripts, and checks the page once `selector` is on it.
-    fn check(&mut self, scripts: &[&str], selector: &str) {
+    pub fn check(&mut self, scripts: &[&str], selector: &str) {
         let look = LOOKS[self.checks % LOOKS.len()];
         self.checks += 1;
         self.browser.look_like(look);
@@ -134,8 +143,7 @@ fn axe_finds_nothing_on_any_screen() {
     assert_eq!(cluster.insist(&Request::with_body("POST", "/v1/channels/general/messages", &first)).status, 201);
     operator(&cluster, &["webhook", "create", "general"]);
     operator(&cluster, &["auth", "on"]);
-    let checks = std::env::var("LOCKSTEP_AXE_SHIFT").map_or(0, |shift| shift.parse().expect("a number"));
-    let mut audit = Audit { browser: Browser::start(LAPTOP), axe: axe_source(), checks, faults: Vec::new() };
+    let mut audit = Audit::start();
     let url = format!("http://{}/c/general", cluster.client_ports[0]);
     for address in [link["link"].as_str().expect("a link"), &url] {
         audit.browser.open(address);
@@ -168,5 +176,5 @@ fn axe_finds_nothing_on_any_screen() {
     audit.check(&["one('[data-testid=create-channel]').click()"], "[data-testid=new-channel]");
     audit.checks |= 1; // Only a phone has this button, and every second look is a phone.
     audit.check(&["one('dialog').close()", "press('Home')"], ".app:not(:has(dialog)) [data-testid=sidebar]");
-    assert!(audit.faults.is_empty(), "{}", audit.faults.join("\n"));
+    audit.finish();
 }

@@ -22,6 +22,7 @@ pub mod view;
 mod accounts;
 mod admin_page;
 mod apps;
+mod apps_page;
 mod attributes;
 mod axe_page;
 mod bars;

@@ -8,7 +8,7 @@ use super::harness::{Cluster, DEMO, Plan};
 use super::page::{LIVE, pictures, say, wait_for};
 use serde_json::{Value, json};
 
-const PASSWORD: &str = "correct horse battery";
+pub const PASSWORD: &str = "correct horse battery";
 
 /// Types into a field of a form, and sends the form.
 pub fn fill(browser: &mut Browser, form: &str, field: &str, text: &str) {

@@ -5,7 +5,7 @@ import { h, render } from "./lib/dom.js";
 import { route } from "./store/router.js";
 import { startStore } from "./store/start.js";
 import { App } from "./views/shell/app.js";
-import { listenToKeys, listenToLinks } from "./views/shell/input.js";
+import { listenToApps, listenToKeys, listenToLinks } from "./views/shell/input.js";
 import { startNotifications } from "./views/shell/notifications.js";
 import { keepTheme, keepTitle, showNotices } from "./views/shell/window.js";
 
@@ -15,6 +15,7 @@ function start() {
   keepTitle();
   showNotices();
   listenToLinks();
+  listenToApps();
   listenToKeys();
   startNotifications();
   registerWorker();

@@ -13,6 +13,8 @@ const PAUSE_MAX_MS = 10_000;
 const POLL_MS = 5_000;
 const FIRST_VERSION_WITH_EVENTS = 9;
 const FIRST_VERSION_WITH_SIGNALS = 10;
+/** These have no position. */
+const SIGNALS = ["typing", "presence", "ephemeral", "ephemeral_deleted", "view", "apps_changed"];
 /** These calls carry bytes or set cookies. */
 const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\/[^/]+\/files)\b/;
 
@@ -195,7 +197,7 @@ export class Socket {
     if (news.type === "answer") this.#asked.get(news.n)?.({ body: {}, ...news, retryAfter: news.retry_after });
     else if (news.type === "hello") this.#greet(news);
     else if (news.type === "signed_out") this.#on.signedOut();
-    else if (news.type === "typing" || news.type === "presence") this.#on.signal(news);
+    else if (SIGNALS.includes(news.type)) this.#on.signal(news);
     else if (news.type === "position" || news.type === "reset") {
       this.#position = news.position;
       if (news.type === "reset") this.#on.reset();

@@ -3,6 +3,7 @@
 import { endPauses, link } from "../api/client.js";
 import { Socket } from "../api/socket.js";
 import { guarded } from "../lib/dom.js";
+import { APP_SIGNALS, refreshApps } from "./apps.js";
 import { refreshChannel } from "./channels.js";
 import { connection, isPageOld, loadCluster } from "./connection.js";
 import { hearEvent, hearReset, onEvent } from "./events.js";
@@ -40,7 +41,7 @@ function connect(version) {
   const canFilter = isShared() && (sessionPosition() || summary.peek());
   const line = socket = new Socket({
     event: hearEvent,
-    signal: hearSignal,
+    signal: (news) => (APP_SIGNALS[news.type] ?? hearSignal)(news),
     reset: hearReset,
     gap: (key) => isJoined(key) || resetTimelines(key),
     signedOut: () => link.onUnauthorized(),
@@ -53,7 +54,10 @@ function connect(version) {
       openGate();
       isPageOld.value = Boolean(page) && page !== version;
       // After the death of a gateway, thousands of pages come back at once.
-      setTimeout(() => [loadCluster(), reportSoon()], greetings ? (1 + Math.random() * 2) * SPREAD_MS : 0);
+      setTimeout(
+        () => [loadCluster(), reportSoon(), refreshApps()],
+        greetings ? (1 + Math.random() * 2) * SPREAD_MS : 0,
+      );
       if (greetings++ && !summary.peek()) loadInbox();
     },
   }, { client: CLIENT, position: sessionPosition(), channels: canFilter ? followed : null });

@@ -1,4 +1,4 @@
-// Decodes Slack-style ids: `CGENERALZ9` is `general`. Mirrors `text/src/ids.rs`, which describes the encoding.
+// Encodes and decodes Slack-style ids: `CGENERALZ9` is `general`. Mirrors `text/src/ids.rs`, which describes the encoding.
 
 const LENGTH_MIN = 9;
 /** @type {Record<string, string>} */
@@ -15,6 +15,13 @@ function decode(code) {
   return code.length === 4 ? String.fromCharCode(parseInt(code.slice(2), 16)) : SIGNS[code] ?? code.toLowerCase();
 }
 
+/** @param {string} kind the first letter of the id @param {string} name */
+export function slackId(kind, name) {
+  let id = kind + name.replace(/./g, encode);
+  while (id.length < LENGTH_MIN) id += "Z9";
+  return id;
+}
+
 /**
  * The name in an id. Empty unless the id is the one that Lockstep gives this name.
  * @param {string} id
@@ -22,7 +29,5 @@ function decode(code) {
 export function slackName(id) {
   const name = id.slice(1).replace(/ZX[0-9A-F]{2}|Z[Z019]|./g, decode);
   if (!/^[!-~]{1,80}$/.test(name)) return "";
-  let canonical = id[0] + name.replace(/./g, encode);
-  while (canonical.length < LENGTH_MIN) canonical += "Z9";
-  return canonical === id ? name : "";
+  return slackId(id[0], name) === id ? name : "";
 }

@@ -36,7 +36,7 @@ export function Email() {
   const hint = new_email
     ? `Open the link in the mail to ${new_email}.${email ? ` Until then, mails go to ${email}.` : ""}`
     : email
-    ? "Confirmed. Only you see it."
+    ? "Confirmed. Only you and your team's bots see it."
     : "You get a mail with a link that confirms it.";
   const field = { label: "E-mail address", name: "email", inputmode: "email", autocomplete: "email", required: true };
   const onChange = () => setPreference({ missed_mail: !missed_mail });

@@ -1,4 +1,4 @@
-// Tells admins when pushes, mails or the orders of the certificate fail.
+// Tells admins when a job fails: pushes, mails, events for apps, backups, or the orders of the certificate.
 
 import { getOrNull } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -9,7 +9,13 @@ import { Problem } from "../ui/form.js";
 
 const POLL_MS = 15_000;
 /** @type {Record<string, string>} */
-const SUBJECTS = { push: "A push", mail: "A mail", certificate: "The renewal of the certificate" };
+const SUBJECTS = {
+  push: "A push",
+  mail: "A mail",
+  backup: "The nightly backup",
+  apps: "A delivery to an app",
+  certificate: "The renewal of the certificate",
+};
 
 /** @param {Job} job */
 const line = ({ name, retrying, trouble }) =>

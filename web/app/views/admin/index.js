@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { isAdmin, session } from "../../store/session.js";
 import { Empty, Screen } from "../ui/screen.js";
+import { Apps } from "./apps.js";
 import { Audit } from "./audit.js";
 import { DeliveryTroubles } from "./delivery.js";
 import { People } from "./people.js";
@@ -13,6 +14,7 @@ import { Webhooks } from "./webhooks.js";
 
 const TABS = [
   { name: "people", label: "People", View: People },
+  { name: "apps", label: "Apps", View: Apps },
   { name: "webhooks", label: "Webhooks", View: Webhooks },
   { name: "team", label: "Team", View: Team },
   { name: "sign-in", label: "Sign-in", View: SignInRules },

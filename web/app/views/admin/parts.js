@@ -49,11 +49,15 @@ export async function matchChannels(typed, signal) {
   }));
 }
 
+/** @param {() => void} close */
+export const done = (close) =>
+  h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, "Done"));
+
 /** The server shows a secret only once. @param {{ title: string, label: string, secret: string | null }} shown */
 export const showSecret = ({ title, label, secret }) =>
   openDialog({ title, testid: "new-secret" }, (close) => [
     secret
       ? h(Secret, { label, secret })
       : h("p", { role: "alert" }, "The link was created, but the server cannot show it again. Create another one."),
-    h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, "Done")),
+    done(close),
   ]);

@@ -1,7 +1,7 @@
 // Draws the blocks of Block Kit. Each block is a component, so one that fails leaves the others.
 //
-// The page loads nothing from other hosts, so an image is a link. No app receives clicks, so only buttons with an
-// address work.
+// The page loads nothing from other hosts, so an image is a link. Without an app behind the message, only buttons with
+// an address work.
 
 import { emojiOf } from "../../emoji/emoji.js";
 import { h } from "../../lib/dom.js";
@@ -12,6 +12,9 @@ import { listOf } from "./extras.js";
 import { addressOf, linked, markupOf, richText, stringOf } from "./markup.js";
 
 /** @import { Child } from "../../lib/dom.js" */
+/** @import { Surface } from "../apps/surface.js" */
+
+/** Null without an app, and undefined while that is unknown. @typedef {Surface | null | undefined} Live */
 
 const NO_APP = "This control needs an app, and does not work here.";
 
@@ -52,21 +55,25 @@ function control(element) {
   return h("a", { class: "button s", ...marks }, h("span", { class: "cut" }, label, hostWarning(label, href)));
 }
 
-/** @param {any[]} elements */
-export function controls(elements) {
-  const isIdle = elements.some((element) => !addressOf(element.url));
+/** @param {any[]} elements @param {Live} surface @param {any} [block] */
+export function controls(elements, surface, block) {
+  const draw = (/** @type {any} */ element) => surface?.control({ block, element }) ?? control(element);
+  const isIdle = surface === null && elements.some((element) => !addressOf(element.url));
   const note = isIdle && h("span", { class: "meta" }, "Gray buttons need an app");
-  return elements.length > 0 && h("div", { class: "row" }, elements.map(control), note);
+  return elements.length > 0 && h("div", { class: "row" }, elements.map(draw), note);
 }
 
-/** @param {any} block */
-function section(block) {
+/** @param {any} block @param {Live} surface */
+function section(block, surface) {
   const { accessory } = block;
   const fields = listOf(block.fields).map((field) => h("div", null, textOf(field)));
+  if (surface && block.text && accessory && accessory.type !== "image" && !fields.length) {
+    return h("div", { class: "app-beside" }, textOf(block.text), surface.control({ block, element: accessory }));
+  }
   return [
     textOf(block.text),
     fields.length > 0 && h("div", { class: "pairs" }, fields),
-    accessory?.type === "image" ? picture(accessory) : controls(listOf([accessory])),
+    accessory?.type === "image" ? picture(accessory) : controls(listOf([accessory]), surface, block),
   ];
 }
 
@@ -91,17 +98,18 @@ const remark = (element) =>
     ? h("span", null, plain(element))
     : h(Line, { text: markupOf(element) });
 
-/** @type {Map<unknown, (block: any) => Child>} */
+/** @type {Map<unknown, (block: any, surface: Live) => Child>} */
 const BLOCKS = new Map(Object.entries(
-  /** @type {Record<string, (block: any) => Child>} */ ({
+  /** @type {Record<string, (block: any, surface: Live) => Child>} */ ({
     section,
     table,
     image: picture,
     header: (block) => h("p", { class: "heading", dir: "auto" }, plain(block.text)),
     context: (block) => h("div", { class: "remarks" }, listOf(block.elements).map(remark)),
-    actions: (block) => controls(listOf(block.elements)),
-    context_actions: (block) => controls(listOf(block.elements)),
-    input: (block) => [h("p", null, plain(block.label)), controls(listOf([block.element]))],
+    actions: (block, surface) => controls(listOf(block.elements), surface, block),
+    context_actions: (block, surface) => controls(listOf(block.elements), surface, block),
+    input: (block, surface) =>
+      surface?.input(block) ?? [h("p", null, plain(block.label)), controls(listOf([block.element]), surface)],
     video: (block) => media(block.video_url, markupOf(block.title), "play"),
     markdown: (block) => paragraphs(stringOf(block.text)),
     rich_text: (block) => paragraphs(richText(block)),
@@ -109,8 +117,8 @@ const BLOCKS = new Map(Object.entries(
   }),
 ));
 
-/** @param {{ block: any }} props */
-export function Block({ block }) {
+/** @param {{ block: any, surface: Live }} props */
+export function Block({ block, surface }) {
   const draw = BLOCKS.get(block.type);
-  return draw ? draw(block) : h("p", { class: "meta" }, "This part of the message cannot be shown.");
+  return draw ? draw(block, surface) : h("p", { class: "meta" }, "This part cannot be shown.");
 }

@@ -1,7 +1,11 @@
 // Draws a message's text, its blocks and its attachments. Link previews are attachments, too.
 
 import { h } from "../../lib/dom.js";
+import { useEffect, useMemo } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { signal, untracked } from "../../lib/signal.js";
+import { apps, loadApps } from "../../store/apps.js";
+import { person } from "../../store/people.js";
 import { Line } from "../text/text.js";
 import { Block, controls, media, paragraphs, plain } from "./blocks.js";
 import { isPreview, listOf, partsOf } from "./extras.js";
@@ -9,25 +13,49 @@ import { linked, stringOf, valueOf } from "./markup.js";
 import { stateOf } from "./tone.js";
 
 /** @import { Child } from "../../lib/dom.js" */
-/** @import { Carrier } from "./extras.js" */
+/** @import { Live } from "./blocks.js" */
+/** @import { Carrier, Parts } from "./extras.js" */
 
-/** @param {any[]} blocks */
-const drawn = (blocks) => blocks.map((block) => h(Block, { block }));
+/** Only a message whose clicks reach an app loads the code of the controls. */
+const code = signal(/** @type {typeof import("../apps/surface.js") | null} */ (null));
+
+/** @param {any} block */
+const hasControls = ({ type, accessory }) =>
+  ["actions", "context_actions", "input"].includes(type) || (accessory && accessory.type !== "image");
+
+/** Null if no app is behind the message, and undefined while that is being loaded. @param {Carrier} message @param {Parts} parts */
+function useSurface(message, parts) {
+  const { id, seal, user = "" } = message;
+  const blocks = [...parts.blocks, ...parts.attachments.flatMap((one) => listOf(one.blocks))];
+  const isOfBot = blocks.some(hasControls) && person(user).kind === "bot";
+  const isOfApp = isOfBot && apps.value?.some(({ name }) => name === user);
+  useEffect(() => {
+    if (isOfApp === undefined) loadApps();
+    if (isOfApp) import("../apps/surface.js").then((loaded) => code.value = loaded, () => {});
+  }, [isOfApp]);
+  const loaded = isOfApp && code.value;
+  const surface = useMemo(() => loaded ? untracked(() => new loaded.Surface()) : undefined, [loaded, id]);
+  useMemo(() => surface?.show(seal ? { seal } : { message: id }, blocks), [surface, message]);
+  return isOfApp === false ? null : surface;
+}
+
+/** @param {any[]} blocks @param {Live} surface */
+const drawn = (blocks, surface) => blocks.map((block) => h(Block, { block, surface }));
 
 /** @param {string} text @param {string} name */
 const line = (text, name) => text && h("p", { class: name }, h(Line, { text }));
 
-/** Blocks that are only text need no frame. @param {any[]} blocks */
-function blocksCard(blocks) {
+/** Blocks that are only text need no frame. @param {any[]} blocks @param {Live} surface */
+function blocksCard(blocks, surface) {
   const isText = (/** @type {any} */ { type, fields, accessory }) =>
     ["section", "context", "markdown", "rich_text"].includes(type) && !fields && !accessory;
-  if (blocks.every(isText)) return drawn(blocks);
+  if (blocks.every(isText)) return drawn(blocks, surface);
   const hasTitle = blocks[0].type === "header";
   return h(
     "div",
     { class: "card", "data-testid": "card" },
     hasTitle && h("p", { class: "title", dir: "auto" }, plain(blocks[0].text)),
-    h("div", { class: "content" }, drawn(blocks.slice(Number(hasTitle)))),
+    h("div", { class: "content" }, drawn(blocks.slice(Number(hasTitle)), surface)),
   );
 }
 
@@ -43,8 +71,8 @@ function fieldList(fields) {
   return fields.length > 0 && h("dl", null, fields.map(pair));
 }
 
-/** @param {{ attachment: any }} props */
-function Attachment({ attachment: one }) {
+/** @param {{ attachment: any, surface: Live }} props */
+function Attachment({ attachment: one, surface }) {
   const { title, tone, word, stripe } = stateOf(stringOf(one.title), one.color);
   const isOfLink = isPreview(one);
   const heading = title.trim() ? linked(one.title_link, title) : "";
@@ -52,10 +80,10 @@ function Attachment({ attachment: one }) {
   const content = [
     !isOfLink && line(author, "remarks"),
     paragraphs(stringOf(one.text)),
-    ...drawn(listOf(one.blocks)),
+    ...drawn(listOf(one.blocks), surface),
     fieldList(listOf(one.fields)),
     !(isOfLink && heading) && media(one.image_url, ""),
-    controls(listOf(one.actions)),
+    controls(listOf(one.actions), null),
     line(stringOf(one.footer), "remarks"),
   ].filter(Boolean);
   const pretext = paragraphs(stringOf(one.pretext));
@@ -79,15 +107,18 @@ function Attachment({ attachment: one }) {
 
 /** @param {{ message: Carrier, after?: Child }} props */
 export function AllCards({ message, after }) {
-  const { text, blocks, attachments } = partsOf(message);
+  const parts = partsOf(message);
+  const { text, blocks, attachments } = parts;
+  const surface = useSurface(message, parts);
   return [
     h(
       "div",
       { class: "cards", "data-testid": "text" },
       paragraphs(text),
-      blocksCard(blocks),
-      attachments.map((attachment) => h(Attachment, { attachment })),
+      blocksCard(blocks, surface),
+      attachments.map((attachment) => h(Attachment, { attachment, surface })),
     ),
+    surface?.problem(),
     after && h("div", null, after),
   ];
 }

@@ -1,6 +1,6 @@
 // Reads the blocks and attachments in a message's `extras`. Any value there can have any type.
 
-/** @typedef {{ text: string, extras?: any }} Carrier */
+/** @typedef {{ text: string, extras?: any, id?: string, user?: string, seal?: string }} Carrier */
 /** `text` stands above the cards, and can be empty. @typedef {{ text: string, blocks: any[], attachments: any[] }} Parts */
 
 /** Slack's limit for attachments, and more than its limit for any other list. */
@@ -9,6 +9,7 @@ const LIST_MAX = 100;
 const VALUES_MAX = 1_000;
 /** The server writes these words when it makes a text of blocks. */
 const MARKUP = "amp lt gt subteam";
+const NO_TEXT = "This message has no text.";
 
 /** @param {unknown} value @returns {any[]} */
 export const listOf = (value) => Array.isArray(value) ? value.slice(0, LIST_MAX).filter(Boolean) : [];
@@ -31,7 +32,10 @@ export function partsOf({ text: stored, extras }) {
 /** @param {Parts} parts */
 export function isSmall(parts) {
   let count = 0;
-  JSON.stringify(parts, (_, value) => (count += 1, value));
+  // A menu draws its options only when it opens.
+  const isMenu = (/** @type {any} */ value) =>
+    ["static_select", "multi_static_select", "overflow"].includes(value?.type);
+  JSON.stringify(parts, (_, value) => (count += 1, isMenu(value) ? { ...value, options: 0, option_groups: 0 } : value));
   return count <= VALUES_MAX;
 }
 
@@ -40,6 +44,7 @@ const wordsIn = (text) => text.match(/\p{L}+/gu) ?? [];
 
 /** Whether each word of the stored text is in the parts. @param {Parts} parts @param {string} stored */
 export function holdsText(parts, stored) {
+  if (stored === NO_TEXT) return true;
   const words = new Set(wordsIn(`${MARKUP} ${JSON.stringify(parts).replace(/\\(u....|.)/g, " ")}`));
   return wordsIn(stored).every((word) => words.has(word));
 }

@@ -27,6 +27,7 @@ test("thousands of fields are no cards", () => {
     attachments: [],
   });
   assert.deepEqual([isSmall(parts(10)), isSmall(parts(100))], [true, false]);
+  assert.ok(isSmall({ blocks: [{ accessory: { type: "static_select", options: Array(2_000).fill("a") } }] }));
 });
 
 test("values of any type become markup", () => {

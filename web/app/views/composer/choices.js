@@ -7,6 +7,7 @@ import { pictureIn, withTone } from "../../emoji/table.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { Table } from "../../lib/signal.js";
+import { apps, loadApps } from "../../store/apps.js";
 import { channels, isDirect, isPrivate, searchChannels } from "../../store/channels.js";
 import { isJoined } from "../../store/joined.js";
 import { peekMessage } from "../../store/messages.js";
@@ -14,6 +15,7 @@ import { people, searchPeople } from "../../store/people.js";
 import { isShared, me } from "../../store/session.js";
 import { timelineOf } from "../../store/timelines.js";
 import { Avatar } from "../ui/avatar.js";
+import { commandChoices } from "./commands.js";
 import { MATCH, ranked } from "./rank.js";
 
 /** @import { Child } from "../../lib/dom.js" */
@@ -38,6 +40,7 @@ async function askForPeople(typed, channel, signal) {
 /** The answer reaches the list through the store. Returns the function that cancels. @param {Token} token @param {string} channel */
 export function askServer({ sign, typed }, channel) {
   if (sign === ":") return void loadEmoji();
+  if (sign === "/") return void (typed && apps.peek() || loadApps());
   const request = new AbortController();
   const ask = () =>
     sign === "@"
@@ -99,5 +102,6 @@ function emojiChoices(typed) {
 
 /** @param {Token} token @param {string} channel */
 export function choicesFor({ sign, typed }, channel) {
+  if (sign === "/") return commandChoices(typed);
   return sign === "@" ? personChoices(typed, channel) : sign === "#" ? channelChoices(typed) : emojiChoices(typed);
 }

@@ -16,6 +16,7 @@ import { filesOf, pasteFiles, takeFiles } from "../files/drafts.js";
 import { AttachButton, Tray } from "../files/tray.js";
 import { Typing } from "../people/presence.js";
 import { apply } from "./apply.js";
+import { commandFailure, CommandLine, commandOf, forgetFailure, keyOf, runCommand } from "./commands.js";
 import { isTouch, lengthProblem, TextField } from "./field.js";
 import { appendLines, codeBlock } from "./format.js";
 import { Formats, tool } from "./formats.js";
@@ -32,9 +33,6 @@ const showsFormats = kept("formats", false);
 
 /** The fields on the screen, by place. @type {Map<string, FieldRef>} */
 const fields = new Map();
-
-/** @param {Place} place */
-const keyOf = ({ channel, thread }) => `${channel} ${thread ?? ""}`;
 
 /** @param {Place} place */
 export const focusComposer = (place) => fields.get(keyOf(place))?.current?.focus();
@@ -86,6 +84,9 @@ function leave(event, onUp) {
   event.preventDefault();
 }
 
+/** @param {HTMLElement} button @param {FieldRef} field */
+const showCommands = async (button, field) => (await import("../apps/launcher.js")).openLauncher(button, field);
+
 /** A phone has no room for the row of buttons. @param {HTMLElement} button @param {FieldRef} field */
 async function openMore(button, field) {
   const restore = keepSelection(field);
@@ -106,6 +107,7 @@ async function openMore(button, field) {
       { label: "Attach files", icon: "attach", run: () => files?.click() },
       { label: "Mention somebody", icon: "at", run: mention },
       { label: formats, icon: "format", run: toggle },
+      { label: "Commands and shortcuts", icon: "slash", run: () => showCommands(button, field) },
     ],
   });
 }
@@ -124,6 +126,7 @@ function buttons(place, field) {
     !place.thread && [tool("Code block", "code", code, wide), h("span", { class: "divider wide-only" })],
     emojiButton(field),
     tool("Mention somebody", "at", () => insert(field, "@"), wide),
+    !place.thread && tool("Commands and shortcuts", "slash", (event) => showCommands(event.currentTarget, field), wide),
   ];
 }
 
@@ -153,10 +156,13 @@ function Box({ channel, thread, onSent, onUp }) {
   const isArchived = Boolean(channelOf(channel).archived);
   const [files, problem] = [filesOf(place), lengthProblem(text)];
   const canSend = !isArchived && !problem && files.isReady && Boolean(text.trim() || !files.isEmpty);
-  const submit = () => {
+  const submit = async () => {
     if (!canSend) return;
+    const outcome = commandOf(text) ? await runCommand(place, keepSelection(field)) : "message";
+    if (outcome === "ran") onSent?.(text);
+    if (outcome !== "message") return;
     const taken = takeFiles(place);
-    const sent = escape(text.trim() ? text : taken.names);
+    const sent = escape(text.trim() ? draft(place).text : taken.names);
     send({ ...place, text: sent, files: taken.files, broadcast });
     setDraft(place, { text: "" });
     setBroadcast(false);
@@ -169,11 +175,13 @@ function Box({ channel, thread, onSent, onUp }) {
     channel,
     label,
     value: text,
+    hasCommands: true,
     // The draft in an archived channel can still be copied.
     attributes: { "data-testid": "composer", placeholder: label, readonly: isArchived },
     onText: (next) => {
       setDraft(place, { text: next });
-      if (next.length > text.length) tellTyping(place);
+      forgetFailure(place);
+      if (next.length > text.length && !next.startsWith("/")) tellTyping(place);
     },
     onSubmit: submit,
     onKey: (event) => leave(event, isArchived ? undefined : onUp),
@@ -189,7 +197,8 @@ function Box({ channel, thread, onSent, onUp }) {
     ),
     showsFormats.value && h(Formats, { field }),
     h("div", { class: "attached" }, h(Tray, { place })),
-    h("p", { class: "problem-line", role: "status" }, problem),
+    h(CommandLine, { place }),
+    h("p", { class: "problem-line", role: "status" }, problem || commandFailure(place)),
   ];
   return h(
     "div",

@@ -67,24 +67,30 @@ function fit(field) {
  * @param {string} props.label
  * @param {string} props.value
  * @param {Record<string, unknown>} props.attributes Of the `textarea`.
+ * @param {boolean} [props.hasCommands]
  * @param {(text: string) => void} props.onText
  * @param {() => void} props.onSubmit
  * @param {(event: KeyboardEvent) => void} [props.onKey] Gets the keys that the field does not use.
  * @param {(event: ClipboardEvent) => void} [props.onPaste] Comes first, and may prevent the default.
  */
-export function TextField({ field, channel, label, value, attributes, onText, onSubmit, onKey, onPaste }) {
+export function TextField({ field, channel, label, value, attributes, hasCommands, onText, onSubmit, onKey, onPaste }) {
   const id = useId();
-  const list = useSuggestions(field, channel);
+  const list = useSuggestions(field, channel, hasCommands);
   useLayoutEffect(() => {
     fit(field.current);
     if (!value) list.close();
   }, [value]);
+  // A command stays in the field after Enter.
+  const submit = () => {
+    list.close();
+    onSubmit();
+  };
   const onkeydown = (/** @type {KeyboardEvent} */ event) => {
     // Safari ends the composition of an input method before it reports the key.
     if (event.isComposing || event.keyCode === 229 || !field.current) return event.stopPropagation();
     const format = formatOf(event);
     if (format) apply(field.current, format.edit(field.current));
-    else if (!list.press(event)) return event.key === "Enter" ? enter(event, field.current, onSubmit) : onKey?.(event);
+    else if (!list.press(event)) return event.key === "Enter" ? enter(event, field.current, submit) : onKey?.(event);
     event.preventDefault();
     event.stopPropagation();
   };

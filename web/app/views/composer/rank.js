@@ -3,7 +3,7 @@
 import { isInCodeBlock } from "../../text/escape.js";
 import { fold } from "../../text/found.js";
 
-/** @typedef {{ sign: "@" | "#" | ":", typed: string, from: number }} Token */
+/** @typedef {{ sign: "@" | "#" | ":" | "/", typed: string, from: number }} Token */
 /**
  * @typedef {object} Candidate
  * @property {string} name The handle, or the channel's name.
@@ -22,6 +22,7 @@ const TOKEN_LENGTH_MAX = 80;
 
 /** The name that is being typed at the caret. @param {string} before @returns {Token | undefined} */
 export function tokenAtEnd(before) {
+  if (/^\/[^\s/]{0,40}$/.test(before)) return { sign: "/", typed: before.slice(1), from: 0 };
   const end = before.slice(-TOKEN_LENGTH_MAX);
   const [, sign, typed = ""] = end.match(NAME) ?? end.match(EMOJI) ?? end.match(FULL_NAME) ?? [];
   if (!sign) return undefined;

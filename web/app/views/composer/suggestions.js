@@ -1,4 +1,4 @@
-// The list of suggestions for @people, #channels and :emoji:, and its keys.
+// The list of suggestions for @people, #channels, :emoji: and /commands, and its keys.
 //
 // Enter takes a suggestion only if one is marked and changes the text. So a complete name is sent at the first Enter.
 
@@ -12,16 +12,16 @@ import { MATCH, tokenAtEnd } from "./rank.js";
 /** @import { FieldRef } from "./formats.js" */
 /** @import { Token } from "./rank.js" */
 
-const LABELS = { "@": "People", "#": "Channels", ":": "Emoji" };
+const LABELS = { "@": "People", "#": "Channels", ":": "Emoji", "/": "Commands and shortcuts" };
 
-/** @param {FieldRef} field @param {string} channel */
-export function useSuggestions(field, channel) {
+/** @param {FieldRef} field @param {string} channel @param {boolean} [hasCommands] */
+export function useSuggestions(field, channel, hasCommands) {
   const [token, setToken] = useState(/** @type {Token | undefined} */ (undefined));
   // The mark follows its choice when an answer of the server changes the order.
   const [moved, setMoved] = useState("");
   useEffect(() => token && askServer(token, channel), [token?.sign, token?.typed]);
   const choices = token ? choicesFor(token, channel) : [];
-  const picked = choices.findIndex((choice) => choice.text === moved);
+  const picked = choices.findIndex((choice) => choice.name === moved);
   // `#12` is a number, and `@tom.` the end of a sentence.
   const isLikely = choices[0]?.match <= MATCH.beginning && !/^\d+$|\.$/.test(token?.typed ?? "");
   const marked = picked < 0 && isLikely ? 0 : picked;
@@ -29,13 +29,18 @@ export function useSuggestions(field, channel) {
   const take = (/** @type {Choice} */ { text, onTake }) => {
     if (!token || !field.current) return;
     const end = token.from + 1 + token.typed.length;
-    apply(field.current, { from: token.from, to: end + Number(field.current.value[end] === " "), text: `${text} ` });
+    apply(field.current, {
+      from: token.from,
+      to: end + Number(field.current.value[end] === " "),
+      text: text && `${text} `,
+    });
     onTake?.();
   };
   /** Reads the name at the caret. */
   const follow = () => {
     const { value = "", selectionStart = 0, selectionEnd = 0 } = field.current ?? {};
-    setToken(selectionStart === selectionEnd ? tokenAtEnd(value.slice(0, selectionStart)) : undefined);
+    const next = selectionStart === selectionEnd ? tokenAtEnd(value.slice(0, selectionStart)) : undefined;
+    setToken(next?.sign !== "/" || hasCommands ? next : undefined);
     setMoved("");
   };
   /** True if the key was for the list. @param {KeyboardEvent} event */
@@ -43,8 +48,8 @@ export function useSuggestions(field, channel) {
     if (["ArrowLeft", "ArrowRight", "Home", "End"].includes(key)) close();
     if (!choices.length || shiftKey || ctrlKey || metaKey || altKey) return false;
     const isComplete = picked < 0 && choices[0].match === MATCH.exact;
-    if (key === "ArrowDown") setMoved(choices[(marked + 1) % choices.length].text);
-    else if (key === "ArrowUp") setMoved(choices[(marked > 0 ? marked : choices.length) - 1].text);
+    if (key === "ArrowDown") setMoved(choices[(marked + 1) % choices.length].name);
+    else if (key === "ArrowUp") setMoved(choices[(marked > 0 ? marked : choices.length) - 1].name);
     else if (key === "Escape") close();
     else if (key === "Tab" || key === "Enter" && marked >= 0 && !isComplete) take(choices[Math.max(marked, 0)]);
     else return false;
@@ -58,7 +63,7 @@ export function Suggestions({ id, list: { label, choices, marked, take } }) {
   useEffect(() => document.getElementById(`${id}-${marked}`)?.scrollIntoView({ block: "nearest" }), [marked]);
   const option = (/** @type {Choice} */ choice, /** @type {number} */ index) =>
     h("div", {
-      key: choice.text,
+      key: choice.name,
       id: `${id}-${index}`,
       class: "option",
       role: "option",

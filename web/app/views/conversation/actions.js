@@ -2,13 +2,18 @@
 
 import { pickEmoji } from "../../emoji/pick.js";
 import { noteUse } from "../../emoji/recent.js";
+import { sleep } from "../../lib/time.js";
 import { canEdit, deleteMessage, react, star, toggleReaction } from "../../store/actions.js";
+import { apps, loadApps } from "../../store/apps.js";
 import { isInChannel } from "../../store/messages.js";
 import { channelPath, go, route } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { focusComposer } from "../composer/composer.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
+
+/** The first menu waits this long for the shortcuts of apps, so that its items do not move. */
+const SHORTCUTS_MS = 300;
 
 /** @param {Message} message */
 const linkOf = ({ channel, id }) => channelPath(channel, id);
@@ -58,5 +63,9 @@ export async function askToDelete(message) {
 
 /** Without a button, a long press has asked for it. @param {HTMLElement | null} button @param {Message} message @param {Reader} reader */
 export async function openActions(button, message, reader) {
-  if (!message.deleted_at) (await import("./menus.js")).openMessageMenu(button, message, reader);
+  if (message.deleted_at) return;
+  const shortcuts = apps.peek() ?? Promise.race([loadApps(), sleep(SHORTCUTS_MS)]);
+  const menus = await import("./menus.js");
+  await shortcuts;
+  menus.openMessageMenu(button, message, reader);
 }

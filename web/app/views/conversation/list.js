@@ -4,6 +4,7 @@ import { Fragment, h, memo } from "../../lib/dom.js";
 import { useEffect, useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showDay, showWeekday } from "../../lib/time.js";
+import { ephemeralsIn } from "../../store/apps.js";
 import { labelOf } from "../../store/channels.js";
 import { message as messageOf, peekMessage } from "../../store/messages.js";
 import { pendingIn } from "../../store/outbox.js";
@@ -11,6 +12,7 @@ import { me } from "../../store/session.js";
 import { openActions } from "./actions.js";
 import { aliasOf } from "./author.js";
 import { Beginning } from "./beginning.js";
+import { EphemeralRow } from "./ephemeral.js";
 import { onListKey } from "./keys.js";
 import { layOut } from "./layout.js";
 import { MessageRow } from "./message.js";
@@ -18,6 +20,7 @@ import { PendingRow } from "./pending.js";
 import { onLongPress } from "./press.js";
 import { showDates } from "./ways.js";
 import { counted } from "./words.js";
+/** @import { Ephemeral } from "../../store/apps.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Entry } from "../../store/outbox.js" */
 /** @import { Item } from "./layout.js" */
@@ -31,7 +34,7 @@ const Day = memo((/** @type {{ at: number, name: string, reader: Reader }} */ { 
   return h("div", { class: "rule day" }, h("div", props, words, props && icon("down", "s")));
 });
 
-/** @param {Message} message @param {boolean} isInThread @returns {Item & { entry?: Entry }} */
+/** @param {Message} message @param {boolean} isInThread @returns {Item & { entry?: Entry, ephemeral?: Ephemeral }} */
 const itemOf = (message, isInThread) => ({
   id: message.id,
   at: Date.parse(message.posted_at),
@@ -46,17 +49,27 @@ function idsOf({ timeline, target }) {
   return (isAtStart || ids[0] < target) && (isAtEnd || target < ids[ids.length - 1]) ? [...ids, target].sort() : ids;
 }
 
-/** @param {Reader} reader @param {Message[]} messages @param {Entry[]} entries @param {Message | null | undefined} first of the thread */
-function rows(reader, messages, entries, first) {
+/**
+ * @param {Reader} reader @param {Message[]} messages @param {Ephemeral[]} ephemerals @param {Entry[]} entries
+ * @param {Message | null | undefined} first of the thread
+ */
+function rows(reader, messages, ephemerals, entries, first) {
   const items = messages.map((message) => itemOf(message, Boolean(reader.timeline.thread)));
+  for (const ephemeral of ephemerals) {
+    const id = `${ephemeral.id} ephemeral`;
+    const item = { id, at: Date.parse(ephemeral.posted_at), author: id, ephemeral };
+    items.splice(items.findLastIndex((other) => other.id < id) + 1, 0, item);
+  }
   items.push(...entries.map((entry) => ({ id: entry.id, at: entry.at, author: `${entry.user} `, entry })));
   const lastOwn = messages.findLast(({ user }) => user === me())?.id;
   const editing = reader.editing.value;
   const laid = layOut(items, reader.marker.firstNew(), first ? Date.parse(first.posted_at) : undefined);
-  return laid.flatMap(({ item: { id, at, entry }, startsDay, isFirstNew, isContinued }) => [
+  return laid.flatMap(({ item: { id, at, entry, ephemeral }, startsDay, isFirstNew, isContinued }) => [
     ...startsDay ? [h(Day, { key: `day ${id}`, at, name: showDay(at), reader })] : [],
     ...isFirstNew ? [h("div", { key: "new", class: "rule new", "data-testid": "unread-line" }, "New")] : [],
-    entry
+    ephemeral
+      ? h(EphemeralRow, { key: id, message: ephemeral })
+      : entry
       ? h(PendingRow, { key: id, entry, isContinued })
       : h(MessageRow, { key: id, id, reader, isContinued, isLastOwn: id === lastOwn, isEdited: id === editing }),
   ]);
@@ -75,6 +88,16 @@ function Rows({ reader }) {
   const { messages, isPlaced, reachesStart, reachesEnd } = reader.choose(idsOf(reader));
   const first = thread && reachesStart ? messageOf(thread) : null;
   const entries = pendingIn(timeline);
+  const own = ephemeralsIn(reader.place);
+  const ephemerals = own.filter(({ id }) =>
+    (reachesStart || id > messages[0]?.id) && (reachesEnd || id < (messages.at(-1)?.id ?? ""))
+  );
+  // The answer to a click on an old message is off the screen, so the button "1 new" counts it.
+  const before = useRef(own.length);
+  useEffect(() => {
+    timeline.arrivals.value += Math.max(0, own.length - before.current);
+    before.current = own.length;
+  }, [own.length]);
   useLayoutEffect(() => reader.drawn());
   return h(
     "div",
@@ -89,7 +112,7 @@ function Rows({ reader }) {
         onKeyDown: (/** @type {KeyboardEvent} */ event) => onListKey(event, reader),
       },
       first && threadStart(reader, first),
-      rows(reader, messages, reachesEnd || !isPlaced ? entries : [], first),
+      rows(reader, messages, ephemerals, reachesEnd || !isPlaced ? entries : [], first),
     ),
   );
 }

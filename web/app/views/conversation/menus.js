@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { canDelete, canEdit } from "../../store/actions.js";
+import { runShortcut, shortcutsOf } from "../../store/apps.js";
 import { channel, isDirect, partnersOf } from "../../store/channels.js";
 import { levelOf, setLevel, summary } from "../../store/inbox.js";
 import { isJoined, setClosed } from "../../store/joined.js";
@@ -18,7 +19,7 @@ import { save } from "../inbox/marks.js";
 import { Line } from "../text/text.js";
 
 import { isPhone } from "../ui/layer.js";
-import { openMenu } from "../ui/menu.js";
+import { chosenMark, openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
 import { askToDelete, canReply, copyLink, copyText, edit, openThread, pickReaction, toggleStar } from "./actions.js";
 import { MessageAvatar, MessageHead } from "./author.js";
@@ -57,6 +58,15 @@ function head(message, close) {
   ];
 }
 
+/** @param {Message} message @returns {Item[]} */
+const shortcuts = ({ id }) =>
+  shortcutsOf("message").map((one) => ({
+    label: one.name,
+    icon: "bolt",
+    hint: h("bdi", { class: "meta" }, one.app.title || one.app.name),
+    run: () => attempt(runShortcut(one, id)),
+  }));
+
 /** @param {HTMLElement | null} button @param {Message} message @param {Reader} reader */
 export function openMessageMenu(button, message, reader) {
   const { place, marker } = reader;
@@ -69,7 +79,7 @@ export function openMessageMenu(button, message, reader) {
     testid: "actions",
     align: "end",
     head: isWhole ? (close) => head(message, close) : undefined,
-    items: [
+    items: () => [
       isWhole && canReply(message, reader) &&
       { label: "Reply in thread", icon: "thread", run: () => openThread(thread) },
       canEdit(message) && { label: "Edit", icon: "edit", hint: hint("E"), run: () => edit(message, reader) },
@@ -81,6 +91,8 @@ export function openMessageMenu(button, message, reader) {
       isWhole && { label: star, icon: "star", run: () => toggleStar(message) },
       { label: "Copy text", icon: "copy", run: () => copyText(typed(ownText(message))) },
       { label: "Copy link", icon: "link", hint: hint("C"), run: () => copyLink(message) },
+      "-",
+      ...shortcuts(message),
       "-",
       canDelete(message) &&
       { label: "Delete", icon: "delete", danger: true, hint: hint("Del"), run: () => askToDelete(message) },
@@ -97,7 +109,7 @@ function levels(key) {
   const item = (level, label, sign) => ({
     label,
     icon: sign,
-    hint: levelOf(key) === level && h("span", { role: "img", "aria-label": "(chosen)" }, icon("check", "s")),
+    hint: levelOf(key) === level && chosenMark(),
     run: () => setLevel(key, level),
   });
   if (isDirect(key)) {

@@ -2,11 +2,12 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
+import { lastEphemeral } from "../../store/apps.js";
 import { onEvent } from "../../store/events.js";
 import { openChannel } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { gistOf, senderOf } from "./spoken.js";
-/** @import { Message } from "../../api/types.js" */
+/** @import { Said } from "./spoken.js" */
 
 const PAUSE_MS = 2_000;
 
@@ -14,7 +15,7 @@ const PAUSE_MS = 2_000;
 export const Announcer = memo(() => {
   const [text, setText] = useState("");
   useEffect(() => {
-    /** @type {Message[]} */
+    /** @type {Said[]} */
     let unheard = [];
     let isWaiting = false;
     const speak = () => {
@@ -24,13 +25,20 @@ export const Announcer = memo(() => {
       isWaiting = Boolean(first);
       if (isWaiting) setTimeout(speak, PAUSE_MS);
     };
-    return onEvent(({ type, message }) => {
-      if (type === "message_deleted") unheard = unheard.filter(({ id }) => id !== message?.id);
-      if (type !== "message_posted" || !message || message.channel !== openChannel() || message.user === me()) return;
+    const hear = (/** @type {Said | null | undefined} */ message) => {
+      if (!message || message.channel !== openChannel() || message.user === me()) return;
       unheard.push(message);
       if (!isWaiting) setTimeout(speak, PAUSE_MS);
       isWaiting = true;
-    });
+    };
+    const ends = [
+      lastEphemeral.subscribe(() => hear(lastEphemeral.peek())),
+      onEvent(({ type, message }) => {
+        if (type === "message_deleted") unheard = unheard.filter(({ id }) => id !== message?.id);
+        if (type === "message_posted") hear(message);
+      }),
+    ];
+    return () => ends.forEach((end) => end());
   }, []);
   return h("div", { class: "unseen", "data-testid": "announcer", "aria-live": "polite" }, text);
 });

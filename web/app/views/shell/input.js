@@ -1,5 +1,6 @@
-// Keys and clicks that work on every screen.
+// Keys, clicks and the modals of apps, which work on every screen.
 
+import { viewNews } from "../../store/apps.js";
 import { countIn } from "../../store/inbox.js";
 import { sections } from "../../store/joined.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
@@ -46,5 +47,16 @@ export function listenToLinks() {
     if (!address || !/^\/(?![/\\]|v1\/)/.test(address)) return;
     event.preventDefault();
     go(address);
+  });
+}
+
+/** All news wait for the same promise, so they keep their order. */
+export function listenToApps() {
+  /** @type {Promise<typeof import("../apps/modal.js")> | undefined} */
+  let code;
+  viewNews.subscribe(async () => {
+    const news = viewNews.peek();
+    code ??= import("../apps/modal.js");
+    if (!await attempt(code.then(({ hearView }) => hearView(news)))) code = undefined;
   });
 }

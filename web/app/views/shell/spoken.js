@@ -4,14 +4,16 @@ import { nameOf } from "../../store/people.js";
 import { spokenText } from "../text/text.js";
 /** @import { Message } from "../../api/types.js" */
 
+/** @typedef {Pick<Message, "id" | "channel" | "user" | "text"> & Partial<Pick<Message, "extras" | "files">>} Said */
+
 const TEXT_MAX = 300;
 
-/** A program can choose any name, so its account stands beside it. @param {Message} message */
+/** A program can choose any name, so its account stands beside it. @param {Said} message */
 export function senderOf({ user, extras }) {
   const alias = typeof extras?.username === "string" ? extras.username.trim().slice(0, 80) : "";
   return alias && alias !== user ? `${alias} (${nameOf(user)})` : nameOf(user);
 }
 
-/** @param {Message} message */
+/** @param {Said} message */
 export const gistOf = ({ text, files }) =>
   (spokenText(text) || (files?.map(({ name }) => name).join(", ") ?? "")).slice(0, TEXT_MAX);

@@ -18,10 +18,13 @@ import { usePages } from "./pages.js";
  * @param {(value: string) => void} props.onPick
  * @param {string[]} [props.hidden] values that the list leaves out
  * @param {() => void} [props.onErase] for Backspace in the empty field
+ * @param {(typed: string) => string} [props.advise] gives a better reason for an empty list than "No matches"
  * @param {boolean} [props.autofocus]
  * @param {Child} [props.children] stand in the field, before the text
  */
-export function Combobox({ label, name, placeholder, find, onPick, hidden = [], onErase, autofocus, children }) {
+export function Combobox(
+  { label, name, placeholder, find, onPick, hidden = [], onErase, advise, autofocus, children },
+) {
   const id = useId();
   const [typed, setTyped] = useState("");
   const [active, setActive] = useState(-1);
@@ -71,12 +74,13 @@ export function Combobox({ label, name, placeholder, find, onPick, hidden = [], 
     onInput: (/** @type {any} */ event) => type(event.target.value),
     onKeyDown: press,
   });
+  const missed = list.isCurrent ? advise?.(wanted) || wanted && `No matches for “${wanted}”` : "";
   return h(
     "div",
     { class: "field" },
     h("label", { class: "label", for: id }, label),
     h("div", { class: "input picks" }, children || icon("search"), input),
-    h(Matches, { id, label, matches, active, pick, error: list.error, missed: list.isCurrent ? wanted : "" }),
+    h(Matches, { id, label, matches, active, pick, error: list.error, missed }),
   );
 }
 
@@ -94,7 +98,7 @@ function Matches({ id, label, matches, active, pick, error, missed }) {
       onClick: () => pick(match),
     }, match.content);
   const box = { id: `${id}-list`, class: "matches", role: "listbox", "aria-label": label, tabindex: -1 };
-  const none = error ? h(Problem, null, error) : missed && `No matches for “${missed}”`;
+  const none = error ? h(Problem, null, error) : missed;
   return [
     h("div", { ...box, hidden: !matches.length }, matches.map(option)),
     h("div", { class: matches.length ? "unseen" : "matches none muted", role: "status" }, !matches.length && none),

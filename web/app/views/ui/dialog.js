@@ -31,10 +31,10 @@ export function openDialog({ title, testid, class: classes = "", bare }, body) {
 }
 
 /**
- * The button has the name of the action, and the focus.
- * @param {{ title: string, text?: Child, action: string, danger?: boolean }} question
+ * The button has the name of the action, and the focus. With `isCautious`, a second Enter cancels instead.
+ * @param {{ title: string, text?: Child, action: string, cancel?: string, danger?: boolean, isCautious?: boolean }} question
  */
-export async function confirmed({ title, text, action, danger }) {
+export async function confirmed({ title, text, action, cancel = "Cancel", danger, isCautious }) {
   let isConfirmed = false;
   await openDialog({ title, testid: "confirm", class: "narrow" }, (close) => {
     const confirm = () => {
@@ -47,8 +47,8 @@ export async function confirmed({ title, text, action, danger }) {
       h(
         "div",
         { class: "buttons" },
-        h("button", { type: "button", class: "button", onClick: close }, "Cancel"),
-        h("button", { type: "button", class: classes, autofocus: true, onClick: confirm }, action),
+        h("button", { type: "button", class: "button", autofocus: isCautious, onClick: close }, cancel),
+        h("button", { type: "button", class: classes, autofocus: !isCautious, onClick: confirm }, action),
       ),
     ];
   }).closed;

@@ -22,7 +22,7 @@ export const Problem = ({ id, children }) => h("p", { id, class: "problem", role
 function culprit(form, error, blame) {
   const inputs = /** @type {HTMLInputElement[]} */ ([...form.querySelectorAll("input[data-field]:not([readonly])")]);
   const name = blame[error?.code] ?? error?.body?.field;
-  const isOnly = inputs.length === 1 && error?.status >= 400 && error.status < 500;
+  const isOnly = inputs.length === 1 && !form.querySelector("textarea") && error?.status >= 400 && error.status < 500;
   return isOnly ? inputs[0] : inputs.find((input) => input.name === name);
 }
 

@@ -31,12 +31,12 @@ function keepKeys(element, close) {
 }
 
 /**
- * `body` is drawn as a component, so hooks and signals work in it.
- * @param {{ label: string, class: string, testid?: string, anchor?: Element | null }} options
+ * `body` is drawn as a component, so hooks and signals work in it. Esc and a click beside it call `dismiss`, if given.
+ * @param {{ label: string, class: string, testid?: string, anchor?: Element | null, dismiss?: () => void }} options
  * @param {Body} body
  * @returns {Layer}
  */
-export function openLayer({ label, class: classes, testid, anchor }, body) {
+export function openLayer({ label, class: classes, testid, anchor, dismiss }, body) {
   const before = /** @type {HTMLElement | null} */ (document.activeElement);
   const element = document.createElement("dialog");
   element.className = `layer ${classes}`;
@@ -58,8 +58,8 @@ export function openLayer({ label, class: classes, testid, anchor }, body) {
   };
   const release = overlay(close);
   element.addEventListener("close", close);
-  keepKeys(element, close);
-  closeOnClickBeside(element, close);
+  keepKeys(element, dismiss ?? close);
+  closeOnClickBeside(element, dismiss ?? close);
   anchor?.setAttribute("aria-expanded", "true");
   document.body.append(element);
   render(h(() => body(close), null), element);

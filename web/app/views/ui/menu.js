@@ -10,6 +10,8 @@ import { openPopover } from "./popover.js";
 /** @typedef {{ label: string, icon?: IconName, run?: () => unknown, href?: string, danger?: boolean, hint?: Child }} Action */
 /** @typedef {Action | "-" | false | null | undefined | ""} Item */
 
+export const chosenMark = () => h("span", { role: "img", "aria-label": "(chosen)" }, icon("check", "s"));
+
 /** Drops absent items, and the rules that would then separate nothing. @param {Item[]} items */
 function shown(items) {
   const present = /** @type {(Action | "-")[]} */ (items.filter(Boolean));
@@ -53,8 +55,9 @@ function moveFocus(event) {
 }
 
 /**
+ * Items from a function follow the signals that it reads.
  * @param {Element | null} anchor
- * @param {{ label: string, items: Item[], head?: Body, testid?: string, class?: string, align?: "start" | "end" }} options
+ * @param {{ label: string, items: Item[] | (() => Item[]), head?: Body, testid?: string, class?: string, align?: "start" | "end" }} options
  */
 export const openMenu = (anchor, { items, head, ...options }) =>
   openPopover(anchor, options, (close) =>
@@ -65,6 +68,8 @@ export const openMenu = (anchor, { items, head, ...options }) =>
       h(
         "div",
         { role: "menu", "aria-label": options.label, onKeyDown: moveFocus },
-        shown(items).map((item, at) => item === "-" ? h("hr") : option(item, close, at === 0)),
+        shown(Array.isArray(items) ? items : items()).map((item, at) =>
+          item === "-" ? h("hr") : option(item, close, at === 0)
+        ),
       ),
     ));

@@ -1,0 +1,88 @@
+// The team's apps, and their messages that only this user sees. The list of apps loads at its first use.
+
+import { ApiError, ask, isPassing } from "../api/client.js";
+import { signal } from "../lib/signal.js";
+import { CLIENT } from "./signals.js";
+/** @import { Place } from "./drafts.js" */
+
+/** @typedef {{ command: string, description?: string, usage_hint?: string }} Command */
+/** @typedef {{ type: string, callback_id: string, name: string, description?: string }} Shortcut */
+/** @typedef {{ name: string, title: string, commands: Command[], shortcuts: Shortcut[] }} Offer */
+/** @typedef {Place & { id: string, user: string, text: string, extras?: any, seal: string, posted_at: string }} Ephemeral */
+
+const EPHEMERALS_MAX = 100;
+
+/** Null until it is loaded. */
+export const apps = signal(/** @type {Offer[] | null} */ (null));
+export const ephemerals = signal(/** @type {Ephemeral[]} */ ([]));
+/** The last one that arrived or changed. */
+export const lastEphemeral = signal(/** @type {Ephemeral | null} */ (null));
+/** The last news of a modal. The shell passes each one on. */
+export const viewNews = signal(/** @type {any} */ (null));
+
+/** @type {Promise<boolean> | null} */
+let loading = null;
+let isUsed = false;
+
+async function read() {
+  const answer = await ask("GET", "/v1/commands").catch(() => null);
+  loading = null;
+  if (!answer || isPassing(answer)) return false;
+  // A cluster whose upgrade is not finished refuses the call, and has no apps.
+  const next = answer.body.apps ?? [];
+  if (JSON.stringify(next) !== JSON.stringify(apps.peek())) apps.value = next;
+  return true;
+}
+
+/** Tells whether the server has answered. */
+export function loadApps() {
+  isUsed = true;
+  return loading ??= read();
+}
+
+/** A running read may be older than the change. */
+export const refreshApps = () => void (isUsed && Promise.resolve(loading).then(loadApps));
+
+/** @param {string} type "global" or "message" */
+export const shortcutsOf = (type) =>
+  (apps.value ?? []).flatMap((app) => app.shortcuts.filter((one) => one.type === type).map((one) => ({ ...one, app })));
+
+export const allCommands = () => (apps.value ?? []).flatMap((app) => app.commands.map((one) => ({ ...one, app })));
+
+/**
+ * Waits for the app's answer, or throws an `ApiError`. It never retries, because the app may have acted.
+ * @param {string} type @param {object} fields
+ */
+export async function interact(type, fields) {
+  const answer = await ask("POST", "/v1/interactions", { body: { client: CLIENT, type, ...fields } }).catch(() => null);
+  if (answer?.status !== 200) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+  return answer.body;
+}
+
+/** @param {Shortcut & { app: Offer }} shortcut @param {string} [message] */
+export const runShortcut = ({ app, callback_id }, message) =>
+  interact("shortcut", { app: app.name, callback_id, message });
+
+/** @param {Place} place */
+export const ephemeralsIn = ({ channel, thread }) =>
+  ephemerals.value.filter((one) => one.channel === channel && (one.thread ?? "") === (thread ?? ""));
+
+/** @param {{ id: string }} ephemeral */
+export function dropEphemeral({ id }) {
+  ephemerals.value = ephemerals.peek().filter((one) => one.id !== id);
+}
+
+/** Its id is a time in seconds, like the id of a message. @param {Ephemeral} news */
+function hearEphemeral(news) {
+  const added = { ...news, posted_at: new Date(Number(news.id) * 1000).toISOString() };
+  ephemerals.value = [...ephemerals.peek().filter((one) => one.id !== news.id), added].slice(-EPHEMERALS_MAX);
+  lastEphemeral.value = added;
+}
+
+/** @type {Record<string, ((news: any) => void) | undefined>} */
+export const APP_SIGNALS = {
+  ephemeral: hearEphemeral,
+  ephemeral_deleted: dropEphemeral,
+  view: (news) => viewNews.value = news,
+  apps_changed: refreshApps,
+};

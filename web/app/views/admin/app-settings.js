@@ -1,0 +1,161 @@
+// The settings of an app: its name, its addresses, its events, its commands and its shortcuts.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { askWithPassword } from "../account/password.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
+import { Check, Field, Form } from "../ui/form.js";
+import { isDone, toast } from "../ui/toast.js";
+/** @import { App } from "../../api/types.js" */
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @typedef {{ app: App, reload: () => Promise<void> }} AppProps */
+/** @typedef {Record<string, string>} Fields */
+/**
+ * A list in the settings.
+ * @typedef {object} Kind
+ * @property {"commands" | "shortcuts"} list
+ * @property {string} title
+ * @property {string} noun
+ * @property {(one: any) => string[]} words its name, and a remark
+ * @property {(one: any) => Child} fields
+ * @property {(fields: Fields) => object} read
+ */
+
+/** @param {App} app */
+export const appPath = ({ name }) => `/v1/apps/${encodeURIComponent(name)}`;
+
+/** @param {any} record @param {string} name @param {string} label @param {object} [more] */
+const field = (record, name, label, more) => h(Field, { label, name, value: record[name] ?? "", ...more });
+
+const OWN_ADDRESS = { type: "url", placeholder: "The app's address" };
+
+/** @type {Kind[]} */
+const KINDS = [{
+  list: "commands",
+  title: "Commands",
+  noun: "command",
+  words: (one) => [one.command, one.usage_hint],
+  fields: (one) => [
+    field(one, "command", "Command", { required: true, placeholder: "/deploy", autocapitalize: "none" }),
+    field(one, "description", "Description"),
+    field(one, "usage_hint", "Arguments", { placeholder: "[service] [version]" }),
+    field(one, "url", "Address", OWN_ADDRESS),
+    h(Check, { name: "should_escape", label: "Send people and channels as ids", defaultChecked: one.should_escape }),
+  ],
+  read: ({ command, url, should_escape, ...rest }) => (
+    { ...rest, command: command.trim().replace(/^\/?/, "/"), url: url || null, should_escape: Boolean(should_escape) }
+  ),
+}, {
+  list: "shortcuts",
+  title: "Shortcuts",
+  noun: "shortcut",
+  words: (one) => [one.name, one.type === "message" ? "on messages" : "global"],
+  fields: (one) => [
+    field(one, "name", "Name", { required: true }),
+    field(one, "description", "Description"),
+    field(one, "callback_id", "Callback id", { required: true, autocapitalize: "none" }),
+    h(Check, { name: "type", value: "message", label: "Acts on a message", defaultChecked: one.type === "message" }),
+  ],
+  read: (fields) => ({ type: "global", ...fields }),
+}];
+
+/** @param {AppProps} props @param {object} change */
+async function save({ app, reload }, change) {
+  const answer = await askWithPassword("PUT", appPath(app), { settings: { ...app.settings, ...change } }).catch(() =>
+    null
+  );
+  if (answer?.status === 200) {
+    await reload();
+    toast(["The app is saved.", ...answer.body.warnings].join(" "));
+  }
+  return answer;
+}
+
+/** @param {AppProps} props @param {string} title @param {Child} fields @param {(fields: Fields) => object} read */
+const edit = (props, title, fields, read) =>
+  openDialog({ title }, (close) => {
+    const send = async (/** @type {Fields} */ typed) => {
+      const answer = await save(props, read(typed));
+      return answer?.status === 200 ? close() : answer;
+    };
+    return h(Form, { testid: "app-settings", action: "Save", cancel: close, send }, fields);
+  });
+
+/** @param {string} title @param {string} action @param {() => unknown} onClick @param {Child[]} rows */
+const section = (title, action, onClick, rows) =>
+  h(
+    "section",
+    { class: "field admin-section" },
+    h(
+      "div",
+      { class: "row" },
+      h("h3", { class: "grow" }, title),
+      h("button", { type: "button", class: "button s", onClick }, action),
+    ),
+    h("ul", { class: "rows box" }, rows.length ? rows : h("li", { class: "muted" }, "None yet")),
+  );
+
+/** @param {AppProps} props */
+function general(props) {
+  const { settings } = props.app;
+  const events = settings.events?.join(", ");
+  const fields = [
+    field(settings, "title", "Name", { required: true }),
+    field(settings, "description", "Description"),
+    field(settings, "url", "Address", {
+      type: "url",
+      hint: "Lockstep sends signed requests there. Leave it empty for Socket Mode.",
+    }),
+    field(settings, "events_url", "Address for events", OWN_ADDRESS),
+    field(settings, "options_url", "Address for the options of menus", OWN_ADDRESS),
+    field({ events: events ?? "all" }, "events", "Events", { hint: "“all”, or names such as app_mention, message.im" }),
+  ];
+  const read = (/** @type {Fields} */ typed) => ({
+    ...typed,
+    ...Object.fromEntries(["url", "events_url", "options_url"].map((name) => [name, typed[name] || null])),
+    events: typed.events.trim().toLowerCase() === "all" ? null : typed.events.split(/[\s,]+/).filter(Boolean),
+  });
+  const rows = [
+    ["Address", settings.url ?? "None: the app connects with Socket Mode"],
+    ["Address for events", settings.events_url],
+    ["Address for the options of menus", settings.options_url],
+    ["Events", (events ?? "All") || "None"],
+  ].map(([label, value]) =>
+    value && h("li", null, h("div", { class: "grow" }, h("span", { class: "meta" }, label), value))
+  );
+  return section("Settings", "Edit settings", () => edit(props, "Edit settings", fields, read), rows);
+}
+
+/** @param {AppProps} props @param {Kind} kind */
+function listed(props, { list, title, noun, words, fields, read }) {
+  /** @type {any[]} */
+  const all = props.app.settings[list] ?? [];
+  const open = (/** @type {string} */ verb, /** @type {number} */ at) =>
+    edit(props, `${verb} ${noun}`, fields(all[at] ?? {}), (typed) => ({ [list]: all.toSpliced(at, 1, read(typed)) }));
+  const rows = all.map((one, at) => {
+    const [name, remark] = words(one);
+    const remove = async () =>
+      await confirmed({ title: `Remove ${name}?`, action: "Remove", danger: true }) &&
+      isDone(await save(props, { [list]: all.toSpliced(at, 1) }));
+    const tool = { type: "button", class: "tool" };
+    return h(
+      "li",
+      { "data-testid": `app-${noun}` },
+      h(
+        "div",
+        { class: "grow" },
+        h("b", null, name),
+        " ",
+        h("span", { class: "muted" }, remark),
+        h("span", { class: "meta" }, one.description),
+      ),
+      h("button", { ...tool, "aria-label": `Edit ${name}`, onClick: () => open("Edit", at) }, icon("edit")),
+      h("button", { ...tool, "aria-label": `Remove ${name}`, onClick: remove }, icon("delete")),
+    );
+  });
+  return section(title, `Add ${noun}`, () => open("Add", all.length), rows);
+}
+
+/** @param {AppProps} props */
+export const AppSettings = (props) => [general(props), KINDS.map((kind) => listed(props, kind))];

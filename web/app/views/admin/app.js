@@ -1,0 +1,127 @@
+// One app: its state, its credentials, its manifest and its removal.
+
+import { call } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { showSince } from "../../lib/time.js";
+import { go } from "../../store/router.js";
+import { askWithPassword } from "../account/password.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
+import { Form, Problem, Secret } from "../ui/form.js";
+import { openMenu } from "../ui/menu.js";
+import { attempt, isDone, toast } from "../ui/toast.js";
+import { appPath, AppSettings } from "./app-settings.js";
+import { done, Lead } from "./parts.js";
+/** @import { App } from "../../api/types.js" */
+/** @import { AppProps } from "./app-settings.js" */
+
+const CREDENTIALS = ["api_url", "bot_token", "app_token", "signing_secret", "verification_token"];
+
+export const manifestField = () =>
+  h(
+    "label",
+    { class: "field" },
+    h("span", { class: "label" }, "Manifest, as JSON or YAML"),
+    h("textarea", {
+      name: "manifest",
+      class: "input admin-list admin-code",
+      required: true,
+      autofocus: true,
+      spellcheck: false,
+    }),
+  );
+
+/** @param {App} app */
+export function appState({ settings, sockets, trouble }) {
+  const [dot, words] = !settings.url && !sockets
+    ? ["off", "Not connected"]
+    : trouble
+    ? ["bad", "Had a failure"]
+    : ["", settings.url ? "Over HTTP" : "Connected"];
+  return h("span", { class: "row", "data-testid": "app-state" }, h("span", { class: `dot ${dot}` }), words);
+}
+
+/** @param {string[]} warnings */
+const notes = (warnings = []) => warnings.map((text) => h("p", { class: "problem admin-note" }, icon("info"), text));
+
+/** @param {Record<string, any>} answer */
+export function showCredentials(answer) {
+  const secret = CREDENTIALS.map((name) => `SLACK_${name.toUpperCase()}=${answer[name]}`).join("\n");
+  const label = "Start the app with these variables. You cannot see them again.";
+  openDialog(
+    { title: "Tokens and secret", testid: "new-secret", class: "admin-credentials" },
+    (close) => [h(Secret, { label, secret }), notes(answer.warnings), done(close)],
+  );
+}
+
+/** @param {AppProps} props */
+const replaceManifest = ({ app, reload }) =>
+  openDialog({ title: "Update from a manifest" }, (close) => {
+    const send = async (/** @type {Record<string, string>} */ { manifest }) => {
+      const answer = await askWithPassword("PUT", appPath(app), { manifest });
+      if (answer.status !== 200) return answer;
+      close();
+      reload();
+      const { warnings } = answer.body;
+      if (warnings.length) openDialog({ title: "The app is saved" }, (end) => [notes(warnings), done(end)]);
+      else toast("The app is saved.");
+    };
+    const note = h("p", { class: "meta" }, "It replaces all settings, commands and shortcuts. The tokens stay.");
+    return h(Form, { testid: "app-manifest", action: "Update", cancel: close, send }, manifestField(), note);
+  });
+
+/** @param {AppProps} props */
+async function renew({ app }) {
+  const text = "The old ones stop working at once. The app works again when you start it with the new ones.";
+  if (!await confirmed({ title: "Replace the tokens and the secret?", text, action: "Replace", danger: true })) return;
+  const answer = await askWithPassword("POST", `${appPath(app)}/secrets`, {}).catch(() => null);
+  if (isDone(answer)) showCredentials(answer?.body);
+}
+
+/** @param {AppProps} props */
+async function remove({ app, reload }) {
+  const text = "Its tokens, commands and buttons stop working. Its messages stay.";
+  if (!await confirmed({ title: `Remove ${app.settings.title}?`, text, action: "Remove", danger: true })) return;
+  if (!await attempt(call("DELETE", appPath(app)))) return;
+  toast("The app is removed.");
+  go("/admin/apps");
+  reload();
+}
+
+/** @param {AppProps} props */
+async function check({ app, reload }) {
+  const { ok, cause } = await call("POST", `${appPath(app)}/check`);
+  toast(ok ? "The app is reachable." : `The app is not reachable: ${cause}.`, { bad: !ok });
+  reload();
+}
+
+/** @param {AppProps} props */
+export function AppDetails(props) {
+  const { name, settings: { title, description }, trouble, gap_at } = props.app;
+  const label = "App actions";
+  const openActions = (/** @type {any} */ event) =>
+    openMenu(event.currentTarget, {
+      label,
+      align: "end",
+      items: [
+        { label: "Update from a manifest", icon: "file", run: () => replaceManifest(props) },
+        { label: "New tokens and secret", icon: "key", run: () => renew(props) },
+        "-",
+        { label: "Remove", icon: "delete", danger: true, run: () => remove(props) },
+      ],
+    });
+  return [
+    h("p", null, h("a", { class: "tool worded", href: "/admin/apps" }, icon("back"), "All apps")),
+    h(
+      Lead,
+      { icon: "bolt", title: title || name, text: [`@${name}`, description].filter(Boolean).join(" · ") },
+      appState(props.app),
+      h("button", { type: "button", class: "button end", onClick: () => attempt(check(props)) }, "Test"),
+      h("button", { type: "button", class: "tool", "aria-label": label, onClick: openActions }, icon("more")),
+    ),
+    trouble && h(Problem, null, `A delivery failed (${showSince(trouble.at)}): ${trouble.cause}.`),
+    gap_at &&
+    notes([`The app has missed events (${showSince(gap_at)}). It was away for too long, or a backup was restored.`]),
+    h(AppSettings, props),
+  ];
+}

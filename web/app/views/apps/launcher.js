@@ -1,0 +1,37 @@
+// The list of all commands and global shortcuts, at the composer's button.
+
+import { ApiError } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { loadApps } from "../../store/apps.js";
+import { apply } from "../composer/apply.js";
+import { commandChoices, commandOf } from "../composer/commands.js";
+import { keepSelection } from "../composer/tools.js";
+import { Combobox } from "../ui/combobox.js";
+import { openPopover } from "../ui/popover.js";
+/** @import { FieldRef } from "../composer/formats.js" */
+
+const NONE = "No app has commands or shortcuts yet. An admin can add apps.";
+
+/** @param {string} typed */
+async function find(typed) {
+  if (!typed && !await loadApps()) throw new ApiError(0, {});
+  return commandChoices(typed.replace(/^\//, "")).map(({ name, content }) => ({ value: name, content }));
+}
+
+/** A chosen command goes before the draft, which becomes its arguments. @param {HTMLElement} button @param {FieldRef} field */
+export function openLauncher(button, field) {
+  const [label, restore] = ["Commands and shortcuts", keepSelection(field)];
+  const { closed } = openPopover(button, { label, testid: "launcher", class: "app-options wide" }, (close) => {
+    const onPick = async (/** @type {string} */ name) => {
+      const { text, onTake } = commandChoices("").find((one) => one.name === name) ?? {};
+      close();
+      await closed;
+      const old = commandOf(field.current?.value ?? "");
+      if (text) apply(field.current, { from: 0, to: old ? old.length + 1 : 0, text: `${text} ` });
+      onTake?.();
+    };
+    const advise = (/** @type {string} */ typed) => typed ? "" : NONE;
+    return h(Combobox, { label, name: "command", placeholder: "Search", autofocus: true, find, onPick, advise });
+  });
+  closed.then(restore);
+}

@@ -1,0 +1,129 @@
+// An app's menu: a button that shows the choice. It opens a short list, or a list with a search field.
+
+import { h } from "../../lib/dom.js";
+import { useId } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { signal } from "../../lib/signal.js";
+import { plain } from "../cards/blocks.js";
+import { listOf } from "../cards/extras.js";
+import { Combobox } from "../ui/combobox.js";
+import { chosenMark, openMenu } from "../ui/menu.js";
+import { counted } from "../ui/pages.js";
+import { openPopover } from "../ui/popover.js";
+import { findItems, idOf, lettersNeeded, nameOfItem } from "./sources.js";
+import { isMultiple, keyOf, optionsOf } from "./values.js";
+/** @import { IconName } from "../../lib/icons.js" */
+/** @import { Signal } from "../../lib/signal.js" */
+/** @import { ControlProps } from "./surface.js" */
+
+const SHORT_LIST_MAX = 8;
+
+/** @param {ControlProps} props */
+const chosenOf = ({ part, surface }) => listOf([surface.values.get(part)].flat());
+
+/** @param {ControlProps} props */
+const canClear = ({ part, surface }) => part.block.optional === true && !surface.values.isEmpty(part);
+
+/**
+ * The button of a menu or a picker. In an `input` block it looks like a field.
+ * @param {ControlProps & { shown: string, prompt: string, sign: IconName, open: (button: HTMLElement, label: string) => unknown }} props
+ */
+export function Opener({ part, surface, marks, shown, prompt, sign, open }) {
+  const id = useId();
+  const placeholder = plain(part.element.placeholder) || prompt;
+  const button = {
+    ...marks,
+    ...marks
+      ? { "aria-labelledby": `${marks["aria-labelledby"]} ${id}` }
+      : shown && { "aria-label": `${placeholder}: ${shown}` },
+    type: "button",
+    class: marks ? "input opener" : "button s opener",
+    "aria-haspopup": "dialog",
+    "aria-busy": surface.busy.get(keyOf(part)),
+    onClick: (/** @type {any} */ event) => open(event.currentTarget, plain(part.block.label) || placeholder),
+  };
+  return h(
+    "button",
+    button,
+    h("span", { id, class: marks && !shown ? "cut muted" : "cut" }, shown || placeholder),
+    icon(sign),
+  );
+}
+
+/** @param {HTMLElement} button @param {string} label @param {ControlProps} props */
+function openList(button, label, props) {
+  const { part, surface } = props;
+  const items = optionsOf(part.element).map(({ option }) => ({
+    label: nameOfItem(option),
+    hint: chosenOf(props).includes(option) && chosenMark(),
+    run: () => surface.choose(part, option),
+  }));
+  const clear = canClear(props) && { label: "Clear", run: () => surface.choose(part, null) };
+  openMenu(button, { label, class: "app-menu", items: [...items, "-", clear] });
+}
+
+/** @param {Signal<any[]>} chosen @param {any} item */
+function chip(chosen, item) {
+  const onClick = (/** @type {any} */ event) => {
+    chosen.value = chosen.value.filter((other) => other !== item);
+    event.currentTarget.parentElement.querySelector("input").focus();
+  };
+  const name = nameOfItem(item);
+  const button = { key: idOf(item), type: "button", class: "pick", "aria-label": `Remove ${name}`, onClick };
+  return h("button", button, h("bdi", { class: "cut" }, name), icon("close", "s"));
+}
+
+/** The app hears of several choices once, when the list closes. @param {HTMLElement} button @param {string} label @param {ControlProps} props */
+async function openSearch(button, label, props) {
+  const { part, surface } = props;
+  const [before, isMany, letters] = [chosenOf(props), isMultiple(part.element), lettersNeeded(part.element)];
+  const max = isMany ? Number(part.element.max_selected_items) || Infinity : 1;
+  const [chosen, seen] = [signal(before), new Map()];
+  const find = async (/** @type {string} */ typed, /** @type {AbortSignal} */ ended) => {
+    const found = await findItems(props, typed, ended);
+    for (const { item } of found) seen.set(idOf(item), item);
+    return found.map(({ item, content }) => ({ value: idOf(item), content }));
+  };
+  await openPopover(button, { label, testid: "options", class: "app-options" }, (close) => {
+    const take = (/** @type {any[]} */ items) => {
+      chosen.value = items;
+      if (!isMany) close();
+    };
+    const chips = isMany ? chosen.value : [];
+    return [
+      h(Combobox, {
+        label,
+        name: "option",
+        placeholder: "Search",
+        autofocus: true,
+        hidden: chips.map(idOf),
+        advise: (typed) => typed.length < letters ? `Type at least ${counted(letters, "character")}.` : "",
+        find,
+        onPick: (id) => take([...chips.slice(0, max - 1), seen.get(id)]),
+        onErase: () => chips.length && take(chips.slice(0, -1)),
+      }, chips.length > 0 && chips.map((item) => chip(chosen, item))),
+      isMany && h(
+        "div",
+        { class: "row" },
+        max < Infinity && h("span", { class: "meta" }, `Choose up to ${max}.`),
+        h("button", { type: "button", class: "button primary end", onClick: close }, "Done"),
+      ),
+      !isMany && canClear(props) && h("button", { type: "button", class: "button", onClick: () => take([]) }, "Clear"),
+    ];
+  }).closed;
+  if (chosen.value !== before) surface.choose(part, isMany ? chosen.value : chosen.value[0]);
+}
+
+/** @param {ControlProps} props */
+export function Select(props) {
+  const { type, options } = props.part.element;
+  const all = type === "static_select" ? listOf(options) : [];
+  const isShort = all.length > 0 && all.length <= SHORT_LIST_MAX && !all.some((one) => one.description);
+  return h(Opener, {
+    ...props,
+    shown: chosenOf(props).map(nameOfItem).join(", "),
+    prompt: "Choose",
+    sign: "down",
+    open: (button, label) => (isShort ? openList : openSearch)(button, label, props),
+  });
+}

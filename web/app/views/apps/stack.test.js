@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { afterSubmission, withView } from "./stack.js";
+
+const news = (action, id, version = 0) => ({ action, version, view: { id, root_view_id: "root" } });
+const [root, top] = [news("open", "root"), news("push", "top")];
+
+test("a submission closes its view, or all views", () => {
+  const stack = withView([root], top);
+  assert.deepEqual(afterSubmission(stack, "top", { view_action: "close" }), [root]);
+  assert.deepEqual(afterSubmission(stack, "top", { view_action: "clear" }), []);
+});
+
+test("late news neither undoes an update, nor reopens a modal, nor closes the next one", () => {
+  const [loading, done, next] = [news("update", "root", 1), news("update", "root", 2), news("open", "next")];
+  assert.deepEqual(afterSubmission(withView([root], done), "root", { view: loading }), [done]);
+  assert.deepEqual([top, done].reduce(withView, []), []);
+  assert.deepEqual(afterSubmission([next], "root", { view_action: "clear" }), [next]);
+});

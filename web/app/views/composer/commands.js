@@ -1,0 +1,118 @@
+// Slash commands in the composer. A command stays in the field until its app has answered, and never enters the outbox.
+
+import { ApiError, reasonOf } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { Table } from "../../lib/signal.js";
+import { allCommands, interact, loadApps, runShortcut, shortcutsOf } from "../../store/apps.js";
+import { draft, setDraft } from "../../store/drafts.js";
+import { escape } from "../../text/escape.js";
+import { attempt } from "../ui/toast.js";
+import { MATCH, ranked } from "./rank.js";
+/** @import { Child } from "../../lib/dom.js" */
+/** @import { IconName } from "../../lib/icons.js" */
+/** @import { Offer } from "../../store/apps.js" */
+/** @import { Place } from "../../store/drafts.js" */
+/** @import { Choice } from "./choices.js" */
+
+/** The last command of each place. It runs until it has a failure. @type {Table<{ failure?: string }>} */
+const runs = new Table();
+
+/** @param {Place} place */
+export const keyOf = ({ channel, thread }) => `${channel} ${thread ?? ""}`;
+
+/** The command that begins a text. A path such as `/etc/hosts` is none. @param {string} text */
+export const commandOf = (text) => text.match(/^\/[\p{L}\p{N}_-][^\s/]*(?=\s|$)/u)?.[0];
+
+/** @param {string} text */
+const knownIn = (text) => allCommands().find(({ command }) => command === commandOf(text)?.toLowerCase());
+
+/** @param {IconName} sign @param {Child} name @param {{ description?: string, app: Offer }} offered */
+const row = (sign, name, { description, app }) => [
+  icon(sign),
+  h("span", { class: "command cut grow" }, name, h("span", { class: "meta cut" }, description)),
+  h("bdi", { class: "meta cut" }, app.title || app.name),
+];
+
+/** Commands, and then global shortcuts. @param {string} typed without the slash @returns {Choice[]} */
+export function commandChoices(typed) {
+  const commands = allCommands().map((one) => ({
+    ...one,
+    name: one.command.slice(1),
+    title: one.app.title,
+    nearness: 0,
+  }));
+  const shortcuts = shortcutsOf("global").map((one) => ({ ...one, title: one.app.title, nearness: 0 }));
+  return [
+    ...ranked(commands, typed).map((one) => ({
+      name: one.command,
+      text: one.command,
+      match: one.match,
+      content: row("slash", [h("b", null, one.command), " ", h("span", { class: "muted" }, one.usage_hint)], one),
+    })),
+    ...ranked(shortcuts, typed).map((one) => ({
+      name: `${one.app.name} ${one.callback_id}`,
+      text: "",
+      // A shortcut runs at once, so Enter takes it only after an arrow key has marked it.
+      match: MATCH.inside,
+      content: row("bolt", h("b", null, one.name), one),
+      onTake: () => attempt(runShortcut(one)),
+    })),
+  ];
+}
+
+/** @param {string} text */
+async function isMeantAsMessage(text) {
+  const { confirmed } = await import("../ui/dialog.js");
+  return confirmed({
+    title: `${commandOf(text)?.slice(0, 40)} is not a command`,
+    text: "No app offers it. If you send it as a message, everybody in this conversation can read it.",
+    action: "Send as message",
+    cancel: "Keep editing",
+    isCautious: true,
+  });
+}
+
+/**
+ * Runs the draft as a command.
+ * @param {Place} place @param {() => void} afterQuestion
+ * @returns {Promise<"ran" | "message" | "kept">}
+ */
+export async function runCommand(place, afterQuestion) {
+  const [key, { text }] = [keyOf(place), draft(place)];
+  if (runs.peek(key) && !runs.peek(key)?.failure) return "kept";
+  runs.set(key, {});
+  try {
+    if (!knownIn(text) && !await loadApps()) throw new ApiError(0, {});
+    const outcome = knownIn(text) ? "ran" : await isMeantAsMessage(text).finally(afterQuestion) ? "message" : "kept";
+    if (outcome === "ran") await interact("command", { ...place, text: escape(text) });
+    // The user may have typed on meanwhile.
+    const now = draft(place).text;
+    if (outcome === "ran" && now.startsWith(text)) setDraft(place, { text: now.slice(text.length) });
+    runs.delete(key);
+    return outcome;
+  } catch (error) {
+    runs.set(key, { failure: reasonOf(error) });
+    loadApps();
+    return "kept";
+  }
+}
+
+/** The reason why the last command has failed. @param {Place} place */
+export const commandFailure = (place) => runs.get(keyOf(place))?.failure;
+
+/** @param {Place} place */
+export function forgetFailure(place) {
+  if (runs.peek(keyOf(place))?.failure) runs.delete(keyOf(place));
+}
+
+/** Names the app that gets the draft, and the command's arguments. @param {{ place: Place }} props */
+export function CommandLine({ place }) {
+  const [known, run] = [knownIn(draft(place).text), runs.get(keyOf(place))];
+  const app = known?.app.title || known?.app.name;
+  const words = known &&
+    (run && !run.failure
+      ? `Waiting for ${app}…`
+      : [h("b", null, known.command), ` ${known.usage_hint ?? ""} · ${app}`]);
+  return h("p", { class: "command-line meta cut", role: "status", "data-testid": "command" }, words);
+}
