@@ -95,7 +95,9 @@ def post_card(ack, view, client):
     confirm = {name: plain(text) for name, text in question.items()}
     buttons = [button("Approve", style="primary", confirm=confirm), button("Reject", style="danger")]
     header = {"type": "header", "text": plain("Deploy request")}
-    client.chat_postMessage(**request, blocks=[header, section(request["text"]), {"type": "actions", "elements": buttons}])
+    client.chat_postMessage(
+        **request, blocks=[header, section(request["text"]), {"type": "actions", "elements": buttons}]
+    )
 
 
 @app.action(re.compile("^(approve|reject)$"))
@@ -117,7 +119,7 @@ def controls(text):
         "radio_buttons": {"options": options("Today", "Tomorrow")},
     }
     elements = [{"type": kind, "action_id": f"echo_{kind}", **more} for kind, more in kinds.items()]
-    return [section(text), {"type": "hologram"}, {"type": "actions", "block_id": "all", "elements": elements}]
+    return [section(text), {"type": "plan"}, {"type": "actions", "block_id": "all", "elements": elements}]
 
 
 @app.command("/controls")

@@ -47,8 +47,9 @@ export const hearView = (news) => show(withView(stack.peek(), news));
 function leave(all) {
   const views = stack.peek();
   if (!views.length) return;
+  const { seal, view } = views[all ? 0 : views.length - 1];
   // The modal closes also if the app is down.
-  interact("close", { seal: views[all ? 0 : views.length - 1].seal, all }).catch(() => {});
+  interact("close", { seal, all, values: surfaces.get(view.id)?.values.state }).catch(() => {});
   show(all ? [] : views.slice(0, -1));
 }
 

@@ -80,7 +80,7 @@ async function conversations(filter, q, signal) {
   );
   const open = has("public") ? (await searchChannels({ q, limit: MATCHES_MAX }, signal)).channels : [];
   const found = [...open.map(({ name }) => name), ...own.slice(0, MATCHES_MAX)].map((key) => (
-    { item: conversationId(key), content: [icon(iconOf(key)), h("bdi", { class: "cut" }, titleOf(key))] }
+    { item: conversationId(key), content: [icon(iconOf(key)), h("b", { class: "cut" }, h("bdi", null, titleOf(key)))] }
   ));
   return [...found, ...has("im") ? await people(q, signal, filter?.exclude_bot_users) : []];
 }

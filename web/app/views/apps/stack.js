@@ -12,7 +12,8 @@ export function withView(stack, news) {
 
 /** @param {ViewNews[]} stack @param {string} id the submitted view @param {{ view_action?: string, view?: ViewNews }} answer */
 export function afterSubmission(stack, id, { view_action: action, view }) {
-  if (!stack.some((one) => one.view.id === id)) return stack;
+  // An answer has no action if a newer update has replaced its view.
+  if (!action || !stack.some((one) => one.view.id === id)) return stack;
   if (view) return withView(stack, view);
   return action === "clear" ? [] : stack.filter((one) => one.view.id !== id);
 }

@@ -13,7 +13,8 @@ test("a submission closes its view, or all views", () => {
 
 test("late news neither undoes an update, nor reopens a modal, nor closes the next one", () => {
   const [loading, done, next] = [news("update", "root", 1), news("update", "root", 2), news("open", "next")];
-  assert.deepEqual(afterSubmission(withView([root], done), "root", { view: loading }), [done]);
+  assert.deepEqual(afterSubmission(withView([root], done), "root", { view_action: "update", view: loading }), [done]);
+  assert.deepEqual(afterSubmission([done], "root", {}), [done]);
   assert.deepEqual([top, done].reduce(withView, []), []);
   assert.deepEqual(afterSubmission([next], "root", { view_action: "clear" }), [next]);
 });

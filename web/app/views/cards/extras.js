@@ -9,7 +9,8 @@ const LIST_MAX = 100;
 const VALUES_MAX = 1_000;
 /** The server writes these words when it makes a text of blocks. */
 const MARKUP = "amp lt gt subteam";
-const NO_TEXT = "This message has no text.";
+/** The server keeps these blocks for programs, and the page does not draw them. */
+const UNDRAWN = ["alert", "call", "card", "carousel", "container", "data_table", "plan", "task_card"];
 
 /** @param {unknown} value @returns {any[]} */
 export const listOf = (value) => Array.isArray(value) ? value.slice(0, LIST_MAX).filter(Boolean) : [];
@@ -23,9 +24,11 @@ export function partsOf({ text: stored, extras }) {
   const all = listOf(extras?.blocks);
   // Slack adds blocks of rich text that only repeat the text.
   const blocks = sent.trim() && all.every((block) => block.type === "rich_text") ? [] : all;
-  // Beside blocks, the text is for notifications. The server keeps it if it mentions somebody, or the blocks have no text.
-  const isKept = !blocks.length || stored.startsWith(`${sent}\n`) && sent.includes("@") ||
-    !blocks.some((block) => block.text || block.fields || block.rows || ["context", "rich_text"].includes(block.type));
+  const drawn = blocks.filter(({ type }) => !UNDRAWN.includes(type));
+  // Beside blocks, the text is for notifications. The server keeps it if it mentions somebody, or the blocks lack text.
+  const isAbove = stored.startsWith(`${sent}\n`) && drawn[0]?.text?.text !== sent;
+  const isKept = isAbove && (sent.includes("@") || drawn.length < blocks.length) ||
+    !drawn.some((block) => block.text || block.fields || block.rows || ["context", "rich_text"].includes(block.type));
   return { text: isKept ? sent : "", blocks, attachments: listOf(extras?.attachments) };
 }
 
@@ -44,7 +47,6 @@ const wordsIn = (text) => text.match(/\p{L}+/gu) ?? [];
 
 /** Whether each word of the stored text is in the parts. @param {Parts} parts @param {string} stored */
 export function holdsText(parts, stored) {
-  if (stored === NO_TEXT) return true;
   const words = new Set(wordsIn(`${MARKUP} ${JSON.stringify(parts).replace(/\\(u....|.)/g, " ")}`));
   return wordsIn(stored).every((word) => words.has(word));
 }

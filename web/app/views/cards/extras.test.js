@@ -10,6 +10,9 @@ test("blocks replace the text, unless it mentions somebody or they only repeat i
   const textOf = (text, sent, blocks) => partsOf({ text, extras: { text: sent, blocks } }).text;
   assert.equal(textOf("live", "for notifications", [section("live")]), "");
   assert.equal(textOf("<@UADA>\nlive", "<@UADA>", [section("live")]), "<@UADA>");
+  assert.equal(textOf("<@UADA>\nlive", "<@UADA>", [section("<@UADA>"), section("live")]), "");
+  assert.equal(textOf("a plan\nlive", "a plan", [{ type: "plan" }, section("live")]), "a plan");
+  assert.equal(textOf("down", undefined, [{ type: "alert", text: "down" }]), "down");
   assert.equal(textOf("typed", undefined, [{ type: "rich_text" }]), "typed");
   assert.equal(textOf("Deploy?", undefined, [{ type: "actions" }]), "Deploy?");
 });

@@ -22,7 +22,7 @@ const runs = new Table();
 export const keyOf = ({ channel, thread }) => `${channel} ${thread ?? ""}`;
 
 /** The command that begins a text. A path such as `/etc/hosts` is none. @param {string} text */
-export const commandOf = (text) => text.match(/^\/[\p{L}\p{N}_-][^\s/]*(?=\s|$)/u)?.[0];
+export const commandOf = (text) => text.match(/^\/[\p{L}\p{N}_.-][^\s/]*(?=\s|$)/u)?.[0];
 
 /** @param {string} text */
 const knownIn = (text) => allCommands().find(({ command }) => command === commandOf(text)?.toLowerCase());

@@ -56,7 +56,7 @@ function ofChannel(key) {
     ),
     !topic && mayChange(key) &&
     h("button", { type: "button", class: "button", onClick: () => showDetails(key) }, icon("edit"), "Set a topic"),
-    isShared() && isAdmin() && h("a", { class: "button", href: "/admin/webhooks" }, icon("pulse"), "Connect an app"),
+    isShared() && isAdmin() && h("a", { class: "button", href: "/admin/apps" }, icon("pulse"), "Connect an app"),
   ];
   return [
     h("span", { class: "tile" }, icon(iconOf(key))),
