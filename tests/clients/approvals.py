@@ -141,7 +141,8 @@ def echo(ack, action, respond):
 @app.shortcut("count")
 def count(ack, body, client):
     ack()
-    text = f"It has {len(body['message']['text'].split())} words."
+    words = re.findall(r"\w+", body["message"]["text"])
+    text = f"It has {len(words)} words."
     client.chat_postEphemeral(channel=body["channel"]["id"], user=body["user"]["id"], text=text)
 
 

@@ -6,6 +6,7 @@
 use super::accounts::operator;
 use super::axe_page::Audit;
 use super::browser::{Browser, ENTER, ESCAPE, LAPTOP, TAB};
+use super::clients::script;
 use super::gate::{enter_alone, free_address};
 use super::harness::{Cluster, DEMO, Plan};
 use super::page::{LIVE, say};
@@ -47,14 +48,6 @@ fn press(browser: &mut Browser, label: &str) {
     click(browser, label, &button(label));
 }
 
-/// Gives the password if the page asks for it before it shows `next`.
-fn confirm_password(browser: &mut Browser, next: &str) {
-    let script = format!("return {} ? 'asked' : Boolean({})", last("[data-testid=own-password]"), last(next));
-    if browser.until(next, &script) == "asked" {
-        fill(browser, "own-password", "password", PASSWORD);
-    }
-}
-
 fn open(browser: &mut Browser, cluster: &Cluster, path: &str) {
     browser.open(&format!("http://{}{path}", cluster.client_ports[0]));
     browser.until("live events", LIVE);
@@ -62,7 +55,7 @@ fn open(browser: &mut Browser, cluster: &Cluster, path: &str) {
 
 fn start_app(cluster: &Cluster, variables: &str, address: Option<SocketAddr>) -> Helper {
     let mut command = Command::new(std::env::var("LOCKSTEP_TEST_PYTHON").unwrap_or_else(|_| "python3".to_owned()));
-    command.arg(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/clients/approvals.py"));
+    command.arg(script("approvals.py"));
     command.args(address.map(|address| address.port().to_string()));
     command.envs(variables.lines().filter_map(|line| line.split_once('=')));
     command.env("SLACK_API_URL", format!("http://{}/api/", cluster.client_ports[1]));
@@ -77,7 +70,7 @@ fn a_bolt_app_works_over_socket_mode_and_over_http() {
     let address = free_address();
     let settings = format!("[outgoing]\nallowed_hosts = [\"{address}\"]\n").leak();
     let cluster = Cluster::ready(Plan { nodes: 1, witnesses: 0, settings, ..DEMO });
-    assert_eq!(cluster.post("general", "one two three").status, 201);
+    assert_eq!(cluster.post("general", "one-two-three").status, 201);
     let links = [operator(&cluster, &["user", "add", "ada", "--admin"]), operator(&cluster, &["user", "add", "bob"])];
     operator(&cluster, &["auth", "on"]);
     let (mut ada, mut bob) = (Audit::start(), Browser::start(LAPTOP));
@@ -100,7 +93,7 @@ fn a_bolt_app_works_over_socket_mode_and_over_http() {
     open(&mut ada.browser, &cluster, "/admin/apps/approvals");
     ada.check(&["press('Edit settings')"], "[data-testid=app-settings]");
     fill(&mut ada.browser, "app-settings", "url", &format!("http://{address}/slack/events"));
-    confirm_password(&mut ada.browser, ".toast");
+    fill(&mut ada.browser, "own-password", "password", PASSWORD);
     sees(&mut ada.browser, ".toast", "saved");
     let _app = start_app(&cluster, &variables, Some(address));
     open(&mut ada.browser, &cluster, "/c/general");
@@ -123,7 +116,7 @@ fn an_admin_pastes_the_manifest(ada: &mut Audit) -> String {
     let paste = format!("one('[name=manifest]').value = {}", json!(include_str!("../clients/approvals.yaml")));
     ada.check(&["press('New app')", &paste], "[data-testid=new-app]");
     press(&mut ada.browser, "Create");
-    confirm_password(&mut ada.browser, "[data-testid=secret]");
+    fill(&mut ada.browser, "own-password", "password", PASSWORD);
     let variables = text(&mut ada.browser, "secret");
     ada.check(&["press('Done')"], "[data-testid=app-command]");
     variables

@@ -2,6 +2,7 @@
 
 import { ApiError, ask, isPassing } from "../api/client.js";
 import { signal } from "../lib/signal.js";
+import { session } from "./session.js";
 import { CLIENT } from "./signals.js";
 /** @import { Place } from "./drafts.js" */
 
@@ -50,10 +51,12 @@ export const shortcutsOf = (type) =>
 export const allCommands = () => (apps.value ?? []).flatMap((app) => app.commands.map((one) => ({ ...one, app })));
 
 /**
- * Waits for the app's answer, or throws an `ApiError`. It never retries, because the app may have acted.
+ * Waits for the app's answer, or throws. It never retries, because the app may have acted.
  * @param {string} type @param {object} fields
  */
 export async function interact(type, fields) {
+  // The server's 401 would reload the page.
+  if (!session.peek()?.account) throw new Error("Apps work only for people with an account. Ask for an invitation.");
   const answer = await ask("POST", "/v1/interactions", { body: { client: CLIENT, type, ...fields } }).catch(() => null);
   if (answer?.status !== 200) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
   return answer.body;

@@ -28,7 +28,7 @@ export const appPath = ({ name }) => `/v1/apps/${encodeURIComponent(name)}`;
 /** @param {any} record @param {string} name @param {string} label @param {object} [more] */
 const field = (record, name, label, more) => h(Field, { label, name, value: record[name] ?? "", ...more });
 
-const OWN_ADDRESS = { type: "url", placeholder: "The app's address" };
+const OWN_ADDRESS = { type: "url", placeholder: "The same as the app's" };
 
 /** @type {Kind[]} */
 const KINDS = [{

@@ -2,7 +2,7 @@
 
 import { ApiError } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { loadApps } from "../../store/apps.js";
+import { apps, loadApps } from "../../store/apps.js";
 import { apply } from "../composer/apply.js";
 import { commandChoices, commandOf } from "../composer/commands.js";
 import { keepSelection } from "../composer/tools.js";
@@ -14,7 +14,7 @@ const NONE = "No app has commands or shortcuts yet. An admin can add apps.";
 
 /** @param {string} typed */
 async function find(typed) {
-  if (!typed && !await loadApps()) throw new ApiError(0, {});
+  if ((!typed || !apps.peek()) && !await loadApps()) throw new ApiError(0, {});
   return commandChoices(typed.replace(/^\//, "")).map(({ name, content }) => ({ value: name, content }));
 }
 

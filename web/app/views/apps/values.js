@@ -77,6 +77,9 @@ function stillOffered(element, value) {
   return isMultiple(element) ? kept : kept[0];
 }
 
+/** @param {any} value */
+const isBlank = (value) => !value || (typeof value === "string" ? value.trim() : value).length === 0;
+
 export class Values {
   /** The controls that have a value. @type {Part[]} */
   parts = [];
@@ -91,7 +94,7 @@ export class Values {
 
   /** Takes new blocks. An entry stays with its ids. Outside of `input` blocks, a new initial value wins. @param {any[]} blocks */
   show(blocks) {
-    const old = this.parts;
+    const old = new Map(this.parts.map((part) => [keyOf(part), this.get(part)]));
     this.parts = blocks.flatMap((block) =>
       listOf([block.accessory, block.element, block.elements].flat()).filter(nounOf).map((element) => ({
         block,
@@ -101,7 +104,11 @@ export class Values {
     const stays = (/** @type {Part} */ part) =>
       part.block.type === "input" || this.#entered.peek(keyOf(part))?.initial === this.#initial(part);
     const kept = new Set(this.parts.filter(stays).map(keyOf));
-    for (const key of old.map(keyOf)) if (!kept.has(key)) this.#entered.delete(key);
+    for (const key of old.keys()) if (!kept.has(key)) this.#entered.delete(key);
+    // An app need not repeat an initial value that the user has accepted.
+    for (const part of this.parts.filter((part) => part.block.type === "input" && this.isEmpty(part))) {
+      if (!isBlank(old.get(keyOf(part)))) this.set(part, old.get(keyOf(part)));
+    }
   }
 
   /** @param {Part} part */
@@ -129,8 +136,7 @@ export class Values {
 
   /** @param {Part} part */
   isEmpty(part) {
-    const value = this.get(part);
-    return !value || (typeof value === "string" ? value.trim() : value).length === 0;
+    return isBlank(this.get(part));
   }
 
   /** Whether the user has filled in a field of a form. */

@@ -40,6 +40,13 @@ test("an update keeps typed values, but not those of removed fields and options"
   assert.deepEqual(values.parts.map((part) => values.get(part)), [[two], "typed", ""]);
 });
 
+test("an untouched initial value stays until the app gives another one", () => {
+  const form = (...initial) => initial.map((initial_value, id) => input(id, { type: "number_input", initial_value }));
+  const values = showing(form("1", "2"));
+  values.show(form(undefined, "3"));
+  assert.deepEqual(values.parts.map((part) => values.get(part)), ["1", "3"]);
+});
+
 test("a menu in a message follows the app, and a late failure does not undo that", () => {
   const menu = (
     initial_option,

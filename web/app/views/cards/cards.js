@@ -6,6 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { signal, untracked } from "../../lib/signal.js";
 import { apps, loadApps } from "../../store/apps.js";
 import { person } from "../../store/people.js";
+import { WEBHOOKS } from "../conversation/author.js";
 import { Line } from "../text/text.js";
 import { Block, controls, media, paragraphs, plain } from "./blocks.js";
 import { isPreview, listOf, partsOf } from "./extras.js";
@@ -27,7 +28,7 @@ const hasControls = ({ type, accessory }) =>
 function useSurface(message, parts) {
   const { id, seal, user = "" } = message;
   const blocks = [...parts.blocks, ...parts.attachments.flatMap((one) => listOf(one.blocks))];
-  const isOfBot = blocks.some(hasControls) && person(user).kind === "bot";
+  const isOfBot = blocks.some(hasControls) && user !== WEBHOOKS && person(user).kind === "bot";
   const isOfApp = isOfBot && apps.value?.some(({ name }) => name === user);
   useEffect(() => {
     if (isOfApp === undefined) loadApps();
@@ -35,7 +36,7 @@ function useSurface(message, parts) {
   }, [isOfApp]);
   const loaded = isOfApp && code.value;
   const surface = useMemo(() => loaded ? untracked(() => new loaded.Surface()) : undefined, [loaded, id]);
-  useMemo(() => surface?.show(seal ? { seal } : { message: id }, blocks), [surface, message]);
+  useMemo(() => untracked(() => surface?.show(seal ? { seal } : { message: id }, blocks)), [surface, message]);
   return isOfApp === false ? null : surface;
 }
 

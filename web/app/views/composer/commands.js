@@ -75,16 +75,16 @@ async function isMeantAsMessage(text) {
 
 /**
  * Runs the draft as a command.
- * @param {Place} place @param {() => void} afterQuestion
+ * @param {Place} place
  * @returns {Promise<"ran" | "message" | "kept">}
  */
-export async function runCommand(place, afterQuestion) {
+export async function runCommand(place) {
   const [key, { text }] = [keyOf(place), draft(place)];
   if (runs.peek(key) && !runs.peek(key)?.failure) return "kept";
   runs.set(key, {});
   try {
     if (!knownIn(text) && !await loadApps()) throw new ApiError(0, {});
-    const outcome = knownIn(text) ? "ran" : await isMeantAsMessage(text).finally(afterQuestion) ? "message" : "kept";
+    const outcome = knownIn(text) ? "ran" : await isMeantAsMessage(text) ? "message" : "kept";
     if (outcome === "ran") await interact("command", { ...place, text: escape(text) });
     // The user may have typed on meanwhile.
     const now = draft(place).text;

@@ -158,7 +158,7 @@ function Box({ channel, thread, onSent, onUp }) {
   const canSend = !isArchived && !problem && files.isReady && Boolean(text.trim() || !files.isEmpty);
   const submit = async () => {
     if (!canSend) return;
-    const outcome = commandOf(text) ? await runCommand(place, keepSelection(field)) : "message";
+    const outcome = commandOf(text) ? await runCommand(place) : "message";
     if (outcome === "ran") onSent?.(text);
     if (outcome !== "message") return;
     const taken = takeFiles(place);

@@ -11,7 +11,7 @@ import { Avatar } from "../ui/avatar.js";
 
 const ALIAS_MAX = 80;
 /** The account that webhooks share. Only admins create them, so its name adds nothing. */
-const WEBHOOKS = "webhook";
+export const WEBHOOKS = "webhook";
 
 /** The name under which a program posts, if it chose one. @param {Authored} message @returns {string} */
 export const aliasOf = ({ extras, user }) =>

@@ -30,6 +30,18 @@ function keepKeys(element, close) {
   });
 }
 
+/** Returns the function that gives the focus back. Chromium's own way can leave a field without a caret, deaf to keys. */
+function keepFocus() {
+  const before = /** @type {HTMLInputElement | null} */ (document.activeElement);
+  const { selectionStart: start, selectionEnd: end = null } = before ?? {};
+  return () => {
+    if (!before?.isConnected) return;
+    if (start !== undefined) before.blur();
+    before.focus({ preventScroll: true });
+    if (typeof start === "number") before.setSelectionRange(start, end);
+  };
+}
+
 /**
  * `body` is drawn as a component, so hooks and signals work in it. Esc and a click beside it call `dismiss`, if given.
  * @param {{ label: string, class: string, testid?: string, anchor?: Element | null, dismiss?: () => void }} options
@@ -37,7 +49,7 @@ function keepKeys(element, close) {
  * @returns {Layer}
  */
 export function openLayer({ label, class: classes, testid, anchor, dismiss }, body) {
-  const before = /** @type {HTMLElement | null} */ (document.activeElement);
+  const restoreFocus = keepFocus();
   const element = document.createElement("dialog");
   element.className = `layer ${classes}`;
   element.setAttribute("aria-label", label);
@@ -52,7 +64,7 @@ export function openLayer({ label, class: classes, testid, anchor, dismiss }, bo
     element.remove();
     render(null, element);
     // The button may be visible only while it is expanded, and a hidden one cannot take the focus.
-    if (before?.isConnected) before.focus({ preventScroll: true });
+    restoreFocus();
     anchor?.setAttribute("aria-expanded", "false");
     resolve();
   };
