@@ -4,17 +4,15 @@ import { ApiError, ask, isPassing } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 import { session } from "./session.js";
 import { CLIENT } from "./signals.js";
+/** @import { AppOffer, AppShortcut } from "../api/types.js" */
 /** @import { Place } from "./drafts.js" */
 
-/** @typedef {{ command: string, description?: string, usage_hint?: string }} Command */
-/** @typedef {{ type: string, callback_id: string, name: string, description?: string }} Shortcut */
-/** @typedef {{ name: string, title: string, commands: Command[], shortcuts: Shortcut[] }} Offer */
 /** @typedef {Place & { id: string, user: string, text: string, extras?: any, seal: string, posted_at: string }} Ephemeral */
 
 const EPHEMERALS_MAX = 100;
 
 /** Null until it is loaded. */
-export const apps = signal(/** @type {Offer[] | null} */ (null));
+export const apps = signal(/** @type {AppOffer[] | null} */ (null));
 export const ephemerals = signal(/** @type {Ephemeral[]} */ ([]));
 /** The last one that arrived or changed. */
 export const lastEphemeral = signal(/** @type {Ephemeral | null} */ (null));
@@ -62,7 +60,7 @@ export async function interact(type, fields) {
   return answer.body;
 }
 
-/** @param {Shortcut & { app: Offer }} shortcut @param {string} [message] */
+/** @param {AppShortcut & { app: AppOffer }} shortcut @param {string} [message] */
 export const runShortcut = ({ app, callback_id }, message) =>
   interact("shortcut", { app: app.name, callback_id, message });
 

@@ -11,7 +11,7 @@ import { attempt } from "../ui/toast.js";
 import { MATCH, ranked } from "./rank.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
-/** @import { Offer } from "../../store/apps.js" */
+/** @import { AppOffer } from "../../api/types.js" */
 /** @import { Place } from "../../store/drafts.js" */
 /** @import { Choice } from "./choices.js" */
 
@@ -27,7 +27,7 @@ export const commandOf = (text) => text.match(/^\/[\p{L}\p{N}_.-][^\s/]*(?=\s|$)
 /** @param {string} text */
 const knownIn = (text) => allCommands().find(({ command }) => command === commandOf(text)?.toLowerCase());
 
-/** @param {IconName} sign @param {Child} name @param {{ description?: string, app: Offer }} offered */
+/** @param {IconName} sign @param {Child} name @param {{ description?: string, app: AppOffer }} offered */
 const row = (sign, name, { description, app }) => [
   icon(sign),
   h("span", { class: "command cut grow" }, name, h("span", { class: "meta cut" }, description)),
