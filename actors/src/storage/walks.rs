@@ -63,7 +63,7 @@ impl<T> Turns<T> {
 /// While other queries wait, an inbox gets one of this many turns.
 const TURNS_PER_INBOX: usize = 16;
 
-/// The page shows a conversation without its inbox. So under overload, inboxes come late and the rest does not.
+/// The page shows a conversation without its inbox. So under overload, inboxes wait longer than the rest.
 struct Queue<T> {
     inboxes: Turns<T>,
     others: Turns<T>,

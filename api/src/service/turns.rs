@@ -44,9 +44,17 @@ impl Turns {
     /// Waits until the query may be sent. Keep the result until its answer. Callers without a proof never wait, because
     /// nothing tells them apart.
     pub(crate) async fn take(&self, query: &Query) -> Option<Turn> {
-        let caller = query.split().0.filter(|caller| caller.proof != Proof::Claimed && query.is_page())?;
-        let (user, pace) = (caller.user.clone(), self.pace.clone().filter(|_| caller.proof != Proof::Operator));
-        let _places = self.places.take(user.clone(), if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 }).await?;
+        let caller = query.split().0.filter(|_| query.is_page())?;
+        self.take_pages(caller.user.clone(), caller.proof, if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 }).await
+    }
+
+    /// For small reads that together cost as much as this many pages.
+    pub(crate) async fn take_pages(&self, user: UserName, proof: Proof, pages: u32) -> Option<Turn> {
+        if proof == Proof::Claimed {
+            return None;
+        }
+        let pace = self.pace.clone().filter(|_| proof != Proof::Operator);
+        let _places = self.places.take(user.clone(), pages).await?;
         let pause =
             pace.as_ref().map(|pace| pace.lock().unwrap_or_else(PoisonError::into_inner).pause(&user, Instant::now()));
         if let Some(pause) = pause.filter(|pause| !pause.is_zero()) {

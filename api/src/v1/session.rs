@@ -108,6 +108,10 @@ impl Call for GetSession {
     type Answer<'a> = Session<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let _turn = match context.me() {
+            Ok(user) => context.api.service.turns().take_pages(user, context.caller.proof, 1).await,
+            Err(_) => None,
+        };
         let (anonymous, known) = (Caller::default(), async { access(context, context.named()?).await });
         let team = tokio::time::timeout(TIMEOUT, context.read_as_it_is(ReadTeamName));
         let (known, team, sign_in) = tokio::join!(known, team, rules(context));

@@ -72,7 +72,7 @@ struct Collector<'a> {
     wanted: Wanted<'a>,
     work_left: usize,
     watched_left: usize,
-    /// No later message is done, or has a pending mention.
+    /// Read at its first use, because most inboxes are empty.
     newest_marked: Option<Timestamp>,
     found: Collected,
 }
@@ -84,7 +84,7 @@ pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) 
         wanted,
         work_left: WORK_MAX,
         watched_left: ALL_WATCHED_MAX,
-        newest_marked: newest_in(store, keys::done(user))?.max(newest_in(store, keys::pending(user))?),
+        newest_marked: None,
         found: Collected::default(),
     };
     collector.pending()?;
@@ -231,16 +231,25 @@ impl Collector<'_> {
         self.judge(&ids, has_more, |id| standing.item(id))
     }
 
+    /// No later message is done, or has a pending mention.
+    fn newest_marked(&mut self) -> Result<Timestamp> {
+        let newest = match self.newest_marked {
+            None => newest_in(self.store, keys::done(self.user))?.max(newest_in(self.store, keys::pending(self.user))?),
+            known => known,
+        };
+        Ok(*self.newest_marked.insert(newest.unwrap_or_default()))
+    }
+
     /// The messages for all members. Most items are of this kind.
     fn calls(&mut self, standing: &Standing<'_>, after: Timestamp, has_mentions: bool) -> Result<()> {
         let range = keys::for_all(&standing.channel).range(&self.bounds(after.max(self.wanted.after)));
-        let (allowance, newest_marked) = (self.allowance(), self.newest_marked);
+        let (allowance, newest_marked) = (self.allowance(), self.newest_marked()?);
         let call = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode::<Call>(key, value)?));
         let calls =
             BTreeMap::from_iter(scan::take(self.store.kv(), &range, (allowance + 1, Direction::Forward), call)?);
         let ids = Vec::from_iter(calls.keys().rev().take(allowance).copied());
         self.judge(&ids, calls.len() > allowance, |id| match calls.get(&id) {
-            Some(call) if !has_mentions && Some(id) > newest_marked => standing.item_of_call(id, call),
+            Some(call) if !has_mentions && id > newest_marked => standing.item_of_call(id, call),
             Some(_) | None => standing.item(id),
         })
     }
