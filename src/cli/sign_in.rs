@@ -7,6 +7,7 @@ use clap::{Args, Subcommand};
 use lockstep_api::parse::names;
 use lockstep_api::v1::sign_in::sign_in_rules::RulesJson;
 use lockstep_api::v1::sign_in::single_sign_on::{CALLBACK, discover};
+use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_outgoing::openid::issuer_url;
 use lockstep_protocol::operation::{ChangeSignIn, Concealed, Label, PasswordUse, Provider, ReadSignIn, SignInRules};
@@ -144,9 +145,19 @@ pub(super) async fn run(command: &Command, target: &Target) -> Result<Output, Fa
         Command::Passwords { rule } => PasswordUse::named(rule).map(ChangeSignIn::Passwords),
         Command::SecondFactor { rule } => Some(ChangeSignIn::RequiresFactor(rule == "required")),
     };
+    let issuer = |rules: &SignInRules| rules.provider.as_ref().map(|provider| provider.issuer.clone());
+    let issuer_before = issuer(&read(operator, ReadSignIn::Rules).await?.rules);
     if let Some(change) = change {
         write(operator, change).await?;
     }
     let redirect = format!("{}{CALLBACK}", gateway_url(operator).await.trim_end_matches('/'));
-    Ok(shown(&read(operator, ReadSignIn::Rules).await?.rules, &redirect))
+    let rules = read(operator, ReadSignIn::Rules).await?.rules;
+    if let Some(before) = issuer_before.filter(|before| issuer(&rules).as_ref() != Some(before)) {
+        complain(format_args!(
+            "warning: people who signed in only through {} may now be locked out. Give each a link with \
+             `lockstep user reset HANDLE --mail`, or set that issuer again",
+            safe(&before)
+        ));
+    }
+    Ok(shown(&rules, &redirect))
 }

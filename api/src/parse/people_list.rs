@@ -41,6 +41,8 @@ pub struct Entry<'a> {
     name: Vec<&'a str>,
     handle: Option<&'a str>,
     address: Option<&'a str>,
+    /// `name` then holds the whole line.
+    is_unclear: bool,
 }
 
 pub struct Person {
@@ -65,6 +67,10 @@ impl<'a> Entry<'a> {
     }
 
     pub fn person(&self) -> Result<Person, Invalid> {
+        if self.is_unclear {
+            let rule = "this line may name several people; write one on each line, such as: Al Roe @al al@example.com";
+            return Err(Invalid::new("list", rule));
+        }
         let (address, name) = (self.address.map(names::email).transpose()?, self.name.join(" "));
         let user = match self.handle {
             Some(handle) => UserName::handle(&handle.trim_start_matches('@').to_ascii_lowercase())?,
@@ -87,14 +93,34 @@ fn cells<'a>(line: &'a str, separators: &[char]) -> impl Iterator<Item = &'a str
 
 const SEPARATORS: [char; 3] = ['\t', ';', ','];
 
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    let is_gap = |letter: char| letter.is_whitespace() || "<>()\"".contains(letter);
+    cells(text, &SEPARATORS).flat_map(move |cell| cell.split(is_gap)).filter(|word| !["", "-", "*", "•"].contains(word))
+}
+
+fn count(text: &str, kind: Column) -> usize {
+    words(text).filter(|word| Column::of(word) == kind).count()
+}
+
+/// A handle is never paired with an address by a guess, because that address gets the link to the account.
+fn is_unclear(text: &str) -> bool {
+    let marks = |text| (count(text, Column::Handle), count(text, Column::Address));
+    let mut parts = cells(text, &[';', ',']);
+    match marks(text) {
+        (0, 0) => parts.filter(|part| !part.is_empty()).count() > 1,
+        (0, _) | (_, 0) => false,
+        (1, 1) => !parts.any(|part| marks(part) == (1, 1)),
+        _ => true,
+    }
+}
+
 /// A line has one person, or else one for each of its addresses or handles.
 fn free_line(line: usize, text: &str) -> Vec<Entry<'_>> {
-    let is_gap = |letter: char| letter.is_whitespace() || "<>()\"".contains(letter);
-    let words = Vec::from_iter(
-        cells(text, &SEPARATORS).flat_map(|cell| cell.split(is_gap)).filter(|word| !["", "-", "*", "•"].contains(word)),
-    );
-    let is_repeated = |kind: &Column| words.iter().filter(|word| Column::of(word) == *kind).count() > 1;
-    let last = [Column::Address, Column::Handle].into_iter().find(is_repeated);
+    if is_unclear(text) {
+        return vec![Entry { line, name: vec![text.trim()], is_unclear: true, ..Entry::default() }];
+    }
+    let words = Vec::from_iter(words(text));
+    let last = [Column::Address, Column::Handle].into_iter().find(|kind| count(text, *kind) > 1);
     let people = words.split_inclusive(|word| Some(Column::of(word)) == last);
     Vec::from_iter(people.map(|words| {
         let mut entry = Entry { line, ..Entry::default() };
@@ -160,6 +186,8 @@ mod tests {
             ("al@x.org\tAl Roe\t@Roe\r\n\r\n- Inês O'Neil", "roe/Al Roe/al@x.org | ines.oneil/Inês O'Neil/"),
             ("\u{feff}First name;Last name;Team;E-Mail\rAl;Roe;Sales, East;al@x.org\r;;;", "al/Al Roe/al@x.org"),
             ("username,email,status,fullname\nroe,al@x.org,Member,\"Roe, Al\"", "roe/Roe, Al/al@x.org"),
+            ("al@x.org @al, bo@x.org @bo\n@cy, zed@x.org\nAnn Lee, Bob Ray", "line 1 | line 2 | line 3"),
+            ("Roe, Al @roe al@x.org;", "roe/Roe Al/al@x.org"),
             ("@al @bo\n李雷\nal@\n李雷 @li", "al// | bo// | line 2 | line 3 | li/李雷/"),
         ] {
             assert_eq!(read(list), people);

@@ -72,7 +72,7 @@ pub(super) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Factor
 /// Stored in the log: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum FactorChange {
-    /// Ends the user's sessions, except the one with the id `kept`.
+    /// Ends the user's links and sessions, except the one with the id `kept`.
     Add { factor: Factor, kept: Option<Timestamp> },
     /// `step` is the time step that a code fits, or `None` for a wrong code. `now_s` is the gateway's Unix time.
     Try { step: Option<u64>, now_s: u64 },
@@ -131,7 +131,9 @@ impl ChangeFactor {
             }
         };
         for token in accounts::tokens(store, &self.user)? {
-            if token.kind == TokenKind::Browser && Some(token.id) != kept {
+            // A single sign-on that began with a link has already passed the question for a code.
+            let is_outdated = token.kind == TokenKind::Link && matches!(*self.change, FactorChange::Add { .. });
+            if (token.kind == TokenKind::Browser || is_outdated) && Some(token.id) != kept {
                 accounts::revoke(store, &self.user, token.id)?;
             }
         }

@@ -233,3 +233,11 @@ fn a_link_removes_the_second_factor_with_the_password() {
     assert_eq!(sign_on(cluster, Visitor { voucher: Some(token(9)), ..visitor(1, "x") }), Ok(user("bob")));
     assert!(!has_factor(cluster));
 }
+
+#[test]
+fn a_link_from_before_the_second_factor_signs_nobody_on() {
+    let (cluster, factor) = (&mut team(), Factor::new(Concealed([7; 20]), 10, Vec::new()));
+    cluster.operate(CreatePasswordLink { user: user("bob"), link: token(9).into() });
+    cluster.done("bob", Proof::Gateway, of_bob(FactorChange::Add { factor, kept: None }));
+    assert!(sign_on(cluster, Visitor { voucher: Some(token(9)), ..visitor(1, "x") }).is_err());
+}

@@ -44,12 +44,21 @@ pub async fn order(
     let transport = Transport::new(&tls);
     let ordered = async {
         let account = sign_in(wanted, transport.clone(), account, &keep).await?;
-        let mut order = account.new_order(&NewOrder::new(&[Identifier::Dns(wanted.host.clone())])).await?;
+        let hosts = [Identifier::Dns(wanted.host.clone())];
+        let mut order = account.new_order(&NewOrder::new(&hosts)).await.map_err(blame_account)?;
         prove(&mut order, &keep).await?;
         let key = order.finalize().await?;
         Ok((order.poll_certificate(&POLLING).await?, key))
     };
     ordered.await.map_err(|error| explain(wanted, &error, transport.retry_after()))
+}
+
+/// Before any challenge, `unauthorized` means a deactivated account (RFC 8555, section 7.3.6).
+fn blame_account(mut error: Error) -> Error {
+    if let Error::Api(Problem { r#type: Some(kind), .. }) = &mut error {
+        *kind = kind.replace(":unauthorized", ":accountDoesNotExist");
+    }
+    error
 }
 
 async fn sign_in(

@@ -13,7 +13,7 @@ use lockstep_slack::archive::remote::RemoteFile;
 use lockstep_slack::archive::walk::Walk;
 use std::fs::{self, DirBuilder, File};
 use std::io::{self, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -75,8 +75,10 @@ impl Fetcher<'_> {
             _ => return Err(Miss::Lost(REFUSED)),
         }
         let bytes = self.save(&mut download, part).await?;
-        // Without a valid token, Slack may answer with its sign-in page.
-        if bytes != file.bytes && download.media_type.starts_with("text/html") {
+        // Without a valid token, Slack may answer with its sign-in page, or with an error in JSON.
+        if bytes != file.bytes
+            && ["text/html", "application/json"].iter().any(|kind| download.media_type.starts_with(kind))
+        {
             return Err(Miss::Lost(REFUSED));
         }
         if bytes < file.bytes && (bytes == 0 || !download.is_framed) {
@@ -118,7 +120,7 @@ fn private_folder(archive: &Path) -> io::Result<PathBuf> {
     let found = folder.symlink_metadata()?;
     let is_own = found.is_dir() && found.uid() == nix::unistd::geteuid().as_raw();
     if is_own {
-        Ok(folder)
+        fs::set_permissions(&folder, fs::Permissions::from_mode(0o700)).map(|()| folder)
     } else {
         Err(io::Error::other(format!("{} belongs to another user, or is a link", folder.display())))
     }
