@@ -65,9 +65,10 @@ pub enum Part {
 
 #[derive(Debug, Args)]
 pub struct Machine {
-    /// The folder for settings and data [default: /var/lib/lockstep for root, else ~/.local/share/lockstep]
+    /// The folder for settings and data [default: for root the service's or /var/lib/lockstep, else
+    /// ~/.local/share/lockstep]
     #[arg(long, value_parser = absolute())]
-    dir: Option<PathBuf>,
+    pub(crate) dir: Option<PathBuf>,
     /// Make a backup in this folder every night
     #[arg(long, value_name = "DIR", value_parser = absolute())]
     pub(crate) backups: Option<PathBuf>,

@@ -25,9 +25,9 @@ const HEAD: &str = "# The settings of this server. Every other key has its defau
 pub struct Folder(pub PathBuf);
 
 impl Folder {
-    /// The default of this user.
+    /// The default of this user. For root, it is the folder of the installed service.
     pub fn usual() -> Self {
-        let installed = Self(INSTALLED.into());
+        let installed = crate::service::folder().unwrap_or_else(|| Self(INSTALLED.into()));
         let home = std::env::home_dir().filter(|_| !geteuid().is_root() && !installed.has_server());
         home.map_or(installed, |home| Self(home.join(".local/share/lockstep")))
     }

@@ -2,15 +2,17 @@
 //!
 //! Reading order: [`folder`], [`authority`], [`flags`], [`plan`] (from flags to files), [`join`], and [`nightly`].
 //!
-//! Not here: the running process, and systemd (`src/cli/serve`).
+//! Not here: the running process, and the calls to systemd (`src/cli/serve`).
 
 pub mod authority;
+pub mod certificate;
 pub mod flags;
 pub mod folder;
 pub mod join;
 mod network;
 pub mod nightly;
 pub mod plan;
+pub mod service;
 
 /// A sentence for the operator, with the next step.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

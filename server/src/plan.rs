@@ -6,7 +6,7 @@ use crate::authority::{Authority, Signer};
 use crate::flags::{Machine, Part, Serve};
 use crate::folder::{self, AUTHORITY, AUTHORITY_KEY, Folder};
 use crate::network::{self, LOOPBACK, METRICS_OFFSET, WITNESS_OFFSET, address, host_of};
-use crate::{Failure, join, random};
+use crate::{Failure, certificate, join, random};
 use lockstep_net::tls::{TlsFiles, certificates};
 use lockstep_settings::{Changes, Settings, certifiable_host};
 use std::net::{IpAddr, SocketAddr};
@@ -100,7 +100,12 @@ impl Plan {
         self.changes.set("acme.enabled", orders);
         self.changes.set("gateway.tls_certificate", path(&flags.certificate));
         self.changes.set("gateway.tls_key", path(&flags.key));
-        self.settings()?.gateway_tls().map(|files| files.server()).transpose().map_err(Failure)?;
+        let mut new = self.settings()?;
+        // A restart with the same flags must run the data node, even after the certificate has expired.
+        if new.gateway_tls() != old.gateway_tls() || old.gateway.url != url {
+            new.gateway.forwarding_proxies.clear(); // --certificate ends an earlier --proxy.
+            certificate::check(&new)?;
+        }
         let proxies = Vec::from_iter(flags.proxy.iter().map(IpAddr::to_string));
         let is_same_way = if has_tls { had_tls } else { !had_tls && old.gateway.forwarding_proxies == proxies };
         if is_same_way && old.gateway.url == url {
@@ -204,6 +209,17 @@ pub fn ports(settings: &Settings) -> Vec<(SocketAddr, &'static str)> {
         all.extend(settings.acme().map(|(_, listen)| (listen, "run Lockstep behind a web server with --proxy")));
     }
     all
+}
+
+/// Checks the ports that a server with the `old` settings does not hold, so that it can run meanwhile.
+pub fn check_new_ports(old: &Settings, new: &Settings) -> Result<(), Failure> {
+    let held = Vec::from_iter(ports(old).iter().map(|(address, _)| address.port()));
+    for (address, other_way) in ports(new) {
+        if !held.contains(&address.port()) || !network::is_own(address.ip()) {
+            network::listen(address, other_way)?;
+        }
+    }
+    Ok(())
 }
 
 pub fn check_ports(settings: &Settings) -> Result<(), Failure> {

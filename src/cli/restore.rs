@@ -36,8 +36,9 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 const WARNING: &str = "The accounts are as they were at the backup. Users who were disabled later are active again, and \
-                       revoked tokens and replaced passwords work again. Before you start the gateways, disable these \
-                       users and revoke these tokens again. Also correct the e-mail addresses that have changed.";
+                       revoked tokens and replaced passwords work again.";
+const REMEDY: &str =
+    "disable these users and revoke these tokens again. Also correct the e-mail addresses that have changed.";
 const OTHER_NODES: &str = "Then start the other data nodes, each with an empty data directory.";
 
 #[derive(Debug, Args)]
@@ -103,9 +104,14 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
         }
         (false, false) => "Browser sessions and password links of the backup work again. --sign-out would end them.",
     };
+    let first = match server {
+        Some(_) => "Block the port for browsers in the firewall before you start the server. Then",
+        None => "Before you start the gateways,",
+    };
+    let warning = format!("{WARNING} {first} {REMEDY}");
     let lines = [
         format!("{} has {}.", directory.display(), describe(&last)),
-        format!("WARNING: {WARNING}"),
+        format!("WARNING: {warning}"),
         sessions.to_owned(),
         match server {
             Some(_) => {
@@ -119,7 +125,7 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
     ];
     print(
         *json,
-        &json!({ "cluster": cluster.to_string(), "index": last.end.index.0, "warning": WARNING, "signed_out": is_signed_out }),
+        &json!({ "cluster": cluster.to_string(), "index": last.end.index.0, "warning": warning, "signed_out": is_signed_out }),
         lines,
     );
     Ok(ExitCode::SUCCESS)

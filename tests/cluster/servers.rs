@@ -4,5 +4,6 @@
 
 mod certificates;
 mod growth;
+mod mistakes;
 mod network;
 mod single;

@@ -6,6 +6,7 @@ mod chores;
 mod moving;
 mod parts;
 pub mod service;
+mod standing;
 mod welcome;
 
 use super::accounts::is_closed;

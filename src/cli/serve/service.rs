@@ -2,16 +2,17 @@
 
 use super::PATIENCE;
 use super::welcome::Welcome;
-use crate::cli::install::{UNITS, add_user, execute, program, refuse_closed_parents, require};
+use crate::cli::install::{add_user, execute, program, refuse_closed_parents, require};
 use crate::cli::operator::Operator;
 use crate::cli::unit::{self, USER};
 use crate::cli::{Failure, block_on};
 use crate::settings::Settings;
 use clap::{Args, Subcommand};
-use lockstep_console::output::say;
+use lockstep_console::output::{complain, say};
 use lockstep_protocol::operation::UserName;
-use lockstep_server::flags;
-use lockstep_server::plan::{Plan, check_ports, ports};
+use lockstep_server::plan::{Plan, check_new_ports, check_ports, ports};
+use lockstep_server::service::{UNIT_FILE, refuse_lost_folder, refuse_other_folder};
+use lockstep_server::{certificate, flags};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -35,8 +36,15 @@ enum ServiceCommand {
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let program = prepare_machine()?;
     match &arguments.what {
-        ServiceCommand::Install(flags) => install(&Plan::of(flags)?, &program, flags.admin.clone()),
+        ServiceCommand::Install(flags) => {
+            refuse_other_folder(&flags.machine)?;
+            refuse_lost_folder(&flags.machine)?;
+            let plan = Plan::of(flags)?;
+            certificate::check(&plan.settings()?)?;
+            install(&plan, &program, flags.admin.clone())
+        }
         ServiceCommand::Join(flags) => {
+            refuse_other_folder(&flags.machine)?;
             let plan = block_on(lockstep_server::join::join(flags))?;
             say(format_args!(
                 "The code is accepted. If a later step fails, go on with `sudo lockstep service install --dir {:?}`.",
@@ -61,20 +69,24 @@ fn prepare_machine() -> Result<PathBuf, Failure> {
 
 fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitCode, Failure> {
     // A mistake in the settings must not stop a server that runs.
-    plan.folder.has_server().then(|| super::load(&plan.folder)).transpose()?;
-    let (settings, file) = (plan.settings()?, Path::new(UNITS).join(UNIT));
+    let old = plan.folder.has_server().then(|| super::load(&plan.folder)).transpose()?;
+    let (settings, file) = (plan.settings()?, Path::new(UNIT_FILE));
     let (unit, is_installed) = (unit_text(&plan.folder.0, &settings, program)?, file.exists());
     // A server that runs in the foreground must not be drained in vain.
     drop((!is_installed).then(|| plan.folder.lock()).transpose()?);
+    old.map_or(Ok(()), |(old, _)| check_new_ports(&old, &settings))?;
     super::moving::leave_old_address(plan)?;
     if is_installed {
         execute("systemctl", ["stop", UNIT])?;
     }
-    let (welcome, written) = (Welcome::new(true, admin), write(plan, &settings, &file, &unit));
+    let (welcome, written) = (Welcome::new(true, admin), write(plan, &settings, file, &unit));
     // After a failure, the server runs on as it was.
     if written.is_ok() || is_installed {
         execute("systemctl", ["daemon-reload"])?;
         execute("systemctl", ["enable", "--now", UNIT])?;
+    }
+    if written.is_err() && is_installed {
+        complain(format_args!("lockstep: the change failed, and {UNIT} was restarted"));
     }
     written?;
     say(format_args!("{UNIT} is started, and starts with this machine. Its log: journalctl -u lockstep"));

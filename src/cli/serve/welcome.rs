@@ -1,5 +1,6 @@
 //! Waits until a started server is usable, and prints its address and the link of the first admin.
 
+use super::standing::{runs_gateway, wait_for_gateway, wait_until_excluded};
 use crate::cli::Failure;
 use crate::cli::accounts::{all_profiles, is_closed};
 use crate::cli::invitations::Link;
@@ -28,16 +29,16 @@ impl Welcome {
         Self { makes_link, admin, started_at_s: now_s() }
     }
 
-    /// A failed order is an error. The link is printed anyway, because it works once the certificate is there.
+    /// A bad certificate is an error. The link is printed anyway, because it works once a good one is there.
     pub async fn print(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
-        let copies = wait_for_parts(operator, settings).await?;
+        let copies = tokio::select! {
+            copies = wait_for_parts(operator, settings) => copies?,
+            failure = wait_until_excluded(operator, settings) => return Err(failure),
+        };
+        let has_gateway = wait_for_gateway(operator, settings).await?;
         let certificate = self.wait_for_certificate(operator, settings).await;
         if certificate.is_ok() {
-            let place = if settings.gateway.name.is_empty() {
-                "as a data node".into()
-            } else {
-                format!("at {}", settings.gateway_url())
-            };
+            let place = if has_gateway { format!("at {}", settings.gateway_url()) } else { "as a data node".into() };
             say(format_args!(
                 "Lockstep serves {place}. Copies of the data: {copies}. `lockstep join-code` adds a machine."
             ));
@@ -58,6 +59,7 @@ impl Welcome {
     }
 
     async fn wait_for_certificate(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
+        lockstep_server::certificate::check(settings)?;
         let Some((wanted, _)) = settings.acme() else { return Ok(()) };
         let (service, begun) = (operator.service(), Instant::now());
         let cause = loop {
@@ -81,6 +83,12 @@ impl Welcome {
             return Ok(None);
         }
         let is_meant = |user: &UserName| self.admin.as_ref().is_none_or(|admin| admin == user);
+        for other in accounts.iter().filter(|account| account.is_admin && !is_meant(&account.user)) {
+            let other = other.user.as_str();
+            complain(format_args!(
+                "lockstep: warning: {other} stays an admin. If that handle was a mistake, run `lockstep user disable {other}`"
+            ));
+        }
         if let Some(known) = accounts.iter().find(|account| account.is_admin && is_meant(&account.user)) {
             let again = |link| CreatePasswordLink { user: known.user.clone(), link };
             return Link::create(operator, &known.user, again).await.map(Some);
@@ -110,7 +118,7 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
     let (name, me) = (&settings.gateway.name, settings.node_voter());
     let has_gateway = |report: &ClusterReport| {
         let mut all = report.reports().flat_map(|own| &own.upkeep).flat_map(|upkeep| &upkeep.gateways);
-        name.is_empty() || all.any(|gateway| gateway.name == *name && !gateway.is_overdue)
+        !runs_gateway(report, settings) || all.any(|gateway| gateway.name == *name && !gateway.is_overdue)
     };
     // The cluster remembers the former process for some seconds, so only the port shows that the new one runs.
     let is_up = || TcpStream::connect_timeout(&lockstep_server::join::listen(settings), POLL).is_ok();

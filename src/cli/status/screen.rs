@@ -59,8 +59,12 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     let (number, primary) = (or_none(&field(view, "number")), or_none(&field(view, "primary")));
     let (replicas, witnesses) = (names("replicas"), names("witnesses"));
     let next = Some(field(&cluster["outlook"], "text")).filter(|text| !text.is_empty());
+    let has_ended = |one: &Value| field(one, "ends_at").parse::<Timestamp>().is_ok_and(|end| end < Timestamp::now());
+    // Scripts rely on the exit code, so only the words change.
+    let is_marred = health == Health::Healthy && list(cluster, "certificates").iter().any(has_ended);
+    let but = if is_marred { ", but a certificate has expired" } else { "" };
     let mut lines = vec![
-        format!("Cluster {}: {}", or_none(&field(cluster, "cluster_id")), health.word()),
+        format!("Cluster {}: {}{but}", or_none(&field(cluster, "cluster_id")), health.word()),
         String::new(),
         format!("View {number}: primary {primary}, replicas {replicas}, witnesses {witnesses}"),
     ];

@@ -1,0 +1,42 @@
+//! Checks a certificate that the operator gave. Its authority may be private, so only the name and the dates count.
+
+use crate::Failure;
+use crate::network::host_of;
+use lockstep_api::parse::instants::now_s;
+use lockstep_net::tls::{Certified, certificates, server_name};
+use lockstep_settings::Settings;
+use std::path::Path;
+use tokio_rustls::rustls::client::verify_server_name;
+use tokio_rustls::rustls::server::ParsedCertificate;
+
+/// Passes if this machine shows no given certificate.
+pub fn check(settings: &Settings) -> Result<(), Failure> {
+    let gateway = &settings.gateway;
+    let Some(files) = settings.gateway_tls().filter(|_| !gateway.name.is_empty()) else { return Ok(()) };
+    files.server().map_err(Failure)?;
+    let wrong = |problem: &str| Failure(format!("the certificate {} {problem}", files.certificate.display()));
+    // Comments in a PEM file may have any encoding.
+    let text = |file: &Path| String::from_utf8_lossy(&std::fs::read(file).unwrap_or_default()).into_owned();
+    let validity = Certified::from_pem(&text(&files.certificate), &text(&files.key)).map_err(Failure)?.validity;
+    if now_s() < validity.start {
+        return Err(wrong("is not valid yet. Check this machine's clock"));
+    }
+    if now_s() > validity.end {
+        return Err(wrong("has expired, so browsers refuse it. Renew it"));
+    }
+    // A proxy may know this server by another name.
+    let Some(host) = host_in(&gateway.url).filter(|_| gateway.forwarding_proxies.is_empty()) else { return Ok(()) };
+    let chain = certificates(&files.certificate).map_err(Failure)?;
+    let own = chain.first().and_then(|own| ParsedCertificate::try_from(own).ok());
+    if own.zip(server_name(host).ok()).is_some_and(|(own, name)| verify_server_name(&own, &name).is_ok()) {
+        return Ok(());
+    }
+    Err(wrong(&format!(
+        "is not for {host}. Correct the host, or give a certificate that has it as an alternative name"
+    )))
+}
+
+fn host_in(url: &str) -> Option<&str> {
+    let address = url.strip_prefix("https://")?.split('/').next()?;
+    Some(if address.ends_with(']') { address } else { host_of(address) })
+}
