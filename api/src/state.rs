@@ -58,8 +58,8 @@ pub struct ClientApi {
     pub reset_quotas: Quotas<Option<IpNet>>,
     /// The code of a mail needs no sign-in, and outlasts its account.
     pub unsubscribe_quotas: Quotas<UserName>,
-    /// For interactions, views and ephemeral messages, which reach all gateways.
-    pub signal_quotas: Quotas<UserName>,
+    /// For interactions, views and ephemeral messages, which reach all gateways. By sender and person.
+    pub signal_quotas: Quotas<(UserName, UserName)>,
 }
 
 /// The settings of a client port.

@@ -70,10 +70,23 @@ fn an_admin_creates_renews_and_removes_an_app() {
     assert!(!works(&renewed));
     let trail = ada.does("GET", "/v1/audit", NONE);
     assert_eq!([0, 1, 2].map(|n| text(&trail["entries"][n]["type"])), ["app_removed", "app_changed", "app_added"]);
-    operator(&cluster, &["user", "add", "helper", "--bot"]);
-    let manifest = json!({ "display_information": { "name": "Helper" } }).to_string();
+    let manifest = json!({ "display_information": { "name": "Deploy Bot" } }).to_string();
     ada.does("POST", "/v1/apps", &json!({ "manifest": manifest }));
-    assert_eq!(operator(&cluster, &["app", "list"])["apps"][0]["name"], "helper");
+    assert_eq!(operator(&cluster, &["app", "list"])["apps"][0]["name"], "deploy-bot");
+}
+
+#[test]
+fn an_admin_gets_no_token_for_another_account_through_an_app() {
+    let (cluster, tokens) = closed(SMALL);
+    let ada = Person(&cluster, &tokens["admin"]);
+    operator(&cluster, &["user", "add", "builds", "--bot"]);
+    ada.does("PATCH", "/v1/users/bob", &json!({ "kind": "bot" }));
+    for (name, code) in [("bob", "user_exists"), ("builds", "user_exists"), ("webhook", "handle_reserved")] {
+        assert_eq!(ada.asks("POST", "/v1/apps", &json!({ "name": name })).code(), code, "{name}");
+    }
+    operator(&cluster, &["app", "add", "builds"]);
+    ada.does("PATCH", "/v1/users/builds", &json!({ "kind": null }));
+    assert_eq!(ada.asks("POST", "/v1/apps/builds/secrets", NONE).code(), "user_exists");
 }
 
 #[test]

@@ -47,13 +47,22 @@ pub struct Assembler {
     message: Vec<u8>,
     fragments: usize,
     is_text: bool,
+    last_pong: u64,
 }
 
 impl Assembler {
     /// `bytes_max` is the size of the largest message.
     pub fn new(bytes_max: usize) -> Self {
         let codec = Codec::new().max_size(bytes_max.max(CONTROL_BYTES_MAX));
-        Self { codec, bytes_max, unread: BytesMut::new(), message: Vec::new(), fragments: 0, is_text: false }
+        Self {
+            codec,
+            bytes_max,
+            unread: BytesMut::new(),
+            message: Vec::new(),
+            fragments: 0,
+            is_text: false,
+            last_pong: 0,
+        }
     }
 
     /// Adds bytes. Call `pop` until it returns None before you add more.
@@ -98,7 +107,10 @@ impl Assembler {
     fn add(&mut self, frame: Frame) -> Result<Option<Incoming>, CloseCode> {
         let (bytes, is_text, is_last) = match frame {
             Frame::Ping(bytes) => return Ok(Some(Incoming::Ping(Bytes::copy_from_slice(&bytes)))),
-            Frame::Pong(_) => return Ok(None),
+            Frame::Pong(bytes) => {
+                self.last_pong = String::from_utf8_lossy(&bytes).parse().unwrap_or(self.last_pong);
+                return Ok(None);
+            }
             Frame::Close(_) => return Ok(Some(Incoming::Close)),
             Frame::Text(bytes) => (bytes, true, true),
             Frame::Binary(bytes) => (bytes, false, true),
@@ -141,14 +153,32 @@ impl Reader {
     /// The next message, or the code with which to close the socket. Cancel-safe.
     pub async fn next(&mut self) -> Result<Incoming, CloseCode> {
         loop {
-            if let Some(incoming) = self.assembler.pop()? {
-                self.claim.set(self.assembler.bytes());
+            if let Some(incoming) = self.next_or_pong().await? {
                 return Ok(incoming);
             }
+        }
+    }
+
+    /// The last number of `Writer::numbered_ping` that the client has returned, or 0.
+    pub fn last_pong(&self) -> u64 {
+        self.assembler.last_pong
+    }
+
+    /// Like `next`, but returns `None` if only `last_pong` has changed.
+    pub async fn next_or_pong(&mut self) -> Result<Option<Incoming>, CloseCode> {
+        let known = self.last_pong();
+        loop {
+            if let Some(incoming) = self.assembler.pop()? {
+                self.claim.set(self.assembler.bytes());
+                return Ok(Some(incoming));
+            }
             self.claim.try_set(self.assembler.bytes()).map_err(|_| CloseCode::Again)?;
+            if self.last_pong() != known {
+                return Ok(None);
+            }
             match self.payload.next().await {
                 Some(Ok(bytes)) => self.assembler.push(&bytes),
-                Some(Err(_)) | None => return Ok(Incoming::Close),
+                Some(Err(_)) | None => return Ok(Some(Incoming::Close)),
             }
             self.heard_at = Instant::now();
         }
@@ -172,6 +202,11 @@ impl Writer {
 
     pub async fn ping(&self) -> Result<(), Closed> {
         self.send(Message::Ping(Bytes::new()), 0).await
+    }
+
+    /// The number goes as text, because some clients decode it.
+    pub async fn numbered_ping(&self, number: u64) -> Result<(), Closed> {
+        self.send(Message::Ping(number.to_string().into()), 0).await
     }
 
     pub async fn pong(&self, asked: Bytes) -> Result<(), Closed> {

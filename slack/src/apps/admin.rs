@@ -32,7 +32,7 @@ parameters! {
     /// Lists the apps without their secrets.
     pub(super) struct List {}
 
-    /// Creates an app and its bot. An existing bot of this name becomes the app's.
+    /// Creates an app and its bot. The name must be free, or that of a removed app.
     pub(super) struct Create {}
 
     /// Replaces the settings of an app.

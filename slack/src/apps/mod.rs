@@ -9,6 +9,7 @@ mod delivery;
 mod endpoint;
 mod interactions;
 pub mod manifest;
+mod outbox;
 pub mod settings;
 pub(crate) mod socket;
 

@@ -3,6 +3,7 @@
 //! Bolt acknowledges no event that it has no listener for. So later events do not wait for an acknowledgement.
 
 use super::app::{ANSWER_BYTES_MAX, App, PATIENCE, app_id};
+use super::outbox::{Kind, Outbox};
 use crate::methods::envelopes::Envelopes;
 use actix_http::ws::CloseCode;
 use lockstep_api::error::{ApiError, Failure};
@@ -30,6 +31,8 @@ const PING: Duration = Duration::from_secs(4);
 const SILENCE_MAX: Duration = Duration::from_secs(30);
 /// A closed socket still reports its last acknowledgements for this time. Those events are then not repeated.
 const LINGER: Duration = Duration::from_secs(5);
+/// Repeats can wait in the outbox. So the app has this time after the last one was written.
+const REPEAT_PAUSE: Duration = Duration::from_secs(5);
 
 #[derive(Deserialize)]
 struct Acknowledgement<'a> {
@@ -42,7 +45,10 @@ pub(crate) struct AppSocket {
     line: SocketLine,
     writer: Writer,
     hello: String,
+    outbox: Outbox,
+    /// Those that were written.
     envelopes: Envelopes,
+    repeated_at: Option<Instant>,
     /// The envelope of each event that is not finished.
     events: HashMap<u64, String>,
     given_up: Vec<u64>,
@@ -68,8 +74,19 @@ impl AppSocket {
     pub(crate) fn new(api: &ClientApi, me: &UserName, writer: Writer, claim: Claim) -> Self {
         let (line, count) = (api.signals.add_socket(me.clone()), api.signals.sockets_of(me).len());
         let hello = json!({ "type": "hello", "num_connections": count, "connection_info": { "app_id": app_id(me) } });
-        let (envelopes, events, given_up, interactions) = Default::default();
-        Self { line, writer, hello: hello.to_string(), envelopes, events, given_up, interactions, claim }
+        let (outbox, envelopes, repeated_at, events, given_up, interactions) = Default::default();
+        Self {
+            line,
+            writer,
+            hello: hello.to_string(),
+            outbox,
+            envelopes,
+            repeated_at,
+            events,
+            given_up,
+            interactions,
+            claim,
+        }
     }
 
     /// `session` only tells when the token is revoked, or when the gateway stops.
@@ -101,7 +118,8 @@ impl AppSocket {
             (Vec::new(), interval(TICK), interval_at((Instant::now() + PING).into(), PING));
         self.writer.text(std::mem::take(&mut self.hello)).await?;
         loop {
-            self.claim.set(self.envelopes.bytes());
+            self.claim.set(self.envelopes.bytes() + self.outbox.bytes());
+            self.flush(reader.last_pong()).await?;
             tokio::select! {
                 biased;
                 () = session.next(&mut items) => for item in items.drain(..) {
@@ -112,32 +130,52 @@ impl AppSocket {
                         return Ok(Some(CloseCode::Away));
                     }
                 },
-                incoming = reader.next() => match incoming {
-                    Ok(Incoming::Text(text)) => self.hear(text.as_bytes()),
-                    Ok(Incoming::Binary(bytes)) => self.hear(&bytes),
-                    Ok(Incoming::Ping(asked)) => self.writer.pong(asked).await?,
-                    Ok(Incoming::Close) => return Ok(None),
+                incoming = reader.next_or_pong() => match incoming {
+                    Ok(Some(Incoming::Text(text))) => self.hear(text.as_bytes()),
+                    Ok(Some(Incoming::Binary(bytes))) => self.hear(&bytes),
+                    Ok(Some(Incoming::Ping(asked))) => self.writer.pong(asked).await?,
+                    Ok(Some(Incoming::Close)) => return Ok(None),
+                    Ok(None) => {}
                     Err(code) => return Ok(Some(code)),
                 },
-                _ = ping.tick() => self.writer.ping().await?,
+                _ = ping.tick() => self.writer.numbered_ping(self.outbox.next_ping()).await?,
                 _ = tick.tick() => match reader.heard_at.elapsed() > SILENCE_MAX {
                     true => return Ok(Some(CloseCode::Away)),
-                    false => self.tick(reader.heard_at).await?,
+                    false => self.tick(reader.heard_at),
                 },
-                Some((call, request)) = self.line.requests.recv() => self.pass_on(call, request).await?,
+                Some((call, request)) = self.line.requests.recv() => self.pass_on(call, request),
             }
         }
     }
 
-    async fn tick(&mut self, heard_at: Instant) -> Result<(), Closed> {
-        self.line.announce(true);
+    async fn flush(&mut self, last_pong: u64) -> Result<(), Closed> {
         self.interactions.retain(|_, (_, at)| at.elapsed() < PATIENCE);
+        self.outbox.expire(|id| self.interactions.contains_key(id));
+        while let Some((kind, mut text)) = self.outbox.pop(last_pong) {
+            match kind {
+                Kind::Event(envelope) => text = self.envelopes.add(envelope, text, Instant::now()),
+                Kind::Repeat => self.repeated_at = Some(Instant::now()),
+                Kind::Interaction(_) => {}
+            }
+            self.writer.text(text).await?;
+        }
+        if self.outbox.needs_ping() {
+            self.writer.numbered_ping(self.outbox.next_ping()).await?;
+        }
+        Ok(())
+    }
+
+    fn tick(&mut self, heard_at: Instant) {
+        self.line.announce(true);
+        // A waiting event has no envelope yet, and would count as given up.
+        if self.outbox.has_events() || self.repeated_at.is_some_and(|at| heard_at < at + REPEAT_PAUSE) {
+            return;
+        }
         // The envelopes' clock stands while the app is silent. So a frozen app uses up no tries.
         for again in self.envelopes.overdue(heard_at) {
-            self.writer.text(again).await?;
+            self.outbox.push(Kind::Repeat, again);
         }
         self.given_up.extend(self.events.extract_if(|_, envelope| !self.envelopes.has(envelope)).map(|(id, _)| id));
-        Ok(())
     }
 
     fn hear(&mut self, message: &[u8]) {
@@ -157,14 +195,13 @@ impl AppSocket {
         self.line.reply(call, SocketReply::Events { unfinished, given_up, is_open });
     }
 
-    async fn pass_on(&mut self, call: u64, request: SocketRequest) -> Result<(), Closed> {
-        let mut texts = Vec::new();
+    fn pass_on(&mut self, call: u64, request: SocketRequest) {
         match request {
             SocketRequest::Events(events) => {
                 for (id, payload) in events {
                     self.events.entry(id).or_insert_with(|| {
                         let envelope = fresh_key();
-                        texts.push(self.envelopes.add(envelope.clone(), payload, Instant::now()));
+                        self.outbox.push(Kind::Event(envelope.clone()), payload);
                         envelope
                     });
                 }
@@ -172,15 +209,12 @@ impl AppSocket {
             }
             SocketRequest::Interaction { kind, payload } => {
                 let id = fresh_key();
-                texts.push(format!(
+                let text = format!(
                     r#"{{"type":"{kind}","envelope_id":"{id}","accepts_response_payload":true,"payload":{payload}}}"#
-                ));
+                );
+                self.outbox.push(Kind::Interaction(id.clone()), text);
                 self.interactions.insert(id, (call, Instant::now()));
             }
         }
-        for text in texts {
-            self.writer.text(text).await?;
-        }
-        Ok(())
     }
 }

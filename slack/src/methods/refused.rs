@@ -79,7 +79,9 @@ impl From<ApiError> for SlackError {
             ApiError::BodyTimeout => "request_timeout",
             ApiError::UnsupportedMediaType(_) => "invalid_post_type",
             ApiError::ForeignOrigin => "access_denied",
-            ApiError::TooManyRequests { .. } | ApiError::TooMuchMemory { .. } => "ratelimited",
+            ApiError::TooManyRequests { .. } | ApiError::TooOften { .. } | ApiError::TooMuchMemory { .. } => {
+                "ratelimited"
+            }
             ApiError::TooManyStreams { .. } => "service_unavailable",
             ApiError::EditsOff => "restricted_action",
             _ => "internal_error",

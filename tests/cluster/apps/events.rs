@@ -115,6 +115,23 @@ fn an_event_that_the_app_fails_on_does_not_stop_later_ones() {
 }
 
 #[test]
+fn a_socket_gets_the_next_burst_only_after_its_pong() {
+    let (cluster, tokens) = closed(SMALL);
+    let app = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);
+    app.state().skips_pongs = true;
+    let texts = Vec::from_iter((0..30).map(|n| format!("{n} {}", "x".repeat(10_000))));
+    for said in &texts {
+        say(&Person(&cluster, &tokens["admin"]), "general", said);
+    }
+    app.state().skipped_pongs = 0;
+    eventually("a ping after the posts", || (app.state().skipped_pongs > 0).then_some(()));
+    let heard = app.state().heard.len();
+    assert!(heard <= 14, "{heard} events came without a pong");
+    app.state().skips_pongs = false;
+    assert_eq!(app.texts_through(&texts[29]), texts);
+}
+
+#[test]
 #[ignore = "waits 30 s for the end of a silent socket"]
 fn the_events_of_a_frozen_socket_go_to_another_one() {
     let (cluster, tokens) = closed(SMALL);

@@ -5,7 +5,7 @@ use super::{private_channel, text};
 use crate::accounts::closed;
 use crate::gate::eventually;
 use crate::harness::{Cluster, Plan};
-use crate::http::Request;
+use crate::http::{Client, Request};
 use crate::inbox::Person;
 use crate::signals::signals;
 use crate::slack::{SMALL, history, send};
@@ -116,6 +116,65 @@ fn a_command_is_answered_for_one_person_or_for_all() {
         });
         assert_eq!(team.texts("general"), ["shipped", "/bot now", "hello"]);
     }
+}
+
+#[test]
+fn a_replacement_or_deletion_acts_only_on_the_first_answer_even_if_it_overtakes_it() {
+    let team = Team::start(false);
+    let mut bob_sees = team.screen(&team.bob);
+    for change in [json!({ "text": "result", "replace_original": true }), json!({ "delete_original": true })] {
+        for acknowledgement in [json!({ "text": "working" }), Value::Null] {
+            team.app.state().heard.clear();
+            team.app.state().is_slow = true;
+            team.app.state().answer = acknowledgement;
+            let body = json!({ "client": "1", "type": "command", "channel": "general", "text": "/bot" });
+            let (gateway, bob) = (team.cluster.client_ports[1], team.bob.clone());
+            let command = std::thread::spawn(move || {
+                let request = Request::with_body("POST", "/v1/interactions", &body).with("Authorization", &bob);
+                Client::new(gateway).send(&request).expect("an answer");
+            });
+            eventually("the command", || team.app.last().get("command").cloned());
+            assert_eq!(team.respond(0, &change), 200);
+            team.app.state().is_slow = false;
+            command.join().expect("no panic");
+            assert_eq!(team.respond(0, &json!({ "text": "more" })), 200);
+            let (first, second) = (bob_sees(), bob_sees());
+            assert_eq!((&first["text"], text(&second["text"])), (&change["text"], "more"));
+            assert_ne!(first["id"], second["id"]);
+        }
+    }
+}
+
+#[test]
+fn only_a_bot_sends_ephemeral_messages_and_it_has_a_quota_for_each_person() {
+    let team = Team::start(false);
+    let note = |user: &str| json!({ "channel": "general", "user": user, "text": "語".repeat(39_000) });
+    let post = |bearer: &str, user: &str| {
+        let request = Request::with_body("POST", "/api/chat.postEphemeral", &note(user)).with("Authorization", bearer);
+        team.cluster.client(0).send(&request).expect("an answer")
+    };
+    assert_eq!(post(&team.bob, "UADAZ9Z9Z9").json["error"], "not_allowed_token_type");
+    let refused = (0..500)
+        .map(|_| post(&team.app.bearer, "UBOBZ9Z9Z9"))
+        .find(|reply| reply.json["ok"] != true)
+        .expect("a refusal");
+    assert_eq!((refused.status, text(&refused.json["error"])), (429, "ratelimited"));
+    assert_eq!(post(&team.app.bearer, "UADAZ9Z9Z9").json["ok"], true);
+}
+
+#[test]
+fn an_ambiguous_click_is_refused_and_a_replacement_keeps_no_attachment() {
+    let team = Team::start(false);
+    let press = |attachment: Value| {
+        let mut message = card();
+        message["attachments"] = json!([attachment]);
+        team.interact(&team.bob, click("message", &team.call("chat.postMessage", message)["ts"]), Value::Null)
+    };
+    assert_eq!(press(json!({ "blocks": card()["blocks"] }))["code"], "app_failed");
+    assert_eq!(press(json!({ "text": "pending" })), json!({}));
+    assert_eq!(team.respond(0, &json!({ "text": "approved" })), 200);
+    let newest = history(&team.cluster, &team.bob, "general")[0].to_string();
+    assert!(newest.contains("approved") && !newest.contains("pending"), "{newest}");
 }
 
 #[test]

@@ -24,6 +24,11 @@ pub struct State {
     /// The program neither reads from its socket nor closes it.
     pub is_frozen: bool,
     pub hellos: usize,
+    /// The program reads from its socket, but answers no ping.
+    pub skips_pongs: bool,
+    pub skipped_pongs: usize,
+    /// The program holds back its acknowledgements.
+    pub is_slow: bool,
 }
 
 #[derive(Clone)]
@@ -99,6 +104,8 @@ impl Program {
         let answer = if event.is_null() { state.answer.take() } else { Value::Null };
         let fails = event["text"] == "fails" || payload["text"] == "fails";
         state.heard.push(payload);
+        drop(state);
+        eventually("the end of the delay", || (!self.state().is_slow).then_some(()));
         (!fails).then_some(answer)
     }
 
@@ -116,6 +123,10 @@ impl Program {
                 tokio::time::sleep(Duration::from_millis(100)).await;
             }
             if let Frame::Ping(bytes) = frame {
+                if self.state().skips_pongs {
+                    self.state().skipped_pongs += 1;
+                    continue;
+                }
                 socket.send(Message::Pong(bytes)).await.ok()?;
             } else if let Frame::Text(json) = frame {
                 let mut envelope: Value = serde_json::from_slice(&json).ok()?;
@@ -141,7 +152,7 @@ impl Program {
             _ if self.state().is_down => return None,
             _ if hmac::verify(&key, signed.as_bytes(), &signature).is_err() => (401, Value::Null),
             Some(challenge) => (200, json!({ "challenge": challenge })),
-            None => self.hear(payload).map_or((500, Value::Null), |answer| (200, answer)),
+            None => self.hear(payload).map_or((503, Value::Null), |answer| (200, answer)),
         };
         let answer = if answer.is_null() { String::new() } else { answer.to_string() };
         stream

@@ -163,7 +163,7 @@ impl Courier {
                     self.finish(event.id, answer.status >= 300);
                     return Ok(());
                 }
-                Ok(answer) if matches!(answer.status, 429 | 503) => {
+                Ok(answer) if answer.status == 429 => {
                     return Err(format!("it answers with status {}", answer.status));
                 }
                 Ok(answer) => (format!("it answers with status {}", answer.status), "http_error"),

@@ -108,7 +108,13 @@ impl Person<'_> {
 
     fn control<'c>(&self, content: &'c Value) -> Result<Control<'c>, ApiError> {
         let named = (text_of(&self.action["block_id"]), text_of(&self.action["action_id"]));
-        controls(content).find(|control| control.ids() == named).ok_or_else(outdated)
+        let mut found = controls(content).filter(|control| control.ids() == named);
+        let control = found.next().ok_or_else(outdated)?;
+        if found.next().is_some() {
+            let cause = "the app gave two elements the same block_id and action_id. Tell its developer";
+            return Err(ApiError::Interaction(Code::AppFailed, cause.to_owned()));
+        }
+        Ok(control)
     }
 
     pub(super) async fn act(&self) -> Result<(), ApiError> {

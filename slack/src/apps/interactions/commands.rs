@@ -9,7 +9,9 @@ use crate::methods::refused::SlackError;
 use crate::methods::view::View;
 use lockstep_api::error::{ApiError, Code};
 use lockstep_api::parse::names;
-use lockstep_protocol::operation::{ChannelName, Label, ReadApps, Referred, Text, UserName, slack};
+use lockstep_protocol::operation::{
+    ChannelName, Invalid, Label, ReadApps, ReadMessage, Referred, Text, UserName, slack,
+};
 use lockstep_text::{MENTIONED_MAX, SpanKind, parse};
 use serde_json::json;
 
@@ -46,6 +48,11 @@ impl Person<'_> {
         let (name, mut text) = (name.to_lowercase(), text.trim_start().to_owned());
         let channel = self.context.check_writer(Some(names::channel(needed("channel", &self.sent.channel)?)?)).await?;
         let place = Place { channel, thread: self.sent.thread.as_deref().map(names::id).transpose()? };
+        if let Some(id) = place.thread
+            && self.context.read(ReadMessage { id }).await?.message.channel != place.channel
+        {
+            return Err(Invalid::new("thread", "must be a message of this conversation").into());
+        }
         let app = self.app_with(&name).await?;
         let command = app.settings.commands.iter().find(|one| one.command == name);
         if command.is_some_and(|command| command.should_escape) {

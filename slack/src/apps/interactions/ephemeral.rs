@@ -1,6 +1,6 @@
 //! Messages that only one person sees. They reach the person's open clients, and are never stored.
 
-use super::charge;
+use super::charge_for;
 use super::responses::Place;
 use crate::apps::app::read_as;
 use crate::methods::content::{Content, current};
@@ -52,6 +52,9 @@ impl SlackRequest<'_> {
     /// `chat.postEphemeral`. It needs a proof, because invented names would evade the quota.
     pub async fn post_ephemeral(&self) -> Answer {
         self.caller.require_proof()?;
+        if !self.is_bot().await? {
+            return Err(SlackError::because("not_allowed_token_type", "this method needs the token of a bot"));
+        }
         let user = slack::user_of(self.parameters.needed("user")?);
         let user = user.ok_or_else(|| SlackError::because("user_not_found", "user: must be the id of a user"))?;
         let to = self.parameters.needed("channel")?;
@@ -60,21 +63,22 @@ impl SlackRequest<'_> {
             None => self.destination(to).await?,
         };
         let id = Serial::fresh();
-        self.show_ephemeral(id, &user, self.check_poster(channel).await?).await?;
+        self.show_ephemeral(id, false, &user, self.check_poster(channel).await?).await?;
         Ok(json!({ "message_ts": id.at().to_string() }))
     }
 
-    /// Shows the message of this request, or replaces the one with this id.
+    /// Shows the message of this request. Unless it `replaces`, it is dropped if its id was already shown or deleted.
     pub(super) async fn show_ephemeral(
         &self,
         id: Serial,
+        replaces: bool,
         user: &UserName,
         channel: ChannelName,
     ) -> Result<(), SlackError> {
         let thread = self.parameters.text("thread_ts").map(Timestamp::parse).transpose();
         let place =
             Place { channel, thread: thread.map_err(|reason| SlackError::because("invalid_thread_ts", reason))? };
-        if !place.admits(self.api, user).await? {
+        if !place.is_visible_to(self.api, user).await? {
             return Err(SlackError::because("user_not_in_channel", "the user may not read this conversation"));
         }
         let content = Content::of(&self.parameters)?;
@@ -103,10 +107,11 @@ impl SlackRequest<'_> {
             "seal": self.api.seals.seal(&kept)?,
         });
         let shown = Shown { user: user.clone(), client: None, json: signal.to_string() };
-        charge(self.api, &self.me, shown.json.len())?;
-        match self.api.signals.agree(Step::Put { surface: kept.surface, replaces: None }, Some(shown)).await? {
-            Verdict::Done => Ok(()),
-            Verdict::Ended | Verdict::Replaced(_) => Err(SlackError::new("message_not_found")),
+        charge_for(self.api, &self.me, user, shown.json.len())?;
+        let step = Step::Put { surface: kept.surface, replaces: (!replaces).then_some(Serial(0)) };
+        match self.api.signals.agree(step, Some(shown)).await? {
+            Verdict::Ended if replaces => Err(SlackError::new("message_not_found")),
+            Verdict::Done | Verdict::Ended | Verdict::Replaced(_) => Ok(()),
         }
     }
 }

@@ -192,7 +192,13 @@ fn invalid_answer(app: &App, error: &SlackError) -> ApiError {
 
 /// Signals reach all gateways, so each sender has a quota.
 fn charge(api: &ClientApi, sender: &UserName, bytes: usize) -> Result<(), ApiError> {
-    let counted = (0..=bytes / QUOTA_BYTES).try_for_each(|_| api.signal_quotas.count(sender.clone(), Instant::now()));
+    charge_for(api, sender, sender, bytes)
+}
+
+/// An app has one quota for each person, so that nobody can use it up for the others.
+fn charge_for(api: &ClientApi, sender: &UserName, person: &UserName, bytes: usize) -> Result<(), ApiError> {
+    let counted = (0..=bytes / QUOTA_BYTES)
+        .try_for_each(|_| api.signal_quotas.count((sender.clone(), person.clone()), Instant::now()));
     counted.map_err(|_| ApiError::TooOften { seconds: 1 })
 }
 

@@ -20,7 +20,9 @@ use lockstep_api::service::Caller;
 use lockstep_api::signals::{Serial, Step, Verdict};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, CheckWriter, Proof, ReadChannel, Text, UserName, slack};
+use lockstep_protocol::operation::{
+    ChannelName, CheckWriter, OperationError, Proof, ReadChannel, Refusal, Text, UserName, slack,
+};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -50,12 +52,31 @@ impl Place {
         Ok(json!({ "id": slack::channel_id(&self.channel), "name": name }))
     }
 
+    /// Whether the user may write here.
     pub(super) async fn admits(&self, api: &ClientApi, user: &UserName) -> Result<bool, ApiError> {
+        self.check(api, user, false).await
+    }
+
+    pub(super) async fn is_visible_to(&self, api: &ClientApi, user: &UserName) -> Result<bool, ApiError> {
+        self.check(api, user, true).await
+    }
+
+    async fn check(&self, api: &ClientApi, user: &UserName, if_archived: bool) -> Result<bool, ApiError> {
         match read_as(api, user, CheckWriter { channel: self.channel.clone() }).await {
+            Err(ApiError::Operation { error: OperationError::Refused(Refusal::ChannelArchived(_)), .. }) => {
+                Ok(if_archived)
+            }
             Err(error) if error.status().is_client_error() => Ok(false),
             checked => checked.map(|_| true),
         }
     }
+}
+
+/// What has happened to `Original::Answer`. The grant's id counts the uses of the address, and its neighbours hold these.
+#[derive(Clone, Copy)]
+enum Mark {
+    Taken = 1,
+    Replaced = 2,
 }
 
 /// The message that `replace_original` and `delete_original` act on.
@@ -145,14 +166,31 @@ impl Grant {
                 posted((self.place.channel.clone(), thread.as_deref()), false, Content { text: typed, extras: None })?;
             write(&api.service, (&self.user, Proof::Gateway), None, post).await?;
         }
-        if has_content(&answer) { self.add(&self.request(api, answer)).await } else { Ok(()) }
+        if has_content(&answer) { self.add(&self.request(api, answer), true).await } else { Ok(()) }
     }
 
     async fn show(&self, request: &SlackRequest<'_>, id: Serial) -> Result<(), SlackError> {
-        request.show_ephemeral(id, &self.user, self.place.channel.clone()).await
+        request.show_ephemeral(id, false, &self.user, self.place.channel.clone()).await
     }
 
-    async fn add(&self, request: &SlackRequest<'_>) -> Result<(), SlackError> {
+    /// Sets a mark at all gateways. Returns whether it is new.
+    async fn mark(&self, api: &ClientApi, mark: Mark) -> Result<bool, ApiError> {
+        let step = Step::Use { id: Serial(self.id.0 + mark as u64), uses_max: 1 };
+        Ok(api.signals.agree(step, None).await? == Verdict::Done)
+    }
+
+    /// Unlike `chat.update`, it keeps no old blocks or attachments.
+    async fn replace_message(&self, request: &SlackRequest<'_>) -> Result<(), SlackError> {
+        let mut whole = Parameters(request.parameters.0.clone());
+        for name in ["blocks", "attachments"] {
+            if request.parameters.json(name).is_none() {
+                whole.0.insert(name.to_owned(), json!([]));
+            }
+        }
+        self.request(request.api, whole).update().await.map(drop)
+    }
+
+    async fn add(&self, request: &SlackRequest<'_>, is_acknowledgement: bool) -> Result<(), SlackError> {
         let api = request.api;
         if is_for_all(&request.parameters) {
             if self.place.admits(api, &self.app).await? {
@@ -162,11 +200,14 @@ impl Grant {
             self.show(request, Serial::fresh()).await?;
             return self.show(&self.request(api, note), Serial::fresh()).await;
         }
-        // The grant's own id counts the uses of the address, so its neighbour counts the answers.
-        let first = Step::Use { id: Serial(self.id.0 + 1), uses_max: 1 };
-        let is_first =
-            matches!(self.original, Original::Answer) && api.signals.agree(first, None).await? == Verdict::Done;
-        self.show(request, if is_first { self.id } else { Serial::fresh() }).await
+        if matches!(self.original, Original::Answer) && self.mark(api, Mark::Taken).await? {
+            return self.show(request, self.id).await;
+        }
+        // Bolt sends the acknowledgement from another thread, so its replacement can overtake it.
+        if is_acknowledgement && !self.mark(api, Mark::Replaced).await? {
+            return Ok(());
+        }
+        self.show(request, Serial::fresh()).await
     }
 
     async fn respond(&self, request: &SlackRequest<'_>) -> Result<(), SlackError> {
@@ -180,16 +221,21 @@ impl Grant {
         let replaces = sent.text("replace_original").map_or(replaces_by_default, |_| sent.is_true("replace_original"));
         let deletes = sent.is_true("delete_original");
         let id = if let Original::Ephemeral(id) = self.original { id } else { self.id };
+        if matches!(self.original, Original::Answer) && (deletes || replaces) {
+            // In this order, an acknowledgement that finds the second mark also finds the first.
+            self.mark(request.api, Mark::Replaced).await?;
+            self.mark(request.api, Mark::Taken).await?;
+        }
         match self.original {
-            _ if !deletes && !replaces => return self.add(request).await,
+            _ if !deletes && !replaces => return self.add(request, false).await,
             Original::Message(_) if deletes => drop(request.delete().await?),
-            Original::Message(_) => return request.update().await.map(drop),
+            Original::Message(_) => return self.replace_message(request).await,
             Original::Ephemeral(_) | Original::Answer if !deletes && !is_for_all(sent) => {
-                return self.show(request, id).await;
+                return request.show_ephemeral(id, true, &self.user, self.place.channel.clone()).await;
             }
             Original::Ephemeral(_) | Original::Answer => ephemeral::delete(request.api, id, &self.user).await?,
         }
-        if has_content(sent) { self.add(request).await } else { Ok(()) }
+        if has_content(sent) { self.add(request, false).await } else { Ok(()) }
     }
 }
 
@@ -216,6 +262,7 @@ async fn serve(request: ForeignRequest<'_>) -> HttpResponse {
         Err(SlackError { code: code @ ("invalid_token" | "expired_url" | "used_url"), .. }) => {
             HttpResponse::NotFound().content_type("text/plain").body(code)
         }
+        Err(error) if error.code == "ratelimited" => error.response(),
         Err(error) => webhook::refusal(&error),
     }
 }

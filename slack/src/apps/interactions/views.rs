@@ -1,7 +1,7 @@
 //! `views.open`, `views.push` and `views.update`: modals, and the triggers that allow them.
 
 use super::ephemeral::Kept;
-use super::{charge, list_of, text_of};
+use super::{charge_for, list_of, text_of};
 use crate::apps::app::{PATIENCE, app_id};
 use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
@@ -132,7 +132,7 @@ impl View {
         let Self { surface, json } = self;
         let shown =
             signal.map(|json| Shown { user: surface.user.clone(), client: surface.client, json: json.to_string() });
-        charge(api, &surface.app, shown.as_ref().map_or(0, |shown| shown.json.len()))?;
+        charge_for(api, &surface.app, &surface.user, shown.as_ref().map_or(0, |shown| shown.json.len()))?;
         match api.signals.agree(Step::Put { surface, replaces }, shown).await? {
             Verdict::Done => Ok(json!({ "view": json })),
             Verdict::Ended => Err(not_found()),
@@ -182,7 +182,6 @@ impl SlackRequest<'_> {
         let id = if external.is_some() { "" } else { self.parameters.needed("view_id")? };
         let id = id.strip_prefix('V').and_then(|digits| u64::from_str_radix(digits, 16).ok());
         let is_named = |one: &Surface| Some(one.id.0) == id || Some(one.external_id.as_str()) == external;
-        charge(self.api, &self.me, 0)?;
         let found = self.api.signals.surface(|one| is_named(one) && one.app == self.me && one.client.is_some()).await?;
         let (surface, hash) = (found.ok_or_else(not_found)?, self.parameters.text("hash"));
         if hash.is_some_and(|hash| hash != surface.version.0.to_string()) {
