@@ -26,6 +26,103 @@
 
 /**
  * @typedef {{
+ *   created_at: Instant,
+ *   gap_at?: Instant | null,
+ *   name: string,
+ *   settings: AppSettings,
+ *   sockets: number,
+ *   trouble?: AppTrouble | null,
+ * }} App
+ */
+
+/**
+ * @typedef {{
+ *   cause?: string | null,
+ *   ok: boolean,
+ * }} AppCheck
+ */
+
+/**
+ * @typedef {{
+ *   command: string,
+ *   description?: string,
+ *   should_escape?: boolean,
+ *   url?: string | null,
+ *   usage_hint?: string,
+ * }} AppCommand
+ */
+
+/**
+ * @typedef {{
+ *   api_url: string,
+ *   app_token: string,
+ *   bot_token: string,
+ *   signing_secret: string,
+ *   verification_token: string,
+ * }} AppCredentials
+ */
+
+/**
+ * @typedef {{
+ *   manifest?: string | null,
+ *   name?: string | null,
+ *   password?: string | null,
+ *   settings?: AppSettings | null,
+ * }} AppDraft
+ */
+
+/**
+ * @typedef {{
+ *   apps: Array<App>,
+ * }} AppList
+ */
+
+/**
+ * @typedef {{
+ *   commands: Array<AppCommand>,
+ *   name: string,
+ *   shortcuts: Array<AppShortcut>,
+ *   title: string,
+ * }} AppOffer
+ */
+
+/**
+ * @typedef {{
+ *   password?: string | null,
+ * }} AppRenewal
+ */
+
+/**
+ * @typedef {{
+ *   commands?: Array<AppCommand>,
+ *   description?: string,
+ *   events?: Array<string> | null,
+ *   events_url?: string | null,
+ *   options_url?: string | null,
+ *   shortcuts?: Array<AppShortcut>,
+ *   title?: string,
+ *   url?: string | null,
+ * }} AppSettings
+ */
+
+/**
+ * @typedef {{
+ *   callback_id: string,
+ *   description?: string,
+ *   name: string,
+ *   type: ShortcutKind,
+ * }} AppShortcut
+ */
+
+/**
+ * @typedef {{
+ *   at: Instant,
+ *   cause: string,
+ * }} AppTrouble
+ */
+
+/**
+ * @typedef {{
  *   height?: number | null,
  *   id: Id,
  *   name: string,
@@ -94,6 +191,13 @@
  *   display_name?: string | null,
  *   handle: string,
  * }} ChangedAccount
+ */
+
+/**
+ * @typedef {{
+ *   app: App,
+ *   warnings: Array<string>,
+ * }} ChangedApp
  */
 
 /**
@@ -188,6 +292,12 @@
 
 /**
  * @typedef {{
+ *   apps: Array<AppOffer>,
+ * }} CommandList
+ */
+
+/**
+ * @typedef {{
  *   email?: string | null,
  *   mail?: boolean,
  *   password?: string | null,
@@ -218,6 +328,10 @@
  *   private: boolean,
  *   title?: string | null,
  * }} ConversationHead
+ */
+
+/**
+ * @typedef {ChangedApp & AppCredentials} CreatedApp
  */
 
 /**
@@ -427,6 +541,31 @@
 
 /**
  * @typedef {string} Instant
+ */
+
+/**
+ * @typedef {{
+ *   action?: Record<string, any> | null,
+ *   all?: boolean,
+ *   app?: string | null,
+ *   callback_id?: string | null,
+ *   channel?: string | null,
+ *   client: string,
+ *   message?: string | null,
+ *   seal?: string | null,
+ *   text?: string | null,
+ *   thread?: string | null,
+ *   type: InteractionKind,
+ *   values?: Record<string, any> | null,
+ * }} Interaction
+ */
+
+/**
+ * @typedef {"command" | "action" | "options" | "shortcut" | "submit" | "close"} InteractionKind
+ */
+
+/**
+ * @typedef {Record<string, any>} InteractionResult
  */
 
 /**
@@ -876,6 +1015,13 @@
 
 /**
  * @typedef {{
+ *   name: string,
+ *   removed: boolean,
+ * }} RemovedApp
+ */
+
+/**
+ * @typedef {{
  *   id: Id,
  * }} RemovedDevice
  */
@@ -912,6 +1058,10 @@
  *   team?: string | null,
  *   user?: string | null,
  * }} Session
+ */
+
+/**
+ * @typedef {"global" | "message"} ShortcutKind
  */
 
 /**
