@@ -106,7 +106,7 @@ impl ClientApi {
             sign_on_quotas: Quotas::new(600, Duration::from_secs(1)),
             reset_quotas: Quotas::new(10, Duration::from_secs(60)),
             unsubscribe_quotas: Quotas::new(10, Duration::from_secs(60)),
-            signal_quotas: Quotas::new(300, Duration::from_millis(20)),
+            signal_quotas: Quotas::new(300, Duration::from_millis(100)),
             proxies: options.proxies,
             url: options.url.trim_end_matches('/').into(),
             gateway,
