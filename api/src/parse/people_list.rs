@@ -16,10 +16,11 @@ enum Column {
 
 impl Column {
     fn named(heading: &str) -> Self {
+        let heading = heading.trim_end_matches("[Required]"); // As in Google's export of users.
         match heading.to_lowercase().replace(|letter: char| !letter.is_alphabetic(), "").as_str() {
             "name" | "fullname" | "firstname" | "lastname" | "givenname" | "familyname" | "surname" => Self::Name,
             "username" | "handle" => Self::Handle,
-            "email" | "mail" | "emailaddress" => Self::Address,
+            "email" | "mail" | "emailaddress" | "workemail" | "primaryemail" => Self::Address,
             _ => Self::Other,
         }
     }
@@ -106,10 +107,13 @@ fn count(text: &str, kind: Column) -> usize {
 fn is_unclear(text: &str) -> bool {
     let marks = |text| (count(text, Column::Handle), count(text, Column::Address));
     let mut parts = cells(text, &[';', ',']);
+    let kinds = Vec::from_iter(words(text).map(Column::of));
+    let are_neighbours = text.contains('\t') || kinds.windows(2).any(|pair| !pair.contains(&Column::Name));
     match marks(text) {
         (0, 0) => parts.filter(|part| !part.is_empty()).count() > 1,
-        (0, _) | (_, 0) => false,
-        (1, 1) => !parts.any(|part| marks(part) == (1, 1)),
+        (0, 1) | (1, 0) => false,
+        (0, _) | (_, 0) => kinds.last() == Some(&Column::Name),
+        (1, 1) => !are_neighbours || !parts.any(|part| marks(part) == (1, 1)),
         _ => true,
     }
 }
@@ -136,6 +140,27 @@ fn headings(line: &str) -> Option<(char, Vec<Column>)> {
     (!line.contains('@') && columns.iter().any(|column| *column != Column::Other)).then_some((separator, columns))
 }
 
+/// The rows below the headings. A quoted cell may have line breaks.
+fn rows<'a>(table: &'a str, separator: char, columns: &[Column]) -> Result<Vec<Entry<'a>>, Invalid> {
+    let (mut is_quoted, mut line, mut all) = (false, 1, Vec::new());
+    let end = if table.contains('\n') { '\n' } else { '\r' };
+    let ends_row = |letter| {
+        is_quoted ^= letter == '"';
+        !is_quoted && letter == end
+    };
+    for row in table.split_inclusive(ends_row) {
+        let mut entry = Entry { line, ..Entry::default() };
+        if row.matches('"').count() % 2 == 1 {
+            return Err(Invalid::new("list", format!("line {line} has a quotation mark without a partner; remove it")));
+        }
+        let filled = cells(row, std::slice::from_ref(&separator)).zip(columns).filter(|(cell, _)| !cell.is_empty());
+        filled.for_each(|(cell, column)| entry.add(*column, cell));
+        all.extend(Some(entry).filter(|entry| !entry.text().is_empty()));
+        line += row.matches(end).count();
+    }
+    Ok(all.into_iter().skip(1).collect())
+}
+
 pub fn entries(list: &str) -> Result<Vec<Entry<'_>>, Invalid> {
     let refused =
         || Invalid::new("list", format!("must have 1 to {PEOPLE_MAX} people, and 64 KiB at most; split a longer one"));
@@ -144,19 +169,10 @@ pub fn entries(list: &str) -> Result<Vec<Entry<'_>>, Invalid> {
         .zip(list.lines().flat_map(|line| line.split('\r')))
         .filter(|(_, text)| !text.trim().is_empty())
         .peekable();
-    let (table, mut all) = (lines.peek().and_then(|(_, first)| headings(first)), Vec::new());
-    for (line, text) in lines.skip(table.is_some().into()) {
-        if let Some((separator, columns)) = &table {
-            let mut entry = Entry { line, ..Entry::default() };
-            cells(text, &[*separator])
-                .zip(columns)
-                .filter(|(cell, _)| !cell.is_empty())
-                .for_each(|(cell, column)| entry.add(*column, cell));
-            all.extend(Some(entry).filter(|entry| !entry.text().is_empty()));
-        } else {
-            all.extend(free_line(line, text));
-        }
-    }
+    let all = match lines.peek().and_then(|(_, first)| headings(first)) {
+        Some((separator, columns)) => rows(list, separator, &columns)?,
+        None => lines.flat_map(|(line, text)| free_line(line, text)).collect(),
+    };
     Some(all).filter(|all| (1..=PEOPLE_MAX).contains(&all.len())).ok_or_else(refused)
 }
 
@@ -188,10 +204,16 @@ mod tests {
             ("username,email,status,fullname\nroe,al@x.org,Member,\"Roe, Al\"", "roe/Roe, Al/al@x.org"),
             ("al@x.org @al, bo@x.org @bo\n@cy, zed@x.org\nAnn Lee, Bob Ray", "line 1 | line 2 | line 3"),
             ("Roe, Al @roe al@x.org;", "roe/Roe Al/al@x.org"),
+            ("@cy and zed@x.org\nal@x.org Al Roe, bo@x.org Bo Li", "line 1 | line 2"),
+            (
+                "Name,Email Address [Required],Notes\nPo,po@x.org,\"Ask\nJo, jo@y.org\"\nAl,al@",
+                "po/Po/po@x.org | line 4",
+            ),
             ("@al @bo\n李雷\nal@\n李雷 @li", "al// | bo// | line 2 | line 3 | li/李雷/"),
         ] {
             assert_eq!(read(list), people);
         }
+        assert!(entries("Name,Notes\nAl,\"open\nBo,").is_err());
         assert!(entries(" \n").is_err() && entries(&"@al\n".repeat(PEOPLE_MAX + 1)).is_err());
     }
 }

@@ -20,8 +20,9 @@ fn display_name(text: &str) -> Option<Label> {
 
 pub(super) fn of(provider: &Provider, claims: &Claims, voucher: Option<TokenHash>) -> Result<Visitor, Invalid> {
     let address = claims.text("email").and_then(|text| names::email(text).ok());
-    let is_verified = claims.is_verified().unwrap_or(provider.trusts_addresses);
     let is_managed = provider.issuer != GOOGLE || claims.has("hd");
+    let is_owned = is_managed || address.as_ref().is_some_and(|one| one.as_str().ends_with("@gmail.com"));
+    let is_verified = is_owned && claims.is_verified().unwrap_or(provider.trusts_addresses);
     let domain = address.as_ref().filter(|_| is_verified && is_managed).and_then(|one| one.as_str().rsplit('@').next());
     let is_allowed = provider.allows_anyone
         || provider.domains.iter().any(|allowed| Some(allowed.as_str()) == domain)
@@ -71,6 +72,10 @@ mod tests {
         ] {
             let visitor = of(&provider, &Claims(claims.as_object().expect("an object").clone()), None);
             assert_eq!(visitor.expect("a visitor").is_allowed, is_allowed, "{claims}");
+        }
+        for (address, is_verified) in [("a@acme.org", false), ("a@gmail.com", true)] {
+            let claims = Claims([("email".to_owned(), json!(address))].into_iter().collect());
+            assert_eq!(of(&provider, &claims, None).expect("a visitor").is_verified, is_verified);
         }
     }
 
