@@ -120,10 +120,19 @@ impl<'a> View<'a> {
         }
     }
 
-    pub fn text(&self, typed: &str) -> String {
-        strict(typed, |Span { kind, target, .. }| match kind {
+    fn id_of(&self, Span { kind, target, .. }: &Span) -> Option<String> {
+        match kind {
             SpanKind::Channel => self.known.channels.get(&ChannelName::new(target).ok()?).map(slack::channel_id),
             _ => self.known.users.contains_key(&UserName::new(target).ok()?).then(|| slack::user_id(target)),
+        }
+    }
+
+    pub fn text(&self, typed: &str) -> String {
+        // An id can be 50 times as long as its mention, and Slack's SDK for Python fails at an event of about 1 MB.
+        const ID_BYTES_MAX: usize = 32 << 10;
+        let mut id_bytes = 0;
+        strict(typed, |span| {
+            (id_bytes < ID_BYTES_MAX).then(|| self.id_of(span)).flatten().inspect(|id| id_bytes += id.len())
         })
     }
 

@@ -58,7 +58,8 @@ impl From<lockstep_server::Failure> for Failure {
 pub fn run(Arguments { flags, no_link, existing }: &Arguments) -> Result<ExitCode, Failure> {
     let folder = flags.machine.folder();
     if *existing && !folder.has_server() {
-        let next = "Mount its disk, or make a new server with `lockstep service install` or `lockstep service join`";
+        let next =
+            "Mount its disk, or make a new server there with `lockstep service install` or `service join`, and --dir";
         return Err(Failure::new(format!("{} has no server. {next}", folder.0.display())));
     }
     folder.require_own()?;

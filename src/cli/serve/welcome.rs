@@ -71,7 +71,8 @@ impl Welcome {
             }
         };
         Err(Failure::new(format!(
-            "{} has no certificate yet: {cause}. The server keeps trying, and `lockstep status` shows the result",
+            "{} has no certificate yet: {cause}. The server keeps trying, and `lockstep status` shows the result. \
+             It serves no earlier name; to go back, repeat the command with that name",
             wanted.host
         )))
     }
