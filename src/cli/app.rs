@@ -78,6 +78,9 @@ struct Flags {
     /// An event, such as app_mention. Repeat it to name all events. Without it or a manifest, a new app gets all
     #[arg(long)]
     event: Vec<String>,
+    /// Send no events, for an app that only has commands
+    #[arg(long, conflicts_with = "event")]
+    no_events: bool,
 }
 
 impl Flags {
@@ -98,7 +101,7 @@ impl Flags {
             let command = |name| known(name).unwrap_or(Command { command: name.clone(), ..Command::default() });
             settings.commands = self.command.iter().map(command).collect();
         }
-        if !self.event.is_empty() {
+        if self.no_events || !self.event.is_empty() {
             settings.events = Some(self.event.clone());
         }
         if self.socket || self.url.is_some() {

@@ -73,6 +73,8 @@ fn an_admin_creates_renews_and_removes_an_app() {
     let manifest = json!({ "display_information": { "name": "Deploy Bot" } }).to_string();
     ada.does("POST", "/v1/apps", &json!({ "manifest": manifest }));
     assert_eq!(operator(&cluster, &["app", "list"])["apps"][0]["name"], "deploy-bot");
+    operator(&cluster, &["app", "change", "deploy-bot", "--no-events"]);
+    assert_eq!(operator(&cluster, &["app", "list"])["apps"][0]["settings"]["events"], json!([]));
 }
 
 #[test]

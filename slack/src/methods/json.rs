@@ -215,6 +215,7 @@ pub fn user(name: &UserName, profile: Option<&Profile>) -> Value {
         "is_admin": account.is_some_and(|account| account.is_admin),
         "is_bot": profile.is_some_and(is_bot),
         "updated": account.map_or(0, |account| account.added_at.0 / SECOND_US),
+        "locale": "en-US",
         "tz": "UTC",
         "tz_label": "UTC",
         "tz_offset": 0,

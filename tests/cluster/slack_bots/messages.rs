@@ -23,6 +23,7 @@ fn a_bot_reads_slacks_markup_and_a_plain_token_the_typed_text() {
     team.typed(&["#general"; 4_000].join(" "));
     let many = history(&team.cluster, &team.bot, "general")[0]["text"].to_string();
     assert!(many.starts_with("\"<#C") && many.ends_with(" #general\""), "ids make a text only a little longer");
+    assert_eq!(team.ask("users.info", json!({ "user": BOB, "include_locale": true }))["user"]["locale"], "en-US");
     let markdown = json!({ "markdown_text": "## Plan" });
     assert_eq!(team.post(markdown.clone())["text"], "*Plan*");
     assert_eq!(team.bob_asks("chat.postMessage", markdown)["message"]["text"], "## Plan");
