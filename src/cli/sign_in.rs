@@ -145,17 +145,19 @@ pub(super) async fn run(command: &Command, target: &Target) -> Result<Output, Fa
         Command::Passwords { rule } => PasswordUse::named(rule).map(ChangeSignIn::Passwords),
         Command::SecondFactor { rule } => Some(ChangeSignIn::RequiresFactor(rule == "required")),
     };
-    let issuer = |rules: &SignInRules| rules.provider.as_ref().map(|provider| provider.issuer.clone());
-    let issuer_before = issuer(&read(operator, ReadSignIn::Rules).await?.rules);
+    // Some providers give a person another id for each client.
+    let client =
+        |rules: &SignInRules| rules.provider.as_ref().map(|one| format!("{} at {}", one.client_id, one.issuer));
+    let client_before = client(&read(operator, ReadSignIn::Rules).await?.rules);
     if let Some(change) = change {
         write(operator, change).await?;
     }
     let redirect = format!("{}{CALLBACK}", gateway_url(operator).await.trim_end_matches('/'));
     let rules = read(operator, ReadSignIn::Rules).await?.rules;
-    if let Some(before) = issuer_before.filter(|before| issuer(&rules).as_ref() != Some(before)) {
+    if let Some(before) = client_before.filter(|before| client(&rules).as_ref() != Some(before)) {
         complain(format_args!(
-            "warning: people who signed in only through {} may now be locked out. Give each a link with \
-             `lockstep user reset HANDLE --mail`, or set that issuer again",
+            "warning: people who signed in only through the client {} may now be locked out. Give each a link with \
+             `lockstep user reset HANDLE --mail`, or set that client again",
             safe(&before)
         ));
     }

@@ -42,7 +42,7 @@ pub struct Entry<'a> {
     name: Vec<&'a str>,
     handle: Option<&'a str>,
     address: Option<&'a str>,
-    /// `name` then holds the whole line.
+    /// The parts may belong to several people.
     is_unclear: bool,
 }
 
@@ -83,12 +83,31 @@ impl<'a> Entry<'a> {
     }
 }
 
+/// A place in a cell. Only a quotation mark at its start begins a quote.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Place {
+    Start,
+    Plain,
+    Quoted,
+}
+
+impl Place {
+    /// Moves past a letter. Returns whether it ends the cell.
+    fn pass(&mut self, letter: char, separators: &[char]) -> bool {
+        let is_end = *self != Self::Quoted && separators.contains(&letter);
+        *self = match (*self, letter) {
+            _ if is_end => Self::Start,
+            (Self::Quoted, '"') | (Self::Start, ' ') => Self::Start,
+            (Self::Start, '"') | (Self::Quoted, _) => Self::Quoted,
+            _ => Self::Plain,
+        };
+        is_end
+    }
+}
+
 fn cells<'a>(line: &'a str, separators: &[char]) -> impl Iterator<Item = &'a str> {
-    let mut is_quoted = false;
-    let is_separator = move |letter| {
-        is_quoted ^= letter == '"';
-        !is_quoted && separators.contains(&letter)
-    };
+    let mut place = Place::Start;
+    let is_separator = move |letter| place.pass(letter, separators);
     line.split(is_separator).map(|cell| cell.trim().trim_matches('"').trim())
 }
 
@@ -106,9 +125,9 @@ fn count(text: &str, kind: Column) -> usize {
 /// A handle is never paired with an address by a guess, because that address gets the link to the account.
 fn is_unclear(text: &str) -> bool {
     let marks = |text| (count(text, Column::Handle), count(text, Column::Address));
-    let mut parts = cells(text, &[';', ',']);
+    let mut parts = cells(text, &SEPARATORS);
     let kinds = Vec::from_iter(words(text).map(Column::of));
-    let are_neighbours = text.contains('\t') || kinds.windows(2).any(|pair| !pair.contains(&Column::Name));
+    let are_neighbours = kinds.windows(2).any(|pair| !pair.contains(&Column::Name));
     match marks(text) {
         (0, 0) => parts.filter(|part| !part.is_empty()).count() > 1,
         (0, 1) | (1, 0) => false,
@@ -142,21 +161,19 @@ fn headings(line: &str) -> Option<(char, Vec<Column>)> {
 
 /// The rows below the headings. A quoted cell may have line breaks.
 fn rows<'a>(table: &'a str, separator: char, columns: &[Column]) -> Result<Vec<Entry<'a>>, Invalid> {
-    let (mut is_quoted, mut line, mut all) = (false, 1, Vec::new());
+    let (mut place, mut line, mut all) = (Place::Start, 1, Vec::new());
     let end = if table.contains('\n') { '\n' } else { '\r' };
-    let ends_row = |letter| {
-        is_quoted ^= letter == '"';
-        !is_quoted && letter == end
-    };
-    for row in table.split_inclusive(ends_row) {
+    for row in table.split_inclusive(|letter| place.pass(letter, &[separator, end]) && letter == end) {
         let mut entry = Entry { line, ..Entry::default() };
-        if row.matches('"').count() % 2 == 1 {
-            return Err(Invalid::new("list", format!("line {line} has a quotation mark without a partner; remove it")));
-        }
         let filled = cells(row, std::slice::from_ref(&separator)).zip(columns).filter(|(cell, _)| !cell.is_empty());
         filled.for_each(|(cell, column)| entry.add(*column, cell));
+        // Stray quotation marks may have joined the rows of two people.
+        entry.is_unclear = entry.handle.is_some() && row.trim().contains(end);
         all.extend(Some(entry).filter(|entry| !entry.text().is_empty()));
         line += row.matches(end).count();
+    }
+    if place == Place::Quoted {
+        return Err(Invalid::new("list", "a cell begins with a quotation mark, and has no closing one; remove it"));
     }
     Ok(all.into_iter().skip(1).collect())
 }
@@ -169,6 +186,10 @@ pub fn entries(list: &str) -> Result<Vec<Entry<'_>>, Invalid> {
         .zip(list.lines().flat_map(|line| line.split('\r')))
         .filter(|(_, text)| !text.trim().is_empty())
         .peekable();
+    let is_head = |text| headings(text).is_some_and(|(_, all)| all.len() > 1 && all.contains(&Column::Address));
+    if let Some((line, _)) = lines.clone().skip(1).find(|(_, text)| is_head(*text)) {
+        return Err(Invalid::new("list", format!("line {line} has headings; a table must begin with them")));
+    }
     let all = match lines.peek().and_then(|(_, first)| headings(first)) {
         Some((separator, columns)) => rows(list, separator, &columns)?,
         None => lines.flat_map(|(line, text)| free_line(line, text)).collect(),
@@ -199,7 +220,7 @@ mod tests {
         for (list, people) in [
             ("a@x.org, b@x.org c@x.org;", "a//a@x.org | b//b@x.org | c//c@x.org"),
             ("\"Roe, Al\" <al@x.org>; Bo Li <bo@x.org>", "al/Roe, Al/al@x.org | bo/Bo Li/bo@x.org"),
-            ("al@x.org\tAl Roe\t@Roe\r\n\r\n- Inês O'Neil", "roe/Al Roe/al@x.org | ines.oneil/Inês O'Neil/"),
+            ("Al Roe\t@Roe al@x.org\r\n\r\n- Inês O'Neil", "roe/Al Roe/al@x.org | ines.oneil/Inês O'Neil/"),
             ("\u{feff}First name;Last name;Team;E-Mail\rAl;Roe;Sales, East;al@x.org\r;;;", "al/Al Roe/al@x.org"),
             ("username,email,status,fullname\nroe,al@x.org,Member,\"Roe, Al\"", "roe/Roe, Al/al@x.org"),
             ("al@x.org @al, bo@x.org @bo\n@cy, zed@x.org\nAnn Lee, Bob Ray", "line 1 | line 2 | line 3"),
@@ -209,11 +230,15 @@ mod tests {
                 "Name,Email Address [Required],Notes\nPo,po@x.org,\"Ask\nJo, jo@y.org\"\nAl,al@",
                 "po/Po/po@x.org | line 4",
             ),
+            ("Zed\tzed@x.org\treports to @al\nZed\tzed@x.org\t@al", "line 1 | line 2"),
+            ("Handle,Size,Email\ncy,14\",cy@x.org\ndi,16\",di@x.org", "cy//cy@x.org | di//di@x.org"),
+            ("Handle,Size,Email\ncy,\",cy@x.org\ndi,\",di@x.org", "line 2"),
             ("@al @bo\n李雷\nal@\n李雷 @li", "al// | bo// | line 2 | line 3 | li/李雷/"),
         ] {
             assert_eq!(read(list), people);
         }
         assert!(entries("Name,Notes\nAl,\"open\nBo,").is_err());
+        assert!(entries("Staff\nName,Email,Manager\nAl,al@x.org,bo@x.org").is_err());
         assert!(entries(" \n").is_err() && entries(&"@al\n".repeat(PEOPLE_MAX + 1)).is_err());
     }
 }

@@ -67,7 +67,10 @@ async fn find(context: &Context<'_>, person: Person) -> Result<Result<(Person, b
             Ok((Person { user, address: person.address.filter(|_| !owns_address), name: None, ..person }, true))
         }
         Invitee::Active(user) => Err(format!("@{user} is in the team already")),
-        Invitee::Removed => Err("this person was removed; use \"Invite again\" in the list of accounts".to_owned()),
+        Invitee::Removed => {
+            Err("this account was removed; for the same person, use \"Invite again\" in the list of accounts"
+                .to_owned())
+        }
         Invitee::New | Invitee::Namesake => {
             Err(format!("@{} is taken; add this person's username, with @ before it", person.user))
         }
