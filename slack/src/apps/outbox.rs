@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 const BURST_FRAMES: usize = 100;
 const BURST_BYTES: usize = 128 << 10;
 
-/// What a waiting text is. The strings are ids of envelopes.
+/// The kind of a waiting text. The strings are ids of envelopes.
 pub(super) enum Kind {
     Interaction(String),
     /// The text is only the payload.

@@ -185,7 +185,7 @@ impl AppSocket {
             self.line
                 .reply(call, SocketReply::Acknowledged(text[..text.ceil_char_boundary(ANSWER_BYTES_MAX)].to_owned()));
         } else if self.envelopes.has(&envelope_id) {
-            self.envelopes.acknowledge(&envelope_id);
+            self.envelopes.advance(&envelope_id, Instant::now());
             self.events.retain(|_, envelope| *envelope != envelope_id);
         }
     }

@@ -10,6 +10,8 @@ use std::time::{Duration, Instant};
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// The most attempts to send one event.
 const TRIES_MAX: u32 = 4;
+/// How long an app may work on one event, while later ones wait in its own queue.
+const WORK_MAX: Duration = Duration::from_secs(120);
 const OVERHEAD_BYTES: usize = 200;
 
 struct Envelope {
@@ -57,6 +59,8 @@ pub struct Envelopes {
     by_id: HashMap<String, Envelope>,
     bytes: usize,
     count: u64,
+    /// The highest number that an app has acknowledged, and the time of its last acknowledgement.
+    progress: Option<(u64, Instant)>,
 }
 
 impl Envelopes {
@@ -89,11 +93,21 @@ impl Envelopes {
         self.bytes -= self.by_id.remove(id).map_or(0, |envelope| envelope.bytes());
     }
 
+    /// Like `acknowledge`, for an app that may work through a backlog. Later envelopes then use up no tries.
+    pub fn advance(&mut self, id: &str, now: Instant) {
+        if let Some(&Envelope { number, .. }) = self.by_id.get(id) {
+            self.progress = Some((self.progress.map_or(number, |(reached, _)| reached.max(number)), now));
+            self.acknowledge(id);
+        }
+    }
+
     /// The envelopes to resend now.
     pub fn overdue(&mut self, now: Instant) -> Vec<String> {
-        self.by_id.retain(|_, envelope| envelope.tries < TRIES_MAX || now < envelope.sent_at + TIMEOUT);
+        let reached = self.progress.filter(|(_, at)| now < *at + WORK_MAX).map_or(u64::MAX, |(number, _)| number);
+        let is_due = |envelope: &Envelope| envelope.number < reached && now >= envelope.sent_at + TIMEOUT;
+        self.by_id.retain(|_, envelope| envelope.tries < TRIES_MAX || !is_due(envelope));
         self.bytes = self.by_id.values().map(Envelope::bytes).sum();
-        let mut overdue = Vec::from_iter(self.by_id.iter_mut().filter(|(_, one)| now >= one.sent_at + TIMEOUT));
+        let mut overdue = Vec::from_iter(self.by_id.iter_mut().filter(|(_, one)| is_due(one)));
         overdue.sort_unstable_by_key(|(_, envelope)| envelope.number);
         let again = overdue.into_iter().map(|(id, envelope)| {
             (envelope.sent_at, envelope.tries) = (now, envelope.tries + 1);
@@ -124,6 +138,18 @@ mod tests {
         }
         assert!(envelopes.overdue(begun + TRIES_MAX * TIMEOUT).is_empty());
         assert_eq!(envelopes.bytes(), 0);
+    }
+
+    #[test]
+    fn an_event_in_the_queue_of_a_working_app_uses_up_no_tries() {
+        let (mut envelopes, begun) = (Envelopes::default(), Instant::now());
+        for id in ["skipped", "done", "queued"] {
+            envelopes.add(id.to_owned(), "{}".to_owned(), begun);
+        }
+        envelopes.advance("done", begun);
+        assert_eq!([1, 2, 3, 4].map(|n| envelopes.overdue(begun + n * TIMEOUT).len()), [1, 1, 1, 0]);
+        assert_eq!(["skipped", "queued"].map(|id| envelopes.has(id)), [false, true]);
+        assert_eq!(envelopes.overdue(begun + WORK_MAX).len(), 1);
     }
 
     #[test]

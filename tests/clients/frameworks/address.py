@@ -2,17 +2,24 @@
 
 import os
 from contextlib import suppress
+from importlib import import_module
 
-from slack_sdk.web.base_client import BaseClient
+SLACK, URL = "https://slack.com/api/", os.environ["SLACK_API_URL"]
+CLIENTS = {
+    "web.base_client": "BaseClient",
+    "web.async_base_client": "AsyncBaseClient",
+    "web.legacy_base_client": "LegacyBaseClient",
+    "rtm": "RTMClient",
+    "rtm_v2": "RTMClient",
+}
 
-clients = [BaseClient]
-with suppress(ImportError):  # It needs aiohttp, which the SDK does not install.
-    from slack_sdk.web.async_base_client import AsyncBaseClient
+for module, name in CLIENTS.items():
+    with suppress(ImportError):  # Some clients need aiohttp, which the SDK does not install.
+        init = getattr(import_module(f"slack_sdk.{module}"), name).__init__
+        if "base_url" in (init.__kwdefaults__ or {}):
+            init.__kwdefaults__["base_url"] = URL
+        else:
+            init.__defaults__ = tuple(URL if value == SLACK else value for value in init.__defaults__)
+            assert URL in init.__defaults__, f"{name} still has Slack's address"
 
-    clients.append(AsyncBaseClient)
-
-for client in clients:
-    client.__init__.__defaults__ = tuple(
-        os.environ["SLACK_API_URL"] if value == client.BASE_URL else value for value in client.__init__.__defaults__
-    )
-    assert client().base_url == os.environ["SLACK_API_URL"]
+assert import_module("slack_sdk").WebClient().base_url == URL

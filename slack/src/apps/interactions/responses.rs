@@ -72,7 +72,7 @@ impl Place {
     }
 }
 
-/// What has happened to `Original::Answer`. The grant's id counts the uses of the address, and its neighbours hold these.
+/// A step in the life of `Original::Answer`. The grant's id counts the uses of the address, and its neighbours hold these.
 #[derive(Clone, Copy)]
 enum Mark {
     Taken = 1,
