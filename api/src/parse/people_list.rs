@@ -5,22 +5,26 @@ use lockstep_protocol::operation::{EmailAddress, Invalid, Label, UserName};
 
 const PEOPLE_MAX: usize = 200;
 const BYTES_MAX: usize = 64 << 10;
+/// Exports of members also list people who have left.
+const INACTIVE: [&str; 7] = ["deactivated", "disabled", "suspended", "archived", "deleted", "inactive", "bot"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Column {
     Name,
     Handle,
     Address,
+    Status,
     Other,
 }
 
 impl Column {
     fn named(heading: &str) -> Self {
-        let heading = heading.trim_end_matches("[Required]"); // As in Google's export of users.
+        let heading = heading.trim_end_matches("[Required]").trim_end_matches("[READ ONLY]"); // As in Google's export of users.
         match heading.to_lowercase().replace(|letter: char| !letter.is_alphabetic(), "").as_str() {
             "name" | "fullname" | "firstname" | "lastname" | "givenname" | "familyname" | "surname" => Self::Name,
             "username" | "handle" => Self::Handle,
             "email" | "mail" | "emailaddress" | "workemail" | "primaryemail" => Self::Address,
+            "status" => Self::Status,
             _ => Self::Other,
         }
     }
@@ -44,6 +48,7 @@ pub struct Entry<'a> {
     address: Option<&'a str>,
     /// The parts may belong to several people.
     is_unclear: bool,
+    is_inactive: bool,
 }
 
 pub struct Person {
@@ -59,6 +64,7 @@ impl<'a> Entry<'a> {
             Column::Name => self.name.push(text),
             Column::Handle => self.handle = Some(text),
             Column::Address => self.address = Some(text.trim_start_matches("mailto:")),
+            Column::Status => self.is_inactive |= INACTIVE.iter().any(|word| text.eq_ignore_ascii_case(word)),
             Column::Other => {}
         }
     }
@@ -68,6 +74,12 @@ impl<'a> Entry<'a> {
     }
 
     pub fn person(&self) -> Result<Person, Invalid> {
+        if self.is_inactive {
+            return Err(Invalid::new(
+                "list",
+                "this row's status is not that of an active person; clear it to invite them",
+            ));
+        }
         if self.is_unclear {
             let rule = "this line may name several people; write one on each line, such as: Al Roe @al al@example.com";
             return Err(Invalid::new("list", rule));
@@ -156,11 +168,15 @@ fn free_line(line: usize, text: &str) -> Vec<Entry<'_>> {
 fn headings(line: &str) -> Option<(char, Vec<Column>)> {
     let separator = SEPARATORS.into_iter().find(|one| line.contains(*one)).unwrap_or('\t');
     let columns = Vec::from_iter(cells(line, &[separator]).map(Column::named));
-    (!line.contains('@') && columns.iter().any(|column| *column != Column::Other)).then_some((separator, columns))
+    (!line.contains('@') && columns.iter().any(|column| !matches!(column, Column::Other | Column::Status)))
+        .then_some((separator, columns))
 }
 
 /// The rows below the headings. A quoted cell may have line breaks.
 fn rows<'a>(table: &'a str, separator: char, columns: &[Column]) -> Result<Vec<Entry<'a>>, Invalid> {
+    if [Column::Address, Column::Handle].iter().any(|kind| columns.iter().filter(|one| *one == kind).count() > 1) {
+        return Err(Invalid::new("list", "the table has two columns of addresses or of usernames; remove one"));
+    }
     let (mut place, mut line, mut all) = (Place::Start, 1, Vec::new());
     let end = if table.contains('\n') { '\n' } else { '\r' };
     for row in table.split_inclusive(|letter| place.pass(letter, &[separator, end]) && letter == end) {
@@ -233,12 +249,14 @@ mod tests {
             ("Zed\tzed@x.org\treports to @al\nZed\tzed@x.org\t@al", "line 1 | line 2"),
             ("Handle,Size,Email\ncy,14\",cy@x.org\ndi,16\",di@x.org", "cy//cy@x.org | di//di@x.org"),
             ("Handle,Size,Email\ncy,\",cy@x.org\ndi,\",di@x.org", "line 2"),
+            ("email,status\nex@x.org,Deactivated\nci@x.org,Bot\nal@x.org,Admin", "line 2 | line 3 | al//al@x.org"),
             ("@al @bo\n李雷\nal@\n李雷 @li", "al// | bo// | line 2 | line 3 | li/李雷/"),
         ] {
             assert_eq!(read(list), people);
         }
         assert!(entries("Name,Notes\nAl,\"open\nBo,").is_err());
         assert!(entries("Staff\nName,Email,Manager\nAl,al@x.org,bo@x.org").is_err());
+        assert!(entries("Handle,Email,Manager,Email\nal,al@x.org,Bo,bo@x.org").is_err());
         assert!(entries(" \n").is_err() && entries(&"@al\n".repeat(PEOPLE_MAX + 1)).is_err());
     }
 }

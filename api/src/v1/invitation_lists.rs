@@ -100,9 +100,12 @@ async fn invite(
 }
 
 async fn plan(context: &Context<'_>, list: &str) -> Result<Vec<(ListedPerson, Option<Person>)>, ApiError> {
-    let (mut all, mut seen) = (Vec::new(), HashSet::new());
+    let (mut all, mut seen, mut addresses) = (Vec::new(), HashSet::new(), HashSet::new());
     for entry in people_list::entries(list)? {
         let found = match entry.person() {
+            Ok(Person { address: Some(address), .. }) if !addresses.insert(address.as_str().to_lowercase()) => {
+                Err("this address is on the list twice; give each person their own".to_owned())
+            }
             Ok(person) => find(context, person).await?,
             Err(invalid) => Err(invalid.reason.to_string()),
         };
