@@ -87,6 +87,8 @@ fn a_list_opens_an_existing_account_only_for_its_own_person() {
         assert_eq!(handles, json!([null, null, null, null, "maria", null, "kim", "tom"]));
         assert_eq!(get(&cluster, &tokens["admin"], "/v1/directory/users?q=Roe")["total"], accounts);
     }
+    let paired = invite("@tom tom@example.net\n@maria maria@example.org", true);
+    assert_eq!([&paired[0]["handle"], &paired[1]["handle"]], [&Value::Null, &json!("maria")]);
     let twice = invite("@u1 u@example.org\n@u2 U@example.org", true);
     assert_eq!([&twice[0]["handle"], &twice[1]["handle"]], [&json!("u1"), &Value::Null]);
     let link = invite("@maria", false)[0]["invitation"]["link"].clone();

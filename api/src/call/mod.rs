@@ -1,7 +1,7 @@
 //! A call is one type. Its fields are its parameters, and its [`Call`] has the route, the rights, the errors, the types
 //! of body and answer, and the handler. The same type serves HTTP, web sockets and the OpenAPI document.
 //!
-//! In reading order: [`spec`], [`parameters`] and [`values`], [`bodies`], [`context`], [`reply`]. Then [`route`] hides the
+//! In reading order: [`spec`], [`mod@parameters`] and [`values`], [`bodies`], [`context`], [`reply`]. Then [`route`] hides the
 //! types, [`site`] finds the route of a request, and [`document`] describes all routes.
 //!
 //! Not here: the calls themselves (`v1`).

@@ -185,6 +185,7 @@ fn rows<'a>(table: &'a str, separator: char, columns: &[Column]) -> Result<Vec<E
         filled.for_each(|(cell, column)| entry.add(*column, cell));
         // Stray quotation marks may have joined the rows of two people.
         entry.is_unclear = entry.handle.is_some() && row.trim().contains(end);
+        entry.is_unclear |= cells(row, &[separator]).skip(columns.len()).any(|cell| !cell.is_empty());
         all.extend(Some(entry).filter(|entry| !entry.text().is_empty()));
         line += row.matches(end).count();
     }
@@ -250,6 +251,7 @@ mod tests {
             ("Handle,Size,Email\ncy,14\",cy@x.org\ndi,16\",di@x.org", "cy//cy@x.org | di//di@x.org"),
             ("Handle,Size,Email\ncy,\",cy@x.org\ndi,\",di@x.org", "line 2"),
             ("email,status\nex@x.org,Deactivated\nci@x.org,Bot\nal@x.org,Admin", "line 2 | line 3 | al//al@x.org"),
+            ("Name,Manager,Email\nRoe, Cy,jo@x.org,cy@x.org", "line 2"),
             ("@al @bo\n李雷\nal@\n李雷 @li", "al// | bo// | line 2 | line 3 | li/李雷/"),
         ] {
             assert_eq!(read(list), people);

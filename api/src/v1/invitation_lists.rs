@@ -61,7 +61,14 @@ pub(super) struct ListedPeople {
 async fn find(context: &Context<'_>, person: Person) -> Result<Result<(Person, bool), String>, ApiError> {
     let read =
         ReadInvitee { user: person.user.clone(), is_guessed: person.is_guessed, address: person.address.clone() };
-    Ok(match context.read(read).await? {
+    let found = context.read(read.clone()).await?;
+    // A list can be misread in many ways, and the link opens the account's private messages.
+    if let (Invitee::Awaited { user, owns_address: false }, Some(_)) = (&found, &person.address)
+        && context.read(ReadInvitee { is_guessed: true, ..read }).await? != found
+    {
+        return Ok(Err(format!("@{user} exists without this address; list only @{user}, and send the link yourself")));
+    }
+    Ok(match found {
         Invitee::New if !person.user.is_reserved() => Ok((person, false)),
         Invitee::Awaited { user, owns_address } => {
             Ok((Person { user, address: person.address.filter(|_| !owns_address), name: None, ..person }, true))
