@@ -1,4 +1,4 @@
-//! The calls with which admins manage apps.
+//! The calls with which admins manage apps. The gateway reads apps as the operator, so each call checks its caller.
 
 use super::app::{App, Credentials, not_found};
 use super::endpoint;
@@ -11,9 +11,7 @@ use lockstep_api::json::Instant;
 use lockstep_api::v1::passwords::confirm;
 use lockstep_api::v1::tokens::is_stored;
 use lockstep_protocol::feed::Position;
-use lockstep_protocol::operation::{
-    AppChange, AppSecrets, ChangeApp, Invalid, ReadApps, ReadJobs, StoredApp, UserName,
-};
+use lockstep_protocol::operation::{AppChange, AppSecrets, ChangeApp, Invalid, ReadApps, StoredApp, UserName};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -100,13 +98,6 @@ fn shown(context: &Context<'_>, app: StoredApp) -> AppJson {
     AppJson { sockets: Some(context.api.signals.sockets_of(&app.record.name).len()), ..app.into() }
 }
 
-/// The gateway reads apps as the operator. So another read must check the caller. Returns the position of that read.
-async fn require_admin(context: &Context<'_>) -> Result<Position, ApiError> {
-    context.read(ReadJobs).await?;
-    let receipt = context.receipt().ok_or(ApiError::Internal("a read has no receipt"))?;
-    Ok(Position::after_entry(receipt.view, receipt.index))
-}
-
 #[derive(Serialize, ToSchema)]
 pub(super) struct AppList {
     apps: Vec<AppJson>,
@@ -118,7 +109,7 @@ impl Call for List {
     type Answer<'a> = AppList;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        require_admin(context).await?;
+        context.require_admin().await?;
         let all = context.api.service.read_as_operator(ReadApps::All).await?;
         Reply::of(&AppList { apps: all.into_iter().map(|app| shown(context, app)).collect() })
     }
@@ -208,7 +199,9 @@ impl Call for Create {
     type Answer<'a> = CreatedApp;
 
     async fn handle(self, context: &Context<'_>, mut body: AppDraft) -> Answered<Self> {
-        let position = require_admin(context).await?.to_string();
+        context.require_admin().await?;
+        let receipt = context.receipt().ok_or(ApiError::Internal("a read has no receipt"))?;
+        let position = Position::after_entry(receipt.view, receipt.index).to_string();
         let draft = if body.manifest.is_none() && body.settings.is_none() { Draft::default() } else { body.read()? };
         let name = draft.name(body.name.as_deref())?;
         let settings = draft.settings.stored(&name)?;
@@ -224,7 +217,7 @@ impl Call for Change {
     type Answer<'a> = ChangedApp;
 
     async fn handle(self, context: &Context<'_>, mut body: AppDraft) -> Answered<Self> {
-        require_admin(context).await?;
+        context.require_admin().await?;
         if body.name.as_ref().is_some_and(|name| name != self.app.as_str()) {
             return Err(Invalid::new("name", "an app keeps its name; change its title instead").into());
         }
@@ -252,7 +245,7 @@ impl Call for Renew {
     type Answer<'a> = CreatedApp;
 
     async fn handle(self, context: &Context<'_>, body: Self::Body) -> Answered<Self> {
-        require_admin(context).await?;
+        context.require_admin().await?;
         confirm(context, body.and_then(|body| body.password)).await?;
         Reply::of(&change_with_secrets(context, self.app, AppChange::Renew, Vec::new()).await?)
     }
@@ -271,7 +264,7 @@ impl Call for Check {
     type Answer<'a> = AppCheck;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        require_admin(context).await?;
+        context.require_admin().await?;
         let cause = App::named(context.api, &self.app).await?.check(context.api).await.err();
         Reply::of(&AppCheck { ok: cause.is_none(), cause })
     }
