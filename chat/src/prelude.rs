@@ -29,6 +29,7 @@ pub use crate::sign_in::factor::{Factor, FactorChange, FactorSecret};
 pub use crate::sign_in::identity::{SubjectHash, Visitor};
 pub use crate::sign_in::rules::{Provider, SignInRules};
 pub use crate::sign_in::{Concealed, SignInState};
+pub use crate::table::notes::thread as thread_of;
 pub use crate::team::{DEFAULT_CHANNELS_MAX, Team, TeamChange};
 pub use crate::types::audit::{AccountChange, Act};
 pub use crate::types::caller::{Caller, Proof, Scope, TokenHash, TokenKind};

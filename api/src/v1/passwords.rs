@@ -14,7 +14,7 @@ use crate::parse::instants::now;
 use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_protocol::operation::{
-    AccountAttributes, By, Caller, ChangeEmail, EmailChange, Invalid, OperationError, Password, Proof, ReadAccess,
+    AccountAttributes, By, ChangeEmail, EmailChange, Invalid, OperationError, Password, Proof, ReadAccess,
     ReadPassword, ReadSignIn, SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,
 };
 use serde::Deserialize;
@@ -119,8 +119,7 @@ async fn offer_confirmation(context: &Context<'_>, user: &UserName) -> Result<()
     if context.api.outgoing.mail.is_none() {
         return Ok(());
     }
-    let caller = Caller { user: user.clone(), proof: Proof::Gateway };
-    let attributes = context.api.service.read(By { caller, read: ReadAccess }).await?.profile.map(|one| one.attributes);
+    let attributes = context.api.service.read(By::trusted(user, ReadAccess)).await?.profile.map(|one| one.attributes);
     if let Some(AccountAttributes { email: None, new_email: Some(address), .. }) = attributes {
         let request =
             ChangeEmail { user: user.clone(), change: EmailChange::Request(address, mail_keys::nonce()?).into() };

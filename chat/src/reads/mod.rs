@@ -289,6 +289,13 @@ pub struct By<R> {
     pub read: R,
 }
 
+impl<R> By<R> {
+    /// With the rights of a user whose token is not checked.
+    pub fn trusted(user: &UserName, read: R) -> Self {
+        Self { caller: Caller { user: user.clone(), proof: Proof::Gateway }, read }
+    }
+}
+
 impl<R: Into<Query>> From<By<R>> for Query {
     fn from(By { caller, read }: By<R>) -> Self {
         read.into().by(caller)

@@ -30,7 +30,7 @@ pub(crate) fn files(notes: &[Note]) -> &[File] {
 }
 
 /// For a reply: its thread, and whether the channel shows it, too.
-pub(crate) fn thread(notes: &[Note]) -> Option<(Timestamp, bool)> {
+pub fn thread(notes: &[Note]) -> Option<(Timestamp, bool)> {
     notes
         .iter()
         .find_map(|note| if let Note::Thread { first, is_shown } = note { Some((*first, *is_shown)) } else { None })

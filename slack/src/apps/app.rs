@@ -7,9 +7,7 @@ use lockstep_api::error::{ApiError, Code, Failure};
 use lockstep_api::guards::secrets;
 use lockstep_api::signals::{Serial, SocketReply, SocketRequest, Step};
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::operation::{
-    AppRecord, AppSecrets, By, Caller, Concealed, Proof, ReadApps, Refusal, TypedRead, UserName,
-};
+use lockstep_protocol::operation::{AppRecord, AppSecrets, By, Concealed, ReadApps, Refusal, TypedRead, UserName};
 use serde::Serialize;
 use serde_json::Value;
 use std::time::Duration;
@@ -60,7 +58,7 @@ impl Credentials {
 
 /// Reads with the rights of a user who is not the caller.
 pub(super) async fn read_as<R: TypedRead>(api: &ClientApi, user: &UserName, read: R) -> Result<R::Answer, ApiError> {
-    Ok(api.service.read(By { caller: Caller { user: user.clone(), proof: Proof::Gateway }, read }).await?)
+    Ok(api.service.read(By::trusted(user, read)).await?)
 }
 
 pub struct App {

@@ -7,12 +7,12 @@ use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::request::{SlackRequest, addressee, key_of};
 use super::table::Answer;
-use super::view::{self, thread_of};
+use super::view;
 use lockstep_api::v1::messages::may_edit;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Action, ChannelName, DeleteMessage, EditMessage, ExtrasEdit, KnownEdit, Message, Note, NotedMessage, Outcome, Post,
-    PostPart, RichPost, TypedWrite, WrittenMessage, slack,
+    PostPart, RichPost, TypedWrite, WrittenMessage, slack, thread_of,
 };
 use serde_json::{Map, Value, json};
 

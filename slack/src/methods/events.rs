@@ -3,12 +3,12 @@
 use super::TEAM;
 use super::json::{unname_direct, user};
 use super::refused::SlackError;
-use super::view::{View, referred, thread_of};
+use super::view::{View, referred};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::feed::{Change, Event, FeedEvent, Subject};
 use lockstep_protocol::operation::{
-    AccountChange, By, Caller, ChannelEdit, DescribedChannel, Message, Note, Proof, ReadChannel, ReadMembers, Referred,
-    TypedRead, UserName, mentioned, slack,
+    AccountChange, By, ChannelEdit, DescribedChannel, Message, Note, ReadChannel, ReadMembers, Referred, TypedRead,
+    UserName, mentioned, slack, thread_of,
 };
 use serde_json::{Value, json};
 
@@ -16,8 +16,7 @@ const SECOND_US: u64 = 1_000_000;
 
 /// None if `me` has lost access since the event.
 async fn read_now<R: TypedRead>(api: &ClientApi, me: &UserName, read: R) -> Result<Option<R::Answer>, SlackError> {
-    let caller = Caller { user: me.clone(), proof: Proof::Gateway };
-    match api.service.read(By { caller, read }).await.map_err(SlackError::from) {
+    match api.service.read(By::trusted(me, read)).await.map_err(SlackError::from) {
         Err(refused) if matches!(refused.code, "channel_not_found" | "invalid_auth") => Ok(None),
         found => found.map(Some),
     }

@@ -5,11 +5,12 @@
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
-use super::view::{self, thread_of};
+use super::view;
 use lockstep_api::parse::json_guard;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     MessagePage, Note, NotedMessage, PAGE_MAX, Page, ReadMessage, ReadReplies, ReadWithoutHiddenReplies, TypedRead,
+    thread_of,
 };
 use serde_json::{Value, json};
 

@@ -4,6 +4,7 @@
 use super::TEAM;
 use super::content::current;
 use super::links::compact;
+use crate::apps::app::app_id;
 use lockstep_protocol::operation::{
     AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Label, Note, Profile,
     Purpose, Reaction, Setter, Topic, UserName, slack,
@@ -167,7 +168,7 @@ pub fn bot(Profile { account, .. }: &Profile) -> Value {
     let name = account.user.as_str();
     json!({
         "id": slack::bot_id(name),
-        "app_id": lockstep_text::ids::id('A', name),
+        "app_id": app_id(&account.user),
         "user_id": slack::user_id(name),
         "team_id": TEAM,
         "name": name,

@@ -9,8 +9,8 @@ use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_protocol::operation::{
-    AddMember, By, Caller, ChannelName, DescribedChannel, FindUsers, FoundUser, LOOKUP_NAMES_MAX, PAGE_MAX, Proof,
-    ReadAccess, ReadAccounts, ReadMembers, ReadMemberships, RemoveMember, UserFilter, UserName, Window, slack,
+    AddMember, By, ChannelName, DescribedChannel, FindUsers, FoundUser, LOOKUP_NAMES_MAX, PAGE_MAX, ReadAccess,
+    ReadAccounts, ReadMembers, ReadMemberships, RemoveMember, UserFilter, UserName, Window, slack,
 };
 use serde_json::json;
 
@@ -120,7 +120,7 @@ impl SlackRequest<'_> {
             return self.channels(None).await;
         }
         self.read_own(ReadAccess).await?;
-        let read = By { caller: Caller { user: user.clone(), proof: Proof::Gateway }, read: ReadMemberships { user } };
+        let read = By::trusted(&user, ReadMemberships { user: user.clone() });
         let joined = self.api.service.read(read).await.map_err(|failure| match failure.is_unauthenticated() {
             true => SlackError::because("user_not_found", "no active user has this id"),
             false => failure.into(),

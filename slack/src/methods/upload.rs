@@ -15,7 +15,7 @@ use lockstep_api::parse::instants::now;
 use lockstep_api::service::Caller as Sender;
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{AddPart, By, Caller, PART_BYTES_MAX, Packed, Proof, ReadFile, ReadFilePart};
+use lockstep_protocol::operation::{AddPart, By, Caller, PART_BYTES_MAX, Packed, ReadFile, ReadFilePart};
 
 const PURPOSE: &str = "upload address";
 /// The store removes an incomplete file after the same time.
@@ -98,8 +98,7 @@ pub async fn store(
     api.service.may_enter(&sender).await?;
     admit(api, request, sender.holder())?;
     // The token may lack the right to read.
-    let caller = || Caller { user: user.clone(), proof: Proof::Gateway };
-    let stored = api.service.read(By { caller: caller(), read: ReadFile { id } }).await?;
+    let stored = api.service.read(By::trusted(&user, ReadFile { id })).await?;
     let (bytes, used) = (stored.file.info.bytes, || refused("used_url", "an upload address takes one file"));
     if stored.received == bytes {
         return Err(used());
@@ -113,7 +112,7 @@ pub async fn store(
         let part = body.next(bytes - offset).await?;
         if offset >= stored.received {
             write(&api.service, (&user, proof), None, AddPart { id, offset, part: part.into() }).await?;
-        } else if api.service.read(By { caller: caller(), read: ReadFilePart { id, offset } }).await? != part {
+        } else if api.service.read(By::trusted(&user, ReadFilePart { id, offset })).await? != part {
             return Err(used());
         }
     }

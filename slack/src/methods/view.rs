@@ -8,10 +8,9 @@ use super::links::permalink;
 use super::refused::SlackError;
 use lockstep_api::error::Failure;
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    By, Caller, ChannelName, Note, NotedMessage, OperationError, Proof, REFERENCES_MAX, ReadReferences, References,
-    Referred, UserName, slack,
+    By, ChannelName, Note, NotedMessage, OperationError, REFERENCES_MAX, ReadReferences, References, Referred,
+    UserName, slack, thread_of,
 };
 use lockstep_protocol::page::MessageRef;
 use lockstep_text::{MENTIONED_MAX, Span, SpanKind, parse, strict};
@@ -23,13 +22,6 @@ pub struct View<'a> {
     pub known: Box<References>,
     /// Whether the reader gets Slack's exact forms.
     pub is_exact: bool,
-}
-
-/// The first message of a reply's thread, and whether the channel shows the reply.
-pub fn thread_of(notes: &[Note]) -> Option<(Timestamp, bool)> {
-    notes
-        .iter()
-        .find_map(|note| if let Note::Thread { first, is_shown } = note { Some((*first, *is_shown)) } else { None })
 }
 
 /// A search for one character is much faster than one for any of several.
@@ -69,8 +61,7 @@ impl<'a> View<'a> {
     /// Does not check the reader's token.
     pub async fn read(api: &'a ClientApi, me: &'a UserName, mut referred: Referred) -> Result<Self, SlackError> {
         referred.users.insert(me.clone());
-        let caller = Caller { user: me.clone(), proof: Proof::Gateway };
-        let known = match api.service.read(By { caller, read: ReadReferences(referred.into()) }).await {
+        let known = match api.service.read(By::trusted(me, ReadReferences(referred.into()))).await {
             // Such a cluster has no bots.
             Err(Failure::Operation(OperationError::UpgradeUnfinished)) => Box::default(),
             known => known?,
