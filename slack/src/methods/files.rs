@@ -13,8 +13,8 @@ use lockstep_api::parse::instants::now;
 use lockstep_api::parse::media_type::MediaType;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    BeginFile, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, MimeType, PlaceFile, Proof, ReadFilePart,
-    ReadFilePlace, slack,
+    BeginFile, Called, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, MimeType, PlaceFile, Proof,
+    ReadFilePart, ReadFilePlace, slack,
 };
 use serde_json::{Value, json};
 
@@ -31,6 +31,14 @@ const TYPES: [(&str, &str); 7] = [
 
 fn unknown() -> SlackError {
     SlackError::because("file_not_found", "use the `file_id` of files.getUploadURLExternal, after the upload")
+}
+
+/// Titles are plain text, and often come from users. A name in code mentions nobody.
+fn without_alerts(titles: String) -> String {
+    if Called::default().includes(&Called::of(&titles)) {
+        return titles;
+    }
+    format!("`{}`", titles.replace('`', "'").replace(char::is_control, " ").trim())
 }
 
 impl SlackRequest<'_> {
@@ -104,7 +112,7 @@ impl SlackRequest<'_> {
 
     /// Posts one message with the files. A repeated request posts no second one.
     async fn share(&self, channel: &ChannelName, files: &mut [(FilePlace, String)]) -> Result<Timestamp, SlackError> {
-        let titles = Vec::from_iter(files.iter().map(|(_, title)| title.as_str())).join(", ");
+        let titles = without_alerts(Vec::from_iter(files.iter().map(|(_, title)| title.as_str())).join(", "));
         let comment = self.parameters.text("initial_comment").filter(|comment| !comment.trim().is_empty());
         let mut sent = Parameters(self.parameters.0.clone());
         sent.0.insert("text".to_owned(), comment.unwrap_or(&titles).into());

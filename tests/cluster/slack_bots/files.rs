@@ -82,6 +82,17 @@ fn a_token_that_only_posts_repeats_a_broken_upload_as_a_form() {
     );
 }
 
+#[test]
+fn a_title_mentions_nobody() {
+    let team = Team::start();
+    for (title, text) in [("report", "report"), ("@channel `x`\n@bob", "`@channel 'x' @bob`")] {
+        let shared = json!({ "files": [{ "id": team.upload("abc"), "title": title }], "channel_id": "general" });
+        call(&team.cluster, &team.bot, COMPLETE, shared);
+        let newest = Request::new("GET", "/v1/channels/general/messages?limit=1").with("Authorization", &team.bot);
+        assert_eq!(team.cluster.insist(&newest).json["messages"][0]["text"], text);
+    }
+}
+
 #[actix_rt::test]
 async fn a_file_is_private_until_its_uploader_shares_it_once() {
     let team = Team::start();
