@@ -34,11 +34,15 @@ pub enum SocketRequest {
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum SocketReply {
-    /// The socket has finished with all its events except `unfinished`. Of those, the app never acknowledged `given_up`.
+    /// The ids of the events that were finished since the last such reply.
     Events {
-        unfinished: Vec<u64>,
+        acknowledged: Vec<u64>,
         given_up: Vec<u64>,
         is_open: bool,
+        /// Further events must wait.
+        is_full: bool,
+        /// The app has long acknowledged nothing, so another socket may do better.
+        is_stalled: bool,
     },
     /// The payload of the acknowledgement. It may be empty.
     Acknowledged(String),

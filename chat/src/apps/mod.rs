@@ -17,6 +17,7 @@ use crate::table::overlay::{Overlay, decode};
 use crate::types::names::{Label, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// How long the state of the job shows a gap.
 const GAP_SHOWN_US: u64 = 24 * 3_600 * 1_000_000;
@@ -49,7 +50,7 @@ pub struct AppProgress {
     /// The time of the last event before `position`.
     pub through: Timestamp,
     /// The ids of later events that the app has, too.
-    pub finished: Vec<u64>,
+    pub finished: BTreeSet<u64>,
     /// Whether events wait because the app cannot be reached.
     pub is_waiting: bool,
     pub trouble: Option<Trouble>,

@@ -211,7 +211,7 @@ impl Operation for SaveAppProgress {
     type Output = Done;
 
     fn text_bytes(&self) -> usize {
-        self.apps.iter().map(|(.., progress)| size_of_val(progress.finished.as_slice())).sum()
+        self.apps.iter().map(|(.., progress)| progress.finished.len() * size_of::<u64>()).sum()
     }
 
     fn request_identity(&self) -> Vec<u8> {

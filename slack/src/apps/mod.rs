@@ -12,6 +12,7 @@ pub mod manifest;
 mod outbox;
 pub mod settings;
 pub(crate) mod socket;
+mod unacknowledged;
 
 pub use delivery::deliver_events;
 

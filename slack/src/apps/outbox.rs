@@ -8,12 +8,15 @@ use std::collections::VecDeque;
 /// A burst takes no further frame once it has this many frames or bytes.
 const BURST_FRAMES: usize = 100;
 const BURST_BYTES: usize = 128 << 10;
+/// Further events wait in the store, where they follow changes of rights and texts.
+const WAITING_BYTES: usize = 512 << 10;
 
-/// The kind of a waiting text. The strings are ids of envelopes.
+/// The kind of a waiting text.
 pub(super) enum Kind {
+    /// With the id of its envelope.
     Interaction(String),
-    /// The text is only the payload.
-    Event(String),
+    /// With the id of the event. The text is only the payload.
+    Event(u64),
     Repeat,
 }
 
@@ -34,8 +37,8 @@ impl Outbox {
         self.bytes
     }
 
-    pub(super) fn has_events(&self) -> bool {
-        !self.events.is_empty()
+    pub(super) fn is_full(&self) -> bool {
+        self.bytes >= WAITING_BYTES
     }
 
     pub(super) fn push(&mut self, kind: Kind, text: String) {

@@ -1,10 +1,10 @@
 //! One socket of an app. It passes on the events and interactions that any gateway hands to it.
 //!
-//! Bolt acknowledges no event that it has no listener for. So later events do not wait for an acknowledgement.
+//! Not here: the pace of the frames (`outbox.rs`), and the rules for events without an answer (`unacknowledged.rs`).
 
 use super::app::{ANSWER_BYTES_MAX, App, PATIENCE, app_id};
 use super::outbox::{Kind, Outbox};
-use crate::methods::envelopes::Envelopes;
+use super::unacknowledged::Unacknowledged;
 use actix_http::ws::CloseCode;
 use lockstep_api::error::{ApiError, Failure};
 use lockstep_api::events::{StreamItem, Subscription};
@@ -19,7 +19,8 @@ use lockstep_protocol::operation::{ChannelName, CheckWriter, OperationError, Rea
 use serde::Deserialize;
 use serde_json::json;
 use serde_json::value::RawValue;
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
+use std::mem::take;
 use std::time::{Duration, Instant};
 use tokio::time::{interval, interval_at, timeout};
 
@@ -31,8 +32,6 @@ const PING: Duration = Duration::from_secs(4);
 const SILENCE_MAX: Duration = Duration::from_secs(30);
 /// A closed socket still reports its last acknowledgements for this time. Those events are then not repeated.
 const LINGER: Duration = Duration::from_secs(5);
-/// Repeats can wait in the outbox. So the app has this time after the last one was written.
-const REPEAT_PAUSE: Duration = Duration::from_secs(5);
 
 #[derive(Deserialize)]
 struct Acknowledgement<'a> {
@@ -46,12 +45,11 @@ pub(crate) struct AppSocket {
     writer: Writer,
     hello: String,
     outbox: Outbox,
-    /// Those that were written.
-    envelopes: Envelopes,
-    repeated_at: Option<Instant>,
-    /// The envelope of each event that is not finished.
-    events: HashMap<u64, String>,
-    given_up: Vec<u64>,
+    unacknowledged: Unacknowledged,
+    /// The events from their request to the report of their end. A new courier hands them over again.
+    events: HashSet<u64>,
+    /// Not reported yet.
+    acknowledged: Vec<u64>,
     /// The calls that wait for an acknowledgement, by envelope.
     interactions: HashMap<String, (u64, Instant)>,
     claim: Claim,
@@ -74,19 +72,9 @@ impl AppSocket {
     pub(crate) fn new(api: &ClientApi, me: &UserName, writer: Writer, claim: Claim) -> Self {
         let (line, count) = (api.signals.add_socket(me.clone()), api.signals.sockets_of(me).len());
         let hello = json!({ "type": "hello", "num_connections": count, "connection_info": { "app_id": app_id(me) } });
-        let (outbox, envelopes, repeated_at, events, given_up, interactions) = Default::default();
-        Self {
-            line,
-            writer,
-            hello: hello.to_string(),
-            outbox,
-            envelopes,
-            repeated_at,
-            events,
-            given_up,
-            interactions,
-            claim,
-        }
+        let (outbox, events, acknowledged, interactions) = Default::default();
+        let (hello, unacknowledged) = (hello.to_string(), Unacknowledged::new());
+        Self { line, writer, hello, outbox, unacknowledged, events, acknowledged, interactions, claim }
     }
 
     /// `session` only tells when the token is revoked, or when the gateway stops.
@@ -100,10 +88,7 @@ impl AppSocket {
     async fn linger(&mut self) {
         while let Some((call, request)) = self.line.requests.recv().await {
             match request {
-                SocketRequest::Events(events) => {
-                    self.events.extend(events.into_iter().map(|(id, _)| (id, String::new())));
-                    self.report(call, false);
-                }
+                SocketRequest::Events(_) => self.report(call, None),
                 SocketRequest::Interaction { .. } => self.line.reply(call, SocketReply::Closed),
             }
         }
@@ -116,9 +101,9 @@ impl AppSocket {
     ) -> Result<Option<CloseCode>, Closed> {
         let (mut items, mut tick, mut ping) =
             (Vec::new(), interval(TICK), interval_at((Instant::now() + PING).into(), PING));
-        self.writer.text(std::mem::take(&mut self.hello)).await?;
+        self.writer.text(take(&mut self.hello)).await?;
         loop {
-            self.claim.set(self.envelopes.bytes() + self.outbox.bytes());
+            self.claim.set(self.unacknowledged.bytes() + self.outbox.bytes());
             self.flush(reader.last_pong()).await?;
             tokio::select! {
                 biased;
@@ -143,7 +128,7 @@ impl AppSocket {
                     true => return Ok(Some(CloseCode::Away)),
                     false => self.tick(reader.heard_at),
                 },
-                Some((call, request)) = self.line.requests.recv() => self.pass_on(call, request),
+                Some((call, request)) = self.line.requests.recv() => self.pass_on(call, request, reader.heard_at),
             }
         }
     }
@@ -152,10 +137,8 @@ impl AppSocket {
         self.interactions.retain(|_, (_, at)| at.elapsed() < PATIENCE);
         self.outbox.expire(|id| self.interactions.contains_key(id));
         while let Some((kind, mut text)) = self.outbox.pop(last_pong) {
-            match kind {
-                Kind::Event(envelope) => text = self.envelopes.add(envelope, text, Instant::now()),
-                Kind::Repeat => self.repeated_at = Some(Instant::now()),
-                Kind::Interaction(_) => {}
+            if let Kind::Event(id) = kind {
+                text = self.unacknowledged.add(id, text, Instant::now());
             }
             self.writer.text(text).await?;
         }
@@ -165,17 +148,12 @@ impl AppSocket {
         Ok(())
     }
 
+    /// The clock for repeats and for giving up is `heard_at`. So a frozen app uses up no tries.
     fn tick(&mut self, heard_at: Instant) {
         self.line.announce(true);
-        // A waiting event has no envelope yet, and would count as given up.
-        if self.outbox.has_events() || self.repeated_at.is_some_and(|at| heard_at < at + REPEAT_PAUSE) {
-            return;
-        }
-        // The envelopes' clock stands while the app is silent. So a frozen app uses up no tries.
-        for again in self.envelopes.overdue(heard_at) {
+        for again in self.unacknowledged.repeats(heard_at) {
             self.outbox.push(Kind::Repeat, again);
         }
-        self.given_up.extend(self.events.extract_if(|_, envelope| !self.envelopes.has(envelope)).map(|(id, _)| id));
     }
 
     fn hear(&mut self, message: &[u8]) {
@@ -184,28 +162,32 @@ impl AppSocket {
             let text = payload.map_or("", RawValue::get);
             self.line
                 .reply(call, SocketReply::Acknowledged(text[..text.ceil_char_boundary(ANSWER_BYTES_MAX)].to_owned()));
-        } else if self.envelopes.has(&envelope_id) {
-            self.envelopes.advance(&envelope_id, Instant::now());
-            self.events.retain(|_, envelope| *envelope != envelope_id);
+        } else {
+            self.acknowledged.extend(self.unacknowledged.acknowledge(&envelope_id, Instant::now()));
         }
     }
 
-    fn report(&mut self, call: u64, is_open: bool) {
-        let (unfinished, given_up) = (self.events.keys().copied().collect(), std::mem::take(&mut self.given_up));
-        self.line.reply(call, SocketReply::Events { unfinished, given_up, is_open });
+    /// A closed socket has no `heard_at`, and gives nothing up.
+    fn report(&mut self, call: u64, heard_at: Option<Instant>) {
+        let (acknowledged, now) = (take(&mut self.acknowledged), Instant::now());
+        let given_up = Vec::from_iter(std::iter::from_fn(|| self.unacknowledged.give_up(heard_at?)));
+        for id in acknowledged.iter().chain(&given_up) {
+            self.events.remove(id);
+        }
+        let is_full = self.outbox.is_full() || self.unacknowledged.is_full(now);
+        let (is_open, is_stalled) = (heard_at.is_some(), self.unacknowledged.is_stalled(now));
+        self.line.reply(call, SocketReply::Events { acknowledged, given_up, is_open, is_full, is_stalled });
     }
 
-    fn pass_on(&mut self, call: u64, request: SocketRequest) {
+    fn pass_on(&mut self, call: u64, request: SocketRequest, heard_at: Instant) {
         match request {
             SocketRequest::Events(events) => {
                 for (id, payload) in events {
-                    self.events.entry(id).or_insert_with(|| {
-                        let envelope = fresh_key();
-                        self.outbox.push(Kind::Event(envelope.clone()), payload);
-                        envelope
-                    });
+                    if self.events.insert(id) {
+                        self.outbox.push(Kind::Event(id), payload);
+                    }
                 }
-                self.report(call, true);
+                self.report(call, Some(heard_at));
             }
             SocketRequest::Interaction { kind, payload } => {
                 let id = fresh_key();

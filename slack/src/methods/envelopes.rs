@@ -7,16 +7,12 @@ use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 /// How long a client may take for an acknowledgement.
-const TIMEOUT: Duration = Duration::from_secs(5);
+pub const TIMEOUT: Duration = Duration::from_secs(5);
 /// The most attempts to send one event.
-const TRIES_MAX: u32 = 4;
-/// How long an app may work on one event, while later ones wait in its own queue.
-const WORK_MAX: Duration = Duration::from_secs(120);
+pub const TRIES_MAX: u32 = 4;
 const OVERHEAD_BYTES: usize = 200;
 
-struct Envelope {
-    /// Envelopes are resent in their first order.
-    number: u64,
+pub struct Envelope {
     /// As text, because parsed JSON can take a hundred times as much memory.
     payload: String,
     sent_at: Instant,
@@ -24,16 +20,36 @@ struct Envelope {
 }
 
 impl Envelope {
-    fn bytes(&self) -> usize {
+    pub fn new(payload: String, sent_at: Instant) -> Self {
+        Self { payload, sent_at, tries: 1 }
+    }
+
+    /// The approximate memory use.
+    pub fn bytes(&self) -> usize {
         OVERHEAD_BYTES + self.payload.capacity()
     }
 
-    fn text(&self, id: &str) -> String {
+    pub fn text(&self, id: &str) -> String {
         let (payload, retries) = (&self.payload, self.tries - 1);
         let reason = if retries > 0 { "timeout" } else { "" };
         format!(
             r#"{{"type":"events_api","envelope_id":"{id}","accepts_response_payload":false,"payload":{payload},"retry_attempt":{retries},"retry_reason":"{reason}"}}"#
         )
+    }
+
+    /// Whether the time for the last try is over.
+    pub fn is_due(&self, now: Instant) -> bool {
+        now >= self.sent_at + TIMEOUT
+    }
+
+    pub fn has_tries(&self) -> bool {
+        self.tries < TRIES_MAX
+    }
+
+    /// Returns the text for the next try.
+    pub fn repeat(&mut self, id: &str, now: Instant) -> String {
+        (self.sent_at, self.tries) = (now, self.tries + 1);
+        self.text(id)
     }
 }
 
@@ -53,34 +69,24 @@ pub fn callback(event: &Value, id: &str, user_id: &str) -> Value {
     })
 }
 
-/// The envelopes of one socket that wait for an acknowledgement.
+/// The envelopes that wait for an acknowledgement, at the socket of a token without an app.
 #[derive(Default)]
 pub struct Envelopes {
-    by_id: HashMap<String, Envelope>,
+    /// Each with a number, because envelopes are resent in their first order.
+    by_id: HashMap<String, (u64, Envelope)>,
     bytes: usize,
     count: u64,
-    /// The highest number that an app has acknowledged, and the time of its last acknowledgement.
-    progress: Option<(u64, Instant)>,
 }
 
 impl Envelopes {
-    /// Puts an event in an envelope. `user_id` is the app's own user.
+    /// Puts an event in an envelope, and returns its text. `user_id` is the reader.
     pub fn wrap(&mut self, event: &Value, user_id: &str, now: Instant) -> String {
         let id = fresh_key();
         let payload = callback(event, &id.replace('-', "").to_ascii_uppercase(), user_id).to_string();
-        self.add(id, payload, now)
-    }
-
-    pub fn has(&self, id: &str) -> bool {
-        self.by_id.contains_key(id)
-    }
-
-    /// Returns the text of the new envelope.
-    pub fn add(&mut self, id: String, payload: String, now: Instant) -> String {
-        let envelope = Envelope { number: self.count, payload, sent_at: now, tries: 1 };
+        let envelope = Envelope::new(payload, now);
         let text = envelope.text(&id);
         (self.bytes, self.count) = (self.bytes + envelope.bytes(), self.count + 1);
-        self.by_id.insert(id, envelope);
+        self.by_id.insert(id, (self.count, envelope));
         text
     }
 
@@ -90,30 +96,16 @@ impl Envelopes {
     }
 
     pub fn acknowledge(&mut self, id: &str) {
-        self.bytes -= self.by_id.remove(id).map_or(0, |envelope| envelope.bytes());
-    }
-
-    /// Like `acknowledge`, for an app that may work through a backlog. Later envelopes then use up no tries.
-    pub fn advance(&mut self, id: &str, now: Instant) {
-        if let Some(&Envelope { number, .. }) = self.by_id.get(id) {
-            self.progress = Some((self.progress.map_or(number, |(reached, _)| reached.max(number)), now));
-            self.acknowledge(id);
-        }
+        self.bytes -= self.by_id.remove(id).map_or(0, |(_, envelope)| envelope.bytes());
     }
 
     /// The envelopes to resend now.
     pub fn overdue(&mut self, now: Instant) -> Vec<String> {
-        let reached = self.progress.filter(|(_, at)| now < *at + WORK_MAX).map_or(u64::MAX, |(number, _)| number);
-        let is_due = |envelope: &Envelope| envelope.number < reached && now >= envelope.sent_at + TIMEOUT;
-        self.by_id.retain(|_, envelope| envelope.tries < TRIES_MAX || !is_due(envelope));
-        self.bytes = self.by_id.values().map(Envelope::bytes).sum();
-        let mut overdue = Vec::from_iter(self.by_id.iter_mut().filter(|(_, one)| is_due(one)));
-        overdue.sort_unstable_by_key(|(_, envelope)| envelope.number);
-        let again = overdue.into_iter().map(|(id, envelope)| {
-            (envelope.sent_at, envelope.tries) = (now, envelope.tries + 1);
-            envelope.text(id)
-        });
-        again.collect()
+        self.by_id.retain(|_, (_, envelope)| envelope.has_tries() || !envelope.is_due(now));
+        self.bytes = self.by_id.values().map(|(_, envelope)| envelope.bytes()).sum();
+        let mut overdue = Vec::from_iter(self.by_id.iter_mut().filter(|(_, (_, envelope))| envelope.is_due(now)));
+        overdue.sort_unstable_by_key(|(_, (number, _))| *number);
+        overdue.into_iter().map(|(id, (_, envelope))| envelope.repeat(id, now)).collect()
     }
 }
 
@@ -138,18 +130,6 @@ mod tests {
         }
         assert!(envelopes.overdue(begun + TRIES_MAX * TIMEOUT).is_empty());
         assert_eq!(envelopes.bytes(), 0);
-    }
-
-    #[test]
-    fn an_event_in_the_queue_of_a_working_app_uses_up_no_tries() {
-        let (mut envelopes, begun) = (Envelopes::default(), Instant::now());
-        for id in ["skipped", "done", "queued"] {
-            envelopes.add(id.to_owned(), "{}".to_owned(), begun);
-        }
-        envelopes.advance("done", begun);
-        assert_eq!([1, 2, 3, 4].map(|n| envelopes.overdue(begun + n * TIMEOUT).len()), [1, 1, 1, 0]);
-        assert_eq!(["skipped", "queued"].map(|id| envelopes.has(id)), [false, true]);
-        assert_eq!(envelopes.overdue(begun + WORK_MAX).len(), 1);
     }
 
     #[test]

@@ -10,7 +10,7 @@ use crate::inbox::Person;
 use crate::push::job;
 use crate::slack::SMALL;
 use serde_json::json;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const CHANNELS: [&str; 4] = ["one", "two", "three", "four"];
 
@@ -129,6 +129,39 @@ fn a_socket_gets_the_next_burst_only_after_its_pong() {
     assert!(heard <= 14, "{heard} events came without a pong");
     app.state().skips_pongs = false;
     assert_eq!(app.texts_through(&texts[29]), texts);
+}
+
+#[test]
+fn unacknowledged_events_hold_up_no_later_ones_and_all_go_to_the_next_socket() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, silent) =
+        (Person(&cluster, &tokens["admin"]), Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports));
+    say(&ada, "general", "acknowledged");
+    silent.texts_through("acknowledged");
+    silent.state().is_silent = true;
+    // More than the socket keeps in its memory.
+    let texts = Vec::from_iter((0..130).map(|n| format!("{n} {}", "x".repeat(39_000))));
+    for said in &texts {
+        say(&ada, "general", said);
+    }
+    silent.texts_through(&texts[129]);
+    silent.state().is_down = true;
+    let (mut heard, mut seen) = (silent.connect(&cluster.client_ports).texts_through(&texts[129]), BTreeSet::new());
+    heard.retain(|text| seen.insert(text.clone()));
+    assert!(heard.ends_with(&texts), "the next socket got {} events", heard.len());
+}
+
+#[test]
+#[ignore = "waits two minutes for an acknowledgement"]
+fn the_events_of_a_stalled_socket_go_to_a_newer_one() {
+    let (cluster, tokens) = closed(SMALL);
+    let stalled = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);
+    stalled.state().is_silent = true;
+    say(&Person(&cluster, &tokens["admin"]), "general", "hello");
+    stalled.texts_through("hello");
+    let newer = stalled.connect(&cluster.client_ports);
+    std::thread::sleep(std::time::Duration::from_secs(100)); // `eventually` waits less than two minutes.
+    assert_eq!(newer.texts_through("hello"), ["hello"]);
 }
 
 #[test]

@@ -29,6 +29,8 @@ pub struct State {
     pub skipped_pongs: usize,
     /// The program holds back its acknowledgements.
     pub is_slow: bool,
+    /// The program acknowledges no event, but reads on.
+    pub is_silent: bool,
 }
 
 #[derive(Clone)]
@@ -98,11 +100,11 @@ impl Program {
         self.state().heard.iter().rfind(|one| one["event"].is_null()).cloned().unwrap_or_default()
     }
 
-    /// `None` for the text "fails".
+    /// `None` for the text "fails", and while the program is silent.
     fn hear(&self, payload: Value) -> Option<Value> {
         let (mut state, event) = (self.state(), &payload["event"]);
         let answer = if event.is_null() { state.answer.take() } else { Value::Null };
-        let fails = event["text"] == "fails" || payload["text"] == "fails";
+        let fails = event["text"] == "fails" || payload["text"] == "fails" || state.is_silent;
         state.heard.push(payload);
         drop(state);
         eventually("the end of the delay", || (!self.state().is_slow).then_some(()));

@@ -17,9 +17,6 @@ use std::time::Duration;
 /// A batch takes no further change once it has this many events or bytes.
 const BATCH_EVENTS: usize = 100;
 const BATCH_BYTES: usize = 256 << 10;
-/// The same limits for all changes after the oldest unfinished one.
-const WINDOW_CHANGES: usize = 1_000;
-const WINDOW_BYTES: usize = 4 << 20;
 /// Lets events gather, so that a busy cluster is not read once for each post.
 const PAUSE: Duration = Duration::from_millis(25);
 
@@ -32,7 +29,6 @@ pub(super) struct Event {
 /// The events of one change.
 struct Sent {
     ids: Vec<u64>,
-    bytes: usize,
     /// Where the app stands when these events are finished.
     end: (Position, Timestamp),
 }
@@ -47,6 +43,7 @@ pub(super) struct Backlog<'a> {
     through: Timestamp,
     /// Changes up to this time are left out.
     skips_through: Timestamp,
+    /// From the oldest unfinished change on. A socket bounds it by giving events up.
     window: VecDeque<Sent>,
     is_behind: bool,
 }
@@ -64,12 +61,6 @@ impl<'a> Backlog<'a> {
     pub(super) async fn next(&mut self, wait: Duration) -> Result<Vec<Event>, String> {
         self.advance();
         tokio::time::sleep(PAUSE).await;
-        if self.window.len() >= WINDOW_CHANGES
-            || self.window.iter().map(|sent| sent.bytes).sum::<usize>() >= WINDOW_BYTES
-        {
-            tokio::time::sleep(wait).await;
-            return Ok(Vec::new());
-        }
         match self.api.gateway.feed(Consumer::App, self.after, wait).await {
             Some(Feed::Page(page)) => {
                 return self
@@ -98,23 +89,24 @@ impl<'a> Backlog<'a> {
         (self.after, self.skips_through) = (None, self.through);
     }
 
-    fn advance(&mut self) {
+    /// Moves the app's position over the finished events.
+    pub(super) fn advance(&mut self) {
         let progress = &mut *self.progress.borrow_mut();
         while let Some(sent) = self.window.pop_front_if(|sent| sent.ids.iter().all(|id| progress.finished.contains(id)))
         {
-            progress.finished.retain(|id| !sent.ids.contains(id));
+            for id in &sent.ids {
+                progress.finished.remove(id);
+            }
             (progress.position, progress.through) = (sent.end.0.to_string(), sent.end.1);
         }
     }
 
     fn pass(&mut self, position: Position, events: &[Event]) {
-        let (end, bytes) = ((position, self.through), events.iter().map(|event| event.payload.len()).sum());
+        let end = (position, self.through);
         self.after = Some(position);
         match self.window.back_mut() {
             Some(last) if events.is_empty() => last.end = end,
-            Some(_) | None => {
-                self.window.push_back(Sent { ids: events.iter().map(|event| event.id).collect(), bytes, end })
-            }
+            Some(_) | None => self.window.push_back(Sent { ids: events.iter().map(|event| event.id).collect(), end }),
         }
     }
 

@@ -15,13 +15,14 @@ use lockstep_protocol::operation::{AppProgress, JobName, Trouble};
 use std::cell::{OnceCell, RefCell};
 use std::collections::HashSet;
 use std::convert::Infallible;
+use std::iter::repeat;
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
 const FEED_WAIT: Duration = Duration::from_secs(1);
-/// How often a socket is asked for its acknowledgements, and the first pause after a failure.
+/// How often a busy socket is asked for its acknowledgements, and the first pause after a failure.
 const POLL: Duration = Duration::from_millis(200);
 const PAUSE_MAX: Duration = Duration::from_secs(10);
 /// The unsent events of an older batch are read again, because rights and texts may have changed.
@@ -83,7 +84,7 @@ impl Courier {
 
     fn finish(&self, id: u64, is_given_up: bool) {
         let (progress, Counts { sent, failed, given_up, .. }) = (&mut *self.progress.borrow_mut(), self.counts());
-        progress.finished.push(id);
+        progress.finished.insert(id);
         if is_given_up {
             given_up.fetch_add(1, Relaxed);
             failed.fetch_add(1, Relaxed);
@@ -95,25 +96,40 @@ impl Courier {
 
     /// All unfinished events are at one socket. So they arrive in order.
     async fn over_socket(&self, mut backlog: Backlog<'_>) -> Result<Infallible, String> {
-        let (mut sent, mut socket) = (Vec::new(), None);
+        let (mut sent, mut socket, mut is_busy, mut must_wait) = (HashSet::new(), None, false, false);
         loop {
-            let batch = backlog.next(if sent.is_empty() { FEED_WAIT } else { POLL }).await?;
-            if sent.is_empty() {
+            let batch = if must_wait {
+                sleep(POLL).await;
+                backlog.advance();
+                Vec::new()
+            } else {
+                backlog.next(if is_busy { POLL } else { FEED_WAIT }).await?
+            };
+            if sent.is_empty() && !must_wait {
                 socket = self.app.socket(&self.api);
             }
             sent.extend(batch.iter().map(|event| event.id));
-            if sent.is_empty() {
+            is_busy = !batch.is_empty();
+            if sent.is_empty() && !must_wait {
                 continue;
             }
             let request = SocketRequest::Events(batch.into_iter().map(|event| (event.id, event.payload)).collect());
             let reply = self.api.signals.ask_socket(socket.ok_or(NO_SOCKET)?, request, PATIENCE).await;
-            let Some(SocketReply::Events { unfinished, given_up, is_open }) = reply else {
+            let Some(SocketReply::Events { acknowledged, given_up, is_open, is_full, is_stalled }) = reply else {
                 return Err("its socket does not answer".to_owned());
             };
-            let unfinished = HashSet::<u64>::from_iter(unfinished);
-            sent.extract_if(.., |id| !unfinished.contains(id)).for_each(|id| self.finish(id, given_up.contains(&id)));
+            (is_busy, must_wait) = (is_busy || !acknowledged.is_empty(), is_open && is_full);
+            // Some may be from an earlier courier. The backlog then leaves them out.
+            for (id, is_given_up) in acknowledged.iter().zip(repeat(false)).chain(given_up.iter().zip(repeat(true))) {
+                sent.remove(id);
+                self.finish(*id, is_given_up);
+            }
             if !is_open && !sent.is_empty() {
                 return Err(NO_SOCKET.to_owned());
+            }
+            if is_stalled && self.app.socket(&self.api).is_some_and(|newest| Some(newest) != socket) {
+                backlog.rewind();
+                (sent, must_wait) = Default::default();
             }
             let progress = &mut *self.progress.borrow_mut();
             (progress.is_waiting, progress.trouble) = (false, None);

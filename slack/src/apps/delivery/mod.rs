@@ -18,6 +18,8 @@ use tokio::task::JoinSet;
 
 /// How often the job reads the apps and stores its progress. After a crash, the events of this time come again.
 const INTERVAL: Duration = Duration::from_secs(1);
+/// The most finished events behind an unfinished one that are stored. After a crash, further ones come again.
+const FINISHED_MAX: usize = 4_096;
 
 struct Running {
     stored: StoredApp,
@@ -78,7 +80,8 @@ impl Job<'_> {
         let waiting = self.running.values().filter(|one| one.progress.borrow().is_waiting).count();
         self.lease.counts().retrying.store(waiting as u64, Ordering::Relaxed);
         let changed = self.running.values().filter_map(|Running { stored, progress, .. }| {
-            let now = progress.borrow().clone();
+            let mut now = progress.borrow().clone();
+            now.finished = now.finished.into_iter().take(FINISHED_MAX).collect();
             // The job's own writes move only the position. They must not cause further ones.
             let is_news = AppProgress { position: now.position.clone(), ..stored.progress.clone() } != now;
             is_news.then(|| (stored.record.name.clone(), stored.record.created_at, now))
