@@ -53,7 +53,7 @@ helm install lockstep "${chart[@]}" --wait --timeout 5m
 eventually is_healthy 3 2
 eventually prints 'status 200' get "$url/readyz"
 prints 'status 401' get "$url/v1/channels"
-prints 'status 502' get "$url/metrics"
+prints 'status 404' get "$url/metrics"
 prints 20971520 get "$url/v1/limits"
 prints sesame kubectl exec lockstep-gateway-1 -- cat /etc/lockstep/files/mail-password
 prints 'lockstep_ready 1' kubectl get --raw /api/v1/namespaces/default/pods/lockstep-gateway-1:7201/proxy/metrics

@@ -260,9 +260,10 @@ pub struct WitnessSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MetricsSettings {
-    /// The metrics port, which [`Settings::metrics_listen`] parses. Empty means none. A gateway always serves metrics
-    /// at its client port.
+    /// The metrics port, which [`Settings::metrics_listen`] parses. Empty means none.
     pub listen: String,
+    /// Whether a gateway also serves metrics to its clients.
+    pub at_client_port: bool,
 }
 
 /// The `[logger]` table: diagnostic output.

@@ -120,7 +120,7 @@ pub(super) fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> 
         witness,
         tls: settings.gateway_tls(),
         metrics: settings.metrics_listen(),
-        hides_metrics: false,
+        hides_metrics: !settings.metrics.at_client_port,
         acme: settings.acme(),
     })
 }

@@ -58,7 +58,7 @@ struct Place {
 
 /// Kills all processes on drop. If the test failed, prints their last log lines.
 pub struct Cluster {
-    plan: Plan,
+    pub plan: Plan,
     pub nodes: BTreeMap<u32, Process>,
     pub gateways: Vec<Process>,
     /// One for each gateway.

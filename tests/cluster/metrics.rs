@@ -197,3 +197,12 @@ fn every_metric_is_told(primary: &Page, gateway: &Page) {
         ALL.iter().filter(|family| **family != CERTIFICATE_END).map(|family| family.name).collect();
     assert_eq!(told, listed);
 }
+
+#[test]
+fn a_gateway_can_hide_its_metrics_from_clients() {
+    let mut cluster = Cluster::ready(crate::slack::SMALL);
+    cluster.plan.settings = "[metrics]\nat_client_port = false\n";
+    cluster.add_gateway(false);
+    let status = |gateway| eventually("an answer", || cluster.client(gateway).get("/metrics").ok()).status;
+    assert_eq!([0, 1].map(status), [200, 404]);
+}

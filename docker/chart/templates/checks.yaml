@@ -11,7 +11,7 @@
 {{- end }}
 {{- range $table, $keys := .Values.settings }}
   {{- range $key, $_ := $keys }}
-    {{- if regexMatch "^((node|witness)\\..*|cluster.(seeds|secret_file|tls_.*)|gateway.(name|listen|url|tls_.*)|metrics.listen)$" (print $table "." $key) }}
+    {{- if regexMatch "^((node|witness)\\..*|cluster.(seeds|secret_file|tls_.*)|gateway.(name|listen|url|tls_.*)|metrics\\..*)$" (print $table "." $key) }}
       {{- fail (printf "The chart decides `settings.%s.%s` itself. Remove it from your values." $table $key) }}
     {{- end }}
   {{- end }}

@@ -11,14 +11,6 @@ spec:
 {{- if .Values.ingress.enabled }}
 {{- $host := (urlParse .Values.url).hostname }}
 ---
-# Metrics need no token, and an Ingress cannot refuse a path. So it sends /metrics to a closed port.
-apiVersion: v1
-kind: Service
-metadata: {{- include "lockstep.metadata" (list . "nowhere") | nindent 2 }}
-spec:
-  selector: {{- include "lockstep.selector" (list . "gateway") | nindent 4 }}
-  ports: [{name: http, port: 9}]
----
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: {{- include "lockstep.metadata" (list . "web") | nindent 2 }}
@@ -38,6 +30,5 @@ spec:
     - host: {{ quote $host }}
       http:
         paths:
-          - {path: /metrics, pathType: Prefix, backend: {service: {name: {{ $name }}-nowhere, port: {name: http}}}}
           - {path: /, pathType: Prefix, backend: {service: {name: {{ $name }}-web, port: {name: http}}}}
 {{- end }}
