@@ -20,8 +20,9 @@ use lockstep_protocol::operation::{AddPart, By, Caller, PART_BYTES_MAX, Packed, 
 const PURPOSE: &str = "upload address";
 /// The store removes an incomplete file after the same time.
 const LIFE_US: u64 = 30 * 60 * 1_000_000;
-/// The headers of a form's file must end within this many bytes.
+/// The headers of a form's file must end within this many bytes and fields.
 const HEAD_BYTES_MAX: usize = 64 << 10;
+const FIELDS_MAX: usize = 32;
 
 pub fn code(keys: &MailKeys, caller: &Caller, id: Timestamp, now: Timestamp) -> String {
     keys.seal(PURPOSE, (caller, id, now))
@@ -65,7 +66,13 @@ impl Body {
         let find = |from: usize, wanted: &[u8]| {
             Some(from + self.ahead[from..].windows(wanted.len()).position(|found| found == wanted)? + wanted.len())
         };
-        let start = find(find(0, b"; filename=").unwrap_or(0), b"\r\n\r\n");
+        // Only the head of a field counts. The content may be a mail, which names files, too.
+        let opening = format!("--{boundary}");
+        let heads = std::iter::successors(find(0, opening.as_bytes()), |last| find(*last, opening.as_bytes()))
+            .take(FIELDS_MAX)
+            .filter_map(|head| Some((head, find(head, b"\r\n\r\n")?)));
+        let named = heads.clone().find(|(head, end)| find(*head, b"; filename=").is_some_and(|at| at < *end));
+        let start = named.or_else(|| heads.clone().next()).map(|(_, end)| end);
         self.ahead.advance(
             start.ok_or_else(|| SlackError::because("invalid_form_data", "send the file as the form's first field"))?,
         );

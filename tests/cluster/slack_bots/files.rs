@@ -83,6 +83,14 @@ fn a_token_that_only_posts_repeats_a_broken_upload_as_a_form() {
 }
 
 #[test]
+fn a_field_without_a_file_name_may_contain_one() {
+    let (team, mail) = (Team::start(), "Content-Disposition: attachment; filename=a\r\n\r\ntext");
+    let (_, code) = team.announce(&team.bot, mail.len());
+    let form = format!("--x\r\nContent-Disposition: form-data; name=\"body\"\r\n\r\n{mail}\r\n--x--\r\n");
+    assert_eq!(team.send_bytes(&code, "multipart/form-data; boundary=x", &form), "200 ok");
+}
+
+#[test]
 fn a_title_mentions_nobody() {
     let team = Team::start();
     for (title, text) in [("report", "report"), ("@channel `x`\n@bob", "`@channel 'x' @bob`")] {
