@@ -99,6 +99,12 @@ impl Subject {
         }
     }
 
+    /// Whether [`Self::as_of`] hides the text.
+    pub fn hides_text(&self, event: &Event) -> bool {
+        let is_later_edit = |note: &Note| matches!(note, Note::EditedAt(at) if *at > event.at);
+        matches!(self, Self::Message(message, notes) if message.channel.is_private() && notes.iter().any(is_later_edit))
+    }
+
     /// In a private conversation, hides the content that came after `event`, because a former member can still get
     /// earlier events. The time of a later edit or deletion stays visible.
     ///
@@ -106,10 +112,11 @@ impl Subject {
     /// hidden, because the subject does not tell their state at the time of the event.
     #[must_use]
     pub fn as_of(mut self, event: &Event) -> Self {
+        let hides_text = self.hides_text(event);
         if let Self::Message(message, notes) = &mut self
             && message.channel.is_private()
         {
-            if notes.iter().any(|note| matches!(note, Note::EditedAt(at) if *at > event.at)) {
+            if hides_text {
                 message.text = Text::deleted();
                 notes.retain(|note| !matches!(note, Note::Extras(_)));
             }

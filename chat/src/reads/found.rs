@@ -137,6 +137,7 @@ pub enum Found {
     FilePlace(Box<FilePlace>),
     References(Box<References>),
     Apps(Vec<StoredApp>),
+    JoinTimes(BTreeMap<ChannelName, Timestamp>),
 }
 
 impl Found {
@@ -316,6 +317,7 @@ plain_answers! {
     ChannelKey(ChannelKey),
     Vault(Option<VaultRecord>),
     Apps(Vec<StoredApp>),
+    JoinTimes(BTreeMap<ChannelName, Timestamp>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

@@ -231,6 +231,7 @@ reads! {
     FilePlace(ReadFilePlace) since 10,
     References(ReadReferences) since 10,
     Apps(ReadApps) since 10,
+    JoinTimes(ReadJoinTimes) since 10,
 }
 
 impl Query {

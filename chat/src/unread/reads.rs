@@ -15,8 +15,10 @@ use crate::table::overlay::Overlay;
 use crate::table::{keys, scan};
 use crate::types::model::{Channel, PAGE_MAX};
 use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
 use crate::{channels, threads};
 use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The conversations that a user is in.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -91,6 +93,38 @@ impl Read for ReadMemberships {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ChannelName>, Failure> {
         Ok(memberships::listed(store.kv(), &keys::all_joined(&self.user), JOINED_MAX)?)
+    }
+}
+
+/// When a user joined each of these conversations, or 0 if that is unknown. Leaves out those that the user is not in.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadJoinTimes {
+    pub user: UserName,
+    pub channels: BTreeSet<ChannelName>,
+}
+
+impl Read for ReadJoinTimes {
+    type Output = BTreeMap<ChannelName, Timestamp>;
+
+    const COST: Cost = Cost::Page;
+
+    fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
+        own(caller, &self.user)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        let mut times = BTreeMap::new();
+        for channel in &self.channels {
+            // A removed conversation keeps its members, but is in nobody's list.
+            if store.has(&keys::joined(&self.user, channel))? {
+                times.extend(memberships::joined_at(store, channel, &self.user)?.map(|at| (channel.clone(), at)));
+            }
+        }
+        Ok(times)
     }
 }
 

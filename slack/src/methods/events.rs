@@ -6,9 +6,10 @@ use super::refused::SlackError;
 use super::view::{View, referred};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::feed::{Change, Event, FeedEvent, Subject};
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    AccountChange, By, ChannelEdit, DescribedChannel, Message, Note, ReadChannel, ReadMembers, Referred, TypedRead,
-    UserName, mentioned, slack, thread_of,
+    AccountChange, By, ChannelEdit, DescribedChannel, Message, Note, NotedMessage, ReadChannel, ReadMembers,
+    ReadMessage, Referred, TypedRead, UserName, mentioned, slack, thread_of,
 };
 use serde_json::{Value, json};
 
@@ -22,9 +23,23 @@ async fn read_now<R: TypedRead>(api: &ClientApi, me: &UserName, read: R) -> Resu
     }
 }
 
+/// The message in its state of now. None if it has expired, or if `me` has lost access.
+pub async fn message_now(api: &ClientApi, me: &UserName, id: Timestamp) -> Result<Option<Subject>, SlackError> {
+    match api.service.read(By::trusted(me, ReadMessage { id })).await.map_err(SlackError::from) {
+        Err(refused) if refused.code == "message_not_found" => Ok(None),
+        found => found.map(|NotedMessage { message, notes }| Some(Subject::Message(message, notes))),
+    }
+}
+
 /// The Slack events for one change that `me` may see. Fails if the cluster does not answer.
 pub async fn for_reader(api: &ClientApi, me: &UserName, feed_event: &FeedEvent) -> Result<Vec<Value>, SlackError> {
     let FeedEvent { event, subject, .. } = feed_event;
+    // Bots act on `message` and `app_mention`, and mostly ignore the edit that follows.
+    let edited = match event.message() {
+        Some(id) if subject.hides_text(event) => message_now(api, me, id).await?,
+        Some(_) | None => None,
+    };
+    let subject = edited.as_ref().unwrap_or(subject);
     let wanted = match (&event.change, subject) {
         (_, Subject::Message(message, notes)) => {
             Referred { repliers: [].into(), ..referred([(message.into(), &notes[..])]) }

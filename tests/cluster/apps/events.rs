@@ -2,7 +2,7 @@
 
 use super::program::Program;
 use super::{NONE, private_channel, text};
-use crate::accounts::closed;
+use crate::accounts::{closed, operator};
 use crate::gate::eventually;
 use crate::harness::{DEMO, Plan, gateway_name};
 use crate::http::Request;
@@ -112,6 +112,46 @@ fn an_event_that_the_app_fails_on_does_not_stop_later_ones() {
     assert_eq!(socket.texts_through("next")[0], "fails");
     assert_eq!(web.texts_through("next"), ["fails", "fails", "fails", "fails", "next"]);
     assert!(cluster.gateway_metrics(0).expect("metrics").contains(r#"medium="apps",outcome="given_up"} 1"#));
+}
+
+#[test]
+fn a_waiting_private_mention_keeps_its_text_after_an_edit_and_needs_an_earlier_invitation() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, app) = (Person(&cluster, &tokens["admin"]), Program::add(&cluster, "bot", &[]));
+    let wanted = ["message", "app_mention", "member_joined_channel"].map(|event| ["--event", event]);
+    operator(&cluster, &[&["app", "change", "bot"], wanted.as_flattened()].concat());
+    let private = private_channel(&ada, &[]);
+    say(&ada, &private, "@bot too early");
+    ada.does("POST", &format!("/v1/channels/{private}/members"), &json!({ "handle": "bot" }));
+    let typo = say(&ada, &private, "@bot deploy wbe");
+    ada.does("PATCH", &format!("/v1/messages/{typo}"), &json!({ "text": "@bot deploy web" }));
+    say(&ada, &private, "last");
+    let program = app.connect(&cluster.client_ports);
+    program.texts_through("last");
+    let events = Vec::from_iter(program.state().heard.iter().map(|one| one["event"].clone()));
+    let mentions = Vec::from_iter(events.iter().filter(|one| one["type"] == "app_mention").map(|one| &one["text"]));
+    assert_eq!(mentions, ["<@UBOTZ9Z9Z9> deploy web"]);
+    assert!(events.iter().any(|one| one["type"] == "member_joined_channel"));
+}
+
+#[test]
+fn failing_events_hold_up_no_other_conversation_and_waiting_ones_are_read_again() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    // More than one batch. Each takes 6 s.
+    let failing = Vec::from_iter((0..120).map(|_| say(&ada, "one", "fails")));
+    let [deleted, edited] = ["deleted", "typo"].map(|said| say(&ada, "one", said));
+    say(&ada, "general", "other");
+    web.texts_through("other");
+    ada.does("DELETE", &format!("/v1/messages/{deleted}"), NONE);
+    ada.does("PATCH", &format!("/v1/messages/{edited}"), &json!({ "text": "edited" }));
+    for id in &failing {
+        ada.does("DELETE", &format!("/v1/messages/{id}"), NONE);
+    }
+    say(&ada, "one", "last");
+    let mut heard = web.texts_through("last");
+    heard.retain(|text| text != "fails");
+    assert_eq!(heard, ["other", "edited", "last"]);
 }
 
 #[test]

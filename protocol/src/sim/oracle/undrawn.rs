@@ -78,6 +78,7 @@ macro_rules! reads {
             | Query::PushKey(_)
             | Query::Vault(_)
             | Query::Apps(_)
+            | Query::JoinTimes(_)
             | Query::LinkMails(_)
             | Query::Audience(_)
             | Query::News(_)

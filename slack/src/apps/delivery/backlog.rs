@@ -2,14 +2,14 @@
 //!
 //! Waiting events stay in the store. They are read shortly before they are sent, with the rights and texts of that time.
 
-use crate::apps::app::{App, read_as};
+use super::listener::{Event, Listener, cannot_read};
+use crate::apps::app::App;
 use crate::methods::refused::SlackError;
-use crate::methods::{envelopes, events};
 use lockstep_api::parse::instants::now;
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::feed::{Change, Consumer, Feed, FeedEvent, Page, Position};
+use lockstep_protocol::feed::{Consumer, Feed, Page, Position};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{AppProgress, ChannelName, ReadJobs, ReadMemberships, slack};
+use lockstep_protocol::operation::AppProgress;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -19,12 +19,6 @@ const BATCH_EVENTS: usize = 100;
 const BATCH_BYTES: usize = 256 << 10;
 /// Lets events gather, so that a busy cluster is not read once for each post.
 const PAUSE: Duration = Duration::from_millis(25);
-
-pub(super) struct Event {
-    pub(super) id: u64,
-    pub(super) channel: ChannelName,
-    pub(super) payload: String,
-}
 
 /// The events of one change.
 struct Sent {
@@ -36,6 +30,7 @@ struct Sent {
 pub(super) struct Backlog<'a> {
     api: &'a ClientApi,
     app: &'a App,
+    listener: Listener<'a>,
     progress: &'a RefCell<AppProgress>,
     /// `None` begins with the oldest event that the cluster keeps.
     after: Option<Position>,
@@ -43,7 +38,7 @@ pub(super) struct Backlog<'a> {
     through: Timestamp,
     /// Changes up to this time are left out.
     skips_through: Timestamp,
-    /// From the oldest unfinished change on. A socket bounds it by giving events up.
+    /// From the oldest unfinished change on. The caller bounds it.
     window: VecDeque<Sent>,
     is_behind: bool,
 }
@@ -53,8 +48,18 @@ impl<'a> Backlog<'a> {
         let AppProgress { ref position, through, is_waiting, .. } = *progress.borrow();
         // One operation can make several changes, which have the same time.
         let skips_through = app.record.created_at.max(Timestamp(through.0.saturating_sub(1)));
-        let after = position.parse().ok();
-        Self { api, app, progress, after, through, skips_through, window: VecDeque::new(), is_behind: is_waiting }
+        let (after, listener) = (position.parse().ok(), Listener::new(api, app));
+        Self {
+            api,
+            app,
+            listener,
+            progress,
+            after,
+            through,
+            skips_through,
+            window: VecDeque::new(),
+            is_behind: is_waiting,
+        }
     }
 
     /// Waits up to `wait` for events. The caller adds the id of each to `AppProgress::finished` when the app has it.
@@ -62,16 +67,16 @@ impl<'a> Backlog<'a> {
         self.advance();
         tokio::time::sleep(PAUSE).await;
         match self.api.gateway.feed(Consumer::App, self.after, wait).await {
-            Some(Feed::Page(page)) => {
-                return self
-                    .take(page)
-                    .await
-                    .map_err(|error| format!("the gateway cannot read its events: {}", error.code));
-            }
+            Some(Feed::Page(page)) => return self.take(page).await.map_err(cannot_read),
             Some(Feed::Reset) => self.begin_with_oldest(),
             Some(Feed::Behind | Feed::NoEvents) | None => tokio::time::sleep(4 * PAUSE).await,
         }
         Ok(Vec::new())
+    }
+
+    /// How many changes with events were read from the oldest unfinished one on.
+    pub(super) fn span(&self) -> usize {
+        self.window.len()
     }
 
     /// Begins again at the first unfinished event.
@@ -118,54 +123,20 @@ impl<'a> Backlog<'a> {
             progress.finished.clear();
             progress.trouble.take_if(|_| std::mem::take(&mut progress.is_waiting));
         }
-        let (joined, mut batch) = (self.conversations(&page).await?, Vec::<Event>::new());
+        let (joined, mut batch) = (self.listener.join_times(&page.events).await?, Vec::<Event>::new());
         for change in &page.events {
             if batch.len() >= BATCH_EVENTS
                 || batch.iter().map(|event| event.payload.len()).sum::<usize>() >= BATCH_BYTES
             {
                 return Ok(batch);
             }
-            let events = if self.is_for_app(change, &joined) { self.render(change).await? } else { Vec::new() };
+            let is_new = change.event.at > self.skips_through;
+            let events = if is_new { self.listener.events(change, &joined).await? } else { Vec::new() };
             self.through = self.through.max(change.event.at);
             self.pass(change.id, &events);
             batch.extend(events.into_iter().filter(|event| !self.progress.borrow().finished.contains(&event.id)));
         }
         self.pass(page.through, &[]);
         Ok(batch)
-    }
-
-    /// The bot's conversations, if the page needs them.
-    async fn conversations(&self, page: &Page) -> Result<Vec<ChannelName>, SlackError> {
-        if !page.events.iter().any(|change| change.event.change.channel().is_private()) {
-            return Ok(Vec::new());
-        }
-        // A replica can report an entry before the primary has applied it.
-        while self.api.service.fetch_as_operator(ReadJobs).await?.1.index < page.through.index {
-            tokio::time::sleep(PAUSE).await;
-        }
-        Ok(read_as(self.api, self.app.name(), ReadMemberships { user: self.app.name().clone() }).await?)
-    }
-
-    fn is_for_app(&self, FeedEvent { event, .. }: &FeedEvent, joined: &[ChannelName]) -> bool {
-        let is_own_removal = matches!(&event.change, Change::MemberRemoved { member, .. } if member == self.app.name());
-        let may_read = !event.change.channel().is_private() || joined.contains(event.change.channel());
-        let wants_any = self.app.settings.events.as_ref().is_none_or(|all| !all.is_empty());
-        wants_any && event.at > self.skips_through && (may_read || is_own_removal)
-    }
-
-    async fn render(&self, change: &FeedEvent) -> Result<Vec<Event>, SlackError> {
-        let all = events::for_reader(self.api, self.app.name(), change).await?;
-        let wanted = all.iter().enumerate().filter(|(_, event)| self.app.settings.wants(event));
-        let rendered = wanted.map(|(place, event)| {
-            // An edit can take one of these events away, so the place alone would not be stable.
-            let number = all[..place].iter().filter(|earlier| earlier["type"] == event["type"]).count();
-            let hash = blake3::hash(format!("{} {} {} {number}", change.id, change.event.at, event["type"]).as_bytes());
-            let id = u64::from_be_bytes(std::array::from_fn(|byte| hash.as_bytes()[byte]));
-            let mut payload =
-                envelopes::callback(event, &format!("{id:016X}"), &slack::user_id(self.app.name().as_str()));
-            self.app.address(&mut payload);
-            Event { id, channel: change.event.change.channel().clone(), payload: payload.to_string() }
-        });
-        Ok(rendered.collect())
     }
 }

@@ -1,48 +1,32 @@
 //! Sends the events of one app. After a failure it waits for the app, and begins again at the first unfinished event.
 
-use super::backlog::{Backlog, Event};
+use super::backlog::Backlog;
+use super::lanes::Lanes;
 use crate::apps::app::{App, NO_SOCKET, PATIENCE};
-use crate::apps::endpoint::Endpoint;
 use actix_web::web;
-use futures_util::{StreamExt, stream};
-use lockstep_api::call::bodies::JSON;
 use lockstep_api::outgoing::Counts;
 use lockstep_api::parse::instants::now;
 use lockstep_api::signals::{SocketReply, SocketRequest};
 use lockstep_api::state::ClientApi;
-use lockstep_outgoing::http::Response;
 use lockstep_protocol::operation::{AppProgress, JobName, Trouble};
-use std::cell::{OnceCell, RefCell};
+use std::cell::RefCell;
 use std::collections::HashSet;
 use std::convert::Infallible;
 use std::iter::repeat;
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::time::sleep;
 
-const FEED_WAIT: Duration = Duration::from_secs(1);
+pub(super) const FEED_WAIT: Duration = Duration::from_secs(1);
 /// How often a busy socket is asked for its acknowledgements, and the first pause after a failure.
-const POLL: Duration = Duration::from_millis(200);
+pub(super) const POLL: Duration = Duration::from_millis(200);
 const PAUSE_MAX: Duration = Duration::from_secs(10);
-/// The unsent events of an older batch are read again, because rights and texts may have changed.
-const FRESH_FOR: Duration = Duration::from_secs(2);
-/// How many conversations have a request under way.
-const REQUESTS_MAX: usize = 8;
-/// The pause before each try of an event, while the app itself is up.
-const TRY_PAUSES_S: [u64; 4] = [0, 0, 1, 5];
 
 pub(super) struct Courier {
     pub(super) api: web::Data<ClientApi>,
     pub(super) app: App,
     pub(super) progress: Rc<RefCell<AppProgress>>,
-}
-
-/// Bolt answers "unhandled request" to an event that it has no listener for.
-fn is_final(Response { status, headers, text, .. }: &Response) -> bool {
-    status / 100 == 2
-        || headers.contains_key("x-slack-no-retry")
-        || (*status == 404 && text.contains("unhandled request"))
 }
 
 impl Courier {
@@ -54,7 +38,7 @@ impl Courier {
         loop {
             let backlog = Backlog::new(&self.api, &self.app, &self.progress);
             let mut outcome = match &endpoint {
-                Some(endpoint) => self.over_http(backlog, endpoint).await.map(drop),
+                Some(endpoint) => Lanes::new(&self, endpoint).run(backlog).await,
                 None => self.over_socket(backlog).await.map(drop),
             };
             self.counts().failed.fetch_add(1, Relaxed);
@@ -68,12 +52,12 @@ impl Courier {
         }
     }
 
-    fn counts(&self) -> &Counts {
+    pub(super) fn counts(&self) -> &Counts {
         &self.api.outgoing.counts[JobName::Apps as usize]
     }
 
     /// A lasting cause keeps its first time, so that it causes no further write.
-    fn record(&self, cause: String, is_waiting: bool) {
+    pub(super) fn record(&self, cause: String, is_waiting: bool) {
         let progress = &mut *self.progress.borrow_mut();
         progress.is_waiting = is_waiting;
         if progress.trouble.as_ref().is_none_or(|known| known.cause != cause) {
@@ -82,7 +66,7 @@ impl Courier {
         }
     }
 
-    fn finish(&self, id: u64, is_given_up: bool) {
+    pub(super) fn finish(&self, id: u64, is_given_up: bool) {
         let (progress, Counts { sent, failed, given_up, .. }) = (&mut *self.progress.borrow_mut(), self.counts());
         progress.finished.insert(id);
         if is_given_up {
@@ -134,61 +118,5 @@ impl Courier {
             let progress = &mut *self.progress.borrow_mut();
             (progress.is_waiting, progress.trouble) = (false, None);
         }
-    }
-
-    async fn over_http(&self, mut backlog: Backlog<'_>, endpoint: &Endpoint<'_>) -> Result<Infallible, String> {
-        let mut is_verified = false;
-        loop {
-            let mut batch = backlog.next(FEED_WAIT).await?;
-            if !batch.is_empty() && !std::mem::replace(&mut is_verified, true) {
-                endpoint.verify().await?;
-            }
-            batch.sort_by(|one, other| one.channel.cmp(&other.channel));
-            // A failure lets the requests under way end. Cancelling them would cause repeats.
-            let (failure, read_at) = (OnceCell::new(), Instant::now());
-            let send_all = async |events: &[Event]| {
-                for event in events.iter().take_while(|_| failure.get().is_none()) {
-                    if let Err(cause) = self.post(endpoint, event).await {
-                        failure.get_or_init(|| cause);
-                    } else if read_at.elapsed() > FRESH_FOR {
-                        break;
-                    }
-                }
-            };
-            let conversations = stream::iter(batch.chunk_by(|one, other| one.channel == other.channel));
-            conversations.map(&send_all).buffer_unordered(REQUESTS_MAX).count().await;
-            failure.into_inner().map_or(Ok(()), Err)?;
-            if read_at.elapsed() > FRESH_FOR {
-                backlog.rewind();
-            }
-        }
-    }
-
-    /// An error means that the app is away. A try counts against the event only if the app passes its check afterwards.
-    async fn post(&self, endpoint: &Endpoint<'_>, event: &Event) -> Result<(), String> {
-        let (mut cause, mut reason) = (String::new(), "");
-        for (retries, pause_s) in TRY_PAUSES_S.into_iter().enumerate() {
-            let (number, mut headers) = (retries.to_string(), Vec::new());
-            if retries > 0 {
-                self.counts().failed.fetch_add(1, Relaxed);
-                headers = vec![("x-slack-retry-num", number.as_str()), ("x-slack-retry-reason", reason)];
-                sleep(Duration::from_secs(pause_s)).await;
-            }
-            (cause, reason) = match endpoint.post(JSON, &event.payload, &headers).await {
-                Ok(answer) if is_final(&answer) => {
-                    self.finish(event.id, answer.status >= 300);
-                    return Ok(());
-                }
-                Ok(answer) if answer.status == 429 => {
-                    return Err(format!("it answers with status {}", answer.status));
-                }
-                Ok(answer) => (format!("it answers with status {}", answer.status), "http_error"),
-                Err(cause) => (cause, "http_timeout"),
-            };
-            endpoint.verify().await?;
-        }
-        self.finish(event.id, true);
-        self.record(format!("an event was given up after four tries: {cause}"), false);
-        Ok(())
     }
 }

@@ -2,6 +2,8 @@
 
 mod backlog;
 mod courier;
+mod lanes;
+mod listener;
 
 use actix_web::web;
 use courier::Courier;

@@ -1,0 +1,145 @@
+//! Sends events over HTTP. Each conversation has a lane, so one that is slow or failing holds up no other.
+
+use super::backlog::Backlog;
+use super::courier::{Courier, FEED_WAIT, POLL};
+use super::listener::{Event, Listener, cannot_read};
+use crate::apps::endpoint::Endpoint;
+use futures_util::{StreamExt, stream};
+use lockstep_api::call::bodies::JSON;
+use lockstep_outgoing::http::Response;
+use lockstep_protocol::feed::FeedEvent;
+use lockstep_protocol::operation::ChannelName;
+use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::{HashMap, VecDeque};
+use std::rc::Rc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::{Duration, Instant};
+use tokio::sync::Semaphore;
+use tokio::time::sleep;
+
+/// An older payload is read again, because rights and texts may have changed.
+const FRESH_FOR: Duration = Duration::from_secs(2);
+const REQUESTS_MAX: usize = 8;
+/// Reading stops at this many conversations with waiting events, or this many changes after the oldest waiting one.
+const LANES_MAX: usize = 100;
+const SPAN_MAX: usize = 10_000;
+/// The pause before each try of an event, while the app itself is up.
+const TRY_PAUSES_S: [u64; 4] = [0, 0, 1, 5];
+
+struct Waiting {
+    id: u64,
+    change: Rc<FeedEvent>,
+    /// With the time of its reading. Only the first event of a lane keeps it, which bounds the memory.
+    payload: Option<(String, Instant)>,
+}
+
+pub(super) struct Lanes<'a> {
+    courier: &'a Courier,
+    endpoint: &'a Endpoint<'a>,
+    listener: Listener<'a>,
+    /// A conversation is here while its lane runs.
+    waiting: RefCell<HashMap<ChannelName, VecDeque<Waiting>>>,
+    requests: Semaphore,
+    is_verified: Cell<bool>,
+    /// It lets the requests under way end. Cancelling them would cause repeats.
+    failure: OnceCell<String>,
+}
+
+/// Bolt answers "unhandled request" to an event that it has no listener for.
+fn is_final(Response { status, headers, text, .. }: &Response) -> bool {
+    status / 100 == 2
+        || headers.contains_key("x-slack-no-retry")
+        || (*status == 404 && text.contains("unhandled request"))
+}
+
+impl<'a> Lanes<'a> {
+    pub(super) fn new(courier: &'a Courier, endpoint: &'a Endpoint<'a>) -> Self {
+        let (listener, requests) = (Listener::new(&courier.api, &courier.app), Semaphore::new(REQUESTS_MAX));
+        let (waiting, is_verified, failure) = Default::default();
+        Self { courier, endpoint, listener, waiting, requests, is_verified, failure }
+    }
+
+    /// Ends only with an error, which means that the app or the cluster is away.
+    pub(super) async fn run(self, backlog: Backlog<'_>) -> Result<(), String> {
+        let opened = stream::unfold(backlog, async |mut backlog| {
+            let read = self.read(&mut backlog).await;
+            self.unless_failed(read).map(|opened| (stream::iter(opened), backlog))
+        });
+        opened.flatten().for_each_concurrent(LANES_MAX, |channel| self.drain(channel)).await;
+        self.failure.into_inner().map_or(Ok(()), Err)
+    }
+
+    /// None after any failure.
+    fn unless_failed<T>(&self, outcome: Result<T, String>) -> Option<T> {
+        outcome.map_err(|cause| self.failure.get_or_init(|| cause)).ok().filter(|_| self.failure.get().is_none())
+    }
+
+    /// Queues the next events. Returns the conversations that need a new lane.
+    async fn read(&self, backlog: &mut Backlog<'_>) -> Result<Vec<ChannelName>, String> {
+        if backlog.span() >= SPAN_MAX {
+            sleep(POLL).await;
+            backlog.advance();
+            return Ok(Vec::new());
+        }
+        let (batch, read_at) = (backlog.next(FEED_WAIT).await?, Instant::now());
+        if !batch.is_empty() && !self.is_verified.replace(true) {
+            self.endpoint.verify().await?;
+        }
+        let (mut waiting, mut opened) = (self.waiting.borrow_mut(), Vec::new());
+        for Event { id, payload, change } in batch {
+            let channel = change.event.change.channel();
+            let is_first = !waiting.contains_key(channel);
+            opened.extend(is_first.then(|| channel.clone()));
+            let lane = waiting.entry(channel.clone()).or_default();
+            lane.push_back(Waiting { id, change, payload: is_first.then_some((payload, read_at)) });
+        }
+        Ok(opened)
+    }
+
+    /// After a failure the lane stays in `waiting`, so that no later event overtakes the failed one.
+    async fn drain(&self, channel: ChannelName) {
+        let next = || self.waiting.borrow_mut().get_mut(&channel)?.pop_front();
+        while let Some(event) = next() {
+            if self.unless_failed(self.deliver(event).await).is_none() {
+                return;
+            }
+        }
+        self.waiting.borrow_mut().remove(&channel);
+    }
+
+    /// A try counts against the event only if the app passes its check afterwards.
+    async fn deliver(&self, Waiting { id, change, mut payload }: Waiting) -> Result<(), String> {
+        let (courier, mut cause, mut reason) = (self.courier, String::new(), "");
+        for (retries, pause_s) in TRY_PAUSES_S.into_iter().enumerate() {
+            let (number, mut headers) = (retries.to_string(), Vec::new());
+            if retries > 0 {
+                courier.counts().failed.fetch_add(1, Relaxed);
+                headers = vec![("x-slack-retry-num", number.as_str()), ("x-slack-retry-reason", reason)];
+                sleep(Duration::from_secs(pause_s)).await;
+            }
+            let _turn = self.requests.acquire().await;
+            self.failure.get().cloned().map_or(Ok(()), Err)?;
+            if payload.as_ref().is_none_or(|(_, read_at)| read_at.elapsed() > FRESH_FOR) {
+                let text = self.listener.reread(id, &change).await.map_err(cannot_read)?;
+                payload = text.map(|text| (text, Instant::now()));
+            }
+            let Some((text, _)) = &payload else {
+                courier.progress.borrow_mut().finished.insert(id);
+                return Ok(());
+            };
+            (cause, reason) = match self.endpoint.post(JSON, text, &headers).await {
+                Ok(answer) if is_final(&answer) => {
+                    courier.finish(id, answer.status >= 300);
+                    return Ok(());
+                }
+                Ok(answer) if answer.status == 429 => return Err(format!("it answers with status {}", answer.status)),
+                Ok(answer) => (format!("it answers with status {}", answer.status), "http_error"),
+                Err(cause) => (cause, "http_timeout"),
+            };
+            self.endpoint.verify().await?;
+        }
+        courier.finish(id, true);
+        courier.record(format!("an event was given up after four tries: {cause}"), false);
+        Ok(())
+    }
+}

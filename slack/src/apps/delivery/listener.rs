@@ -1,0 +1,103 @@
+//! Decides which changes an app hears, and turns them into its events. The rights and texts are those of now.
+
+use crate::apps::app::{App, read_as};
+use crate::methods::refused::SlackError;
+use crate::methods::{envelopes, events};
+use lockstep_api::state::ClientApi;
+use lockstep_protocol::feed::{Change, FeedEvent, Subject};
+use lockstep_protocol::ids::{Index, Timestamp};
+use lockstep_protocol::operation::{ChannelName, ReadJobs, ReadJoinTimes, slack};
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use std::time::Duration;
+
+const PRIMARY_POLL: Duration = Duration::from_millis(25);
+
+/// When the bot joined each of its private conversations.
+type JoinTimes = BTreeMap<ChannelName, Timestamp>;
+
+pub(super) struct Event {
+    pub(super) id: u64,
+    pub(super) payload: String,
+    /// Without its message, so that a waiting event takes little memory.
+    pub(super) change: Rc<FeedEvent>,
+}
+
+pub(super) struct Listener<'a> {
+    api: &'a ClientApi,
+    app: &'a App,
+    /// The primary has applied at least this entry.
+    applied: Cell<Index>,
+}
+
+pub(super) fn cannot_read(error: SlackError) -> String {
+    format!("the gateway cannot read its events: {}", error.code)
+}
+
+impl<'a> Listener<'a> {
+    pub(super) fn new(api: &'a ClientApi, app: &'a App) -> Self {
+        Self { api, app, applied: Cell::default() }
+    }
+
+    /// A replica can report an entry before the primary has applied it.
+    async fn await_primary(&self, entry: Index) -> Result<(), SlackError> {
+        while self.applied.get() < entry {
+            self.applied.set(self.api.service.fetch_as_operator(ReadJobs).await?.1.index);
+            if self.applied.get() < entry {
+                tokio::time::sleep(PRIMARY_POLL).await;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) async fn join_times(&self, changes: &[FeedEvent]) -> Result<JoinTimes, SlackError> {
+        let all = changes.iter().map(|change| change.event.change.channel());
+        let (user, channels) = (self.app.name(), BTreeSet::from_iter(all.filter(|one| one.is_private()).cloned()));
+        let Some(last) = changes.last().filter(|_| !channels.is_empty()) else { return Ok(JoinTimes::new()) };
+        self.await_primary(last.id.index).await?;
+        Ok(read_as(self.api, user, ReadJoinTimes { user: user.clone(), channels }).await?)
+    }
+
+    /// A change from before the bot's invitation was passed over at first. It must not follow later ones on a second reading.
+    fn hears(&self, change: &FeedEvent, joined: &JoinTimes) -> bool {
+        let (event, channel) = (&change.event, change.event.change.channel());
+        let is_own_removal = matches!(&event.change, Change::MemberRemoved { member, .. } if member == self.app.name());
+        let may_read = !channel.is_private() || joined.get(channel).is_some_and(|since| *since <= event.at);
+        let wants_any = self.app.settings.events.as_ref().is_none_or(|all| !all.is_empty());
+        wants_any && (may_read || is_own_removal)
+    }
+
+    pub(super) async fn events(&self, change: &FeedEvent, joined: &JoinTimes) -> Result<Vec<Event>, SlackError> {
+        if !self.hears(change, joined) {
+            return Ok(Vec::new());
+        }
+        let all = events::for_reader(self.api, self.app.name(), change).await?;
+        let subject = if change.event.message().is_some() { Subject::Account } else { change.subject.clone() };
+        let bare = Rc::new(FeedEvent { id: change.id, event: change.event.clone(), subject, concerned: Vec::new() });
+        let wanted = all.iter().enumerate().filter(|(_, event)| self.app.settings.wants(event));
+        let rendered = wanted.map(|(place, event)| {
+            // An edit can take one of these events away, so the place alone would not be stable.
+            let number = all[..place].iter().filter(|earlier| earlier["type"] == event["type"]).count();
+            let hash = blake3::hash(format!("{} {} {} {number}", change.id, change.event.at, event["type"]).as_bytes());
+            let id = u64::from_be_bytes(std::array::from_fn(|byte| hash.as_bytes()[byte]));
+            let mut payload =
+                envelopes::callback(event, &format!("{id:016X}"), &slack::user_id(self.app.name().as_str()));
+            self.app.address(&mut payload);
+            Event { id, payload: payload.to_string(), change: bare.clone() }
+        });
+        Ok(rendered.collect())
+    }
+
+    /// A new payload for an event that has waited. None if the app must no longer get it.
+    pub(super) async fn reread(&self, id: u64, bare: &FeedEvent) -> Result<Option<String>, SlackError> {
+        let mut change = bare.clone();
+        if let Some(message) = change.event.message() {
+            self.await_primary(change.id.index).await?;
+            let Some(subject) = events::message_now(self.api, self.app.name(), message).await? else { return Ok(None) };
+            change.subject = subject;
+        }
+        let all = self.events(&change, &self.join_times(std::slice::from_ref(&change)).await?).await?;
+        Ok(all.into_iter().find(|event| event.id == id).map(|event| event.payload))
+    }
+}
