@@ -20,6 +20,7 @@ features:
     - command: /Deploy
       description: Ships it
       should_escape: true
+      usage_hint:
   shortcuts:
     - { name: Report, type: message, callback_id: report, description: Files it }
 settings:
@@ -105,4 +106,7 @@ fn only_an_operator_allows_a_private_address_and_only_that_one() {
     assert_eq!(check(), *NONE);
     operator(&cluster, &["app", "renew", "web"]);
     assert!(text(&check()).contains("signing secret"));
+    let changed =
+        ada.does("PUT", "/v1/apps/web", &json!({ "settings": { "url": url, "events_url": format!("{url}2") } }));
+    assert!(text(&changed["warnings"][0]).contains("lockstep app allow web"));
 }

@@ -5,6 +5,7 @@ use super::endpoint;
 use super::manifest::Draft;
 use super::settings::Settings;
 use actix_web::http::{Method, StatusCode};
+use futures_util::future::join_all;
 use lockstep_api::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_api::error::{ApiError, Code};
 use lockstep_api::json::Instant;
@@ -13,6 +14,7 @@ use lockstep_api::v1::tokens::is_stored;
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::operation::{AppChange, AppSecrets, ChangeApp, Invalid, ReadApps, StoredApp, UserName};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
 const CHANGE_ERRORS: &[Code] = &[
@@ -166,10 +168,9 @@ async fn change(
     let stored = context.api.service.read_as_operator(ReadApps::Named(name.clone())).await?.pop();
     let stored = stored.ok_or_else(|| not_found(&name))?;
     let app = App::from(stored.record.clone());
-    if let Some(url) = &app.settings.url
-        && endpoint::policy(context.api, &app, url).check(url).await.is_err()
-    {
-        warnings.push(format!("The app gets no requests yet: {}.", endpoint::not_allowed(&app)));
+    let check = async |url| endpoint::policy(context.api, &app, url).check(url).await.is_err();
+    if join_all(BTreeSet::from_iter(app.settings.urls()).into_iter().map(check)).await.contains(&true) {
+        warnings.push(format!("An address gets no requests yet: {}.", endpoint::not_allowed(&app)));
     }
     Ok(ChangedApp { app: shown(context, stored), warnings })
 }

@@ -3,7 +3,8 @@
 use super::settings::{BYTES_MAX, Command, Settings, Shortcut};
 use lockstep_protocol::operation::{Invalid, UserName};
 use serde::Deserialize;
-use serde::de::IgnoredAny;
+use serde::de::{DeserializeOwned, IgnoredAny};
+use serde_json::Value;
 
 #[derive(Deserialize)]
 struct Manifest {
@@ -77,7 +78,7 @@ pub struct Draft {
     pub warnings: Vec<String>,
 }
 
-fn parse(text: &str) -> Result<Manifest, String> {
+fn read<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     if text.len() > 2 * BYTES_MAX {
         return Err("it has more than 64 KiB".to_owned());
     }
@@ -90,6 +91,24 @@ fn parse(text: &str) -> Result<Manifest, String> {
         with_snippet: false,
     };
     serde_saphyr::from_str_with_options(text, options).map_err(|error| error.to_string())
+}
+
+fn drop_nulls(tree: &mut Value) {
+    if let Value::Object(fields) = tree {
+        fields.retain(|_, value| !value.is_null());
+        fields.values_mut().for_each(drop_nulls);
+    } else if let Value::Array(items) = tree {
+        items.iter_mut().for_each(drop_nulls);
+    }
+}
+
+/// A key without a value counts as absent. The direct reading comes first, because its errors name the line.
+fn parse(text: &str) -> Result<Manifest, String> {
+    read(text).or_else(|error| {
+        let mut tree = read(text)?;
+        drop_nulls(&mut tree);
+        serde_json::from_value(tree).map_err(|_| error)
+    })
 }
 
 impl Manifest {
