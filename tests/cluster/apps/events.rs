@@ -155,6 +155,18 @@ fn failing_events_hold_up_no_other_conversation_and_waiting_ones_are_read_again(
 }
 
 #[test]
+fn an_app_that_is_too_busy_for_its_backlog_loses_no_event() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    web.state().is_down = true;
+    for n in 0..8 {
+        say(&ada, &format!("c{n}"), "alone");
+    }
+    web.state().is_down = false;
+    eventually("all events", || (arrivals(&web, "alone").len() == 8).then_some(()));
+}
+
+#[test]
 fn a_socket_gets_the_next_burst_only_after_its_pong() {
     let (cluster, tokens) = closed(SMALL);
     let app = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);
@@ -202,6 +214,25 @@ fn the_events_of_a_stalled_socket_go_to_a_newer_one() {
     let newer = stalled.connect(&cluster.client_ports);
     std::thread::sleep(std::time::Duration::from_secs(100)); // `eventually` waits less than two minutes.
     assert_eq!(newer.texts_through("hello"), ["hello"]);
+}
+
+#[test]
+#[ignore = "waits for four timeouts"]
+fn an_event_that_occupies_the_only_worker_is_given_up_and_costs_no_other() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    for said in ["hangs", "after"] {
+        say(&ada, "one", said);
+    }
+    let count = |said: &str| web.state().heard.iter().filter(|one| one["event"]["text"] == said).count();
+    for tries in 1..=4 {
+        eventually("a try", || (count("hangs") >= tries).then_some(()));
+        say(&ada, "two", &tries.to_string());
+    }
+    web.texts_through("after");
+    web.texts_through("4");
+    assert_eq!(count("hangs"), 4);
+    assert!(cluster.gateway_metrics(0).expect("metrics").contains(r#"medium="apps",outcome="given_up"} 1"#));
 }
 
 #[test]

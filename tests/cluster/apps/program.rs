@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 #[derive(Default)]
 pub struct State {
@@ -31,6 +31,10 @@ pub struct State {
     pub is_slow: bool,
     /// The program acknowledges no event, but reads on.
     pub is_silent: bool,
+    /// After the text "hangs", the program answers no request until then.
+    busy_until: Option<Instant>,
+    /// While the program works on the text "alone", it answers another such event with 503.
+    is_working: bool,
 }
 
 #[derive(Clone)]
@@ -141,6 +145,26 @@ impl Program {
         }
     }
 
+    /// The text "hangs" occupies the only worker for longer than a request and a check may take.
+    fn await_worker(&self, payload: &Value) {
+        let mut state = self.state();
+        if payload["event"]["text"] == "hangs" {
+            state.busy_until = Some(Instant::now() + Duration::from_secs(22));
+        }
+        let time = state.busy_until.map(|until| until.saturating_duration_since(Instant::now()));
+        drop(state);
+        std::thread::sleep(time.unwrap_or_default());
+    }
+
+    fn works_alone(&self) -> bool {
+        let was_free = !std::mem::replace(&mut self.state().is_working, true);
+        if was_free {
+            std::thread::sleep(Duration::from_millis(300));
+            self.state().is_working = false;
+        }
+        was_free
+    }
+
     fn serve_request(&self, stream: &mut BufReader<TcpStream>) -> Option<()> {
         let head = Vec::from_iter(stream.lines().map_while(Result::ok).take_while(|line| !line.is_empty()));
         let header = |name: &str| head.iter().find_map(|line| line.strip_prefix(name));
@@ -150,10 +174,12 @@ impl Program {
         let key = hmac::Key::new(hmac::HMAC_SHA256, self.secret.as_bytes());
         let form = Value::from_iter(url::form_urlencoded::parse(body.as_bytes()));
         let payload = serde_json::from_str(form["payload"].as_str().unwrap_or(&body)).unwrap_or(form);
+        self.await_worker(&payload);
         let (status, answer) = match payload.get("challenge") {
             _ if self.state().is_down => return None,
             _ if hmac::verify(&key, signed.as_bytes(), &signature).is_err() => (401, Value::Null),
             Some(challenge) => (200, json!({ "challenge": challenge })),
+            None if payload["event"]["text"] == "alone" && !self.works_alone() => (503, Value::Null),
             None => self.hear(payload).map_or((503, Value::Null), |answer| (200, answer)),
         };
         let answer = if answer.is_null() { String::new() } else { answer.to_string() };

@@ -3,6 +3,7 @@
 use super::backlog::Backlog;
 use super::courier::{Courier, FEED_WAIT, POLL};
 use super::listener::{Event, Listener, cannot_read};
+use crate::apps::app::PATIENCE;
 use crate::apps::endpoint::Endpoint;
 use futures_util::{StreamExt, stream};
 use lockstep_api::call::bodies::JSON;
@@ -14,8 +15,8 @@ use std::collections::{HashMap, VecDeque};
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
-use tokio::sync::Semaphore;
-use tokio::time::sleep;
+use tokio::sync::{RwLock, RwLockReadGuard, RwLockWriteGuard, Semaphore};
+use tokio::time::{sleep, timeout};
 
 /// An older payload is read again, because rights and texts may have changed.
 const FRESH_FOR: Duration = Duration::from_secs(2);
@@ -25,6 +26,14 @@ const LANES_MAX: usize = 100;
 const SPAN_MAX: usize = 10_000;
 /// The pause before each try of an event, while the app itself is up.
 const TRY_PAUSES_S: [u64; 4] = [0, 0, 1, 5];
+/// How long an app gets one request at a time, after it had no free worker or answered with 503.
+const SINGLY_FOR: Duration = Duration::from_secs(600);
+const CHECK_PAUSE: Duration = Duration::from_secs(2);
+
+enum Turn<'a> {
+    Shared(RwLockReadGuard<'a, ()>),
+    Alone(RwLockWriteGuard<'a, ()>),
+}
 
 struct Waiting {
     id: u64,
@@ -40,6 +49,8 @@ pub(super) struct Lanes<'a> {
     /// A conversation is here while its lane runs.
     waiting: RefCell<HashMap<ChannelName, VecDeque<Waiting>>>,
     requests: Semaphore,
+    turns: RwLock<()>,
+    overloaded_at: Cell<Option<Instant>>,
     is_verified: Cell<bool>,
     /// It lets the requests under way end. Cancelling them would cause repeats.
     failure: OnceCell<String>,
@@ -55,8 +66,8 @@ fn is_final(Response { status, headers, text, .. }: &Response) -> bool {
 impl<'a> Lanes<'a> {
     pub(super) fn new(courier: &'a Courier, endpoint: &'a Endpoint<'a>) -> Self {
         let (listener, requests) = (Listener::new(&courier.api, &courier.app), Semaphore::new(REQUESTS_MAX));
-        let (waiting, is_verified, failure) = Default::default();
-        Self { courier, endpoint, listener, waiting, requests, is_verified, failure }
+        let (waiting, turns, overloaded_at, is_verified, failure) = Default::default();
+        Self { courier, endpoint, listener, waiting, requests, turns, overloaded_at, is_verified, failure }
     }
 
     /// Ends only with an error, which means that the app or the cluster is away.
@@ -67,6 +78,10 @@ impl<'a> Lanes<'a> {
         });
         opened.flatten().for_each_concurrent(LANES_MAX, |channel| self.drain(channel)).await;
         self.failure.into_inner().map_or(Ok(()), Err)
+    }
+
+    fn require_no_failure(&self) -> Result<(), String> {
+        self.failure.get().cloned().map_or(Ok(()), Err)
     }
 
     /// None after any failure.
@@ -107,6 +122,36 @@ impl<'a> Lanes<'a> {
         self.waiting.borrow_mut().remove(&channel);
     }
 
+    async fn turn(&self) -> Turn<'_> {
+        match self.overloaded_at.get() {
+            Some(at) if at.elapsed() < SINGLY_FOR => Turn::Alone(self.turns.write().await),
+            Some(_) | None => Turn::Shared(self.turns.read().await),
+        }
+    }
+
+    /// After a timeout, the request may still occupy the app's only worker. No other one is sent until the app answers.
+    ///
+    /// This is no outage, because beginning again would bring the same event without end.
+    async fn await_worker(&self, turn: Turn<'_>) -> Result<(), String> {
+        if timeout(PATIENCE, self.endpoint.verify()).await == Ok(Ok(())) {
+            return Ok(());
+        }
+        self.overloaded_at.set(Some(Instant::now()));
+        let _alone = match turn {
+            Turn::Alone(alone) => alone,
+            Turn::Shared(shared) => {
+                drop(shared);
+                self.turns.write().await
+            }
+        };
+        while let Err(cause) = self.endpoint.verify().await {
+            self.require_no_failure()?;
+            self.courier.record(cause, true);
+            sleep(CHECK_PAUSE).await;
+        }
+        Ok(())
+    }
+
     /// A try counts against the event only if the app passes its check afterwards.
     async fn deliver(&self, Waiting { id, change, mut payload }: Waiting) -> Result<(), String> {
         let (courier, mut cause, mut reason) = (self.courier, String::new(), "");
@@ -117,8 +162,8 @@ impl<'a> Lanes<'a> {
                 headers = vec![("x-slack-retry-num", number.as_str()), ("x-slack-retry-reason", reason)];
                 sleep(Duration::from_secs(pause_s)).await;
             }
-            let _turn = self.requests.acquire().await;
-            self.failure.get().cloned().map_or(Ok(()), Err)?;
+            let (_permit, turn) = (self.requests.acquire().await, self.turn().await);
+            self.require_no_failure()?;
             if payload.as_ref().is_none_or(|(_, read_at)| read_at.elapsed() > FRESH_FOR) {
                 let text = self.listener.reread(id, &change).await.map_err(cannot_read)?;
                 payload = text.map(|text| (text, Instant::now()));
@@ -127,16 +172,26 @@ impl<'a> Lanes<'a> {
                 courier.progress.borrow_mut().finished.insert(id);
                 return Ok(());
             };
+            let sent_at = Instant::now();
             (cause, reason) = match self.endpoint.post(JSON, text, &headers).await {
                 Ok(answer) if is_final(&answer) => {
                     courier.finish(id, answer.status >= 300);
                     return Ok(());
                 }
                 Ok(answer) if answer.status == 429 => return Err(format!("it answers with status {}", answer.status)),
-                Ok(answer) => (format!("it answers with status {}", answer.status), "http_error"),
+                Ok(answer) => {
+                    if answer.status == 503 {
+                        self.overloaded_at.set(Some(Instant::now()));
+                    }
+                    (format!("it answers with status {}", answer.status), "http_error")
+                }
                 Err(cause) => (cause, "http_timeout"),
             };
-            self.endpoint.verify().await?;
+            if reason == "http_timeout" && sent_at.elapsed() > PATIENCE {
+                self.await_worker(turn).await?;
+            } else {
+                self.endpoint.verify().await?;
+            }
         }
         courier.finish(id, true);
         courier.record(format!("an event was given up after four tries: {cause}"), false);
