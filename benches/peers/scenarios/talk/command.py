@@ -12,13 +12,16 @@ from ..processes import Figures, directory, say
 from . import driver, ejabberd, matrix, plan, synapse
 from .xmpp import XmppPeople
 
+# "small" leaves out the room with everybody, which gets no post. Each join costs more in a larger room.
+ROOMS = ["all", "small", "used"]
+
 
 def _declare(parser: argparse.ArgumentParser, rooms: str, warm_up: float) -> None:
     parser.add_argument("--people", type=int, required=True)
     parser.add_argument("--seconds", type=float, default=20, help="(%(default)s)")
     parser.add_argument("--warm-up", type=float, default=warm_up, help="seconds of the talk to rehearse (%(default)s)")
     parser.add_argument("--rate", type=float, help="posts a second (people / 50)")
-    parser.add_argument("--rooms", choices=["all", "used"], default=rooms, help="which to create (%(default)s)")
+    parser.add_argument("--rooms", choices=ROOMS, default=rooms, help="which to create (%(default)s)")
     parser.add_argument("--no-typing", dest="typing", action="store_false", help="send no typing notices")
     parser.add_argument("--seed", type=int, default=1)
 
@@ -51,7 +54,7 @@ class Talk:
         self.posts = plan.posts(self.conversations, rate, options.seconds, options.seed)
         if options.rooms == "used":
             self.conversations = list(dict.fromkeys(post.conversation for post in self.posts))
-        else:
+        elif options.rooms == "all":
             self.conversations.insert(0, company.Conversation("everybody", "everybody", tuple(range(options.people))))
 
     def set_up(self) -> Figures:
