@@ -9,13 +9,13 @@ use lockstep_api::parse::instants::now;
 use lockstep_api::signals::{SocketReply, SocketRequest};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::operation::{AppProgress, JobName, Trouble};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::HashSet;
 use std::convert::Infallible;
 use std::iter::repeat;
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
 pub(super) const FEED_WAIT: Duration = Duration::from_secs(1);
@@ -27,6 +27,8 @@ pub(super) struct Courier {
     pub(super) api: web::Data<ClientApi>,
     pub(super) app: App,
     pub(super) progress: Rc<RefCell<AppProgress>>,
+    /// When the app last had too many requests. It outlasts an outage, which ends the lanes.
+    pub(super) overloaded_at: Cell<Option<Instant>>,
 }
 
 impl Courier {

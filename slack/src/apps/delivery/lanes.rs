@@ -50,7 +50,6 @@ pub(super) struct Lanes<'a> {
     waiting: RefCell<HashMap<ChannelName, VecDeque<Waiting>>>,
     requests: Semaphore,
     turns: RwLock<()>,
-    overloaded_at: Cell<Option<Instant>>,
     is_verified: Cell<bool>,
     /// It lets the requests under way end. Cancelling them would cause repeats.
     failure: OnceCell<String>,
@@ -66,8 +65,8 @@ fn is_final(Response { status, headers, text, .. }: &Response) -> bool {
 impl<'a> Lanes<'a> {
     pub(super) fn new(courier: &'a Courier, endpoint: &'a Endpoint<'a>) -> Self {
         let (listener, requests) = (Listener::new(&courier.api, &courier.app), Semaphore::new(REQUESTS_MAX));
-        let (waiting, turns, overloaded_at, is_verified, failure) = Default::default();
-        Self { courier, endpoint, listener, waiting, requests, turns, overloaded_at, is_verified, failure }
+        let (waiting, turns, is_verified, failure) = Default::default();
+        Self { courier, endpoint, listener, waiting, requests, turns, is_verified, failure }
     }
 
     /// Ends only with an error, which means that the app or the cluster is away.
@@ -123,7 +122,7 @@ impl<'a> Lanes<'a> {
     }
 
     async fn turn(&self) -> Turn<'_> {
-        match self.overloaded_at.get() {
+        match self.courier.overloaded_at.get() {
             Some(at) if at.elapsed() < SINGLY_FOR => Turn::Alone(self.turns.write().await),
             Some(_) | None => Turn::Shared(self.turns.read().await),
         }
@@ -136,7 +135,7 @@ impl<'a> Lanes<'a> {
         if timeout(PATIENCE, self.endpoint.verify()).await == Ok(Ok(())) {
             return Ok(());
         }
-        self.overloaded_at.set(Some(Instant::now()));
+        self.courier.overloaded_at.set(Some(Instant::now()));
         let _alone = match turn {
             Turn::Alone(alone) => alone,
             Turn::Shared(shared) => {
@@ -181,7 +180,7 @@ impl<'a> Lanes<'a> {
                 Ok(answer) if answer.status == 429 => return Err(format!("it answers with status {}", answer.status)),
                 Ok(answer) => {
                     if answer.status == 503 {
-                        self.overloaded_at.set(Some(Instant::now()));
+                        courier.overloaded_at.set(Some(Instant::now()));
                     }
                     (format!("it answers with status {}", answer.status), "http_error")
                 }

@@ -65,6 +65,7 @@ impl Job<'_> {
                         api: self.api.clone(),
                         app: stored.record.clone().into(),
                         progress: progress.clone(),
+                        overloaded_at: None.into(),
                     };
                     let mut task = JoinSet::new();
                     task.spawn_local(courier.run(stored.is_active));
