@@ -218,14 +218,26 @@ fn the_events_of_a_stalled_socket_go_to_a_newer_one() {
 
 #[test]
 #[ignore = "waits for four timeouts"]
-fn an_event_that_occupies_the_only_worker_is_given_up_and_costs_no_other() {
+fn an_event_that_occupies_the_only_worker_of_a_silent_app_is_given_up() {
+    occupy_the_only_worker(false);
+}
+
+#[test]
+#[ignore = "waits for four timeouts"]
+fn an_event_that_occupies_the_only_worker_of_a_refusing_app_is_given_up() {
+    occupy_the_only_worker(true);
+}
+
+fn occupy_the_only_worker(refuses_when_busy: bool) {
     let (cluster, tokens) = closed(SMALL);
     let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    web.state().refuses_when_busy = refuses_when_busy;
     for said in ["hangs", "after"] {
         say(&ada, "one", said);
     }
     let count = |said: &str| web.state().heard.iter().filter(|one| one["event"]["text"] == said).count();
     for tries in 1..=4 {
+        // The program records the event when its work ends. The next try then occupies the worker.
         eventually("a try", || (count("hangs") >= tries).then_some(()));
         say(&ada, "two", &tries.to_string());
     }

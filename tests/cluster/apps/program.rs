@@ -33,6 +33,8 @@ pub struct State {
     pub is_silent: bool,
     /// After the text "hangs", the program answers no request until then.
     busy_until: Option<Instant>,
+    /// The busy program answers with 503 instead.
+    pub refuses_when_busy: bool,
     /// While the program works on the text "alone", it answers another such event with 503.
     is_working: bool,
 }
@@ -146,14 +148,18 @@ impl Program {
     }
 
     /// The text "hangs" occupies the only worker for longer than a request and a check may take.
-    fn await_worker(&self, payload: &Value) {
+    fn gets_worker(&self, payload: &Value) -> bool {
         let mut state = self.state();
+        if state.refuses_when_busy && state.busy_until.is_some_and(|until| Instant::now() < until) {
+            return false;
+        }
         if payload["event"]["text"] == "hangs" {
             state.busy_until = Some(Instant::now() + Duration::from_secs(22));
         }
         let time = state.busy_until.map(|until| until.saturating_duration_since(Instant::now()));
         drop(state);
         std::thread::sleep(time.unwrap_or_default());
+        true
     }
 
     fn works_alone(&self) -> bool {
@@ -174,8 +180,8 @@ impl Program {
         let key = hmac::Key::new(hmac::HMAC_SHA256, self.secret.as_bytes());
         let form = Value::from_iter(url::form_urlencoded::parse(body.as_bytes()));
         let payload = serde_json::from_str(form["payload"].as_str().unwrap_or(&body)).unwrap_or(form);
-        self.await_worker(&payload);
         let (status, answer) = match payload.get("challenge") {
+            _ if !self.gets_worker(&payload) => (503, Value::Null),
             _ if self.state().is_down => return None,
             _ if hmac::verify(&key, signed.as_bytes(), &signature).is_err() => (401, Value::Null),
             Some(challenge) => (200, json!({ "challenge": challenge })),

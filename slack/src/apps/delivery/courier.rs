@@ -21,13 +21,13 @@ use tokio::time::sleep;
 pub(super) const FEED_WAIT: Duration = Duration::from_secs(1);
 /// How often a busy socket is asked for its acknowledgements, and the first pause after a failure.
 pub(super) const POLL: Duration = Duration::from_millis(200);
-const PAUSE_MAX: Duration = Duration::from_secs(10);
+pub(super) const PAUSE_MAX: Duration = Duration::from_secs(10);
 
 pub(super) struct Courier {
     pub(super) api: web::Data<ClientApi>,
     pub(super) app: App,
     pub(super) progress: Rc<RefCell<AppProgress>>,
-    /// When the app last had too many requests. It outlasts an outage, which ends the lanes.
+    /// When the app last had too many requests. It outlasts the lanes.
     pub(super) overloaded_at: Cell<Option<Instant>>,
 }
 

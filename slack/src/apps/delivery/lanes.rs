@@ -1,7 +1,7 @@
 //! Sends events over HTTP. Each conversation has a lane, so one that is slow or failing holds up no other.
 
 use super::backlog::Backlog;
-use super::courier::{Courier, FEED_WAIT, POLL};
+use super::courier::{Courier, FEED_WAIT, PAUSE_MAX, POLL};
 use super::listener::{Event, Listener, cannot_read};
 use crate::apps::app::PATIENCE;
 use crate::apps::endpoint::Endpoint;
@@ -16,7 +16,7 @@ use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 use tokio::sync::{RwLock, RwLockReadGuard, RwLockWriteGuard, Semaphore};
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// An older payload is read again, because rights and texts may have changed.
 const FRESH_FOR: Duration = Duration::from_secs(2);
@@ -24,11 +24,10 @@ const REQUESTS_MAX: usize = 8;
 /// Reading stops at this many conversations with waiting events, or this many changes after the oldest waiting one.
 const LANES_MAX: usize = 100;
 const SPAN_MAX: usize = 10_000;
-/// The pause before each try of an event, while the app itself is up.
-const TRY_PAUSES_S: [u64; 4] = [0, 0, 1, 5];
-/// How long an app gets one request at a time, after it had no free worker or answered with 503.
+/// The pause before each further try of an event that is to blame for its failure.
+const RETRY_PAUSES_S: [u64; 3] = [0, 1, 5];
+/// How long an app gets one request at a time, after it had no free worker or said that it is busy.
 const SINGLY_FOR: Duration = Duration::from_secs(600);
-const CHECK_PAUSE: Duration = Duration::from_secs(2);
 
 enum Turn<'a> {
     Shared(RwLockReadGuard<'a, ()>),
@@ -69,7 +68,7 @@ impl<'a> Lanes<'a> {
         Self { courier, endpoint, listener, waiting, requests, turns, is_verified, failure }
     }
 
-    /// Ends only with an error, which means that the app or the cluster is away.
+    /// Ends only with an error, if the app fails its first check or the cluster is away.
     pub(super) async fn run(self, backlog: Backlog<'_>) -> Result<(), String> {
         let opened = stream::unfold(backlog, async |mut backlog| {
             let read = self.read(&mut backlog).await;
@@ -128,14 +127,10 @@ impl<'a> Lanes<'a> {
         }
     }
 
-    /// After a timeout, the request may still occupy the app's only worker. No other one is sent until the app answers.
+    /// Sends no other request until the app passes its check.
     ///
-    /// This is no outage, because beginning again would bring the same event without end.
-    async fn await_worker(&self, turn: Turn<'_>) -> Result<(), String> {
-        if timeout(PATIENCE, self.endpoint.verify()).await == Ok(Ok(())) {
-            return Ok(());
-        }
-        self.courier.overloaded_at.set(Some(Instant::now()));
+    /// The lanes go on afterwards. Beginning again would forget the tries, and bring a slow event first without end.
+    async fn await_app(&self, turn: Turn<'_>) -> Result<(), String> {
         let _alone = match turn {
             Turn::Alone(alone) => alone,
             Turn::Shared(shared) => {
@@ -143,25 +138,42 @@ impl<'a> Lanes<'a> {
                 self.turns.write().await
             }
         };
+        let mut pause = POLL;
         while let Err(cause) = self.endpoint.verify().await {
             self.require_no_failure()?;
             self.courier.record(cause, true);
-            sleep(CHECK_PAUSE).await;
+            sleep(pause).await;
+            pause = PAUSE_MAX.min(2 * pause);
         }
         Ok(())
     }
 
-    /// A try counts against the event only if the app passes its check afterwards.
+    /// Whether a failed request was the event's fault: it was slow, or the app passes its check afterwards.
+    async fn is_to_blame(&self, status: Option<u16>, took: Duration, turn: Turn<'_>) -> Result<bool, String> {
+        if matches!(status, Some(429 | 503)) {
+            self.courier.overloaded_at.set(Some(Instant::now()));
+        }
+        if status == Some(429) {
+            self.courier.record("it answers with status 429".to_owned(), true);
+            sleep(POLL).await;
+            return Ok(false);
+        }
+        let (checked_at, is_slow) = (Instant::now(), took > PATIENCE);
+        let is_up = self.endpoint.verify().await.is_ok();
+        // A slow request may still occupy the app's only worker.
+        if is_slow && (!is_up || checked_at.elapsed() > PATIENCE) {
+            self.courier.overloaded_at.set(Some(Instant::now()));
+        }
+        if !is_up {
+            self.await_app(turn).await?;
+        }
+        Ok(is_slow || is_up)
+    }
+
     async fn deliver(&self, Waiting { id, change, mut payload }: Waiting) -> Result<(), String> {
-        let (courier, mut cause, mut reason) = (self.courier, String::new(), "");
-        for (retries, pause_s) in TRY_PAUSES_S.into_iter().enumerate() {
-            let (number, mut headers) = (retries.to_string(), Vec::new());
-            if retries > 0 {
-                courier.counts().failed.fetch_add(1, Relaxed);
-                headers = vec![("x-slack-retry-num", number.as_str()), ("x-slack-retry-reason", reason)];
-                sleep(Duration::from_secs(pause_s)).await;
-            }
-            let (_permit, turn) = (self.requests.acquire().await, self.turn().await);
+        let (courier, mut retries, mut reason, mut backoff) = (self.courier, 0, "", POLL);
+        loop {
+            let (permit, turn) = (self.requests.acquire().await, self.turn().await);
             self.require_no_failure()?;
             if payload.as_ref().is_none_or(|(_, read_at)| read_at.elapsed() > FRESH_FOR) {
                 let text = self.listener.reread(id, &change).await.map_err(cannot_read)?;
@@ -171,29 +183,31 @@ impl<'a> Lanes<'a> {
                 courier.progress.borrow_mut().finished.insert(id);
                 return Ok(());
             };
-            let sent_at = Instant::now();
-            (cause, reason) = match self.endpoint.post(JSON, text, &headers).await {
+            let (number, sent_at) = (retries.to_string(), Instant::now());
+            let headers = [("x-slack-retry-num", number.as_str()), ("x-slack-retry-reason", reason)];
+            let (status, cause) = match self.endpoint.post(JSON, text, if retries > 0 { &headers } else { &[] }).await {
                 Ok(answer) if is_final(&answer) => {
                     courier.finish(id, answer.status >= 300);
                     return Ok(());
                 }
-                Ok(answer) if answer.status == 429 => return Err(format!("it answers with status {}", answer.status)),
-                Ok(answer) => {
-                    if answer.status == 503 {
-                        courier.overloaded_at.set(Some(Instant::now()));
-                    }
-                    (format!("it answers with status {}", answer.status), "http_error")
-                }
-                Err(cause) => (cause, "http_timeout"),
+                Ok(Response { status, .. }) => (Some(status), format!("it answers with status {status}")),
+                Err(cause) => (None, cause),
             };
-            if reason == "http_timeout" && sent_at.elapsed() > PATIENCE {
-                self.await_worker(turn).await?;
+            reason = if status.is_some() { "http_error" } else { "http_timeout" };
+            let pause = if !self.is_to_blame(status, sent_at.elapsed(), turn).await? {
+                backoff = PAUSE_MAX.min(2 * backoff);
+                backoff
+            } else if let Some(seconds) = RETRY_PAUSES_S.get(retries) {
+                retries += 1;
+                Duration::from_secs(*seconds)
             } else {
-                self.endpoint.verify().await?;
-            }
+                courier.finish(id, true);
+                courier.record(format!("an event was given up after four tries: {cause}"), false);
+                return Ok(());
+            };
+            drop(permit);
+            courier.counts().failed.fetch_add(1, Relaxed);
+            sleep(pause).await;
         }
-        courier.finish(id, true);
-        courier.record(format!("an event was given up after four tries: {cause}"), false);
-        Ok(())
     }
 }
