@@ -11,6 +11,7 @@ use crate::push::job;
 use crate::slack::SMALL;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 const CHANNELS: [&str; 4] = ["one", "two", "three", "four"];
 
@@ -212,7 +213,7 @@ fn the_events_of_a_stalled_socket_go_to_a_newer_one() {
     say(&Person(&cluster, &tokens["admin"]), "general", "hello");
     stalled.texts_through("hello");
     let newer = stalled.connect(&cluster.client_ports);
-    std::thread::sleep(std::time::Duration::from_secs(100)); // `eventually` waits less than two minutes.
+    std::thread::sleep(Duration::from_secs(100)); // `eventually` waits less than two minutes.
     assert_eq!(newer.texts_through("hello"), ["hello"]);
 }
 
@@ -245,6 +246,19 @@ fn occupy_the_only_worker(refuses_when_busy: bool) {
     web.texts_through("4");
     assert_eq!(count("hangs"), 4);
     assert!(cluster.gateway_metrics(0).expect("metrics").contains(r#"medium="apps",outcome="given_up"} 1"#));
+}
+
+#[test]
+#[ignore = "sends one request a second"]
+fn checks_do_not_use_up_a_rate_limit() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    web.state().refuses_when_busy = true;
+    web.state().rate_limit = Some(Duration::from_secs(1));
+    for n in 0..30 {
+        say(&ada, &format!("c{n}"), "limited");
+    }
+    eventually("six events", || (arrivals(&web, "limited").len() >= 6).then_some(()));
 }
 
 #[test]

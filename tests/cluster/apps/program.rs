@@ -35,6 +35,8 @@ pub struct State {
     busy_until: Option<Instant>,
     /// The busy program answers with 503 instead.
     pub refuses_when_busy: bool,
+    /// Each request makes the program busy for this time.
+    pub rate_limit: Option<Duration>,
     /// While the program works on the text "alone", it answers another such event with 503.
     is_working: bool,
 }
@@ -152,6 +154,10 @@ impl Program {
         let mut state = self.state();
         if state.refuses_when_busy && state.busy_until.is_some_and(|until| Instant::now() < until) {
             return false;
+        }
+        if let Some(time) = state.rate_limit {
+            state.busy_until = Some(Instant::now() + time);
+            return true;
         }
         if payload["event"]["text"] == "hangs" {
             state.busy_until = Some(Instant::now() + Duration::from_secs(22));

@@ -7,6 +7,7 @@ use crate::apps::app::PATIENCE;
 use crate::apps::endpoint::Endpoint;
 use futures_util::{StreamExt, stream};
 use lockstep_api::call::bodies::JSON;
+use lockstep_api::parse::instants::now;
 use lockstep_outgoing::http::Response;
 use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::operation::ChannelName;
@@ -28,6 +29,8 @@ const SPAN_MAX: usize = 10_000;
 const RETRY_PAUSES_S: [u64; 3] = [0, 1, 5];
 /// How long an app gets one request at a time, after it had no free worker or said that it is busy.
 const SINGLY_FOR: Duration = Duration::from_secs(600);
+/// From this age on, every failure counts as a try. So an event that crashes the app has an end.
+const OLD_US: u64 = 24 * 3_600 * 1_000_000;
 
 enum Turn<'a> {
     Shared(RwLockReadGuard<'a, ()>),
@@ -49,6 +52,8 @@ pub(super) struct Lanes<'a> {
     waiting: RefCell<HashMap<ChannelName, VecDeque<Waiting>>>,
     requests: Semaphore,
     turns: RwLock<()>,
+    /// The pause after a check that passed late. Checks must not use up all that a rate limit allows.
+    rest: Cell<Duration>,
     is_verified: Cell<bool>,
     /// It lets the requests under way end. Cancelling them would cause repeats.
     failure: OnceCell<String>,
@@ -64,11 +69,11 @@ fn is_final(Response { status, headers, text, .. }: &Response) -> bool {
 impl<'a> Lanes<'a> {
     pub(super) fn new(courier: &'a Courier, endpoint: &'a Endpoint<'a>) -> Self {
         let (listener, requests) = (Listener::new(&courier.api, &courier.app), Semaphore::new(REQUESTS_MAX));
-        let (waiting, turns, is_verified, failure) = Default::default();
-        Self { courier, endpoint, listener, waiting, requests, turns, is_verified, failure }
+        let (waiting, turns, rest, is_verified, failure) = Default::default();
+        Self { courier, endpoint, listener, waiting, requests, turns, rest, is_verified, failure }
     }
 
-    /// Ends only with an error, if the app fails its first check or the cluster is away.
+    /// Ends only with an error, if the cluster is away.
     pub(super) async fn run(self, backlog: Backlog<'_>) -> Result<(), String> {
         let opened = stream::unfold(backlog, async |mut backlog| {
             let read = self.read(&mut backlog).await;
@@ -96,7 +101,7 @@ impl<'a> Lanes<'a> {
         }
         let (batch, read_at) = (backlog.next(FEED_WAIT).await?, Instant::now());
         if !batch.is_empty() && !self.is_verified.replace(true) {
-            self.endpoint.verify().await?;
+            self.await_app(self.turn().await).await?;
         }
         let (mut waiting, mut opened) = (self.waiting.borrow_mut(), Vec::new());
         for Event { id, payload, change } in batch {
@@ -145,6 +150,10 @@ impl<'a> Lanes<'a> {
             sleep(pause).await;
             pause = PAUSE_MAX.min(2 * pause);
         }
+        if pause > POLL {
+            self.rest.set((2 * self.rest.get()).clamp(POLL, PAUSE_MAX));
+            sleep(self.rest.get()).await;
+        }
         Ok(())
     }
 
@@ -183,10 +192,12 @@ impl<'a> Lanes<'a> {
                 courier.progress.borrow_mut().finished.insert(id);
                 return Ok(());
             };
+            let is_old = now().0.saturating_sub(change.event.at.0) > OLD_US;
             let (number, sent_at) = (retries.to_string(), Instant::now());
             let headers = [("x-slack-retry-num", number.as_str()), ("x-slack-retry-reason", reason)];
             let (status, cause) = match self.endpoint.post(JSON, text, if retries > 0 { &headers } else { &[] }).await {
                 Ok(answer) if is_final(&answer) => {
+                    self.rest.set(self.rest.get() / 4);
                     courier.finish(id, answer.status >= 300);
                     return Ok(());
                 }
@@ -194,7 +205,7 @@ impl<'a> Lanes<'a> {
                 Err(cause) => (None, cause),
             };
             reason = if status.is_some() { "http_error" } else { "http_timeout" };
-            let pause = if !self.is_to_blame(status, sent_at.elapsed(), turn).await? {
+            let pause = if !self.is_to_blame(status, sent_at.elapsed(), turn).await? && !is_old {
                 backoff = PAUSE_MAX.min(2 * backoff);
                 backoff
             } else if let Some(seconds) = RETRY_PAUSES_S.get(retries) {
