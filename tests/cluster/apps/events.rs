@@ -168,6 +168,17 @@ fn an_app_that_is_too_busy_for_its_backlog_loses_no_event() {
 }
 
 #[test]
+fn one_faulty_copy_behind_a_round_robin_costs_no_event() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    web.state().round_robin = Some(false);
+    for said in ["first", "second", "third"] {
+        say(&ada, "general", said);
+    }
+    assert_eq!(web.texts_through("third"), ["first", "second", "third"]);
+}
+
+#[test]
 fn a_socket_gets_the_next_burst_only_after_its_pong() {
     let (cluster, tokens) = closed(SMALL);
     let app = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);

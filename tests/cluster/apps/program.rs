@@ -35,6 +35,8 @@ pub struct State {
     busy_until: Option<Instant>,
     /// The busy program answers with 503 instead.
     pub refuses_when_busy: bool,
+    /// Two copies take turns, and one refuses everything. True if that one is next.
+    pub round_robin: Option<bool>,
     /// Each request makes the program busy for this time.
     pub rate_limit: Option<Duration>,
     /// While the program works on the text "alone", it answers another such event with 503.
@@ -152,6 +154,10 @@ impl Program {
     /// The text "hangs" occupies the only worker for longer than a request and a check may take.
     fn gets_worker(&self, payload: &Value) -> bool {
         let mut state = self.state();
+        state.round_robin = state.round_robin.map(|is_faulty| !is_faulty);
+        if state.round_robin == Some(false) {
+            return false;
+        }
         if state.refuses_when_busy && state.busy_until.is_some_and(|until| Instant::now() < until) {
             return false;
         }

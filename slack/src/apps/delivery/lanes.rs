@@ -25,7 +25,7 @@ const REQUESTS_MAX: usize = 8;
 /// Reading stops at this many conversations with waiting events, or this many changes after the oldest waiting one.
 const LANES_MAX: usize = 100;
 const SPAN_MAX: usize = 10_000;
-/// The pause before each further try of an event that is to blame for its failure.
+/// The pause before each further try of an event.
 const RETRY_PAUSES_S: [u64; 3] = [0, 1, 5];
 /// How long an app gets one request at a time, after it had no free worker or said that it is busy.
 const SINGLY_FOR: Duration = Duration::from_secs(600);
@@ -157,8 +157,14 @@ impl<'a> Lanes<'a> {
         Ok(())
     }
 
-    /// Whether a failed request was the event's fault: it was slow, or the app passes its check afterwards.
-    async fn is_to_blame(&self, status: Option<u16>, took: Duration, turn: Turn<'_>) -> Result<bool, String> {
+    /// Whether a failed request uses up a try: it was the first or slow, or the app passes its check afterwards.
+    async fn uses_try(
+        &self,
+        status: Option<u16>,
+        retries: usize,
+        took: Duration,
+        turn: Turn<'_>,
+    ) -> Result<bool, String> {
         if matches!(status, Some(429 | 503)) {
             self.courier.overloaded_at.set(Some(Instant::now()));
         }
@@ -168,6 +174,10 @@ impl<'a> Lanes<'a> {
             return Ok(false);
         }
         let (checked_at, is_slow) = (Instant::now(), took > PATIENCE);
+        // With a check after every try, a round robin would bring each try to the same one of two copies.
+        if retries == 0 && !is_slow {
+            return Ok(true);
+        }
         let is_up = self.endpoint.verify().await.is_ok();
         // A slow request may still occupy the app's only worker.
         if is_slow && (!is_up || checked_at.elapsed() > PATIENCE) {
@@ -205,7 +215,7 @@ impl<'a> Lanes<'a> {
                 Err(cause) => (None, cause),
             };
             reason = if status.is_some() { "http_error" } else { "http_timeout" };
-            let pause = if !self.is_to_blame(status, sent_at.elapsed(), turn).await? && !is_old {
+            let pause = if !self.uses_try(status, retries, sent_at.elapsed(), turn).await? && !is_old {
                 backoff = PAUSE_MAX.min(2 * backoff);
                 backoff
             } else if let Some(seconds) = RETRY_PAUSES_S.get(retries) {
