@@ -172,6 +172,7 @@ fn one_faulty_copy_behind_a_round_robin_costs_no_event() {
     let (cluster, tokens) = closed(SMALL);
     let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
     web.state().round_robin = Some(false);
+    web.state().skips_good_copy = true;
     for said in ["first", "second", "third"] {
         say(&ada, "general", said);
     }

@@ -37,6 +37,8 @@ pub struct State {
     pub refuses_when_busy: bool,
     /// Two copies take turns, and one refuses everything. True if that one is next.
     pub round_robin: Option<bool>,
+    /// Once, the faulty copy gets two requests in a row.
+    pub skips_good_copy: bool,
     /// Each request makes the program busy for this time.
     pub rate_limit: Option<Duration>,
     /// While the program works on the text "alone", it answers another such event with 503.
@@ -154,6 +156,9 @@ impl Program {
     /// The text "hangs" occupies the only worker for longer than a request and a check may take.
     fn gets_worker(&self, payload: &Value) -> bool {
         let mut state = self.state();
+        if state.round_robin == Some(true) && std::mem::take(&mut state.skips_good_copy) {
+            return false;
+        }
         state.round_robin = state.round_robin.map(|is_faulty| !is_faulty);
         if state.round_robin == Some(false) {
             return false;

@@ -16,7 +16,7 @@ use std::collections::{HashMap, VecDeque};
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
-use tokio::sync::{RwLock, RwLockReadGuard, RwLockWriteGuard, Semaphore};
+use tokio::sync::{Mutex, RwLock, RwLockReadGuard, RwLockWriteGuard, Semaphore};
 use tokio::time::sleep;
 
 /// An older payload is read again, because rights and texts may have changed.
@@ -29,6 +29,8 @@ const SPAN_MAX: usize = 10_000;
 const RETRY_PAUSES_S: [u64; 3] = [0, 1, 5];
 /// How long an app gets one request at a time, after it had no free worker or said that it is busy.
 const SINGLY_FOR: Duration = Duration::from_secs(600);
+/// An event is given up only if this many checks pass in a row.
+const LAST_CHECKS: usize = 8;
 /// From this age on, every failure counts as a try. So an event that crashes the app has an end.
 const OLD_US: u64 = 24 * 3_600 * 1_000_000;
 
@@ -52,6 +54,8 @@ pub(super) struct Lanes<'a> {
     waiting: RefCell<HashMap<ChannelName, VecDeque<Waiting>>>,
     requests: Semaphore,
     turns: RwLock<()>,
+    /// The last checks of two events must not alternate, or each reaches only one of two copies.
+    last_checks: Mutex<()>,
     /// The pause after a check that passed late. Checks must not use up all that a rate limit allows.
     rest: Cell<Duration>,
     is_verified: Cell<bool>,
@@ -69,8 +73,8 @@ fn is_final(Response { status, headers, text, .. }: &Response) -> bool {
 impl<'a> Lanes<'a> {
     pub(super) fn new(courier: &'a Courier, endpoint: &'a Endpoint<'a>) -> Self {
         let (listener, requests) = (Listener::new(&courier.api, &courier.app), Semaphore::new(REQUESTS_MAX));
-        let (waiting, turns, rest, is_verified, failure) = Default::default();
-        Self { courier, endpoint, listener, waiting, requests, turns, rest, is_verified, failure }
+        let (waiting, turns, last_checks, rest, is_verified, failure) = Default::default();
+        Self { courier, endpoint, listener, waiting, requests, turns, last_checks, rest, is_verified, failure }
     }
 
     /// Ends only with an error, if the cluster is away.
@@ -189,6 +193,12 @@ impl<'a> Lanes<'a> {
         Ok(is_slow || is_up)
     }
 
+    /// One passed check says nothing about the other copies behind a load balancer.
+    async fn are_all_copies_up(&self) -> bool {
+        let _guards = (self.last_checks.lock().await, self.turn().await);
+        stream::iter(0..LAST_CHECKS).all(async |_| self.endpoint.verify().await.is_ok()).await
+    }
+
     async fn deliver(&self, Waiting { id, change, mut payload }: Waiting) -> Result<(), String> {
         let (courier, mut retries, mut reason, mut backoff) = (self.courier, 0, "", POLL);
         loop {
@@ -215,16 +225,21 @@ impl<'a> Lanes<'a> {
                 Err(cause) => (None, cause),
             };
             reason = if status.is_some() { "http_error" } else { "http_timeout" };
-            let pause = if !self.uses_try(status, retries, sent_at.elapsed(), turn).await? && !is_old {
-                backoff = PAUSE_MAX.min(2 * backoff);
-                backoff
-            } else if let Some(seconds) = RETRY_PAUSES_S.get(retries) {
-                retries += 1;
-                Duration::from_secs(*seconds)
-            } else {
-                courier.finish(id, true);
-                courier.record(format!("an event was given up after four tries: {cause}"), false);
-                return Ok(());
+            let is_used = self.uses_try(status, retries, sent_at.elapsed(), turn).await? || is_old;
+            let pause = match RETRY_PAUSES_S.get(retries) {
+                Some(seconds) if is_used => {
+                    retries += 1;
+                    Duration::from_secs(*seconds)
+                }
+                None if is_used && (is_old || self.are_all_copies_up().await) => {
+                    courier.finish(id, true);
+                    courier.record(format!("an event was given up after four tries: {cause}"), false);
+                    return Ok(());
+                }
+                Some(_) | None => {
+                    backoff = PAUSE_MAX.min(2 * backoff);
+                    backoff
+                }
             };
             drop(permit);
             courier.counts().failed.fetch_add(1, Relaxed);
