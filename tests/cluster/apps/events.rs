@@ -274,6 +274,20 @@ fn checks_do_not_use_up_a_rate_limit() {
 }
 
 #[test]
+#[ignore = "waits for twelve tries"]
+fn a_failing_event_has_an_end_behind_a_rate_limit() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    web.state().refuses_when_busy = true;
+    web.state().rate_limit = Some(Duration::from_millis(100));
+    for said in ["fails", "next"] {
+        say(&ada, "general", said);
+    }
+    eventually("several tries", || (web.state().heard.len() >= 5).then_some(()));
+    web.texts_through("next");
+}
+
+#[test]
 #[ignore = "waits 30 s for the end of a silent socket"]
 fn the_events_of_a_frozen_socket_go_to_another_one() {
     let (cluster, tokens) = closed(SMALL);

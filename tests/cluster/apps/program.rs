@@ -203,7 +203,7 @@ impl Program {
             _ if hmac::verify(&key, signed.as_bytes(), &signature).is_err() => (401, Value::Null),
             Some(challenge) => (200, json!({ "challenge": challenge })),
             None if payload["event"]["text"] == "alone" && !self.works_alone() => (503, Value::Null),
-            None => self.hear(payload).map_or((503, Value::Null), |answer| (200, answer)),
+            None => self.hear(payload).map_or((500, Value::Null), |answer| (200, answer)),
         };
         let answer = if answer.is_null() { String::new() } else { answer.to_string() };
         stream

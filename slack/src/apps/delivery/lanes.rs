@@ -31,6 +31,8 @@ const RETRY_PAUSES_S: [u64; 3] = [0, 1, 5];
 const SINGLY_FOR: Duration = Duration::from_secs(600);
 /// An event is given up only if this many checks pass in a row.
 const LAST_CHECKS: usize = 8;
+/// Or after this many errors of its own. A rate limit may never let the checks pass.
+const OWN_ERRORS_MAX: usize = 12;
 /// From this age on, every failure counts as a try. So an event that crashes the app has an end.
 const OLD_US: u64 = 24 * 3_600 * 1_000_000;
 
@@ -68,6 +70,15 @@ fn is_final(Response { status, headers, text, .. }: &Response) -> bool {
     status / 100 == 2
         || headers.contains_key("x-slack-no-retry")
         || (*status == 404 && text.contains("unhandled request"))
+}
+
+/// Whether a failed request got past rate limits and proxies.
+fn is_own_error(status: Option<u16>, took: Duration) -> bool {
+    match status {
+        Some(429) => false,
+        Some(502..=504) | None => took > PATIENCE,
+        Some(_) => true,
+    }
 }
 
 impl<'a> Lanes<'a> {
@@ -200,7 +211,7 @@ impl<'a> Lanes<'a> {
     }
 
     async fn deliver(&self, Waiting { id, change, mut payload }: Waiting) -> Result<(), String> {
-        let (courier, mut retries, mut reason, mut backoff) = (self.courier, 0, "", POLL);
+        let (courier, mut retries, mut own_errors, mut reason, mut backoff) = (self.courier, 0, 0, "", POLL);
         loop {
             let (permit, turn) = (self.requests.acquire().await, self.turn().await);
             self.require_no_failure()?;
@@ -225,21 +236,24 @@ impl<'a> Lanes<'a> {
                 Err(cause) => (None, cause),
             };
             reason = if status.is_some() { "http_error" } else { "http_timeout" };
-            let is_used = self.uses_try(status, retries, sent_at.elapsed(), turn).await? || is_old;
-            let pause = match RETRY_PAUSES_S.get(retries) {
-                Some(seconds) if is_used => {
-                    retries += 1;
-                    Duration::from_secs(*seconds)
-                }
-                None if is_used && (is_old || self.are_all_copies_up().await) => {
-                    courier.finish(id, true);
-                    courier.record(format!("an event was given up after four tries: {cause}"), false);
-                    return Ok(());
-                }
-                Some(_) | None => {
-                    backoff = PAUSE_MAX.min(2 * backoff);
-                    backoff
-                }
+            let took = sent_at.elapsed();
+            if is_own_error(status, took) {
+                own_errors += 1;
+                self.rest.set(self.rest.get() / 4);
+            }
+            let is_used = self.uses_try(status, retries, took, turn).await? || is_old;
+            let is_last = is_used && retries == RETRY_PAUSES_S.len();
+            if own_errors >= OWN_ERRORS_MAX || (is_last && (is_old || self.are_all_copies_up().await)) {
+                courier.finish(id, true);
+                courier.record(format!("an event was given up after repeated failures: {cause}"), false);
+                return Ok(());
+            }
+            let pause = if let Some(seconds) = RETRY_PAUSES_S.get(retries).filter(|_| is_used) {
+                retries += 1;
+                Duration::from_secs(*seconds)
+            } else {
+                backoff = PAUSE_MAX.min(2 * backoff);
+                backoff
             };
             drop(permit);
             courier.counts().failed.fetch_add(1, Relaxed);
