@@ -55,19 +55,25 @@ impl<'a> Endpoint<'a> {
         })
     }
 
-    /// Slack's `url_verification`. It shows that the app itself answers, and not only a proxy before it.
     pub(super) async fn verify(&self) -> Result<(), String> {
+        self.check().await.map_err(|(_, cause)| cause)
+    }
+
+    /// Slack's `url_verification`. It shows that the app itself answers, and not only a proxy before it.
+    ///
+    /// The error has the status, if an answer came, and the cause.
+    pub(super) async fn check(&self) -> Result<(), (Option<u16>, String)> {
         let challenge = fresh_key();
         let mut payload = json!({ "type": "url_verification", "challenge": challenge });
         self.app.address(&mut payload);
-        let Response { host, status, text, .. } = self.post(JSON, &payload.to_string(), &[]).await?;
-        match status {
-            200..300 if text.contains(&challenge) => Ok(()),
-            200..300 => Err(format!("{host} does not return the challenge of url_verification; check the address")),
-            401 | 403 => Err(format!("{host} answers with status {status}; check the app's signing secret")),
-            _ => Err(format!(
-                "{host} answers url_verification with status {status}; check the address and the app's log"
-            )),
-        }
+        let answer = self.post(JSON, &payload.to_string(), &[]).await;
+        let Response { host, status, text, .. } = answer.map_err(|cause| (None, cause))?;
+        let cause = match status {
+            200..300 if text.contains(&challenge) => return Ok(()),
+            200..300 => format!("{host} does not return the challenge of url_verification; check the address"),
+            401 | 403 => format!("{host} answers with status {status}; check the app's signing secret"),
+            _ => format!("{host} answers url_verification with status {status}; check the address and the app's log"),
+        };
+        Err((Some(status), cause))
     }
 }

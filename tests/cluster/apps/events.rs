@@ -288,6 +288,22 @@ fn a_failing_event_has_an_end_behind_a_rate_limit() {
 }
 
 #[test]
+#[ignore = "waits for more than twelve tries"]
+fn copies_with_an_old_secret_cost_no_event() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    web.state().rolling_restart = Some(0);
+    for said in ["first", "second"] {
+        say(&ada, "general", said);
+    }
+    for requests in 1..42 {
+        eventually("a request", || (web.state().rolling_restart > Some(requests)).then_some(()));
+    }
+    web.state().rolling_restart = None;
+    assert_eq!(web.texts_through("second"), ["first", "second"]);
+}
+
+#[test]
 #[ignore = "waits 30 s for the end of a silent socket"]
 fn the_events_of_a_frozen_socket_go_to_another_one() {
     let (cluster, tokens) = closed(SMALL);

@@ -39,6 +39,8 @@ pub struct State {
     pub round_robin: Option<bool>,
     /// Once, the faulty copy gets two requests in a row.
     pub skips_good_copy: bool,
+    /// Counts the requests while three copies take turns, of which two have an old secret.
+    pub rolling_restart: Option<usize>,
     /// Each request makes the program busy for this time.
     pub rate_limit: Option<Duration>,
     /// While the program works on the text "alone", it answers another such event with 503.
@@ -179,6 +181,13 @@ impl Program {
         true
     }
 
+    fn has_old_secret(&self) -> bool {
+        self.state().rolling_restart.as_mut().is_some_and(|count| {
+            *count += 1;
+            *count % 3 != 1
+        })
+    }
+
     fn works_alone(&self) -> bool {
         let was_free = !std::mem::replace(&mut self.state().is_working, true);
         if was_free {
@@ -199,6 +208,7 @@ impl Program {
         let payload = serde_json::from_str(form["payload"].as_str().unwrap_or(&body)).unwrap_or(form);
         let (status, answer) = match payload.get("challenge") {
             _ if !self.gets_worker(&payload) => (503, Value::Null),
+            _ if self.has_old_secret() => (401, Value::Null),
             _ if self.state().is_down => return None,
             _ if hmac::verify(&key, signed.as_bytes(), &signature).is_err() => (401, Value::Null),
             Some(challenge) => (200, json!({ "challenge": challenge })),

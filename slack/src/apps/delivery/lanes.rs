@@ -29,9 +29,9 @@ const SPAN_MAX: usize = 10_000;
 const RETRY_PAUSES_S: [u64; 3] = [0, 1, 5];
 /// How long an app gets one request at a time, after it had no free worker or said that it is busy.
 const SINGLY_FOR: Duration = Duration::from_secs(600);
-/// An event is given up only if this many checks pass in a row.
+/// An event gets its last try only after this many checks have passed in a row.
 const LAST_CHECKS: usize = 8;
-/// Or after this many errors of its own. A rate limit may never let the checks pass.
+/// A rate limit may never let those checks pass. So an event also ends after this many errors of its own.
 const OWN_ERRORS_MAX: usize = 12;
 /// From this age on, every failure counts as a try. So an event that crashes the app has an end.
 const OLD_US: u64 = 24 * 3_600 * 1_000_000;
@@ -72,13 +72,13 @@ fn is_final(Response { status, headers, text, .. }: &Response) -> bool {
         || (*status == 404 && text.contains("unhandled request"))
 }
 
-/// Whether a failed request got past rate limits and proxies.
-fn is_own_error(status: Option<u16>, took: Duration) -> bool {
-    match status {
-        Some(429) => false,
-        Some(502..=504) | None => took > PATIENCE,
-        Some(_) => true,
-    }
+/// What a failed request says about its event.
+#[derive(Default)]
+struct Blame {
+    /// The request was the first or slow, or the app passed its check afterwards.
+    uses_try: bool,
+    /// The request got past rate limits and proxies, and the check did not fail in the same way.
+    is_own_error: bool,
 }
 
 impl<'a> Lanes<'a> {
@@ -172,28 +172,32 @@ impl<'a> Lanes<'a> {
         Ok(())
     }
 
-    /// Whether a failed request uses up a try: it was the first or slow, or the app passes its check afterwards.
-    async fn uses_try(
+    async fn blame(
         &self,
         status: Option<u16>,
         retries: usize,
         took: Duration,
         turn: Turn<'_>,
-    ) -> Result<bool, String> {
+    ) -> Result<Blame, String> {
         if matches!(status, Some(429 | 503)) {
             self.courier.overloaded_at.set(Some(Instant::now()));
         }
         if status == Some(429) {
             self.courier.record("it answers with status 429".to_owned(), true);
             sleep(POLL).await;
-            return Ok(false);
+            return Ok(Blame::default());
         }
         let (checked_at, is_slow) = (Instant::now(), took > PATIENCE);
+        let got_through = is_slow || !matches!(status, Some(502..=504) | None);
+        if got_through {
+            self.rest.set(self.rest.get() / 4);
+        }
         // With a check after every try, a round robin would bring each try to the same one of two copies.
         if retries == 0 && !is_slow {
-            return Ok(true);
+            return Ok(Blame { uses_try: true, is_own_error: got_through });
         }
-        let is_up = self.endpoint.verify().await.is_ok();
+        let refusal = self.endpoint.check().await.err().map(|(status, _)| status);
+        let is_up = refusal.is_none();
         // A slow request may still occupy the app's only worker.
         if is_slow && (!is_up || checked_at.elapsed() > PATIENCE) {
             self.courier.overloaded_at.set(Some(Instant::now()));
@@ -201,7 +205,7 @@ impl<'a> Lanes<'a> {
         if !is_up {
             self.await_app(turn).await?;
         }
-        Ok(is_slow || is_up)
+        Ok(Blame { uses_try: is_slow || is_up, is_own_error: got_through && refusal != Some(status) })
     }
 
     /// One passed check says nothing about the other copies behind a load balancer.
@@ -236,14 +240,11 @@ impl<'a> Lanes<'a> {
                 Err(cause) => (None, cause),
             };
             reason = if status.is_some() { "http_error" } else { "http_timeout" };
-            let took = sent_at.elapsed();
-            if is_own_error(status, took) {
-                own_errors += 1;
-                self.rest.set(self.rest.get() / 4);
-            }
-            let is_used = self.uses_try(status, retries, took, turn).await? || is_old;
-            let is_last = is_used && retries == RETRY_PAUSES_S.len();
-            if own_errors >= OWN_ERRORS_MAX || (is_last && (is_old || self.are_all_copies_up().await)) {
+            let blame = self.blame(status, retries, sent_at.elapsed(), turn).await?;
+            own_errors += usize::from(blame.is_own_error);
+            let is_last_next = retries + 1 == RETRY_PAUSES_S.len();
+            let is_used = is_old || (blame.uses_try && (!is_last_next || self.are_all_copies_up().await));
+            if own_errors >= OWN_ERRORS_MAX || (is_used && retries == RETRY_PAUSES_S.len()) {
                 courier.finish(id, true);
                 courier.record(format!("an event was given up after repeated failures: {cause}"), false);
                 return Ok(());
