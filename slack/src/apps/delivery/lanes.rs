@@ -72,7 +72,7 @@ fn is_final(Response { status, headers, text, .. }: &Response) -> bool {
         || (*status == 404 && text.contains("unhandled request"))
 }
 
-/// What a failed request says about its event.
+/// The consequences of a failed request for its event.
 #[derive(Default)]
 struct Blame {
     /// The request was the first or slow, or the app passed its check afterwards.
