@@ -118,8 +118,10 @@ pub async fn store(
     for offset in (0..bytes).step_by(PART_BYTES_MAX as usize) {
         let part = body.next(bytes - offset).await?;
         if offset >= stored.received {
-            write(&api.service, (&user, proof), None, AddPart { id, offset, part: part.into() }).await?;
-        } else if api.service.read(By::trusted(&user, ReadFilePart { id, offset })).await? != part {
+            write(&api.service, (&user, proof), None, AddPart { id, offset, part: part.clone().into() }).await?;
+        }
+        // The store keeps the first part that arrives. That may be from another upload to this address.
+        if api.service.read(By::trusted(&user, ReadFilePart { id, offset })).await? != part {
             return Err(used());
         }
     }

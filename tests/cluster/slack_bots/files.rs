@@ -83,6 +83,19 @@ fn a_token_that_only_posts_repeats_a_broken_upload_as_a_form() {
 }
 
 #[test]
+fn only_one_of_simultaneous_uploads_to_an_address_succeeds() {
+    let team = Team::start();
+    let (_, code) = team.announce(&team.bot, 1);
+    let mut answers = std::thread::scope(|scope| {
+        let (team, code) = (&team, &code);
+        let uploads = ["a", "b", "c", "d"].map(|body| scope.spawn(move || team.send_bytes(code, RAW, body)));
+        uploads.map(|upload| upload.join().expect("an answer"))
+    });
+    answers.sort();
+    assert_eq!(answers, ["200 ok", "404 used_url", "404 used_url", "404 used_url"]);
+}
+
+#[test]
 fn a_field_without_a_file_name_may_contain_one() {
     let (team, mail) = (Team::start(), "Content-Disposition: attachment; filename=a\r\n\r\ntext");
     let (_, code) = team.announce(&team.bot, mail.len());
