@@ -93,7 +93,6 @@ impl Flags {
             Some(path) => Draft::of_manifest(&text(path)?)?,
             None => Draft { settings, ..Draft::default() },
         };
-        draft.warnings.iter().for_each(|warning| complain(format_args!("lockstep: {warning}")));
         let settings = &mut draft.settings;
         self.title.iter().for_each(|title| settings.title.clone_from(title));
         if !self.command.is_empty() {
@@ -107,6 +106,8 @@ impl Flags {
         if self.socket || self.url.is_some() {
             settings.set_url(self.url.clone());
         }
+        draft.warnings.extend(draft.settings.warning());
+        draft.warnings.iter().for_each(|warning| complain(format_args!("lockstep: {warning}")));
         Ok(draft)
     }
 
@@ -211,5 +212,9 @@ fn line(app: &Value) -> String {
     parts.extend(settings["commands"].as_array().into_iter().flatten().map(|command| field(command, "command")));
     parts.extend(trouble["at"].as_str().map(|at| format!("FAILS since {}: {}", moment(at), field(trouble, "cause"))));
     parts.extend(app["gap_at"].as_str().map(|at| format!("(missed events before {})", moment(at))));
+    let given_up = &app["given_up"];
+    parts.extend(given_up["at"].as_str().map(|at| {
+        format!("(events given up: {}, the last at {}: {})", given_up["count"], moment(at), field(given_up, "cause"))
+    }));
     parts.join("  ")
 }

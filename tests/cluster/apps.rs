@@ -76,6 +76,9 @@ fn an_admin_creates_renews_and_removes_an_app() {
     assert_eq!(operator(&cluster, &["app", "list"])["apps"][0]["name"], "deploy-bot");
     operator(&cluster, &["app", "change", "deploy-bot", "--no-events"]);
     assert_eq!(operator(&cluster, &["app", "list"])["apps"][0]["settings"]["events"], json!([]));
+    let settings = json!({ "settings": { "events": ["message.im", "app_mentions"] } });
+    let warnings = ada.does("PUT", "/v1/apps/deploy-bot", &settings)["warnings"].take();
+    assert_eq!(warnings, json!([r#"Lockstep sends no event "app_mentions". Check the spelling, or remove the name."#]));
 }
 
 #[test]

@@ -56,6 +56,8 @@ pub struct AppProgress {
     pub trouble: Option<Trouble>,
     /// When the job last found that events had expired before the app got them.
     pub gap_at: Option<Timestamp>,
+    /// How many events were given up, and why the last one was. Unlike `trouble`, it outlasts a success.
+    pub given_up: Option<(u64, Trouble)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -66,6 +66,16 @@ struct AppTrouble {
     cause: String,
 }
 
+/// The events that were given up since the app was created.
+#[derive(Serialize, ToSchema)]
+struct GivenUpEvents {
+    count: u64,
+    /// When the last one was given up.
+    at: Instant,
+    /// Why the last one was given up.
+    cause: String,
+}
+
 #[derive(Serialize, ToSchema)]
 #[schema(as = App)]
 pub struct AppJson {
@@ -81,6 +91,8 @@ pub struct AppJson {
     trouble: Option<AppTrouble>,
     /// When the gateway last found that the app had missed events.
     gap_at: Option<Instant>,
+    /// Null if no event was given up.
+    given_up: Option<GivenUpEvents>,
 }
 
 impl From<StoredApp> for AppJson {
@@ -92,6 +104,11 @@ impl From<StoredApp> for AppJson {
             sockets: None,
             trouble: progress.trouble.map(|trouble| AppTrouble { at: Instant(trouble.at), cause: trouble.cause }),
             gap_at: progress.gap_at.map(Instant),
+            given_up: progress.given_up.map(|(count, last)| GivenUpEvents {
+                count,
+                at: Instant(last.at),
+                cause: last.cause,
+            }),
         }
     }
 }
@@ -168,6 +185,7 @@ async fn change(
     let stored = context.api.service.read_as_operator(ReadApps::Named(name.clone())).await?.pop();
     let stored = stored.ok_or_else(|| not_found(&name))?;
     let app = App::from(stored.record.clone());
+    warnings.extend(app.settings.warning());
     let check = async |url| endpoint::policy(context.api, &app, url).check(url).await.is_err();
     if join_all(BTreeSet::from_iter(app.settings.urls()).into_iter().map(check)).await.contains(&true) {
         warnings.push(format!("An address gets no requests yet: {}.", endpoint::not_allowed(&app)));

@@ -108,7 +108,7 @@ impl App {
     /// Whether events can reach the app now. The error is the cause, for admins.
     pub(super) async fn check(&self, api: &ClientApi) -> Result<(), String> {
         match self.endpoint(api, self.settings.events_url.as_ref()) {
-            Some(endpoint) => endpoint.verify().await,
+            Some(endpoint) => endpoint.check().await.map_err(|failure| failure.cause),
             None => self.socket(api).map(drop).ok_or_else(|| NO_SOCKET.to_owned()),
         }
     }

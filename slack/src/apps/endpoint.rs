@@ -1,6 +1,6 @@
 //! Sends requests to one address of an app, with Slack's signature.
 
-use super::app::{ANSWER_BYTES_MAX, App};
+use super::app::{ANSWER_BYTES_MAX, App, PATIENCE};
 use actix_web::http::Method;
 use data_encoding::HEXLOWER;
 use lockstep_api::call::bodies::JSON;
@@ -12,12 +12,27 @@ use lockstep_outgoing::{Next, Step};
 use ring::hmac;
 use serde_json::json;
 use std::sync::Arc;
+use std::time::Instant;
 use url::Url;
 
 pub(super) struct Endpoint<'a> {
     app: &'a App,
     url: &'a str,
     client: Client,
+}
+
+/// How a request has failed.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct Symptom {
+    /// None if no answer came.
+    pub(super) status: Option<u16>,
+    pub(super) is_slow: bool,
+}
+
+pub(super) struct Failure {
+    pub(super) symptom: Symptom,
+    /// For admins.
+    pub(super) cause: String,
 }
 
 /// The gateway's rules, with an exception if an operator has allowed exactly this address.
@@ -55,25 +70,47 @@ impl<'a> Endpoint<'a> {
         })
     }
 
-    pub(super) async fn verify(&self) -> Result<(), String> {
-        self.check().await.map_err(|(_, cause)| cause)
+    /// `read` gives the result of an answer, or the cause of its failure.
+    async fn post_json<T>(
+        &self,
+        body: &str,
+        more: &[(&str, &str)],
+        read: impl FnOnce(Response) -> Result<T, String>,
+    ) -> Result<T, Failure> {
+        let (sent_at, answer) = (Instant::now(), self.post(JSON, body, more).await);
+        let status = answer.as_ref().ok().map(|answer| answer.status);
+        let symptom = Symptom { status, is_slow: sent_at.elapsed() > PATIENCE };
+        answer.and_then(read).map_err(|cause| Failure { symptom, cause })
+    }
+
+    /// `retry` has the number and the reason of a repeat. Returns false if the app has declined the event for good.
+    pub(super) async fn send_event(&self, payload: &str, retry: Option<(usize, &str)>) -> Result<bool, Failure> {
+        let retry = retry.map(|(number, reason)| (number.to_string(), reason));
+        let headers =
+            retry.iter().flat_map(|(number, why)| [("x-slack-retry-num", &**number), ("x-slack-retry-reason", why)]);
+        let read = |Response { status, headers, text, .. }| match status {
+            200..300 => Ok(true),
+            // Bolt answers so if it has no listener for the event.
+            404 if text.contains("unhandled request") => Ok(false),
+            _ if headers.contains_key("x-slack-no-retry") => Ok(false),
+            _ => Err(format!("it answers with status {status}")),
+        };
+        self.post_json(payload, &Vec::from_iter(headers), read).await
     }
 
     /// Slack's `url_verification`. It shows that the app itself answers, and not only a proxy before it.
-    ///
-    /// The error has the status, if an answer came, and the cause.
-    pub(super) async fn check(&self) -> Result<(), (Option<u16>, String)> {
+    pub(super) async fn check(&self) -> Result<(), Failure> {
         let challenge = fresh_key();
         let mut payload = json!({ "type": "url_verification", "challenge": challenge });
         self.app.address(&mut payload);
-        let answer = self.post(JSON, &payload.to_string(), &[]).await;
-        let Response { host, status, text, .. } = answer.map_err(|cause| (None, cause))?;
-        let cause = match status {
-            200..300 if text.contains(&challenge) => return Ok(()),
-            200..300 => format!("{host} does not return the challenge of url_verification; check the address"),
-            401 | 403 => format!("{host} answers with status {status}; check the app's signing secret"),
-            _ => format!("{host} answers url_verification with status {status}; check the address and the app's log"),
+        let read = |Response { host, status, text, .. }| match status {
+            200..300 if text.contains(&challenge) => Ok(()),
+            200..300 => Err(format!("{host} does not return the challenge of url_verification; check the address")),
+            401 | 403 => Err(format!("{host} answers with status {status}; check the app's signing secret")),
+            _ => Err(format!(
+                "{host} answers url_verification with status {status}; check the address and the app's log"
+            )),
         };
-        Err((Some(status), cause))
+        self.post_json(&payload.to_string(), &[], read).await
     }
 }

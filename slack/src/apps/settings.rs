@@ -9,6 +9,11 @@ use utoipa::ToSchema;
 pub(super) const BYTES_MAX: usize = 32 << 10;
 const COMMANDS_MAX: usize = 50;
 const COMMAND_CHARS_MAX: usize = 32;
+/// The names by which an app can ask for events.
+const EVENTS: &str = "message message.channels message.groups message.im message.mpim app_mention file_shared \
+    reaction_added reaction_removed star_added star_removed pin_added pin_removed channel_created channel_rename \
+    channel_archive channel_unarchive channel_deleted group_joined group_rename group_archive group_unarchive im_created \
+    member_joined_channel member_left_channel user_change team_join";
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
@@ -91,6 +96,15 @@ impl Settings {
             _ => kind,
         };
         self.events.as_ref().is_none_or(|all| all.iter().any(|name| name == kind || name == narrow))
+    }
+
+    /// Names the events that will never come. They are no error, because Slack has many more events.
+    pub fn warning(&self) -> Option<String> {
+        let is_unknown = |name: &&String| EVENTS.split(' ').all(|known| known != *name);
+        let unknown = Vec::from_iter(self.events.iter().flatten().filter(is_unknown).map(|name| format!("{name:?}")));
+        let names = unknown.join(", ");
+        (!unknown.is_empty())
+            .then(|| format!("Lockstep sends no event {names}. Check the spelling, or remove the name."))
     }
 
     fn check_urls(&self) -> Result<(), Invalid> {

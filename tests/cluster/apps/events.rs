@@ -1,4 +1,6 @@
 //! The events of apps. An event that must not come is checked after a later one.
+//!
+//! The unit tests of `sender.rs` cover rate limits and load balancers.
 
 use super::program::Program;
 use super::{NONE, private_channel, text};
@@ -113,6 +115,11 @@ fn an_event_that_the_app_fails_on_does_not_stop_later_ones() {
     assert_eq!(socket.texts_through("next")[0], "fails");
     assert_eq!(web.texts_through("next"), ["fails", "fails", "fails", "fails", "next"]);
     assert!(cluster.gateway_metrics(0).expect("metrics").contains(r#"medium="apps",outcome="given_up"} 1"#));
+    let given_up = eventually("a record that outlasts the next success", || {
+        let web = operator(&cluster, &["app", "list"])["apps"][1].take();
+        Some(web["given_up"].clone()).filter(|given_up| given_up.is_object() && web["trouble"].is_null())
+    });
+    assert_eq!((&given_up["count"], text(&given_up["cause"])), (&json!(1), "it answers with status 500"));
 }
 
 #[test]
@@ -168,18 +175,6 @@ fn an_app_that_is_too_busy_for_its_backlog_loses_no_event() {
 }
 
 #[test]
-fn one_faulty_copy_behind_a_round_robin_costs_no_event() {
-    let (cluster, tokens) = closed(SMALL);
-    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
-    web.state().round_robin = Some(false);
-    web.state().skips_good_copy = true;
-    for said in ["first", "second", "third"] {
-        say(&ada, "general", said);
-    }
-    assert_eq!(web.texts_through("third"), ["first", "second", "third"]);
-}
-
-#[test]
 fn a_socket_gets_the_next_burst_only_after_its_pong() {
     let (cluster, tokens) = closed(SMALL);
     let app = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);
@@ -231,20 +226,9 @@ fn the_events_of_a_stalled_socket_go_to_a_newer_one() {
 
 #[test]
 #[ignore = "waits for four timeouts"]
-fn an_event_that_occupies_the_only_worker_of_a_silent_app_is_given_up() {
-    occupy_the_only_worker(false);
-}
-
-#[test]
-#[ignore = "waits for four timeouts"]
-fn an_event_that_occupies_the_only_worker_of_a_refusing_app_is_given_up() {
-    occupy_the_only_worker(true);
-}
-
-fn occupy_the_only_worker(refuses_when_busy: bool) {
+fn an_event_that_occupies_the_only_worker_is_given_up() {
     let (cluster, tokens) = closed(SMALL);
     let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
-    web.state().refuses_when_busy = refuses_when_busy;
     for said in ["hangs", "after"] {
         say(&ada, "one", said);
     }
@@ -258,49 +242,6 @@ fn occupy_the_only_worker(refuses_when_busy: bool) {
     web.texts_through("4");
     assert_eq!(count("hangs"), 4);
     assert!(cluster.gateway_metrics(0).expect("metrics").contains(r#"medium="apps",outcome="given_up"} 1"#));
-}
-
-#[test]
-#[ignore = "sends one request a second"]
-fn checks_do_not_use_up_a_rate_limit() {
-    let (cluster, tokens) = closed(SMALL);
-    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
-    web.state().refuses_when_busy = true;
-    web.state().rate_limit = Some(Duration::from_secs(1));
-    for n in 0..30 {
-        say(&ada, &format!("c{n}"), "limited");
-    }
-    eventually("six events", || (arrivals(&web, "limited").len() >= 6).then_some(()));
-}
-
-#[test]
-#[ignore = "waits for twelve tries"]
-fn a_failing_event_has_an_end_behind_a_rate_limit() {
-    let (cluster, tokens) = closed(SMALL);
-    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
-    web.state().refuses_when_busy = true;
-    web.state().rate_limit = Some(Duration::from_millis(100));
-    for said in ["fails", "next"] {
-        say(&ada, "general", said);
-    }
-    eventually("several tries", || (web.state().heard.len() >= 5).then_some(()));
-    web.texts_through("next");
-}
-
-#[test]
-#[ignore = "waits for more than twelve tries"]
-fn copies_with_an_old_secret_cost_no_event() {
-    let (cluster, tokens) = closed(SMALL);
-    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
-    web.state().rolling_restart = Some(0);
-    for said in ["first", "second"] {
-        say(&ada, "general", said);
-    }
-    for requests in 1..42 {
-        eventually("a request", || (web.state().rolling_restart > Some(requests)).then_some(()));
-    }
-    web.state().rolling_restart = None;
-    assert_eq!(web.texts_through("second"), ["first", "second"]);
 }
 
 #[test]

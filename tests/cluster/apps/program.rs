@@ -33,16 +33,6 @@ pub struct State {
     pub is_silent: bool,
     /// After the text "hangs", the program answers no request until then.
     busy_until: Option<Instant>,
-    /// The busy program answers with 503 instead.
-    pub refuses_when_busy: bool,
-    /// Two copies take turns, and one refuses everything. True if that one is next.
-    pub round_robin: Option<bool>,
-    /// Once, the faulty copy gets two requests in a row.
-    pub skips_good_copy: bool,
-    /// Counts the requests while three copies take turns, of which two have an old secret.
-    pub rolling_restart: Option<usize>,
-    /// Each request makes the program busy for this time.
-    pub rate_limit: Option<Duration>,
     /// While the program works on the text "alone", it answers another such event with 503.
     is_working: bool,
 }
@@ -156,36 +146,14 @@ impl Program {
     }
 
     /// The text "hangs" occupies the only worker for longer than a request and a check may take.
-    fn gets_worker(&self, payload: &Value) -> bool {
+    fn await_worker(&self, payload: &Value) {
         let mut state = self.state();
-        if state.round_robin == Some(true) && std::mem::take(&mut state.skips_good_copy) {
-            return false;
-        }
-        state.round_robin = state.round_robin.map(|is_faulty| !is_faulty);
-        if state.round_robin == Some(false) {
-            return false;
-        }
-        if state.refuses_when_busy && state.busy_until.is_some_and(|until| Instant::now() < until) {
-            return false;
-        }
-        if let Some(time) = state.rate_limit {
-            state.busy_until = Some(Instant::now() + time);
-            return true;
-        }
         if payload["event"]["text"] == "hangs" {
             state.busy_until = Some(Instant::now() + Duration::from_secs(22));
         }
         let time = state.busy_until.map(|until| until.saturating_duration_since(Instant::now()));
         drop(state);
         std::thread::sleep(time.unwrap_or_default());
-        true
-    }
-
-    fn has_old_secret(&self) -> bool {
-        self.state().rolling_restart.as_mut().is_some_and(|count| {
-            *count += 1;
-            *count % 3 != 1
-        })
     }
 
     fn works_alone(&self) -> bool {
@@ -206,9 +174,8 @@ impl Program {
         let key = hmac::Key::new(hmac::HMAC_SHA256, self.secret.as_bytes());
         let form = Value::from_iter(url::form_urlencoded::parse(body.as_bytes()));
         let payload = serde_json::from_str(form["payload"].as_str().unwrap_or(&body)).unwrap_or(form);
+        self.await_worker(&payload);
         let (status, answer) = match payload.get("challenge") {
-            _ if !self.gets_worker(&payload) => (503, Value::Null),
-            _ if self.has_old_secret() => (401, Value::Null),
             _ if self.state().is_down => return None,
             _ if hmac::verify(&key, signed.as_bytes(), &signature).is_err() => (401, Value::Null),
             Some(challenge) => (200, json!({ "challenge": challenge })),

@@ -28,6 +28,7 @@
  * @typedef {{
  *   created_at: Instant,
  *   gap_at?: Instant | null,
+ *   given_up?: GivenUpEvents | null,
  *   name: string,
  *   settings: AppSettings,
  *   sockets: number,
@@ -504,6 +505,14 @@
  *   name: string,
  *   url: string,
  * }} Gateway
+ */
+
+/**
+ * @typedef {{
+ *   at: Instant,
+ *   cause: string,
+ *   count: number,
+ * }} GivenUpEvents
  */
 
 /**

@@ -1,7 +1,8 @@
-//! Sends the events of one app. After a failure it waits for the app, and begins again at the first unfinished event.
+//! Sends the events of one app. If its socket or the cluster fails, it begins again at the first unfinished event.
 
 use super::backlog::Backlog;
-use super::lanes::Lanes;
+use super::lanes::{Address, Lanes};
+use super::sender::Sender;
 use crate::apps::app::{App, NO_SOCKET, PATIENCE};
 use actix_web::web;
 use lockstep_api::outgoing::Counts;
@@ -9,26 +10,23 @@ use lockstep_api::parse::instants::now;
 use lockstep_api::signals::{SocketReply, SocketRequest};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::operation::{AppProgress, JobName, Trouble};
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::collections::HashSet;
 use std::convert::Infallible;
-use std::iter::repeat;
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::time::sleep;
 
 pub(super) const FEED_WAIT: Duration = Duration::from_secs(1);
-/// How often a busy socket is asked for its acknowledgements, and the first pause after a failure.
+/// How often a busy socket is asked for its acknowledgements, and the pause after a failure.
 pub(super) const POLL: Duration = Duration::from_millis(200);
-pub(super) const PAUSE_MAX: Duration = Duration::from_secs(10);
+const UNACKNOWLEDGED: &str = "it has no listener for the event, or has not acknowledged it in time";
 
 pub(super) struct Courier {
     pub(super) api: web::Data<ClientApi>,
     pub(super) app: App,
     pub(super) progress: Rc<RefCell<AppProgress>>,
-    /// When the app last had too many requests. It outlasts the lanes.
-    pub(super) overloaded_at: Cell<Option<Instant>>,
 }
 
 impl Courier {
@@ -36,20 +34,20 @@ impl Courier {
         if !is_active {
             return self.record("its bot is disabled; make new secrets for the app, or remove it".to_owned(), true);
         }
-        let (endpoint, mut pause) = (self.app.endpoint(&self.api, self.app.settings.events_url.as_ref()), POLL);
+        let endpoint = self.app.endpoint(&self.api, self.app.settings.events_url.as_ref());
+        let sender = endpoint.map(|endpoint| Sender::new(Address { courier: &self, endpoint }));
         loop {
             let backlog = Backlog::new(&self.api, &self.app, &self.progress);
-            let mut outcome = match &endpoint {
-                Some(endpoint) => Lanes::new(&self, endpoint).run(backlog).await,
-                None => self.over_socket(backlog).await.map(drop),
+            let cause = match &sender {
+                Some(sender) => Lanes::new(sender).run(backlog).await,
+                None => self.over_socket(backlog).await.map_or_else(|cause| cause, |never| match never {}),
             };
             self.counts().failed.fetch_add(1, Relaxed);
-            while let Err(cause) = outcome {
-                let backs_off = endpoint.is_some() && self.progress.borrow().is_waiting;
-                pause = if backs_off { PAUSE_MAX.min(2 * pause) } else { POLL };
-                self.record(cause, true);
-                sleep(pause).await;
-                outcome = self.app.check(&self.api).await;
+            self.record(cause, true);
+            sleep(POLL).await;
+            while sender.is_none() && self.app.socket(&self.api).is_none() {
+                self.record(NO_SOCKET.to_owned(), true);
+                sleep(POLL).await;
             }
         }
     }
@@ -58,26 +56,33 @@ impl Courier {
         &self.api.outgoing.counts[JobName::Apps as usize]
     }
 
+    fn trouble(&self, cause: String) -> Trouble {
+        Trouble { at: now(), host: self.app.name().to_string(), cause }
+    }
+
     /// A lasting cause keeps its first time, so that it causes no further write.
     pub(super) fn record(&self, cause: String, is_waiting: bool) {
         let progress = &mut *self.progress.borrow_mut();
         progress.is_waiting = is_waiting;
         if progress.trouble.as_ref().is_none_or(|known| known.cause != cause) {
             log::warn!("apps: {}: {cause}", self.app.name());
-            progress.trouble = Some(Trouble { at: now(), host: self.app.name().to_string(), cause });
+            progress.trouble = Some(self.trouble(cause));
         }
     }
 
-    pub(super) fn finish(&self, id: u64, is_given_up: bool) {
-        let (progress, Counts { sent, failed, given_up, .. }) = (&mut *self.progress.borrow_mut(), self.counts());
+    pub(super) fn finish(&self, id: u64) {
+        let progress = &mut *self.progress.borrow_mut();
         progress.finished.insert(id);
-        if is_given_up {
-            given_up.fetch_add(1, Relaxed);
-            failed.fetch_add(1, Relaxed);
-        } else {
-            sent.fetch_add(1, Relaxed);
-            (progress.is_waiting, progress.trouble) = (false, None);
-        }
+        (progress.is_waiting, progress.trouble) = (false, None);
+        self.counts().sent.fetch_add(1, Relaxed);
+    }
+
+    pub(super) fn give_up(&self, id: u64, cause: &str) {
+        let progress = &mut *self.progress.borrow_mut();
+        let earlier = progress.given_up.as_ref().map_or(0, |(count, _)| *count);
+        progress.finished.insert(id);
+        progress.given_up = Some((earlier.saturating_add(1), self.trouble(cause.to_owned())));
+        self.counts().given_up.fetch_add(1, Relaxed);
     }
 
     /// All unfinished events are at one socket. So they arrive in order.
@@ -106,9 +111,14 @@ impl Courier {
             };
             (is_busy, must_wait) = (is_busy || !acknowledged.is_empty(), is_open && is_full);
             // Some may be from an earlier courier. The backlog then leaves them out.
-            for (id, is_given_up) in acknowledged.iter().zip(repeat(false)).chain(given_up.iter().zip(repeat(true))) {
-                sent.remove(id);
-                self.finish(*id, is_given_up);
+            for id in acknowledged {
+                sent.remove(&id);
+                self.finish(id);
+            }
+            for id in given_up {
+                sent.remove(&id);
+                self.give_up(id, UNACKNOWLEDGED);
+                self.counts().failed.fetch_add(1, Relaxed);
             }
             if !is_open && !sent.is_empty() {
                 return Err(NO_SOCKET.to_owned());

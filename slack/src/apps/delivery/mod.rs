@@ -4,6 +4,8 @@ mod backlog;
 mod courier;
 mod lanes;
 mod listener;
+mod sender;
+mod tries;
 
 use actix_web::web;
 use courier::Courier;
@@ -65,7 +67,6 @@ impl Job<'_> {
                         api: self.api.clone(),
                         app: stored.record.clone().into(),
                         progress: progress.clone(),
-                        overloaded_at: None.into(),
                     };
                     let mut task = JoinSet::new();
                     task.spawn_local(courier.run(stored.is_active));

@@ -12,7 +12,7 @@ import { openMenu } from "../ui/menu.js";
 import { attempt, isDone, toast } from "../ui/toast.js";
 import { appPath, AppSettings } from "./app-settings.js";
 import { done, Lead } from "./parts.js";
-/** @import { App } from "../../api/types.js" */
+/** @import { App, GivenUpEvents } from "../../api/types.js" */
 /** @import { AppProps } from "./app-settings.js" */
 
 const CREDENTIALS = ["api_url", "bot_token", "app_token", "signing_secret", "verification_token"];
@@ -95,9 +95,15 @@ async function check({ app, reload }) {
   reload();
 }
 
+/** @param {GivenUpEvents} events */
+function givenUpNote({ count, at, cause }) {
+  const which = count === 1 ? "one event" : `${count.toLocaleString()} events. The last one`;
+  return `The app did not take ${which} (${showSince(at)}): ${cause}.`;
+}
+
 /** @param {AppProps} props */
 export function AppDetails(props) {
-  const { name, settings: { title, description }, trouble, gap_at } = props.app;
+  const { name, settings: { title, description }, trouble, gap_at, given_up } = props.app;
   const label = "App actions";
   const openActions = (/** @type {any} */ event) =>
     openMenu(event.currentTarget, {
@@ -122,6 +128,7 @@ export function AppDetails(props) {
     trouble && h(Problem, null, `A delivery failed (${showSince(trouble.at)}): ${trouble.cause}.`),
     gap_at &&
     notes([`The app has missed events (${showSince(gap_at)}). It was away for too long, or a backup was restored.`]),
+    given_up && notes([givenUpNote(given_up)]),
     h(AppSettings, props),
   ];
 }

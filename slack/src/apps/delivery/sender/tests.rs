@@ -1,0 +1,123 @@
+//! Times are simulated, so their bounds do not depend on the machine.
+
+use super::super::tries::OLD;
+use super::model::{App, CRASHES, Fate, GOOD, Limit, SECOND, Work, Workers};
+use std::time::Duration;
+
+const MINUTE: Duration = Duration::from_secs(60);
+const FAILS: Work = prompt(500);
+const HANGS: Work = Work(Some(200), Duration::from_secs(22));
+const DROPS: Work = Work(None, Duration::ZERO);
+const FAULTS: [Work; 5] = [prompt(401), FAILS, prompt(503), DROPS, HANGS];
+const WORKERS: [Workers; 3] = [Workers::Many, Workers::One, Workers::OneWithoutQueue];
+
+const fn prompt(status: u16) -> Work {
+    Work(Some(status), Duration::ZERO)
+}
+
+/// No limit, and 600, 60 and 5 requests a minute with each status and two bursts.
+fn limits() -> impl Iterator<Item = Option<Limit>> {
+    let kinds = [(429, 0), (429, 5), (503, 0), (503, 5)];
+    let all = [SECOND / 10, SECOND, 12 * SECOND]
+        .map(|interval| kinds.map(|(status, burst)| Some(Limit { interval, burst, status })));
+    all.into_iter().flatten().chain([None])
+}
+
+fn healthy_apps() -> impl Iterator<Item = App> {
+    limits().flat_map(|limit| WORKERS.map(|workers| App { workers, limit, ..App::default() }))
+}
+
+/// Returns when the last event ended.
+fn loses_no_good_event(app: &App, conversations: &[Vec<Work>]) -> Duration {
+    let fates = app.receive(conversations);
+    for Fate { work, is_given_up, at, .. } in &fates {
+        assert_eq!(*is_given_up, *work != GOOD, "{work:?} at {at:?} with {app:?}");
+    }
+    fates.iter().map(|fate| fate.at).max().expect("an event")
+}
+
+#[test]
+fn a_failing_event_gets_four_tries_and_holds_up_only_its_conversation() {
+    let fates = App::default().receive(&[vec![FAILS, GOOD], vec![GOOD]]);
+    let [failing, next, other]: [Fate; 3] = fates.try_into().expect("three events");
+    assert_eq!((failing.is_given_up, failing.requests), (true, vec![0, 1, 2, 3]));
+    assert_eq!((next.is_given_up, next.at.as_secs(), other.at.as_secs()), (false, 6, 0));
+}
+
+#[test]
+fn an_event_that_occupies_the_only_worker_gets_four_tries() {
+    for workers in WORKERS {
+        let fates = App { workers, ..App::default() }.receive(&[vec![HANGS]]);
+        assert_eq!(fates[0].requests, [0, 1, 2, 3], "{workers:?}");
+    }
+}
+
+#[test]
+fn hanging_events_do_not_delay_an_app_with_many_workers() {
+    let fates = App::default().receive(&[vec![HANGS], vec![HANGS], vec![HANGS], vec![GOOD; 2_000]]);
+    assert!(fates[3..].windows(2).all(|pair| pair[1].at - pair[0].at < SECOND));
+}
+
+#[test]
+fn an_outage_costs_no_event() {
+    for app in healthy_apps() {
+        let app = App { outage: SECOND / 10..60 * MINUTE, ..app };
+        let end = loses_no_good_event(&app, &vec![vec![GOOD; 3]; 12]);
+        assert!(end < 75 * MINUTE, "{end:?} with {app:?}");
+    }
+}
+
+#[test]
+fn checks_leave_most_of_a_rate_limit_to_events() {
+    for app in healthy_apps() {
+        for (conversations, events) in [(1, 60), (30, 2)] {
+            let end = loses_no_good_event(&app, &vec![vec![GOOD; events]; conversations]);
+            let interval = app.limit.map_or(Duration::ZERO, |limit| limit.interval).max(SECOND / 2);
+            assert!(end < 60 * 2 * interval, "{end:?} for {conversations} conversations with {app:?}");
+        }
+    }
+}
+
+#[test]
+fn bad_events_end_behind_every_rate_limit_and_cost_no_other_event() {
+    for app in healthy_apps() {
+        for bad in
+            [FAILS, prompt(502), Work(Some(500), 5 * SECOND), Work(Some(200), 11 * SECOND), HANGS, Work(None, MINUTE)]
+        {
+            let end = loses_no_good_event(&app, &[vec![bad, GOOD], vec![GOOD; 5], vec![GOOD, bad], vec![GOOD; 5]]);
+            assert!(end < 40 * MINUTE, "{end:?} for {bad:?} with {app:?}");
+        }
+    }
+}
+
+#[test]
+fn one_good_copy_among_three_gets_every_event() {
+    let pairs = FAULTS.into_iter().flat_map(|one| FAULTS.map(|other| vec![one, other]));
+    for faulty in FAULTS.map(|one| vec![one]).into_iter().chain(pairs) {
+        for (seed, limit) in limits().flat_map(|limit| [(None, limit), (Some(1), limit)]) {
+            for (conversations, events) in [(1, 12), (4, 3)] {
+                let app = App { faulty: faulty.clone(), seed, limit, ..App::default() };
+                let end = loses_no_good_event(&app, &vec![vec![GOOD; events]; conversations]);
+                assert!(end < 120 * MINUTE, "{end:?} for {conversations} conversations with {app:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_failing_event_ends_although_a_copy_is_down() {
+    for fault in [prompt(401), prompt(503), DROPS, HANGS] {
+        let app = App { faulty: vec![fault], ..App::default() };
+        let end = loses_no_good_event(&app, &[vec![FAILS, GOOD]]);
+        assert!(end < 20 * MINUTE, "{end:?} with {app:?}");
+    }
+}
+
+#[test]
+fn an_event_that_is_always_refused_or_crashes_the_app_ends_after_a_day() {
+    for bad in [prompt(429), CRASHES] {
+        let fates = App::default().receive(&[vec![bad], vec![GOOD; 100], vec![GOOD; 100]]);
+        assert!(fates[0].is_given_up && (OLD..OLD + 2 * MINUTE).contains(&fates[0].at), "{:?}", fates[0].at);
+        assert!(fates[1..].iter().all(|fate| !fate.is_given_up && fate.at < 10 * MINUTE), "{bad:?}");
+    }
+}
