@@ -223,6 +223,12 @@ mod tests {
     }
 
     #[test]
+    fn the_text_null_is_no_list() {
+        let content = Content::of(&parameters(&json!({ "text": "null", "blocks": "null", "attachments": "null" })));
+        assert_eq!(content.expect("a text").text.as_str(), "null");
+    }
+
+    #[test]
     fn invalid_content_is_refused_with_slacks_codes() {
         for (given, code) in [
             (json!({}), "no_text"),

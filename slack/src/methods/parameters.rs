@@ -116,11 +116,11 @@ impl Parameters {
         matches!(self.text(name), Some("1" | "true" | "True"))
     }
 
-    /// A list or an object, which a form holds as JSON text. None if it is missing, and `Some(None)` if it is invalid
-    /// JSON.
+    /// A list or an object, which a form holds as JSON text. None if it is missing or null, and `Some(None)` if it is
+    /// invalid JSON.
     pub fn json(&self, name: &str) -> Option<Option<Cow<'_, Value>>> {
         match self.0.get(name)? {
-            Value::String(text) if text.is_empty() => None,
+            Value::String(text) if matches!(text.trim(), "" | "null") => None,
             Value::String(text) => Some(parse(text).ok().map(Cow::Owned)),
             value => Some(Some(Cow::Borrowed(value))),
         }

@@ -4,7 +4,8 @@ import os
 from contextlib import suppress
 from importlib import import_module
 
-SLACK, URL = "https://slack.com/api/", os.environ["SLACK_API_URL"]
+URL = os.environ["SLACK_API_URL"]
+SLACK = ("https://slack.com/api/", "https://www.slack.com/api/")  # The second is that of versions before 3.28.
 CLIENTS = {
     "web.base_client": "BaseClient",
     "web.async_base_client": "AsyncBaseClient",
@@ -19,7 +20,7 @@ for module, name in CLIENTS.items():
         if "base_url" in (init.__kwdefaults__ or {}):
             init.__kwdefaults__["base_url"] = URL
         else:
-            init.__defaults__ = tuple(URL if value == SLACK else value for value in init.__defaults__)
+            init.__defaults__ = tuple(URL if value in SLACK else value for value in init.__defaults__)
             assert URL in init.__defaults__, f"{name} still has Slack's address"
 
 assert import_module("slack_sdk").WebClient().base_url == URL
