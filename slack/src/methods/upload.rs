@@ -41,6 +41,11 @@ fn redeem(keys: &MailKeys, code: &str, now: Timestamp) -> Result<(Caller, Timest
     Ok((caller, id))
 }
 
+fn has_file_name(head: &[u8]) -> bool {
+    let head = String::from_utf8_lossy(head).to_ascii_lowercase();
+    head.split(';').any(|parameter| parameter.trim_start().starts_with("filename"))
+}
+
 /// A body that is the file, or a form with it. The file's length is known, so no search for its end is needed.
 /// `multer` cannot read this body in parts, because the body must stay on its thread.
 struct Body {
@@ -71,7 +76,7 @@ impl Body {
         let heads = std::iter::successors(find(0, opening.as_bytes()), |last| find(*last, opening.as_bytes()))
             .take(FIELDS_MAX)
             .filter_map(|head| Some((head, find(head, b"\r\n\r\n")?)));
-        let named = heads.clone().find(|(head, end)| find(*head, b"; filename=").is_some_and(|at| at < *end));
+        let named = heads.clone().find(|(head, end)| has_file_name(&self.ahead[*head..*end]));
         let start = named.or_else(|| heads.clone().next()).map(|(_, end)| end);
         self.ahead.advance(
             start.ok_or_else(|| SlackError::because("invalid_form_data", "send the file as the form's first field"))?,

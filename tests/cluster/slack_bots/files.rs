@@ -101,6 +101,9 @@ fn a_field_without_a_file_name_may_contain_one() {
     let (_, code) = team.announce(&team.bot, mail.len());
     let form = format!("--x\r\nContent-Disposition: form-data; name=\"body\"\r\n\r\n{mail}\r\n--x--\r\n");
     assert_eq!(team.send_bytes(&code, "multipart/form-data; boundary=x", &form), "200 ok");
+    let (_, code) = team.announce(&team.bot, 3);
+    let form = form.replace("--x--", "--x\r\ncontent-disposition: form-data;name=f;FileName=a\r\n\r\nabc\r\n--x--");
+    assert_eq!(team.send_bytes(&code, "multipart/form-data; boundary=x", &form), "200 ok");
 }
 
 #[test]

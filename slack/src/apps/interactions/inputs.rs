@@ -109,7 +109,10 @@ impl<'a> Control<'a> {
             "email_text_input" => require(names::email(text).is_ok(), "Enter an e-mail address."),
             "url_text_input" => {
                 let is_web = url::Url::parse(text).is_ok_and(|url| matches!(url.scheme(), "http" | "https"));
-                require(is_web, "Enter an address that begins with https:// or http://.")
+                // The parser mends an address without slashes or with line breaks. The app gets the text as it is.
+                let is_plain = text.split_once(':').is_some_and(|(_, rest)| rest.starts_with("//"))
+                    && !text.contains(char::is_control);
+                require(is_web && is_plain, "Enter an address that begins with https:// or http://.")
             }
             "users_select" => require(is_user, "Choose a person."),
             "channels_select" => require(is_channel, "Choose a channel."),
@@ -209,5 +212,18 @@ impl Person<'_> {
             values[block][action] = control.entry(field, chosen.unwrap_or_default());
         }
         (json!({ "values": values }), errors)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_must_be_right_as_it_is_typed() {
+        let element = json!({ "type": "url_text_input" });
+        let control = Control { block: &Value::Null, element: &element };
+        let typed = ["HTTPS://example.org/a b", "http:example.org", "https://exam\nple.org", "ftp://example.org"];
+        assert_eq!(typed.map(|text| control.check(&json!(text)).is_ok()), [true, false, false, false]);
     }
 }
