@@ -248,7 +248,13 @@ fn fault_of(host: &str, error: &SendRequestError) -> Fault {
     {
         return fault.clone();
     }
-    Fault::new(host, Step::Connection, format!("the connection broke: {error}"))
+    let cause = match error {
+        SendRequestError::Connect(ConnectError::Disconnected) => {
+            "it closed the connection without an answer".to_owned()
+        }
+        error => format!("the connection broke: {error}"),
+    };
+    Fault::new(host, Step::Connection, cause)
 }
 
 #[cfg(test)]

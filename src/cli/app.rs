@@ -209,6 +209,7 @@ fn line(app: &Value) -> String {
     let (settings, trouble) = (&app["settings"], &app["trouble"]);
     let way = if settings["url"].is_null() { "Socket Mode".to_owned() } else { field(settings, "url") };
     let mut parts = vec![field(app, "name"), way];
+    parts.extend(settings["events_url"].is_string().then(|| format!("(events: {})", field(settings, "events_url"))));
     parts.extend(settings["commands"].as_array().into_iter().flatten().map(|command| field(command, "command")));
     parts.extend(trouble["at"].as_str().map(|at| format!("FAILS since {}: {}", moment(at), field(trouble, "cause"))));
     parts.extend(app["gap_at"].as_str().map(|at| format!("(missed events before {})", moment(at))));

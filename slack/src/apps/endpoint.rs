@@ -12,7 +12,7 @@ use lockstep_outgoing::{Next, Step};
 use ring::hmac;
 use serde_json::json;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use url::Url;
 
 pub(super) struct Endpoint<'a> {
@@ -33,6 +33,8 @@ pub(super) struct Failure {
     pub(super) symptom: Symptom,
     /// For admins.
     pub(super) cause: String,
+    /// Zero without such a header.
+    pub(super) retry_after: Duration,
 }
 
 /// The gateway's rules, with an exception if an operator has allowed exactly this address.
@@ -80,7 +82,8 @@ impl<'a> Endpoint<'a> {
         let (sent_at, answer) = (Instant::now(), self.post(JSON, body, more).await);
         let status = answer.as_ref().ok().map(|answer| answer.status);
         let symptom = Symptom { status, is_slow: sent_at.elapsed() > PATIENCE };
-        answer.and_then(read).map_err(|cause| Failure { symptom, cause })
+        let retry_after = answer.as_ref().map_or(Duration::ZERO, |answer| answer.retry_after);
+        answer.and_then(read).map_err(|cause| Failure { symptom, cause, retry_after })
     }
 
     /// `retry` has the number and the reason of a repeat. Returns false if the app has declined the event for good.
@@ -106,7 +109,9 @@ impl<'a> Endpoint<'a> {
         let read = |Response { host, status, text, .. }| match status {
             200..300 if text.contains(&challenge) => Ok(()),
             200..300 => Err(format!("{host} does not return the challenge of url_verification; check the address")),
-            401 | 403 => Err(format!("{host} answers with status {status}; check the app's signing secret")),
+            401 | 403 => {
+                Err(format!("{host} answers with status {status}; check the app's signing secret and its clock"))
+            }
             _ => Err(format!(
                 "{host} answers url_verification with status {status}; check the address and the app's log"
             )),

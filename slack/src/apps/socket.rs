@@ -43,7 +43,8 @@ struct Acknowledgement<'a> {
 pub(crate) struct AppSocket {
     line: SocketLine,
     writer: Writer,
-    hello: String,
+    /// None if other sockets were opened at the same time, and this one is too many.
+    hello: Option<String>,
     outbox: Outbox,
     unacknowledged: Unacknowledged,
     /// The events from their request to the report of their end. A new courier hands them over again.
@@ -73,7 +74,7 @@ impl AppSocket {
         let (line, count) = (api.signals.add_socket(me.clone()), api.signals.sockets_of(me).len());
         let hello = json!({ "type": "hello", "num_connections": count, "connection_info": { "app_id": app_id(me) } });
         let (outbox, events, acknowledged, interactions) = Default::default();
-        let (hello, unacknowledged) = (hello.to_string(), Unacknowledged::new());
+        let (hello, unacknowledged) = ((count <= SOCKETS_MAX).then(|| hello.to_string()), Unacknowledged::new());
         Self { line, writer, hello, outbox, unacknowledged, events, acknowledged, interactions, claim }
     }
 
@@ -101,7 +102,8 @@ impl AppSocket {
     ) -> Result<Option<CloseCode>, Closed> {
         let (mut items, mut tick, mut ping) =
             (Vec::new(), interval(TICK), interval_at((Instant::now() + PING).into(), PING));
-        self.writer.text(take(&mut self.hello)).await?;
+        let Some(hello) = self.hello.take() else { return Ok(Some(CloseCode::Again)) };
+        self.writer.text(hello).await?;
         loop {
             self.claim.set(self.unacknowledged.bytes() + self.outbox.bytes());
             self.flush(reader.last_pong()).await?;

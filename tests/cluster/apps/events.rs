@@ -11,6 +11,8 @@ use crate::http::Request;
 use crate::inbox::Person;
 use crate::push::job;
 use crate::slack::SMALL;
+use awc::ws::Frame;
+use futures_util::{StreamExt, future::join_all};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -109,7 +111,7 @@ fn an_event_that_the_app_fails_on_does_not_stop_later_ones() {
     let (cluster, tokens) = closed(SMALL);
     let (web, socket) =
         (Program::over_http(&cluster, "web"), Program::add(&cluster, "socket", &[]).connect(&cluster.client_ports));
-    for said in ["fails", "next"] {
+    for said in ["fails", "unhandled", "next"] {
         say(&Person(&cluster, &tokens["admin"]), "general", said);
     }
     assert_eq!(socket.texts_through("next")[0], "fails");
@@ -119,7 +121,35 @@ fn an_event_that_the_app_fails_on_does_not_stop_later_ones() {
         let web = operator(&cluster, &["app", "list"])["apps"][1].take();
         Some(web["given_up"].clone()).filter(|given_up| given_up.is_object() && web["trouble"].is_null())
     });
-    assert_eq!((&given_up["count"], text(&given_up["cause"])), (&json!(1), "it answers with status 500"));
+    assert!(given_up["count"] == 1 && text(&given_up["cause"]).contains("no listener"), "{given_up}");
+}
+
+#[test]
+#[ignore = "waits a minute for a late try"]
+fn an_event_comes_again_after_its_conversation_has_gone_on() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    web.state().is_silent = true;
+    let first = say(&ada, "general", "first");
+    eventually("four tries", || (web.state().heard.len() == 4).then_some(()));
+    web.state().is_silent = false;
+    say(&ada, "general", "second");
+    assert_eq!(web.texts_through("second").len(), 5);
+    ada.does("PATCH", &format!("/v1/messages/{first}"), &json!({ "text": "edited" }));
+    std::thread::sleep(Duration::from_secs(30)); // `eventually` may not wait a whole minute.
+    web.texts_through("edited");
+}
+
+#[actix_rt::test]
+async fn an_app_that_opens_its_sockets_at_once_gets_ten() {
+    let (cluster, _) = closed(SMALL);
+    let app = Program::add(&cluster, "bot", &[]);
+    let urls = Vec::from_iter((0..20).map(|_| app.socket_url(cluster.client_ports[0]).expect("an address")));
+    let open = async |url| {
+        let mut socket = awc::Client::new().ws(url).connect().await.ok()?.1;
+        matches!(socket.next().await, Some(Ok(Frame::Text(_)))).then_some(socket)
+    };
+    assert_eq!(join_all(urls.into_iter().map(open)).await.iter().flatten().count(), 10);
 }
 
 #[test]
@@ -226,7 +256,7 @@ fn the_events_of_a_stalled_socket_go_to_a_newer_one() {
 
 #[test]
 #[ignore = "waits for four timeouts"]
-fn an_event_that_occupies_the_only_worker_is_given_up() {
+fn an_event_that_occupies_the_only_worker_does_not_stop_later_ones() {
     let (cluster, tokens) = closed(SMALL);
     let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
     for said in ["hangs", "after"] {
@@ -241,7 +271,6 @@ fn an_event_that_occupies_the_only_worker_is_given_up() {
     web.texts_through("after");
     web.texts_through("4");
     assert_eq!(count("hangs"), 4);
-    assert!(cluster.gateway_metrics(0).expect("metrics").contains(r#"medium="apps",outcome="given_up"} 1"#));
 }
 
 #[test]

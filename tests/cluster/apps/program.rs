@@ -115,7 +115,7 @@ impl Program {
         (!fails).then_some(answer)
     }
 
-    fn socket_url(&self, gateway: SocketAddr) -> Option<String> {
+    pub fn socket_url(&self, gateway: SocketAddr) -> Option<String> {
         let request = Request::new("POST", "/api/apps.connections.open").with("Authorization", &self.bearer);
         (!self.state().is_down).then_some(())?;
         Some(Client::new(gateway).send(&request).ok()?.json["url"].as_str()?.to_owned())
@@ -180,6 +180,7 @@ impl Program {
             _ if hmac::verify(&key, signed.as_bytes(), &signature).is_err() => (401, Value::Null),
             Some(challenge) => (200, json!({ "challenge": challenge })),
             None if payload["event"]["text"] == "alone" && !self.works_alone() => (503, Value::Null),
+            None if payload["event"]["text"] == "unhandled" => (404, json!({ "error": "unhandled request" })),
             None => self.hear(payload).map_or((500, Value::Null), |answer| (200, answer)),
         };
         let answer = if answer.is_null() { String::new() } else { answer.to_string() };

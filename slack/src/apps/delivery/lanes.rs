@@ -1,16 +1,19 @@
 //! Sends events over HTTP. Each conversation has a lane, so one that is slow or failing holds up no other.
+//!
+//! An event that keeps failing leaves its lane. Such events get their late tries one at a time.
 
 use super::backlog::Backlog;
 use super::courier::{Courier, FEED_WAIT, POLL};
 use super::listener::{Event, Listener, cannot_read};
-use super::sender::{Receiver, Sender};
+use super::sender::{Receiver, Sender, Setback};
+use super::tries::Tries;
 use crate::apps::endpoint::{Endpoint, Failure};
 use futures_util::{StreamExt, stream};
 use lockstep_api::parse::instants::now;
 use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::operation::ChannelName;
 use std::cell::{OnceCell, RefCell};
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
@@ -49,8 +52,9 @@ impl Receiver for Address<'_> {
 struct Waiting {
     id: u64,
     change: Rc<FeedEvent>,
-    /// With the time of its reading. Only the first event of a lane keeps it, which bounds the memory.
+    /// With the time of its reading. Only the first try of a lane's first event has it, which bounds the memory.
     payload: Option<(String, Instant)>,
+    tries: Tries,
 }
 
 pub(super) struct Lanes<'a> {
@@ -58,6 +62,8 @@ pub(super) struct Lanes<'a> {
     listener: Listener<'a>,
     /// A conversation is here while its lane runs.
     waiting: RefCell<HashMap<ChannelName, VecDeque<Waiting>>>,
+    /// By the time of the next try, and by id.
+    late: RefCell<BTreeMap<(Instant, u64), Waiting>>,
     /// It lets the requests under way end. Cancelling them would cause repeats.
     failure: OnceCell<String>,
 }
@@ -65,7 +71,8 @@ pub(super) struct Lanes<'a> {
 impl<'a> Lanes<'a> {
     pub(super) fn new(sender: &'a Sender<Address<'a>>) -> Self {
         let Courier { api, app, .. } = sender.receiver.courier;
-        Self { sender, listener: Listener::new(api, app), waiting: RefCell::default(), failure: OnceCell::new() }
+        let (waiting, late, failure) = Default::default();
+        Self { sender, listener: Listener::new(api, app), waiting, late, failure }
     }
 
     /// Ends only if the cluster is away, and returns the cause.
@@ -74,7 +81,8 @@ impl<'a> Lanes<'a> {
             let read = self.read(&mut backlog).await;
             self.unless_failed(read).map(|opened| (stream::iter(opened), backlog))
         });
-        opened.flatten().for_each_concurrent(LANES_MAX, |channel| self.drain(channel)).await;
+        let lanes = opened.flatten().for_each_concurrent(LANES_MAX, |channel| self.drain(channel));
+        tokio::join!(lanes, self.drain_late());
         self.failure.into_inner().unwrap_or_default()
     }
 
@@ -100,7 +108,12 @@ impl<'a> Lanes<'a> {
             let is_first = !waiting.contains_key(channel);
             opened.extend(is_first.then(|| channel.clone()));
             let lane = waiting.entry(channel.clone()).or_default();
-            lane.push_back(Waiting { id, change, payload: is_first.then_some((payload, read_at)) });
+            lane.push_back(Waiting {
+                id,
+                change,
+                payload: is_first.then_some((payload, read_at)),
+                tries: Tries::default(),
+            });
         }
         Ok(opened)
     }
@@ -116,37 +129,56 @@ impl<'a> Lanes<'a> {
         self.waiting.borrow_mut().remove(&channel);
     }
 
+    async fn drain_late(&self) {
+        let next =
+            || Some(self.late.borrow_mut().first_entry().filter(|first| first.key().0 <= Instant::now())?.remove());
+        while self.failure.get().is_none() {
+            match next() {
+                Some(event) => _ = self.unless_failed(self.deliver(event).await),
+                None => sleep(POLL).await,
+            }
+        }
+    }
+
     /// None if the app must no longer get the event.
-    async fn payload<'e>(&self, event: &'e mut Waiting) -> Result<Option<&'e str>, String> {
-        if let Some(cause) = self.failure.get() {
-            return Err(cause.clone());
+    async fn payload(
+        &self,
+        id: u64,
+        change: &FeedEvent,
+        known: Option<(String, Instant)>,
+    ) -> Result<Option<String>, String> {
+        match (self.failure.get(), known) {
+            (Some(cause), _) => Err(cause.clone()),
+            (None, Some((text, read_at))) if read_at.elapsed() <= FRESH_FOR => Ok(Some(text)),
+            (None, _) => self.listener.reread(id, change).await.map_err(cannot_read),
         }
-        if event.payload.as_ref().is_none_or(|(_, read_at)| read_at.elapsed() > FRESH_FOR) {
-            let text = self.listener.reread(event.id, &event.change).await.map_err(cannot_read)?;
-            event.payload = text.map(|text| (text, Instant::now()));
-        }
-        Ok(event.payload.as_ref().map(|(text, _)| text.as_str()))
     }
 
     async fn deliver(&self, mut event: Waiting) -> Result<(), String> {
         let (Address { courier, endpoint }, id) = (&self.sender.receiver, event.id);
         let age = Duration::from_micros(now().0.saturating_sub(event.change.event.at.0));
         let send = async |retry| {
-            match self.payload(&mut event).await {
+            match self.payload(id, &event.change, event.payload.take()).await {
                 Ok(Some(payload)) => {
-                    let sent = endpoint.send_event(payload, retry).await;
+                    let sent = endpoint.send_event(&payload, retry).await;
                     courier.counts().failed.fetch_add(u64::from(!matches!(sent, Ok(true))), Relaxed);
                     if sent? { courier.finish(id) } else { courier.give_up(id, DECLINED) }
                 }
-                Ok(None) => drop(courier.progress.borrow_mut().finished.insert(id)),
+                Ok(None) => _ = courier.progress.borrow_mut().finished.insert(id),
                 Err(cause) => return Ok(Err(cause)),
             }
             Ok(Ok(()))
         };
-        self.sender.deliver(age, send).await.unwrap_or_else(|Failure { cause, .. }| {
-            courier.give_up(id, &cause);
-            courier.record(format!("an event was given up after repeated failures: {cause}"), false);
-            Ok(())
-        })
+        match self.sender.deliver(&mut event.tries, age, send).await {
+            Ok(outcome) => return outcome,
+            Err(Setback { again_in: Some(pause), .. }) => {
+                _ = self.late.borrow_mut().insert((Instant::now() + pause, id), event)
+            }
+            Err(Setback { again_in: None, cause }) => {
+                courier.give_up(id, &cause);
+                courier.record(format!("an event was given up after repeated failures: {cause}"), false);
+            }
+        }
+        Ok(())
     }
 }

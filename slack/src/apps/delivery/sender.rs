@@ -5,13 +5,14 @@ use crate::apps::app::PATIENCE;
 use crate::apps::endpoint::{Failure, Symptom};
 use std::cell::{Cell, RefCell};
 use std::time::{Duration, Instant};
-use tokio::sync::{Mutex, RwLock, RwLockReadGuard, RwLockWriteGuard, Semaphore};
+use tokio::sync::{RwLock, RwLockReadGuard, RwLockWriteGuard, Semaphore};
 
 const REQUESTS_MAX: usize = 8;
 /// How long an app gets one request at a time, after it had no free worker or said that it is busy.
 const SINGLY_FOR: Duration = Duration::from_secs(600);
 /// How long the symptom of a check excuses events without a new check. Checks must not use up a rate limit.
 const FAULT_LASTS: Duration = Duration::from_secs(120);
+const RETRY_AFTER_MAX: Duration = Duration::from_secs(60);
 
 /// The app and the clock. Tests simulate both.
 pub(super) trait Receiver {
@@ -20,6 +21,13 @@ pub(super) trait Receiver {
     fn report(&self, cause: String);
     fn now(&self) -> Instant;
     async fn sleep(&self, time: Duration);
+}
+
+/// An event that its conversation no longer waits for.
+pub(super) struct Setback {
+    pub(super) cause: String,
+    /// None if the event is given up.
+    pub(super) again_in: Option<Duration>,
 }
 
 enum Turn<'a> {
@@ -31,8 +39,6 @@ pub(super) struct Sender<R> {
     pub(super) receiver: R,
     requests: Semaphore,
     turns: RwLock<()>,
-    /// Slow events are repeated one at a time, because one of them may only have waited for another.
-    slow_repeat: Mutex<()>,
     faults: RefCell<Faults>,
     overloaded_at: Cell<Option<Instant>>,
     is_verified: Cell<bool>,
@@ -40,36 +46,41 @@ pub(super) struct Sender<R> {
 
 impl<R: Receiver> Sender<R> {
     pub(super) fn new(receiver: R) -> Self {
-        let (turns, slow_repeat, faults, overloaded_at, is_verified) = Default::default();
+        let (turns, faults, overloaded_at, is_verified) = Default::default();
         let requests = Semaphore::new(REQUESTS_MAX);
-        Self { receiver, requests, turns, slow_repeat, faults, overloaded_at, is_verified }
+        Self { receiver, requests, turns, faults, overloaded_at, is_verified }
     }
 
     /// Returns once the address has passed its first check. No event may go there earlier.
     pub(super) async fn verify(&self) {
         if !self.is_verified.get() {
-            self.await_app(self.turn().await, |_| (), || true).await;
+            self.await_app(self.turn(false).await, |_| (), || true).await;
             self.is_verified.set(true);
         }
     }
 
-    /// Repeats `send` until it succeeds. An error is the last failure of an event that is given up.
+    /// Repeats `send` until it succeeds, or until its conversation must go on.
     pub(super) async fn deliver<T>(
         &self,
+        tries: &mut Tries,
         age: Duration,
         mut send: impl AsyncFnMut(Option<(usize, &'static str)>) -> Result<T, Failure>,
-    ) -> Result<T, Failure> {
-        let (mut tries, began_at, mut was_slow) = (Tries::default(), self.receiver.now(), false);
+    ) -> Result<T, Setback> {
+        let began_at = self.receiver.now();
         loop {
-            let slow_repeat = if was_slow { Some(self.slow_repeat.lock().await) } else { None };
-            let (permit, turn) = (self.requests.acquire().await, self.turn().await);
-            let (age, outcome) = (age + (self.receiver.now() - began_at), send(tries.retry).await);
-            let Err(failure) = &outcome else { return outcome };
-            was_slow |= failure.symptom.is_slow;
-            let is_to_blame = self.judge(failure, &mut tries, turn).await;
-            let Some(pause) = tries.next_pause(is_to_blame, age) else { return outcome };
-            drop((permit, slow_repeat));
-            self.receiver.sleep(pause).await;
+            let (permit, turn) = (self.requests.acquire().await, self.turn(tries.must_be_alone()).await);
+            tries.excuse(&self.faults.borrow());
+            let age = age + (self.receiver.now() - began_at);
+            let failure = match send(tries.retry()).await {
+                Ok(end) => return Ok(end),
+                Err(failure) => failure,
+            };
+            let is_to_blame = self.judge(&failure, tries, turn).await;
+            drop(permit);
+            match tries.next_pause(is_to_blame, age) {
+                Some(pause) if !tries.is_late() => self.receiver.sleep(pause).await,
+                again_in => return Err(Setback { cause: failure.cause, again_in }),
+            }
         }
     }
 
@@ -81,8 +92,8 @@ impl<R: Receiver> Sender<R> {
         self.overloaded_at.set(Some(self.receiver.now()));
     }
 
-    async fn turn(&self) -> Turn<'_> {
-        if self.is_within(SINGLY_FOR, self.overloaded_at.get()) {
+    async fn turn(&self, is_alone: bool) -> Turn<'_> {
+        if is_alone || self.is_within(SINGLY_FOR, self.overloaded_at.get()) {
             Turn::Alone { _guard: self.turns.write().await }
         } else {
             Turn::Shared(self.turns.read().await)
@@ -92,19 +103,15 @@ impl<R: Receiver> Sender<R> {
     /// Returns whether the event is to blame for its failure.
     async fn judge(&self, failure: &Failure, tries: &mut Tries, turn: Turn<'_>) -> bool {
         let (symptom, now) = (failure.symptom, self.receiver.now());
+        self.receiver.report(failure.cause.clone());
         if matches!(symptom.status, Some(429 | 503)) {
             self.note_overload();
-            self.receiver.sleep(PAUSE_MIN).await;
+            self.receiver.sleep(failure.retry_after.clamp(PAUSE_MIN, RETRY_AFTER_MAX)).await;
         }
-        let is_limited = symptom.status == Some(429);
-        if !is_limited {
-            tries.announce_retry(symptom);
-        }
-        if is_limited || self.is_within(FAULT_LASTS, self.faults.borrow().get(&symptom).copied()) {
-            self.receiver.report(failure.cause.clone());
+        if symptom.status == Some(429) || self.is_within(FAULT_LASTS, self.faults.borrow().get(&symptom).copied()) {
             return false;
         }
-        let checks = tries.suspect(symptom, now, &self.faults.borrow());
+        let checks = tries.suspect(symptom, now);
         if symptom.is_slow {
             self.await_worker(turn).await;
         } else {
@@ -130,7 +137,7 @@ impl<R: Receiver> Sender<R> {
             (checks, is_excused) = (checks - 1, tries.excuse(&self.faults.borrow()));
             checks == 0 || is_excused
         };
-        self.await_app(self.turn().await, note, is_enough).await;
+        self.await_app(self.turn(false).await, note, is_enough).await;
         !is_excused
     }
 
@@ -138,7 +145,7 @@ impl<R: Receiver> Sender<R> {
     async fn await_app(&self, mut turn: Turn<'_>, note: impl Fn(Symptom), mut is_enough: impl FnMut() -> bool) {
         let mut pause = PAUSE_MIN;
         loop {
-            let Err(Failure { symptom, cause }) = self.receiver.check().await else {
+            let Err(Failure { symptom, cause, retry_after }) = self.receiver.check().await else {
                 if is_enough() {
                     break;
                 }
@@ -152,7 +159,7 @@ impl<R: Receiver> Sender<R> {
                 continue;
             }
             self.receiver.report(cause);
-            self.receiver.sleep(pause).await;
+            self.receiver.sleep(retry_after.clamp(pause, RETRY_AFTER_MAX)).await;
             pause = PAUSE_MAX.min(2 * pause);
         }
     }

@@ -8,11 +8,14 @@ use std::time::{Duration, Instant};
 
 pub(super) const PAUSE_MIN: Duration = Duration::from_millis(200);
 pub(super) const PAUSE_MAX: Duration = Duration::from_secs(10);
+/// The pause of an event that has been excused for half an hour. It may be the cause of each outage.
+const EXCUSED_PAUSE_MAX: Duration = Duration::from_secs(60);
 /// From this age on, every failure uses up a try. So an event that crashes the app has an end.
 pub(super) const OLD: Duration = Duration::from_secs(24 * 3_600);
-const RETRIES: usize = 3;
-/// The pause before each further try.
-const RETRY_PAUSES_S: [u64; RETRIES] = [0, 1, 5];
+/// The pause after each own failure. The last two are Slack's.
+const PAUSES_S: [u64; 5] = [0, 1, 5, 60, 300];
+/// The conversation waits for this many repeats. It is also the highest number that Slack gives a repeat.
+const QUICK_REPEATS: usize = 3;
 /// One passed check says nothing about the other copies behind a load balancer.
 const COPIES_MAX: usize = 8;
 
@@ -22,29 +25,41 @@ pub(super) type Faults = HashMap<Symptom, Instant>;
 #[derive(Default)]
 pub(super) struct Tries {
     own: Vec<(Symptom, Instant)>,
-    /// The number and the reason of the next repeat, in Slack's words.
-    pub(super) retry: Option<(usize, &'static str)>,
-    late_failures: usize,
-    backoff: Duration,
+    is_late: bool,
+    old_failures: usize,
+    /// The sum of the pauses after excused failures.
+    waited: Duration,
 }
 
 impl Tries {
-    pub(super) fn announce_retry(&mut self, symptom: Symptom) {
-        let number = self.retry.map_or(1, |(number, _)| RETRIES.min(number + 1));
-        self.retry = Some((number, if symptom.status.is_some() { "http_error" } else { "http_timeout" }));
+    /// The number and the reason of a repeat, in Slack's words.
+    ///
+    /// Many apps drop a repeat. So a request that has probably not reached the app does not count.
+    pub(super) fn retry(&self) -> Option<(usize, &'static str)> {
+        let symptoms = self.own.iter().map(|(symptom, _)| symptom);
+        let arrived = symptoms.filter(|one| one.is_slow || !matches!(one.status, Some(502 | 503) | None));
+        let (place, last) = arrived.enumerate().last()?;
+        Some((QUICK_REPEATS.min(place + 1), if last.status.is_some() { "http_error" } else { "http_timeout" }))
+    }
+
+    /// Whether the conversation goes on without the event.
+    pub(super) fn is_late(&self) -> bool {
+        self.is_late
+    }
+
+    /// The earlier tries may have failed because of another request. A slow one would hold up all others for too long.
+    pub(super) fn must_be_alone(&self) -> bool {
+        self.own.len() >= QUICK_REPEATS && self.own.last().is_some_and(|(symptom, _)| !symptom.is_slow)
     }
 
     /// Adds an own failure. Returns how many checks must pass before the event goes on.
     ///
     /// The first tries need none. A round robin would bring each check to a good copy, and each try to a faulty one.
-    pub(super) fn suspect(&mut self, symptom: Symptom, at: Instant, faults: &Faults) -> usize {
-        self.excuse(faults);
-        let is_new = self.own.iter().all(|(earlier, _)| *earlier != symptom);
+    pub(super) fn suspect(&mut self, symptom: Symptom, at: Instant) -> usize {
         self.own.push((symptom, at));
         match self.own.len() {
-            ..RETRIES => 0,
-            // A load balancer that draws copies can miss a faulty one. So a known fault gets more checks.
-            count if count == RETRIES || is_new => COPIES_MAX << usize::from(faults.contains_key(&symptom)),
+            ..QUICK_REPEATS => 0,
+            QUICK_REPEATS => COPIES_MAX,
             _ => 1,
         }
     }
@@ -58,32 +73,16 @@ impl Tries {
 
     /// The pause before the event comes again. None if it is given up.
     pub(super) fn next_pause(&mut self, is_to_blame: bool, age: Duration) -> Option<Duration> {
-        self.late_failures += usize::from(age > OLD);
-        if self.late_failures > RETRIES {
+        self.old_failures += usize::from(age > OLD);
+        if self.old_failures > QUICK_REPEATS {
             return None;
         }
         if is_to_blame {
-            return RETRY_PAUSES_S.get(self.own.len().saturating_sub(1)).copied().map(Duration::from_secs);
+            self.is_late |= self.own.len() > QUICK_REPEATS;
+            return PAUSES_S.get(self.own.len().saturating_sub(1)).copied().map(Duration::from_secs);
         }
-        self.backoff = (2 * self.backoff).clamp(2 * PAUSE_MIN, PAUSE_MAX);
-        Some(self.backoff)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn checks_precede_and_follow_the_last_try() {
-        let (now, symptom) = (Instant::now(), |status| Symptom { status: Some(status), is_slow: false });
-        let faults = Faults::from([(symptom(401), now)]);
-        let checks = |statuses: [u16; 4]| {
-            let mut tries = Tries::default();
-            statuses.map(|status| tries.suspect(symptom(status), now + PAUSE_MAX, &faults))
-        };
-        assert_eq!(checks([500; 4]), [0, 0, 8, 1]);
-        assert_eq!(checks([500, 500, 500, 502]), [0, 0, 8, 8], "another symptom may be from another copy");
-        assert_eq!(checks([401; 4]), [0, 0, 16, 1], "a check has had this symptom");
+        let pause = self.waited.clamp(2 * PAUSE_MIN, (self.waited / 30).clamp(PAUSE_MAX, EXCUSED_PAUSE_MAX));
+        self.waited += pause;
+        Some(pause)
     }
 }

@@ -1,12 +1,13 @@
 //! An app behind a rate limit and a load balancer, on a simulated clock. A day takes milliseconds.
 
-use super::{Receiver, Sender};
+use super::super::tries::Tries;
+use super::{Receiver, Sender, Setback};
 use crate::apps::app::PATIENCE;
 use crate::apps::endpoint::{Failure, Symptom};
-use futures_util::future::join_all;
+use futures_util::future::{join, join_all};
 use futures_util::task::{ArcWake, waker};
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::future::poll_fn;
 use std::ops::Range;
 use std::pin::pin;
@@ -27,6 +28,8 @@ pub struct Work(pub Option<u16>, pub Duration);
 pub const GOOD: Work = Work(Some(200), Duration::from_millis(50));
 /// The whole app is down for this time afterwards.
 pub const CRASHES: Work = Work(Some(0), Duration::from_secs(15));
+/// All requests under way lose their connections after this time. The app is back at once.
+pub const KILLS: Work = Work(Some(1), Duration::from_millis(20));
 const CHECK: Work = Work(Some(200), Duration::ZERO);
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -35,8 +38,8 @@ pub enum Workers {
     Many,
     /// Further requests wait in its queue.
     One,
-    /// Further requests get 503.
-    OneWithoutQueue,
+    /// Further requests get this status.
+    OneWithoutQueue(u16),
 }
 
 /// A leaky bucket, as in nginx's `limit_req` with `nodelay`.
@@ -56,15 +59,19 @@ pub struct App {
     pub workers: Workers,
     pub limit: Option<Limit>,
     pub outage: Range<Duration>,
+    /// Events get 500 in this time, and checks pass.
+    pub database_outage: Range<Duration>,
+    /// The header of each failure.
+    pub retry_after: Duration,
 }
 
-#[derive(Debug)]
 pub struct Fate {
     pub work: Work,
     pub is_given_up: bool,
     pub at: Duration,
     /// The number of the repeat in each request.
     pub requests: Vec<usize>,
+    pub tries: Tries,
 }
 
 #[derive(Default)]
@@ -76,6 +83,7 @@ struct Model {
     worker_free_at: Cell<Duration>,
     bucket_empty_at: Cell<Duration>,
     restarted_at: Cell<Duration>,
+    kills: Cell<usize>,
 }
 
 impl Model {
@@ -102,11 +110,14 @@ impl Model {
         if let Some(fault) = self.next_copy() {
             return fault;
         }
+        if work != CHECK && self.app.database_outage.contains(&now) {
+            return Work(Some(500), Duration::ZERO);
+        }
         let wait = self.worker_free_at.get().saturating_sub(now);
         match self.app.workers {
             Workers::Many => work,
-            Workers::OneWithoutQueue if !wait.is_zero() => Work(Some(503), Duration::ZERO),
-            Workers::One | Workers::OneWithoutQueue => {
+            Workers::OneWithoutQueue(status) if !wait.is_zero() => Work(Some(status), Duration::ZERO),
+            Workers::One | Workers::OneWithoutQueue(_) => {
                 self.worker_free_at.set(now + wait + work.1);
                 Work(work.0, wait + work.1)
             }
@@ -114,10 +125,12 @@ impl Model {
     }
 
     async fn request(&self, work: Work) -> Result<(), Failure> {
-        let Work(status, time) = self.admit(work);
+        let (Work(status, time), kills) = (self.admit(work), self.kills.get());
         self.sleep(TRANSIT + time.min(TIMEOUT)).await;
-        let symptom = Symptom { status: status.filter(|_| time < TIMEOUT), is_slow: time > PATIENCE };
-        if symptom.status == Some(200) { Ok(()) } else { Err(Failure { symptom, cause: String::new() }) }
+        self.kills.set(self.kills.get() + usize::from(status == KILLS.0));
+        let status = status.filter(|_| time < TIMEOUT && kills == self.kills.get());
+        let (symptom, retry_after) = (Symptom { status, is_slow: time > PATIENCE }, self.app.retry_after);
+        if status == GOOD.0 { Ok(()) } else { Err(Failure { symptom, cause: String::new(), retry_after }) }
     }
 }
 
@@ -149,39 +162,56 @@ impl ArcWake for Woken {
     }
 }
 
+/// Polls the future, and moves the clock to the next alarm whenever nothing else can happen.
+fn simulate(model: &Model, future: impl Future) {
+    let (mut future, woken) = (pin!(future), Arc::new(Woken::default()));
+    while future.as_mut().poll(&mut Context::from_waker(&waker(woken.clone()))).is_pending() {
+        if !woken.0.swap(false, Relaxed) {
+            model.now.set(model.alarms.borrow_mut().pop_first().expect("no deadlock"));
+            assert!(model.now.get() < RUN_MAX, "no end with {:?}", model.app);
+        }
+    }
+}
+
 impl App {
-    /// Sends the events of these conversations, which all wait from the start. Returns their fates in the same order.
+    /// Sends the events of these conversations, as `Lanes` does. All wait from the start. Their fates have the same order.
     pub fn receive(&self, conversations: &[Vec<Work>]) -> Vec<Fate> {
         // `join_all` polls all of its futures at each wake only up to this number.
         assert!(conversations.len() <= 30);
         let sender = Sender::new(Model { app: self.clone(), ..Model::default() });
-        let model = &sender.receiver;
-        let lane = async |events: &Vec<Work>| {
-            let mut fates = Vec::new();
-            for &work in events {
-                let mut requests = Vec::new();
-                let send = async |retry: Option<(usize, _)>| {
-                    requests.push(retry.map_or(0, |(number, _)| number));
-                    model.request(work).await
-                };
-                let is_given_up = sender.deliver(model.now.get(), send).await.is_err();
-                fates.push(Fate { work, is_given_up, at: model.now.get(), requests });
-            }
-            fates
+        let (model, late, ended) = (&sender.receiver, RefCell::new(BTreeMap::new()), RefCell::new(BTreeMap::new()));
+        let deliver = async |place: (usize, usize), mut fate: Fate| {
+            let send = async |retry: Option<(usize, _)>| {
+                fate.requests.push(retry.map_or(0, |(number, _)| number));
+                model.request(fate.work).await
+            };
+            match sender.deliver(&mut fate.tries, model.now.get(), send).await {
+                Err(Setback { again_in: Some(pause), .. }) => {
+                    late.borrow_mut().insert((model.now.get() + pause, place), fate)
+                }
+                end => {
+                    ended.borrow_mut().insert(place, Fate { is_given_up: end.is_err(), at: model.now.get(), ..fate })
+                }
+            };
         };
-        let mut all = pin!(async {
-            sender.verify().await;
-            join_all(conversations.iter().map(lane)).await
-        });
-        let woken = Arc::new(Woken::default());
-        loop {
-            if let Poll::Ready(fates) = all.as_mut().poll(&mut Context::from_waker(&waker(woken.clone()))) {
-                return fates.into_iter().flatten().collect();
+        let lane = async |(conversation, events): (usize, &Vec<Work>)| {
+            for (number, &work) in events.iter().enumerate() {
+                let (is_given_up, at, requests, tries) = Default::default();
+                deliver((conversation, number), Fate { work, is_given_up, at, requests, tries }).await;
             }
-            if !woken.0.swap(false, Relaxed) {
-                model.now.set(model.alarms.borrow_mut().pop_first().expect("no deadlock"));
-                assert!(model.now.get() < RUN_MAX, "no end with {self:?}");
+        };
+        let due =
+            || Some(late.borrow_mut().first_entry().filter(|first| first.key().0 <= model.now.get())?.remove_entry());
+        let late_tries = async {
+            while ended.borrow().len() < conversations.iter().map(Vec::len).sum::<usize>() {
+                match due() {
+                    Some(((_, place), fate)) => deliver(place, fate).await,
+                    None => model.sleep(SECOND).await,
+                }
             }
-        }
+        };
+        simulate(model, sender.verify());
+        simulate(model, join(join_all(conversations.iter().enumerate().map(lane)), late_tries));
+        ended.take().into_values().collect()
     }
 }

@@ -1,7 +1,7 @@
 //! Times are simulated, so their bounds do not depend on the machine.
 
 use super::super::tries::OLD;
-use super::model::{App, CRASHES, Fate, GOOD, Limit, SECOND, Work, Workers};
+use super::model::{App, CRASHES, Fate, GOOD, KILLS, Limit, SECOND, Work, Workers};
 use std::time::Duration;
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -9,7 +9,7 @@ const FAILS: Work = prompt(500);
 const HANGS: Work = Work(Some(200), Duration::from_secs(22));
 const DROPS: Work = Work(None, Duration::ZERO);
 const FAULTS: [Work; 5] = [prompt(401), FAILS, prompt(503), DROPS, HANGS];
-const WORKERS: [Workers; 3] = [Workers::Many, Workers::One, Workers::OneWithoutQueue];
+const WORKERS: [Workers; 3] = [Workers::Many, Workers::One, Workers::OneWithoutQueue(503)];
 
 const fn prompt(status: u16) -> Work {
     Work(Some(status), Duration::ZERO)
@@ -37,19 +37,51 @@ fn loses_no_good_event(app: &App, conversations: &[Vec<Work>]) -> Duration {
 }
 
 #[test]
-fn a_failing_event_gets_four_tries_and_holds_up_only_its_conversation() {
+fn a_failing_event_gets_six_tries_and_holds_up_its_conversation_for_four() {
     let fates = App::default().receive(&[vec![FAILS, GOOD], vec![GOOD]]);
-    let [failing, next, other]: [Fate; 3] = fates.try_into().expect("three events");
-    assert_eq!((failing.is_given_up, failing.requests), (true, vec![0, 1, 2, 3]));
-    assert_eq!((next.is_given_up, next.at.as_secs(), other.at.as_secs()), (false, 6, 0));
+    assert_eq!(fates[0].requests, [0, 1, 2, 3, 3, 3]);
+    let ends = Vec::from_iter(fates.iter().map(|fate| (fate.is_given_up, fate.at.as_secs())));
+    assert_eq!(ends, [(true, 367), (false, 6), (false, 0)]);
 }
 
 #[test]
-fn an_event_that_occupies_the_only_worker_gets_four_tries() {
+fn an_event_that_occupies_the_only_worker_gets_six_tries() {
     for workers in WORKERS {
-        let fates = App { workers, ..App::default() }.receive(&[vec![HANGS]]);
-        assert_eq!(fates[0].requests, [0, 1, 2, 3], "{workers:?}");
+        assert_eq!(App { workers, ..App::default() }.receive(&[vec![HANGS]])[0].requests.len(), 6, "{workers:?}");
     }
+}
+
+#[test]
+fn an_event_that_has_not_reached_the_app_is_no_repeat() {
+    let outage = App { outage: SECOND / 10..MINUTE, ..App::default() };
+    let faulty = [DROPS, prompt(502)].map(|fault| App { faulty: vec![fault], ..App::default() });
+    for app in healthy_apps().chain(faulty).chain([outage]) {
+        let fates = app.receive(&vec![vec![GOOD; 5]; 8]);
+        assert!(fates.iter().flat_map(|fate| &fate.requests).all(|number| *number == 0), "{app:?}");
+    }
+}
+
+#[test]
+fn events_that_fail_beside_another_request_stay_in_order() {
+    let busy = App { workers: Workers::OneWithoutQueue(500), ..App::default() };
+    for (app, first) in [(App::default(), KILLS), (busy, GOOD)] {
+        let fates = app.receive(&[vec![vec![first]], vec![vec![GOOD; 4]; 7]].concat());
+        assert!(fates[1..].iter().all(|fate| !fate.is_given_up && !fate.tries.is_late()), "{app:?}");
+    }
+}
+
+#[test]
+fn an_outage_of_five_minutes_that_checks_miss_costs_no_event() {
+    let app = App { database_outage: Duration::ZERO..5 * MINUTE, ..App::default() };
+    loses_no_good_event(&app, &vec![vec![GOOD; 60]; 3]);
+}
+
+#[test]
+fn all_events_obey_retry_after() {
+    let limit = Some(Limit { interval: 30 * SECOND, burst: 0, status: 429 });
+    let fates = App { limit, retry_after: 30 * SECOND, ..App::default() }.receive(&vec![vec![GOOD]; 20]);
+    let requests: usize = fates.iter().map(|fate| fate.requests.len()).sum();
+    assert!(requests <= 2 * 20 + 8, "{requests}");
 }
 
 #[test]
@@ -117,7 +149,8 @@ fn a_failing_event_ends_although_a_copy_is_down() {
 fn an_event_that_is_always_refused_or_crashes_the_app_ends_after_a_day() {
     for bad in [prompt(429), CRASHES] {
         let fates = App::default().receive(&[vec![bad], vec![GOOD; 100], vec![GOOD; 100]]);
-        assert!(fates[0].is_given_up && (OLD..OLD + 2 * MINUTE).contains(&fates[0].at), "{:?}", fates[0].at);
+        assert!(fates[0].is_given_up && (OLD..OLD + 5 * MINUTE).contains(&fates[0].at), "{:?}", fates[0].at);
+        assert!(fates[0].requests.len() < 3_000, "{}", fates[0].requests.len());
         assert!(fates[1..].iter().all(|fate| !fate.is_given_up && fate.at < 10 * MINUTE), "{bad:?}");
     }
 }
