@@ -69,7 +69,6 @@ impl<R: Receiver> Sender<R> {
         let began_at = self.receiver.now();
         loop {
             let (permit, turn) = (self.requests.acquire().await, self.turn(tries.must_be_alone()).await);
-            tries.excuse(&self.faults.borrow());
             let age = age + (self.receiver.now() - began_at);
             let failure = match send(tries.retry()).await {
                 Ok(end) => return Ok(end),

@@ -4,7 +4,7 @@ use super::super::tries::Tries;
 use super::{Receiver, Sender, Setback};
 use crate::apps::app::PATIENCE;
 use crate::apps::endpoint::{Failure, Symptom};
-use futures_util::future::{join, join_all};
+use futures_util::future::{join, join_all, select};
 use futures_util::task::{ArcWake, waker};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +29,7 @@ pub const GOOD: Work = Work(Some(200), Duration::from_millis(50));
 /// The whole app is down for this time afterwards.
 pub const CRASHES: Work = Work(Some(0), Duration::from_secs(15));
 /// All requests under way lose their connections after this time. The app is back at once.
-pub const KILLS: Work = Work(Some(1), Duration::from_millis(20));
+pub const KILLS: Work = Work(Some(1), Duration::from_millis(300));
 const CHECK: Work = Work(Some(200), Duration::ZERO);
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -126,8 +126,13 @@ impl Model {
 
     async fn request(&self, work: Work) -> Result<(), Failure> {
         let (Work(status, time), kills) = (self.admit(work), self.kills.get());
-        self.sleep(TRANSIT + time.min(TIMEOUT)).await;
-        self.kills.set(self.kills.get() + usize::from(status == KILLS.0));
+        let killed = poll_fn(|_| if kills == self.kills.get() { Poll::Pending } else { Poll::Ready(()) });
+        select(pin!(self.sleep(TRANSIT + time.min(TIMEOUT))), killed).await;
+        if status == KILLS.0 {
+            self.kills.set(kills + 1);
+            // The other requests must notice it now.
+            self.alarms.borrow_mut().insert(self.now.get());
+        }
         let status = status.filter(|_| time < TIMEOUT && kills == self.kills.get());
         let (symptom, retry_after) = (Symptom { status, is_slow: time > PATIENCE }, self.app.retry_after);
         if status == GOOD.0 { Ok(()) } else { Err(Failure { symptom, cause: String::new(), retry_after }) }

@@ -64,8 +64,9 @@ fn an_event_that_has_not_reached_the_app_is_no_repeat() {
 #[test]
 fn events_that_fail_beside_another_request_stay_in_order() {
     let busy = App { workers: Workers::OneWithoutQueue(500), ..App::default() };
-    for (app, first) in [(App::default(), KILLS), (busy, GOOD)] {
-        let fates = app.receive(&[vec![vec![first]], vec![vec![GOOD; 4]; 7]].concat());
+    let good = Work(Some(200), SECOND);
+    for (app, first) in [(App::default(), KILLS), (busy, good)] {
+        let fates = app.receive(&[vec![vec![first]], vec![vec![good; 4]; 7]].concat());
         assert!(fates[1..].iter().all(|fate| !fate.is_given_up && !fate.tries.is_late()), "{app:?}");
     }
 }
@@ -74,6 +75,13 @@ fn events_that_fail_beside_another_request_stay_in_order() {
 fn an_outage_of_five_minutes_that_checks_miss_costs_no_event() {
     let app = App { database_outage: Duration::ZERO..5 * MINUTE, ..App::default() };
     loses_no_good_event(&app, &vec![vec![GOOD; 60]; 3]);
+}
+
+#[test]
+fn an_outage_after_the_third_try_uses_up_no_try() {
+    let (database_outage, outage) = (Duration::ZERO..3 * SECOND, 3 * SECOND..60 * MINUTE);
+    let fates = App { database_outage, outage, ..App::default() }.receive(&[vec![GOOD]]);
+    assert_eq!((fates[0].is_given_up, fates[0].tries.is_late()), (false, false));
 }
 
 #[test]
