@@ -3,8 +3,9 @@
 use serde_json::Value;
 
 /// The types of blocks that have a text or a drawing here.
-const SHOWN: [&str; 13] = [
+const SHOWN: [&str; 14] = [
     "actions",
+    "card",
     "context",
     "context_actions",
     "divider",
@@ -19,7 +20,7 @@ const SHOWN: [&str; 13] = [
     "video",
 ];
 /// The further types of Slack's SDKs. Some clients cannot read a page with any other type.
-const KEPT: [&str; 8] = ["alert", "call", "card", "carousel", "container", "data_table", "plan", "task_card"];
+const KEPT: [&str; 7] = ["alert", "call", "carousel", "container", "data_table", "plan", "task_card"];
 
 /// Whether only programs get this block.
 pub fn is_only_kept(block: &Value) -> bool {
@@ -34,6 +35,7 @@ pub fn has_known_type(block: &Value) -> bool {
 fn field_of_controls(block: &Value) -> Option<&'static str> {
     match block["type"].as_str()? {
         "actions" | "context_actions" => Some("elements"),
+        "card" => Some("actions"),
         "section" => Some("accessory"),
         "input" => Some("element"),
         _ => None,

@@ -19,6 +19,10 @@ use serde_json::{Map, Value, json};
 /// How often an edit is tried while the message is edited by others.
 const EDITS_MAX: u32 = 5;
 
+/// Makes the new content of a message from its text and extras.
+pub(super) trait Change: AsyncFn(&str, Map<String, Value>) -> Result<Content, SlackError> {}
+impl<F: AsyncFn(&str, Map<String, Value>) -> Result<Content, SlackError>> Change for F {}
+
 /// A `Post` or a `RichPost`.
 #[derive(Clone)]
 pub struct AnyPost(Action);
@@ -111,30 +115,38 @@ impl SlackRequest<'_> {
     }
 
     pub async fn post(&self) -> Answer {
+        self.post_with(async || self.content("", Map::new()).await).await
+    }
+
+    pub(super) async fn post_with(&self, content: impl AsyncFnOnce() -> Result<Content, SlackError>) -> Answer {
         let channel = self.conversation_for(self.parameters.needed("channel")?).await?;
         let client_id = self.parameters.text("client_msg_id");
         let key = client_id.map(|id| key_of(&channel, id)).or(self.key.clone());
         let (thread, is_shown) = (self.parameters.text("thread_ts"), self.parameters.is_true("reply_broadcast"));
-        let post = posted((channel.clone(), thread), is_shown, self.content("", Map::new()).await?)?;
+        let post = posted((channel.clone(), thread), is_shown, content().await?)?;
         let written = self.write_with_key(key.as_deref(), post).await;
         Ok(self
             .shown(&channel, &written.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?)
             .await)
     }
 
-    /// Edits a message. Omitted fields may keep their values, so the message is read first.
     pub async fn update(&self) -> Answer {
+        self.edit_with(async |old: &str, extras| self.content(old, extras).await).await
+    }
+
+    /// Edits a message. Omitted fields may keep their values, so the message is read first.
+    pub(super) async fn edit_with(&self, change: impl Change) -> Answer {
         may_edit(self.api, self.caller.proof).await?;
         for _ in 1..EDITS_MAX {
-            match self.try_to_update().await {
+            match self.try_to_update(&change).await {
                 Err(refused) if refused.code == "edited_meanwhile" => {}
                 updated => return updated,
             }
         }
-        self.try_to_update().await
+        self.try_to_update(&change).await
     }
 
-    async fn try_to_update(&self) -> Answer {
+    async fn try_to_update(&self, change: &impl Change) -> Answer {
         let NotedMessage { message, notes } = self.message("ts").await?;
         let (mut extras, mut edited_at) = (None, None);
         for note in &notes {
@@ -145,7 +157,7 @@ impl SlackRequest<'_> {
             }
         }
         let extras = extras.map(|extras| current(extras, message.text.as_str()));
-        let content = self.content(message.text.as_str(), extras.unwrap_or_default()).await?;
+        let content = change(message.text.as_str(), extras.unwrap_or_default()).await?;
         let (text, extras) = (content.text.into(), content.extras.map_or(ExtrasEdit::Remove, ExtrasEdit::Set).into());
         let edit = EditMessage { id: message.id, text, known_edit: KnownEdit::of(edited_at), extras };
         // `known_edit` differs in a retry, so the edit cannot use the key of the request.

@@ -28,7 +28,7 @@ pub struct Content {
 }
 
 /// A parameter that holds a list. None if the caller omits it.
-fn list(parameters: &Parameters, name: &str, wrong: &'static str) -> Result<Option<Vec<Value>>, SlackError> {
+pub(super) fn list(parameters: &Parameters, name: &str, wrong: &'static str) -> Result<Option<Vec<Value>>, SlackError> {
     match parameters.json(name).map(|value| value.map(Cow::into_owned)) {
         None => Ok(None),
         Some(Some(Value::Array(all))) => Ok(Some(all)),

@@ -35,6 +35,7 @@ pub mod refused;
 pub(crate) mod request;
 mod search;
 pub mod socket;
+mod stream;
 pub(crate) mod table;
 pub mod upload;
 mod users;

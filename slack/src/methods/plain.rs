@@ -8,7 +8,7 @@ use serde_json::Value;
 use std::borrow::Cow;
 
 /// Escapes the characters that are special in Slack's markup.
-fn escaped(text: &str) -> String {
+pub fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
@@ -73,6 +73,11 @@ fn block(block: &Value) -> String {
             let fields = list(block, "fields").map(|field| text(field).into_owned());
             let parts = std::iter::once(text(&block["text"]).into_owned()).chain(fields);
             lines(parts.chain([element(&block["accessory"])]))
+        }
+        "card" => {
+            let texts = ["subtitle", "body", "subtext"].map(|name| text(&block[name]).into_owned());
+            let ends = [image(&block["hero_image"]), joined(list(block, "actions").map(element), "  ")];
+            lines([text(&block["title"]).into_owned()].into_iter().chain(texts).chain(ends))
         }
         "header" => bold(&text(&block["text"])),
         "context" => joined(list(block, "elements").map(element), " "),

@@ -56,6 +56,8 @@ impl SlackRequest<'_> {
             "chat.postMessage" => self.post().await,
             "chat.update" => self.update().await,
             "chat.delete" => self.delete().await,
+            "chat.startStream" => self.start_stream().await,
+            "chat.appendStream" | "chat.stopStream" => self.continue_stream(method == "chat.stopStream").await,
             "chat.postEphemeral" => self.post_ephemeral().await,
             "views.open" | "views.push" => self.open_view(method == "views.push").await,
             "views.update" => self.update_view().await,

@@ -67,12 +67,37 @@ fn controls_get_ids_and_an_unknown_block_costs_only_itself() {
     let id = |path: &str| stored.pointer(path).and_then(Value::as_str).expect(path);
     assert_ne!(id("/blocks/0/block_id"), id("/attachments/0/blocks/0/block_id"));
     assert_ne!(id("/blocks/0/elements/0/action_id"), id("/blocks/0/elements/1/action_id"));
-    let card = team.post(json!({ "text": "Summary", "blocks": [{ "type": "divider" }, { "type": "card" }] }));
+    let card = team.post(json!({ "text": "Summary", "blocks": [{ "type": "divider" }, { "type": "plan" }] }));
     assert!(card["blocks"][1]["block_id"].is_string(), "{card}");
     assert_eq!(team.ask("search.messages", json!({ "query": "summary" }))["messages"]["total"], 1, "people see it");
     let long = json!({ "text": "Choose", "blocks": vec![row; 20] });
     assert_eq!(team.error("chat.postMessage", long.clone()), "msg_blocks_too_long");
     has(&team.bob_asks("chat.postMessage", long), json!({ "message/text": "Choose", "message/blocks": null }));
+}
+
+#[test]
+fn a_streamed_answer_grows_and_ends_in_slacks_markup() {
+    let team = Team::start();
+    let task = json!([{ "type": "task_update", "id": "1", "title": "Looking for <!channel>" }]);
+    let ts = team.ask("chat.startStream", json!({ "channel": "general", "chunks": task }))["ts"].take();
+    let newest = || history(&team.cluster, &team.bob, "general").remove(0);
+    let with = |name: &str, value: Value| json!({ "channel": "general", "ts": ts, name: value });
+    assert_eq!(newest()["text"], "Looking for &lt;!channel&gt;");
+    team.ask("chat.appendStream", with("markdown_text", json!("It is **li")));
+    team.ask("chat.appendStream", with("chunks", json!([{ "type": "markdown_text", "text": "ve** " }])));
+    assert_eq!(
+        team.error_for(&team.bob, "chat.appendStream", with("markdown_text", json!("x"))),
+        "message_not_owned_by_app"
+    );
+    assert_eq!(team.error("chat.appendStream", with("markdown_text", json!("x".repeat(40_000)))), "msg_too_long");
+    let mut last = with("markdown_text", json!("now"));
+    last["blocks"] = json!([{ "type": "context", "elements": [{ "type": "mrkdwn", "text": "by a model" }] }]);
+    team.ask("chat.stopStream", last);
+    has(
+        &newest(),
+        json!({ "ts": ts, "text": "It is *live* now", "blocks/0/text": "It is *live* now", "blocks/1/type": "context" }),
+    );
+    assert_eq!(team.error("chat.appendStream", with("markdown_text", json!("x"))), "message_not_in_streaming_state");
 }
 
 #[actix_rt::test]

@@ -96,7 +96,7 @@ export class Values {
   show(blocks) {
     const old = new Map(this.parts.map((part) => [keyOf(part), this.get(part)]));
     this.parts = blocks.flatMap((block) =>
-      listOf([block.accessory, block.element, block.elements].flat()).filter(nounOf).map((element) => ({
+      listOf([block.accessory, block.element, block.elements, block.actions].flat()).filter(nounOf).map((element) => ({
         block,
         element,
       }))

@@ -98,10 +98,21 @@ const remark = (element) =>
     ? h("span", null, plain(element))
     : h(Line, { text: markupOf(element) });
 
+/** The message's frame is the card's frame. @param {any} block @param {Live} surface */
+const card = (block, surface) => [
+  block.title && h("div", { class: "heading" }, textOf(block.title)),
+  block.subtitle && h("div", { class: "remarks" }, remark(block.subtitle)),
+  textOf(block.body),
+  block.subtext && h("div", { class: "remarks" }, remark(block.subtext)),
+  block.hero_image && picture(block.hero_image),
+  controls(listOf(block.actions), surface, block),
+];
+
 /** @type {Map<unknown, (block: any, surface: Live) => Child>} */
 const BLOCKS = new Map(Object.entries(
   /** @type {Record<string, (block: any, surface: Live) => Child>} */ ({
     section,
+    card,
     table,
     image: picture,
     header: (block) => h("p", { class: "heading", dir: "auto" }, plain(block.text)),

@@ -21,8 +21,8 @@ import { stateOf } from "./tone.js";
 const code = signal(/** @type {typeof import("../apps/surface.js") | null} */ (null));
 
 /** @param {any} block */
-const hasControls = ({ type, accessory }) =>
-  ["actions", "context_actions", "input"].includes(type) || (accessory && accessory.type !== "image");
+const hasControls = ({ type, accessory, actions }) =>
+  ["actions", "context_actions", "input"].includes(type) || actions || (accessory && accessory.type !== "image");
 
 /** Null if no app is behind the message, and undefined while that is being loaded. @param {Carrier} message @param {Parts} parts */
 function useSurface(message, parts) {

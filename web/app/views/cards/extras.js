@@ -10,13 +10,17 @@ const VALUES_MAX = 1_000;
 /** The server writes these words when it makes a text of blocks. */
 const MARKUP = "amp lt gt subteam";
 /** The server keeps these blocks for programs, and the page does not draw them. */
-const UNDRAWN = ["alert", "call", "card", "carousel", "container", "data_table", "plan", "task_card"];
+const UNDRAWN = ["alert", "call", "carousel", "container", "data_table", "plan", "task_card"];
 
 /** @param {unknown} value @returns {any[]} */
 export const listOf = (value) => Array.isArray(value) ? value.slice(0, LIST_MAX).filter(Boolean) : [];
 
 /** Whether Slack made this attachment from a link in the text. @param {any} attachment */
 export const isPreview = (attachment) => Boolean(attachment.from_url || attachment.original_url);
+
+/** @param {any} block */
+const hasText = ({ type, text, fields, rows, title, body }) =>
+  text || fields || rows || ["context", "rich_text"].includes(type) || (type === "card" && (title || body));
 
 /** @param {Carrier} message @returns {Parts} */
 export function partsOf({ text: stored, extras }) {
@@ -28,7 +32,7 @@ export function partsOf({ text: stored, extras }) {
   // Beside blocks, the text is for notifications. The server keeps it if it mentions somebody, or the blocks lack text.
   const isAbove = stored.startsWith(`${sent}\n`) && drawn[0]?.text?.text !== sent;
   const isKept = isAbove && (sent.includes("@") || drawn.length < blocks.length) ||
-    !drawn.some((block) => block.text || block.fields || block.rows || ["context", "rich_text"].includes(block.type));
+    !drawn.some(hasText);
   return { text: isKept ? sent : "", blocks, attachments: listOf(extras?.attachments) };
 }
 

@@ -13,6 +13,7 @@ test("blocks replace the text, unless it mentions somebody or they only repeat i
   assert.equal(textOf("<@UADA>\nlive", "<@UADA>", [section("<@UADA>"), section("live")]), "");
   assert.equal(textOf("a plan\nlive", "a plan", [{ type: "plan" }, section("live")]), "a plan");
   assert.equal(textOf("down", undefined, [{ type: "alert", text: "down" }]), "down");
+  assert.equal(textOf("Deploy?", "for notifications", [{ type: "card", title: "Deploy?" }]), "");
   assert.equal(textOf("typed", undefined, [{ type: "rich_text" }]), "typed");
   assert.equal(textOf("Deploy?", undefined, [{ type: "actions" }]), "Deploy?");
 });
