@@ -94,17 +94,15 @@ def post_card(ack, view, client):
     question = {"title": "Deploy now?", "text": "Customers get it at once.", "confirm": "Deploy", "deny": "Not yet"}
     confirm = {name: plain(text) for name, text in question.items()}
     buttons = [button("Approve", style="primary", confirm=confirm), button("Reject", style="danger")]
-    header = {"type": "header", "text": plain("Deploy request")}
-    client.chat_postMessage(
-        **request, blocks=[header, section(request["text"]), {"type": "actions", "elements": buttons}]
-    )
+    card = {"type": "card", "title": plain("Deploy request"), "body": section(request["text"])["text"]}
+    client.chat_postMessage(**request, blocks=[card | {"actions": buttons}])
 
 
 @app.action(re.compile("^(approve|reject)$"))
 def decide(ack, action, body, respond):
     ack()
     text = f"{'Approved' if action['action_id'] == 'approve' else 'Rejected'} by <@{body['user']['id']}>"
-    respond(text=text, blocks=[*body["message"]["blocks"][:2], section(text)], replace_original=True)
+    respond(text=text, blocks=[body["message"]["blocks"][0] | {"actions": []}, section(text)], replace_original=True)
 
 
 def controls(text):

@@ -10,7 +10,7 @@ use super::clients::script;
 use super::gate::{enter_alone, free_address};
 use super::harness::{Cluster, DEMO, Plan};
 use super::page::{LIVE, say};
-use super::people_page::{PASSWORD, accept, button, click, fill, text};
+use super::people_page::{PASSWORD, accept, button, click, fill, picture, text};
 use super::process::Helper;
 use serde_json::json;
 use std::net::SocketAddr;
@@ -181,6 +181,7 @@ fn a_deploy_is_approved(audit: &mut Audit, bob: &mut Browser, service: &str) {
     sees_no(ada, MODAL);
     sees_no(ada, &format!("{COMPOSER}:not(:placeholder-shown)"));
     sees(bob, MESSAGE, &format!("Deploy {service} to production, @bob?"));
+    picture(bob, "app-card");
     keys(bob, "[data-action=approve] button", "\n");
     press(bob, "Deploy");
     sees(bob, "article:focus", "Approved by @bob");

@@ -2,6 +2,7 @@
 
 use super::{Person, list_of, text_of};
 use crate::apps::app::App;
+use crate::methods::blocks;
 use lockstep_api::error::ApiError;
 use lockstep_api::guards::seals::Sealed;
 use lockstep_api::parse::{json_guard, names};
@@ -20,10 +21,9 @@ pub(super) struct Control<'a> {
 
 /// The controls of a view, or of a message and its attachments.
 pub(super) fn controls(content: &Value) -> impl Iterator<Item = Control<'_>> {
-    let owners = std::iter::once(content).chain(list_of(&content["attachments"]));
-    owners.flat_map(|owner| list_of(&owner["blocks"])).flat_map(|block| {
-        let elements = [&block["accessory"], &block["element"]].into_iter().chain(list_of(&block["elements"]));
-        elements.filter(|element| element["action_id"].is_string()).map(move |element| Control { block, element })
+    blocks::all(list_of(&content["blocks"]), list_of(&content["attachments"])).flat_map(|block| {
+        let elements = blocks::controls(block).filter(|element| element["action_id"].is_string());
+        elements.map(move |element| Control { block, element })
     })
 }
 
