@@ -24,10 +24,23 @@ const UNSENT_BYTES_MAX: usize = 8 << 20;
 const PACKET_BYTES: usize = 256 << 10;
 const REQUESTS_MAX: usize = 128;
 
+/// An event that a socket wants to send again.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Repeat {
+    pub id: u64,
+    /// Its place among the events of this socket.
+    pub number: u64,
+}
+
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum SocketRequest {
-    /// Ids and payloads, in order. The socket answers at once.
-    Events(Vec<(u64, String)>),
+    /// The socket answers at once.
+    Events {
+        /// Ids and payloads, in order.
+        new: Vec<(u64, String)>,
+        /// An event without a payload is withdrawn.
+        repeats: Vec<(Repeat, Option<String>)>,
+    },
     /// The socket answers when the app has acknowledged the envelope.
     Interaction { kind: String, payload: String },
 }
@@ -38,6 +51,7 @@ pub enum SocketReply {
     Events {
         acknowledged: Vec<u64>,
         given_up: Vec<u64>,
+        due: Vec<Repeat>,
         is_open: bool,
         /// Further events must wait.
         is_full: bool,

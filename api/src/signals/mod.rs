@@ -7,7 +7,7 @@ mod apps;
 mod clients;
 mod ledger;
 
-pub use apps::{Shown, SocketLine, SocketReply, SocketRequest};
+pub use apps::{Repeat, Shown, SocketLine, SocketReply, SocketRequest};
 pub use clients::{ClientId, Interest, Notice};
 pub use ledger::{Serial, Step, Surface, Verdict};
 

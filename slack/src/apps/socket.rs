@@ -13,7 +13,7 @@ use lockstep_api::http::queue::Closed;
 use lockstep_api::http::websocket::{Incoming, Reader, Writer};
 use lockstep_api::parse::names::fresh_key;
 use lockstep_api::service::Caller;
-use lockstep_api::signals::{SocketLine, SocketReply, SocketRequest};
+use lockstep_api::signals::{Repeat, SocketLine, SocketReply, SocketRequest};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::operation::{ChannelName, CheckWriter, OperationError, ReadApps, Refusal, UserName};
 use serde::Deserialize;
@@ -89,7 +89,7 @@ impl AppSocket {
     async fn linger(&mut self) {
         while let Some((call, request)) = self.line.requests.recv().await {
             match request {
-                SocketRequest::Events(_) => self.report(call, None),
+                SocketRequest::Events { .. } => self.report(call, None),
                 SocketRequest::Interaction { .. } => self.line.reply(call, SocketReply::Closed),
             }
         }
@@ -128,7 +128,7 @@ impl AppSocket {
                 _ = ping.tick() => self.writer.numbered_ping(self.outbox.next_ping()).await?,
                 _ = tick.tick() => match reader.heard_at.elapsed() > SILENCE_MAX {
                     true => return Ok(Some(CloseCode::Away)),
-                    false => self.tick(reader.heard_at),
+                    false => self.line.announce(true),
                 },
                 Some((call, request)) = self.line.requests.recv() => self.pass_on(call, request, reader.heard_at),
             }
@@ -140,7 +140,7 @@ impl AppSocket {
         self.outbox.expire(|id| self.interactions.contains_key(id));
         while let Some((kind, mut text)) = self.outbox.pop(last_pong) {
             if let Kind::Event(id) = kind {
-                text = self.unacknowledged.add(id, text, Instant::now());
+                text = self.unacknowledged.add(id, &text, Instant::now());
             }
             self.writer.text(text).await?;
         }
@@ -148,14 +148,6 @@ impl AppSocket {
             self.writer.numbered_ping(self.outbox.next_ping()).await?;
         }
         Ok(())
-    }
-
-    /// The clock for repeats and for giving up is `heard_at`. So a frozen app uses up no tries.
-    fn tick(&mut self, heard_at: Instant) {
-        self.line.announce(true);
-        for again in self.unacknowledged.repeats(heard_at) {
-            self.outbox.push(Kind::Repeat, again);
-        }
     }
 
     fn hear(&mut self, message: &[u8]) {
@@ -169,22 +161,37 @@ impl AppSocket {
         }
     }
 
-    /// A closed socket has no `heard_at`, and gives nothing up.
+    /// The clock for repeats and for giving up is `heard_at`. So a frozen app uses up no tries. A closed socket has none.
     fn report(&mut self, call: u64, heard_at: Option<Instant>) {
         let (acknowledged, now) = (take(&mut self.acknowledged), Instant::now());
         let given_up = Vec::from_iter(std::iter::from_fn(|| self.unacknowledged.give_up(heard_at?)));
         for id in acknowledged.iter().chain(&given_up) {
             self.events.remove(id);
         }
+        let due = heard_at.filter(|_| !self.outbox.is_full()).map(|at| self.unacknowledged.due(at)).unwrap_or_default();
         let is_full = self.outbox.is_full() || self.unacknowledged.is_full(now);
         let (is_open, is_stalled) = (heard_at.is_some(), self.unacknowledged.is_stalled(now));
-        self.line.reply(call, SocketReply::Events { acknowledged, given_up, is_open, is_full, is_stalled });
+        self.line.reply(call, SocketReply::Events { acknowledged, given_up, due, is_open, is_full, is_stalled });
+    }
+
+    fn repeat(&mut self, Repeat { id, number }: Repeat, payload: Option<String>) {
+        match payload.map(|payload| self.unacknowledged.repeat(number, &payload)) {
+            Some(Some(text)) => self.outbox.push(Kind::Repeat, text),
+            Some(None) => {}
+            None => {
+                self.unacknowledged.remove(number);
+                self.events.remove(&id);
+            }
+        }
     }
 
     fn pass_on(&mut self, call: u64, request: SocketRequest, heard_at: Instant) {
         match request {
-            SocketRequest::Events(events) => {
-                for (id, payload) in events {
+            SocketRequest::Events { new, repeats } => {
+                for (repeat, payload) in repeats {
+                    self.repeat(repeat, payload);
+                }
+                for (id, payload) in new {
                     if self.events.insert(id) {
                         self.outbox.push(Kind::Event(id), payload);
                     }

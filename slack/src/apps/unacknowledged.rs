@@ -3,10 +3,11 @@
 //! Silence has two causes, which look the same: Bolt acknowledges no event without a listener, and a slow app has not
 //! reached the event yet. So silence neither stops later events nor ends earlier ones.
 //!
-//! An event is *skipped* once the app has acknowledged a later one. Until then it is *queued*.
+//! An event is *skipped* once the app has acknowledged a later envelope. Until then it is *queued*.
 
-use crate::methods::envelopes::{Envelope, TIMEOUT, TRIES_MAX};
+use crate::methods::envelopes::{TIMEOUT, TRIES_MAX, envelope};
 use lockstep_api::parse::names::fresh_key;
+use lockstep_api::signals::Repeat;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -17,15 +18,17 @@ const QUEUED_BYTES: usize = 2 << 20;
 const PROMPT: Duration = super::app::PATIENCE;
 /// How long an app may work on one event.
 const WORK: Duration = Duration::from_secs(120);
+/// The pause before each repeat. The last two are Slack's. A queued event goes on with the last one.
+const PAUSES: [Duration; 5] = [TIMEOUT, TIMEOUT, TIMEOUT, Duration::from_secs(60), Duration::from_secs(300)];
+/// A skipped event ends after its repeats, and the time to work on the last one.
+const SKIPPED_MAX: Duration = Duration::from_secs(500);
 /// After this silence, a queued event is given up. Otherwise each start of a Bolt app would bring a day of them again.
 const SILENCE_MAX: Duration = Duration::from_secs(3_600);
-/// A skipped event ends after its tries once this many later ones are finished, because their ids must be stored.
+/// A skipped event ends after its quick repeats once this many later ones are finished, because their ids must be stored.
 const LATER_MAX: u64 = 1_000;
 const EVENTS_MAX: usize = 50_000;
-/// The memory of one event without its text, in the socket and in the courier.
+/// The memory of one event at the socket.
 const EVENT_BYTES: usize = 200;
-/// Only the newest texts are kept for repeats. A new socket gets the others from the store.
-const TEXTS_BYTES_MAX: usize = 4 << 20;
 /// The limit for one round of repeats, which must not delay new events.
 const REPEATS_BYTES: usize = 64 << 10;
 
@@ -37,33 +40,43 @@ struct Event {
     acknowledgements: u64,
     /// The size of all earlier events.
     bytes_before: usize,
+    bytes: usize,
+    /// When it was last sent.
+    sent_at: Instant,
+    /// They begin again when the event is skipped. The app may have been broken until then.
+    repeats: usize,
+}
+
+impl Event {
+    fn is_due(&self, now: Instant) -> bool {
+        now >= self.sent_at + PAUSES[self.repeats.min(PAUSES.len() - 1)]
+    }
 }
 
 pub(super) struct Unacknowledged {
     /// The id of an envelope is this and the number of its event.
     prefix: String,
     events: BTreeMap<u64, Event>,
-    texts: BTreeMap<u64, Envelope>,
-    texts_bytes: usize,
     sent: u64,
     sent_bytes: usize,
     /// Events with a lower number are skipped.
     reached: u64,
     acknowledgements: u64,
     acknowledged_at: Option<Instant>,
+    /// When a queued event was last repeated.
+    probed_at: Option<Instant>,
 }
 
 impl Unacknowledged {
     pub(super) fn new() -> Self {
         let prefix = fresh_key() + "-";
-        let (events, texts, texts_bytes, sent, sent_bytes, reached, acknowledgements, acknowledged_at) =
-            Default::default();
-        Self { prefix, events, texts, texts_bytes, sent, sent_bytes, reached, acknowledgements, acknowledged_at }
+        let (events, sent, sent_bytes, reached, acknowledgements, acknowledged_at, probed_at) = Default::default();
+        Self { prefix, events, sent, sent_bytes, reached, acknowledgements, acknowledged_at, probed_at }
     }
 
     /// The approximate memory use.
     pub(super) fn bytes(&self) -> usize {
-        self.texts_bytes + self.events.len() * EVENT_BYTES
+        self.events.len() * EVENT_BYTES
     }
 
     fn envelope_id(&self, number: u64) -> String {
@@ -71,41 +84,39 @@ impl Unacknowledged {
     }
 
     /// Returns the text of the event's envelope.
-    pub(super) fn add(&mut self, id: u64, payload: String, now: Instant) -> String {
-        let (number, envelope) = (self.sent, Envelope::new(payload, now));
-        let text = envelope.text(&self.envelope_id(number));
-        let event = Event { id, since: now, acknowledgements: self.acknowledgements, bytes_before: self.sent_bytes };
+    pub(super) fn add(&mut self, id: u64, payload: &str, now: Instant) -> String {
+        let (number, bytes) = (self.sent, payload.len() + EVENT_BYTES);
+        let (acknowledgements, bytes_before) = (self.acknowledgements, self.sent_bytes);
+        let event = Event { id, since: now, acknowledgements, bytes_before, bytes, sent_at: now, repeats: 0 };
         self.events.insert(number, event);
-        self.sent += 1;
-        self.sent_bytes += envelope.bytes();
-        self.texts_bytes += envelope.bytes();
-        self.texts.insert(number, envelope);
-        while self.texts_bytes > TEXTS_BYTES_MAX
-            && let Some(&oldest) = self.texts.keys().next()
-        {
-            self.drop_text(oldest);
-        }
-        text
+        (self.sent, self.sent_bytes) = (number + 1, bytes_before + bytes);
+        envelope(&self.envelope_id(number), payload, 0)
     }
 
-    fn drop_text(&mut self, number: u64) {
-        self.texts_bytes -= self.texts.remove(&number).map_or(0, |envelope| envelope.bytes());
+    /// The envelope for an event that `due` has named, unless the event is finished meanwhile.
+    ///
+    /// The id of a queued event's repeat tells how many events are before it. Its acknowledgement skips them.
+    pub(super) fn repeat(&self, number: u64, payload: &str) -> Option<String> {
+        let retries = (self.events.get(&number)?.repeats as u32).clamp(1, TRIES_MAX - 1);
+        let place = if number >= self.reached { format!("-{}", self.sent) } else { String::new() };
+        Some(envelope(&(self.envelope_id(number) + &place), payload, retries))
     }
 
-    fn remove(&mut self, number: u64) -> Option<u64> {
-        self.drop_text(number);
+    pub(super) fn remove(&mut self, number: u64) -> Option<u64> {
         Some(self.events.remove(&number)?.id)
     }
 
     /// Returns the id of the envelope's event, unless that is finished already.
     pub(super) fn acknowledge(&mut self, envelope_id: &str, now: Instant) -> Option<u64> {
-        let number = envelope_id.strip_prefix(&self.prefix)?.parse().ok()?;
-        let id = self.remove(number)?;
+        let numbers = envelope_id.strip_prefix(&self.prefix)?;
+        let (number, place) = numbers.split_once('-').unwrap_or((numbers, numbers));
+        let place = place.parse::<u64>().ok()?.min(self.sent);
+        let id = self.remove(number.parse().ok()?)?;
         (self.acknowledgements, self.acknowledged_at) = (self.acknowledgements + 1, Some(now));
-        for (_, skipped) in self.events.range_mut(self.reached.min(number)..number) {
-            (skipped.since, skipped.acknowledgements) = (now, self.acknowledgements);
+        for (_, skipped) in self.events.range_mut(self.reached.min(place)..place) {
+            (skipped.since, skipped.acknowledgements, skipped.repeats) = (now, self.acknowledgements, 0);
         }
-        self.reached = self.reached.max(number);
+        self.reached = self.reached.max(place);
         Some(id)
     }
 
@@ -138,7 +149,7 @@ impl Unacknowledged {
             return self.silence(event, now) >= if is_crowded { WORK } else { SILENCE_MAX };
         }
         let is_far_behind = self.acknowledgements - event.acknowledgements >= LATER_MAX;
-        is_crowded || now >= event.since + if is_far_behind { TRIES_MAX * TIMEOUT } else { WORK }
+        is_crowded || now >= event.since + if is_far_behind { TRIES_MAX * TIMEOUT } else { SKIPPED_MAX }
     }
 
     /// Removes the oldest event if the app will not acknowledge it, and returns its id.
@@ -149,32 +160,35 @@ impl Unacknowledged {
     }
 
     /// Of the queued events, only one at a time is repeated. A slow app would otherwise get its whole backlog four times.
-    fn queued_repeat(&self, now: Instant) -> Option<u64> {
+    fn queued_repeat(&mut self, now: Instant) -> Option<u64> {
         let is_working = self.acknowledged_at.is_some_and(|at| now < at + WORK);
-        let mut queued = self.texts.range(self.reached..).filter(|_| !is_working);
-        let (number, _) =
-            queued.find(|(_, one)| one.has_tries() || !one.is_due(now)).filter(|(_, one)| one.is_due(now))?;
-        Some(*number)
+        if is_working || self.probed_at.is_some_and(|at| now < at + TIMEOUT) {
+            return None;
+        }
+        let (&number, _) = self.events.range(self.reached..).find(|(_, one)| one.is_due(now))?;
+        self.probed_at = Some(now);
+        Some(number)
     }
 
-    /// The envelopes to send again now. If too many are due, the newest are chosen.
-    pub(super) fn repeats(&mut self, now: Instant) -> Vec<String> {
-        let skipped = self.texts.range(..self.reached).rev().filter(|(_, one)| one.has_tries() && one.is_due(now));
+    /// The events to send again now. If too many are due, the newest are chosen.
+    pub(super) fn due(&mut self, now: Instant) -> Vec<Repeat> {
+        let skipped = self.events.range(..self.reached).rev();
         let (mut numbers, mut bytes) = (Vec::new(), 0);
-        for (number, envelope) in skipped {
+        for (number, event) in skipped.filter(|(_, one)| one.repeats < PAUSES.len() && one.is_due(now)) {
             numbers.push(*number);
-            bytes += envelope.bytes();
+            bytes += event.bytes;
             if bytes >= REPEATS_BYTES {
                 break;
             }
         }
         numbers.reverse();
         numbers.extend(self.queued_repeat(now));
-        let again = numbers.into_iter().filter_map(|number| {
-            let id = self.envelope_id(number);
-            Some(self.texts.get_mut(&number)?.repeat(&id, now))
+        let due = numbers.into_iter().filter_map(|number| {
+            let event = self.events.get_mut(&number)?;
+            (event.sent_at, event.repeats) = (now, event.repeats + 1);
+            Some(Repeat { id: event.id, number })
         });
-        again.collect()
+        due.collect()
     }
 }
 

@@ -12,7 +12,7 @@ pub const TIMEOUT: Duration = Duration::from_secs(5);
 pub const TRIES_MAX: u32 = 4;
 const OVERHEAD_BYTES: usize = 200;
 
-pub struct Envelope {
+struct Envelope {
     /// As text, because parsed JSON can take a hundred times as much memory.
     payload: String,
     sent_at: Instant,
@@ -20,37 +20,41 @@ pub struct Envelope {
 }
 
 impl Envelope {
-    pub fn new(payload: String, sent_at: Instant) -> Self {
+    fn new(payload: String, sent_at: Instant) -> Self {
         Self { payload, sent_at, tries: 1 }
     }
 
     /// The approximate memory use.
-    pub fn bytes(&self) -> usize {
+    fn bytes(&self) -> usize {
         OVERHEAD_BYTES + self.payload.capacity()
     }
 
-    pub fn text(&self, id: &str) -> String {
-        let (payload, retries) = (&self.payload, self.tries - 1);
-        let reason = if retries > 0 { "timeout" } else { "" };
-        format!(
-            r#"{{"type":"events_api","envelope_id":"{id}","accepts_response_payload":false,"payload":{payload},"retry_attempt":{retries},"retry_reason":"{reason}"}}"#
-        )
+    fn text(&self, id: &str) -> String {
+        envelope(id, &self.payload, self.tries - 1)
     }
 
     /// Whether the time for the last try is over.
-    pub fn is_due(&self, now: Instant) -> bool {
+    fn is_due(&self, now: Instant) -> bool {
         now >= self.sent_at + TIMEOUT
     }
 
-    pub fn has_tries(&self) -> bool {
+    fn has_tries(&self) -> bool {
         self.tries < TRIES_MAX
     }
 
     /// Returns the text for the next try.
-    pub fn repeat(&mut self, id: &str, now: Instant) -> String {
+    fn repeat(&mut self, id: &str, now: Instant) -> String {
         (self.sent_at, self.tries) = (now, self.tries + 1);
         self.text(id)
     }
+}
+
+/// The text of an envelope.
+pub fn envelope(id: &str, payload: &str, retries: u32) -> String {
+    let reason = if retries > 0 { "timeout" } else { "" };
+    format!(
+        r#"{{"type":"events_api","envelope_id":"{id}","accepts_response_payload":false,"payload":{payload},"retry_attempt":{retries},"retry_reason":"{reason}"}}"#
+    )
 }
 
 /// Slack's wrapper of an event.

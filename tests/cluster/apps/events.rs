@@ -205,6 +205,38 @@ fn an_app_that_is_too_busy_for_its_backlog_loses_no_event() {
 }
 
 #[test]
+fn a_repeat_on_a_socket_has_the_rights_and_the_text_of_its_time() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, app) =
+        (Person(&cluster, &tokens["admin"]), Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports));
+    let private = private_channel(&ada, &["bot"]);
+    let [deleted, _, edited] = ["general", &private, "general"].map(|channel| say(&ada, channel, "fails"));
+    say(&ada, "general", "acknowledged");
+    app.texts_through("acknowledged");
+    ada.does("DELETE", &format!("/v1/messages/{deleted}"), NONE);
+    ada.does("DELETE", &format!("/v1/channels/{private}/members?user=bot"), NONE);
+    ada.does("PATCH", &format!("/v1/messages/{edited}"), &json!({ "text": "edited" }));
+    app.texts_through("edited");
+    app.state().heard.clear();
+    // Its first repeat comes after those of the earlier events.
+    let last = say(&ada, "one", "fails");
+    say(&ada, "general", "later");
+    let failing = || {
+        Vec::from_iter(
+            app.state()
+                .heard
+                .iter()
+                .filter(|one| one["event"]["text"] == "fails")
+                .map(|one| one["event"]["ts"].clone()),
+        )
+    };
+    assert_eq!(
+        eventually("a repeat", || Some(failing()).filter(|all| all.len() >= 2))[..2],
+        [json!(last), json!(last)]
+    );
+}
+
+#[test]
 fn a_socket_gets_the_next_burst_only_after_its_pong() {
     let (cluster, tokens) = closed(SMALL);
     let app = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);
@@ -229,7 +261,7 @@ fn unacknowledged_events_hold_up_no_later_ones_and_all_go_to_the_next_socket() {
     say(&ada, "general", "acknowledged");
     silent.texts_through("acknowledged");
     silent.state().is_silent = true;
-    // More than the socket keeps in its memory.
+    // More than an app gets in advance.
     let texts = Vec::from_iter((0..130).map(|n| format!("{n} {}", "x".repeat(39_000))));
     for said in &texts {
         say(&ada, "general", said);

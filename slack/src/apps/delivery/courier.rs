@@ -1,18 +1,16 @@
 //! Sends the events of one app. If its socket or the cluster fails, it begins again at the first unfinished event.
 
 use super::backlog::Backlog;
+use super::handover::Handover;
 use super::lanes::{Address, Lanes};
 use super::sender::Sender;
-use crate::apps::app::{App, NO_SOCKET, PATIENCE};
+use crate::apps::app::{App, NO_SOCKET};
 use actix_web::web;
 use lockstep_api::outgoing::Counts;
 use lockstep_api::parse::instants::now;
-use lockstep_api::signals::{SocketReply, SocketRequest};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::operation::{AppProgress, JobName, Trouble};
 use std::cell::RefCell;
-use std::collections::HashSet;
-use std::convert::Infallible;
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -21,7 +19,6 @@ use tokio::time::sleep;
 pub(super) const FEED_WAIT: Duration = Duration::from_secs(1);
 /// How often a busy socket is asked for its acknowledgements, and the pause after a failure.
 pub(super) const POLL: Duration = Duration::from_millis(200);
-const UNACKNOWLEDGED: &str = "it has no listener for the event, or has not acknowledged it in time";
 
 pub(super) struct Courier {
     pub(super) api: web::Data<ClientApi>,
@@ -40,7 +37,7 @@ impl Courier {
             let backlog = Backlog::new(&self.api, &self.app, &self.progress);
             let cause = match &sender {
                 Some(sender) => Lanes::new(sender).run(backlog).await,
-                None => self.over_socket(backlog).await.map_or_else(|cause| cause, |never| match never {}),
+                None => Handover::new(&self).run(backlog).await.map_or_else(|cause| cause, |never| match never {}),
             };
             self.counts().failed.fetch_add(1, Relaxed);
             self.record(cause, true);
@@ -85,50 +82,8 @@ impl Courier {
         self.counts().given_up.fetch_add(1, Relaxed);
     }
 
-    /// All unfinished events are at one socket. So they arrive in order.
-    async fn over_socket(&self, mut backlog: Backlog<'_>) -> Result<Infallible, String> {
-        let (mut sent, mut socket, mut is_busy, mut must_wait) = (HashSet::new(), None, false, false);
-        loop {
-            let batch = if must_wait {
-                sleep(POLL).await;
-                backlog.advance();
-                Vec::new()
-            } else {
-                backlog.next(if is_busy { POLL } else { FEED_WAIT }).await?
-            };
-            if sent.is_empty() && !must_wait {
-                socket = self.app.socket(&self.api);
-            }
-            sent.extend(batch.iter().map(|event| event.id));
-            is_busy = !batch.is_empty();
-            if sent.is_empty() && !must_wait {
-                continue;
-            }
-            let request = SocketRequest::Events(batch.into_iter().map(|event| (event.id, event.payload)).collect());
-            let reply = self.api.signals.ask_socket(socket.ok_or(NO_SOCKET)?, request, PATIENCE).await;
-            let Some(SocketReply::Events { acknowledged, given_up, is_open, is_full, is_stalled }) = reply else {
-                return Err("its socket does not answer".to_owned());
-            };
-            (is_busy, must_wait) = (is_busy || !acknowledged.is_empty(), is_open && is_full);
-            // Some may be from an earlier courier. The backlog then leaves them out.
-            for id in acknowledged {
-                sent.remove(&id);
-                self.finish(id);
-            }
-            for id in given_up {
-                sent.remove(&id);
-                self.give_up(id, UNACKNOWLEDGED);
-                self.counts().failed.fetch_add(1, Relaxed);
-            }
-            if !is_open && !sent.is_empty() {
-                return Err(NO_SOCKET.to_owned());
-            }
-            if is_stalled && self.app.socket(&self.api).is_some_and(|newest| Some(newest) != socket) {
-                backlog.rewind();
-                (sent, must_wait) = Default::default();
-            }
-            let progress = &mut *self.progress.borrow_mut();
-            (progress.is_waiting, progress.trouble) = (false, None);
-        }
+    /// The app must no longer get this event.
+    pub(super) fn withdraw(&self, id: u64) {
+        self.progress.borrow_mut().finished.insert(id);
     }
 }

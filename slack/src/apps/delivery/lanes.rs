@@ -164,7 +164,7 @@ impl<'a> Lanes<'a> {
                     courier.counts().failed.fetch_add(u64::from(!matches!(sent, Ok(true))), Relaxed);
                     if sent? { courier.finish(id) } else { courier.give_up(id, DECLINED) }
                 }
-                Ok(None) => _ = courier.progress.borrow_mut().finished.insert(id),
+                Ok(None) => courier.withdraw(id),
                 Err(cause) => return Ok(Err(cause)),
             }
             Ok(Ok(()))

@@ -2,6 +2,7 @@
 
 mod backlog;
 mod courier;
+mod handover;
 mod lanes;
 mod listener;
 mod sender;

@@ -41,14 +41,16 @@ pub(super) struct Sender<R> {
     turns: RwLock<()>,
     faults: RefCell<Faults>,
     overloaded_at: Cell<Option<Instant>>,
+    /// The end of the last `Retry-After`, unless a request has succeeded since.
+    refused_until: Cell<Option<Instant>>,
     is_verified: Cell<bool>,
 }
 
 impl<R: Receiver> Sender<R> {
     pub(super) fn new(receiver: R) -> Self {
-        let (turns, faults, overloaded_at, is_verified) = Default::default();
+        let (turns, faults, overloaded_at, refused_until, is_verified) = Default::default();
         let requests = Semaphore::new(REQUESTS_MAX);
-        Self { receiver, requests, turns, faults, overloaded_at, is_verified }
+        Self { receiver, requests, turns, faults, overloaded_at, refused_until, is_verified }
     }
 
     /// Returns once the address has passed its first check. No event may go there earlier.
@@ -71,12 +73,16 @@ impl<R: Receiver> Sender<R> {
             let (permit, turn) = (self.requests.acquire().await, self.turn(tries.must_be_alone()).await);
             let age = age + (self.receiver.now() - began_at);
             let failure = match send(tries.retry()).await {
-                Ok(end) => return Ok(end),
+                Ok(end) => {
+                    self.refused_until.set(None);
+                    return Ok(end);
+                }
                 Err(failure) => failure,
             };
+            let wished_at = self.receiver.now() + failure.retry_after.min(RETRY_AFTER_MAX);
             let is_to_blame = self.judge(&failure, tries, turn).await;
             drop(permit);
-            match tries.next_pause(is_to_blame, age) {
+            match tries.next_pause(is_to_blame, age).map(|pause| pause.max(wished_at - self.receiver.now())) {
                 Some(pause) if !tries.is_late() => self.receiver.sleep(pause).await,
                 again_in => return Err(Setback { cause: failure.cause, again_in }),
             }
@@ -105,7 +111,10 @@ impl<R: Receiver> Sender<R> {
         self.receiver.report(failure.cause.clone());
         if matches!(symptom.status, Some(429 | 503)) {
             self.note_overload();
-            self.receiver.sleep(failure.retry_after.clamp(PAUSE_MIN, RETRY_AFTER_MAX)).await;
+            // The limit may be that of one conversation. So all requests wait only after a second refusal.
+            let pause = failure.retry_after.min(RETRY_AFTER_MAX);
+            let is_second = self.refused_until.replace(Some(now + pause)).is_some_and(|end| now < end);
+            self.receiver.sleep(if is_second { pause.max(PAUSE_MIN) } else { PAUSE_MIN }).await;
         }
         if symptom.status == Some(429) || self.is_within(FAULT_LASTS, self.faults.borrow().get(&symptom).copied()) {
             return false;

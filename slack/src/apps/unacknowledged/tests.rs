@@ -23,7 +23,7 @@ impl Socket {
     fn send(&mut self, count: usize, bytes: usize) {
         for _ in 0..count {
             let id = self.events.sent;
-            self.events.add(id, format!("{id}{}", " ".repeat(bytes)).into_boxed_str().into(), self.now);
+            self.events.add(id, &" ".repeat(bytes), self.now);
         }
     }
 
@@ -34,10 +34,7 @@ impl Socket {
     fn wait(&mut self, time: Duration) {
         for _ in 0..time.as_secs() {
             self.now += SECOND;
-            for text in self.events.repeats(self.now) {
-                let envelope: Value = serde_json::from_str(&text).expect("JSON");
-                self.repeated.push(envelope["payload"].as_u64().expect("an id"));
-            }
+            self.repeated.extend(self.events.due(self.now).iter().map(|repeat| repeat.id));
             self.given_up.extend(std::iter::from_fn(|| self.events.give_up(self.now)));
         }
     }
@@ -71,7 +68,6 @@ fn events_without_a_listener_delay_later_ones_only_once() {
             assert!(!socket.is_full());
             socket.send(count, bytes);
         }
-        assert!(socket.events.texts_bytes <= TEXTS_BYTES_MAX);
     }
 }
 
@@ -87,14 +83,37 @@ fn a_prompt_app_gets_further_events_as_it_acknowledges() {
 }
 
 #[test]
-fn a_skipped_event_comes_three_more_times_and_may_still_be_in_work() {
+fn a_skipped_event_comes_five_more_times_and_may_still_be_in_work() {
     let mut socket = Socket::with(3, 0);
     socket.wait(TIMEOUT - SECOND);
     socket.acknowledge(1);
-    socket.wait(WORK - SECOND);
-    assert_eq!((&socket.repeated[..], &socket.given_up[..]), (&[0, 0, 0][..], &[][..]));
+    socket.acknowledge(2);
+    socket.wait(SKIPPED_MAX - SECOND);
+    assert_eq!((&socket.repeated[..], &socket.given_up[..]), (&[0; 5][..], &[][..]));
     socket.wait(SECOND);
     assert_eq!(socket.given_up, [0]);
+}
+
+#[test]
+fn repeats_during_a_fault_use_up_no_tries() {
+    let mut socket = Socket::with(2, 0);
+    socket.wait(20 * WORK);
+    socket.send(1, 0);
+    socket.acknowledge(2);
+    socket.repeated.clear();
+    socket.wait(TIMEOUT);
+    assert!(socket.repeated.contains(&0) && socket.repeated.contains(&1), "{:?}", socket.repeated);
+}
+
+#[test]
+fn an_acknowledged_repeat_brings_the_events_before_it() {
+    let mut socket = Socket::with(3, 0);
+    socket.wait(TIMEOUT);
+    let repeat: Value = serde_json::from_str(&socket.events.repeat(0, "{}").expect("a text")).expect("JSON");
+    socket.send(1, 0);
+    assert_eq!(socket.events.acknowledge(repeat["envelope_id"].as_str().expect("an id"), socket.now), Some(0));
+    socket.wait(TIMEOUT);
+    assert_eq!(socket.repeated, [0, 1, 2]);
 }
 
 #[test]

@@ -89,7 +89,10 @@ fn all_events_obey_retry_after() {
     let limit = Some(Limit { interval: 30 * SECOND, burst: 0, status: 429 });
     let fates = App { limit, retry_after: 30 * SECOND, ..App::default() }.receive(&vec![vec![GOOD]; 20]);
     let requests: usize = fates.iter().map(|fate| fate.requests.len()).sum();
-    assert!(requests <= 2 * 20 + 8, "{requests}");
+    assert!(requests <= 3 * 20 + 8, "{requests}");
+    let app = App { retry_after: 30 * SECOND, ..App::default() };
+    let fates = app.receive(&[vec![prompt(429)], vec![GOOD; 2_000]]);
+    assert!(fates[1..].windows(2).all(|pair| pair[1].at - pair[0].at < SECOND), "one event must not pause the others");
 }
 
 #[test]
