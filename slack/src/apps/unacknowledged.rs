@@ -165,7 +165,8 @@ impl Unacknowledged {
         if is_working || self.probed_at.is_some_and(|at| now < at + TIMEOUT) {
             return None;
         }
-        let (&number, _) = self.events.range(self.reached..).find(|(_, one)| one.is_due(now))?;
+        let due = self.events.range(self.reached..).filter(|(_, one)| one.is_due(now));
+        let (&number, _) = due.min_by_key(|(_, one)| one.repeats)?;
         self.probed_at = Some(now);
         Some(number)
     }

@@ -59,14 +59,18 @@ impl Content {
         Self::changed(parameters, "", Map::new())
     }
 
+    /// False if there were none, or if they were too large.
+    pub fn has_blocks(&self) -> bool {
+        self.extras.as_ref().is_some_and(|extras| !blocks::lists(&mut current(extras, self.text.as_str())).is_empty())
+    }
+
     /// Refuses a message that has lost its controls because of its size. Its app would wait for a click in vain.
     pub fn require_whole(&self, sent: &Parameters) -> Result<(), SlackError> {
         let [blocks, attachments] =
             ["blocks", "attachments"].map(|name| list(sent, name, "").ok().flatten().unwrap_or_default());
-        let is_kept = |extras: &Extras| !blocks::lists(&mut current(extras, self.text.as_str())).is_empty();
         let has_controls =
             blocks::all(&blocks, &attachments).flat_map(blocks::controls).any(|one| one["url"].is_null());
-        if has_controls && !self.extras.as_ref().is_some_and(is_kept) {
+        if has_controls && !self.has_blocks() {
             let reason = "blocks with buttons or menus have at most 32 KiB and 1,500 objects; split the message";
             return Err(SlackError::because("msg_blocks_too_long", reason));
         }
@@ -185,7 +189,8 @@ fn packed(extras: &Map<String, Value>) -> Result<Option<Extras>, SlackError> {
         return Ok(None);
     }
     let packed = post_options::extras(&serde_json::to_string(extras).unwrap_or_default());
-    let too_long = |_| SlackError::because("msg_too_long", "metadata has at most 32 KiB");
+    let too_long =
+        |_| SlackError::because("msg_too_long", "metadata, together with the blocks of a stream, has at most 32 KiB");
     packed.map(Some).map_err(too_long)
 }
 

@@ -166,7 +166,13 @@ impl Teller<'_> {
     }
 
     /// A mentioned reader also gets `app_mention`, which apps listen for.
-    fn posted(&self, message: &Message, json: Value) -> Vec<Value> {
+    fn posted(&self, message: &Message, mut json: Value) -> Vec<Value> {
+        // A late event may be read after the first reply. Bots take a message with `thread_ts` for a reply.
+        if let Some(fields) = json.as_object_mut().filter(|fields| fields.contains_key("reply_count")) {
+            fields.retain(|name, _| {
+                !matches!(name.as_str(), "thread_ts" | "latest_reply") && !name.starts_with("reply_")
+            });
+        }
         let (me, is_exact, mut more) = (self.view.renderer.me, self.view.is_exact, Vec::new());
         if message.user != *me && !(is_exact && self.kind() == "im") && mentioned(message.text.as_str()).contains(me) {
             let mut mention = json.clone();

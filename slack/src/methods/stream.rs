@@ -12,6 +12,7 @@ use super::table::Answer;
 use lockstep_api::v1::messages::may_edit;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
+use std::slice::from_ref;
 
 /// The key in the extras of a message that is still growing.
 const KEY: &str = "stream";
@@ -29,7 +30,19 @@ fn list(parameters: &Parameters, name: &str, wrong: &'static str) -> Result<Vec<
     Ok(super::content::list(parameters, name, wrong)?.unwrap_or_default())
 }
 
+fn text_of(blocks: &[Value]) -> String {
+    shown("", blocks, &[])
+}
+
 impl Stream {
+    /// Refuses wrong blocks at once. Otherwise the stream could never stop.
+    fn add_blocks(&mut self, more: Vec<Value>) -> Result<(), SlackError> {
+        self.blocks.extend(more);
+        let alone =
+            Parameters(Map::from_iter([("text".to_owned(), "…".into()), ("blocks".to_owned(), json!(self.blocks))]));
+        Content::of(&alone)?.require_whole(&alone)
+    }
+
     /// Returns the message's text with the pieces of this request.
     fn add(&mut self, old: &str, sent: &Parameters) -> Result<String, SlackError> {
         let (mut text, mut title) =
@@ -39,7 +52,7 @@ impl Stream {
             match (chunk["type"].as_str(), chunk["text"].as_str(), chunk["title"].as_str()) {
                 (Some("markdown_text"), Some(more), _) => text += more,
                 (Some("task_update" | "plan_update"), _, Some(new)) if !new.trim().is_empty() => title = escaped(new),
-                (Some("blocks"), ..) => self.blocks.extend(chunk["blocks"].as_array().into_iter().flatten().cloned()),
+                (Some("blocks"), ..) => self.add_blocks(chunk["blocks"].as_array().cloned().unwrap_or_default())?,
                 _ => {}
             }
         }
@@ -58,15 +71,23 @@ impl Stream {
     fn stopped(mut self, old: &str, extras: Map<String, Value>, sent: &Parameters) -> Result<Content, SlackError> {
         let text = self.add(old, sent)?;
         let text = converted(&text, Sender::OfMarkdown).unwrap_or(text);
-        self.blocks.extend(list(sent, "blocks", "invalid_blocks_format")?);
-        // Blocks with a text of their own would replace the answer.
-        if self.has_text && !shown("", &self.blocks, &[]).is_empty() {
-            self.blocks.insert(0, json!({ "type": "markdown", "text": text }));
+        self.add_blocks(list(sent, "blocks", "invalid_blocks_format")?)?;
+        let with = |text: &str, blocks: &[Value]| {
+            let mut fields = Parameters(sent.0.clone());
+            fields.0.extend([("text".to_owned(), text.into()), ("blocks".to_owned(), blocks.into())]);
+            Content::changed(&fields, old, extras.clone())
+        };
+        let (controls, texts): (Vec<_>, Vec<_>) =
+            self.blocks.iter().cloned().partition(|one| text_of(from_ref(one)).is_empty());
+        if !self.has_text || texts.is_empty() {
+            return with(&text, &self.blocks);
         }
-        let mut fields = Parameters(sent.0.clone());
-        fields.0.extend([("text".to_owned(), text.into()), ("blocks".to_owned(), self.blocks.into())]);
-        let content = Content::changed(&fields, old, extras)?;
-        content.require_whole(&fields).map(|()| content)
+        // Blocks with a text replace the message's text, so the answer becomes a block, too.
+        match with(&text, &[&[json!({ "type": "markdown", "text": text })], &self.blocks[..]].concat()) {
+            Ok(whole) if whole.has_blocks() => Ok(whole),
+            // A long answer does not fit into the extras. The text has room for the words of the blocks.
+            _ => with(&format!("{text}\n{}", text_of(&texts)), &controls),
+        }
     }
 }
 

@@ -10,7 +10,7 @@ use crate::harness::{DEMO, Plan, gateway_name};
 use crate::http::Request;
 use crate::inbox::Person;
 use crate::push::job;
-use crate::slack::SMALL;
+use crate::slack::{SMALL, call};
 use awc::ws::Frame;
 use futures_util::{StreamExt, future::join_all};
 use serde_json::json;
@@ -163,13 +163,14 @@ fn a_waiting_private_mention_keeps_its_text_after_an_edit_and_needs_an_earlier_i
     ada.does("POST", &format!("/v1/channels/{private}/members"), &json!({ "handle": "bot" }));
     let typo = say(&ada, &private, "@bot deploy wbe");
     ada.does("PATCH", &format!("/v1/messages/{typo}"), &json!({ "text": "@bot deploy web" }));
-    say(&ada, &private, "last");
+    call(&cluster, ada.1, "chat.postMessage", json!({ "channel": private, "thread_ts": typo, "text": "last" }));
     let program = app.connect(&cluster.client_ports);
     program.texts_through("last");
     let events = Vec::from_iter(program.state().heard.iter().map(|one| one["event"].clone()));
     let mentions = Vec::from_iter(events.iter().filter(|one| one["type"] == "app_mention").map(|one| &one["text"]));
     assert_eq!(mentions, ["<@UBOTZ9Z9Z9> deploy web"]);
     assert!(events.iter().any(|one| one["type"] == "member_joined_channel"));
+    assert!(events.iter().all(|one| one["ts"] != typo || one["thread_ts"].is_null()), "it would look like a reply");
 }
 
 #[test]

@@ -100,6 +100,23 @@ fn a_streamed_answer_grows_and_ends_in_slacks_markup() {
     assert_eq!(team.error("chat.appendStream", with("markdown_text", json!("x"))), "message_not_in_streaming_state");
 }
 
+#[test]
+fn a_long_streamed_answer_ends_with_its_footer_and_buttons() {
+    let (team, answer) = (Team::start(), "長".repeat(30_000));
+    let ts = team.ask("chat.startStream", json!({ "channel": "general", "markdown_text": answer }))["ts"].take();
+    let wrong = json!({ "channel": "general", "ts": ts, "chunks": [{ "type": "blocks", "blocks": [7] }] });
+    assert_eq!(team.error("chat.appendStream", wrong), "invalid_blocks");
+    let button = json!({ "type": "button", "text": "Good", "action_id": "good" });
+    let footer = json!({ "type": "context", "elements": [{ "type": "mrkdwn", "text": "by a model" }] });
+    let blocks = json!([footer, { "type": "actions", "elements": [button] }]);
+    let stopped =
+        team.ask("chat.stopStream", json!({ "channel": "general", "ts": ts, "markdown_text": ".", "blocks": blocks }));
+    has(
+        &stopped["message"],
+        json!({ "text": format!("{answer}.\nby a model"), "blocks/0/elements/0/action_id": "good" }),
+    );
+}
+
 #[actix_rt::test]
 async fn events_of_messages_have_slacks_forms() {
     let team = Team::start();

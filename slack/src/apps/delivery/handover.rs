@@ -105,9 +105,13 @@ impl<'a> Handover<'a> {
             self.courier.finish(id);
         }
         for id in given_up {
-            self.sent.remove(&id);
-            self.courier.give_up(id, UNACKNOWLEDGED);
-            self.courier.counts().failed.fetch_add(1, Relaxed);
+            // Another socket may have delivered an event that is unknown here.
+            if self.sent.remove(&id).is_some() {
+                self.courier.give_up(id, UNACKNOWLEDGED);
+                self.courier.counts().failed.fetch_add(1, Relaxed);
+            } else {
+                self.courier.withdraw(id);
+            }
         }
     }
 }

@@ -48,7 +48,7 @@ impl Socket {
 fn a_late_first_acknowledgement_costs_no_event_and_few_repeats() {
     let mut socket = Socket::with(500, 0);
     socket.wait(25 * SECOND);
-    assert_eq!(socket.repeated, [0, 0, 0, 1, 1]);
+    assert_eq!(socket.repeated, [0, 1, 2, 3, 4]);
     for id in 0..500 {
         socket.acknowledge(id);
         socket.wait(WORK - SECOND);
