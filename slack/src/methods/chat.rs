@@ -1,8 +1,8 @@
 //! `chat.*`: messages are posted, edited and deleted.
 
-use super::content::{Content, current};
+use super::content::{self, Content, current};
 use super::links::permalink;
-use super::markdown::{Sender, converted};
+use super::markdown::{Sender, convert_block, converted};
 use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::request::{SlackRequest, addressee, key_of};
@@ -91,16 +91,29 @@ impl SlackRequest<'_> {
         json
     }
 
+    /// A bot's parameters with Slack's markup in the place of Markdown. None if they stay as they are.
+    pub(crate) async fn without_markdown(&self) -> Result<Option<Parameters>, SlackError> {
+        let text = self.parameters.text("markdown_text");
+        let blocks = content::list(&self.parameters, "blocks", "").ok().flatten();
+        let blocks = blocks.filter(|all| all.iter().any(|block| block["type"] == "markdown"));
+        if (text.is_none() && blocks.is_none()) || !self.is_bot().await? {
+            return Ok(None);
+        }
+        let mut fields = self.parameters.0.clone();
+        fields.extend(
+            text.and_then(|text| converted(text, Sender::Bot)).map(|text| ("markdown_text".to_owned(), text.into())),
+        );
+        if let Some(mut blocks) = blocks {
+            blocks.iter_mut().for_each(convert_block);
+            fields.insert("blocks".to_owned(), blocks.into());
+        }
+        Ok(Some(Parameters(fields)))
+    }
+
     /// Like `Content::changed`, with the rules for bots.
     async fn content(&self, old: &str, extras: Map<String, Value>) -> Result<Content, SlackError> {
-        let mut changed = None;
-        if let Some(text) = self.parameters.text("markdown_text")
-            && self.is_bot().await?
-            && let Some(text) = converted(text, Sender::OfMarkdown)
-        {
-            changed.insert(Parameters(self.parameters.0.clone())).0.insert("markdown_text".to_owned(), text.into());
-        }
-        let content = Content::changed(changed.as_ref().unwrap_or(&self.parameters), old, extras)?;
+        let content =
+            Content::changed(self.without_markdown().await?.as_ref().unwrap_or(&self.parameters), old, extras)?;
         match content.require_whole(&self.parameters) {
             Err(refused) if self.is_bot().await? => Err(refused),
             _ => Ok(content),

@@ -149,7 +149,10 @@ impl Teller<'_> {
         };
         match &self.event.change {
             Change::MessagePosted { is_first, .. } => {
-                let posted = shown.into_iter().flat_map(|json| self.posted(message, json));
+                let posted = shown
+                    .into_iter()
+                    .filter(|json| json["subtype"] != "tombstone")
+                    .flat_map(|json| self.posted(message, json));
                 is_first.then(|| self.created()).into_iter().chain(posted).collect()
             }
             Change::MessageDeleted { .. } => hidden("message_deleted", "deleted_ts", json!(ts)),

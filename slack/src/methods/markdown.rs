@@ -1,10 +1,10 @@
-//! Converts the Markdown of Mattermost's and Discord's webhooks to Slack's markup.
+//! Converts the Markdown of bots, and of Mattermost's and Discord's webhooks, to Slack's markup.
 //!
-//! It edits only the places that Markdown gives a meaning. Lists, quotes and code are the same in both, and so is the
+//! It edits only the places that Markdown gives a meaning. Lists and quotes are the same in both, and so is the
 //! markup in angle brackets that Mattermost also reads.
 
 use pulldown_cmark::{Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 use std::ops::Range;
 
 /// A longer text is cut anyway.
@@ -18,6 +18,16 @@ pub enum Sender {
     OfMarkdown,
     /// Only a text with a heading of two or more `#` counts as Markdown. Scripts print comments with one.
     OfSlack,
+    /// A bot has named the text as Markdown. So its code has no markup, and no entities.
+    Bot,
+}
+
+/// Turns a bot's `markdown` block into a section. Slack also returns other blocks for it.
+pub fn convert_block(block: &mut Value) {
+    if let Some(text) = block["text"].as_str().filter(|_| block["type"] == "markdown") {
+        let text = converted(text, Sender::Bot).unwrap_or_else(|| text.to_owned());
+        (block["type"], block["text"]) = (json!("section"), json!({ "type": "mrkdwn", "text": text }));
+    }
 }
 
 /// Converts the text of a webhook's message, and the texts of its attachments.
@@ -53,7 +63,9 @@ struct Edits<'t> {
     /// `*a*` is italic in Markdown, but bold for Slack. It changes only if other markup shows the text to be Markdown.
     italics: Vec<(Range<usize>, String)>,
     link: Option<Link>,
+    is_of_bot: bool,
     is_in_heading: bool,
+    is_in_code: bool,
     has_deep_heading: bool,
     /// The end of the last piece of text.
     text_end: usize,
@@ -89,11 +101,32 @@ impl Edits<'_> {
         }
     }
 
+    /// An empty cell at an end gets a dash. Otherwise the other cells would seem to move.
     fn row(&mut self, range: &Range<usize>) {
         let source = self.source(range);
-        let cells = source.trim_start_matches([' ', '|']);
-        let inner = cells.trim_end_matches([' ', '|']);
-        self.replace_margins(range, (source.len() - cells.len(), inner.len()), "");
+        let cells = source.trim_start().strip_prefix('|').unwrap_or(source).trim_start();
+        let inner = cells.strip_suffix('|').filter(|rest| !rest.ends_with('\\')).unwrap_or(cells).trim_end();
+        let first = if inner.starts_with('|') { "– " } else { "" };
+        let last = if inner.ends_with('|') && !inner.ends_with("\\|") { " –" } else { "" };
+        let (start, end) = (range.start + source.len() - cells.len(), range.start + source.len());
+        self.all.extend([(range.start..start, first.to_owned()), (start + inner.len()..end, last.to_owned())]);
+    }
+
+    fn escape_code(&mut self, range: &Range<usize>) {
+        for (at, sign) in self.text.get(range.clone()).unwrap_or_default().match_indices(['&', '<']) {
+            self.replace(range.start + at..range.start + at + 1, &escaped(sign));
+        }
+    }
+
+    /// Slack's markup has only fences of backticks.
+    fn code_block(&mut self, range: &Range<usize>) {
+        let source = self.source(range);
+        let rest = source.trim_start_matches('~');
+        if source.starts_with("~~~") && rest.ends_with("~~~") {
+            let fence = if rest.contains("```") { "````" } else { "```" };
+            self.replace_margins(range, (source.len() - rest.len(), rest.trim_end_matches('~').len()), fence);
+        }
+        self.is_in_code = true;
     }
 
     /// Whether these are stars at the edges of words. `2**3**4` and `__init__` stay as they are.
@@ -128,6 +161,7 @@ impl Edits<'_> {
                 let rule = self.text.get(range.end..).and_then(|rest| rest.split_inclusive('\n').next());
                 self.replace(range.end..range.end + rule.map_or(0, str::len), "");
             }
+            Tag::CodeBlock(_) if self.is_of_bot => self.code_block(&range),
             Tag::TableRow => self.row(&range),
             _ => {}
         }
@@ -154,6 +188,9 @@ impl Edits<'_> {
         match event {
             Event::Start(tag) => self.start(tag, range),
             Event::End(TagEnd::Heading(_)) => self.is_in_heading = false,
+            Event::End(TagEnd::CodeBlock) => self.is_in_code = false,
+            Event::Code(_) if self.is_of_bot => self.escape_code(&range),
+            Event::Text(_) if self.is_in_code => self.escape_code(&range),
             Event::Rule => self.replace(range.start..range.start + self.source(&range).len(), "———"),
             Event::TaskListMarker(is_done) => self.replace(range, if is_done { "☑" } else { "☐" }),
             Event::Text(text) => {
@@ -195,17 +232,17 @@ fn is_nested_deeply(text: &str) -> bool {
     text.split(['\n', '\r']).any(|line| depth(line) > DEPTH_MAX)
 }
 
-/// The text in Slack's markup. `None` if it needs no change.
+/// The text in Slack's markup. `None` if it stays as it is.
 pub fn converted(text: &str, sender: Sender) -> Option<String> {
     if text.len() > BYTES_MAX || (sender == Sender::OfSlack && !text.contains("## ")) || is_nested_deeply(text) {
         return None;
     }
-    let mut edits = Edits { text, ..Edits::default() };
+    let mut edits = Edits { text, is_of_bot: sender == Sender::Bot, ..Edits::default() };
     let mut options = Options::ENABLE_TASKLISTS;
     options.set(Options::ENABLE_TABLES, has_few_cells(text));
     Parser::new_ext(text, options).into_offset_iter().for_each(|(event, range)| edits.read(event, range));
     let Edits { mut all, italics, has_deep_heading, .. } = edits;
-    if all.is_empty() || (sender == Sender::OfSlack && !has_deep_heading) {
+    if (all.is_empty() && sender != Sender::Bot) || (sender == Sender::OfSlack && !has_deep_heading) {
         return None;
     }
     all.extend(italics);
@@ -243,6 +280,18 @@ mod tests {
             ),
         ] {
             assert_eq!(converted(theirs, Sender::OfMarkdown).as_deref(), Some(ours));
+        }
+    }
+
+    #[test]
+    fn a_bots_tables_keep_their_columns_and_its_code_keeps_its_signs() {
+        for (theirs, ours) in [
+            ("| | a | b |\n|-|-|-|\n| x | | |\n|||y|\nz | \\|", "– | a | b\nx | | –\n– ||y\nz | |"),
+            ("`&lt;` *a*\n> ```\n> <@ada> && b\n> ```", "`&amp;lt;` _a_\n> ```\n> &lt;@ada> &amp;&amp; b\n> ```"),
+            ("~~~sh\n@bob\n~~~\n~~~\n```\n~~~~", "```sh\n@bob\n```\n````\n```\n````"),
+            ("*a* <@ada>", "_a_ <@ada>"),
+        ] {
+            assert_eq!(converted(theirs, Sender::Bot).as_deref(), Some(ours));
         }
     }
 

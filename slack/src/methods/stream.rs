@@ -3,13 +3,14 @@
 //! Until the stop, the message's text is the Markdown as it came, because a piece can end inside a link or a style.
 
 use super::content::Content;
-use super::markdown::{Sender, converted};
+use super::markdown::{Sender, convert_block, converted};
 use super::parameters::Parameters;
 use super::plain::{escaped, shown};
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_api::v1::messages::may_edit;
+use lockstep_protocol::operation::TEXT_CHARS_MAX;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use std::slice::from_ref;
@@ -36,7 +37,8 @@ fn text_of(blocks: &[Value]) -> String {
 
 impl Stream {
     /// Refuses wrong blocks at once. Otherwise the stream could never stop.
-    fn add_blocks(&mut self, more: Vec<Value>) -> Result<(), SlackError> {
+    fn add_blocks(&mut self, mut more: Vec<Value>) -> Result<(), SlackError> {
+        more.iter_mut().for_each(convert_block);
         self.blocks.extend(more);
         let alone =
             Parameters(Map::from_iter([("text".to_owned(), "…".into()), ("blocks".to_owned(), json!(self.blocks))]));
@@ -70,7 +72,7 @@ impl Stream {
 
     fn stopped(mut self, old: &str, extras: Map<String, Value>, sent: &Parameters) -> Result<Content, SlackError> {
         let text = self.add(old, sent)?;
-        let text = converted(&text, Sender::OfMarkdown).unwrap_or(text);
+        let text = converted(&text, Sender::Bot).filter(|text| text.chars().count() <= TEXT_CHARS_MAX).unwrap_or(text);
         self.add_blocks(list(sent, "blocks", "invalid_blocks_format")?)?;
         let with = |text: &str, blocks: &[Value]| {
             let mut fields = Parameters(sent.0.clone());
@@ -83,10 +85,13 @@ impl Stream {
             return with(&text, &self.blocks);
         }
         // Blocks with a text replace the message's text, so the answer becomes a block, too.
-        match with(&text, &[&[json!({ "type": "markdown", "text": text })], &self.blocks[..]].concat()) {
+        match with(
+            &text,
+            &[&[json!({ "type": "section", "text": { "type": "mrkdwn", "text": text } })], &self.blocks[..]].concat(),
+        ) {
             Ok(whole) if whole.has_blocks() => Ok(whole),
             // A long answer does not fit into the extras. The text has room for the words of the blocks.
-            _ => with(&format!("{text}\n{}", text_of(&texts)), &controls),
+            _ => with(&format!("{text}\n{}", text_of(&texts)), &controls).or_else(|_| with(&text, &controls)),
         }
     }
 }

@@ -180,6 +180,7 @@ fn failing_events_hold_up_no_other_conversation_and_waiting_ones_are_read_again(
     // More than one batch. Each takes 6 s.
     let failing = Vec::from_iter((0..120).map(|_| say(&ada, "one", "fails")));
     let [deleted, edited] = ["deleted", "typo"].map(|said| say(&ada, "one", said));
+    call(&cluster, ada.1, "chat.postMessage", json!({ "channel": "one", "thread_ts": deleted, "text": "reply" }));
     say(&ada, "general", "other");
     web.texts_through("other");
     ada.does("DELETE", &format!("/v1/messages/{deleted}"), NONE);
@@ -190,7 +191,7 @@ fn failing_events_hold_up_no_other_conversation_and_waiting_ones_are_read_again(
     say(&ada, "one", "last");
     let mut heard = web.texts_through("last");
     heard.retain(|text| text != "fails");
-    assert_eq!(heard, ["other", "edited", "last"]);
+    assert_eq!(heard, ["other", "edited", "reply", "last"]);
 }
 
 #[test]

@@ -95,9 +95,22 @@ fn a_streamed_answer_grows_and_ends_in_slacks_markup() {
     team.ask("chat.stopStream", last);
     has(
         &newest(),
-        json!({ "ts": ts, "text": "It is *live* now", "blocks/0/text": "It is *live* now", "blocks/1/type": "context" }),
+        json!({ "ts": ts, "text": "It is *live* now", "blocks/0/text/text": "It is *live* now", "blocks/1/type": "context" }),
     );
     assert_eq!(team.error("chat.appendStream", with("markdown_text", json!("x"))), "message_not_in_streaming_state");
+}
+
+#[test]
+fn only_a_bots_markdown_block_becomes_a_section() {
+    let (team, blocks) = (Team::start(), json!([{ "type": "markdown", "text": "## a *b*" }]));
+    has(
+        &team.post(json!({ "blocks": blocks })),
+        json!({ "blocks/0/type": "section", "blocks/0/text/text": "*a _b_*" }),
+    );
+    has(
+        &team.bob_asks("chat.postMessage", json!({ "channel": "general", "blocks": blocks })),
+        json!({ "message/blocks": blocks }),
+    );
 }
 
 #[test]

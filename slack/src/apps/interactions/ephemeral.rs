@@ -81,7 +81,7 @@ impl SlackRequest<'_> {
         if !place.is_visible_to(self.api, user).await? {
             return Err(SlackError::because("user_not_in_channel", "the user may not read this conversation"));
         }
-        let content = Content::of(&self.parameters)?;
+        let content = Content::of(self.without_markdown().await?.as_ref().unwrap_or(&self.parameters))?;
         content.require_whole(&self.parameters)?;
         let Content { text, extras } = content;
         let extras = json!(extras.map(|extras| current(&extras, text.as_str())));
