@@ -3,7 +3,7 @@
 //! It edits only the places that Markdown gives a meaning. Lists and quotes are the same in both, and so is the
 //! markup in angle brackets that Mattermost also reads.
 
-use pulldown_cmark::{Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
+use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
 use serde_json::{Map, Value, json};
 use std::ops::Range;
 
@@ -65,7 +65,9 @@ struct Edits<'t> {
     link: Option<Link>,
     is_of_bot: bool,
     is_in_heading: bool,
-    is_in_code: bool,
+    quotes: usize,
+    /// The language and the text of a bot's code block that is being read.
+    code: Option<(String, String)>,
     has_deep_heading: bool,
     /// The end of the last piece of text.
     text_end: usize,
@@ -118,15 +120,16 @@ impl Edits<'_> {
         }
     }
 
-    /// Slack's markup has only fences of backticks.
-    fn code_block(&mut self, range: &Range<usize>) {
-        let source = self.source(range);
-        let rest = source.trim_start_matches('~');
-        if source.starts_with("~~~") && rest.ends_with("~~~") {
-            let fence = if rest.contains("```") { "````" } else { "```" };
-            self.replace_margins(range, (source.len() - rest.len(), rest.trim_end_matches('~').len()), fence);
-        }
-        self.is_in_code = true;
+    /// The page knows only closed fences of backticks, and keeps the indentation of a list in them.
+    fn fence(&mut self, range: &Range<usize>, language: &str, code: &str) {
+        let line = self.text.get(..range.start).unwrap_or_default().trim_end_matches([' ', '\t']);
+        let fence = if code.contains("```") { "````" } else { "```" };
+        let opening = if line.is_empty() || line.ends_with('\n') { "" } else { "\n" };
+        let code = escaped(code.strip_suffix('\n').unwrap_or(code));
+        self.replace(
+            line.len()..range.start + self.source(range).len(),
+            &format!("{opening}{fence}{language}\n{code}\n{fence}"),
+        );
     }
 
     /// Whether these are stars at the edges of words. `2**3**4` and `__init__` stay as they are.
@@ -161,7 +164,11 @@ impl Edits<'_> {
                 let rule = self.text.get(range.end..).and_then(|rest| rest.split_inclusive('\n').next());
                 self.replace(range.end..range.end + rule.map_or(0, str::len), "");
             }
-            Tag::CodeBlock(_) if self.is_of_bot => self.code_block(&range),
+            Tag::BlockQuote(_) => self.quotes += 1,
+            Tag::CodeBlock(kind) if self.is_of_bot => {
+                let info = if let CodeBlockKind::Fenced(info) = &kind { info } else { "" };
+                self.code = Some((escaped(info.split_whitespace().next().unwrap_or_default()), String::new()));
+            }
             Tag::TableRow => self.row(&range),
             _ => {}
         }
@@ -188,9 +195,15 @@ impl Edits<'_> {
         match event {
             Event::Start(tag) => self.start(tag, range),
             Event::End(TagEnd::Heading(_)) => self.is_in_heading = false,
-            Event::End(TagEnd::CodeBlock) => self.is_in_code = false,
+            Event::End(TagEnd::BlockQuote(_)) => self.quotes = self.quotes.saturating_sub(1),
+            Event::End(TagEnd::CodeBlock) => {
+                if let Some((language, code)) = self.code.take().filter(|_| self.quotes == 0) {
+                    self.fence(&range, &language, &code);
+                }
+            }
             Event::Code(_) if self.is_of_bot => self.escape_code(&range),
-            Event::Text(_) if self.is_in_code => self.escape_code(&range),
+            Event::Text(_) if self.code.is_some() && self.quotes > 0 => self.escape_code(&range),
+            Event::Text(text) if self.code.is_some() => self.code.iter_mut().for_each(|(_, code)| *code += &text),
             Event::Rule => self.replace(range.start..range.start + self.source(&range).len(), "———"),
             Event::TaskListMarker(is_done) => self.replace(range, if is_done { "☑" } else { "☐" }),
             Event::Text(text) => {
@@ -289,6 +302,9 @@ mod tests {
             ("| | a | b |\n|-|-|-|\n| x | | |\n|||y|\nz | \\|", "– | a | b\nx | | –\n– ||y\nz | |"),
             ("`&lt;` *a*\n> ```\n> <@ada> && b\n> ```", "`&amp;lt;` _a_\n> ```\n> &lt;@ada> &amp;&amp; b\n> ```"),
             ("~~~sh\n@bob\n~~~\n~~~\n```\n~~~~", "```sh\n@bob\n```\n````\n```\n````"),
+            ("1. run\n   ```py\n   if a:\n       b\n   ```\n2. end", "1. run\n```py\nif a:\n    b\n```\n2. end"),
+            ("a\n\n    @bob\n\nb\n```\n*cut", "a\n\n```\n@bob\n```\n\nb\n```\n*cut\n```"),
+            ("- ```\n  <a>\n  ```\n\n```", "-\n```\n&lt;a&gt;\n```\n\n```\n\n```"),
             ("*a* <@ada>", "_a_ <@ada>"),
         ] {
             assert_eq!(converted(theirs, Sender::Bot).as_deref(), Some(ours));
