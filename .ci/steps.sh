@@ -148,7 +148,7 @@ lint_python() {
 
 # The format, the lints, the types and the unit tests of the page.
 lint_javascript() (
-  cd web || exit
+  cd crates/web || exit
   export DENO_NO_UPDATE_CHECK=1 DENO_DIR="$scratch/deno" NO_COLOR=1 RUST_BACKTRACE=0
   linter deno task check
 )

@@ -24,7 +24,7 @@ RUN if [ -n "$READY" ]; then cp "$READY" /lockstep; else \
 # Pushes and mails need the public authorities, which the base image lacks.
 RUN cp /etc/ssl/certs/ca-certificates.crt /authorities.pem || touch /authorities.pem
 # The licence notices come from the sources, or from an unpacked archive. A bare binary has none.
-RUN mkdir /doc && if [ -z "$READY" ]; then python3 packaging/notices.py > /doc/copyright; \
+RUN mkdir /doc && if [ -z "$READY" ]; then python3 tools/packaging/notices.py > /doc/copyright; \
     elif [ -d share/doc/lockstep ]; then cp share/doc/lockstep/copyright /doc; fi
 
 # An empty volume inherits its owner and permissions from this directory.

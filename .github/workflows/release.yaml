@@ -26,7 +26,7 @@ jobs:
 
       - name: Compare the tag with the version
         run: |
-          version="$(packaging/version.sh)"
+          version="$(tools/packaging/version.sh)"
           if [[ "$GITHUB_REF_NAME" != "v$version" ]]; then
             echo "::error::Cargo.toml has version $version. Change it, or name the tag v$version."
             exit 1
@@ -39,7 +39,7 @@ jobs:
           DEBEMAIL: ${{ vars.DEBEMAIL }}
         run: |
           docker run --rm --user "$(id -u):$(id -g)" --volume "$PWD:/build" --workdir /build --env DEBEMAIL \
-            "$(sed -n 's/^ARG BUILDER=//p' docker/Dockerfile)" packaging/build.sh
+            "$(sed -n 's/^ARG BUILDER=//p' docker/Dockerfile)" tools/packaging/build.sh
 
       - name: Build the image from the same program
         run: |

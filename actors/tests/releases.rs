@@ -2,7 +2,7 @@
 //!
 //! Release N wrote `tests/releaseN/node-2`; `README.md` there explains it. The tests open a copy.
 
-#[path = "../../tests/release2/make/variants.rs"]
+#[path = "../../tests/fixtures/release2/make/variants.rs"]
 mod variants;
 
 use lockstep_actors::engine::{Engine, FaultPlan};
@@ -20,7 +20,7 @@ use tempfile::TempDir;
 const RELEASES: [(u8, usize); 2] = [(1, 19), (2, 124)];
 
 fn fixture(release: u8, name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../tests/release{release}/{name}"))
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../tests/fixtures/release{release}/{name}"))
 }
 
 fn copy(from: &Path, to: &Path) {

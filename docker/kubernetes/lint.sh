@@ -16,7 +16,7 @@ refused() {
   fi
 }
 
-version="$(packaging/version.sh)"
+version="$(tools/packaging/version.sh)"
 if [[ "$(grep -cFx -e "version: $version" -e "appVersion: \"$version\"" docker/chart/Chart.yaml)" != 2 ]]; then
   echo "docker/chart/Chart.yaml: set version and appVersion to $version, as in Cargo.toml." >&2
   exit 1

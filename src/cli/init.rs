@@ -8,7 +8,7 @@ use super::unit::{PROGRAMS, SETTINGS_FILE, UNPRIVILEGED_PORT_MIN, Unit, installe
 use clap::Args;
 use lockstep_console::output::say;
 use lockstep_console::typed_path;
-use lockstep_server::authority::Authority;
+use lockstep_setup::authority::Authority;
 use std::fmt::Display;
 use std::fs;
 use std::io::Write;

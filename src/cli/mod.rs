@@ -59,7 +59,7 @@ mod why;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use lockstep_console::output::{self, complain};
 use lockstep_lab::{bench, drill, sim};
-use lockstep_server::random;
+use lockstep_setup::random;
 use std::ffi::OsString;
 use std::process::ExitCode;
 
@@ -127,7 +127,7 @@ enum Command {
     /// Print a code with which one more machine joins this server
     JoinCode(serve::JoinCode),
     /// Add this machine to a cluster, copy the data, and serve
-    Join(lockstep_server::flags::Join),
+    Join(lockstep_setup::flags::Join),
     /// Break a test cluster under load, and check every promise
     Drill(drill::Arguments),
     /// Write the settings, certificates and units of a new cluster

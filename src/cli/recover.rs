@@ -20,7 +20,7 @@ use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::kv::Kv;
 use lockstep_protocol::storage::{PaxosState, Recovered, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::view::{Seat, View};
-use lockstep_server::folder::Folder;
+use lockstep_setup::folder::Folder;
 use nix::unistd::{geteuid, setgid, setuid};
 use std::io::{BufRead, Write};
 use std::os::unix::fs::MetadataExt;

@@ -27,7 +27,7 @@ use lockstep_protocol::operation::{Act, ChannelName, LoggedOperation, Operation,
 use lockstep_protocol::storage::{PaxosState, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::store;
 use lockstep_protocol::view::{Seat, View};
-use lockstep_server::folder::Folder;
+use lockstep_setup::folder::Folder;
 use serde_json::json;
 use std::fs;
 use std::io::ErrorKind;
@@ -326,7 +326,7 @@ mod tests {
     fn r25_a_node_that_an_incremental_backup_removes_is_not_restored() {
         let (root, folder) = (Path::new(env!("CARGO_MANIFEST_DIR")), tempfile::tempdir().expect("a folder"));
         let settings = Settings::from_layers(Some(&root.join("config/node-1.toml")), Role::Node, []).expect("settings");
-        let files = [root.join("tests/release2/whole.backup"), folder.path().join("removal.backup")];
+        let files = [root.join("tests/fixtures/release2/whole.backup"), folder.path().join("removal.backup")];
         let Summary { head, end } = check_chain(&files[..1]).expect("a full backup");
         let removal = Entry::new(end.index.next(), end.hash, Batch::Remove(settings.node_voter()));
         let head = Head { since: Some((end.index, end.hash)), ..head };

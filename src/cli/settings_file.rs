@@ -8,7 +8,7 @@ use super::unit::SETTINGS_FILE;
 use clap::Args;
 use lockstep_console::output::complain;
 use lockstep_console::{expand_path, typed_path};
-use lockstep_server::folder::{Folder, INSTALLED};
+use lockstep_setup::folder::{Folder, INSTALLED};
 use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};

@@ -68,13 +68,13 @@ checks() {
         echo "${simulator//--example/--release --example}"
         return
     fi
-    if grep -qE '^(protocol|chat)/'; then
+    if grep -qE '^crates/(protocol|chat)/'; then
         echo "unit test:test $protocol --lib --no-run:test $protocol --lib"
         echo "story:test $protocol --test scripts --no-run:test $protocol --test scripts"
         echo "$simulator"
         echo "model:test $protocol --test model --no-run:test $protocol --test model"
     fi <<<"$1"
-    if grep -qE '^(actors|protocol/src/storage)/'; then
+    if grep -qE '^(actors|crates/protocol/src/storage)/'; then
         echo "actors' unit test:test $actors --lib --no-run:test $actors --lib"
         echo "crash points:test $actors --test crash_points --no-run:test $actors --test crash_points"
     fi <<<"$1"

@@ -1,6 +1,6 @@
 //! `lockstep drill` as a user runs it: a drill that passes, one that exceeds its limit, and one that cannot run.
 //!
-//! The checker has its own tests with corrupted records, in `lab/src/drill/checker`.
+//! The checker has its own tests with corrupted records, in `crates/lab/src/drill/checker`.
 
 use super::gate;
 use super::process::BINARY;

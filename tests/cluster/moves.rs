@@ -208,7 +208,7 @@ fn moves_the_backups_of_release_2_restore() {
     cluster.kill_all();
     cluster.wipe(1);
     std::fs::create_dir_all(cluster.data_dir(1).join("lost+found")).expect("a folder, as on a new disk");
-    let file = |name| format!("{}/tests/release2/{name}", env!("CARGO_MANIFEST_DIR"));
+    let file = |name| format!("{}/tests/fixtures/release2/{name}", env!("CARGO_MANIFEST_DIR"));
     assert_eq!(lockstep(&cluster, &["restore", &file("whole.backup"), &file("changes.backup")]).0, Some(0));
     cluster.node(1).start();
     cluster.gateways[0].start();

@@ -1,8 +1,8 @@
 //! Checks the current program against the peer messages and client answers that old releases wrote.
 //!
-//! The files are in `tests/release1` and `tests/release2`; `README.md` there explains them. `release1.rs` and
+//! The files are in `tests/fixtures/release1` and `tests/fixtures/release2`; `README.md` there explains them. `release1.rs` and
 //! `release2.rs` start the gateways for the answers. Logs and data directories are tested in
-//! `protocol/tests/releases.rs` and `actors/tests/releases.rs`.
+//! `crates/protocol/tests/releases.rs` and `actors/tests/releases.rs`.
 
 pub mod exchange;
 mod variants;
@@ -12,7 +12,7 @@ use exchange::{Answer, Session, parse};
 
 /// The path of a file that this release wrote.
 pub fn path(release: u8, name: &str) -> String {
-    format!("{}/tests/release{release}/{name}", env!("CARGO_MANIFEST_DIR"))
+    format!("{}/tests/fixtures/release{release}/{name}", env!("CARGO_MANIFEST_DIR"))
 }
 
 pub fn read(release: u8, name: &str) -> String {

@@ -1,6 +1,6 @@
 //! Checks the current program against the client answers and the backups of a closed cluster of release 2.
 //!
-//! The files `api-*.txt` in `tests/release2` tell one story. The whole backup follows the first file, and the incremental
+//! The files `api-*.txt` in `tests/fixtures/release2` tell one story. The whole backup follows the first file, and the incremental
 //! one the second. The third file only reads. `pinned.rs` compares the answers.
 
 use crate::harness::{Cluster, DEMO, Plan};

@@ -1,4 +1,4 @@
-//! The search index of a real data node. `index/tests` compares the index with the scan.
+//! The search index of a real data node. `crates/index/tests` compares the index with the scan.
 
 use super::accounts::closed;
 use super::gate::eventually;

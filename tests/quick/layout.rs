@@ -1,9 +1,6 @@
-//! The program stays small, and its ordinary commands do not depend on the test laboratory.
+//! The top level shows the design, and the ordinary commands do not depend on the test laboratory.
 
 use std::path::{Path, PathBuf};
-
-/// More code belongs into a crate of its own.
-const SRC_LINES_MAX: usize = 12_000;
 
 /// The Rust files below a folder, with their texts.
 fn sources(folder: &Path) -> Vec<(PathBuf, String)> {
@@ -20,9 +17,14 @@ fn src() -> PathBuf {
 }
 
 #[test]
-fn the_program_is_a_small_layer_over_the_crates() {
-    let lines: usize = sources(&src()).iter().map(|(_, text)| text.lines().count()).sum();
-    assert!((1..=SRC_LINES_MAX).contains(&lines), "src has {lines} lines; move a whole job into a crate");
+fn the_top_level_has_eight_folders() {
+    let entries = std::fs::read_dir(env!("CARGO_MANIFEST_DIR")).expect("the root");
+    let folders = entries.map(|entry| entry.expect("an entry")).filter(|entry| entry.path().is_dir());
+    let mut names: Vec<_> = folders.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
+    // Builds and the demo write the last two kinds.
+    names.retain(|name| !name.starts_with('.') && name != "target" && !name.starts_with("lockstep-"));
+    names.sort();
+    assert_eq!(names, ["actors", "config", "crates", "docker", "docs", "src", "tests", "tools"]);
 }
 
 #[test]

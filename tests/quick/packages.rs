@@ -12,9 +12,9 @@ fn read(path: &str) -> String {
 
 /// The folders of the workspace's other crates.
 fn members() -> Vec<String> {
-    let manifest = read("Cargo.toml");
-    let list = manifest.split("members = [").nth(1).and_then(|rest| rest.split(']').next()).expect("a workspace");
-    let members: Vec<_> = list.split('"').skip(1).step_by(2).map(str::to_owned).collect();
+    let folders = std::fs::read_dir(root().join("crates")).expect("the folder of the crates");
+    let names = folders.map(|entry| format!("crates/{}", entry.expect("an entry").file_name().display()));
+    let members: Vec<_> = names.chain(["actors".to_owned()]).collect();
     assert!(members.len() >= 2, "{members:?}");
     members
 }
@@ -25,7 +25,7 @@ fn each_crate_has_the_licence_files() {
         for name in ["LICENSE-MIT", "LICENSE-APACHE"] {
             let path = Path::new(&member).join(name);
             let text = std::fs::read_to_string(root().join(&path)).unwrap_or_default();
-            assert!(text == read(name), "{} is missing. Run: ln -s ../{name} {}", path.display(), path.display());
+            assert!(text == read(name), "{} is missing. Run: ln -sr {name} {}", path.display(), path.display());
         }
     }
 }
@@ -49,7 +49,7 @@ fn each_documented_installation_is_locked() {
 fn the_image_is_built_from_each_crate() {
     let context = read(".dockerignore");
     for member in members() {
-        let line = format!("!{member}");
+        let line = format!("!{}", member.split('/').next().unwrap_or_default());
         assert!(context.lines().any(|found| found == line), ".dockerignore leaves {member} out. Add the line {line}");
     }
 }

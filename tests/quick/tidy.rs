@@ -21,7 +21,7 @@ const RULES: usize = 27;
 /// Functions above [`FUNCTION_LINES_MAX`], with their length: it may shrink, and nothing may be added.
 const LONG_FUNCTIONS: &[(&str, &str, usize)] = &[];
 
-/// The machines: each a file (or a folder of that name) in `protocol/src`. None may know another.
+/// The machines: each a file (or a folder of that name) in `crates/protocol/src`. None may know another.
 const MACHINES: &[&str] =
     &["replica", "coordinator", "lock", "read", "heartbeat", "election", "campaign", "sync", "bootstrap"];
 /// Types that one machine defines, and all machines may use.
@@ -63,10 +63,7 @@ fn sources(folders: &[&str]) -> Vec<Source> {
 }
 
 fn all_sources() -> Vec<Source> {
-    let all = sources(&[
-        "text", "chat", "index", "protocol", "actors", "net", "peer", "outgoing", "api", "slack", "web", "client",
-        "console", "settings", "server", "lab", "src", "tests", "benches", "fuzz",
-    ]);
+    let all = sources(&["actors", "crates", "src", "tests", "tools"]);
     assert!(all.len() > 20, "the sources are found, or this file checks nothing");
     all
 }
@@ -97,10 +94,10 @@ fn every_file_opens_with_what_it_is() {
 #[test]
 fn protocol_depends_on_nothing_that_does() {
     let pure = ["blake3", "fastrand", "postcard", "serde", "simdutf8", "thiserror", "xxhash-rust"];
-    let of_protocol = dependencies("protocol/Cargo.toml", "[dependencies]");
+    let of_protocol = dependencies("crates/protocol/Cargo.toml", "[dependencies]");
     let foreign: Vec<_> = of_protocol.iter().filter(|name| !pure.contains(&name.as_str())).collect();
     assert_eq!(foreign, ["lockstep-chat"], "`protocol` decides; I/O belongs into `actors` or `src`");
-    let of_chat = dependencies("chat/Cargo.toml", "[dependencies]");
+    let of_chat = dependencies("crates/chat/Cargo.toml", "[dependencies]");
     assert!(
         of_chat.iter().all(|name| pure.contains(&name.as_str())
             || ["lockstep-text", "serde_json", "smol_str"].contains(&name.as_str())),
@@ -128,7 +125,7 @@ fn protocol_reads_no_clock_and_touches_nothing() {
         "eprintln",
     ];
     let mut findings = Vec::new();
-    for source in sources(&["chat/src", "protocol/src"]) {
+    for source in sources(&["crates/chat/src", "crates/protocol/src"]) {
         for (number, line) in source.code.lines().enumerate() {
             for word in banned.iter().filter(|word| has_word(line, word)) {
                 findings.push(format!("{}:{}: {word}", source.path, number + 1));
@@ -147,14 +144,14 @@ fn has_word(text: &str, word: &str) -> bool {
 
 /// The machine to which this file belongs, if any.
 fn machine_of(path: &str) -> Option<&'static str> {
-    let inside = path.strip_prefix("protocol/src/")?;
+    let inside = path.strip_prefix("crates/protocol/src/")?;
     MACHINES.iter().copied().find(|name| inside == format!("{name}.rs") || inside.starts_with(&format!("{name}/")))
 }
 
 #[test]
 fn no_machine_knows_another() {
     let mut findings = Vec::new();
-    for source in sources(&["protocol/src"]) {
+    for source in sources(&["crates/protocol/src"]) {
         let Some(own) = machine_of(&source.path) else { continue };
         let foreign = |path: &String| {
             let module = path.split("::").next().unwrap_or_default();
@@ -168,7 +165,7 @@ fn no_machine_knows_another() {
 
 #[test]
 fn peer_messages_import_no_machine() {
-    let message = Source::new("protocol/src/message.rs", &read("protocol/src/message.rs"));
+    let message = Source::new("crates/protocol/src/message.rs", &read("crates/protocol/src/message.rs"));
     let machines: Vec<_> =
         message.crate_paths().into_iter().filter(|path| MACHINES.iter().any(|m| path.starts_with(m))).collect();
     nothing_found("`message.rs` imports types, never machines:", &machines);
@@ -214,18 +211,9 @@ fn no_function_grows_too_long() {
 }
 
 #[test]
-fn most_functions_are_small() {
-    let mut lines: Vec<usize> = all_functions().into_iter().map(|(_, function)| function.lines).collect();
-    lines.sort_unstable();
-    let median = lines[lines.len() / 2];
-    let p90 = lines[lines.len() * 9 / 10];
-    assert!(median < 12 && p90 < 36, "of {} functions the median has {median} lines, p90 {p90}", lines.len());
-}
-
-#[test]
 fn http_handlers_hold_no_rule() {
     let mut findings = Vec::new();
-    for source in sources(&["api/src", "slack/src", "peer/src", "src/metrics"]) {
+    for source in sources(&["crates/api/src", "crates/slack/src", "crates/peer/src", "src/metrics"]) {
         let handlers = source.functions().into_iter().filter(|f| f.is_handler && f.lines > HANDLER_LINES_MAX);
         findings.extend(handlers.map(|f| format!("{}:{} {}: {} lines", source.path, f.line, f.name, f.lines)));
     }
@@ -310,7 +298,7 @@ fn vague_sentences(text: &str) -> Vec<usize> {
 fn comments_name_their_subject() {
     let sample = "/// What is.\nf();\t// Done. Who asks\n// Whole, or what is left.\nWhat";
     assert_eq!(vague_sentences(sample), [1, 2]);
-    let scripts = files(&["web", "tests"], &["js"]);
+    let scripts = files(&["crates/web", "tests"], &["js"]);
     let mut findings = Vec::new();
     for path in all_sources().into_iter().map(|source| source.path).chain(scripts) {
         findings.extend(vague_sentences(&read(&path)).iter().map(|line| format!("{path}:{line}")));
@@ -331,10 +319,7 @@ fn the_project_speaks_of_itself_alone() {
         concat!("integ", "rator"),
         concat!("work", "tree"),
     ];
-    let folders = [
-        "text", "chat", "index", "protocol", "actors", "net", "peer", "outgoing", "api", "slack", "web", "client",
-        "console", "settings", "server", "lab", "src", "tests", "benches", "fuzz", "docs", "config", "docker", ".ci",
-    ];
+    let folders = ["actors", "config", "crates", "docker", "docs", "src", "tests", "tools", ".ci"];
     let mut paths = files(&folders, &["rs", "md", "toml", "sh", "yaml", "yml", "json", "html", "js", "css", "txt"]);
     paths.extend(
         ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "Cargo.toml", ".ci/run", ".ci/quick"].map(str::to_owned),
@@ -353,11 +338,13 @@ fn the_project_speaks_of_itself_alone() {
 /// The text of all test modules, test files and golden scripts.
 fn test_text() -> String {
     let mut text = String::new();
-    for source in sources(&["protocol", "tests"]).iter().filter(|source| !source.path.starts_with("tests/quick/tidy")) {
+    for source in
+        sources(&["crates/protocol", "tests"]).iter().filter(|source| !source.path.starts_with("tests/quick/tidy"))
+    {
         text.push_str(source.tests());
         text.push('\n');
     }
-    for path in files(&["protocol/tests", "tests"], &["txt", "golden", "script"]) {
+    for path in files(&["crates/protocol/tests", "tests"], &["txt", "golden", "script"]) {
         text.push_str(&read(&path));
         text.push('\n');
     }

@@ -1,6 +1,6 @@
 //! `lockstep serve`, `join` and `join-code`: a whole server in one process, and further machines for it.
 //!
-//! Not here: the server's files, and the trade of a code (`lockstep_server`).
+//! Not here: the server's files, and the trade of a code (`lockstep_setup`).
 
 mod chores;
 mod moving;
@@ -17,9 +17,9 @@ use super::{Failure, block_on, process};
 use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_console::output::complain;
-use lockstep_server::flags;
-use lockstep_server::folder::Folder;
-use lockstep_server::plan::{Plan, check_ports};
+use lockstep_setup::flags;
+use lockstep_setup::folder::Folder;
+use lockstep_setup::plan::{Plan, check_ports};
 use serde_json::json;
 use std::process::ExitCode;
 use std::time::Duration;
@@ -49,8 +49,8 @@ pub struct JoinCode {
     json: bool,
 }
 
-impl From<lockstep_server::Failure> for Failure {
-    fn from(failure: lockstep_server::Failure) -> Self {
+impl From<lockstep_setup::Failure> for Failure {
+    fn from(failure: lockstep_setup::Failure) -> Self {
         Self::new(failure.to_string())
     }
 }
@@ -72,7 +72,7 @@ pub fn run(Arguments { flags, no_link, existing }: &Arguments) -> Result<ExitCod
 }
 
 pub fn join(flags: &flags::Join) -> Result<ExitCode, Failure> {
-    let plan = block_on(lockstep_server::join::join(flags))?;
+    let plan = block_on(lockstep_setup::join::join(flags))?;
     let _lock = plan.folder.lock()?;
     complain(format_args!(
         "lockstep: the code is accepted. From now on, `lockstep serve --dir {:?}` starts this machine",
@@ -105,7 +105,7 @@ pub fn join_code(JoinCode { config, json }: &JoinCode) -> Result<ExitCode, Failu
     let code = block_on(async {
         let operator = Operator::new(&file, PATIENCE)?;
         is_closed(&operator).await?; // Explains a cluster that does not serve.
-        Ok::<_, Failure>(lockstep_server::join::make_code(&folder, &settings, &operator.service()).await?)
+        Ok::<_, Failure>(lockstep_setup::join::make_code(&folder, &settings, &operator.service()).await?)
     })?;
     if settings.node.listen.ip().is_loopback() {
         let listen = settings.node.listen;

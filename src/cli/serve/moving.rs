@@ -7,7 +7,7 @@ use crate::cli::{Failure, block_on};
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_protocol::ids::NodeId;
-use lockstep_server::plan::{Plan, is_single};
+use lockstep_setup::plan::{Plan, is_single};
 use std::time::Duration;
 
 /// Enough for the others to notice a stopped machine.

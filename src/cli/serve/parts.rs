@@ -18,7 +18,7 @@ use lockstep_console::output::complain;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::quorum::log_missing_voters;
 use lockstep_protocol::operation::CloseCluster;
-use lockstep_server::folder::Folder;
+use lockstep_setup::folder::Folder;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
@@ -85,7 +85,7 @@ impl Parts {
             }
             self.open_ports(plan, settings)?;
         }
-        lockstep_server::join::serve(folder.clone(), settings, operator.service(), Arc::new(operator.gateway.clone()))?;
+        lockstep_setup::join::serve(folder.clone(), settings, operator.service(), Arc::new(operator.gateway.clone()))?;
         tokio::select! {
             never = chores::back_up_nightly(folder, settings, &operator) => match never {},
             never = greet(welcome, &operator, settings) => match never {},

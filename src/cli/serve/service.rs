@@ -10,9 +10,9 @@ use crate::settings::Settings;
 use clap::{Args, Subcommand};
 use lockstep_console::output::{complain, say};
 use lockstep_protocol::operation::UserName;
-use lockstep_server::plan::{Plan, check_new_ports, check_ports, ports};
-use lockstep_server::service::{UNIT_FILE, refuse_lost_folder, refuse_other_folder};
-use lockstep_server::{certificate, flags};
+use lockstep_setup::plan::{Plan, check_new_ports, check_ports, ports};
+use lockstep_setup::service::{UNIT_FILE, refuse_lost_folder, refuse_other_folder};
+use lockstep_setup::{certificate, flags};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -45,7 +45,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
         }
         ServiceCommand::Join(flags) => {
             refuse_other_folder(&flags.machine)?;
-            let plan = block_on(lockstep_server::join::join(flags))?;
+            let plan = block_on(lockstep_setup::join::join(flags))?;
             say(format_args!(
                 "The code is accepted. If a later step fails, go on with `sudo lockstep service install --dir {:?}`.",
                 plan.folder.0

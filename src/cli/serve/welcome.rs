@@ -59,7 +59,7 @@ impl Welcome {
     }
 
     async fn wait_for_certificate(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
-        lockstep_server::certificate::check(settings)?;
+        lockstep_setup::certificate::check(settings)?;
         let Some((wanted, _)) = settings.acme() else { return Ok(()) };
         let (service, begun) = (operator.service(), Instant::now());
         let cause = loop {
@@ -122,7 +122,7 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
         !runs_gateway(report, settings) || all.any(|gateway| gateway.name == *name && !gateway.is_overdue)
     };
     // The cluster remembers the former process for some seconds, so only the port shows that the new one runs.
-    let is_up = || TcpStream::connect_timeout(&lockstep_server::join::listen(settings), POLL).is_ok();
+    let is_up = || TcpStream::connect_timeout(&lockstep_setup::join::listen(settings), POLL).is_ok();
     let copies = |report: &ClusterReport| copies_if_seated(report, settings).filter(|_| has_gateway(report) && is_up());
     loop {
         is_closed(operator).await?; // Explains a cluster that does not serve.

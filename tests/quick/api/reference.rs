@@ -1,4 +1,4 @@
-//! `api/openapi.json` and the reference of calls come from the types of the calls.
+//! `crates/api/openapi.json` and the reference of calls come from the types of the calls.
 
 use super::fake::Server;
 use crate::reference::{compare, compare_file};
@@ -14,7 +14,7 @@ fn derived() -> Value {
 #[test]
 fn the_copy_of_the_openapi_document_is_current() {
     // A `Value` sorts its keys. utoipa writes extensions in a random order.
-    compare_file("api/openapi.json", &format!("{:#}\n", derived()));
+    compare_file("crates/api/openapi.json", &format!("{:#}\n", derived()));
 }
 
 #[actix_rt::test]
@@ -46,7 +46,7 @@ fn the_reference_of_calls_is_current() {
 
 const HEAD: &str = "# Calls
 
-This page is generated from the [OpenAPI document](../../api/openapi.json), which every gateway serves at
+This page is generated from the [OpenAPI document](../../crates/api/openapi.json), which every gateway serves at
 `/v1/openapi.json`. Do not edit it. [The API](../build/api.md) explains callers, retries and pages.
 [Slack's methods](../build/slack-apps.md) and [webhooks](../build/webhooks.md) have pages of their own.
 

@@ -56,7 +56,7 @@ fn a_circle_is_found_among_other_imports() {
 
 #[test]
 fn no_folder_of_api_or_chat_is_in_a_circle() {
-    for folder in ["api/src", "chat/src"] {
+    for folder in ["crates/api/src", "crates/chat/src"] {
         let imports = imports(folder);
         assert!(imports.values().flatten().count() > 40, "the imports of {folder} are found");
         nothing_found(&format!("Move the shared part of these modules of {folder} further down:"), &circles(imports));

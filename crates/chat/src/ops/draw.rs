@@ -1,0 +1,207 @@
+//! Random operations, for the simulator's clients.
+
+use crate::channels::attributes::ChannelAttribute;
+use crate::channels::conversations::ChannelChange;
+use crate::channels::ops::{ChangeChannel, CreateChannel, RemoveChannel, SetChannelAttribute};
+use crate::files::ops::{AddPart, BeginFile};
+use crate::inbox::choices::Level;
+use crate::inbox::ops::{FollowThread, Mark, MarkItems, MarkThreadRead, SetLevel};
+use crate::messages::ops::Post;
+use crate::messages::ops::{DeleteMessage, EditMessage, ExtrasEdit, KnownEdit};
+use crate::messages::ops::{PostPart, RichPost};
+use crate::ops::Action;
+use crate::reactions::ops::React;
+use crate::retention::ops::{Expire, ExpireAt};
+use crate::stars::ops::{ChangeStar, Star, Unstar};
+use crate::types::names::{ChannelName, Emoji, Extras, FileName, MimeType, Purpose, Text};
+use crate::types::notes::FileInfo;
+use crate::types::packed::Packed;
+use crate::types::time::{TIMESTAMP_MAX, Timestamp};
+use crate::unread::ops::MarkRead;
+use fastrand::Rng;
+
+/// The objects that a random operation may refer to.
+pub struct Targets<'a> {
+    /// A channel, which may be missing.
+    pub channel: ChannelName,
+    /// Draws a message, which may be missing.
+    pub message: &'a dyn Fn(&mut Rng) -> Timestamp,
+    /// The channel of an existing message.
+    pub channel_of: &'a dyn Fn(Timestamp) -> Option<ChannelName>,
+    pub file: &'a dyn Fn(&mut Rng) -> Option<DrawnFile>,
+}
+
+/// An upload.
+pub struct DrawnFile {
+    pub id: Timestamp,
+    pub channel: ChannelName,
+    /// Bytes stored so far.
+    pub received: u32,
+    /// Bytes still missing.
+    pub rest: u32,
+}
+
+type Draw = fn(&mut Rng, &Targets<'_>) -> Option<Action>;
+
+/// Defines `DRAWS`. An operation that neither list names does not compile.
+macro_rules! draws {
+    (drawn { $($operation:ident: $frequency:literal => $draw:expr,)* } not_drawn { $($other:ident),* $(,)? }) => {
+        /// The relative frequency, the first cluster version and the generator of each operation.
+        const DRAWS: &[(u8, u16, Draw)] = &[$(($frequency, $operation::SINCE, $draw)),*];
+
+        const _: fn(&Action) = |action| match action {
+            $(Action::$operation(_) => {})*
+            $(Action::$other(_) => {})*
+        };
+    };
+}
+
+// A change of the first list, even of its order, changes the run of every seed.
+draws! {
+    drawn {
+        Post: 6 => |rng, targets| post(rng, targets).map(Action::Post),
+        Star: 2 => |rng, targets| Some(Star { id: (targets.message)(rng) }.into()),
+        Unstar: 1 => |rng, targets| Some(Unstar { id: (targets.message)(rng) }.into()),
+        CreateChannel: 1 => |_, targets| Some(CreateChannel { channel: targets.channel.clone() }.into()),
+        RemoveChannel: 1 => |_, targets| Some(RemoveChannel { channel: targets.channel.clone() }.into()),
+        RichPost: 6 => rich_post,
+        ChangeChannel: 1 => change_channel,
+        EditMessage: 2 => edit_message,
+        DeleteMessage: 1 => |rng, targets| Some(DeleteMessage { id: (targets.message)(rng) }.into()),
+        React: 2 => react,
+        MarkRead: 2 => |rng, targets| {
+            Some(MarkRead { channel: targets.channel.clone(), id: (targets.message)(rng) }.into())
+        },
+        BeginFile: 1 => begin_file,
+        AddPart: 2 => add_part,
+        Expire: 1 => |_, targets| Some(Expire { channel: targets.channel.clone() }.into()),
+        ChangeStar: 1 => |rng, targets| Some(ChangeStar { id: (targets.message)(rng), on: rng.bool() }.into()),
+        ExpireAt: 1 => |rng, targets| {
+            let now = if rng.bool() { (targets.message)(rng) } else { TIMESTAMP_MAX };
+            Some(ExpireAt { channel: targets.channel.clone(), now }.into())
+        },
+        SetChannelAttribute: 1 => set_purpose,
+        MarkThreadRead: 2 => |rng, targets| {
+            let thread = (targets.message)(rng);
+            Some(MarkThreadRead { thread, id: if rng.bool() { thread } else { (targets.message)(rng) } }.into())
+        },
+        FollowThread: 1 => |rng, targets| {
+            Some(FollowThread { thread: (targets.message)(rng), is_followed: rng.bool() }.into())
+        },
+        SetLevel: 1 => |rng, targets| {
+            let level = [Level::Mentions, Level::All, Level::Mute][rng.usize(0..3)];
+            Some(SetLevel { channel: targets.channel.clone(), level }.into())
+        },
+        MarkItems: 1 => |rng, targets| {
+            let ids = (0..rng.u8(1..3)).map(|_| (targets.message)(rng)).collect();
+            Some(MarkItems { ids, mark: Mark::Done, is_on: rng.u8(0..3) > 0 }.into())
+        },
+    }
+    not_drawn {
+        // These need accounts, so `crates/protocol/src/sim/access.rs` draws them.
+        CloseCluster, AddUser, ChangeUser, SetAccountAttribute, OpenConversation, AddMember, AddMemberAsOperator,
+        RemoveMember, SetClosed,
+        // The primary makes it from an `EditMessage`.
+        RichEdit,
+        // Each replaces a few records, and changes no conversation. The tests of their folders cover them.
+        SetPicture, ChangeTeam, SetJoinLink,
+        // The simulator has no passwords and no tokens.
+        CreatePasswordLink, UsePasswordLink, SetPassword, DisableUser, CreateToken, RevokeToken, RecordTokenUse,
+        UseJoinLink, ChangeSignIn, ChangeFactor, SignOn,
+        // The simulator has no gateway that sends pushes and mails. They change no conversation.
+        TakeLease, SaveProgress, AddDevice, RemoveDevice, ProposePushKey, ChangeEmail, MailInvitation, RequestReset,
+        FinishLinkMail, WriteVault, ChangeApp, SaveAppProgress,
+        // The simulator has no images.
+        AddThumbnail,
+        PlaceFile,
+        // Only operators' commands send these.
+        RecordAct, BeginImport, Import, ImportFile, RecordImport, ImportPeople, ImportConversation, UpdateImported,
+        MarkImportRead, UndoImport, ReleaseImport,
+    }
+}
+
+impl Action {
+    /// Draws an operation that this cluster version knows.
+    pub fn draw(rng: &mut Rng, targets: &Targets<'_>, version: u16) -> Option<Self> {
+        let known = DRAWS.iter().filter(|(_, since, _)| *since <= version);
+        let dice = rng.u8(0..known.clone().map(|(frequency, ..)| frequency).sum());
+        let mut faces = known.flat_map(|(frequency, _, draw)| std::iter::repeat_n(draw, usize::from(*frequency)));
+        faces.nth(dice.into())?(rng, targets)
+    }
+}
+
+fn rich_post(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let mut post = Box::new(post(rng, targets)?);
+    let with = match rng.u8(0..6) {
+        0 => PostPart::Extras(Extras::new(&format!(r#"{{"n":{}}}"#, rng.u32(..))).ok()?),
+        1 => {
+            let file = (targets.file)(rng)?;
+            post.channel = file.channel;
+            PostPart::Files(vec![file.id])
+        }
+        _ if rng.u8(0..3) == 0 => PostPart::PostedAt(Timestamp(rng.u64(..1 << 50))),
+        _ => {
+            let to = (targets.message)(rng);
+            post.channel = (targets.channel_of)(to).unwrap_or(post.channel);
+            PostPart::Reply { to, is_shown: rng.u8(0..4) == 0 }
+        }
+    };
+    Some(RichPost { post, with: vec![with] }.into())
+}
+
+fn post(rng: &mut Rng, targets: &Targets<'_>) -> Option<Post> {
+    let text = Text::new(&format!("text {}{}", rng.u32(..), call(rng))).ok()?;
+    Some(Post { channel: targets.channel.clone(), text, create_channel: rng.u8(0..8) > 0 })
+}
+
+/// The end of a text.
+fn call(rng: &mut Rng) -> &'static str {
+    [" @u1", " @u1", " @u2 @u1", " @channel"].get(rng.usize(0..9)).copied().unwrap_or_default()
+}
+
+fn change_channel(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let retention_us = (rng.u8(0..4) > 0).then(|| rng.u64(0..2_000_000));
+    Some(
+        ChangeChannel { channel: targets.channel.clone(), change: ChannelChange::Retention(retention_us).into() }
+            .into(),
+    )
+}
+
+fn set_purpose(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let purpose = ["plans", "lunch", ""][rng.usize(0..3)];
+    let attribute = ChannelAttribute::Purpose(Purpose::new(purpose).ok()).into();
+    Some(SetChannelAttribute { channel: targets.channel.clone(), attribute }.into())
+}
+
+fn edit_message(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let text = Text::new(&format!("edit {}{}", rng.u32(..), call(rng))).ok()?.into();
+    let known_edit = if rng.u8(0..4) == 0 { KnownEdit::Never } else { KnownEdit::Any };
+    let extras = match rng.u8(0..8) {
+        0 => ExtrasEdit::Set(Extras::new(&format!(r#"{{"edit":{}}}"#, rng.u32(..))).ok()?),
+        1 => ExtrasEdit::Remove,
+        _ => ExtrasEdit::Keep,
+    };
+    Some(EditMessage { id: (targets.message)(rng), text, known_edit, extras: extras.into() }.into())
+}
+
+fn react(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let name = Emoji::new(["tada", "+1", "eyes"][rng.usize(0..3)]).ok()?;
+    Some(
+        React { id: (targets.message)(rng), name, on: rng.u8(0..3) > 0, refuse_if_unchanged: rng.u8(0..4) == 0 }.into(),
+    )
+}
+
+fn begin_file(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let (name, kind) = (FileName::new("plan.pdf").ok()?, MimeType::new("application/pdf").ok()?);
+    let info = FileInfo { name, kind, bytes: rng.u32(1..20), pixels: None };
+    let bytes_max = if rng.u8(0..8) == 0 { 30 } else { 1_000 };
+    Some(BeginFile { channel: targets.channel.clone(), info: info.into(), bytes_max }.into())
+}
+
+fn add_part(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let DrawnFile { id, received, rest, .. } = (targets.file)(rng)?;
+    let bytes = if rng.bool() { rest } else { rng.u32(1..=rest.max(1)) };
+    let part = (0..bytes).map(|_| rng.u8(..)).collect();
+    let offset = if rng.u8(0..8) == 0 { 0 } else { received };
+    Some(AddPart { id, offset, part: Packed(part).into() }.into())
+}

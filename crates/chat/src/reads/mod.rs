@@ -1,0 +1,378 @@
+//! The list of all reads. Each one is defined in the folder of its feature.
+//!
+//! The position in the list is the read's number on the wire. So add a line only at the end, and never move or remove
+//! one. `crates/protocol/src/read.rs` ensures that a read sees the last committed state.
+
+pub(crate) mod found;
+mod period;
+
+pub use crate::access::reads::*;
+pub use crate::accounts::join_link::ReadJoinLink;
+pub use crate::accounts::pictures::ReadPicture;
+pub use crate::accounts::reads::*;
+pub use crate::alerts::audience::{Audience, CIRCLES_MAX, Circle, ReadAudience};
+pub use crate::alerts::news::{Excerpt, Missed, News, ReadNews};
+pub use crate::apps::ReadApps;
+pub use crate::channels::closing::{Closings, ReadClosings};
+pub use crate::channels::reads::*;
+pub use crate::channels::renames::{ChannelKey, ReadChannelKey};
+pub use crate::directory::*;
+pub use crate::files::reads::*;
+pub use crate::imports::reads::*;
+pub use crate::inbox::reads::*;
+pub use crate::jobs::{ReadJobs, ReadWaiting};
+pub use crate::mail::invitees::ReadInvitee;
+pub use crate::mail::links::ReadLinkMails;
+pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
+pub use crate::messages::reads::*;
+pub use crate::push::{ReadDevices, ReadPushKey};
+pub use crate::request::read::{Annotated, Cost, Target};
+pub use crate::retention::reads::*;
+pub use crate::search::ranked::{Hits, Resume};
+pub use crate::search::reads::*;
+pub use crate::sign_in::ReadSignIn;
+pub use crate::stars::reads::*;
+pub use crate::team::{ReadTeam, ReadTeamName};
+pub use crate::threads::reads::*;
+pub use crate::unread::reads::*;
+pub use crate::vault::ReadVault;
+pub use found::{AttributeLists, Found};
+
+use crate::access::Authorizer;
+use crate::reads::found::{Complete, WireAnswer};
+use crate::request::read::{Read, Reader};
+use crate::request::right::Right;
+use crate::search::Term;
+use crate::table::failure::Failure;
+use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, Visit};
+use crate::table::overlay::Overlay;
+use crate::types::caller::{Caller, Proof};
+use crate::types::model::{Page, Period};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
+use serde::{Deserialize, Serialize};
+use std::fmt::Debug;
+
+/// A read, as its caller sees it.
+pub trait TypedRead: Into<Query> + Clone {
+    type Answer: Clone + Debug + Send + Sync + 'static;
+
+    /// `None` if a faulty peer sent the answer to another kind of read.
+    fn decode(found: Found) -> Option<Self::Answer>;
+}
+
+/// Decodes the query in a wrapper. Each wrapper costs a level of the stack, so their number has a limit.
+fn wrapped<'de, D: serde::Deserializer<'de>>(deserializer: D) -> std::result::Result<Box<Query>, D::Error> {
+    const WRAPPERS_MAX: u8 = 8;
+    thread_local!(static DEPTH: std::cell::Cell<u8> = const { std::cell::Cell::new(0) });
+    let depth = DEPTH.get();
+    if depth == WRAPPERS_MAX {
+        return Err(serde::de::Error::custom("a query has too many wrappers"));
+    }
+    DEPTH.set(depth + 1);
+    let query = Box::deserialize(deserializer);
+    DEPTH.set(depth);
+    query
+}
+
+/// The two wrappers stand between the reads, because their positions are their numbers.
+macro_rules! reads {
+    (
+        $($first:ident($first_read:ident) since $first_version:literal,)*
+        [By]
+        $($second:ident($second_read:ident) since $second_version:literal,)*
+        [During]
+        $($third:ident($third_read:ident) since $third_version:literal,)*
+    ) => {
+        /// A read of any kind. Each `limit` is 1 to `PAGE_MAX`. The bounds `before` and `after` are exclusive.
+        #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+        pub enum Query {
+            $($first($first_read),)*
+            /// Wraps a query with its caller.
+            By(Caller, #[serde(deserialize_with = "wrapped")] Box<Self>),
+            $($second($second_read),)*
+            /// Wraps a query for a page of messages, and keeps only those that were posted in this period.
+            During(Period, #[serde(deserialize_with = "wrapped")] Box<Self>),
+            $($third($third_read),)*
+        }
+
+        dispatch! {
+            $($first($first_read) since $first_version,)*
+            $($second($second_read) since $second_version,)*
+            $($third($third_read) since $third_version,)*
+        }
+    };
+}
+
+macro_rules! dispatch {
+    ($($variant:ident($read:ident) since $version:literal,)*) => {
+        impl Query {
+            /// The lowest cluster version that knows this query and the channel in it.
+            pub fn since(&self) -> u16 {
+                match self {
+                    $(Self::$variant(_) => self.channel().map_or(0, ChannelName::since).max($version),)*
+                    Self::By(_, query) => query.since().max(9),
+                    Self::During(_, query) => query.since().max(10),
+                }
+            }
+
+            pub fn target(&self) -> Target<'_> {
+                match self {
+                    $(Self::$variant(read) => read.target(),)*
+                    Self::By(_, query) | Self::During(_, query) => query.target(),
+                }
+            }
+
+            /// The bounds of a query for a page of messages, if it has no wrapper.
+            pub fn page_mut(&mut self) -> Option<&mut Page> {
+                match self {
+                    $(Self::$variant(read) => read.page_mut(),)*
+                    Self::By(..) | Self::During(..) => None,
+                }
+            }
+
+            /// The permission that this caller needs. `None` if the query is public, or if only gateways send it.
+            pub fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
+                match self {
+                    $(Self::$variant(read) => read.right(caller),)*
+                    Self::By(_, query) | Self::During(_, query) => query.right(caller),
+                }
+            }
+
+            pub fn cost(&self) -> Cost {
+                match self {
+                    $(Self::$variant(read) => read.cost(),)*
+                    Self::By(_, query) => query.cost(),
+                    Self::During(..) => Cost::Search,
+                }
+            }
+
+            /// Answers without checking the caller's permission. `reader` still limits the visible channels.
+            pub(crate) fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Found, Failure> {
+                match self {
+                    $(Self::$variant(read) => Ok(complete(read, store, reader)?.into()),)*
+                    Self::By(_, query) => query.answer(store, reader),
+                    Self::During(period, query) => period::find(store, reader, *period, query),
+                }
+            }
+        }
+
+        $(impl From<$read> for Query {
+            fn from(read: $read) -> Self {
+                Self::$variant(read)
+            }
+        })*
+
+        $(impl TypedRead for $read {
+            type Answer = <<Self as Read>::Output as Complete>::Answer;
+
+            fn decode(found: Found) -> Option<Self::Answer> {
+                WireAnswer::decode(found)
+            }
+        })*
+    };
+}
+
+reads! {
+    History(ReadHistory) since 8,
+    Stars(ReadStars) since 8,
+    Message(ReadMessage) since 8,
+    Channels(ReadChannels) since 8,
+    Channel(ReadChannel) since 8,
+    StarsOf(ReadStarsOf) since 9,
+    [By]
+    Access(ReadAccess) since 9,
+    Token(ReadToken) since 9,
+    Password(ReadPassword) since 9,
+    Accounts(ReadAccounts) since 9,
+    Joined(ReadJoined) since 9,
+    Members(ReadMembers) since 9,
+    Tokens(ReadTokens) since 9,
+    Audit(ReadAudit) since 9,
+    WithoutHiddenReplies(ReadWithoutHiddenReplies) since 9,
+    Replies(ReadReplies) since 9,
+    Search(ReadSearch) since 9,
+    File(ReadFile) since 9,
+    FilePart(ReadFilePart) since 9,
+    Expired(ReadExpired) since 9,
+    Due(ReadDue) since 10,
+    [During]
+    PrivateChannels(ReadPrivateChannels) since 10,
+    Imports(ReadImports) since 10,
+    FindUsers(FindUsers) since 10,
+    FindChannels(FindChannels) since 10,
+    ChannelKey(ReadChannelKey) since 10,
+    Closings(ReadClosings) since 10,
+    Picture(ReadPicture) since 10,
+    Team(ReadTeam) since 10,
+    TeamName(ReadTeamName) since 10,
+    Webhooks(ReadWebhooks) since 10,
+    Thumbnail(ReadThumbnail) since 10,
+    Summary(ReadSummary) since 10,
+    Inbox(ReadInbox) since 10,
+    Marked(ReadMarked) since 10,
+    Threads(ReadThreads) since 10,
+    ThreadState(ReadThreadState) since 10,
+    Jobs(ReadJobs) since 10,
+    Waiting(ReadWaiting) since 10,
+    Devices(ReadDevices) since 10,
+    PushKey(ReadPushKey) since 10,
+    LinkMails(ReadLinkMails) since 10,
+    Audience(ReadAudience) since 10,
+    News(ReadNews) since 10,
+    Writer(CheckWriter) since 10,
+    FindMessages(FindMessages) since 10,
+    Memberships(ReadMemberships) since 10,
+    JoinedPage(ReadJoinedPage) since 10,
+    JoinLink(ReadJoinLink) since 10,
+    Invitee(ReadInvitee) since 10,
+    Vault(ReadVault) since 10,
+    SignIn(ReadSignIn) since 10,
+    FilePlace(ReadFilePlace) since 10,
+    References(ReadReferences) since 10,
+    Apps(ReadApps) since 10,
+    JoinTimes(ReadJoinTimes) since 10,
+}
+
+impl Query {
+    /// The channels that a client has named. A gateway replaces one after `Refusal::OtherName`.
+    pub fn channels_mut(&mut self) -> Vec<&mut ChannelName> {
+        match self {
+            Self::By(_, query) | Self::During(_, query) => query.channels_mut(),
+            Self::History(ReadHistory { channel, .. })
+            | Self::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel, .. })
+            | Self::Stars(ReadStars { channel, .. })
+            | Self::Channel(ReadChannel { channel })
+            | Self::Members(ReadMembers { channel, .. })
+            | Self::FindUsers(FindUsers { channel: Some(channel), .. }) => vec![channel],
+            Self::Search(ReadSearch { terms, .. }) | Self::FindMessages(FindMessages { terms, .. }) => {
+                let terms = terms.iter_mut();
+                terms.filter_map(|term| if let Term::In(channel) = term { Some(channel) } else { None }).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Wraps the query with its caller.
+    #[must_use]
+    pub fn by(self, caller: Caller) -> Self {
+        Self::By(caller, Box::new(self))
+    }
+
+    /// Unwraps `By`.
+    pub fn split(&self) -> (Option<&Caller>, &Self) {
+        match self {
+            Self::By(caller, query) => (Some(caller), query.split().1),
+            query => (None, query),
+        }
+    }
+
+    /// The one channel that the query reads, if the query names it.
+    pub fn channel(&self) -> Option<&ChannelName> {
+        if let Target::Channel(channel) = self.target() { Some(channel) } else { None }
+    }
+
+    /// Whether the answer is a list or a part of a file.
+    pub fn is_page(&self) -> bool {
+        self.cost() >= Cost::Page
+    }
+
+    /// Whether the query may read far more than it returns.
+    pub fn is_long(&self) -> bool {
+        self.cost() >= Cost::Scan
+    }
+}
+
+/// A read with its caller.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct By<R> {
+    pub caller: Caller,
+    pub read: R,
+}
+
+impl<R> By<R> {
+    /// With the rights of a user whose token is not checked.
+    pub fn trusted(user: &UserName, read: R) -> Self {
+        Self { caller: Caller { user: user.clone(), proof: Proof::Gateway }, read }
+    }
+}
+
+impl<R: Into<Query>> From<By<R>> for Query {
+    fn from(By { caller, read }: By<R>) -> Self {
+        read.into().by(caller)
+    }
+}
+
+impl<R: TypedRead> TypedRead for By<R> {
+    type Answer = R::Answer;
+
+    fn decode(found: Found) -> Option<Self::Answer> {
+        R::decode(found)
+    }
+}
+
+/// A read for a page of messages that keeps only those posted in a period. Wrap it in [`By`], never the reverse.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct During<R> {
+    pub period: Period,
+    pub read: R,
+}
+
+impl<R: Into<Query>> From<During<R>> for Query {
+    /// An unlimited period needs no wrapper, so the query also works before cluster version 10.
+    fn from(During { period, read }: During<R>) -> Self {
+        if period == Period::default() { read.into() } else { Self::During(period, Box::new(read.into())) }
+    }
+}
+
+impl<R: TypedRead<Answer = MessagePage>> TypedRead for During<R> {
+    type Answer = MessagePage;
+
+    fn decode(found: Found) -> Option<MessagePage> {
+        R::decode(found)
+    }
+}
+
+/// Checks the caller's permission, and answers the query.
+pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Found, Failure> {
+    let (caller, query) = query.split();
+    let store = Overlay::new(kv);
+    if let Some(right) = query.right(caller.map(|caller| &caller.user)) {
+        let anybody = UserName::anonymous();
+        let caller = caller.map_or((&anybody, Proof::Claimed), |caller| (&caller.user, caller.proof));
+        Authorizer::of(&store).check(caller, right)?;
+    }
+    let proven = caller.filter(|caller| caller.proof != Proof::Claimed);
+    query.answer(&store, Reader::User(proven.map(|caller| &caller.user)))
+}
+
+/// Answers a read without checking the caller's permission.
+pub(crate) fn complete<R: Read<Output: Complete>>(
+    read: &R,
+    store: &Overlay<'_>,
+    reader: Reader<'_>,
+) -> Result<<R::Output as Complete>::Answer, Failure> {
+    Ok(read.answer(store, reader)?.complete(store)?)
+}
+
+/// The answer of an empty store, without a permission check. A joiner's storage gives it while it installs a
+/// snapshot. No client sees this answer: `crates/protocol/src/read.rs` drops it, because the node does not serve.
+pub fn query_empty(query: &Query) -> Result<Found, Refusal> {
+    Failure::separate_fatal(query.answer(&Overlay::new(&Empty), Reader::Unrestricted))
+        .expect("an empty table has no engine and no damaged record")
+}
+
+struct Empty;
+
+impl ReadKv for Empty {
+    fn get(&self, _: Table, _: &[u8]) -> Result<Option<Vec<u8>>> {
+        Ok(None)
+    }
+
+    fn scan(&self, _: Table, _: &KeyRange, _: Direction, _: Visit<'_>) -> Result<()> {
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,28 @@
+//! The meaning of a stored text. Mentions, search, Slack's API and the terminal all read it through [`parse`].
+//!
+//! The markup is Slack's, with the Markdown that people type out of habit: see `docs/use/formatting.md`. The parser runs
+//! in linear time, and its depth of calls does not depend on the input.
+//!
+//! The web page has the same parser in `crates/web/app/text`, file by file. `tests/cases.json` and a random test compare them.
+//! So change both together.
+
+mod angles;
+mod blocks;
+mod fold;
+pub mod ids;
+mod inline;
+mod letters;
+mod links;
+mod names;
+mod parts;
+mod plain;
+mod strict;
+mod tokens;
+
+pub use angles::{escaped, people_in_angles};
+pub use blocks::parse;
+pub use fold::{contains_at_word_start, fold, without_accents};
+pub use parts::{Block, BlockKind, Span, SpanKind, Style};
+pub use plain::{MENTIONED_MAX, Parts, has_markup};
+pub use strict::strict;
+pub use tokens::{Token, tokens};

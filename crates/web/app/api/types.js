@@ -1,0 +1,1325 @@
+// The types of the API. `deno task types` writes this file from crates/api/openapi.json.
+// deno-fmt-ignore-file
+
+/**
+ * @typedef {{
+ *   accepted: boolean,
+ * }} Accepted
+ */
+
+/**
+ * @typedef {{
+ *   email?: string | null,
+ *   kind?: AccountKind | null,
+ *   missed_mail?: boolean | null,
+ *   new_email?: string | null,
+ *   paused_until?: Instant | null,
+ *   picture?: string | null,
+ *   quiet_hours?: QuietHours | null,
+ *   status?: string | null,
+ * }} AccountAttributes
+ */
+
+/**
+ * @typedef {"person" | "bot"} AccountKind
+ */
+
+/**
+ * @typedef {{
+ *   created_at: Instant,
+ *   gap_at?: Instant | null,
+ *   given_up?: GivenUpEvents | null,
+ *   name: string,
+ *   settings: AppSettings,
+ *   sockets: number,
+ *   trouble?: AppTrouble | null,
+ * }} App
+ */
+
+/**
+ * @typedef {{
+ *   cause?: string | null,
+ *   ok: boolean,
+ * }} AppCheck
+ */
+
+/**
+ * @typedef {{
+ *   command: string,
+ *   description?: string,
+ *   should_escape?: boolean,
+ *   url?: string | null,
+ *   usage_hint?: string,
+ * }} AppCommand
+ */
+
+/**
+ * @typedef {{
+ *   api_url: string,
+ *   app_token: string,
+ *   bot_token: string,
+ *   signing_secret: string,
+ *   verification_token: string,
+ * }} AppCredentials
+ */
+
+/**
+ * @typedef {{
+ *   manifest?: string | null,
+ *   name?: string | null,
+ *   password?: string | null,
+ *   settings?: AppSettings | null,
+ * }} AppDraft
+ */
+
+/**
+ * @typedef {{
+ *   apps: Array<App>,
+ * }} AppList
+ */
+
+/**
+ * @typedef {{
+ *   commands: Array<AppCommand>,
+ *   name: string,
+ *   shortcuts: Array<AppShortcut>,
+ *   title: string,
+ * }} AppOffer
+ */
+
+/**
+ * @typedef {{
+ *   password?: string | null,
+ * }} AppRenewal
+ */
+
+/**
+ * @typedef {{
+ *   commands?: Array<AppCommand>,
+ *   description?: string,
+ *   events?: Array<string> | null,
+ *   events_url?: string | null,
+ *   options_url?: string | null,
+ *   shortcuts?: Array<AppShortcut>,
+ *   title?: string,
+ *   url?: string | null,
+ * }} AppSettings
+ */
+
+/**
+ * @typedef {{
+ *   callback_id: string,
+ *   description?: string,
+ *   name: string,
+ *   type: ShortcutKind,
+ * }} AppShortcut
+ */
+
+/**
+ * @typedef {{
+ *   at: Instant,
+ *   cause: string,
+ * }} AppTrouble
+ */
+
+/**
+ * @typedef {{
+ *   height?: number | null,
+ *   id: Id,
+ *   name: string,
+ *   size: number,
+ *   type: string,
+ *   width?: number | null,
+ * }} Attachment
+ */
+
+/**
+ * @typedef {{
+ *   address?: string | null,
+ *   channel?: string | null,
+ *   message?: Id | null,
+ *   name?: string | null,
+ *   retention_days?: number | null,
+ *   token?: Id | null,
+ * }} AuditDetails
+ */
+
+/**
+ * @typedef {AuditDetails & {
+ *   at: Instant,
+ *   by: string,
+ *   number: number,
+ *   type: string,
+ *   user?: string | null,
+ * }} AuditEntry
+ */
+
+/**
+ * @typedef {{
+ *   entries: Array<AuditEntry>,
+ *   has_more: boolean,
+ *   next?: number | null,
+ * }} AuditList
+ */
+
+/**
+ * @typedef {{
+ *   one_time_code?: string | null,
+ *   password?: string | null,
+ * }} BothFactors
+ */
+
+/**
+ * @typedef {{
+ *   asked_by: number,
+ *   reasons: Array<Reason>,
+ *   seen_by: Array<Sign>,
+ *   text: string,
+ *   unheard: Array<string>,
+ * }} Cause
+ */
+
+/**
+ * @typedef {{
+ *   ends_at: string,
+ *   port: string,
+ *   process: string,
+ * }} Certificate
+ */
+
+/**
+ * @typedef {AccountAttributes & {
+ *   display_name?: string | null,
+ *   handle: string,
+ * }} ChangedAccount
+ */
+
+/**
+ * @typedef {{
+ *   app: App,
+ *   warnings: Array<string>,
+ * }} ChangedApp
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ * }} ChangedChannel
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
+ *   picture?: string | null,
+ * }} ChangedPicture
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
+ * }} ChangedUser
+ */
+
+/**
+ * @typedef {{
+ *   archived?: boolean,
+ *   created_at: Instant,
+ *   created_by: string,
+ *   current_name?: string | null,
+ *   name: string,
+ *   purpose?: string | null,
+ *   retention_days?: number | null,
+ *   title?: string | null,
+ *   topic?: string | null,
+ * }} Channel
+ */
+
+/**
+ * @typedef {{
+ *   channels: Array<Channel>,
+ *   has_more: boolean,
+ *   next?: string | null,
+ * }} ChannelList
+ */
+
+/**
+ * @typedef {{
+ *   archived?: boolean | null,
+ *   name?: string | null,
+ *   purpose?: string | null,
+ *   title?: string | null,
+ *   topic?: string | null,
+ * }} ChannelPatch
+ */
+
+/**
+ * @typedef {{
+ *   level: Level,
+ * }} Choice
+ */
+
+/**
+ * @typedef {{
+ *   active: boolean,
+ *   channel?: string | null,
+ *   people?: Array<string>,
+ * }} ClientState
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   closed: boolean,
+ * }} ClosedState
+ */
+
+/**
+ * @typedef {{
+ *   certificates: Array<Certificate>,
+ *   changes: Array<ViewChangeSummary>,
+ *   cluster_id?: string | null,
+ *   gateways: Array<Gateway>,
+ *   last_backup_at?: string | null,
+ *   missing_gateways: Array<MissingGateway>,
+ *   nodes: Array<Node>,
+ *   outlook?: Outlook | null,
+ *   sync?: Sync | null,
+ *   tls_optional: Array<string>,
+ *   version?: number | null,
+ *   view?: View | null,
+ *   witnesses: Array<Witness>,
+ * }} Cluster
+ */
+
+/**
+ * @typedef {{
+ *   apps: Array<AppOffer>,
+ * }} CommandList
+ */
+
+/**
+ * @typedef {{
+ *   email?: string | null,
+ *   mail?: boolean,
+ *   password?: string | null,
+ * }} Confirmation
+ */
+
+/**
+ * @typedef {ConversationHead & {
+ *   archived: boolean,
+ *   closed?: boolean,
+ *   current_name?: string | null,
+ *   members: Array<string>,
+ *   mentions: number,
+ *   newest?: Id | null,
+ *   purpose?: string | null,
+ *   read?: Id | null,
+ *   retention_days?: number | null,
+ *   topic?: string | null,
+ * }} Conversation
+ */
+
+/**
+ * @typedef {{
+ *   created_at: Instant,
+ *   created_by: string,
+ *   direct: boolean,
+ *   name: string,
+ *   private: boolean,
+ *   title?: string | null,
+ * }} ConversationHead
+ */
+
+/**
+ * @typedef {ChangedApp & AppCredentials} CreatedApp
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ *   token?: string | null,
+ * }} CreatedToken
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   id: Id,
+ *   url?: string | null,
+ *   user: string,
+ * }} CreatedWebhook
+ */
+
+/**
+ * @typedef {{
+ *   factor_secret?: string | null,
+ *   handle: string,
+ *   one_time_code?: string | null,
+ *   password?: string | null,
+ * }} Credentials
+ */
+
+/**
+ * @typedef {{
+ *   link?: JoinLink | null,
+ * }} CurrentJoinLink
+ */
+
+/**
+ * @typedef {{
+ *   accepted: Array<string>,
+ *   ballot: string,
+ *   promised: Array<string>,
+ *   votes: number,
+ * }} Decision
+ */
+
+/**
+ * @typedef {{
+ *   added_at: Instant,
+ *   id: Id,
+ *   name: string,
+ *   service: string,
+ * }} Device
+ */
+
+/**
+ * @typedef {{
+ *   auth: string,
+ *   p256dh: string,
+ * }} DeviceKeys
+ */
+
+/**
+ * @typedef {{
+ *   devices: Array<Device>,
+ * }} DeviceList
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: string | null,
+ *   total: number,
+ * }} DirectoryPlace
+ */
+
+/**
+ * @typedef {{
+ *   disabled: boolean,
+ *   handle: string,
+ * }} DisabledUser
+ */
+
+/**
+ * @typedef {{
+ *   free_bytes: number,
+ *   used_bytes: number,
+ * }} Disk
+ */
+
+/**
+ * @typedef {Record<string, any>} Document
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ * }} EmailCode
+ */
+
+/**
+ * @typedef {{
+ *   account?: ChangedAccount | null,
+ *   at: Instant,
+ *   channel?: Channel | null,
+ *   channel_created?: boolean,
+ *   for_you?: boolean,
+ *   id: string,
+ *   member?: string | null,
+ *   message?: Message | null,
+ *   reaction?: string | null,
+ *   read?: Id | null,
+ *   type: string,
+ *   user: string,
+ * }} Event
+ */
+
+/**
+ * @typedef {{
+ *   handle?: string | null,
+ *   secret?: string | null,
+ * }} FactorOwner
+ */
+
+/**
+ * @typedef {{
+ *   password?: string | null,
+ * }} FactorReset
+ */
+
+/**
+ * @typedef {{
+ *   message: Message,
+ *   read?: Id | null,
+ * }} FollowedThread
+ */
+
+/**
+ * @typedef {{
+ *   following: boolean,
+ * }} Following
+ */
+
+/**
+ * @typedef {Channel & {
+ *   joined: boolean,
+ *   member_count: number,
+ *   slack_id: string,
+ * }} FoundChannel
+ */
+
+/**
+ * @typedef {DirectoryPlace & {
+ *   channels: Array<FoundChannel>,
+ * }} FoundChannels
+ */
+
+/**
+ * @typedef {User & {
+ *   invitation_expires_at?: Instant | null,
+ *   member?: boolean | null,
+ *   slack_id: string,
+ * }} FoundUser
+ */
+
+/**
+ * @typedef {DirectoryPlace & {
+ *   users: Array<FoundUser>,
+ * }} FoundUsers
+ */
+
+/**
+ * @typedef {{
+ *   name: string,
+ *   url: string,
+ * }} Gateway
+ */
+
+/**
+ * @typedef {{
+ *   at: Instant,
+ *   cause: string,
+ *   count: number,
+ * }} GivenUpEvents
+ */
+
+/**
+ * @typedef {{
+ *   status: string,
+ * }} Health
+ */
+
+/**
+ * @typedef {string} Id
+ */
+
+/**
+ * @typedef {{
+ *   message: Message,
+ *   reason?: string | null,
+ * }} InboxItem
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   items: Array<InboxItem>,
+ *   next?: string | null,
+ * }} InboxPage
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   items: Array<NewItem>,
+ *   levels: Record<string, any>,
+ * }} InboxSummary
+ */
+
+/**
+ * @typedef {string} Instant
+ */
+
+/**
+ * @typedef {{
+ *   action?: Record<string, any> | null,
+ *   all?: boolean,
+ *   app?: string | null,
+ *   callback_id?: string | null,
+ *   channel?: string | null,
+ *   client: string,
+ *   message?: string | null,
+ *   seal?: string | null,
+ *   text?: string | null,
+ *   thread?: string | null,
+ *   type: InteractionKind,
+ *   values?: Record<string, any> | null,
+ * }} Interaction
+ */
+
+/**
+ * @typedef {"command" | "action" | "options" | "shortcut" | "submit" | "close"} InteractionKind
+ */
+
+/**
+ * @typedef {Record<string, any>} InteractionResult
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
+ *   link?: string | null,
+ *   mail_error?: string | null,
+ *   mailed?: boolean,
+ * }} Invitation
+ */
+
+/**
+ * @typedef {{
+ *   gateway?: string | null,
+ *   name: string,
+ *   retrying: number,
+ *   trouble?: Trouble | null,
+ * }} Job
+ */
+
+/**
+ * @typedef {{
+ *   jobs: Array<Job>,
+ * }} JobList
+ */
+
+/**
+ * @typedef {{
+ *   expires_at: Instant,
+ *   max_uses: number,
+ *   url: string,
+ *   usable: boolean,
+ *   uses: number,
+ * }} JoinLink
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ * }} JoinLinkCode
+ */
+
+/**
+ * @typedef {"all" | "mentions" | "mute"} Level
+ */
+
+/**
+ * @typedef {{
+ *   file_bytes_max: number,
+ *   files_max: number,
+ * }} Limits
+ */
+
+/**
+ * @typedef {{
+ *   people: Array<ListedPerson>,
+ * }} ListedPeople
+ */
+
+/**
+ * @typedef {{
+ *   error?: string | null,
+ *   existing: boolean,
+ *   handle?: string | null,
+ *   invitation?: Invitation | null,
+ *   line: number,
+ *   text: string,
+ * }} ListedPerson
+ */
+
+/**
+ * @typedef {{
+ *   email: string,
+ * }} LostPassword
+ */
+
+/**
+ * @typedef {{
+ *   at_once: number,
+ *   count: number,
+ *   needed: Array<string>,
+ *   text: string,
+ * }} Machines
+ */
+
+/**
+ * @typedef {{
+ *   marked: boolean,
+ * }} Marked
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   members: Array<string>,
+ *   next?: string | null,
+ * }} MemberList
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   member: string,
+ * }} Membership
+ */
+
+/**
+ * @typedef {{
+ *   broadcast?: boolean,
+ *   channel: string,
+ *   deleted_at?: Instant | null,
+ *   edited_at?: Instant | null,
+ *   extras?: Record<string, any> | null,
+ *   files?: Array<Attachment>,
+ *   id: Id,
+ *   last_reply_at?: Instant | null,
+ *   posted_at: Instant,
+ *   reactions?: Array<Reaction>,
+ *   reply_count?: number | null,
+ *   starred_by?: Array<string> | null,
+ *   text: string,
+ *   thread?: Id | null,
+ *   user: string,
+ * }} Message
+ */
+
+/**
+ * @typedef {{
+ *   edited_at?: string | null,
+ *   extras?: Record<string, any> | null,
+ *   text: string,
+ * }} MessageEdit
+ */
+
+/**
+ * @typedef {{
+ *   ids: Array<string>,
+ * }} MessageIds
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   messages: Array<Message>,
+ *   next?: string | null,
+ * }} MessagePage
+ */
+
+/**
+ * @typedef {{
+ *   name: string,
+ *   silent_ms?: number | null,
+ *   url?: string | null,
+ * }} MissingGateway
+ */
+
+/**
+ * @typedef {{
+ *   members?: Array<string>,
+ *   title?: string | null,
+ * }} NewConversation
+ */
+
+/**
+ * @typedef {{
+ *   endpoint: string,
+ *   keys: DeviceKeys,
+ *   name?: string | null,
+ * }} NewDevice
+ */
+
+/**
+ * @typedef {{
+ *   email: string,
+ *   password?: string | null,
+ * }} NewEmail
+ */
+
+/**
+ * @typedef {{
+ *   factor_secret: string,
+ *   one_time_code: string,
+ *   password: string,
+ * }} NewFactor
+ */
+
+/**
+ * @typedef {{
+ *   broadcast?: boolean,
+ *   channel: string,
+ *   edited?: boolean,
+ *   id: Id,
+ *   reason: string,
+ *   thread?: Id | null,
+ * }} NewItem
+ */
+
+/**
+ * @typedef {{
+ *   days: number,
+ *   max_uses: number,
+ *   password?: string | null,
+ * }} NewJoinLink
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
+ * }} NewMember
+ */
+
+/**
+ * @typedef {{
+ *   broadcast?: boolean | null,
+ *   extras?: Record<string, any> | null,
+ *   files?: Array<string> | null,
+ *   text: string,
+ *   thread?: string | null,
+ * }} NewMessage
+ */
+
+/**
+ * @typedef {{
+ *   factor_secret?: string | null,
+ *   old?: string | null,
+ *   one_time_code?: string | null,
+ *   password: string,
+ *   secret?: string | null,
+ * }} NewPassword
+ */
+
+/**
+ * @typedef {{
+ *   name: string,
+ *   password?: string | null,
+ *   scope?: string | null,
+ * }} NewToken
+ */
+
+/**
+ * @typedef {{
+ *   admin?: boolean,
+ *   earlier?: boolean,
+ *   email?: string | null,
+ *   handle: string,
+ *   password?: string | null,
+ * }} NewUser
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   password?: string | null,
+ * }} NewWebhook
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ *   factor_secret?: string | null,
+ *   handle: string,
+ *   one_time_code?: string | null,
+ *   password: string,
+ * }} Newcomer
+ */
+
+/**
+ * @typedef {{
+ *   address: string,
+ *   applied?: number | null,
+ *   detail?: string | null,
+ *   disk?: Disk | null,
+ *   id?: number | null,
+ *   lag?: number | null,
+ *   log_end?: number | null,
+ *   speaks?: number | null,
+ *   state: string,
+ * }} Node
+ */
+
+/**
+ * @typedef {{
+ *   channel: Channel,
+ * }} OneChannel
+ */
+
+/**
+ * @typedef {{
+ *   message: Message,
+ * }} OneMessage
+ */
+
+/**
+ * @typedef {{
+ *   channel: ConversationHead,
+ * }} OpenedConversation
+ */
+
+/**
+ * @typedef {{
+ *   at_once: number,
+ *   can_serve: boolean,
+ *   machines?: Machines | null,
+ *   needed: Array<string>,
+ *   one_by_one: number,
+ *   text: string,
+ *   too_few_copies: boolean,
+ *   waits_for: Array<Array<string>>,
+ * }} Outlook
+ */
+
+/**
+ * @typedef {{
+ *   conversations: Array<Conversation>,
+ *   has_more?: boolean | null,
+ *   next?: string | null,
+ *   user: string,
+ * }} OwnConversations
+ */
+
+/**
+ * @typedef {{
+ *   password: boolean,
+ *   recovery_codes_left: number,
+ *   second_factor: boolean,
+ *   sso: boolean,
+ * }} OwnSignIn
+ */
+
+/**
+ * @typedef {{
+ *   dry_run?: boolean,
+ *   list: string,
+ *   password?: string | null,
+ * }} PeopleList
+ */
+
+/**
+ * @typedef {{
+ *   accept_ms?: number | null,
+ *   finish_ms: number,
+ *   promise_ms?: number | null,
+ *   serve_ms: number,
+ *   suspect_ms?: number | null,
+ *   trial_ms?: number | null,
+ * }} Phases
+ */
+
+/**
+ * @typedef {{
+ *   missed_mail?: boolean | null,
+ *   paused_until?: string | null,
+ *   quiet_hours?: QuietHours | null,
+ * }} PreferencesPatch
+ */
+
+/**
+ * @typedef {{
+ *   active: Array<string>,
+ * }} Presence
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ *   detail: string,
+ *   field?: string | null,
+ *   idempotency_key?: string | null,
+ *   status: number,
+ *   title: string,
+ *   type: string,
+ * }} Problem
+ */
+
+/**
+ * @typedef {{
+ *   factor_secret: string,
+ *   qr: Array<string>,
+ *   uri: string,
+ * }} ProposedFactor
+ */
+
+/**
+ * @typedef {{
+ *   url: string,
+ * }} ProviderAddress
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ *   state: string,
+ * }} ProviderAnswer
+ */
+
+/**
+ * @typedef {{
+ *   key: string,
+ * }} PushKey
+ */
+
+/**
+ * @typedef {{
+ *   cause?: string | null,
+ *   sent: boolean,
+ *   step?: string | null,
+ * }} PushTest
+ */
+
+/**
+ * @typedef {{
+ *   from: string,
+ *   time_zone: string,
+ *   to: string,
+ * }} QuietHours
+ */
+
+/**
+ * @typedef {{
+ *   count: number,
+ *   name: string,
+ *   users: Array<string>,
+ * }} Reaction
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   read: Id,
+ * }} ReadPosition
+ */
+
+/**
+ * @typedef {{
+ *   fault?: string | null,
+ *   kind: string,
+ *   ms?: number | null,
+ *   who?: string | null,
+ * }} Reason
+ */
+
+/**
+ * @typedef {{
+ *   recovery_codes: Array<string>,
+ * }} RecoveryCodes
+ */
+
+/**
+ * @typedef {{
+ *   name: string,
+ *   removed: boolean,
+ * }} RemovedApp
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ * }} RemovedDevice
+ */
+
+/**
+ * @typedef {{
+ *   removed: boolean,
+ * }} RemovedFactor
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ *   revoked: boolean,
+ * }} RevokedToken
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ *   revoked: boolean,
+ * }} RevokedWebhook
+ */
+
+/**
+ * @typedef {AccountAttributes & {
+ *   account: boolean,
+ *   admin: boolean,
+ *   cluster: string,
+ *   display_name?: string | null,
+ *   edits: boolean,
+ *   mail?: boolean,
+ *   sign_in?: SignInRules | null,
+ *   team?: string | null,
+ *   user?: string | null,
+ * }} Session
+ */
+
+/**
+ * @typedef {"global" | "message"} ShortcutKind
+ */
+
+/**
+ * @typedef {{
+ *   ms?: number | null,
+ *   sign: string,
+ *   voter: string,
+ * }} Sign
+ */
+
+/**
+ * @typedef {{
+ *   password?: string | null,
+ *   passwords?: string | null,
+ *   second_factor_required?: boolean | null,
+ * }} SignInPatch
+ */
+
+/**
+ * @typedef {{
+ *   passwords: string,
+ *   provider?: string | null,
+ *   second_factor_required: boolean,
+ * }} SignInRules
+ */
+
+/**
+ * @typedef {{
+ *   connect?: boolean,
+ *   next?: string | null,
+ *   one_time_code?: string | null,
+ *   password?: string | null,
+ *   secret?: string | null,
+ * }} SignOnWish
+ */
+
+/**
+ * @typedef {{
+ *   recovery_codes?: Array<string> | null,
+ *   user?: string | null,
+ * }} SignedIn
+ */
+
+/**
+ * @typedef {{
+ *   next: string,
+ *   user: string,
+ * }} SignedOn
+ */
+
+/**
+ * @typedef {{
+ *   bytes: number,
+ *   bytes_total: number,
+ *   index: number,
+ *   node: number,
+ *   percent?: number | null,
+ *   phase: string,
+ *   session: string,
+ * }} Sync
+ */
+
+/**
+ * @typedef {{
+ *   default_channels: Array<string>,
+ *   name?: string | null,
+ *   push_text: boolean,
+ * }} Team
+ */
+
+/**
+ * @typedef {{
+ *   default_channels?: Array<string> | null,
+ *   name?: string | null,
+ *   push_text?: boolean | null,
+ * }} TeamPatch
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: string | null,
+ *   threads: Array<FollowedThread>,
+ * }} ThreadPage
+ */
+
+/**
+ * @typedef {{
+ *   read: Id,
+ * }} ThreadPosition
+ */
+
+/**
+ * @typedef {{
+ *   following: boolean,
+ *   read?: Id | null,
+ * }} ThreadState
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ * }} ThumbnailSet
+ */
+
+/**
+ * @typedef {{
+ *   created_at: Instant,
+ *   id: Id,
+ *   kind: string,
+ *   name?: string | null,
+ *   scope?: string | null,
+ *   used_at?: Instant | null,
+ * }} Token
+ */
+
+/**
+ * @typedef {{
+ *   tokens: Array<Token>,
+ * }} TokenList
+ */
+
+/**
+ * @typedef {{
+ *   at: Instant,
+ *   cause: string,
+ *   host: string,
+ * }} Trouble
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ * }} Typing
+ */
+
+/**
+ * @typedef {{
+ *   file: Attachment,
+ * }} UploadedFile
+ */
+
+/**
+ * @typedef {{
+ *   expires_at: Instant,
+ * }} UsableJoinLink
+ */
+
+/**
+ * @typedef {AccountAttributes & {
+ *   added_at: Instant,
+ *   admin: boolean,
+ *   disabled: boolean,
+ *   display_name?: string | null,
+ *   handle: string,
+ *   has_password: boolean,
+ *   seen_at?: Instant | null,
+ * }} User
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: string | null,
+ *   users: Array<User>,
+ * }} UserList
+ */
+
+/**
+ * @typedef {{
+ *   admin?: boolean | null,
+ *   display_name?: string | null,
+ *   kind?: AccountKind | null,
+ *   password?: string | null,
+ *   status?: string | null,
+ * }} UserPatch
+ */
+
+/**
+ * @typedef {{
+ *   number: number,
+ *   primary: number,
+ *   replicas: Array<number>,
+ *   witnesses: Array<string>,
+ * }} View
+ */
+
+/**
+ * @typedef {{
+ *   at: string,
+ *   cause: Cause,
+ *   decision?: Decision | null,
+ *   phases?: Phases | null,
+ *   primary: number,
+ *   replicas: Array<number>,
+ *   stall_ms?: number | null,
+ *   text: string,
+ *   view: number,
+ *   witnesses: Array<string>,
+ * }} ViewChange
+ */
+
+/**
+ * @typedef {{
+ *   changes: Array<ViewChange>,
+ * }} ViewChangeList
+ */
+
+/**
+ * @typedef {{
+ *   at: string,
+ *   cause: string,
+ *   stall_ms?: number | null,
+ *   view: number,
+ * }} ViewChangeSummary
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   created_at: Instant,
+ *   id: Id,
+ *   used_at?: Instant | null,
+ *   user: string,
+ * }} Webhook
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: Id | null,
+ *   webhooks: Array<Webhook>,
+ * }} WebhookList
+ */
+
+/**
+ * @typedef {{
+ *   address: string,
+ *   detail?: string | null,
+ *   name?: string | null,
+ *   speaks?: number | null,
+ *   state: string,
+ * }} Witness
+ */
+
+/**
+ * @typedef {{
+ *   channel_created?: boolean,
+ *   id?: Id | null,
+ *   message?: Message | null,
+ * }} WrittenMessage
+ */

@@ -1,0 +1,49 @@
+// The filters inside a typed search, such as `from:ada`. The text of the search is their only state.
+// Mirrors `crates/api/src/parse/search_terms.rs`.
+
+import { QUOTES, wordsOf } from "../../text/found.js";
+
+/** @typedef {"from" | "in" | "has" | "before" | "after" | "on"} Filter */
+
+const PIECE = new RegExp(`-?[${QUOTES}][^${QUOTES}]*[${QUOTES}]?|\\S+`, "g");
+const OPEN_PHRASE = new RegExp(`^-?[${QUOTES}][^${QUOTES}]*$`);
+const EXCLUDED = new RegExp(`^-[\\p{Alphabetic}${QUOTES}]`, "u");
+const FILTER = /^(?:from:|in:|has:files?$|(?:before|after|on):(?:\d|$|today$|yesterday$))/i;
+
+/** A phrase in quotes is one piece, and never a filter. @param {string} query @returns {string[]} */
+const piecesOf = (query) => query.match(PIECE) ?? [];
+
+/** @param {string} piece @param {string} filter */
+const is = (piece, filter) => FILTER.test(piece) && piece.toLowerCase().startsWith(`${filter}:`);
+
+/** All values of a filter, as they were typed. @param {string} query @param {Filter} filter */
+export const valuesOf = (query, filter) =>
+  piecesOf(query).filter((piece) => is(piece, filter)).map((piece) => piece.slice(filter.length + 1));
+
+/** Sets filters, and removes those that are null. @param {string} query @param {Partial<Record<Filter, string | null>>} filters */
+export function withFilters(query, filters) {
+  const kept = piecesOf(query).filter((piece) => !Object.keys(filters).some((filter) => is(piece, filter)));
+  // An open quote would swallow the filters.
+  const closed = kept.map((piece) => OPEN_PHRASE.test(piece) ? `${piece}"` : piece);
+  const added = Object.entries(filters).flatMap(([filter, value]) => value ? `${filter}:${value}` : []);
+  // Beside a filter, a lone `-Wall` would turn into an excluded word.
+  const mustQuote = added.length > 0 && !hasFilters(query);
+  const words = mustQuote ? closed.map((piece) => piece.replace(/^-\p{Alphabetic}.*/u, '"$&"')) : closed;
+  return [...words, ...added].join(" ");
+}
+
+/** A minus excludes only beside another term, so that `-Wall` alone is found. @param {string} query */
+function wantedPieces(query) {
+  const pieces = piecesOf(query);
+  if (pieces.every((piece) => EXCLUDED.test(piece))) return pieces;
+  return pieces.filter((piece) => !FILTER.test(piece) && !EXCLUDED.test(piece));
+}
+
+/** Whether the search has a filter or an excluded word. @param {string} query */
+export const hasFilters = (query) => wantedPieces(query).length < piecesOf(query).length;
+
+/** The search without its filters and its excluded words. @param {string} query */
+export const withoutFilters = (query) => wantedPieces(query).join(" ");
+
+/** The words and phrases that a hit highlights. @param {string} query */
+export const markedWords = (query) => wordsOf(withoutFilters(query));

@@ -1,0 +1,51 @@
+// The table of screens, by the first part of the path. `SCREENS` in crates/web/src/serve.rs has the same paths.
+
+import { h } from "../../lib/dom.js";
+import { signal } from "../../lib/signal.js";
+import { Conversation } from "../conversation/conversation.js";
+import { Missing, Unloaded } from "./missing.js";
+/** @import { Component } from "../../lib/dom.js" */
+/** @import { Route } from "../../store/router.js" */
+
+/** @typedef {Component<{ route: Route }>} Screen */
+
+/** A screen that is loaded when it is first shown. @param {() => Promise<Screen>} load @returns {Screen} */
+function onDemand(load) {
+  const loaded = signal(/** @type {Screen | null} */ (null));
+  /** @type {Promise<unknown> | undefined} */
+  let loading;
+  return (props) => {
+    loading ??= load().then((screen) => loaded.value = screen, (error) => {
+      console.error(error);
+      loaded.value = Unloaded;
+    });
+    return loaded.value ? h(loaded.value, props) : h("div", { class: "pane" });
+  };
+}
+
+export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ SignIn }) => SignIn));
+export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
+export const JoinTeam = onDemand(() => import("../account/join.js").then(({ JoinTeam }) => JoinTeam));
+export const Unsubscribe = onDemand(() => import("../account/unsubscribe.js").then(({ Unsubscribe }) => Unsubscribe));
+const Admin = onDemand(() => import("../admin/index.js").then(({ Admin }) => Admin));
+
+/** @type {Record<string, Screen>} */
+const SCREENS = {
+  c: Conversation,
+  cluster: onDemand(() => import("../cluster/cluster.js").then(({ ClusterScreen }) => ClusterScreen)),
+  invite: Invitation,
+  join: Invitation,
+  setup: onDemand(() => import("../admin/setup.js").then(({ Setup }) => Setup)),
+  admin: Admin,
+  users: Admin,
+  inbox: onDemand(() => import("../inbox/inbox.js").then(({ Inbox }) => Inbox)),
+  threads: onDemand(() => import("../inbox/threads.js").then(({ Threads }) => Threads)),
+  channels: onDemand(() => import("../channels/browse.js").then(({ Browse }) => Browse)),
+  people: onDemand(() => import("../people/directory.js").then(({ Directory }) => Directory)),
+  search: onDemand(() => import("../found/search.js").then(({ Search }) => Search)),
+  settings: onDemand(() => import("../account/settings.js").then(({ Settings }) => Settings)),
+  stars: onDemand(() => import("../found/stars.js").then(({ Stars }) => Stars)),
+};
+
+/** @param {string} name */
+export const screenOf = (name) => (Object.hasOwn(SCREENS, name) ? SCREENS[name] : Missing);

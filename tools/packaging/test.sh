@@ -1,0 +1,126 @@
+#!/usr/bin/env bash
+# Installs the Debian package in a clean container with systemd, and signs the first admin in over HTTPS.
+# Then it upgrades, removes and purges the package, and tries the archive.
+# The container has only loopback. Pebble, a test authority for ACME, and the client join that network.
+# It needs Debian, root and a container engine. It installs the other tools, and keeps its image of Debian.
+#
+# tools/packaging/test.sh [PROGRAM]
+set -Eeuo pipefail
+"$(dirname "$0")/build.sh" "$@"
+cd "$(dirname "$0")/../.."
+source .ci/steps.sh
+
+image=lockstep-test-debian name="lockstep-package-$$" host=chat.example.test
+network=() servers=()
+trap 'kill "${servers[@]}" 2>/dev/null || true; docker rm --force "$name" >/dev/null; rm -rf --one-file-system "$scratch"' EXIT
+trap 'echo "FAILED in line $LINENO: $BASH_COMMAND" >&2; inside journalctl --unit lockstep --lines 30 --no-pager >&2' ERR
+
+inside() { docker exec --workdir /packages --env DEBIAN_FRONTEND=noninteractive "$name" sh -ec "$*"; }
+typed() { echo "\$ $*" && inside "$@"; }
+property() { inside systemctl show --value --property "$1" lockstep.service; }
+
+# browser PATH OPTION...: trusts only Pebble's root, and keeps cookies.
+browser() {
+  "${network[@]}" curl --silent --show-error --fail --noproxy '*' --cacert "$scratch/root.pem" --resolve "$host:443:127.0.0.1" \
+    --cookie "$scratch/cookies" --cookie-jar "$scratch/cookies" "https://$host$1" "${@:2}"
+}
+
+has_the_message() { [[ "$(browser /v1/channels/general/messages)" == *"first words"* ]]; }
+
+eventually() {
+  for _ in {1..60}; do
+    "$@" >/dev/null 2>&1 && return
+    sleep 1
+  done
+  "$@"
+}
+
+debian() {
+  packages debootstrap pebble openssl curl util-linux
+  docker image inspect "$image" >/dev/null 2>&1 && return
+  debootstrap --variant=minbase --include=systemd,ca-certificates "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" \
+    "$scratch/debian" | tail -n 3
+  # These units would act on the kernel, which the container shares.
+  chroot "$scratch/debian" systemctl --quiet mask systemd-{sysctl,binfmt,modules-load,pstore,random-seed}.service \
+    proc-sys-fs-binfmt_misc.automount sys-kernel-{config,debug,tracing}.mount getty.target timers.target
+  tar --create --directory "$scratch/debian" --exclude '*.deb' . | docker import - "$image"
+}
+
+# With SYS_ADMIN, systemd can write to the container's own cgroups, and applies the hardening of the unit.
+container() {
+  # shellcheck disable=SC2016
+  docker run --detach --name "$name" --network none --add-host "$host:127.0.0.1" --cgroupns private --cap-add SYS_ADMIN \
+    --sysctl net.ipv4.ip_unprivileged_port_start=1024 --env container=docker --tmpfs /run \
+    --volume "$PWD/target/packages:/packages:ro" "$image" sh -ec '
+      for tree in $(findmnt --noheadings --list --types cgroup,cgroup2 --output TARGET); do mount -o remount,bind,rw $tree; done
+      exec /lib/systemd/systemd'
+  eventually inside systemctl is-active multi-user.target
+  network=(nsenter --net --target "$(docker inspect --format '{{.State.Pid}}' "$name")")
+}
+
+authority() {
+  local new=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc)
+  cd "$scratch"
+  "${new[@]}" -keyout ca.key -out ca.pem -subj /CN=test 2>/dev/null
+  "${new[@]}" -CA ca.pem -CAkey ca.key -keyout key.pem -out certificate.pem -subj /CN=localhost \
+    -addext subjectAltName=DNS:localhost -addext basicConstraints=critical,CA:FALSE 2>/dev/null
+  echo '{"pebble": {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000",
+    "certificate": "certificate.pem", "privateKey": "key.pem", "httpPort": 80, "tlsPort": 443}}' >pebble.json
+  "${network[@]}" pebble-challtestsrv -dns01 127.0.0.1:8053 -management 127.0.0.1:8055 -http01 '' -https01 '' -tlsalpn01 '' \
+    -defaultIPv6 '' >dns.log 2>&1 &
+  servers+=($!)
+  PEBBLE_VA_NOSLEEP=1 "${network[@]}" pebble -config pebble.json -dnsserver 127.0.0.1:8053 >pebble.log 2>&1 &
+  servers+=($!)
+  eventually "${network[@]}" curl --fail --noproxy '*' --cacert ca.pem --output root.pem https://localhost:15000/roots/0
+  docker exec --interactive "$name" tee /etc/pebble.pem <ca.pem >/dev/null
+}
+
+first_admin() {
+  inside sha256sum --check SHA256SUMS
+  typed 'apt-get install --yes --quiet=2 ./lockstep_*.deb'
+  typed lockstep service install $host --acme-directory https://localhost:14000/dir --trust /etc/pebble.pem | tee said
+  local link
+  link="$(grep -o "https://$host/invite#admin/[[:graph:]]*" said)"
+  # The link's page sends this request.
+  browser /invite --output /dev/null --write-out '%{certs}' | grep -m 1 'Issuer.*Pebble'
+  browser /v1/password --json "{\"secret\": \"${link##*/}\", \"password\": \"seven quiet harbours\"}" >/dev/null
+  browser /v1/session | grep '"admin":true'
+  browser /v1/channels/general/messages --json '{"text": "first words"}' >/dev/null
+  inside 'cd /usr/share; test -s man/man1/lockstep-serve.1.gz; grep -q "^ring " doc/lockstep/copyright'
+  inside 'bash -c ". /usr/share/bash-completion/completions/lockstep; complete -p lockstep"'
+}
+
+upgrade() {
+  local before
+  before="$(property MainPID)"
+  inside 'dpkg --install lockstep_*.deb'
+  [[ "$(property MainPID)" != "$before" ]]
+  eventually has_the_message
+  # A stopped server stays stopped.
+  inside 'systemctl stop lockstep; dpkg --install lockstep_*.deb'
+  [[ "$(property ActiveState)" == inactive ]]
+  inside systemctl start lockstep
+  eventually has_the_message
+}
+
+removal() {
+  inside dpkg --remove lockstep
+  [[ "$(property ActiveState) $(property UnitFileState)" == "inactive disabled" ]]
+  inside 'dpkg --install lockstep_*.deb'
+  [[ "$(property UnitFileState)" == enabled ]]
+  eventually has_the_message
+  inside dpkg --purge lockstep
+  [[ "$(property ActiveState) $(property LoadState)" == "inactive not-found" ]]
+}
+
+# The archive's program serves the data that the purge has left.
+archive() {
+  typed 'tar -xf lockstep-*-linux-*.tar.gz --strip-components 1 --no-overwrite-dir -C /usr/local'
+  typed lockstep service install
+  eventually has_the_message
+}
+
+for part in debian container authority first_admin upgrade removal archive; do
+  step "$part"
+done
+echo passed
