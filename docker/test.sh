@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Tests the cluster in containers: builds the binary, the image and the tests, and runs tests/cluster/docker.rs. It needs an engine, and
+# Tests the cluster in containers: builds the binary, the image and the tests, and runs tests/cluster/containers. It needs an engine, and
 # compose as a plugin or as docker-compose. Without a registry it needs debootstrap, too. It removes what it creates, except the
 # base image and the engine's build cache.
 #
 # docker/test.sh [release|dev] [NAME...]
 #
-# Without a name, all tests run. A name is the beginning of a path below `docker::`, such as `restarts` or `crashes::any_two`.
+# Without a name, all tests run. A name is the beginning of a path below `containers::`, such as `restarts` or `crashes::any_two`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -56,4 +56,4 @@ if ((mebibytes >= image_mebibytes_max)); then
 fi
 
 names=("${@:-}")
-cargo test --workspace "${flags[@]}" --test cluster -- --ignored --nocapture --test-threads=1 "${names[@]/#/docker::}"
+cargo test --workspace "${flags[@]}" --test cluster -- --ignored --nocapture --test-threads=1 "${names[@]/#/containers::}"

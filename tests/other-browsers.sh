@@ -14,4 +14,4 @@ export LOCKSTEP_TEST_WEBKIT
 
 # In a network of their own, the browsers cannot contact other machines.
 without_network xvfb-run --auto-servernum \
-  cargo test --offline --workspace --test cluster -- --ignored --test-threads=1 "other_browsers::the_main_journey_in_${1:-}"
+  cargo test --offline --workspace --test cluster -- --ignored --test-threads=1 "browser::engines::the_main_journey_in_${1:-}"

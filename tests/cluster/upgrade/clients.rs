@@ -3,10 +3,10 @@
 //! Each posts a text, stars it through another gateway, and reads it back. A connection that ends is no failure if its gateway was replaced
 //! since the last answer: the client sends the same request, with the same key, to the next gateway.
 
-use crate::gate::WIDE;
-use crate::harness::Cluster;
-use crate::http::{Client, Reply, Request};
-use crate::load::Told;
+use crate::support::gate::WIDE;
+use crate::support::harness::Cluster;
+use crate::support::http::{Client, Reply, Request};
+use crate::support::load::Told;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};

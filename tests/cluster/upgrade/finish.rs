@@ -3,9 +3,9 @@
 //! The test compares key-value pairs and not files. The engine may merge its files before the old release sees the layout's
 //! number.
 
-use crate::gate::eventually;
-use crate::harness::{Cluster, node_name};
-use crate::process::Release;
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, node_name};
+use crate::support::process::Release;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, TABLES, Table};
 use lockstep_protocol::version::NEWEST;

@@ -1,11 +1,11 @@
 //! Replaces one process after another with a different release, while clients post.
 
 use super::clients::{CHANNEL, Clients};
-use crate::check::all_is_there_once_on_every_replica;
-use crate::gate::eventually;
-use crate::harness::{Cluster, DEMO};
-use crate::http::Request;
-use crate::process::{Process, Release};
+use crate::support::check::all_is_there_once_on_every_replica;
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, DEMO};
+use crate::support::http::Request;
+use crate::support::process::{Process, Release};
 
 /// Texts that are posted between two steps.
 const SOME: u64 = 20;

@@ -1,0 +1,345 @@
+//! The web page in real browsers, on a real cluster.
+
+use crate::support::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look, TAB};
+use crate::support::gate::{WIDE, eventually};
+use crate::support::harness::{Cluster, DEMO};
+use crate::support::http::{Client, Request};
+use crate::support::relay::{Relay, Sockets};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::time::Instant;
+
+/// Id, state, copies and shown text of each message.
+const MESSAGES: &str = r#"return [...document.querySelectorAll("[data-testid=message]")].map((one) =>
+    [one.dataset.id ?? null, one.dataset.state, one.dataset.copies ?? null, one.querySelector("[data-testid=text]")?.innerText ?? ""])"#;
+
+fn url(gateway: SocketAddr) -> String {
+    format!("http://{gateway}")
+}
+
+/// Signs in to an open cluster, joins and opens a channel, and waits until events are live.
+pub fn enter(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &str) {
+    sign_in(browser, gateway, user, channel);
+    browser.until("live events", LIVE);
+}
+
+/// Whether events arrive, and the screen is drawn. Either can come first.
+pub const LIVE: &str = r#"return document.querySelector("[data-testid=connection]")?.dataset.state === "live"
+    && document.querySelector("main") !== null"#;
+
+fn sign_in(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &str) {
+    browser.open(&url(gateway));
+    // Keys that are typed before the form is there are lost.
+    browser.until(
+        "the form",
+        r#"const field = document.querySelector("[data-testid=signin] [name=handle]"); field?.focus();
+        return field !== null && document.hasFocus()"#,
+    );
+    browser.type_keys(&format!("{user}{ENTER}"));
+    browser.until("a name", r#"return document.querySelector("[data-testid=me]")?.innerText"#);
+    browser.until("a screen", r#"return location.pathname !== "/""#);
+    browser.run(&format!(
+        r#"const name = "lockstep:joined:{user}";
+        localStorage.setItem(name, JSON.stringify([...JSON.parse(localStorage.getItem(name)) ?? [], "{channel}"]))"#
+    ));
+    browser.open(&format!("{}/c/{channel}", url(gateway)));
+}
+
+/// Posts a text.
+pub fn say(browser: &mut Browser, text: &str) {
+    browser.until("the composer", r#"document.querySelector("[data-testid=composer]").focus(); return true"#);
+    browser.type_keys(&format!("{text}{ENTER}"));
+}
+
+/// Waits until these texts, and no others, are shown as stored, in this order.
+pub fn wait_for(browser: &mut Browser, texts: &[&str]) {
+    let (mut last, begun) = (Value::Null, Instant::now());
+    while begun.elapsed() < WIDE {
+        last = browser.run(MESSAGES);
+        let messages = last.as_array().expect("a list");
+        let shown: Vec<_> =
+            messages.iter().filter(|one| one[1] == "stored").filter_map(|one| one[3].as_str()).collect();
+        if shown == texts && messages.len() == texts.len() {
+            return;
+        }
+    }
+    panic!("waited in vain for {texts:?}: {last:#}");
+}
+
+/// Waits until the page shows the number of copies of its last message. The message's event can arrive before the
+/// answer with this number.
+fn copies(browser: &mut Browser) -> Value {
+    browser.until("copies", r#"return [...document.querySelectorAll("[data-testid=message]")].at(-1).dataset.copies"#)
+}
+
+/// The console entries, except those about an unreachable server.
+fn faults(browser: &mut Browser) -> Vec<String> {
+    // The last one is the browser's own look for a newer service worker.
+    let signs = ["WebSocket connection to", "Failed to load resource", "when fetching the script"];
+    let is_outage = |entry: &String| signs.iter().any(|sign| entry.contains(sign));
+    browser.console().into_iter().filter(|entry| !is_outage(entry)).collect()
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn two_browsers_at_two_gateways_while_servers_die() {
+    let mut cluster = Cluster::ready(DEMO);
+    assert_eq!(cluster.post("general", "welcome").status, 201);
+    let [first, second] = [cluster.client_ports[0], cluster.client_ports[1]];
+    let (mut ada, mut grace) = (Browser::start(LAPTOP), Browser::start(LAPTOP));
+    enter(&mut ada, first, "ada", "general");
+    enter(&mut grace, second, "grace", "general");
+
+    let mut texts = vec!["welcome", "<img src=x onerror=alert(1)>"];
+    say(&mut ada, texts[1]);
+    wait_for(&mut ada, &texts);
+    assert_eq!(copies(&mut ada), json!("3"));
+    wait_for(&mut grace, &texts);
+    assert_eq!((ada.console(), grace.console()), (Vec::new(), Vec::new()), "nothing fails while all is well");
+
+    // The message is on its way while the primary dies.
+    let (_, primary) = cluster.primary();
+    say(&mut grace, "still there?");
+    cluster.node(primary).kill();
+    say(&mut ada, "yes");
+    let both = eventually("both messages", || {
+        let shown = ada.run(MESSAGES);
+        let stored = shown.as_array()?.iter().filter(|one| one[1] == "stored");
+        let shown: Vec<_> = stored.filter_map(|one| Some(one[3].as_str()?.to_owned())).collect();
+        (shown.len() == 4).then_some(shown)
+    });
+    texts.extend(both[2..].iter().map(String::as_str));
+    assert_eq!(texts[2..].iter().collect::<BTreeSet<_>>(), BTreeSet::from([&"still there?", &"yes"]));
+    wait_for(&mut ada, &texts);
+    wait_for(&mut grace, &texts);
+
+    // The gateway dies: the page names the other one, keeps what is typed, and sends it once when the gateway is back.
+    cluster.gateways[0].kill();
+    let bar = r#"const bar = document.querySelector("[data-testid=connection]"); return bar.dataset.state === "offline" && bar.innerHTML"#;
+    let led = ada.until("a way out", &format!(r#"{bar}.includes("{}")"#, url(second)));
+    assert_eq!(led, json!(true));
+    say(&mut ada, "typed without a gateway");
+    cluster.gateways[0].start();
+    texts.push("typed without a gateway");
+    wait_for(&mut ada, &texts);
+    wait_for(&mut grace, &texts);
+    let reply = Client::new(second).get("/v1/channels/general/messages?order=asc").expect("an answer");
+    let stored: Vec<_> =
+        reply.json["messages"].as_array().expect("messages").iter().filter_map(|one| one["text"].as_str()).collect();
+    assert_eq!(stored, texts);
+    assert_eq!((faults(&mut ada), faults(&mut grace)), (Vec::new(), Vec::new()));
+}
+
+/// A cluster with one message, a relay before its first gateway, and a browser.
+fn behind_relay(sockets: Sockets, text: &str) -> (Cluster, Relay, Browser) {
+    let cluster = Cluster::ready(DEMO);
+    assert_eq!(cluster.post("general", text).status, 201);
+    let relay = Relay::to(cluster.client_ports[0], sockets);
+    (cluster, relay, Browser::start(LAPTOP))
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_message_whose_answer_was_lost_is_stored_once() {
+    let (cluster, relay, mut ada) = behind_relay(Sockets::Pass, "welcome");
+    enter(&mut ada, relay.address, "ada", "general");
+    relay.lose_answers();
+    say(&mut ada, "only once");
+    let stored = || {
+        let reply = Client::new(cluster.client_ports[1]).get("/v1/channels/general/messages").ok()?;
+        let messages = reply.json["messages"].as_array()?.clone();
+        (messages.len() > 1).then_some(messages.len())
+    };
+    eventually("the message is stored", stored);
+    relay.break_off();
+    wait_for(&mut ada, &["welcome", "only once"]);
+    // By now the page has sent the message again, and got an answer.
+    assert_eq!(copies(&mut ada), json!("3"));
+    assert_eq!(stored(), Some(2));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn what_happens_while_the_page_opens_is_shown() {
+    let (cluster, relay, mut ada) = behind_relay(Sockets::Wait, "before");
+    sign_in(&mut ada, relay.address, "ada", "general");
+    wait_for(&mut ada, &["before"]);
+    assert_eq!(cluster.post("general", "meanwhile").status, 201);
+    relay.let_sockets_pass();
+    wait_for(&mut ada, &["before", "meanwhile"]);
+}
+
+/// With a toolbar in each row, a busy channel takes over 50 ms a frame.
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn only_the_focused_message_has_a_toolbar() {
+    const WITH_TOOLBAR: &str = r#"return [...document.querySelectorAll("[data-testid=message]")]
+        .map((one) => one.querySelector(".toolbar")?.checkVisibility() ?? false)"#;
+    const IS_AT_REACT: &str = r#"return document.activeElement.textContent === "React""#;
+    let cluster = Cluster::ready(DEMO);
+    for text in ["one", "two"] {
+        assert_eq!(cluster.post("general", text).status, 201);
+    }
+    let mut ada = Browser::start(LAPTOP);
+    enter(&mut ada, cluster.client_ports[0], "ada", "general");
+    wait_for(&mut ada, &["one", "two"]);
+    ada.run(r#"document.querySelector("[data-testid=message]").focus()"#);
+    assert_eq!(ada.run(WITH_TOOLBAR), json!([true, false]));
+    ada.picture(&pictures().join("toolbar.png"));
+
+    // The controls of the message's header come before its toolbar.
+    let is_reached = (0..4).any(|_| {
+        ada.type_keys(&TAB.to_string());
+        ada.run(IS_AT_REACT) == true
+    });
+    assert!(is_reached, "Tab leads to the toolbar");
+    ada.type_keys(&ENTER.to_string());
+    ada.until("the picker", r#"return document.querySelector("[data-testid=picker]") !== null"#);
+    ada.type_keys(&ESCAPE.to_string());
+    ada.until("no picker", r#"return document.querySelector("[data-testid=picker]") === null"#);
+    assert_eq!(ada.run(IS_AT_REACT), true, "the dialog gives the focus back");
+
+    say(&mut ada, "three");
+    wait_for(&mut ada, &["one", "two", "three"]);
+    let stops = r#"return [...document.querySelectorAll("[data-testid=message]")].map((one) => one.tabIndex)"#;
+    assert_eq!(ada.run(stops), json!([-1, -1, 0]), "Shift+Tab in the composer leads to the newest message");
+}
+
+/// As another tab would.
+const SIGN_IN_AS_GRACE: &str = r#"fetch("/v1/session", { method: "POST", headers: { "Content-Type": "application/json" }, body: '{"handle": "grace"}' })
+    .then(() => (window.isSignedIn = true))"#;
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_tab_follows_a_sign_in_of_another_tab() {
+    let (_cluster, relay, mut browser) = behind_relay(Sockets::Pass, "welcome");
+    enter(&mut browser, relay.address, "ada", "general");
+    browser.run(SIGN_IN_AS_GRACE);
+    browser.until("the other name", "return window.isSignedIn");
+    relay.break_off();
+    browser.until("the new name", r#"return document.querySelector("[data-testid=me]")?.innerText === "grace""#);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn the_page_is_live_behind_a_proxy_without_web_sockets() {
+    let (cluster, relay, mut ada) = behind_relay(Sockets::Refused, "before");
+    enter(&mut ada, relay.address, "ada", "general");
+    assert_eq!(cluster.post("general", "event").status, 201);
+    wait_for(&mut ada, &["before", "event"]);
+    say(&mut ada, "answer");
+    wait_for(&mut ada, &["before", "event", "answer"]);
+    assert_eq!(copies(&mut ada), json!("3"));
+    // The stream breaks off, and goes on behind the last event.
+    relay.break_off();
+    assert_eq!(cluster.post("general", "later").status, 201);
+    wait_for(&mut ada, &["before", "event", "answer", "later"]);
+    // The page shows the name "ada", so the message is stored under this name.
+    ada.run(SIGN_IN_AS_GRACE);
+    ada.until("the other name", "return window.isSignedIn");
+    say(&mut ada, "own");
+    wait_for(&mut ada, &["before", "event", "answer", "later", "own"]);
+    let newest = Client::new(cluster.client_ports[1]).get("/v1/channels/general/messages?limit=1").expect("an answer");
+    assert_eq!(newest.json["messages"][0]["user"], "ada");
+}
+
+/// The folder for screenshots, for visual inspection.
+pub fn pictures() -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("page");
+    std::fs::create_dir_all(&folder).expect("a folder for pictures");
+    folder
+}
+
+const TALK: &[(&str, &str)] = &[
+    ("grace", "Good morning! The *new* build is on staging: `lockstep 0.2`"),
+    ("ada", "Nice. I stopped the primary on purpose, and nobody noticed :tada:"),
+    ("alan", "> nobody noticed\nI did: one message took 40 ms longer."),
+    ("grace", "So we upgrade today?"),
+    ("ada", "Yes, one node at a time. The steps are in https://example.com/notes"),
+    ("ada", "```\nlockstep status --watch\n```"),
+    ("alan", "I will look after the load balancer."),
+];
+
+/// Two channels that people have used, and an archived one.
+fn fill(cluster: &Cluster) {
+    cluster.post("random", "hello");
+    cluster.post("release-1", "done");
+    for (user, text) in TALK {
+        let posted = cluster.insist(&Request::post("/v1/channels/general/messages", text).with("Lockstep-User", user));
+        assert_eq!(posted.status, 201);
+        if text.ends_with("today?") {
+            let path = format!("/v1/messages/{}/star", posted.json["message"]["id"].as_str().expect("an id"));
+            assert_eq!(cluster.insist(&Request::new("PUT", &path).with("Lockstep-User", "ada")).status, 200);
+        }
+    }
+    let topic = json!({ "topic": "Releases, and everything that all of us have to know before lunch" });
+    for (channel, change) in [("general", &topic), ("release-1", &json!({ "archived": true }))] {
+        let path = format!("/v1/channels/{channel}");
+        assert_eq!(cluster.insist(&Request::with_body("PATCH", &path, change)).status, 200);
+    }
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn every_screen_fits_its_window_and_asks_nobody_else() {
+    let mut cluster = Cluster::ready(DEMO);
+    fill(&cluster);
+    let (_, primary) = cluster.primary();
+    cluster.node(primary).kill();
+    cluster.primary();
+    cluster.node(primary).start();
+    // This node has the highest id, so it takes over again.
+    cluster.primary_among(&BTreeSet::from([primary]));
+    cluster.wait_for_all();
+
+    for (width, height) in [(1_280, 800), (390, 844)] {
+        for is_dark in [false, true] {
+            let look = Look { width, height, is_dark };
+            let mut browser = Browser::start(look);
+            browser.open(&url(cluster.client_ports[0]));
+            browser.until("the form", r#"return document.querySelector("[data-testid=signin]") !== null"#);
+            let name = |screen: &str| {
+                pictures().join(format!("{screen}-{width}-{}.png", if is_dark { "dark" } else { "light" }))
+            };
+            browser.picture(&name("signin"));
+            enter(&mut browser, cluster.client_ports[0], "ada", "random");
+            for screen in [
+                "c/general",
+                "c/release-1",
+                "channels",
+                "search?q=general",
+                "stars",
+                "cluster",
+                "settings",
+                "c/none",
+                "people",
+                "users",
+                "invite",
+            ] {
+                browser.open(&format!("{}/{screen}", url(cluster.client_ports[0])));
+                browser.until("a screen", r#"return document.querySelector("main h1, main .title") !== null"#);
+                browser.until("an answer", r#"return document.querySelector("main").innerText.length > 20"#);
+                let (file, _) = screen.split_once('?').unwrap_or((screen, ""));
+                browser.picture(&name(&file.replace('/', "-")));
+                let is_wide = browser.run("return document.documentElement.scrollWidth > innerWidth");
+                assert_eq!(is_wide, json!(false), "{screen} at {look:?} scrolls sideways");
+                let boxes =
+                    "return [...document.querySelectorAll('[type=checkbox]')].every((one) => one.offsetWidth < 30)";
+                assert_eq!(browser.run(boxes), true, "{screen} stretches a checkbox");
+                let others = "return performance.getEntriesByType('resource').map((one) => one.name).filter((name) => !name.startsWith(location.origin))";
+                assert_eq!(browser.run(others), json!([]), "{screen} asks other servers");
+            }
+            browser.open(&format!("{}/cluster", url(cluster.client_ports[0])));
+            browser.until("the failover", r#"return [...document.querySelectorAll("[data-testid=change]")].find((one) => / crashed/.test(one.innerText))?.querySelector("button").click() ?? document.querySelector("[data-testid=replay]") !== null"#);
+            browser.until(
+                "its end",
+                r#"return document.querySelector("[data-testid=replay]").dataset.step === "serving""#,
+            );
+            browser.picture(&name("replay"));
+            let console = browser.console();
+            assert!(console.iter().all(|entry| entry.contains("/v1/channels/none")), "{console:#?}");
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! Edits, deletions and reactions on the web page, in two browsers at two gateways.
+
+use super::conversation::{LIVE, pictures, say, wait_for};
+use super::people::{accept, button, click};
+use crate::support::accounts::operator;
+use crate::support::browser::{ARROW_UP, Browser, ENTER, ESCAPE, LAPTOP};
+use crate::support::harness::{Cluster, TWO_GATEWAYS};
+use serde_json::{Value, json};
+
+/// A button of the message at a place, counted from the newest.
+fn button_of(place: usize, label: &str) -> String {
+    format!(
+        r#"[...[...document.querySelectorAll("[data-testid=message]")].at(-{place}).querySelectorAll("button")].find((one) => one.innerText === "{label}")"#
+    )
+}
+
+/// Opens the menu of a message, and returns its entries.
+fn menu_of(browser: &mut Browser, place: usize) -> Value {
+    click(browser, "the menu", &button_of(place, "More actions"));
+    let entries = r#"const all = [...document.querySelectorAll("[role=menuitem]")]; return all.length > 0 && all.map((one) => one.innerText)"#;
+    browser.until("its entries", entries)
+}
+
+/// Types another text into the open editor.
+fn rewrite(browser: &mut Browser, text: &str) {
+    // The page sets the cursor when it gives the editor the focus.
+    let focused = r#"const one = document.querySelector("[data-testid=editor]");
+                     if (!one || document.activeElement !== one) return false;
+                     one.select(); return true"#;
+    browser.until("the editor", focused);
+    browser.type_keys(&format!("{text}{ENTER}"));
+}
+
+/// Ada picks a reaction, and bob joins in with a click.
+fn react(ada: &mut Browser, bob: &mut Browser) {
+    click(ada, "the picker", &button_of(2, "React"));
+    ada.until("its field", r#"return document.activeElement === document.querySelector("[data-testid=picker] input")"#);
+    ada.picture(&pictures().join("picker.png"));
+    ada.type_keys(&format!("tad{ENTER}"));
+    let reaction = |count: u8| {
+        format!(
+            r#"return document.querySelector("[data-testid=reaction][data-name=tada]")?.dataset.count === "{count}""#
+        )
+    };
+    for browser in [&mut *ada, &mut *bob] {
+        browser.until("the reaction", &reaction(1));
+    }
+    click(bob, "the reaction", r#"document.querySelector("[data-testid=reaction]")"#);
+    for browser in [&mut *ada, &mut *bob] {
+        browser.until("both reactions", &reaction(2));
+    }
+    ada.picture(&pictures().join("reactions.png"));
+}
+
+/// An edit from another window is not overwritten without a warning.
+fn edit_what_was_changed(ada: &mut Browser, bob: &mut Browser) {
+    bob.run(r#"document.querySelector("[data-testid=composer]").focus()"#);
+    bob.type_keys(&ARROW_UP.to_string());
+    bob.until("the editor", r#"return document.querySelector("[data-testid=editor]")?.value === "a secret""#);
+    bob.picture(&pictures().join("editor.png"));
+    bob.run(
+        r#"const id = [...document.querySelectorAll("[data-testid=message]")].at(-1).dataset.id;
+           fetch(`/v1/messages/${id}`, { method: "PATCH", body: JSON.stringify({ text: "from a phone" }) })"#,
+    );
+    wait_for(ada, &["welcome", "hello, all", "from a phone"]);
+    rewrite(bob, "from a desk");
+    let alert = r#"return document.querySelector(".editor [role=alert]:not([hidden])")?.innerText"#;
+    let told = bob.until("a warning", alert);
+    assert!(told.as_str().is_some_and(|told| told.contains("another window")), "{told}");
+    rewrite(bob, "from a desk");
+    wait_for(ada, &["welcome", "hello, all", "from a desk"]);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn edits_deletions_and_reactions_are_live_on_both_sides_and_after_a_reload() {
+    let cluster = Cluster::ready(TWO_GATEWAYS);
+    let links = [&["ada", "--admin"][..], &["bob"]].map(|user| operator(&cluster, &[&["user", "add"], user].concat()));
+    assert_eq!(cluster.post("general", "welcome").status, 201);
+    operator(&cluster, &["auth", "on"]);
+    let url = |gateway: usize| format!("http://{}/c/general", cluster.client_ports[gateway]);
+    let (mut ada, mut bob) = (Browser::start(LAPTOP), Browser::start(LAPTOP));
+    accept(&mut ada, &links[0], "ada");
+    accept(&mut bob, &links[1], "bob");
+    ada.open(&url(0));
+    bob.open(&url(1));
+    for browser in [&mut ada, &mut bob] {
+        browser.until("live events", LIVE);
+    }
+    say(&mut bob, "helo");
+    say(&mut bob, "a secret");
+    wait_for(&mut ada, &["welcome", "helo", "a secret"]);
+
+    menu_of(&mut bob, 2);
+    click(&mut bob, "the editor", &button("Edit"));
+    rewrite(&mut bob, "hello, all");
+    for browser in [&mut ada, &mut bob] {
+        wait_for(browser, &["welcome", "hello, all", "a secret"]);
+        browser.until("the mark", r#"return document.querySelector("[data-testid=edited]")?.innerText === "edited""#);
+    }
+    let entries = menu_of(&mut ada, 2);
+    let has = |entry: &str| entries.as_array().is_some_and(|entries| entries.contains(&json!(entry)));
+    assert!(has("Delete") && !has("Edit"), "only its author edits a message: {entries}");
+    ada.type_keys(&ESCAPE.to_string());
+
+    react(&mut ada, &mut bob);
+    edit_what_was_changed(&mut ada, &mut bob);
+    menu_of(&mut ada, 1);
+    click(&mut ada, "the question", &button("Delete"));
+    ada.until("the question", r#"return document.querySelector("[data-testid=confirm]") !== null"#);
+    ada.type_keys(&ENTER.to_string());
+    let deleted = r#"const one = [...document.querySelectorAll("[data-testid=message]")].at(-1);
+                     return one?.dataset.state === "deleted" && !document.body.innerText.includes("from a desk")"#;
+    for browser in [&mut ada, &mut bob] {
+        browser.until("the deletion", deleted);
+    }
+    ada.picture(&pictures().join("deleted.png"));
+    for browser in [&mut ada, &mut bob] {
+        browser.reload();
+        browser.until("the same after a reload", deleted);
+    }
+}

@@ -1,0 +1,119 @@
+//! The inbox and the followed threads on the web page.
+
+use super::conversation::{LIVE, pictures};
+use super::people::{accept, button, click};
+use crate::support::accounts::{Person, closed, operator};
+use crate::support::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look, PHONE};
+use crate::support::gate::eventually;
+use crate::support::harness::TWO_GATEWAYS;
+use serde_json::json;
+
+/// Waits until the sidebar and the tab's title have this count.
+fn counts(browser: &mut Browser, count: u32) {
+    let script = format!(
+        r#"const row = document.querySelector("[data-testid=sidebar] a[href='/inbox']");
+           const counts = [row?.querySelector(".count")?.textContent, document.title.match(/^\((\d+)\)/)?.[1]];
+           return row && counts.every((count) => Number(count ?? 0) === {count})"#
+    );
+    browser.until(&format!("{count} new"), &script);
+}
+
+fn open(browser: &mut Browser, path: &str) {
+    click(browser, path, &format!(r#"document.querySelector("a[href='{path}']")"#));
+}
+
+fn has_focus(browser: &mut Browser, text: &str) {
+    let card = r#"document.activeElement.matches("[data-testid=item]") && document.activeElement"#;
+    browser.until(text, &format!("return ({card})?.innerText?.includes({text:?})"));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn items_stay_until_they_are_seen_in_their_place_or_done() {
+    let (cluster, tokens) = closed(TWO_GATEWAYS);
+    let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
+    let first = bob.posts("general", &json!({ "text": "Should we move the image jobs?" }));
+    bob.does("POST", "/v1/channels/general/members", &json!({ "handle": "bob" }));
+    let direct = ada.does("POST", "/v1/conversations", &json!({ "members": ["bob"] }));
+    let mut page = Browser::start(LAPTOP);
+    accept(&mut page, &operator(&cluster, &["user", "reset", "bob"]), "bob");
+    page.until("live events", LIVE);
+    open(&mut page, "/inbox");
+    page.until("the empty inbox", r#"return document.querySelector("[data-testid=inbox] .empty") !== null"#);
+
+    ada.posts("general", &json!({ "text": "Tried it on staging :tada:", "thread": first }));
+    for text in ["Do you have ten minutes?", "It is about April."] {
+        ada.posts(direct["channel"]["name"].as_str().expect("a name"), &json!({ "text": text }));
+    }
+    ada.posts("design", &json!({ "text": "@bob is the lookup possible?" }));
+    let later = ada.posts("general", &json!({ "text": "Build 812 passed." }));
+    counts(&mut page, 4);
+    page.reload();
+    has_focus(&mut page, "is the lookup possible?");
+    page.type_keys("r");
+    page.until("the box", r#"return document.activeElement.dataset.testid === "composer""#);
+    page.type_keys(&format!("Yes{ENTER}"));
+    eventually("the answer", || (ada.inbox("") == ["reply Yes"]).then_some(()));
+    for (look, name) in
+        [(PHONE, "inbox-phone.png"), (Look { is_dark: true, ..LAPTOP }, "inbox-dark.png"), (LAPTOP, "inbox.png")]
+    {
+        page.look_like(look);
+        page.run("return new Promise(requestAnimationFrame).then(() => document.getAnimations().forEach((one) => one.cancel()))");
+        page.picture(&pictures().join(name));
+    }
+    counts(&mut page, 4);
+    page.type_keys(&format!("{ESCAPE}s"));
+    has_focus(&mut page, "It is about April.");
+    page.type_keys("e");
+    counts(&mut page, 1);
+    eventually("the saved one", || (bob.inbox("&list=saved").len() == 1).then_some(()));
+
+    // Reading the channel leaves the reply, and reading the thread ends it.
+    open(&mut page, "/c/general");
+    page.until("a read channel", r#"return document.querySelector("a[href='/c/general']").dataset.unread === "false""#);
+    counts(&mut page, 1);
+    open(&mut page, "/threads");
+    page.until("a new reply", r#"return document.querySelector("[data-testid=item] .tag")?.innerText === "1 new""#);
+    page.picture(&pictures().join("threads.png"));
+    click(&mut page, "the thread", r#"document.querySelector("[data-testid=item] .tag")"#);
+    page.until("the button", r#"return document.querySelector("[data-testid=follow]")?.innerText === "Following""#);
+    counts(&mut page, 0);
+    page.picture(&pictures().join("followed.png"));
+    eventually("an empty inbox", || bob.inbox("").is_empty().then_some(()));
+
+    // A mention that an edit adds ends once it was on the screen.
+    open(&mut page, "/inbox");
+    ada.does("PATCH", &format!("/v1/messages/{later}"), &json!({ "text": "Build 812 passed, @bob." }));
+    counts(&mut page, 1);
+    open(&mut page, "/c/general");
+    counts(&mut page, 0);
+    click(&mut page, "the menu", &button("Channel actions"));
+    click(&mut page, "mute", &button("Mute"));
+    page.until("the sign", r#"return document.querySelector("a[href='/c/general']").ariaLabel.includes("muted")"#);
+    assert_eq!(bob.inbox(""), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn an_answer_stays_in_its_card_when_the_item_ends_elsewhere() {
+    let (cluster, tokens) = closed(TWO_GATEWAYS);
+    let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
+    let mut page = Browser::start(LAPTOP);
+    accept(&mut page, &operator(&cluster, &["user", "reset", "bob"]), "bob");
+    open(&mut page, "/inbox");
+    ada.posts("design", &json!({ "text": "@bob a public question" }));
+    let direct = ada.does("POST", "/v1/conversations", &json!({ "members": ["bob"] }));
+    let id = ada.posts(direct["channel"]["name"].as_str().expect("a name"), &json!({ "text": "How much?" }));
+    counts(&mut page, 2);
+    page.reload();
+    has_focus(&mut page, "How much?");
+    page.type_keys("r");
+    page.until("the box", r#"return document.activeElement.dataset.testid === "composer""#);
+    bob.does("POST", "/v1/inbox/done", &json!({ "ids": [id] }));
+    counts(&mut page, 1);
+    page.type_keys(&format!("your salary{ENTER}"));
+    let answers = eventually("the answer", || Some(ada.inbox("")).filter(|all| !all.is_empty()));
+    assert_eq!(answers, ["direct your salary"]);
+    page.type_keys(&format!("{ESCAPE}e"));
+    has_focus(&mut page, "a public question");
+}

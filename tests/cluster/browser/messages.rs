@@ -1,0 +1,113 @@
+//! The web page shows every message, whatever other messages hold, and loses nothing that the user has attached.
+
+mod drawing;
+mod files;
+mod list;
+mod reading;
+mod texts;
+
+use super::conversation::{LIVE, pictures};
+use super::people::accept;
+use crate::support::accounts::operator;
+use crate::support::browser::{Browser, LAPTOP, PHONE};
+use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
+use crate::support::http::Request;
+
+use serde_json::{Value, json};
+
+/// Functions for the scripts of these tests.
+const TOOLS: &str = r#"const all = (id, within = document) => [...within.querySelectorAll(`[data-testid=${id}]`)];
+    const one = (id, within) => all(id, within)[0];
+    const texts = (within) => all("text", within).map((text) => text.innerText);
+    const message = (text, within) => all("message", within).find((it) => one("text", it)?.innerText === text);
+    const isInView = (it) => {
+      const [own, list] = [it, it.closest("[data-testid=messages]")].map((it) => it.getBoundingClientRect());
+      return own.height > 0 && own.top >= list.top - 1 && own.bottom <= list.bottom + 1;
+    };"#;
+
+/// A closed cluster. The admin ada has a browser, and bob writes through the API.
+struct Team {
+    ada: Browser,
+    bob: String,
+    cluster: Cluster,
+}
+
+impl Team {
+    fn new() -> Self {
+        let cluster = Cluster::ready(SMALL_WITH_EDITS);
+        let link = operator(&cluster, &["user", "add", "ada", "--admin"]);
+        operator(&cluster, &["user", "add", "bob"]);
+        let token = operator(&cluster, &["token", "create", "bob", "tests"]);
+        operator(&cluster, &["auth", "on"]);
+        let mut ada = Browser::start(LAPTOP);
+        accept(&mut ada, &link, "ada");
+        Self { ada, bob: format!("Bearer {}", token["token"].as_str().expect("a token")), cluster }
+    }
+
+    /// A request of bob.
+    fn ask(&self, method: &str, path: &str, body: &Value) -> Value {
+        let reply = self.cluster.insist(&Request::with_body(method, path, body).with("Authorization", &self.bob));
+        assert!(reply.status < 300, "{reply:?}");
+        reply.json
+    }
+
+    /// A request with ada's session, of which her page knows nothing.
+    fn ask_as_ada(&mut self, method: &str, path: &str, body: &Value) {
+        let request =
+            json!({ "method": method, "headers": { "Content-Type": "application/json" }, "body": body.to_string() });
+        let refusal =
+            self.ada.run(&format!("return fetch({path:?}, {request}).then((it) => it.ok ? null : it.text())"));
+        assert_eq!(refusal, Value::Null);
+    }
+
+    /// A post of bob. Returns its id.
+    fn post(&self, channel: &str, body: &Value) -> String {
+        let posted = self.ask("POST", &format!("/v1/channels/{channel}/messages"), body);
+        posted["message"]["id"].as_str().expect("an id").to_owned()
+    }
+
+    fn say(&self, channel: &str, text: &str) -> String {
+        self.post(channel, &json!({ "text": text }))
+    }
+
+    /// A conversation of ada as the cluster stores it. Null if she is no member.
+    fn membership(&mut self, channel: &str) -> Value {
+        self.ada.run(&format!(
+            r#"return fetch("/v1/me").then((answer) => answer.json()).then((me) => me.conversations.find((it) => it.name === "{channel}"))"#
+        ))
+    }
+
+    fn open(&mut self, path: &str) {
+        self.ada.open(&format!("http://{}{path}", self.cluster.client_ports[0]));
+        self.ada.until("live events", LIVE);
+    }
+
+    /// Joins a public channel, and opens it.
+    fn join(&mut self, channel: &str) {
+        self.ask_as_ada("POST", &format!("/v1/channels/{channel}/members"), &json!({ "handle": "ada" }));
+        self.open(&format!("/c/{channel}"));
+    }
+
+    /// Goes to a screen that is no conversation, without loading the page again.
+    fn leave(&mut self) {
+        self.go("/stars");
+    }
+
+    /// Clicks a link of the sidebar.
+    fn go(&mut self, path: &str) {
+        let link = format!(r#"one("sidebar").querySelector("a[href='{path}']")"#);
+        self.until(path, &format!("{link}.click(); return true"));
+    }
+
+    fn until(&mut self, what: &str, script: &str) -> Value {
+        self.ada.until(what, &format!("{TOOLS}\n{script}"))
+    }
+
+    /// Saves a screenshot at the widths of a phone and of a laptop.
+    fn pictures(&mut self, name: &str) {
+        for (look, device) in [(PHONE, "phone"), (LAPTOP, "laptop")] {
+            self.ada.look_like(look);
+            self.ada.picture(&pictures().join(format!("{name}-{device}.png")));
+        }
+    }
+}

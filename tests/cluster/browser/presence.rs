@@ -1,0 +1,68 @@
+//! Presence, typing, the status, the pause and the quiet hours on the web page.
+
+use super::conversation::{LIVE, pictures};
+use super::people::accept;
+use crate::support::accounts::{Person, closed, operator};
+use crate::support::browser::{Browser, ENTER, LAPTOP};
+use crate::support::gate::eventually;
+use crate::support::harness::TWO_GATEWAYS;
+use serde_json::{Value, json};
+
+fn choose(browser: &mut Browser, label: &str) {
+    let find =
+        format!(r#"[...document.querySelectorAll("[role=menuitem]")].find((one) => one.innerText === "{label}")"#);
+    browser.until(label, &format!("{find}.click(); return true"));
+}
+
+fn click(browser: &mut Browser, selector: &str) {
+    browser.until(selector, &format!("document.querySelector({selector:?}).click(); return true"));
+}
+
+#[test]
+#[ignore = "needs chromium and chromium-driver"]
+fn people_see_who_is_there_and_choose_when_to_be_told() {
+    let (cluster, tokens) = closed(TWO_GATEWAYS);
+    let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
+    let opened = ada.does("POST", "/v1/conversations", &json!({ "members": ["bob"] }));
+    let (direct, browser) = (opened["channel"]["name"].as_str().expect("a name"), &mut Browser::start(LAPTOP));
+    ada.posts(direct, &json!({ "text": "Are you there?" }));
+    accept(browser, &operator(&cluster, &["user", "reset", "bob"]), "bob");
+    browser.open(&format!("http://{}/c/{direct}", cluster.client_ports[1]));
+    browser.until("live events", LIVE);
+    let ada_sees =
+        || ada.does("PUT", "/v1/me/clients/1", &json!({ "active": true, "people": ["bob"] }))["active"].clone();
+    eventually("bob is active", || (ada_sees() == json!(["bob"])).then_some(()));
+    ada.does("PATCH", "/v1/me", &json!({ "status": "<b>Lunch</b>" }));
+    browser.until("ada's dot and status", r#"return document.querySelector("h1 .dot") && document.querySelector("main .topic").innerText === "<b>Lunch</b>""#);
+    eventually("the line for typing", || {
+        ada.does("POST", &format!("/v1/channels/{direct}/typing"), &Value::Null);
+        (browser.run(r#"return document.querySelector("[data-testid=typing]")?.innerText ?? """#) == "ada is typing…")
+            .then_some(())
+    });
+    browser.picture(&pictures().join("typing.png"));
+
+    let stored = |field: &str| {
+        eventually(field, || {
+            Some(bob.does("GET", "/v1/session", &Value::Null)[field].clone()).filter(|value| !value.is_null())
+        })
+    };
+    click(browser, ".sidebar button.me");
+    choose(browser, "Set a status");
+    browser.until("the field", r#"return document.activeElement.name === "status""#);
+    browser.picture(&pictures().join("status.png"));
+    browser.type_keys(&format!("Away{ENTER}"));
+    assert_eq!(stored("status"), "Away");
+    browser.until("no dialog", r#"return !document.querySelector("dialog[open]")"#);
+    click(browser, ".sidebar button.me");
+    choose(browser, "Pause notifications");
+    choose(browser, "For 1 hour");
+    stored("paused_until");
+    click(browser, ".sidebar button.me");
+    choose(browser, "Notifications");
+    click(browser, "[name=quiet]");
+    assert_eq!(stored("quiet_hours")["from"], "22:00");
+    browser.until("the hours", r#"return document.querySelector("[name=to]").value === "08:00""#);
+    browser.picture(&pictures().join("notifications.png"));
+    browser.open("about:blank");
+    eventually("bob is away", || (ada_sees() == json!([])).then_some(()));
+}

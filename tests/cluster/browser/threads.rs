@@ -1,0 +1,87 @@
+//! Threads on the web page, in two browsers at two gateways.
+
+use super::conversation::{LIVE, enter, pictures, wait_for};
+use super::people::click;
+use crate::support::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look};
+use crate::support::harness::{Cluster, TWO_GATEWAYS};
+use crate::support::http::Client;
+use serde_json::json;
+
+/// A button of the first message in the conversation.
+fn button_of_first(label: &str) -> String {
+    format!(
+        r#"[...document.querySelector("main [data-testid=message]").querySelectorAll("button")].find((one) => one.innerText === "{label}")"#
+    )
+}
+
+/// The texts in one part of the page.
+fn texts(place: &str, expected: &[&str]) -> String {
+    format!(
+        r#"const texts = [...document.querySelectorAll("{place} [data-testid=message][data-state=stored] [data-testid=text]")].map((one) => one.innerText);
+           return JSON.stringify(texts) === {:?}"#,
+        json!(expected).to_string()
+    )
+}
+
+fn says_in_thread(browser: &mut Browser, text: &str) {
+    let focused = r#"const one = document.querySelector("[data-testid=thread] [data-testid=composer]"); one?.focus(); return Boolean(one)"#;
+    browser.until("the thread's composer", focused);
+    browser.type_keys(&format!("{text}{ENTER}"));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_thread_is_live_on_both_sides_and_after_a_reload() {
+    let cluster = Cluster::ready(TWO_GATEWAYS);
+    assert_eq!(cluster.post("general", "lunch?").status, 201);
+    assert_eq!(cluster.post("general", "green").status, 201);
+    let (mut ada, mut bob) = (Browser::start(LAPTOP), Browser::start(LAPTOP));
+    enter(&mut ada, cluster.client_ports[0], "ada", "general");
+    enter(&mut bob, cluster.client_ports[1], "bob", "general");
+
+    click(&mut ada, "the thread", &button_of_first("Reply in thread"));
+    says_in_thread(&mut ada, "yes, at noon");
+    ada.until("the reply", &texts("[data-testid=thread]", &["lunch?", "yes, at noon"]));
+    let replies =
+        |count| format!(r#"return document.querySelector("main [data-testid=replies]")?.dataset.count === "{count}""#);
+    bob.until("one reply", &replies(1));
+    click(&mut bob, "the thread", r#"document.querySelector("main [data-testid=replies]")"#);
+    bob.until("the thread", &texts("[data-testid=thread]", &["lunch?", "yes, at noon"]));
+    click(&mut bob, "the box", r#"document.querySelector("[data-testid=thread] [name=broadcast]")"#);
+    says_in_thread(&mut bob, "I will join");
+    let all = ["lunch?", "yes, at noon", "I will join"];
+    let shown = ["lunch?", "green", "I will join"];
+    for browser in [&mut ada, &mut bob] {
+        browser.until("both replies", &texts("[data-testid=thread]", &all));
+        browser.until("the one that the channel shows", &texts("main", &shown));
+        browser.until("their number", &replies(2));
+    }
+    ada.picture(&pictures().join("thread.png"));
+
+    ada.reload();
+    ada.until("the same after a reload", &texts("[data-testid=thread]", &all));
+    ada.until("live events", LIVE);
+    ada.type_keys(&format!("unsent{ESCAPE}"));
+    ada.until("a sign of the draft", r#"return document.querySelector("main [data-testid=draft-reply]") !== null"#);
+    ada.until("no thread", r#"return !document.querySelector("[data-testid=thread]")"#);
+    wait_for(&mut ada, &shown);
+    ada.run("history.back()");
+    ada.until("the thread again", &texts("[data-testid=thread]", &all));
+
+    // A link to a reply opens its thread.
+    let page = Client::new(cluster.client_ports[1]).get("/v1/channels/general/messages").expect("an answer").json;
+    let reply = page["messages"].as_array().into_iter().flatten().find(|one| one["text"] == "yes, at noon");
+    let id = reply.and_then(|reply| reply["id"].as_str()).expect("an id").to_owned();
+    bob.open(&format!("http://{}/c/general/{id}", cluster.client_ports[1]));
+    bob.until("its thread", &texts("[data-testid=thread]", &all));
+    assert_eq!(bob.run("return location.search.startsWith('?thread=')"), true);
+    bob.open(&format!("http://{}/c/general", cluster.client_ports[1]));
+    let of_reply = r#"[...document.querySelectorAll("main [data-testid=message] a")].find((one) => one.innerText === "Replied to a thread: lunch?")"#;
+    click(&mut bob, "the thread of a reply", of_reply);
+    bob.until("the same thread", &texts("[data-testid=thread]", &all));
+    let mut phone = Browser::start(Look { width: 390, height: 800, is_dark: true });
+    enter(&mut phone, cluster.client_ports[0], "grace", "general");
+    click(&mut phone, "the thread", r#"document.querySelector("main [data-testid=replies]")"#);
+    phone.until("the thread", &texts("[data-testid=thread]", &all));
+    phone.picture(&pictures().join("thread-phone.png"));
+}

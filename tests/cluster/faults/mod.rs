@@ -1,0 +1,12 @@
+//! Crashes, partitions, failing disks, and nodes that join or leave, under load.
+//!
+//! Each test ends with the same check (`support/check.rs`).
+
+mod crashes;
+mod disks;
+mod drill;
+mod followers;
+mod joins;
+mod leaving;
+mod partitions;
+mod verify;

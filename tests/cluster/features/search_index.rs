@@ -1,0 +1,47 @@
+//! The search index of a real data node. `crates/index/tests` compares the index with the scan.
+
+use crate::support::accounts::{Person, closed};
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, SMALL};
+use serde_json::{Value, json};
+
+#[test]
+fn a_search_stays_right_while_the_index_is_stale_deleted_or_damaged() {
+    let (mut cluster, tokens) = closed(SMALL);
+    let (token, folder) = (&tokens["admin"], cluster.data_dir(1).join("search"));
+    let ids = ["deploy one", "lunch", "deploy failed"]
+        .map(|text| Person(&cluster, token).posts("ops", &json!({ "text": text })));
+    let indexed = |cluster: &Cluster| {
+        eventually("the index is there", || {
+            let has_terms =
+                folder.read_dir().ok()?.flatten().any(|file| file.path().extension().is_some_and(|end| end == "term"));
+            (has_terms && cluster.node_metrics(1)?.contains("\nlockstep_search_index_behind 0")).then_some(())
+        });
+    };
+    let check = |cluster: &Cluster| {
+        let path = "/v1/search?q=depl+-failed+from:me+after:2020-01-01&time_zone=Asia/Tokyo&limit=1";
+        let get = |more: &str| Person(cluster, token).does("GET", &format!("{path}{more}"), &Value::Null);
+        let first = get("");
+        let second = get(&format!("&cursor={}", first["next"].as_str().expect("a cursor")));
+        assert_eq!([&first, &second].map(|page| &page["messages"][0]["text"]), ["deployed two", "deploy one"]);
+        assert_eq!(second["has_more"], false);
+    };
+    cluster.node(1).stop();
+    cluster.node(1).start();
+    indexed(&cluster);
+    Person(&cluster, token).does("PATCH", &format!("/v1/messages/{}", ids[1]), &json!({ "text": "deployed two" }));
+    check(&cluster);
+    std::fs::rename(&folder, cluster.path("deleted")).expect("moved");
+    check(&cluster);
+    indexed(&cluster);
+    cluster.node(1).kill();
+    folder
+        .read_dir()
+        .expect("a folder")
+        .flatten()
+        .for_each(|file| std::fs::write(file.path(), [7; 99]).expect("written"));
+    cluster.node(1).start();
+    check(&cluster);
+    indexed(&cluster);
+    check(&cluster);
+}

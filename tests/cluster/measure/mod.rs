@@ -1,0 +1,12 @@
+//! Benchmarks, and the tests of `lockstep bench`. Each test runs alone.
+//!
+//! The benchmarks are ignored by default. They print their figures, and assert none.
+
+mod bench;
+mod company;
+mod failover;
+mod import_export;
+mod inbox;
+mod messages;
+mod page;
+mod push;

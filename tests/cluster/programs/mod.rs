@@ -1,0 +1,11 @@
+//! Lockstep beside programs of others: bots, mail, sign-on, nginx and systemd. Most tests are ignored by default.
+
+mod clients;
+mod firefox_push;
+mod frameworks;
+mod installed;
+mod mail;
+mod nginx;
+mod recipes;
+mod servers;
+mod sign_on;

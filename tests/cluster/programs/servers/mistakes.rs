@@ -1,0 +1,87 @@
+//! An operator's mistakes end with a reason, and leave the team's server running.
+
+use super::network::{GIVEN, Server, code, isolated, run, until};
+
+#[test]
+#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+fn the_service_keeps_its_folder_and_a_refusal_does_not_restart_it() {
+    isolated(|| {
+        run("on 1 lockstep service install --dir '/var/lib/our chat' --admin adda").is(0, &[]);
+        run("on 1 lockstep user add bob").is(0, &[]);
+        run("on 1 lockstep service install --admin ada").is(0, &["/invite#ada/", "lockstep user disable adda"]);
+        run("cp /run/lockstep.service.pid before").is(0, &[]);
+        for (command, reason) in [
+            ("install --dir /var/lib/other", "has its server in /var/lib/our chat"),
+            ("join code --dir /var/lib/other", "has its server in /var/lib/our chat"),
+            ("install --listen 10.0.0.77:8080", "cannot listen on 10.0.0.77:8080"),
+            ("install new.example.com --certificate certificate.pem --key key.pem", "is not for new.example.com"),
+        ] {
+            run(&format!("on 1 lockstep service {command}")).is(1, &[reason]);
+        }
+        run("cmp /run/lockstep.service.pid before && on 1 lockstep user list").is(0, &["bob"]);
+        run("systemctl stop lockstep && mv '/var/lib/our chat' /var/lib/unmounted").is(0, &[]);
+        run("on 1 lockstep service install").is(1, &["Mount its disk"]);
+    });
+}
+
+#[test]
+#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+fn an_expired_certificate_is_refused_but_a_restart_with_it_runs_the_data_node() {
+    isolated(|| {
+        let key = rcgen::KeyPair::from_pem(&std::fs::read_to_string("key.pem").expect("a file")).expect("a key");
+        let mut expired = rcgen::CertificateParams::new(vec!["chat.example.com".to_owned()]).expect("a name");
+        expired.not_after = rcgen::date_time_ymd(2001, 1, 1);
+        Server::ready(1, &format!("serve {GIVEN}")).stop();
+        std::fs::write("certificate.pem", expired.self_signed(&key).expect("signed").pem()).expect("written");
+        run(&format!("on 2 lockstep serve {GIVEN}")).is(1, &["has expired"]);
+        run("ls -A /var/lib/2 | grep .").is(1, &[]);
+        run("on 1 lockstep service install").is(1, &["has expired"]);
+
+        let restarted = Server::start(1, &format!("serve {GIVEN}"));
+        assert!(!restarted.says("browsers refuse it").contains("Lockstep serves"));
+        until("on 1 lockstep status", "but a certificate has expired");
+        run("on 1 lockstep status && on 1 lockstep user add bob").is(0, &[]);
+    });
+}
+
+#[test]
+#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
+    isolated(|| {
+        let mut servers = vec![Server::ready(1, &format!("serve {GIVEN}"))];
+        servers.push(Server::ready(2, &format!("join {}", code(1))));
+        let status = until("on 1 lockstep status", "witnesses gateway-");
+        let (leaves, stays) = if status.contains("witnesses gateway-1") { (1, 2) } else { (2, 1) };
+        until("grep ^seeds /var/lib/1/lockstep.toml", "10.0.0.2:7101");
+        let (_, recipe) = include_str!("../../../../docs/run/join.md").split_once("\n## Remove").expect("the section");
+        for line in recipe.lines().filter_map(|line| line.strip_prefix("    sudo ")) {
+            if line.starts_with("systemctl") {
+                servers.remove(leaves - 1).stop();
+            } else {
+                run(&format!("on {stays} {}", line.replace("-2", &format!("-{leaves}")))).is(0, &[]);
+            }
+        }
+        run(&format!("on {stays} lockstep user add bob")).is(0, &[]);
+        run(&format!("on {leaves} lockstep service install chat.example.com --proxy 127.0.0.1"))
+            .is(1, &["was removed from its cluster"]);
+        run("grep 'Lockstep serves' /var/log/lockstep.service").is(1, &[]);
+    });
+}
+
+#[test]
+#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+fn a_gateway_from_before_a_restore_does_not_claim_to_serve() {
+    isolated(|| {
+        let founder = Server::ready(1, &format!("serve {GIVEN}"));
+        let node = Server::ready(2, &format!("join {} --only node", code(1)));
+        let gateway = Server::ready(3, &format!("join {} --only gateway", code(1)));
+        until("on 1 lockstep status", "witnesses gateway-3");
+        run("on 1 lockstep backup monday.backup").is(0, &[]);
+        for server in [gateway, node, founder] {
+            server.kill();
+        }
+        run("on 1 lockstep restore monday.backup --replace").is(0, &["firewall"]);
+        let _restored = Server::ready(1, "serve");
+        run("on 3 lockstep service install").is(1, &["before a restore", "empty its folder"]);
+    });
+}

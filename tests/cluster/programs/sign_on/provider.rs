@@ -1,0 +1,67 @@
+//! A mock provider for the tokens that a real one never sends. It takes the code as the ID token.
+
+use crate::support::gate;
+use actix_web::dev::ServerHandle;
+use actix_web::{App, HttpRequest, HttpServer, web};
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
+use rcgen::{KeyPair, PKCS_ED25519, SigningKey as _};
+use serde_json::{Value, json};
+use std::thread::JoinHandle;
+
+pub struct Provider {
+    pub issuer: String,
+    pub key: KeyPair,
+    server: ServerHandle,
+    thread: Option<JoinHandle<std::io::Result<()>>>,
+}
+
+pub fn new_key() -> KeyPair {
+    KeyPair::generate_for(&PKCS_ED25519).expect("a key")
+}
+
+/// Without a key, the token has the algorithm `none`.
+pub fn token(claims: &Value, key: Option<&KeyPair>) -> String {
+    let header = json!({ "alg": key.map_or("none", |_| "EdDSA") });
+    let signed = [&header, claims].map(|part| BASE64.encode(part.to_string())).join(".");
+    let signature = key.map(|key| key.sign(signed.as_bytes()).expect("a signature"));
+    format!("{signed}.{}", BASE64.encode(signature.unwrap_or_default()))
+}
+
+fn answer((issuer, key): &(String, String), path: &str, form: &str) -> Value {
+    match path {
+        "/keys" => json!({ "keys": [{ "kty": "OKP", "crv": "Ed25519", "x": key }] }),
+        "/token" => {
+            let code = form.split('&').find_map(|pair| pair.strip_prefix("code="));
+            json!({ "access_token": "a", "token_type": "Bearer", "id_token": code })
+        }
+        "/info" => json!({ "sub": "member", "groups": ["staff"] }),
+        _ => json!({
+            "issuer": issuer, "authorization_endpoint": format!("{issuer}/auth"), "jwks_uri": format!("{issuer}/keys"),
+            "token_endpoint": format!("{issuer}/token"), "userinfo_endpoint": format!("{issuer}/info"),
+            "response_types_supported": ["code"], "subject_types_supported": ["public"],
+            "id_token_signing_alg_values_supported": ["EdDSA", "none"],
+        }),
+    }
+}
+
+impl Provider {
+    pub fn start() -> Self {
+        let (address, key) = (gate::free_address(), new_key());
+        let issuer = format!("http://{address}");
+        let public = (issuer.clone(), BASE64.encode(key.public_key_raw()));
+        let serve = move |request: HttpRequest, form: String| {
+            std::future::ready(answer(&public, request.path(), &form).to_string())
+        };
+        let server = HttpServer::new(move || App::new().default_service(web::to(serve.clone())));
+        let running = server.workers(1).disable_signals().bind(address).expect("a port").run();
+        let server = running.handle();
+        Self { issuer, key, server, thread: Some(std::thread::spawn(|| actix_rt::System::new().block_on(running))) }
+    }
+}
+
+impl Drop for Provider {
+    fn drop(&mut self) {
+        drop(self.server.stop(false));
+        let _ = self.thread.take().map(JoinHandle::join);
+    }
+}

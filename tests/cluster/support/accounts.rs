@@ -1,0 +1,114 @@
+//! The operator's commands, a closed cluster, and its signed-in users.
+
+use super::harness::{Cluster, Plan};
+use super::http::{Reply, Request};
+use super::process::BINARY;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::process::Command;
+
+/// Runs an operator's command on this cluster, and returns its JSON output.
+pub fn operator(cluster: &Cluster, arguments: &[&str]) -> Value {
+    let config = cluster.path("node-1.toml");
+    let output = Command::new(BINARY).args(arguments).arg("--json").arg("--config").arg(config).output();
+    let output = output.expect("the binary starts");
+    assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
+    serde_json::from_slice(&output.stdout).expect("JSON")
+}
+
+/// A closed cluster with the admin ada and the member bob. Also returns an `Authorization` value for each role.
+pub fn closed(plan: Plan) -> (Cluster, BTreeMap<&'static str, String>) {
+    let cluster = Cluster::ready(plan);
+    operator(&cluster, &["user", "add", "ada", "--admin"]);
+    operator(&cluster, &["user", "add", "bob"]);
+    let mut tokens = BTreeMap::new();
+    for (name, user, scope) in
+        [("admin", "ada", "all"), ("member", "bob", "all"), ("read", "bob", "read"), ("post", "bob", "post")]
+    {
+        let made = operator(&cluster, &["token", "create", user, name, "--scope", scope]);
+        tokens.insert(name, format!("Bearer {}", made["token"].as_str().expect("a token")));
+    }
+    operator(&cluster, &["auth", "on"]);
+    (cluster, tokens)
+}
+
+/// A signed-in user.
+pub struct Person<'a>(pub &'a Cluster, pub &'a str);
+
+impl Person<'_> {
+    pub fn asks(&self, method: &str, path: &str, body: &Value) -> Reply {
+        let request = if body.is_null() { Request::new(method, path) } else { Request::with_body(method, path, body) };
+        self.0.insist(&request.with("Authorization", self.1))
+    }
+
+    pub fn does(&self, method: &str, path: &str, body: &Value) -> Value {
+        let reply = self.asks(method, path, body);
+        assert!(reply.status < 300, "{method} {path}: {}", reply.json);
+        reply.json
+    }
+
+    /// Returns the message's id.
+    pub fn posts(&self, channel: &str, body: &Value) -> String {
+        let posted = self.does("POST", &format!("/v1/channels/{channel}/messages"), body);
+        posted["message"]["id"].as_str().expect("an id").to_owned()
+    }
+
+    /// The reasons and texts of all pages of one item, newest first.
+    pub fn inbox(&self, query: &str) -> Vec<String> {
+        let (mut all, mut cursor) = (Vec::new(), Some(String::new()));
+        while let Some(at) = cursor {
+            let page = self.does("GET", &format!("/v1/inbox?limit=1{query}{at}"), &Value::Null);
+            let line = |item: &Value| format!("{} {}", item["reason"], item["message"]["text"]).replace('"', "");
+            all.extend(page["items"].as_array().expect("items").iter().map(line));
+            cursor = page["next"].as_str().map(|next| format!("&cursor={next}"));
+        }
+        all
+    }
+}
+
+pub fn job(admin: &Person<'_>, name: &str) -> Value {
+    let jobs = admin.does("GET", "/v1/jobs", &Value::Null);
+    jobs["jobs"].as_array().and_then(|all| all.iter().find(|job| job["name"] == name).cloned()).unwrap_or_default()
+}
+
+/// Its exit code, and its answer.
+pub fn lockstep(cluster: &Cluster, arguments: &[&str]) -> (Option<i32>, Value) {
+    let config = cluster.path("node-1.toml");
+    let output = Command::new(BINARY).args(arguments).arg("--json").arg("--config").arg(config).output();
+    let output = output.expect("the binary starts");
+    let said = String::from_utf8_lossy(&output.stdout).into_owned();
+    let answer = serde_json::from_str(&said).unwrap_or_else(|error| {
+        panic!("{arguments:?}: {error}: {said}{}", String::from_utf8_lossy(&output.stderr));
+    });
+    (output.status.code(), answer)
+}
+
+/// Runs a command with a token, or as the operator. Returns whether it succeeded, and all that it printed.
+pub fn command(cluster: &Cluster, token: Option<&str>, arguments: &[&str]) -> (bool, String) {
+    let mut command = Command::new(BINARY);
+    command.args(arguments);
+    match token {
+        Some(token) => command
+            .args(["--gateway", &format!("http://{}", cluster.client_ports[0])])
+            .env("LOCKSTEP_TOKEN", token.trim_start_matches("Bearer ")),
+        None => command.arg("--config").arg(cluster.path("node-1.toml")),
+    };
+    let output = command.output().expect("the binary starts");
+    (output.status.success(), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
+}
+
+pub fn get(cluster: &Cluster, bearer: &str, path: &str) -> Value {
+    let reply = cluster.insist(&Request::new("GET", path).with("Authorization", bearer));
+    assert_eq!(reply.status, 200, "{path}: {reply:?}");
+    reply.json
+}
+
+pub fn send(cluster: &Cluster, bearer: &str, (method, path): (&'static str, &str), body: Value) -> Reply {
+    cluster.insist(&Request::with_body(method, path, &body).with("Authorization", bearer))
+}
+
+/// Returns the user's token.
+pub fn add_user(cluster: &Cluster, name: &str) -> String {
+    operator(cluster, &["user", "add", name]);
+    operator(cluster, &["token", "create", name, "phone"])["token"].as_str().expect("a token").to_owned()
+}

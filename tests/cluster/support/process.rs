@@ -1,0 +1,221 @@
+//! One process of the cluster: started, signalled by its id, and never left behind.
+
+use super::gate;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use std::cell::Cell;
+use std::fs::OpenOptions;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::OnceLock;
+use std::time::{Duration, Instant};
+
+/// The binary under test.
+pub const BINARY: &str = env!("CARGO_BIN_EXE_lockstep");
+
+/// Which program a process runs, oldest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Release {
+    /// Commit b1b8031.
+    First,
+    /// Commit 65e917e.
+    Second,
+    /// This repository as it is.
+    Today,
+}
+
+thread_local! {
+    /// The release for the processes that this test creates from now on.
+    static NEXT: Cell<Release> = const { Cell::new(Release::Today) };
+}
+
+impl Release {
+    /// Processes that this test makes from now on run this release.
+    pub fn is_next(self) {
+        NEXT.set(self);
+    }
+
+    /// Whether there is a binary of this release. If not, says that the test is skipped, and the caller must return.
+    /// With `LOCKSTEP_SKIP=never`, the test fails instead.
+    pub fn is_available(self) -> bool {
+        let Err(reason) = self.found() else { return true };
+        assert!(std::env::var("LOCKSTEP_SKIP").as_deref() != Ok("never"), "{reason}");
+        let line = format!("\n!!! SKIPPED: {}: {reason}\n", std::thread::current().name().unwrap_or("a test"));
+        // The output of `eprintln!` stays hidden if a test passes.
+        std::io::stderr().write_all(line.as_bytes()).expect("stderr is open");
+        false
+    }
+
+    pub fn binary(self) -> &'static Path {
+        self.found().unwrap_or_else(|reason| panic!("{reason}"))
+    }
+
+    /// Builds the binary of an old release if it is missing, which takes minutes. The error says why there is no source.
+    fn found(self) -> Result<&'static Path, &'static str> {
+        static OLD: [OnceLock<Result<PathBuf, String>>; 2] = [OnceLock::new(), OnceLock::new()];
+        let number = match self {
+            Self::First => 1,
+            Self::Second => 2,
+            Self::Today => return Ok(Path::new(BINARY)),
+        };
+        let old = &OLD[number - 1];
+        // The compiler needs all cores. The turn comes first, or a test with a turn could wait for a test without one.
+        let _turn = old.get().is_none().then(gate::enter_alone);
+        old.get_or_init(|| old_binary(number)).as_deref().map_err(String::as_str)
+    }
+}
+
+fn old_binary(number: usize) -> Result<PathBuf, String> {
+    /// The script's exit code if the history lacks the release.
+    const NO_SOURCE: i32 = 3;
+    if let Some(binary) = std::env::var_os(format!("LOCKSTEP_RELEASE_{number}")) {
+        return Ok(binary.into());
+    }
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/upgrade/build.sh");
+    let built = Command::new("bash").arg(script).arg(number.to_string()).output().expect("bash starts");
+    let said = String::from_utf8_lossy(&built.stderr).trim_end().to_owned();
+    if built.status.code() == Some(NO_SOURCE) {
+        return Err(said);
+    }
+    assert!(built.status.success(), "release {number} could not be built:\n{said}");
+    Ok(String::from_utf8(built.stdout).expect("a path").trim_end().into())
+}
+
+/// A node or a gateway. It is killed on drop.
+pub struct Process {
+    /// `node-1`, `gateway-2`.
+    pub name: String,
+    release: Release,
+    args: Vec<String>,
+    variables: Vec<(String, String)>,
+    log: PathBuf,
+    child: Option<Child>,
+}
+
+impl Process {
+    /// Does not start the process. Its output goes to `<folder>/<name>.log`.
+    pub fn new(name: &str, folder: &Path, args: &[&str]) -> Self {
+        let args = args.iter().map(|arg| (*arg).to_owned()).collect();
+        let log = folder.join(format!("{name}.log"));
+        Self { name: name.to_owned(), release: NEXT.get(), args, variables: Vec::new(), log, child: None }
+    }
+
+    /// Takes effect at the next start.
+    pub fn set_variable(&mut self, name: &str, value: &str) {
+        self.variables.push((name.to_owned(), value.to_owned()));
+    }
+
+    pub fn start(&mut self) {
+        self.start_as(self.release);
+    }
+
+    pub fn start_as(&mut self, release: Release) {
+        assert!(!self.is_running(), "{} runs already", self.name);
+        self.release = release;
+        let lines = || OpenOptions::new().create(true).append(true).open(&self.log).expect("a file for its lines");
+        let mut command = Command::new(release.binary());
+        command.args(&self.args).envs(self.variables.iter().cloned()).env_remove("RUST_LOG");
+        command.stdin(Stdio::null()).stdout(lines()).stderr(lines());
+        self.child = Some(command.spawn().expect("the binary starts"));
+    }
+
+    pub fn is_running(&mut self) -> bool {
+        self.child.as_mut().is_some_and(|child| matches!(child.try_wait(), Ok(None)))
+    }
+
+    pub fn id(&self) -> u32 {
+        self.child.as_ref().expect("it was started").id()
+    }
+
+    pub fn signal(&self, signal: Signal) {
+        let id = i32::try_from(self.id()).expect("a process id fits");
+        kill(Pid::from_raw(id), signal).unwrap_or_else(|error| panic!("{signal} to {}: {error}", self.name));
+    }
+
+    /// Sends SIGTERM, and waits for a successful exit.
+    pub fn stop(&mut self) {
+        self.signal(Signal::SIGTERM);
+        let status = self.child.take().expect("it was started").wait().expect("it ends");
+        assert!(status.success(), "{} was asked to end, and ended with {status}", self.name);
+    }
+
+    /// Sends SIGKILL and reaps the process.
+    pub fn kill(&mut self) {
+        if let Some(mut child) = self.child.take() {
+            child.kill().expect("it can be killed");
+            child.wait().expect("it ends");
+        }
+    }
+
+    /// Waits until it has ended by itself.
+    pub fn wait(&mut self, limit: Duration) -> ExitStatus {
+        let end = Instant::now() + limit;
+        let child = self.child.as_mut().expect("it was started");
+        loop {
+            if let Some(status) = child.try_wait().expect("it can be waited for") {
+                self.child = None;
+                return status;
+            }
+            assert!(Instant::now() < end, "{} still runs after {limit:?}", self.name);
+            std::thread::sleep(Duration::from_millis(5));
+        }
+    }
+
+    /// All output so far.
+    pub fn lines(&self) -> String {
+        std::fs::read(&self.log).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).unwrap_or_default()
+    }
+
+    /// Resident memory, or 0 if the process has ended.
+    pub fn memory_bytes(&self) -> u64 {
+        let status = std::fs::read_to_string(format!("/proc/{}/status", self.id())).unwrap_or_default();
+        let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
+        let kibibytes =
+            line.and_then(|line| line.trim().strip_suffix(" kB")).and_then(|text| text.trim().parse::<u64>().ok());
+        kibibytes.unwrap_or(0) * 1_024
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        if let Some(child) = self.child.as_mut() {
+            let _ = child.kill();
+            let _ = child.wait();
+        }
+    }
+}
+
+/// Another program that a test needs. It is killed on drop.
+pub struct Helper(Child);
+
+impl Helper {
+    /// Returns when the program listens at all `ports`.
+    pub fn start(mut command: Command, ports: &[std::net::SocketAddr]) -> Self {
+        let child = command.stdin(Stdio::null()).stdout(Stdio::null()).spawn();
+        let helper = Self(child.unwrap_or_else(|error| panic!("{command:?}: {error}")));
+        let listens = || ports.iter().all(|port| std::net::TcpStream::connect(port).is_ok());
+        crate::support::gate::eventually(&format!("{command:?} listens"), || listens().then_some(()));
+        helper
+    }
+}
+
+impl Drop for Helper {
+    fn drop(&mut self) {
+        let _ = self.0.kill().and_then(|()| self.0.wait()); // It may have ended already.
+    }
+}
+
+/// Killed on drop.
+pub struct Program(pub Child);
+
+impl Drop for Program {
+    fn drop(&mut self) {
+        let _ = self.0.kill(); // It may have ended by itself.
+        let _ = self.0.wait();
+    }
+}
+
+pub fn script(name: &str) -> String {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients").join(name).to_string_lossy().into_owned()
+}
