@@ -2,7 +2,7 @@
 
 use crate::engine::threads::Background;
 use crate::engine::{Freezer, Frozen};
-use lockstep_chat::search::revisions;
+use lockstep_chat::Feature;
 use lockstep_index::Keeper;
 use lockstep_protocol::storage::is_half_installed;
 use lockstep_protocol::storage::kv::TableError;
@@ -11,7 +11,8 @@ use std::sync::mpsc::RecvTimeoutError;
 use std::time::{Duration, Instant};
 
 fn can_be_indexed(store: &Frozen) -> bool {
-    is_half_installed(store) == Ok(false) && store::version(store).is_ok_and(|version| version >= revisions::SINCE)
+    is_half_installed(store) == Ok(false)
+        && store::version(store).is_ok_and(|version| Feature::SearchRevisions.is_in(version))
 }
 
 /// Dropping the result stops the thread after its current step.

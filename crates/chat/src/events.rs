@@ -23,7 +23,7 @@ use crate::{channels, export, inbox};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 
-pub use crate::types::events::{ACCOUNTS, Change, Event, SINCE};
+pub use crate::types::events::{ACCOUNTS, Change, Event};
 
 /// How many messages are read ahead. A channel's messages are stored together, and events are mostly read in sequence.
 const READ_AHEAD: u32 = 100;

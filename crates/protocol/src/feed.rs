@@ -25,7 +25,7 @@ pub use read::{read, read_for};
 
 use crate::ids::{Index, ViewNumber};
 use crate::operation::UserName;
-pub use lockstep_chat::events::{ACCOUNTS, Change, Event, SINCE, Subject};
+pub use lockstep_chat::events::{ACCOUNTS, Change, Event, Subject};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;

@@ -33,7 +33,7 @@ use answers::NewKeys;
 use lockstep_chat::table::keys::LAST_OF_VERSION_9;
 use lockstep_chat::table::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
 use lockstep_chat::table::overlay::{decode, encode};
-use lockstep_chat::{Applier, Authorizer, Failure, GUARDS_SINCE, Overlay, ReadKv, Result, StoredOutcome};
+use lockstep_chat::{Applier, Authorizer, Failure, Feature, Overlay, ReadKv, Result, StoredOutcome};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -111,7 +111,7 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
         Batch::View(view) => {
             members::listed(&mut changes, view)?;
             views::begin(&mut changes, view)?;
-            if version >= lockstep_chat::events::SINCE {
+            if Feature::Events.is_in(version) {
                 events::begin_view(&mut changes, entry.index, view.number)?;
             }
             Vec::new()
@@ -122,11 +122,10 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
             if *to > version {
                 changes.put(keys::VERSION.to_vec(), encode(to));
             }
-            if version < GUARDS_SINCE && *to >= GUARDS_SINCE {
+            if Feature::Inbox.begins_between(version, *to) {
                 changes.put(LAST_OF_VERSION_9.to_vec(), encode(&state.last_timestamp));
             }
-            // Events begin with the upgrade that first reaches or passes `events::SINCE`.
-            if (version..*to).contains(&(lockstep_chat::events::SINCE - 1)) {
+            if Feature::Events.begins_between(version, *to) {
                 let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);
                 events::begin(&mut changes, entry.index, view)?;
             }

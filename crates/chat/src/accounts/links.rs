@@ -1,6 +1,6 @@
 //! Remembers which admin made a password link, because the link must end with that admin's role.
 //!
-//! A link opens another user's account. Links from before `GUARDS_SINCE` end only by their age.
+//! A link opens another user's account. Links from before `Feature::LinkOwners` end only by their age.
 
 use crate::accounts::{self, Token, join_link};
 use crate::request::context::Context;
@@ -8,12 +8,13 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{decode, encode};
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::feature::Feature;
 use crate::types::names::UserName;
 
 /// Stores a link for `user`, made by the caller.
 pub(crate) fn put(context: &mut Context<'_, '_, '_>, user: &UserName, link: TokenHash) {
     accounts::put_token(context.store, link, &Token::new(user.clone(), context.at, TokenKind::Link));
-    if context.has_guards() && *context.user != UserName::operator() {
+    if context.has(Feature::LinkOwners) && *context.user != UserName::operator() {
         context.store.put(keys::link_by(context.user, user), encode(&context.at));
     }
 }

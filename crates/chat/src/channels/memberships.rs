@@ -49,7 +49,7 @@ fn counts(store: &Overlay<'_>, user: &UserName) -> Result<Counts> {
     Ok(counts)
 }
 
-/// Stores the user's counts, so that later checks need no scan. Must not be called before `GUARDS_SINCE`.
+/// Stores the user's counts, so that later checks need no scan. Must not be called before `Feature::MembershipCounts`.
 pub(crate) fn keep_counts(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     let counts = counts(store, user)?;
     store.put(keys::membership_counts(user), encode(&counts));

@@ -14,6 +14,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::feature::Feature;
 use crate::types::model::Channel;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
@@ -50,7 +51,7 @@ pub(crate) fn find_including_removed(store: &Overlay<'_>, name: &ChannelName) ->
     }
 }
 
-/// Moves the record out of the list of channels. Must not be called before `GUARDS_SINCE`.
+/// Moves the record out of the list of channels. Must not be called before `Feature::ChannelNames`.
 pub(crate) fn set_aside(store: &mut Overlay<'_>, Channel { name, created_at, created_by }: &Channel) {
     store.delete(keys::channel(name));
     store.put(keys::former_channel(name), encode(&(created_at, created_by)));
@@ -81,7 +82,7 @@ pub(crate) fn find_or_create(
 }
 
 fn restore(context: &mut Context<'_, '_, '_>, name: &ChannelName, user: &UserName) -> Result<()> {
-    if context.has_guards() && !name.is_private() {
+    if context.has(Feature::ChannelNames) && !name.is_private() {
         context.store.put(keys::name_taken(name), encode(&context.at));
     }
     memberships::relist_for_all(context.store, name, user)

@@ -3,7 +3,7 @@
 use crate::channels::conversations;
 use crate::files;
 use crate::files::uploads;
-use crate::request::context::{Context, GUARDS_SINCE};
+use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request, whole_request};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
@@ -11,6 +11,7 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::ACCOUNTS;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, MimeType, UserName};
 use crate::types::notes::FileInfo;
 use crate::types::packed::Packed;
@@ -33,7 +34,7 @@ impl Operation for BeginFile {
     type Output = Done;
 
     fn content_since(&self) -> u16 {
-        if self.channel == *ACCOUNTS { GUARDS_SINCE } else { self.info.since() }
+        if self.channel == *ACCOUNTS { Feature::Pictures.since() } else { self.info.since() }
     }
 
     fn request_identity(&self) -> Vec<u8> {
@@ -56,7 +57,7 @@ impl Operation for BeginFile {
         context.require_newest()?;
         require(!context.store.has(&keys::file(context.at))?, Refusal::FileTaken(context.at))?;
         self.validate(context.store, context.user)?;
-        if context.has_guards() {
+        if context.has(Feature::UploadLimits) {
             uploads::begin(context.store, context.at, context.user, &self.info, self.bytes_max)?;
         }
         files::begin(context.store, context.at, (&self.channel, context.user), &self.info)?;

@@ -6,10 +6,11 @@ use super::marks::{self, Pending};
 use crate::accounts;
 use crate::channels::conversations;
 use crate::channels::memberships::JOINED_MAX;
-use crate::request::context::{Context, GUARDS_SINCE};
+use crate::request::context::Context;
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes, scan};
+use crate::types::feature::Feature;
 use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
@@ -45,7 +46,7 @@ pub(super) struct Call {
 impl Called {
     /// By the rules of the newest cluster version.
     pub fn of(text: &str) -> Self {
-        Self::by(text, GUARDS_SINCE)
+        Self::by(text, Feature::Inbox.since())
     }
 
     /// Whether `other` alerts no further user.
@@ -55,7 +56,7 @@ impl Called {
     }
 
     pub fn by(text: &str, version: u16) -> Self {
-        if version < GUARDS_SINCE {
+        if !Feature::Inbox.is_in(version) {
             return Self { users: mentioned_in_version_9(text), ..Self::default() };
         }
         if !has_markup(text) {
@@ -103,7 +104,7 @@ fn named(before: &str, after: &str) -> Option<UserName> {
 
 /// The record of a mention.
 pub(super) enum Stored {
-    /// From before `GUARDS_SINCE`. The record is empty, and stays when its message goes.
+    /// From before `Feature::Inbox`. The record is empty, and stays when its message goes.
     Old,
     Current,
 }
@@ -113,7 +114,7 @@ pub(super) fn stored(store: &Overlay<'_>, user: &UserName, (channel, id): Messag
     Ok(record.map(|record| if record.is_empty() { Stored::Old } else { Stored::Current }))
 }
 
-/// The users whom a message mentions now. `None` if it has no mention and no edit since `GUARDS_SINCE`.
+/// The users whom a message mentions now. `None` if it has no mention and no edit since `Feature::Inbox`.
 pub(crate) fn named_by(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<Option<Vec<UserName>>> {
     store.read(&keys::mentioned_by(channel, id))
 }
@@ -133,11 +134,11 @@ fn readers(context: &Context<'_, '_, '_>, channel: &ChannelName, users: &[UserNa
 /// Stores a mention for each of the users who can read the new message.
 pub(crate) fn put(context: &mut Context<'_, '_, '_>, channel: &ChannelName, users: &[UserName]) -> Result<()> {
     let readers = readers(context, channel, users)?;
-    let record = if context.has_guards() { vec![1] } else { Vec::new() };
+    let record = if context.has(Feature::Inbox) { vec![1] } else { Vec::new() };
     for user in &readers {
         context.store.put(keys::mention(user, channel, context.at), record.clone());
     }
-    if context.has_guards() && !readers.is_empty() {
+    if context.has(Feature::Inbox) && !readers.is_empty() {
         context.store.put(keys::mentioned_by(channel, context.at), encode(&readers));
     }
     Ok(())
@@ -176,7 +177,7 @@ pub(super) fn replace(
     Ok(added)
 }
 
-/// Removes the mentions of a message. Those from before `GUARDS_SINCE` cannot be found, and stay.
+/// Removes the mentions of a message. Those from before `Feature::Inbox` cannot be found, and stay.
 pub(super) fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     if let Some(users) = named_by(store, (channel, id))? {
         users.iter().try_for_each(|user| forget(store, user, (channel, id)))?;
@@ -267,7 +268,7 @@ pub(crate) fn count_unread(
     if first_channel(kv, &keys::mentions(user, channel, &between(after, None)))?.is_none() {
         return Ok(0);
     }
-    // The record of a mention from before `GUARDS_SINCE` stays when its message is deleted, or expires.
+    // The record of a mention from before `Feature::Inbox` stays when its message is deleted, or expires.
     let Some(oldest) = blocks::oldest(kv, channel)? else { return Ok(0) };
     let after = after.max(oldest.0.checked_sub(1).map(Timestamp));
     let range = keys::mentions(user, channel, &between(after, None));

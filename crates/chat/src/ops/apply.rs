@@ -12,6 +12,7 @@ use crate::table::hints::Hints;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::events::Event;
+use crate::types::feature::Feature;
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 use crate::{access, sign_in, team};
@@ -64,15 +65,17 @@ fn apply<'e>(action: &'e Action, context: &mut Context<'_, '_, 'e>) -> Result<Ou
         Action::UseJoinLink(_) => team::welcome(context, context.user)?,
         Action::AddUser(added) => team::welcome(context, &added.user)?,
         // A thief may have set the address, and could ask for a password there.
-        Action::DisableUser(disabled) if context.has_guards() => {
+        Action::DisableUser(disabled) if context.has(Feature::AccountRecovery) => {
             sign_in::disable(context.store, &disabled.user)?;
             addresses::set(context, &disabled.user, None)?;
         }
-        Action::CreatePasswordLink(link) if context.has_guards() => addresses::end_proposal(context, &link.user)?,
-        Action::Post(post) if context.has_guards() && post.channel.is_direct() => {
+        Action::CreatePasswordLink(link) if context.has(Feature::AccountRecovery) => {
+            addresses::end_proposal(context, &link.user)?
+        }
+        Action::Post(post) if context.has(Feature::Inbox) && post.channel.is_direct() => {
             arrivals::posted(context, &post.channel, None)?;
         }
-        Action::RichPost(rich) if context.has_guards() => {
+        Action::RichPost(rich) if context.has(Feature::Inbox) => {
             let is_for_active = rich.with.contains(&PostPart::ForActive);
             let call = rich.with.contains(&PostPart::Everyone).then_some(is_for_active);
             arrivals::posted(context, &rich.post.channel, call)?;

@@ -37,13 +37,14 @@ pub use outcome::{Outcome, WrittenMessage};
 
 use crate::inbox::mentions::Called;
 use crate::ops::outcome::Output;
-use crate::request::context::{Context, GUARDS_SINCE};
+use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::hints::Hints;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -109,8 +110,8 @@ macro_rules! operations {
             }
 
             pub(crate) fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
-                if version < GUARDS_SINCE {
-                    return match self { $(Self::$operation(operation) => operation.check_before_guards(store, user)),* };
+                if !Feature::StoreLimits.is_in(version) {
+                    return match self { $(Self::$operation(operation) => operation.check_rules_of_version_9(store, user)),* };
                 }
                 match self { $(Self::$operation(operation) => operation.check_limits(store, user)),* }
             }

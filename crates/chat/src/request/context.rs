@@ -6,14 +6,11 @@ use crate::table::failure::{Failure, require};
 use crate::table::hints::Hints;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
-use crate::types::events::{self, Change, Event};
+use crate::types::events::{Change, Event};
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-
-/// From this cluster version on, operations obey `Operation::check_limits`. Some also keep further records, or do more.
-/// Entries of earlier versions apply as they always did.
-pub const GUARDS_SINCE: u16 = 10;
 
 /// The context in which one operation is applied.
 pub struct Context<'t, 'k, 'e> {
@@ -35,9 +32,8 @@ pub struct Context<'t, 'k, 'e> {
 }
 
 impl Context<'_, '_, '_> {
-    /// Whether the cluster version has reached [`GUARDS_SINCE`].
-    pub(crate) fn has_guards(&self) -> bool {
-        self.version >= GUARDS_SINCE
+    pub(crate) fn has(&self, feature: Feature) -> bool {
+        feature.is_in(self.version)
     }
 
     /// Aborts an operation whose timestamp cannot become an id. Clients never see a refusal of `apply`.
@@ -52,7 +48,7 @@ impl Context<'_, '_, '_> {
 
     /// Emits an event for clients.
     pub(crate) fn emit(&mut self, change: Change) {
-        if self.version >= events::SINCE {
+        if self.has(Feature::Events) {
             self.events.push(Event { at: self.at, user: self.user.clone(), change });
         }
     }

@@ -53,13 +53,13 @@ pub trait Operation {
     /// because other waiting operations may still be aborted.
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated;
 
-    /// Checks the limits of `GUARDS_SINCE`. Runs after `validate`, and again before `apply`.
+    /// Checks the limits of `Feature::StoreLimits`. Runs after `validate`, and again before `apply`.
     fn check_limits(&self, _store: &Overlay<'_>, _user: &UserName) -> Result<(), Failure> {
         Ok(())
     }
 
-    /// Checks the rules that `GUARDS_SINCE` has lifted. Runs in earlier versions instead of `check_limits`.
-    fn check_before_guards(&self, _store: &Overlay<'_>, _user: &UserName) -> Result<(), Failure> {
+    /// Checks the rules that cluster version 10 has lifted. Runs in earlier versions instead of `check_limits`.
+    fn check_rules_of_version_9(&self, _store: &Overlay<'_>, _user: &UserName) -> Result<(), Failure> {
         Ok(())
     }
 

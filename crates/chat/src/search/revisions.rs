@@ -15,8 +15,6 @@ use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The first cluster version with revisions. Before it, an earlier release may change the store without them.
-pub const SINCE: u16 = 10;
 const RECORDS_MAX: u64 = 1 << 16;
 const PER_RECORD_MAX: usize = 32;
 /// The key of the number of the next record, and the prefix of the records.

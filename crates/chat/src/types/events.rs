@@ -6,9 +6,6 @@ use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::sync::LazyLock;
 
-/// The cluster version that introduced events.
-pub const SINCE: u16 = 9;
-
 /// The change that one operation made. A repeated star, reaction or membership has no event. `ChangeChannel` and
 /// `ChangeUser` emit one even if the value is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

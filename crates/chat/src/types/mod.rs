@@ -4,6 +4,7 @@ pub(crate) mod attributes;
 pub mod audit;
 pub mod caller;
 pub mod events;
+pub mod feature;
 pub mod index;
 pub mod model;
 pub mod names;

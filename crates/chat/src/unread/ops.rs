@@ -9,6 +9,7 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -35,12 +36,13 @@ impl Operation for MarkRead {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         // A position in the future would hide later messages from the inbox.
-        let (channel, id) = (&self.channel, &if context.has_guards() { self.id.min(context.at) } else { self.id });
+        let id = &if context.has(Feature::Inbox) { self.id.min(context.at) } else { self.id };
+        let channel = &self.channel;
         self.validate(context.store, context.user)?;
         let key = keys::read_position(context.user, channel);
         let before = context.store.read(&key)?;
         if before != Some(*id) {
-            if context.has_guards() {
+            if context.has(Feature::Inbox) {
                 mentions::keep_old_replies(context.store, (context.user, channel), (before, *id))?;
             }
             context.store.put(key, encode(id));

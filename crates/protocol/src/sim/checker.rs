@@ -27,6 +27,7 @@ use crate::operation::{
 };
 use crate::operator::{OperatorAnswer, OperatorCall};
 use crate::view::View;
+use lockstep_chat::Feature;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -144,8 +145,8 @@ impl Checker {
             Batch::Upgrade(version) => {
                 self.version = self.version.max(*version);
                 self.oracle.is_upgraded = true;
-                self.oracle.uploads.has_guards = self.version >= lockstep_chat::GUARDS_SINCE;
-                if self.oracle.uploads.has_guards {
+                self.oracle.set_version(self.version);
+                if Feature::Inbox.is_in(self.version) {
                     self.oracle.inboxes.since.get_or_insert(entry.index);
                 }
                 self.events.begin(entry.index);

@@ -20,6 +20,7 @@ use crate::operation::{
     Outcome, Post, PostPart, React, Reaction, Refusal, RemoveChannel, RemoveMember, RichEdit, RichPost,
     SetAccountAttribute, SetChannelAttribute, SetClosed, Star, Text, Unstar, UserName,
 };
+use lockstep_chat::Feature;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A message and its history.
@@ -161,6 +162,8 @@ impl Known {
 pub struct Oracle {
     /// The cluster version is 9 or later.
     pub(super) is_upgraded: bool,
+    /// The cluster version, or 0 before the first upgrade.
+    version: u16,
     channels: BTreeMap<ChannelName, Known>,
     messages: BTreeMap<Timestamp, Posted>,
     /// The change of the last operation, as its event reports it. The checker takes it.
@@ -175,6 +178,11 @@ pub struct Oracle {
 }
 
 impl Oracle {
+    pub(super) fn set_version(&mut self, version: u16) {
+        self.version = version;
+        self.uploads.is_limited = Feature::UploadLimits.is_in(version);
+    }
+
     pub fn channel_of(&self, id: Timestamp) -> Option<&ChannelName> {
         self.messages.get(&id).map(|posted| &posted.message.channel)
     }
@@ -365,10 +373,10 @@ impl Oracle {
             return Outcome::Aborted;
         }
         let mut details = self.access.details(channel, index);
-        let edit = change.edit(channel, &details).filter(|_| self.uploads.has_guards);
+        let edit = change.edit(channel, &details).filter(|_| Feature::ChannelEdits.is_in(self.version));
         match &**change {
             ChannelChange::Title(title) => {
-                if self.uploads.has_guards && channel.is_private() && *title != details.title {
+                if Feature::ChannelNames.is_in(self.version) && channel.is_private() && *title != details.title {
                     self.access.set_channel_attribute(channel, index, &ChannelAttribute::NamedAt(Some(logged.at)));
                 }
                 details.title.clone_from(title);

@@ -45,8 +45,8 @@ impl Upload {
 #[derive(Clone, Debug, Default)]
 pub struct Uploads {
     all: BTreeMap<Timestamp, Upload>,
-    /// The cluster version is 10 or later.
-    pub(super) has_guards: bool,
+    /// Whether the cluster has `Feature::UploadLimits`.
+    pub(super) is_limited: bool,
 }
 
 impl Uploads {
@@ -80,7 +80,7 @@ impl Uploads {
             return false;
         }
         let (channel, user, info) = (channel.clone(), user.clone(), (**info).clone());
-        let bytes_max = self.has_guards.then_some(*bytes_max);
+        let bytes_max = self.is_limited.then_some(*bytes_max);
         let upload = Upload { index, channel, user, info, parts: Vec::new(), message: None, removed: None, bytes_max };
         self.all.insert(id, upload);
         if let Some(bytes_max) = bytes_max {

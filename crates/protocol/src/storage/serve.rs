@@ -16,6 +16,7 @@ use crate::storage::recover::{VOTE, write_meta};
 use crate::storage::slots::{self, LogTable};
 use crate::storage::{StorageEvent, StorageRequest, Writer};
 use crate::store::{self, Hints, State};
+use lockstep_chat::Feature;
 use lockstep_chat::search::revisions;
 use lockstep_chat::table::kv::{Kv, TableError, WriteBatch};
 use std::sync::Arc;
@@ -249,7 +250,7 @@ impl<K: Kv> Storage<K> {
         assert!(entry.index <= self.slots.end, "an entry is logged before it is applied");
         let applied = store::apply(&self.kv, &self.state, entry, &mut self.hints)?;
         batch.writes.extend(applied.changes.writes);
-        if K::KEEPS_REVISIONS && applied.version >= revisions::SINCE {
+        if K::KEEPS_REVISIONS && Feature::SearchRevisions.is_in(applied.version) {
             revisions::record(&self.kv, &mut batch, self.state.last_timestamp)?;
         }
         self.kv.write(batch)?;

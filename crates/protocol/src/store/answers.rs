@@ -15,7 +15,7 @@ use lockstep_chat::table::keys::number_of;
 use lockstep_chat::table::kv::{Direction, KeyRange, Table};
 use lockstep_chat::table::overlay::{damaged, encode};
 use lockstep_chat::table::scan::stop_if;
-use lockstep_chat::{Overlay, Result, StoredOutcome, recall};
+use lockstep_chat::{Feature, Overlay, Result, StoredOutcome, recall};
 use serde::{Deserialize, Serialize};
 
 /// An entry stops dropping expired keys after this many, plus two for each of its operations. So keys can expire faster
@@ -117,7 +117,7 @@ pub(super) fn expire(
             changes.delete(stored_key.to_vec());
         }
         from = keys::expiry_time_of(&key)?;
-        if version >= lockstep_chat::events::SINCE {
+        if Feature::Events.is_in(version) {
             events::drop_of(changes, Index(number_of(&key)?))?;
         }
         changes.delete(key);

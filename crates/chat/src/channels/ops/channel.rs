@@ -12,6 +12,7 @@ use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::model::Channel;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::refusal::Refusal;
@@ -103,7 +104,7 @@ impl Operation for OpenConversation {
         if created {
             let Opening { title, members } = &*self.opening;
             for member in members {
-                if context.has_guards() {
+                if context.has(Feature::MembershipCounts) {
                     memberships::keep_counts(context.store, member)?;
                     if self.channel.is_direct() && members.len() > 2 && member != context.user {
                         memberships::count_group(context.store, member, context.user)?;
@@ -154,18 +155,21 @@ impl Operation for ChangeChannel {
         Ok(self.channel.clone())
     }
 
-    fn check_before_guards(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+    fn check_rules_of_version_9(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
         require(self.needs_operator() || accounts::may_manage(store, user)?, Refusal::AdminNeeded)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let mut details = conversations::details(context.store, &self.channel)?;
-        let edit = self.change.edit(&self.channel, &details).filter(|_| context.has_guards());
+        let edit = self.change.edit(&self.channel, &details).filter(|_| context.has(Feature::ChannelEdits));
         match &*self.change {
             ChannelChange::Title(title) => {
                 let lower = |title: &Option<Label>| title.as_ref().map(|title| title.as_str().to_lowercase());
-                if context.has_guards() && self.channel.is_private() && lower(title) != lower(&details.title) {
+                if context.has(Feature::ChannelNames)
+                    && self.channel.is_private()
+                    && lower(title) != lower(&details.title)
+                {
                     let mut attributes = conversations::attributes(context.store, &self.channel)?;
                     attributes.named_at = Some(context.at);
                     conversations::put_attributes(context.store, &self.channel, &attributes);
@@ -183,7 +187,7 @@ impl Operation for ChangeChannel {
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
             &ChannelChange::Retention(retention_us) => {
                 details.retention_us = retention_us;
-                if context.has_guards() {
+                if context.has(Feature::FullAudit) {
                     audit::add(context, AccountChange::RetentionSet { channel: self.channel.clone(), retention_us })?;
                 }
             }
@@ -223,7 +227,7 @@ impl Operation for RemoveChannel {
         let is_used = context.messages.last(name).is_some() || blocks::ever_had_messages(context.store.kv(), name)?;
         require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
         // The members and their read positions stay.
-        if context.has_guards() {
+        if context.has(Feature::ChannelNames) {
             channels::set_aside(context.store, &channel);
             memberships::unlist_for_all(context.store, name)?;
         } else {

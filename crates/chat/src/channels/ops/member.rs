@@ -11,6 +11,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use crate::{accounts, channels};
@@ -41,7 +42,7 @@ impl Operation for AddMember {
         Ok(self.channel.clone())
     }
 
-    fn check_before_guards(&self, _: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+    fn check_rules_of_version_9(&self, _: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
         require(self.channel.is_private() || self.member == *user, Refusal::UserNotFound(self.member.clone()))
     }
 
@@ -83,7 +84,7 @@ impl Operation for AddMemberAsOperator {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let Self { channel, member } = self;
-        if context.has_guards() && !conversations::is_member(context.store, channel, member)? {
+        if context.has(Feature::FullAudit) && !conversations::is_member(context.store, channel, member)? {
             audit::add(context, AccountChange::Admitted { user: member.clone(), channel: channel.clone() })?;
         }
         admit(context, channel, member)
@@ -132,11 +133,11 @@ pub(crate) fn admit(
     member: &UserName,
 ) -> Result<Done, Failure> {
     if !conversations::is_member(context.store, channel, member)? {
-        if context.has_guards() {
+        if context.has(Feature::MembershipCounts) {
             memberships::keep_counts(context.store, member)?;
         }
         memberships::add_member(context.store, channel, member)?;
-        if context.has_guards() {
+        if context.has(Feature::MembershipCounts) {
             context.store.put(keys::member(channel, member), encode(&context.at));
         }
         context.emit(Change::MemberAdded { channel: channel.clone(), member: member.clone() });

@@ -16,6 +16,7 @@ use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{Extras, Text, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
@@ -143,7 +144,7 @@ impl Operation for EditMessage {
             notes.extend(extras.map(|_| Note::HasExtras));
         };
         match &*self.extras {
-            ExtrasEdit::Keep if had_extras && context.has_guards() => {
+            ExtrasEdit::Keep if had_extras && context.has(Feature::EditsReplaceBlocks) => {
                 let rest = without_content(context.store.text(&key, Extras::new)?);
                 replace(context.store, rest);
             }

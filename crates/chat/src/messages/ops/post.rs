@@ -9,13 +9,11 @@ use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::model::Message;
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::notes::Note;
 use serde::{Deserialize, Serialize};
-
-/// From this cluster version on, the answer says whether a post created its channel.
-const FIRST_MESSAGES_SINCE: u16 = 9;
 
 /// The result of a post.
 pub struct PostedMessage {
@@ -75,7 +73,7 @@ impl Operation for Post {
             self.validate(context.store, context.user)?;
             if *create_channel && !channel.is_private() {
                 let (_, created) = channels::find_or_create(context, channel, context.user)?;
-                is_first = created && context.version >= FIRST_MESSAGES_SINCE;
+                is_first = created && context.has(Feature::FirstMessage);
             }
             // Never cache a private channel, because its members may change.
             if !channel.is_private() {

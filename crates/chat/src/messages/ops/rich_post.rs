@@ -2,7 +2,7 @@
 
 use crate::inbox::mentions;
 use crate::messages::ops::{Post, PostedMessage};
-use crate::request::context::{Context, GUARDS_SINCE};
+use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -10,6 +10,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{keys, notes};
 use crate::threads::{self, Visibility};
+use crate::types::feature::Feature;
 use crate::types::names::{Extras, UserName};
 use crate::types::notes::{File, Note};
 use crate::types::time::Timestamp;
@@ -98,7 +99,7 @@ impl Operation for RichPost {
     type Output = PostedMessage;
 
     fn content_since(&self) -> u16 {
-        if self.with.contains(&PostPart::Everyone) { GUARDS_SINCE } else { 0 }
+        if self.with.contains(&PostPart::Everyone) { Feature::Inbox.since() } else { 0 }
     }
 
     fn text_bytes(&self) -> usize {

@@ -11,7 +11,7 @@ use fastrand::Rng;
 use lockstep_chat::ops::draw::Targets;
 use lockstep_chat::request::right::Right;
 use lockstep_chat::table::kv::{Direction, KeyRange, Table, Visit};
-use lockstep_chat::{Applier, Authorizer, GUARDS_SINCE, Hints, Overlay, ReadKv, Result, Segment};
+use lockstep_chat::{Applier, Authorizer, Feature, Hints, Overlay, ReadKv, Result, Segment};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
@@ -128,10 +128,11 @@ fn run(seed: u64) -> BTreeSet<u8> {
     history.oracle.is_upgraded = true;
     for index in (0..200).map(Index) {
         if index.0 == upgrade_at {
-            (history.oracle.uploads.has_guards, history.oracle.inboxes.since) = (true, Some(index));
+            history.oracle.set_version(Feature::Inbox.since());
+            history.oracle.inboxes.since = Some(index);
             continue;
         }
-        let version = if index.0 > upgrade_at { GUARDS_SINCE } else { GUARDS_SINCE - 1 };
+        let version = if index.0 > upgrade_at { Feature::Inbox.since() } else { Feature::Inbox.since() - 1 };
         let entry = (0..rng.u8(1..5)).filter_map(|_| history.draw(&mut rng, &users, version)).collect();
         history.apply(index, version, entry);
         for user in &users {
