@@ -28,7 +28,7 @@ use crate::operator::OperatorCall;
 use crate::route;
 use crate::sim::disk;
 use crate::storage::{Storage, is_half_installed, scan};
-use crate::version::NEWEST;
+use crate::version::{FIRST, NEWEST};
 use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -271,15 +271,21 @@ impl World {
         self.operate(primary, life, OperatorCall::Remove { voter });
     }
 
-    /// A sixth of the runs end with the cluster version of the release before this one.
+    /// The version of an earlier release that needs an upgrade, each in turn.
+    fn earlier_version(&self) -> u16 {
+        let earlier_count = u64::from(NEWEST - FIRST - 1);
+        NEWEST - 1 - (self.plan.seed / 6 % earlier_count) as u16
+    }
+
+    /// A sixth of the runs end with the cluster version of an earlier release.
     fn last_version(&self) -> u16 {
-        if self.plan.seed % 6 == 4 { NEWEST - 1 } else { NEWEST }
+        if self.plan.seed % 6 == 4 { self.earlier_version() } else { NEWEST }
     }
 
     /// Another sixth pass through that version, and leave it in the last quarter of the faults.
     fn upgrade_target(&self) -> u16 {
         let is_early = self.now < self.plan.faults_end_us / 4 * 3;
-        if self.plan.seed % 6 == 1 && is_early { NEWEST - 1 } else { self.last_version() }
+        if self.plan.seed % 6 == 1 && is_early { self.earlier_version() } else { self.last_version() }
     }
 
     /// the operator asks the primary to raise the cluster version, until the log has the upgrade.
