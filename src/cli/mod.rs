@@ -1,4 +1,4 @@
-//! The command line, with one file for each command or group of related commands.
+//! The command line, with one folder for each group of commands.
 //!
 //! Most commands print through `lockstep_console::output`, so that a closed pipe or terminal does not end them halfway.
 //!
@@ -12,93 +12,28 @@
 #![cfg_attr(not(test), warn(clippy::print_stdout, clippy::print_stderr))]
 
 mod accounts;
-mod api;
-mod app;
-mod backup;
-mod channels;
-mod company;
-mod completions;
-mod conversations;
-mod demo;
-mod edit;
-mod export;
-mod health;
+mod chat;
+mod cluster;
+mod common;
+mod data;
 pub mod help;
-mod history;
-mod import;
-mod inbox;
-mod init;
-mod inspector;
-mod install;
-mod interruption;
-mod invitations;
-mod mail;
-mod manual;
-mod operator;
-mod post;
-mod private_channels;
-mod process;
-mod react;
-mod recover;
-mod replies;
-mod restore;
-mod search;
-mod serve;
-mod settings_file;
-mod sign_in;
-mod star;
-mod stars;
-mod status;
-mod tail;
-mod terminal;
-mod unit;
-mod verify;
-mod webhook;
-mod why;
+mod lab;
+mod server;
+mod shell;
 
+use accounts::{app, audit, auth, retain, token, user, webhook};
+use chat::{channels, conversations, edit, history, inbox, post, react, replies, search, star, stars, tail};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use cluster::{health, init, mail, members, process, recover, status, verify, why};
+use common::{Failure, block_on};
+use data::{backup, export, import, restore};
+use lab::{company, demo};
 use lockstep_console::output::{self, complain};
 use lockstep_lab::{bench, drill, sim};
-use lockstep_setup::random;
+use server::{install, serve};
+use shell::{completions, manual};
 use std::ffi::OsString;
 use std::process::ExitCode;
-
-/// The error of a command, as a sentence for people.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{text}")]
-pub struct Failure {
-    text: String,
-    exit_code: u8,
-}
-
-impl Failure {
-    fn new(text: impl Into<String>) -> Self {
-        Self { text: text.into(), exit_code: 1 }
-    }
-
-    /// A wrong or incomplete command line, which clap could not recognize.
-    fn usage(text: impl Into<String>) -> Self {
-        Self { text: text.into(), exit_code: 2 }
-    }
-}
-
-impl From<crate::settings::SettingsError> for Failure {
-    fn from(error: crate::settings::SettingsError) -> Self {
-        Self::new(error.to_string())
-    }
-}
-
-impl From<lockstep_lab::Failure> for Failure {
-    fn from(failure: lockstep_lab::Failure) -> Self {
-        Self::new(failure.to_string())
-    }
-}
-
-impl From<lockstep_console::NoSignals> for Failure {
-    fn from(error: lockstep_console::NoSignals) -> Self {
-        Self::new(error.to_string())
-    }
-}
 
 #[derive(Debug, Parser)]
 #[command(
@@ -143,17 +78,17 @@ enum Command {
     /// A data node is healthy even while its cluster has no quorum. A gateway is healthy if it can serve requests
     Health(health::Arguments),
     /// Remove a running or dead node from the cluster for good
-    Remove(operator::Remove),
+    Remove(members::Remove),
     /// Take a data node out of the view, before maintenance
-    Drain(operator::Drain),
+    Drain(members::Drain),
     /// Finish an upgrade, and refuse older programs from then on
-    Upgrade(operator::Upgrade),
+    Upgrade(members::Upgrade),
     /// Close the cluster, and set the rules for the sign-in
-    Auth(accounts::Auth),
+    Auth(auth::Auth),
     /// Manage users: add, list, disable, reset
-    User(accounts::User),
+    User(user::User),
     /// Manage the tokens of a user: create, list, revoke
-    Token(accounts::Token),
+    Token(token::Token),
     /// Create a URL to which programs post, such as build servers
     Webhook(webhook::Webhook),
     /// Manage apps: bots with commands, buttons and stored events
@@ -161,9 +96,9 @@ enum Command {
     /// Test the settings for mail
     Mail(mail::Arguments),
     /// Show sign-ins, and changes to users and tokens
-    Audit(accounts::Audit),
+    Audit(audit::Audit),
     /// Set for how many days a channel keeps its messages
-    Retain(accounts::Retain),
+    Retain(retain::Retain),
     /// Compare all replicas: exit code 0 equal, 1 different or unread
     Verify(verify::Arguments),
     /// Bring the messages of another program into the cluster
@@ -247,16 +182,16 @@ pub fn main() -> ExitCode {
         Command::Node(arguments) => process::node(&arguments),
         Command::Gateway(arguments) => process::gateway(&arguments),
         Command::Health(arguments) => health::run(&arguments),
-        Command::Remove(arguments) => operator::remove(&arguments),
-        Command::Drain(arguments) => operator::drain(&arguments),
-        Command::Upgrade(arguments) => operator::upgrade(&arguments),
-        Command::Auth(arguments) => accounts::auth(&arguments),
-        Command::User(arguments) => accounts::user(&arguments),
-        Command::Token(arguments) => accounts::token(&arguments),
+        Command::Remove(arguments) => members::remove(&arguments),
+        Command::Drain(arguments) => members::drain(&arguments),
+        Command::Upgrade(arguments) => members::upgrade(&arguments),
+        Command::Auth(arguments) => auth::auth(&arguments),
+        Command::User(arguments) => user::user(&arguments),
+        Command::Token(arguments) => token::token(&arguments),
         Command::Webhook(arguments) => webhook::run(&arguments),
         Command::App(arguments) => app::run(&arguments),
-        Command::Audit(arguments) => accounts::audit(&arguments),
-        Command::Retain(arguments) => accounts::retain(&arguments),
+        Command::Audit(arguments) => audit::audit(&arguments),
+        Command::Retain(arguments) => retain::retain(&arguments),
         Command::Verify(arguments) => block_on(verify::run(arguments)),
         Command::Import(arguments) => import::run(&arguments),
         Command::Export(arguments) => export::run(&arguments),
@@ -308,9 +243,4 @@ fn parse(typed: &[OsString]) -> Result<Command, clap::Error> {
         }
         post::read_again(typed).map(Command::Post).ok_or_else(|| post::refusal(typed, error))
     })
-}
-
-/// Runs one asynchronous command on this thread.
-fn block_on<T>(future: impl Future<Output = T>) -> T {
-    actix_rt::System::new().block_on(future)
 }

@@ -32,10 +32,11 @@ fn only_the_demo_the_company_and_the_list_of_commands_use_the_lab() {
     let users = sources(&src()).into_iter().filter(|(_, text)| text.contains("lockstep_lab"));
     let mut users: Vec<_> = users.map(|(path, _)| path.strip_prefix(src()).expect("in src").to_owned()).collect();
     users.sort();
-    // `mod.rs` hands `bench`, `drill` and `sim` to the lab.
+    // `mod.rs` hands `bench`, `drill` and `sim` to the lab, and `failure.rs` takes its errors.
     assert_eq!(
         users,
-        ["cli/company.rs", "cli/demo/earlier.rs", "cli/demo.rs", "cli/mod.rs"].map(PathBuf::from),
+        ["cli/common/failure.rs", "cli/lab/company.rs", "cli/lab/demo/earlier.rs", "cli/lab/demo.rs", "cli/mod.rs"]
+            .map(PathBuf::from),
         "use `lockstep_console`"
     );
 }

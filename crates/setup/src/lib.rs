@@ -2,7 +2,7 @@
 //!
 //! Reading order: [`folder`], [`authority`], [`flags`], [`plan`] (from flags to files), [`join`], and [`nightly`].
 //!
-//! Not here: the running process, and the calls to systemd (`src/cli/serve`).
+//! Not here: the running process, and the calls to systemd (`src/cli/server/serve`).
 
 pub mod authority;
 pub mod certificate;

@@ -1,0 +1,70 @@
+//! The behaviours that depend on the cluster version, each with the first version that has it.
+//!
+//! Entries of an earlier version apply as they always did, mistakes included. So a change to `apply` needs a line here.
+//! A whole new operation, read or attribute needs none: its list has the version.
+
+/// A behaviour of an existing operation that begins with a cluster version.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Feature {
+    /// Operations emit events for clients.
+    Events,
+    /// The answer to a post says whether it created its channel.
+    FirstMessage,
+    /// Operations obey `Operation::check_limits`, and no longer `Operation::check_rules_of_version_9`.
+    StoreLimits,
+    /// The audit trail keeps young entries beyond its usual length, and records retention and admissions.
+    FullAudit,
+    /// A password link ends with the role of the admin who made it.
+    LinkOwners,
+    /// A disabled account, or a new password link, ends the ways in through mail and single sign-on.
+    AccountRecovery,
+    /// Memberships have a time, and are counted for each user.
+    MembershipCounts,
+    /// Channels record when they got their names, and a removed one keeps its record.
+    ChannelNames,
+    /// The event of a changed channel says what has changed.
+    ChannelEdits,
+    /// A file takes its room part by part, and unattached files are limited for each user.
+    UploadLimits,
+    /// A file can belong to an account.
+    Pictures,
+    /// Mentions, direct messages and `@channel` reach the inbox.
+    Inbox,
+    /// An edit of a message's text removes the blocks that showed the old text.
+    EditsReplaceBlocks,
+    /// The events of an entry say how many entries with shared events came before.
+    SharedEntryCount,
+    /// The store records which messages an entry changed, so that the search index can follow.
+    SearchRevisions,
+}
+
+impl Feature {
+    /// The first cluster version with this feature.
+    pub const fn since(self) -> u16 {
+        match self {
+            Self::Events | Self::FirstMessage => 9,
+            Self::StoreLimits
+            | Self::FullAudit
+            | Self::LinkOwners
+            | Self::AccountRecovery
+            | Self::MembershipCounts
+            | Self::ChannelNames
+            | Self::ChannelEdits
+            | Self::UploadLimits
+            | Self::Pictures
+            | Self::Inbox
+            | Self::EditsReplaceBlocks
+            | Self::SharedEntryCount
+            | Self::SearchRevisions => 10,
+        }
+    }
+
+    pub const fn is_in(self, version: u16) -> bool {
+        version >= self.since()
+    }
+
+    /// Whether an upgrade between these versions turns the feature on.
+    pub const fn begins_between(self, from: u16, to: u16) -> bool {
+        !self.is_in(from) && self.is_in(to)
+    }
+}

@@ -1,0 +1,222 @@
+//! `lockstep app`: manages apps, for operators. An address that an operator gives may be private.
+
+use super::target::{Output, Target};
+use crate::cli::common::calls::refusal;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::{field, moment, print};
+use crate::cli::common::{Failure, block_on};
+use clap::{Args, Subcommand};
+use lockstep_console::output::complain;
+use lockstep_protocol::feed::Position;
+use lockstep_protocol::operation::{Answer, AppChange, AppSecrets, ChangeApp, ReadAccess, ReadApps, UserName};
+use lockstep_slack::apps::admin::AppJson;
+use lockstep_slack::apps::app::{App as KnownApp, Credentials};
+use lockstep_slack::apps::manifest::Draft;
+use lockstep_slack::apps::settings::{Command, Settings};
+use serde_json::{Value, json};
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct App {
+    #[command(subcommand)]
+    what: AppCommand,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, Subcommand)]
+enum AppCommand {
+    /// Add an app with its bot, and print its secrets once, as variables for its environment
+    #[command(alias = "create")]
+    Add {
+        /// The bot's handle. The default follows from the manifest
+        #[arg(required_unless_present = "manifest")]
+        name: Option<String>,
+        #[command(flatten)]
+        flags: Flags,
+    },
+    /// List the apps, and why events wait
+    List,
+    /// Change the settings of an app
+    Change {
+        #[command(flatten)]
+        app: Named,
+        #[command(flatten)]
+        flags: Flags,
+    },
+    /// Allow the current addresses of an app, although they are private or have no TLS
+    Allow(Named),
+    /// Replace the tokens and the signing secret of an app, and print the new ones
+    Renew(Named),
+    /// Remove an app, and revoke its tokens. Its messages stay
+    Remove(Named),
+}
+
+#[derive(Debug, Args)]
+struct Named {
+    /// The app's name
+    name: String,
+}
+
+#[derive(Debug, Args)]
+struct Flags {
+    /// A Slack app manifest, in JSON or YAML. The other flags take precedence
+    #[arg(long, value_name = "FILE")]
+    manifest: Option<PathBuf>,
+    /// The name that people see
+    #[arg(long)]
+    title: Option<String>,
+    /// The address for all signed requests
+    #[arg(long)]
+    url: Option<String>,
+    /// Use Socket Mode. This is the default without an address
+    #[arg(long, conflicts_with = "url")]
+    socket: bool,
+    /// A command, such as /deploy. Repeat it to name all commands
+    #[arg(long)]
+    command: Vec<String>,
+    /// An event, such as app_mention. Repeat it to name all events. Without it or a manifest, a new app gets all
+    #[arg(long)]
+    event: Vec<String>,
+    /// Send no events, for an app that only has commands
+    #[arg(long, conflicts_with = "event")]
+    no_events: bool,
+}
+
+impl Flags {
+    fn draft(&self, settings: Settings) -> Result<Draft, Failure> {
+        let text = |path: &PathBuf| {
+            std::fs::read_to_string(path)
+                .map_err(|error| Failure::new(format!("cannot read {}: {error}", path.display())))
+        };
+        let mut draft = match &self.manifest {
+            Some(path) => Draft::of_manifest(&text(path)?)?,
+            None => Draft { settings, ..Draft::default() },
+        };
+        let settings = &mut draft.settings;
+        self.title.iter().for_each(|title| settings.title.clone_from(title));
+        if !self.command.is_empty() {
+            let known = |name: &String| settings.commands.iter().find(|one| one.command == *name).cloned();
+            let command = |name| known(name).unwrap_or(Command { command: name.clone(), ..Command::default() });
+            settings.commands = self.command.iter().map(command).collect();
+        }
+        if self.no_events || !self.event.is_empty() {
+            settings.events = Some(self.event.clone());
+        }
+        if self.socket || self.url.is_some() {
+            settings.set_url(self.url.clone());
+        }
+        draft.warnings.extend(draft.settings.warning());
+        draft.warnings.iter().for_each(|warning| complain(format_args!("lockstep: {warning}")));
+        Ok(draft)
+    }
+
+    /// An address that an admin has set stays as it is.
+    async fn allow_own_urls(&self, operator: &Operator, name: &UserName, settings: &Settings) {
+        let are_own = settings.url.is_some() && (self.url.is_some() || self.manifest.is_some());
+        if are_own && let Err(failure) = allow(operator, name, settings).await {
+            complain(format_args!("lockstep: a private address still needs `lockstep app allow {name}`: {failure}"));
+        }
+    }
+}
+
+impl Named {
+    async fn find(&self, operator: &Operator) -> Result<(UserName, Settings), Failure> {
+        let name = UserName::new(self.name.trim_start_matches('@'))?;
+        let found = operator.read(ReadApps::Named(name.clone())).await?.pop();
+        let found = found
+            .ok_or_else(|| Failure::new(format!("there is no app {name}; `lockstep app list` shows the names")))?;
+        Ok((name, KnownApp::from(found.record).settings))
+    }
+}
+
+pub fn run(App { what, target }: &App) -> Result<ExitCode, Failure> {
+    let (answer, lines) = block_on(async {
+        let operator = &target.operator()?;
+        match what {
+            AppCommand::Add { name, flags } => add(operator, name.as_deref(), flags).await,
+            AppCommand::List => {
+                let all = Vec::from_iter(
+                    operator.read(ReadApps::All).await?.into_iter().map(|app| json!(AppJson::from(app))),
+                );
+                Ok((json!({ "apps": all }), all.iter().map(line).collect()))
+            }
+            AppCommand::Change { app, flags } => {
+                let (name, old) = app.find(operator).await?;
+                let settings = flags.draft(old)?.settings;
+                let output =
+                    change(operator, &name, AppChange::Set(settings.clone().stored(&name)?), "is changed").await?;
+                flags.allow_own_urls(operator, &name, &settings).await;
+                Ok(output)
+            }
+            AppCommand::Allow(app) => {
+                let (name, settings) = app.find(operator).await?;
+                allow(operator, &name, &settings).await
+            }
+            AppCommand::Renew(app) => with_secrets(operator, &app.find(operator).await?.0, AppChange::Renew).await,
+            AppCommand::Remove(app) => {
+                change(operator, &app.find(operator).await?.0, AppChange::Remove, "is removed").await
+            }
+        }
+    })?;
+    print(target.json, &answer, lines);
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn change(operator: &Operator, name: &UserName, change: AppChange, result: &str) -> Result<Output, Failure> {
+    operator.write(ChangeApp { name: name.clone(), change: change.into() }).await?;
+    Ok((json!({ "name": name }), vec![format!("{name} {result}")]))
+}
+
+async fn allow(operator: &Operator, name: &UserName, settings: &Settings) -> Result<Output, Failure> {
+    let urls = Vec::from_iter(settings.urls().cloned());
+    if urls.is_empty() {
+        return Err(Failure::new(format!("{name} uses Socket Mode, so it has no address to allow")));
+    }
+    let result = format!("gets requests at {urls:?}");
+    change(operator, name, AppChange::Allow(urls), &result).await
+}
+
+async fn add(operator: &Operator, name: Option<&str>, flags: &Flags) -> Result<Output, Failure> {
+    let draft = flags.draft(Settings::default())?;
+    let name = draft.name(name)?;
+    let settings = draft.settings.clone().stored(&name)?;
+    let position = match operator.ask(ReadAccess.into()).await? {
+        Answer::Read(_, receipt) => Position::after_entry(receipt.view, receipt.index).to_string(),
+        answer => return Err(refusal(answer)),
+    };
+    let output = with_secrets(operator, &name, |secrets| AppChange::Add { settings, secrets, position }).await?;
+    flags.allow_own_urls(operator, &name, &draft.settings).await;
+    Ok(output)
+}
+
+async fn with_secrets(
+    operator: &Operator,
+    name: &UserName,
+    make: impl FnOnce(AppSecrets) -> AppChange,
+) -> Result<Output, Failure> {
+    let (shown, secrets) =
+        Credentials::generate(&operator.url_for_links().await).map_err(|error| Failure::new(error.detail()))?;
+    operator.write(ChangeApp { name: name.clone(), change: make(secrets).into() }).await?;
+    let mut answer = json!(shown);
+    answer["name"] = json!(name);
+    let names = ["bot_token", "app_token", "signing_secret", "verification_token", "api_url"];
+    let lines = names.map(|name| format!("SLACK_{}={}", name.to_uppercase(), field(&answer, name)));
+    Ok((answer, lines.into()))
+}
+
+fn line(app: &Value) -> String {
+    let (settings, trouble) = (&app["settings"], &app["trouble"]);
+    let way = if settings["url"].is_null() { "Socket Mode".to_owned() } else { field(settings, "url") };
+    let mut parts = vec![field(app, "name"), way];
+    parts.extend(settings["events_url"].is_string().then(|| format!("(events: {})", field(settings, "events_url"))));
+    parts.extend(settings["commands"].as_array().into_iter().flatten().map(|command| field(command, "command")));
+    parts.extend(trouble["at"].as_str().map(|at| format!("FAILS since {}: {}", moment(at), field(trouble, "cause"))));
+    parts.extend(app["gap_at"].as_str().map(|at| format!("(missed events before {})", moment(at))));
+    let given_up = &app["given_up"];
+    parts.extend(given_up["at"].as_str().map(|at| {
+        format!("(events given up: {}, the last at {}: {})", given_up["count"], moment(at), field(given_up, "cause"))
+    }));
+    parts.join("  ")
+}

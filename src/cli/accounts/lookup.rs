@@ -1,0 +1,53 @@
+//! Finds the account that an operator means.
+
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use lockstep_api::parse::names::page_of_account;
+use lockstep_protocol::operation::{Account, PAGE_MAX, Profile, ReadAccounts, UserName};
+
+/// The account that an operator means. `Bob` means `bob`, unless both exist.
+pub async fn account(operator: &Operator, handle: &str) -> Result<Account, Failure> {
+    let typed = named(handle)?;
+    if let Some(account) = find_account(operator, &typed).await? {
+        return Ok(account);
+    }
+    // The store has no index that ignores case.
+    let mut all = all_profiles(operator).await?.into_iter().map(|profile| profile.account);
+    all.find(|one| one.user.as_str().eq_ignore_ascii_case(typed.as_str()))
+        .ok_or_else(|| Failure::new(format!("there is no user {typed}; `lockstep user list` shows the handles")))
+}
+
+pub async fn active(operator: &Operator, handle: &str) -> Result<UserName, Failure> {
+    let Account { user, is_disabled, .. } = account(operator, handle).await?;
+    match is_disabled {
+        true => Err(Failure::new(format!(
+            "{user} is disabled; `lockstep user reset {user}` makes the account active again"
+        ))),
+        false => Ok(user),
+    }
+}
+
+fn named(handle: &str) -> Result<UserName, Failure> {
+    Ok(UserName::new(handle.trim_start_matches('@'))?)
+}
+
+pub async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, Failure> {
+    let mut all: Vec<Profile> = Vec::new();
+    loop {
+        let after = all.last().map(|last| last.account.user.clone());
+        let page = operator.read(ReadAccounts { limit: PAGE_MAX, after }).await?;
+        all.extend(page.profiles);
+        if !page.has_more {
+            return Ok(all);
+        }
+    }
+}
+
+async fn find_account(operator: &Operator, user: &UserName) -> Result<Option<Account>, Failure> {
+    let page = operator.read(page_of_account(user)).await?;
+    Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *user))
+}
+
+pub async fn is_known(operator: &Operator, user: &UserName) -> Result<bool, Failure> {
+    Ok(find_account(operator, user).await?.is_some())
+}

@@ -1,0 +1,127 @@
+//! The private channels, as operators see them: titles and members, never messages.
+
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::safe;
+use lockstep_api::parse::names;
+use lockstep_protocol::operation::{
+    ChannelName, Conversation, Details, Label, ReadChannel, ReadChannelKey, ReadPrivateChannels, UserName,
+};
+use serde_json::{Value, json};
+
+/// All private channels, each with its first members who are not disabled. `None` before cluster version 10.
+pub async fn all(operator: &Operator) -> Result<Option<Vec<Conversation>>, Failure> {
+    let mut all: Vec<Conversation> = Vec::new();
+    loop {
+        let after = all.last().map(|last| last.channel.name.clone());
+        match operator.try_read(ReadPrivateChannels { after }).await? {
+            Some(page) if !page.is_empty() => all.extend(page.into_iter().map(|listed| listed.conversation)),
+            found => return Ok(found.map(|_| all)),
+        }
+    }
+}
+
+fn title(listed: &Conversation) -> &str {
+    listed.details.title.as_ref().map_or("", Label::as_str)
+}
+
+pub fn json(listed: &Conversation) -> Value {
+    json!({
+        "name": listed.channel.name.as_str(),
+        "title": title(listed),
+        "created_by": listed.channel.created_by.as_str(),
+        "active_members": listed.members.iter().map(UserName::as_str).collect::<Vec<_>>(),
+    })
+}
+
+pub fn line(listed: &Conversation) -> String {
+    Candidate::from(listed).line()
+}
+
+/// A channel that an operator may mean, from the running cluster or from a copy of its store.
+pub struct Candidate<'a> {
+    pub name: &'a ChannelName,
+    pub details: &'a Details,
+    pub members: &'a [UserName],
+}
+
+impl<'a> From<&'a Conversation> for Candidate<'a> {
+    fn from(listed: &'a Conversation) -> Self {
+        Self { name: &listed.channel.name, details: &listed.details, members: &listed.members }
+    }
+}
+
+impl Candidate<'_> {
+    fn line(&self) -> String {
+        let members: Vec<_> = self.members.iter().map(|member| format!("@{member}")).collect();
+        let members = if members.is_empty() { "no active member".to_owned() } else { members.join(" ") };
+        format!("{}  {}  {members}", self.name, safe(self.details.title.as_ref().map_or("", Label::as_str)))
+    }
+}
+
+/// The channel of the running cluster that an operator means. See [`choose`].
+pub async fn find(operator: &Operator, typed: &str) -> Result<Option<ChannelName>, Failure> {
+    let named = match name_in(typed) {
+        Some(name) if name.is_private() => return Ok(Some(name)),
+        Some(name) => {
+            let key = operator.try_read(ReadChannelKey { name: name.clone() }).await?.map_or(name, |found| found.key);
+            operator.try_read(ReadChannel { channel: key.clone() }).await?.map(|_| key)
+        }
+        None => None,
+    };
+    choose(typed, named, all(operator).await?.unwrap_or_default().iter().map(Candidate::from))
+}
+
+/// The typed text as the name of a channel, if it has that form.
+pub fn name_in(typed: &str) -> Option<ChannelName> {
+    names::channel(typed.trim().trim_start_matches('#')).ok()
+}
+
+/// Chooses between the existing channel that is `named` so, and the private channels with the typed title. Refuses if
+/// several fit. A generated name is never ambiguous, and a leading `#` prefers the public channel.
+pub fn choose<'a>(
+    typed: &str,
+    named: Option<ChannelName>,
+    known: impl Iterator<Item = Candidate<'a>>,
+) -> Result<Option<ChannelName>, Failure> {
+    if named.as_ref().is_some_and(|name| name.is_private() || typed.trim().starts_with('#')) {
+        return Ok(named);
+    }
+    let wanted = typed.trim().trim_start_matches('#').to_lowercase();
+    let has_title =
+        |one: &Candidate<'_>| one.details.title.as_ref().is_some_and(|title| title.as_str().to_lowercase() == wanted);
+    let titled: Vec<_> = known.filter(|one| one.name.is_private() && has_title(one)).collect();
+    let lines = titled.iter().map(Candidate::line).collect::<Vec<_>>().join("\n");
+    match (named, &titled[..]) {
+        (named, []) => Ok(named),
+        (None, [one]) => Ok(Some(one.name.clone())),
+        (None, _) => Err(Failure::new(format!(
+            "several private channels have this title; give the generated name of one:\n{lines}"
+        ))),
+        (Some(public), _) => Err(Failure::new(format!(
+            "a public and a private channel have this name. Write '#{public}' with the quotes for the public one, or \
+             give the generated name of a private one:\n{lines}"
+        ))),
+    }
+}
+
+/// Like `find`, for a channel that must exist.
+pub async fn named(operator: &Operator, typed: &str) -> Result<ChannelName, Failure> {
+    let lists = "`lockstep channels` lists the public ones, and `lockstep user channels` the private ones";
+    find(operator, typed).await?.ok_or_else(|| Failure::new(format!("there is no channel {}; {lists}", safe(typed))))
+}
+
+/// The channels that need attention because this user is disabled, each with the reason.
+pub fn left_behind<'a>(before: &'a [Conversation], user: &UserName) -> Vec<(&'a Conversation, &'static str)> {
+    let reason = |listed: &Conversation| match &listed.members[..] {
+        [last] if last == user => Some("has lost its last member; `lockstep user admit` adds one"),
+        [] => None,
+        _ => (listed.channel.created_by == *user)
+            .then_some("has lost its creator; only an admin who is a member can remove others"),
+    };
+    before.iter().filter_map(|listed| Some((listed, reason(listed)?))).collect()
+}
+
+pub fn warning(listed: &Conversation, reason: &str) -> String {
+    format!("the private channel {} ({}) {reason}", safe(title(listed)), listed.channel.name)
+}

@@ -1,0 +1,165 @@
+//! The commands of `lockstep auth` for single sign-on and the second factor. They need no gateway and no provider.
+
+use super::target::{Output, Target};
+use crate::cli::common::Failure;
+use crate::cli::common::terminal::safe;
+use clap::{Args, Subcommand};
+use lockstep_api::parse::names;
+use lockstep_api::v1::sign_in::sign_in_rules::RulesJson;
+use lockstep_api::v1::sign_in::single_sign_on::{CALLBACK, discover};
+use lockstep_console::output::complain;
+use lockstep_console::typed_path;
+use lockstep_outgoing::openid::issuer_url;
+use lockstep_protocol::operation::{ChangeSignIn, Concealed, Label, PasswordUse, Provider, ReadSignIn, SignInRules};
+use serde_json::json;
+use std::io::Read as _;
+use std::path::{Path, PathBuf};
+
+const SECRET_BYTES_MAX: u64 = 4_096;
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Show the rules for the sign-in, and the redirect address for a provider
+    Show,
+    /// Set up single sign-on with OpenID Connect. It replaces all earlier values
+    Sso(Box<Sso>),
+    /// End single sign-on, and switch passwords on
+    SsoOff,
+    /// Choose the users who may sign in with a password
+    Passwords {
+        /// Everybody, only admins, or nobody
+        #[arg(value_parser = PasswordUse::ALL.map(PasswordUse::name))]
+        rule: String,
+    },
+    /// Choose whether a password needs a one-time code
+    SecondFactor {
+        /// `required` signs out all users who have a password and no second factor
+        #[arg(value_parser = ["required", "optional"])]
+        rule: String,
+    },
+}
+
+#[derive(Debug, Args)]
+pub struct Sso {
+    /// The provider's issuer, such as `https://accounts.google.com`
+    issuer: String,
+    /// The id that the provider gave to Lockstep
+    #[arg(long, value_name = "ID", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    client_id: String,
+    /// A file with the client's secret. It is read only now
+    #[arg(long, value_name = "FILE", value_parser = typed_path())]
+    client_secret_file: PathBuf,
+    /// The provider's name on the button. The default is its host
+    #[arg(long)]
+    name: Option<String>,
+    /// Allow people with a verified address of this domain. It can be repeated
+    #[arg(long, value_delimiter = ',', value_parser = domain)]
+    domain: Vec<String>,
+    /// Allow the members of this group. It can be repeated
+    #[arg(long)]
+    group: Vec<String>,
+    /// Allow every user of the provider. Never use it with a public provider
+    #[arg(long, conflicts_with_all = ["domain", "group"])]
+    anyone: bool,
+    /// The claim that lists a person's groups
+    #[arg(long, value_name = "CLAIM", default_value = "groups")]
+    groups_claim: String,
+    /// A scope beside openid, email and profile. It can be repeated
+    #[arg(long)]
+    scope: Vec<String>,
+    /// Count an address as verified if the provider does not say. Its users must be unable to change theirs
+    #[arg(long)]
+    trust_addresses: bool,
+    /// Do not contact the provider from this machine
+    #[arg(long)]
+    unchecked: bool,
+}
+
+fn domain(text: &str) -> Result<String, &'static str> {
+    let address = names::email(&format!("a@{}", text.trim().trim_start_matches('@')));
+    address.map(|address| address.as_str().replacen("a@", "", 1)).map_err(|_| "must be a domain such as example.com")
+}
+
+fn secret(path: &Path) -> Result<String, Failure> {
+    let failure = |reason: &str| Failure::new(format!("--client-secret-file {}: {reason}", path.display()));
+    let text = std::fs::File::open(path).and_then(|file| std::io::read_to_string(file.take(SECRET_BYTES_MAX)));
+    let text = text.map_err(|error| failure(&error.to_string()))?;
+    let secret = text.trim_start_matches('\u{feff}').trim();
+    let is_secret = secret.lines().count() == 1 && (text.len() as u64) < SECRET_BYTES_MAX && !secret.starts_with("{\"");
+    is_secret.then(|| secret.to_owned()).ok_or_else(|| failure("must hold only the secret, as one line below 4 KiB"))
+}
+
+async fn provider(sso: &Sso, target: &Target) -> Result<Provider, Failure> {
+    let issuer = sso.issuer.trim().trim_end_matches("/.well-known/openid-configuration");
+    let url = issuer_url(issuer).map_err(|fault| Failure::new(fault.to_string()))?;
+    let provider = Provider {
+        name: Label::new(sso.name.as_deref().or(url.host_str()).unwrap_or_default())?,
+        issuer: issuer.to_owned(),
+        client_id: sso.client_id.trim().to_owned(),
+        client_secret: Concealed(secret(&sso.client_secret_file)?),
+        scopes: sso.scope.clone(),
+        domains: sso.domain.clone(),
+        groups: sso.group.clone(),
+        groups_claim: sso.groups_claim.clone(),
+        allows_anyone: sso.anyone,
+        trusts_addresses: sso.trust_addresses,
+    };
+    if !sso.unchecked {
+        let next = "Nothing is changed. Correct the issuer, or add --unchecked if only the gateways can reach it";
+        let found = discover(&target.settings()?.outgoing()?.policy, &provider).await;
+        found.map_err(|fault| Failure::new(format!("{fault}. {next}")))?;
+    }
+    Ok(provider)
+}
+
+fn shown(rules: &SignInRules, redirect: &str) -> Output {
+    let (mut answer, mut sso) = (json!(RulesJson::from(rules)), vec!["single sign-on:   off".to_owned()]);
+    answer["redirect_uri"] = json!(redirect);
+    if let Some(Provider { name, issuer, client_id, domains, groups, allows_anyone, .. }) = &rules.provider {
+        answer["sso"] = json!({
+            "issuer": issuer, "client_id": client_id, "domains": domains, "groups": groups, "anyone": allows_anyone,
+        });
+        let mut allowed = vec![if *allows_anyone { "anyone" } else { "invited people" }.to_owned()];
+        allowed.extend(domains.iter().map(|domain| format!("@{domain}")));
+        allowed.extend(groups.iter().map(|group| format!("group {group}")));
+        sso[0] = format!("single sign-on:   {name}, at {issuer}, as the client {client_id}");
+        sso.push(format!("allowed:          {}", allowed.join(", ")));
+    }
+    let rest = [
+        format!("redirect address: {redirect}"),
+        format!("passwords:        {}", rules.passwords.name()),
+        format!("second factor:    {}", if rules.requires_factor { "required" } else { "optional" }),
+    ];
+    (answer, sso.iter().chain(&rest).map(|line| safe(line)).collect())
+}
+
+pub async fn run(command: &Command, target: &Target) -> Result<Output, Failure> {
+    let operator = &target.operator()?;
+    if !operator.is_closed().await? {
+        return Err(Failure::new("the cluster is open, so nobody must sign in; close it with `lockstep auth on`"));
+    }
+    let change = match command {
+        Command::Show => None,
+        Command::Sso(sso) => Some(ChangeSignIn::Provider(Some(provider(sso, target).await?.into()))),
+        Command::SsoOff => Some(ChangeSignIn::Provider(None)),
+        Command::Passwords { rule } => PasswordUse::named(rule).map(ChangeSignIn::Passwords),
+        Command::SecondFactor { rule } => Some(ChangeSignIn::RequiresFactor(rule == "required")),
+    };
+    // Some providers give a person another id for each client.
+    let client =
+        |rules: &SignInRules| rules.provider.as_ref().map(|one| format!("{} at {}", one.client_id, one.issuer));
+    let client_before = client(&operator.read(ReadSignIn::Rules).await?.rules);
+    if let Some(change) = change {
+        operator.write(change).await?;
+    }
+    let redirect = format!("{}{CALLBACK}", operator.url_for_links().await.trim_end_matches('/'));
+    let rules = operator.read(ReadSignIn::Rules).await?.rules;
+    if let Some(before) = client_before.filter(|before| client(&rules).as_ref() != Some(before)) {
+        complain(format_args!(
+            "warning: people who signed in only through the client {} may now be locked out. Give each a link with \
+             `lockstep user reset HANDLE --mail`, or set that client again",
+            safe(&before)
+        ));
+    }
+    Ok(shown(&rules, &redirect))
+}

@@ -1,0 +1,96 @@
+//! `lockstep token`: the tokens of programs.
+
+use super::lines::{rows, seen};
+use super::lookup::active;
+use super::target::Target;
+use crate::cli::common::terminal::{field, moment, print};
+use crate::cli::common::{Failure, block_on};
+use clap::{Args, Subcommand, ValueEnum};
+use lockstep_api::guards::secrets;
+use lockstep_api::v1::tokens::TokenList;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{CreateToken, Label, ReadTokens, RevokeToken, Scope, TokenKind};
+use serde_json::{Value, json};
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct Token {
+    #[command(subcommand)]
+    what: TokenCommand,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum ScopeName {
+    /// All permissions of the user
+    All,
+    /// Only to read
+    Read,
+    /// Only to post
+    Post,
+}
+
+#[derive(Debug, Subcommand)]
+enum TokenCommand {
+    /// Create a token for a program, and print it. It is shown once
+    Create {
+        /// The user that the program acts for
+        handle: String,
+        /// A name for the program
+        name: String,
+        /// The permissions of the token
+        #[arg(long, value_enum, default_value = "all")]
+        scope: ScopeName,
+    },
+    /// List the tokens of a user
+    List {
+        /// The user
+        handle: String,
+    },
+    /// Revoke a token: it is refused at once, at every gateway
+    Revoke {
+        /// The user
+        handle: String,
+        /// The token's id, as `list` shows it
+        id: String,
+    },
+}
+
+pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
+    let Token { what, target } = arguments;
+    match what {
+        TokenCommand::Create { handle, name, scope } => {
+            let scope = match scope {
+                ScopeName::All => Scope::All,
+                ScopeName::Read => Scope::Read,
+                ScopeName::Post => Scope::Post,
+            };
+            let secret = secrets::generate_token().map_err(|error| Failure::new(error.to_string()))?;
+            let kind = TokenKind::Program { name: Label::new(name)?, scope };
+            let id = target.write(CreateToken {
+                user: block_on(async { active(&target.operator()?, handle).await })?,
+                token: secrets::hash(&secret).into(),
+                kind: kind.into(),
+            })?;
+            print(target.json, &json!({ "id": id.to_string(), "token": secret }), [secret.clone()]);
+        }
+        TokenCommand::List { handle } => {
+            let page = json!(target.read(ReadTokens { user: target.user(handle)? })?.iter().collect::<TokenList<'_>>());
+            print(target.json, &page, rows(&page["tokens"], token_line));
+        }
+        TokenCommand::Revoke { handle, id } => {
+            let token = Timestamp::parse(id).map_err(|reason| Failure::new(format!("{id}: {reason}")))?;
+            target.write(RevokeToken { user: target.user(handle)?, id: token })?;
+            print(target.json, &json!({ "id": id, "revoked": true }), [format!("token {id} is revoked")]);
+        }
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+fn token_line(token: &Value) -> String {
+    let used = seen("last used", &token["used_at"]);
+    let named = [field(token, "kind"), field(token, "scope"), field(token, "name"), used];
+    let named: Vec<_> = named.into_iter().filter(|text| !text.is_empty()).collect();
+    format!("{}  {}  {}", moment(&field(token, "created_at")), field(token, "id"), named.join("  "))
+}

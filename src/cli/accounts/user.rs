@@ -1,0 +1,202 @@
+//! `lockstep user`: adds, lists, changes and disables accounts.
+
+use super::invitations::{Link, add_bot, add_user, set_email};
+use super::lines::{rows, seen};
+use super::lookup::{account, active, all_profiles};
+use super::private_channels;
+use super::target::{Output, Target};
+use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::{field, moment, print};
+use crate::cli::common::{Failure, block_on};
+use clap::{Args, Subcommand};
+use lockstep_api::parse::names;
+use lockstep_api::v1::users::UserList;
+use lockstep_protocol::operation::{
+    AccountPage, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, DisableUser, FactorChange, Label,
+    OperationError, UserChange, UserName,
+};
+use serde_json::{Value, json};
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct User {
+    #[command(subcommand)]
+    what: UserCommand,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, Subcommand)]
+enum UserCommand {
+    /// Add a user, and print the link for the first password
+    Add {
+        /// The handle, such as ada. It cannot be changed
+        handle: String,
+        /// Let the user manage users and tokens
+        #[arg(long)]
+        admin: bool,
+        /// The account is for a program. It gets no password; give it a token with `lockstep token create`
+        #[arg(long, conflicts_with = "email")]
+        bot: bool,
+        /// The handle is a name that was used before there were accounts, and may have another form
+        #[arg(long)]
+        earlier: bool,
+        /// The name that people see, in any script
+        #[arg(long, value_name = "NAME")]
+        display_name: Option<String>,
+        /// The user's address. It counts as confirmed, and the link is mailed there
+        #[arg(long, value_name = "ADDRESS")]
+        email: Option<String>,
+    },
+    /// List the users
+    List,
+    /// Disable a user until `reset`, and end all sessions. Messages stay
+    Disable {
+        /// The handle
+        handle: String,
+    },
+    /// Print a link for a new password. A disabled user is active again
+    Reset {
+        /// The handle
+        handle: String,
+        /// Also mail the link to the user's address
+        #[arg(long)]
+        mail: bool,
+    },
+    /// Remove a user's second factor, and end the user's sessions
+    ResetSecondFactor {
+        /// The handle
+        handle: String,
+    },
+    /// Change a user's display name or address, or make the user an admin
+    #[command(group(clap::ArgGroup::new("change").required(true)))]
+    Change {
+        /// The handle
+        handle: String,
+        /// The name that people see, in any script. An empty text takes it away
+        #[arg(long, value_name = "NAME", group = "change")]
+        display_name: Option<String>,
+        /// The user's address. It counts as confirmed. An empty text takes it away
+        #[arg(long, value_name = "ADDRESS", group = "change")]
+        email: Option<String>,
+        /// Whether the user manages users and tokens
+        #[arg(long, value_name = "BOOL", group = "change", action = clap::ArgAction::Set)]
+        admin: Option<bool>,
+    },
+    /// Add a user to a private channel from outside, for instance when all members have left
+    Admit {
+        /// The handle
+        handle: String,
+        /// The channel's title, or its generated name, as `user channels` shows them
+        channel: String,
+    },
+    /// List the private channels, each with up to 20 of its active members
+    Channels,
+}
+
+pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
+    let User { what, target } = arguments;
+    let (name, address) = match what {
+        UserCommand::Add { display_name, email, .. } | UserCommand::Change { display_name, email, .. } => {
+            let email = email.as_deref().filter(|text| !text.trim().is_empty());
+            (label(display_name.as_deref())?, email.map(names::email).transpose()?)
+        }
+        _ => (None, None),
+    };
+    let (answer, lines) = block_on(async {
+        let operator = &target.operator()?;
+        match what {
+            UserCommand::Add { handle, admin, earlier, bot, .. } => {
+                let handle = handle.trim_start_matches('@');
+                let user = if *earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
+                if *bot {
+                    return add_bot(operator, (user, *admin), name).await;
+                }
+                add_user(operator, (user, *admin), (name, address)).await
+            }
+            UserCommand::Reset { handle, mail } => {
+                let user = account(operator, handle).await?.user;
+                let create = |link| CreatePasswordLink { user: user.clone(), link };
+                Ok(Link::create(operator, &user, create).await?.finish(operator, *mail).await)
+            }
+            UserCommand::Disable { handle } => disable_user(operator, account(operator, handle).await?.user).await,
+            UserCommand::ResetSecondFactor { handle } => reset_factor(operator, active(operator, handle).await?).await,
+            UserCommand::Change { handle, admin, email, .. } => {
+                // A disabled user can lose the admin role, because the account may be enabled again.
+                let user = if *admin == Some(false) {
+                    account(operator, handle).await?.user
+                } else {
+                    active(operator, handle).await?
+                };
+                let change = admin.map_or(UserChange::DisplayName(name), UserChange::Admin).into();
+                match email {
+                    Some(_) => operator.write(set_email(&user, address)).await?,
+                    None => operator.write(ChangeUser { user: user.clone(), change }).await?,
+                };
+                let links = email.as_ref().map_or(
+                    "",
+                    |_| ". Links sent to an earlier address have ended; `lockstep user reset` makes a new one",
+                );
+                Ok((json!({ "handle": user.as_str() }), vec![format!("{user} is changed{links}")]))
+            }
+            UserCommand::Admit { handle, channel } => {
+                let (member, channel) =
+                    (active(operator, handle).await?, private_channels::named(operator, channel).await?);
+                operator.write(AddMemberAsOperator { channel: channel.clone(), member: member.clone() }).await?;
+                let answer = json!({ "handle": member.as_str(), "channel": channel.as_str() });
+                Ok((answer, vec![format!("{member} is a member of {channel}")]))
+            }
+            UserCommand::Channels => {
+                let all = private_channels::all(operator).await?;
+                let all = all.ok_or_else(|| Failure::new(OperationError::UpgradeUnfinished.to_string()))?;
+                let answer = json!({ "channels": all.iter().map(private_channels::json).collect::<Vec<_>>() });
+                Ok((answer, all.iter().map(private_channels::line).collect()))
+            }
+            UserCommand::List => {
+                let profiles = all_profiles(operator).await?;
+                let page = json!(UserList::from(&AccountPage { profiles, has_more: false }));
+                let lines = rows(&page["users"], user_line);
+                Ok((page, lines))
+            }
+        }
+    })?;
+    print(target.json, &answer, lines);
+    Ok(ExitCode::SUCCESS)
+}
+
+fn label(name: Option<&str>) -> Result<Option<Label>, Failure> {
+    Ok(name.map(str::trim).filter(|name| !name.is_empty()).map(Label::new).transpose()?)
+}
+
+async fn reset_factor(operator: &Operator, user: UserName) -> Result<Output, Failure> {
+    operator.write(ChangeFactor { user: user.clone(), change: FactorChange::Reset.into() }).await?;
+    Ok((json!({ "handle": user.as_str() }), vec![format!("{user} has no second factor now, and is signed out")]))
+}
+
+async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, Failure> {
+    let channels = private_channels::all(operator).await?.unwrap_or_default();
+    operator.write(DisableUser { user: user.clone() }).await?;
+    let left = private_channels::left_behind(&channels, &user);
+    let listed: Vec<_> = left.iter().map(|(listed, _)| listed.channel.name.as_str()).collect();
+    let mut lines = vec![format!("{user} is signed out everywhere; `reset` takes it back")];
+    lines.extend(left.iter().map(|(listed, reason)| private_channels::warning(listed, reason)));
+    Ok((json!({ "handle": user.as_str(), "disabled": true, "channels_left_behind": listed }), lines))
+}
+
+fn user_line(user: &Value) -> String {
+    let mut signs = Vec::new();
+    if user["admin"] == true {
+        signs.push("admin");
+    }
+    if user["disabled"] == true {
+        signs.push("disabled");
+    } else if user["kind"] == "bot" {
+        signs.push("bot");
+    } else if user["has_password"] == false {
+        signs.push("has no password yet");
+    }
+    let seen = seen("last seen", &user["seen_at"]);
+    let about = [field(user, "handle"), field(user, "display_name"), signs.join(", "), seen];
+    let about: Vec<_> = about.into_iter().filter(|text| !text.is_empty()).collect();
+    format!("{}  {}", moment(&field(user, "added_at")), about.join("  "))
+}

@@ -1,0 +1,144 @@
+//! The arguments that all client commands share: the gateways, the user, and how long to retry.
+
+use crate::cli::common::Failure;
+use crate::cli::common::terminal::{self, safe};
+use clap::Args;
+use lockstep_client::call::Call;
+use lockstep_client::{Client, Error, Gateway, OneMessage};
+use lockstep_console::output::complain;
+use serde_json::Value;
+use std::process::ExitCode;
+use std::time::Duration;
+
+/// How long a call is retried by default.
+const TIMEOUT_S: u64 = 30;
+/// How long a read is retried by default while no gateway accepts a connection.
+const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The end of the help of each command that takes a [`Target`].
+const VARIABLES: &str = "A gateway of a closed cluster needs a token in LOCKSTEP_TOKEN. `lockstep token create` makes \
+                         one. For a certificate of a private authority, name the authority's file in SSL_CERT_FILE.";
+
+#[derive(Clone, Debug, Args)]
+#[command(after_help = VARIABLES)]
+pub struct Target {
+    /// The gateways to ask, with commas between them [default: LOCKSTEP_GATEWAY, else http://127.0.0.1:8080]
+    #[arg(long, value_name = "URL,...", value_parser = addresses)]
+    gateway: Option<String>,
+    /// The user name [default: LOCKSTEP_USER, else anonymous]
+    #[arg(long, value_name = "NAME", allow_hyphen_values = true)]
+    user: Option<String>,
+    /// Seconds to retry while the cluster is unavailable [default: 30; 1 for a read if no gateway is reachable]
+    #[arg(long, value_name = "SECONDS")]
+    pub patience: Option<u64>,
+    /// Print the answer as JSON
+    #[arg(long)]
+    pub json: bool,
+}
+
+impl Target {
+    /// Whether a flag or `LOCKSTEP_GATEWAY` shows that the user means a gateway.
+    pub fn names_gateway(&self) -> bool {
+        let variable = std::env::var_os("LOCKSTEP_GATEWAY");
+        self.gateway.is_some() || self.user.is_some() || variable.is_some_and(|gateways| !gateways.is_empty())
+    }
+
+    /// Changes a message, and prints the result.
+    pub async fn change(&self, call: Call<OneMessage>, key: Option<String>) -> Result<ExitCode, Failure> {
+        let answer = self.writer()?.ask(&call.with_key(key).as_json()).await?;
+        terminal::print(self.json, &answer, [terminal::message(&answer["message"])]);
+        Ok(ExitCode::SUCCESS)
+    }
+
+    /// A client for writes. It waits for a gateway that is still starting.
+    pub fn writer(&self) -> Result<Client, Failure> {
+        let patience_s = self.patience.unwrap_or(TIMEOUT_S);
+        let client = Client::of(Gateway::named_or_default(self.gateway.as_deref())?);
+        let client = client.patient_for(Duration::from_secs(patience_s)).telling(move |error| {
+            complain(format_args!("lockstep: {}; retrying for {patience_s} s", explain(error)));
+        });
+        let client = if self.patience.is_some() { client.ending_on_time() } else { client };
+        let user = self.user.clone().or_else(|| std::env::var("LOCKSTEP_USER").ok());
+        let client = match user.filter(|user| !user.is_empty()) {
+            Some(user) => client.as_user(&user)?,
+            None => client,
+        };
+        // The token is not an argument, because other users of the machine can read arguments.
+        match std::env::var("LOCKSTEP_TOKEN").ok().filter(|token| !token.trim().is_empty()) {
+            Some(token) => Ok(client.with_token(token.trim())?),
+            None => Ok(client),
+        }
+    }
+
+    /// A client for reads. It fails quickly if no gateway runs, unless `--patience` is given.
+    pub fn reader(&self) -> Result<Client, Failure> {
+        let client = self.writer()?;
+        if self.patience.is_some() {
+            return Ok(client);
+        }
+        Ok(client.with_unreachable_timeout(UNREACHABLE_TIMEOUT).telling(|error| {
+            if !matches!(error, Error::Unreachable(_)) {
+                complain(format_args!("lockstep: {}; retrying for {TIMEOUT_S} s", explain(error)));
+            }
+        }))
+    }
+}
+
+/// Collects the items of the field `list` from all pages.
+pub async fn all_pages(
+    client: &Client,
+    list: &str,
+    page: impl Fn(Option<&str>) -> Call<Value>,
+) -> Result<Vec<Value>, Failure> {
+    let (mut all, mut cursor) = (Vec::new(), None::<String>);
+    loop {
+        let mut answer = client.ask(&page(cursor.as_deref())).await?;
+        if let Value::Array(more) = answer[list].take() {
+            all.extend(more);
+        }
+        cursor = answer["next"].as_str().map(str::to_owned);
+        if cursor.is_none() {
+            return Ok(all);
+        }
+    }
+}
+
+/// Checks a list of gateways, so that a wrong one is an error of the command line.
+fn addresses(typed: &str) -> Result<String, Error> {
+    Gateway::named_or_default(Some(typed))?;
+    Ok(typed.to_owned())
+}
+
+impl From<Error> for Failure {
+    fn from(error: Error) -> Self {
+        let key = match &error {
+            Error::Unavailable { in_doubt: Some(key), .. } => key.as_str(),
+            _ => return Self::new(explain(&error)),
+        };
+        Self::new(format!("{}; it may have taken effect: repeat it with --key {key}", explain(&error)))
+    }
+}
+
+/// The error and the next step. The text is escaped, because it may quote an untrusted server.
+fn explain(error: &Error) -> String {
+    let next = match error {
+        Error::Unreachable(_) => ". `lockstep demo` starts a cluster on this machine, and --gateway names another one",
+        Error::Refused(problem) if problem.status == 401 => {
+            ". Put a token into LOCKSTEP_TOKEN: `lockstep token create USER NAME --config FILE` makes one"
+        }
+        Error::Invalid(_) | Error::Refused(_) | Error::Unusable(_) | Error::Unavailable { .. } => "",
+    };
+    format!("{}{next}", safe(&error.to_string()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wrong_gateway_is_an_error_of_the_command_line() {
+        for typed in [" ,", "127.0.0.1:", "http//127.0.0.1:1"] {
+            assert!(addresses(typed).is_err(), "{typed:?}");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+//! `lockstep channels`: lists the channels by name, creates one, or changes one.
+
+use super::api::{Target, all_pages};
+use crate::cli::common::{Failure, terminal};
+use clap::Args;
+use lockstep_client::{ChannelChange, call};
+use serde_json::{Value, json};
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// Show or change only this channel
+    channel: Option<String>,
+    /// Create this channel instead, unless it exists
+    #[arg(long, value_name = "NAME", conflicts_with = "channel")]
+    create: Option<String>,
+    #[command(flatten)]
+    changes: Changes,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, Args)]
+struct Changes {
+    /// The title of the channel, for people; "" takes it away
+    #[arg(long, value_name = "TEXT", requires = "channel", allow_hyphen_values = true)]
+    title: Option<String>,
+    /// The topic of the channel; "" takes it away
+    #[arg(long, value_name = "TEXT", requires = "channel", allow_hyphen_values = true)]
+    topic: Option<String>,
+    /// Archive the channel: nobody can post there, and its messages stay
+    #[arg(long, requires = "channel")]
+    archive: bool,
+    /// Bring the channel back from the archive
+    #[arg(long, requires = "channel", conflicts_with = "archive")]
+    unarchive: bool,
+}
+
+impl Changes {
+    fn all(self) -> Vec<ChannelChange> {
+        let text = |typed: String| Some(typed).filter(|typed| !typed.trim().is_empty());
+        let archived = (self.archive || self.unarchive).then_some(ChannelChange::Archived(self.archive));
+        let title = self.title.map(|title| ChannelChange::Title(text(title)));
+        let topic = self.topic.map(|topic| ChannelChange::Topic(text(topic)));
+        [title, topic, archived].into_iter().flatten().collect()
+    }
+}
+
+pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+    let Arguments { channel, create, changes, target } = arguments;
+    if let Some(name) = create {
+        let answer = target.writer()?.ask(&call::create_channel(&name).as_json()).await?;
+        terminal::print(target.json, &answer, [line(&answer["channel"])]);
+    } else if let Some(name) = channel {
+        for change in changes.all() {
+            target.writer()?.change_channel(&name, &change).await?;
+        }
+        let answer = target.reader()?.ask(&call::channel(&name).as_json()).await?;
+        terminal::print(target.json, &answer, [line(&answer["channel"])]);
+    } else {
+        let page = |cursor: Option<&str>| call::channels(cursor).as_json();
+        let channels = all_pages(&target.reader()?, "channels", page).await?;
+        let lines: Vec<_> = channels.iter().map(line).collect();
+        terminal::print(target.json, &json!({ "channels": channels }), lines);
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// The details come last, because scripts read the first word.
+fn line(channel: &Value) -> String {
+    let at = terminal::moment(&terminal::field(channel, "created_at"));
+    let mut line =
+        format!("{}  (created {at} by {})", terminal::field(channel, "name"), terminal::field(channel, "created_by"));
+    if channel["archived"] == true {
+        line.push_str("  archived");
+    }
+    for name in ["title", "topic"] {
+        let text = terminal::field(channel, name);
+        if !text.is_empty() {
+            line.push_str(&format!("  {name}: {text}"));
+        }
+    }
+    line
+}

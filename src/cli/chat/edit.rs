@@ -1,0 +1,42 @@
+//! `lockstep edit` and `lockstep delete`: change a message, or take its text away.
+
+use super::api::Target;
+use super::post;
+use crate::cli::common::Failure;
+use clap::Args;
+use lockstep_client::call;
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct Edit {
+    /// The message's id, such as 1700000000.000123
+    id: String,
+    /// The new text; `-` reads it from the standard input
+    text: String,
+    /// The idempotency key of an earlier attempt, to retry it safely
+    #[arg(long)]
+    key: Option<String>,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, Args)]
+pub struct Delete {
+    /// The message's id, such as 1700000000.000123
+    id: String,
+    /// The idempotency key of an earlier attempt, to retry it safely
+    #[arg(long)]
+    key: Option<String>,
+    #[command(flatten)]
+    target: Target,
+}
+
+pub async fn edit(arguments: Edit) -> Result<ExitCode, Failure> {
+    let Edit { id, text, key, target } = arguments;
+    target.change(call::edit(&id, &post::text_of(text)?), key).await
+}
+
+pub async fn delete(arguments: Delete) -> Result<ExitCode, Failure> {
+    let Delete { id, key, target } = arguments;
+    target.change(call::delete(&id), key).await
+}

@@ -1,0 +1,170 @@
+//! `lockstep post`: posts a message.
+
+use super::api::Target;
+use crate::cli::common::{Failure, terminal};
+use crate::cli::{Command, CommandLine};
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::{Args, CommandFactory, Parser};
+use lockstep_client::{Client, Error, PostOptions, call, fresh_key};
+use lockstep_console::output::complain;
+use lockstep_protocol::operation::{FILES_MAX, SMALL_FILE_BYTES_MAX};
+use serde_json::Value;
+use std::ffi::{OsStr, OsString};
+use std::io::Read;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// The channel
+    channel: String,
+    /// The text; `-` reads it from the standard input
+    #[arg(allow_hyphen_values = true)]
+    text: String,
+    /// The id of a message that this one answers
+    #[arg(long, value_name = "ID")]
+    thread: Option<String>,
+    /// Show the reply in the channel, too
+    #[arg(long, requires = "thread")]
+    broadcast: bool,
+    /// A file to attach; for several files, repeat this
+    #[arg(long = "file", value_name = "PATH")]
+    files: Vec<PathBuf>,
+    /// The idempotency key of an earlier attempt, to retry it safely
+    #[arg(long, allow_hyphen_values = true)]
+    key: Option<String>,
+    #[command(flatten)]
+    target: Target,
+}
+
+/// Replaces the text while the rest of the command line is parsed. No real argument can contain NUL.
+const PLACEHOLDER: &str = "\0";
+
+/// Parses a refused command line again, and takes an argument that looks like a flag as the text. So
+/// `post general --json` posts `--json`.
+pub fn read_again(typed: &[OsString]) -> Option<Arguments> {
+    let may_be_text = |index: &usize| typed[*index].as_encoded_bytes().starts_with(b"-") && !is_help(&typed[*index]);
+    (2..typed.len()).rev().filter(may_be_text).find_map(|index| {
+        let mut typed = typed.to_vec();
+        let text = std::mem::replace(&mut typed[index], PLACEHOLDER.into()).into_string().ok()?;
+        let Command::Post(arguments) = CommandLine::try_parse_from(typed).ok()?.command else { return None };
+        (arguments.text == PLACEHOLDER).then_some(Arguments { text, ..arguments })
+    })
+}
+
+fn is_help(argument: &OsString) -> bool {
+    argument == "-h" || argument == "--help"
+}
+
+/// The error of a command line that posts nothing.
+pub fn refusal(typed: &[OsString], mut error: clap::Error) -> clap::Error {
+    match error.kind() {
+        ErrorKind::MissingRequiredArgument => {
+            let tip = "`lockstep post CHANNEL -` posts what it reads from the standard input".to_owned();
+            error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+            error
+        }
+        // clap treats `-hhh` as a request for help. A script would mistake the exit code for a successful post.
+        ErrorKind::DisplayHelp if !typed.iter().any(is_help) => {
+            let why = "`post` takes a channel and one text; only -h and --help show the help";
+            CommandLine::command().error(ErrorKind::UnknownArgument, why)
+        }
+        _ => error,
+    }
+}
+
+pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+    let Arguments { channel, text, thread, broadcast, files, key, target } = arguments;
+    let (text, client) = (text_of(text)?, target.writer()?);
+    // A retry must find the same files, so their keys are derived from the message's key.
+    let key = key.or_else(|| (!files.is_empty()).then(fresh_key));
+    let mut beside = PostOptions { thread, broadcast, files: Vec::new() };
+    if files.len() > FILES_MAX {
+        return Err(Failure::new(format!("a message has at most {FILES_MAX} files; post the others in a second one")));
+    }
+    let bytes_max = file_bytes_max(&client, &files).await?;
+    let contents = files.iter().map(|path| content_of(path, bytes_max)).collect::<Result<Vec<_>, _>>()?;
+    for (number, (path, content)) in files.iter().zip(contents).enumerate() {
+        let name = path.file_name().map(OsStr::to_string_lossy).unwrap_or_default();
+        let own_key = key.as_ref().map(|key| format!("{key}.{number}"));
+        let answer = client.ask(&call::upload(&channel, &name, content).with_key(own_key)).await;
+        let answer = answer.map_err(|error| match error {
+            // `--key` takes the message's key.
+            Error::Unavailable { reason, in_doubt: Some(_) } => Error::Unavailable { reason, in_doubt: key.clone() },
+            error => error,
+        })?;
+        beside.files.extend(answer["file"]["id"].as_str().map(str::to_owned));
+    }
+    let answer = client.ask(&call::post_with(&channel, &text, &beside).with_key(key).as_json()).await?;
+    terminal::print(target.json, &answer, [terminal::message(&answer["message"])]);
+    if answer["channel_created"] == Value::Bool(true) {
+        let name = terminal::field(&answer["message"], "channel");
+        complain(format_args!("lockstep: there was no channel {name}; this message created it"));
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// The size limit of a file. Only large files, and pipes of unknown size, are worth a request.
+async fn file_bytes_max(client: &Client, files: &[PathBuf]) -> Result<u64, Failure> {
+    let small = u64::from(SMALL_FILE_BYTES_MAX);
+    if !files.iter().filter_map(|path| path.metadata().ok()).any(|file| !file.is_file() || file.len() > small) {
+        return Ok(small);
+    }
+    match client.ask(&call::limits()).await {
+        Err(error @ Error::Unavailable { .. }) => Err(error.into()),
+        // A gateway of release 0.2.0 does not know the call.
+        answer => Ok(answer.ok().and_then(|limits| limits["file_bytes_max"].as_u64()).unwrap_or(small)),
+    }
+}
+
+/// Reads a file to attach, but no more than a message can take.
+fn content_of(path: &Path, bytes_max: u64) -> Result<Vec<u8>, Failure> {
+    let mut content = Vec::new();
+    let read =
+        std::fs::File::open(path).and_then(|file| file.take(bytes_max.saturating_add(1)).read_to_end(&mut content));
+    let problem = match read {
+        Err(error) => format!("cannot be read: {error}"),
+        Ok(0) => "is empty; leave it out".to_owned(),
+        Ok(bytes) if bytes as u64 > bytes_max => {
+            let mib = (bytes_max as f64 / f64::from(1 << 20) * 1e3).floor() / 1e3;
+            format!("is larger than the limit of {mib} MiB; compress or split it, or post a link")
+        }
+        Ok(_) => return Ok(content),
+    };
+    Err(Failure::new(format!("{} {problem}", path.display())))
+}
+
+/// The text of an argument, or of the standard input.
+pub fn text_of(typed: String) -> Result<String, Failure> {
+    Ok(clean(if typed == "-" { read_input()? } else { typed }))
+}
+
+fn read_input() -> Result<String, Failure> {
+    let mut text = String::new();
+    let read = std::io::stdin().lock().read_to_string(&mut text);
+    read.map_err(|e| Failure::new(format!("the standard input cannot be read as text: {e}")))?;
+    // Some programs begin their output with a byte order mark.
+    let text = text.strip_prefix('\u{feff}').unwrap_or(&text);
+    Ok(text.strip_suffix('\n').unwrap_or(text).to_owned())
+}
+
+/// Converts Windows line ends to `\n`.
+fn clean(text: String) -> String {
+    if !text.contains('\r') {
+        return text;
+    }
+    let text = text.replace("\r\n", "\n");
+    text.strip_suffix('\r').unwrap_or(&text).to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lines_end_cleanly_wherever_they_come_from() {
+        for (typed, posted) in [("a\r\nb\r", "a\nb"), ("a\nb", "a\nb"), ("a\rb", "a\rb"), ("\r\n", "\n"), ("", "")] {
+            assert_eq!(clean(typed.to_owned()), posted, "{typed:?}");
+        }
+    }
+}

@@ -1,0 +1,26 @@
+//! `lockstep star`: stars a message, or takes the star back.
+
+use super::api::Target;
+use crate::cli::common::Failure;
+use clap::Args;
+use lockstep_client::call;
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// The message's id, such as 1700000000.000123
+    id: String,
+    /// Take the star back
+    #[arg(long)]
+    remove: bool,
+    /// The idempotency key of an earlier attempt, to retry it safely
+    #[arg(long)]
+    key: Option<String>,
+    #[command(flatten)]
+    target: Target,
+}
+
+pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+    let Arguments { id, remove, key, target } = arguments;
+    target.change(call::star(&id, !remove), key).await
+}

@@ -1,0 +1,97 @@
+//! Fetches the state of the cluster for `status` and `why`: from a gateway, or with `--config` from the peer ports.
+//!
+//! A closed cluster without a quorum cannot check tokens, and its gateways may be down. The peer ports need only the
+//! cluster's secret. Both ways give the JSON of the client API.
+
+use crate::cli::chat::api::Target;
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::settings_file::{self, Wanted};
+use clap::Args;
+use lockstep_actors::gateway::GatewayHandle;
+use lockstep_api::v1::cluster::change_json::ChangesJson;
+use lockstep_api::v1::cluster::state_json::ClusterJson;
+use lockstep_api::v1::jobs::JobList;
+use lockstep_client::{Client, Error, call};
+use lockstep_console::typed_path;
+use lockstep_protocol::operation::ReadJobs;
+use serde_json::{Value, json};
+use std::path::PathBuf;
+use std::time::Duration;
+use tokio::time::timeout;
+
+/// How long the peer ports are asked by default while no data node answers.
+const PATIENCE_S: u64 = 1;
+const JOBS_TIMEOUT: Duration = Duration::from_secs(2);
+
+#[derive(Debug, Args)]
+pub struct Way {
+    /// Ask the data nodes directly, with the settings of any node or gateway. Needs no token and no quorum. Without
+    /// FILE, finds the settings as `lockstep verify` does [default: LOCKSTEP_CONFIG, unless a gateway is named]
+    #[arg(long, value_name = "FILE", value_parser = typed_path(), conflicts_with_all = ["gateway", "user"])]
+    config: Option<Option<PathBuf>>,
+    #[command(flatten)]
+    pub target: Target,
+}
+
+pub enum Inspector {
+    Gateways(Client),
+    PeerPorts(Box<Operator>),
+}
+
+impl Inspector {
+    pub fn new(Way { config, target }: &Way) -> Result<Self, Failure> {
+        let patience = Duration::from_secs(target.patience.unwrap_or(PATIENCE_S));
+        let has_settings = || settings_file::is_variable_set() || settings_file::finds_only_a_server();
+        if config.is_none() && (target.names_gateway() || !has_settings()) {
+            return Ok(Self::Gateways(target.reader()?));
+        }
+        let config = settings_file::find(config.as_ref().and_then(Option::as_deref), Wanted::Cluster)?;
+        Ok(Self::PeerPorts(Operator::new(&config, patience)?.into()))
+    }
+
+    /// As `GET /v1/cluster`.
+    pub async fn cluster(&self) -> Result<Value, Failure> {
+        match self {
+            Self::Gateways(client) => client.ask(&call::cluster().as_json()).await.map_err(with_other_way),
+            Self::PeerPorts(operator) => {
+                let report = operator.report_when(|report| report.view.is_some()).await;
+                Ok(json!(ClusterJson::from(&report)))
+            }
+        }
+    }
+
+    /// The list of `GET /v1/jobs`. `None` if the caller is no admin, or if the cluster gives no answer at once.
+    pub async fn jobs(&self) -> Option<Value> {
+        let asked = async {
+            match self {
+                Self::Gateways(client) => client.ask(&call::jobs()).await.ok(),
+                Self::PeerPorts(operator) => {
+                    let chores = operator.service().read_vault().await.ok()?;
+                    Some(json!(JobList::new(&operator.read(ReadJobs).await.ok()?, &chores)))
+                }
+            }
+        };
+        timeout(JOBS_TIMEOUT, asked).await.ok()??.get_mut("jobs").map(Value::take)
+    }
+
+    /// As `GET /v1/cluster/changes`.
+    pub async fn changes(&self, limit: u32) -> Result<Value, Failure> {
+        match self {
+            Self::Gateways(client) => client.ask(&call::changes(limit).as_json()).await.map_err(with_other_way),
+            Self::PeerPorts(operator) => {
+                // The report also finds the data nodes that the seeds do not name.
+                let report = operator.report_when(|report| report.view.is_some()).await;
+                let changes = operator.gateway.view_changes(limit as usize).await;
+                Ok(json!(ChangesJson::from(&changes.ok_or_else(|| Failure::unavailable(&report))?[..])))
+            }
+        }
+    }
+}
+
+fn with_other_way(error: Error) -> Failure {
+    Failure::new(format!(
+        "{}. With --config FILE, this command needs no gateway and no token. On a machine of the cluster, --config alone finds the file",
+        Failure::from(error)
+    ))
+}

@@ -1,0 +1,275 @@
+//! `lockstep remove` and `lockstep drain` take a node out permanently or temporarily. `lockstep upgrade`
+//! raises the cluster version.
+//!
+//! These commands use the peer ports, with the cluster's secret from a settings file. The client port lacks these
+//! calls, because clients cannot prove that they are operators. `remove` and `upgrade` find the primary and retry after
+//! a failover, as a gateway does. `drain` calls the named node itself, once.
+//!
+//! Not here: when and how a node may leave (`lockstep_protocol`).
+
+use crate::cli::common::operator::{NODE_TIMEOUT, Operator, POLL_INTERVAL};
+use crate::cli::common::settings_file::SettingsFile;
+use crate::cli::common::{Failure, block_on};
+use clap::Args;
+use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle, NodePort};
+use lockstep_api::jobs::chores::Chores;
+use lockstep_console::output::say;
+use lockstep_peer::upkeep::Notice;
+use lockstep_protocol::ids::{Address, NodeId, ViewNumber, Voter, WitnessName};
+use lockstep_protocol::operation::Answer;
+use lockstep_protocol::operator::{OperatorAnswer, OperatorCall, OperatorRefusal};
+use lockstep_protocol::version::NEWEST;
+use lockstep_protocol::view::View;
+use std::convert::Infallible;
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// The arguments that these commands share.
+#[derive(Debug, Args)]
+struct Target {
+    #[command(flatten)]
+    config: SettingsFile,
+    /// How long to wait for the result
+    #[arg(long, value_name = "SECONDS", default_value_t = 60)]
+    patience: u64,
+}
+
+#[derive(Debug, Args)]
+pub struct Remove {
+    /// A data node's id, such as 3 or node-3, or a gateway's name. For a gateway named like a node: gateway:node-3
+    #[arg(value_parser = voter)]
+    node: Voter,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, Args)]
+pub struct Drain {
+    /// A data node's id, such as 3 or node-3
+    #[arg(value_parser = data_node)]
+    node: NodeId,
+    /// Let the node rejoin, without a restart
+    #[arg(long)]
+    end: bool,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, Args)]
+pub struct Upgrade {
+    #[command(flatten)]
+    target: Target,
+}
+
+/// Removes a node for good.
+pub fn remove(arguments: &Remove) -> Result<ExitCode, Failure> {
+    let said = block_on(async { Operator::of(&arguments.target)?.remove(arguments.node.clone()).await })?;
+    say(said);
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Starts or ends the drain of a node.
+pub fn drain(arguments: &Drain) -> Result<ExitCode, Failure> {
+    let said = block_on(async { Operator::of(&arguments.target)?.drain(arguments.node, !arguments.end).await })?;
+    say(said);
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Finishes an upgrade: raises the cluster version.
+pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, Failure> {
+    let said = block_on(async { Operator::of(&arguments.target)?.upgrade().await })?;
+    say(said);
+    Ok(ExitCode::SUCCESS)
+}
+
+/// A number is a data node's id, with or without `node-`. Other text names a gateway, with or without `gateway:`.
+fn voter(text: &str) -> Result<Voter, Infallible> {
+    let name = text.strip_prefix("gateway:").unwrap_or(text);
+    Ok(data_node(text).map_or_else(|_| Voter::Witness(WitnessName::new(name)), Voter::Replica))
+}
+
+fn data_node(text: &str) -> Result<NodeId, String> {
+    let number = text.strip_prefix("node").map_or(text, |rest| rest.trim_start_matches(['-', ' ']));
+    number.parse().map(NodeId).map_err(|_| format!("{text} is not a data node; `lockstep status` shows their ids"))
+}
+
+impl Operator {
+    fn of(target: &Target) -> Result<Self, Failure> {
+        Self::new(&target.config.find()?, Duration::from_secs(target.patience))
+    }
+
+    /// Makes the data nodes forget a gateway that never voted. Returns None if they know no such gateway.
+    async fn forget(&self, name: String) -> Option<Result<String, Failure>> {
+        let is_heard = |report: &ClusterReport| {
+            let upkeeps = report.reports().flat_map(|report| &report.upkeep);
+            upkeeps.flat_map(|upkeep| &upkeep.gateways).any(|gateway| gateway.name == name)
+        };
+        let runs =
+            |report: &ClusterReport| is_heard(report) && report.missing_gateways().iter().all(|one| one.name != name);
+        // A gateway that has just stopped is not missed yet.
+        let begin = Instant::now();
+        let report = self.report_when(|report| !runs(report) || begin.elapsed() > NODE_TIMEOUT).await;
+        if runs(&report) {
+            return Some(Err(Failure::new(format!("{name} still runs, and has no vote to remove. Stop it first"))));
+        }
+        // The data nodes forget a silent gateway, but not the data node of the same server.
+        let twin = name.strip_prefix("gateway-").and_then(|number| data_node(number).ok()).map(Voter::Replica);
+        let has_twin = twin.zip(report.primary()).is_some_and(|(twin, primary)| primary.status.members.knows(&twin));
+        if !(self.forget_chores(&name).await || is_heard(&report) || has_twin) {
+            return None;
+        }
+        self.notify(&report, &Notice::GatewayGone(name.clone())).await;
+        Some(Ok(format!("{name} had no vote; the cluster does not expect it any more")))
+    }
+
+    /// Returns whether the process had any. A cluster before version 10 has none.
+    async fn forget_chores(&self, process: &str) -> bool {
+        self.service().change_vault(|chores: &mut Chores| chores.forget(process)).await.unwrap_or(false)
+    }
+
+    async fn remove(&self, voter: Voter) -> Result<String, Failure> {
+        let answer = self.call(ClientCall::Operator(OperatorCall::Remove { voter: voter.clone() })).await?;
+        if let Answer::Operator(OperatorAnswer::Refused(OperatorRefusal::Unknown { voter: Voter::Witness(name) })) =
+            &answer
+            && let Some(forgotten) = self.forget(name.to_string()).await
+        {
+            return forgotten;
+        }
+        judge(answer)?;
+        let view =
+            self.wait_until_out_of_view(&voter, "it is removed, and leaves as soon as another copy is there").await?;
+        let rest = match (voter.node(), self.forget_chores(&voter.process_name()).await) {
+            (Some(_), true) => {
+                "; its data is not needed any more. It made nightly backups: give another machine --backups"
+            }
+            (Some(_), false) => "; its data is not needed any more",
+            (None, _) => "",
+        };
+        Ok(format!("{voter} is removed for good, and out of view {}: {}{rest}", view.number, copies(&view)))
+    }
+
+    async fn upgrade(&self) -> Result<String, Failure> {
+        // A primary of the first release does not know this call.
+        let report = self.gateway.cluster().await;
+        if let Some(old) = report.primary().filter(|primary| primary.speaks < NEWEST) {
+            let voter = &old.me.voter;
+            return Err(Failure::new(format!(
+                "{voter} still runs an older program, and is the primary. Restart it with the new one"
+            )));
+        }
+        judge(self.call(ClientCall::Operator(OperatorCall::Upgrade)).await?)?;
+        Ok(format!(
+            "the cluster has version {NEWEST}: the upgrade is finished, and older programs are refused from now on"
+        ))
+    }
+
+    pub async fn drain(&self, id: NodeId, on: bool) -> Result<String, Failure> {
+        let voter = Voter::Replica(id);
+        let address = self.address_of(&voter).await?;
+        let asked = self.port.call(&address, ViewNumber(u64::MAX), ClientCall::Operator(OperatorCall::Drain { on }));
+        let answer = tokio::time::timeout(NODE_TIMEOUT, asked).await;
+        let answer = answer.map_err(|_| Failure::new(format!("{voter} does not answer at {address}")))?;
+        judge(answer.map_err(|failed| Failure::new(format!("{voter} at {address}: {failed}")))?.answer)?;
+        if !on {
+            return Ok(format!("{voter} joins again; `lockstep status` says when it is in the view"));
+        }
+        let view = self
+            .wait_until_out_of_view(&voter, "it leaves as soon as the view can spare it; `--end` takes that back")
+            .await?;
+        let back = "It comes back when it is restarted, or with --end.";
+        Ok(format!("{voter} is out of view {}: {}; stop it when you like. {back}", view.number, copies(&view)))
+    }
+
+    async fn address_of(&self, voter: &Voter) -> Result<Address, Failure> {
+        let report = self.gateway.cluster().await;
+        let is_it = |node: &&lockstep_actors::gateway::NodeAnswer| node.voter.as_ref() == Some(voter);
+        if let Some(node) = report.nodes.iter().find(is_it) {
+            return Ok(node.address.clone());
+        }
+        // Only the store knows a node that is in neither the view nor the seeds. Another node may have its address by
+        // now.
+        let members = report.primary().map(|primary| primary.status.members.clone()).unwrap_or_default();
+        for member in members.iter().filter(|member| member.peer.voter == *voter && !member.removed) {
+            let report = tokio::time::timeout(NODE_TIMEOUT, self.port.report(&member.peer.address)).await;
+            if matches!(report, Ok(Ok(report)) if report.me.voter == *voter) {
+                return Ok(member.peer.address.clone());
+            }
+        }
+        if report.view.is_none() {
+            return Err(Failure::unavailable(&report));
+        }
+        Err(Failure::new(format!("{voter} was not found; `lockstep status` lists the nodes")))
+    }
+
+    /// Waits until a primary serves in a view without `voter`.
+    async fn wait_until_out_of_view(&self, voter: &Voter, timeout_advice: &str) -> Result<Arc<View>, Failure> {
+        let begin = Instant::now();
+        loop {
+            let report = self.gateway.cluster().await;
+            if let Some(view) = served(&report).filter(|view| view.seat(voter).is_none()) {
+                return Ok(view);
+            }
+            if begin.elapsed() > self.patience {
+                let waited = self.patience.as_secs();
+                return Err(Failure::new(format!("{voter} is still in the view after {waited} s: {timeout_advice}")));
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+}
+
+/// The view in which a primary serves.
+pub fn served(report: &ClusterReport) -> Option<Arc<View>> {
+    let status = &report.primary()?.status;
+    status.view.clone().filter(|view| status.serving == Some(view.number))
+}
+
+fn judge(answer: Answer) -> Result<(), Failure> {
+    match answer {
+        Answer::Operator(OperatorAnswer::Refused(refusal)) => Err(Failure::new(format!("refused: {refusal}"))),
+        Answer::Operator(
+            OperatorAnswer::Removed
+            | OperatorAnswer::Draining
+            | OperatorAnswer::DrainEnded
+            | OperatorAnswer::Upgraded { .. },
+        ) => Ok(()),
+        Answer::Failed(error) => Err(Failure::new(format!("{error}; it is safe to run the command again"))),
+        Answer::Written(..) | Answer::Read(..) => {
+            Err(Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`"))
+        }
+    }
+}
+
+fn copies(view: &View) -> String {
+    let ids: Vec<_> = view.replicas.keys().map(ToString::to_string).collect();
+    match ids.len() {
+        1 => format!("one copy remains (node {})", ids.join(", ")),
+        count => format!("{count} copies remain (nodes {})", ids.join(", ")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn r25_a_number_is_a_data_node_and_anything_else_a_gateway() {
+        for name in ["3", "node-3", "node 3"] {
+            assert_eq!(voter(name), Ok(Voter::Replica(NodeId(3))), "{name}");
+        }
+        assert_eq!(voter("gateway:node-3"), Ok(Voter::Witness(WitnessName::new("node-3"))));
+        for name in ["gateway-1", "node-x", "nodes-3", "node"] {
+            assert_eq!(voter(name), Ok(Voter::Witness(WitnessName::new(name))));
+            assert!(data_node(name).is_err_and(|why| why.starts_with(name)));
+        }
+    }
+
+    #[test]
+    fn r25_a_refusal_is_told_in_a_sentence() {
+        let refusal = OperatorRefusal::TooFew { voter: Voter::Replica(NodeId(2)), left: 1, needed: 2 };
+        let said = judge(Answer::Operator(OperatorAnswer::Refused(refusal))).expect_err("refused").to_string();
+        assert_eq!(said, "refused: without node 2 there would be 1 copies, and replication.min_replicas is 2");
+        assert_eq!(judge(Answer::Operator(OperatorAnswer::Removed)), Ok(()));
+    }
+}

@@ -1,0 +1,12 @@
+//! Commands that start, watch and change a cluster.
+
+pub mod health;
+pub mod init;
+pub mod inspector;
+pub mod mail;
+pub mod members;
+pub mod process;
+pub mod recover;
+pub mod status;
+pub mod verify;
+pub mod why;

@@ -1,0 +1,237 @@
+//! `lockstep node` and `lockstep gateway`: settings, the logger, the pid file, and then the process itself.
+
+use crate::cli::common::peer_key::peer_key_at;
+use crate::cli::common::{Failure, block_on};
+use crate::gateway::{self, GatewayPlan};
+use crate::node::{EXIT_REMOVED, NodePlan, Stopped};
+use crate::settings::{Role, Settings};
+use crate::system::raise_open_files_max;
+use clap::Args;
+use lockstep_actors::NodeConfig;
+use lockstep_actors::engine::FaultPlan;
+use lockstep_actors::gateway::GatewayConfig;
+use lockstep_console::FAIL_FLUSH_VARIABLE;
+use lockstep_console::typed_path;
+use lockstep_protocol::ids::{Address, Voter};
+use std::fmt::Display;
+use std::fs::{File, TryLockError};
+use std::io::{Read, Seek, Write};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::time::Duration;
+
+/// The file descriptors that a gateway and its witness need in addition to the client connections.
+const OTHER_FILES: u64 = 500;
+
+/// The longest pid file: digits and the line's end.
+const PID_FILE_BYTES_MAX: u64 = 32;
+
+/// The arguments of `node` and `gateway`.
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// The settings that differ from config/default.toml
+    #[arg(long, value_name = "FILE", value_parser = typed_path())]
+    config: PathBuf,
+    /// Keep this process's id in this file while it runs
+    #[arg(long, value_name = "FILE", value_parser = typed_path())]
+    pid_file: Option<PathBuf>,
+}
+
+/// Runs a data node until it is told to stop.
+pub fn node(arguments: &Arguments) -> Result<ExitCode, Failure> {
+    let (settings, _pid_file) = begin(arguments, Role::Node)?;
+    refuse_unfinished_restore(&settings.node.data_dir)?;
+    let stopped = block_on(crate::node::run(node_plan(&settings)?, settings.metrics_listen())).map_err(Failure::new)?;
+    Ok(exit_code(stopped))
+}
+
+/// Runs a gateway until it is told to stop.
+pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
+    let (settings, _pid_file) = begin(arguments, Role::Gateway)?;
+    let plan = gateway_plan(&settings)?;
+    let outgoing = settings.outgoing()?;
+    let stopped =
+        block_on(gateway::run(plan, |handle| gateway::mount(gateway::client_api(handle, &settings, outgoing))));
+    Ok(exit_code(stopped.map_err(Failure::new)?))
+}
+
+/// The folder in a data directory that `lockstep restore` fills.
+pub const DRAFT: &str = "restoring";
+
+/// The node would begin an empty cluster, which looks as if the backup had been empty.
+pub fn refuse_unfinished_restore(data_dir: &std::path::Path) -> Result<(), Failure> {
+    let draft = data_dir.join(DRAFT);
+    if draft.exists() && !data_dir.join("engine").exists() {
+        let (shown, draft) = (data_dir.display(), draft.display());
+        return Err(Failure::new(format!(
+            "a restore into {shown} is not finished; run `lockstep restore` again, or remove {draft} to start without data"
+        )));
+    }
+    Ok(())
+}
+
+pub fn exit_code(stopped: Stopped) -> ExitCode {
+    match stopped {
+        Stopped::Signal => ExitCode::SUCCESS,
+        Stopped::Removed => ExitCode::from(EXIT_REMOVED),
+    }
+}
+
+pub fn node_plan(settings: &Settings) -> Result<NodePlan, Failure> {
+    let config = voter_config(settings, settings.node_voter(), settings.node_address(), &settings.node.data_dir);
+    Ok(NodePlan { config, listen: settings.node.listen, key: peer_key_at(settings, Some(settings.node_address()))? })
+}
+
+pub fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
+    let key = peer_key_at(settings, settings.witness_voter().map(|_| settings.witness_address()))?;
+    let witness = settings.witness_voter().map(|voter| NodePlan {
+        config: voter_config(settings, voter, settings.witness_address(), &settings.witness.data_dir),
+        listen: settings.witness.listen,
+        key: key.clone(),
+    });
+    let config = GatewayConfig {
+        data_nodes: settings.data_nodes(),
+        cluster: None,
+        request_timeout: Duration::from_millis(settings.gateway.request_timeout_ms),
+        refresh: Duration::from_millis(settings.gateway.refresh_ms),
+        requests_max: settings.queue.max_ops,
+    };
+    let (name, listen) = (settings.gateway.name.clone(), settings.gateway.listen);
+    let url = settings.gateway_url();
+    Ok(GatewayPlan {
+        config,
+        name,
+        url,
+        listen,
+        key,
+        witness,
+        tls: settings.gateway_tls(),
+        metrics: settings.metrics_listen(),
+        hides_metrics: !settings.metrics.at_client_port,
+        acme: settings.acme(),
+    })
+}
+
+/// The seeds of a witness are the data nodes that its gateway knows.
+fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &Path) -> NodeConfig {
+    let seeds = if voter.node().is_some() { settings.seeds() } else { settings.data_nodes() };
+    // For fault tests: every flush fails while the file that this variable names exists.
+    let fail_flush_file = std::env::var_os(FAIL_FLUSH_VARIABLE).map(PathBuf::from);
+    NodeConfig {
+        voter,
+        address,
+        seeds,
+        timing: settings.timing(),
+        limits: settings.limits(),
+        data_dir: data_dir.to_owned(),
+        faults: FaultPlan { fail_flush_file },
+    }
+}
+
+fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>), Failure> {
+    let mut settings = Settings::load(Some(&arguments.config), role)?;
+    prepare(&mut settings, role);
+    let pid_file = arguments.pid_file.as_deref().map(PidFile::write).transpose()?;
+    Ok((settings, pid_file))
+}
+
+/// Sets up the logger, the end after a panic, and the limit on open files.
+pub fn prepare(settings: &mut Settings, role: Role) {
+    begin_logger(&settings.logger.level);
+    crate::panics::halt_on_panic();
+    let (files, clients) = (raise_open_files_max(), settings.gateway.connections_max as u64);
+    if role == Role::Gateway
+        && let Some(files) = files.filter(|files| *files < clients + OTHER_FILES)
+    {
+        // Otherwise clients could take the files that the witness and the calls to data nodes need.
+        let possible = files.saturating_sub(OTHER_FILES).max(files / 2).min(clients);
+        settings.gateway.connections_max = possible as usize;
+        log::info!(
+            "this process may open {files} files, so it takes {possible} connections; for more, raise `ulimit -n`"
+        );
+    }
+}
+
+/// Logs short lines with time, level and message. `RUST_LOG` overrides the settings.
+fn begin_logger(level: &str) {
+    // Only the warnings and errors of libraries matter to operators.
+    let others = if matches!(level, "off" | "error") { level } else { "warn" };
+    let filter = env_logger::Env::default().default_filter_or(format!("{others},lockstep={level}"));
+    let line = |out: &mut env_logger::fmt::Formatter, record: &log::Record<'_>| {
+        writeln!(out, "{} {:<5} {}", out.timestamp_millis(), record.level(), record.args())
+    };
+    env_logger::Builder::from_env(filter).format(line).init();
+}
+
+/// A file with this process's id. It exists and is locked until this value is dropped.
+struct PidFile {
+    path: PathBuf,
+    _locked: File,
+}
+
+impl PidFile {
+    fn write(path: &Path) -> Result<Self, Failure> {
+        let failed = |error: &dyn Display| Failure::new(format!("the pid file {}: {error}", path.display()));
+        let file = File::options().read(true).write(true).create(true).truncate(false).open(path);
+        let mut file = file.map_err(|error| failed(&error))?;
+        file.try_lock().map_err(|error| match error {
+            TryLockError::WouldBlock => failed(&"another process runs with it"),
+            TryLockError::Error(error) => failed(&error),
+        })?;
+        if !holds_pid(&mut file).map_err(|error| failed(&error))? {
+            return Err(failed(&"the file does not hold a process id; name a new file"));
+        }
+        let emptied = file.rewind().and_then(|()| file.set_len(0));
+        let written = emptied.and_then(|()| writeln!(file, "{}", std::process::id()));
+        written.map_err(|error| failed(&error))?;
+        Ok(Self { path: path.to_owned(), _locked: file })
+    }
+}
+
+/// Whether a file holds nothing but a process id, or nothing at all: only then may it be overwritten and deleted.
+fn holds_pid(file: &mut File) -> std::io::Result<bool> {
+    let mut start = Vec::new();
+    file.take(PID_FILE_BYTES_MAX + 1).read_to_end(&mut start)?;
+    let is_short = start.len() as u64 <= PID_FILE_BYTES_MAX;
+    Ok(is_short && start.trim_ascii().iter().all(u8::is_ascii_digit))
+}
+
+impl Drop for PidFile {
+    fn drop(&mut self) {
+        // A leftover file is recognizable as stale, because its process is gone.
+        let _ = std::fs::remove_file(&self.path);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A failed second start must not delete the file of the running process.
+    #[test]
+    fn a_pid_file_has_one_process() {
+        let folder = tempfile::tempdir().expect("a directory");
+        let path = folder.path().join("pid");
+        let file = PidFile::write(&path).expect("it is free");
+        assert!(PidFile::write(&path).is_err());
+        assert_eq!(std::fs::read_to_string(&path).expect("it is there"), format!("{}\n", std::process::id()));
+        drop(file);
+        assert!(!path.exists());
+    }
+
+    /// `--pid-file` with the name of the settings file must not destroy that file.
+    #[test]
+    fn a_file_that_holds_something_else_is_no_pid_file() {
+        let folder = tempfile::tempdir().expect("a directory");
+        let path = folder.path().join("file");
+        for text in ["[node]\nid = 1\n", "12 13", "1.5", &"1".repeat(33)] {
+            std::fs::write(&path, text).expect("written");
+            assert!(PidFile::write(&path).is_err_and(|why| why.to_string().ends_with("name a new file")));
+            assert_eq!(std::fs::read_to_string(&path).expect("it is there"), text);
+        }
+        for text in ["", "\n", "4711\n", "4711"] {
+            std::fs::write(&path, text).expect("written");
+            assert!(PidFile::write(&path).is_ok(), "{text:?} is left over from another process");
+        }
+    }
+}

@@ -1,0 +1,176 @@
+//! `lockstep status`: the state of the cluster on one screen. Exit code 0 healthy, 1 degraded, 2 not serving.
+
+mod screen;
+
+use super::inspector::{Inspector, Way};
+use crate::cli::common::Failure;
+use crate::cli::common::interruption::INTERRUPTED;
+use crate::cli::common::terminal::{field, print};
+use clap::Args;
+use lockstep_api::jobs::chores::{BACKUP, CERTIFICATE};
+use lockstep_console::output::{self, complain};
+use serde_json::Value;
+use std::cell::Cell;
+use std::io::IsTerminal;
+use std::process::ExitCode;
+use std::time::Duration;
+use terminal_size::{Width, terminal_size_of};
+
+/// Clears a terminal, and moves the cursor to the top left.
+const CLEAR: &str = "\u{1b}[2J\u{1b}[H";
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// Refresh at this interval in seconds, until Ctrl-C
+    #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "2", value_parser = clap::value_parser!(u64).range(1..=3_600))]
+    watch: Option<u64>,
+    #[command(flatten)]
+    way: Way,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Health {
+    /// Every known data node is a replica, and no witness or gateway is missing.
+    Healthy,
+    /// The cluster serves, but a member is missing.
+    Degraded,
+    /// The order of a certificate, or a nightly backup, has failed.
+    ChoreFails,
+    /// The primary refuses writes, because there are too few copies.
+    NoWrites,
+    /// There is no primary. The command also uses this exit code if its request fails.
+    NotServing,
+}
+
+impl Health {
+    /// Judges the answer of `GET /v1/cluster`. A witness that waits for a place in the view is not missing.
+    pub fn of(cluster: &Value) -> Self {
+        let states = |name: &str| -> Vec<String> {
+            cluster[name].as_array().into_iter().flatten().map(|node| field(node, "state")).collect()
+        };
+        let (nodes, witnesses) = (states("nodes"), states("witnesses"));
+        if !nodes.iter().any(|state| state == "primary") {
+            return Self::NotServing;
+        }
+        if cluster["outlook"]["too_few_copies"] == true {
+            return Self::NoWrites;
+        }
+        let all_in = nodes.iter().all(|state| state == "primary" || state == "replica");
+        let lacks_gateway = cluster["missing_gateways"].as_array().is_some_and(|missing| !missing.is_empty());
+        let missing = !all_in || lacks_gateway || witnesses.iter().any(|state| state == "offline");
+        let fails = |job: &Value| (job["name"] == BACKUP || job["name"] == CERTIFICATE) && !job["trouble"].is_null();
+        if missing {
+            Self::Degraded
+        } else if cluster["jobs"].as_array().is_some_and(|jobs| jobs.iter().any(fails)) {
+            Self::ChoreFails
+        } else {
+            Self::Healthy
+        }
+    }
+
+    fn word(self) -> &'static str {
+        match self {
+            Self::Healthy => "healthy",
+            Self::Degraded => "degraded: it serves, but a member is missing",
+            Self::ChoreFails => "degraded: a certificate or a nightly backup fails",
+            Self::NoWrites => "NOT SERVING WRITES: too few copies",
+            Self::NotServing => "NOT SERVING: no primary",
+        }
+    }
+
+    fn code(self) -> u8 {
+        match self {
+            Self::Healthy => 0,
+            Self::Degraded | Self::ChoreFails => 1,
+            Self::NoWrites | Self::NotServing => 2,
+        }
+    }
+}
+
+pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+    let Arguments { watch, way } = arguments;
+    let inspector = match Inspector::new(&way) {
+        Ok(inspector) => inspector,
+        Err(failure) => return Ok(not_serving(&failure)),
+    };
+    let Some(seconds) = watch else { return once(&inspector, way.target.json, "").await };
+    let clear = if std::io::stdout().is_terminal() { CLEAR } else { "" };
+    let code = Cell::new(ExitCode::from(INTERRUPTED));
+    let screens = async {
+        while !output::is_gone() {
+            code.set(once(&inspector, way.target.json, clear).await?);
+            tokio::time::sleep(Duration::from_secs(seconds)).await;
+        }
+        Ok(ExitCode::SUCCESS)
+    };
+    tokio::select! {
+        ended = screens => ended,
+        interrupted = tokio::signal::ctrl_c() => {
+            interrupted.map_err(|error| Failure::new(format!("cannot install a signal handler: {error}")))?;
+            Ok(code.get())
+        }
+    }
+}
+
+fn not_serving(failure: &Failure) -> ExitCode {
+    complain(format_args!("lockstep: {failure}"));
+    ExitCode::from(Health::NotServing.code())
+}
+
+/// One screen, and its exit code.
+async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode, Failure> {
+    let mut answer = match inspector.cluster().await {
+        Ok(answer) => answer,
+        Err(failure) => {
+            output::write(clear);
+            return Ok(not_serving(&failure));
+        }
+    };
+    if Health::of(&answer) != Health::NotServing
+        && let Some((jobs, all)) = inspector.jobs().await.zip(answer.as_object_mut())
+    {
+        all.insert("jobs".to_owned(), jobs);
+    }
+    let health = Health::of(&answer);
+    output::write(clear);
+    let width = terminal_size_of(std::io::stdout()).map(|(Width(columns), _)| usize::from(columns));
+    print(json, &answer, screen::screen(&answer, health, width));
+    Ok(ExitCode::from(health.code()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    pub fn cluster(nodes: &[&str], witnesses: &[&str]) -> Value {
+        let node =
+            |(n, state): (usize, &&str)| json!({"id": n + 1, "address": "127.0.0.1:1", "state": state, "lag": 0});
+        let witness = |state: &&str| json!({"name": "gateway-1", "address": "127.0.0.1:2", "state": state});
+        json!({
+            "cluster_id": "abc",
+            "view": {"number": 7, "primary": 1, "replicas": [1, 2], "witnesses": ["gateway-1"]},
+            "nodes": nodes.iter().enumerate().map(node).collect::<Vec<_>>(),
+            "witnesses": witnesses.iter().map(witness).collect::<Vec<_>>(),
+            "sync": null,
+            "changes": [{"view": 7, "at": "2023-11-14T22:13:20.000123Z", "cause": "node 2 is silent", "stall_ms": 140}],
+        })
+    }
+
+    #[test]
+    fn health_is_an_exit_code() {
+        for (nodes, witnesses, code) in [
+            (&["primary", "replica"][..], &["voting", "waiting"][..], 0),
+            (&["primary", "syncing"], &["voting"], 1),
+            (&["primary", "offline"], &[], 1),
+            (&["primary", "replica"], &["offline"], 1),
+            (&["replica", "replica"], &["voting"], 2),
+            (&[], &[], 2),
+        ] {
+            assert_eq!(Health::of(&cluster(nodes, witnesses)).code(), code, "{nodes:?} {witnesses:?}");
+        }
+        let mut alone = cluster(&["primary"], &[]);
+        alone["outlook"] = json!({"too_few_copies": true});
+        assert_eq!(Health::of(&alone), Health::NoWrites, "`replication.min_replicas` is more than one");
+    }
+}

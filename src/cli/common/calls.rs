@@ -1,0 +1,87 @@
+//! Typed reads and writes with the rights of an operator, and the words for their failures.
+
+use super::Failure;
+use super::operator::Operator;
+use lockstep_actors::gateway::{ClientCall, GatewayHandle};
+use lockstep_api::service::operator as as_operator;
+use lockstep_console::output::complain;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    Act, Action, Answer, OperationError, Outcome, Query, ReadAccess, RecordAct, Refusal, TypedRead,
+};
+use std::time::Duration;
+
+/// How long a command waits for its entry in the audit trail.
+const RECORD_TIMEOUT: Duration = Duration::from_secs(10);
+
+impl Operator {
+    pub async fn write(&self, action: impl Into<Action>) -> Result<Timestamp, Failure> {
+        match self.call(ClientCall::write(as_operator::operation(action))).await? {
+            Answer::Written(Outcome::Done(at), _) => Ok(at),
+            Answer::Written(Outcome::Channel { channel, .. }, _) => Ok(channel.created_at),
+            answer => Err(refusal(answer)),
+        }
+    }
+
+    pub async fn ask(&self, query: Query) -> Result<Answer, Failure> {
+        self.call(ClientCall::Read(query.by(as_operator::caller()))).await
+    }
+
+    pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, Failure> {
+        decoded::<R>(self.ask(read.into()).await?)
+    }
+
+    /// Like `read`. `None` if the channel is missing, or if the cluster version does not know the read.
+    pub async fn try_read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, Failure> {
+        match self.ask(read.into()).await? {
+            Answer::Failed(OperationError::ChannelNotFound { .. } | OperationError::UpgradeUnfinished) => Ok(None),
+            answer => decoded::<R>(answer).map(Some),
+        }
+    }
+
+    /// Whether callers must prove who they are.
+    pub async fn is_closed(&self) -> Result<bool, Failure> {
+        Ok(self.read(ReadAccess).await?.is_closed)
+    }
+
+    /// Adds an act of a command to the audit trail. The command goes on without the entry: a backup must not depend on it.
+    pub async fn record(&self, act: Act) {
+        let operation = as_operator::operation(RecordAct { act: act.into() });
+        let written = tokio::time::timeout(RECORD_TIMEOUT, self.gateway.call(ClientCall::write(operation))).await;
+        // Cluster versions below 10 have no such entries.
+        if !matches!(written, Ok(Answer::Written(..) | Answer::Failed(OperationError::UpgradeUnfinished))) {
+            complain(format_args!(
+                "lockstep: the audit trail may lack this command, because the cluster takes no writes"
+            ));
+        }
+    }
+
+    /// The URL of a gateway that runs, or else a placeholder.
+    pub async fn url_for_links(&self) -> String {
+        self.gateway_url().await.unwrap_or_else(|| {
+            complain("lockstep: no gateway runs; start one, and put its address in the place of http://GATEWAY");
+            "http://GATEWAY".to_owned()
+        })
+    }
+}
+
+fn decoded<R: TypedRead>(answer: Answer) -> Result<R::Answer, Failure> {
+    let Answer::Read(found, _) = answer else { return Err(refusal(answer)) };
+    R::decode(found).ok_or_else(|| {
+        Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
+    })
+}
+
+pub fn refusal(answer: Answer) -> Failure {
+    match answer {
+        Answer::Failed(OperationError::Refused(refusal @ Refusal::UserExists(_))) => Failure::new(refusal.to_string()),
+        Answer::Failed(error) if error.is_retryable() => {
+            Failure::new(format!("{error}; it is safe to run the command again"))
+        }
+        Answer::Failed(error) => Failure::new(error.to_string()),
+        Answer::Written(Outcome::Aborted, _) => Failure::new("the write was aborted; try again"),
+        Answer::Written(..) | Answer::Read(..) | Answer::Operator(_) => {
+            Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
+        }
+    }
+}

@@ -1,0 +1,16 @@
+//! The parts that several groups of commands share. This folder imports no command.
+
+pub mod calls;
+mod failure;
+pub mod interruption;
+pub mod operator;
+pub mod peer_key;
+pub mod settings_file;
+pub mod terminal;
+
+pub use failure::Failure;
+
+/// Runs one asynchronous command on this thread.
+pub fn block_on<T>(future: impl Future<Output = T>) -> T {
+    actix_rt::System::new().block_on(future)
+}

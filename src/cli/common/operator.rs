@@ -1,0 +1,193 @@
+//! The client of the peer ports that all commands with `--config` use. It finds the nodes, and explains why a cluster
+//! does not answer.
+
+use super::Failure;
+use super::peer_key::peer_key;
+use super::terminal::safe;
+use crate::settings::Settings;
+use futures_util::future::join_all;
+use lockstep_actors::gateway::{ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle};
+use lockstep_api::guards::mail_keys::MailKeys;
+use lockstep_api::service::ClientService;
+use lockstep_api::service::tokens::SessionLimits;
+use lockstep_console::output::complain;
+use lockstep_peer::calls::CallClient;
+use lockstep_peer::upkeep::Notice;
+use lockstep_protocol::operation::{Answer, OperationError};
+use lockstep_protocol::outlook::FaultTolerance;
+use std::cell::Cell;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// The pause between two reports while a command waits for a change.
+pub const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// How long one process may take to answer, or to make itself known.
+pub const NODE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// After this time without a primary, a command says why it waits.
+const NOTICE_AFTER: Duration = Duration::from_secs(3);
+
+/// An operator's client for the peer ports.
+pub struct Operator {
+    /// A `GatewayActor` inside this command's process. It finds the nodes, and sends calls to the primary.
+    pub gateway: Gateway,
+    /// Calls one specific node.
+    pub port: CallClient,
+    pub files_bytes_max: u64,
+    pub file_bytes_max: u32,
+    pub mail_keys: MailKeys,
+    pub patience: Duration,
+    /// Of many calls that wait together, only one asks for the cause, and prints it.
+    has_told_of_wait: Cell<bool>,
+}
+
+impl Operator {
+    /// Takes the data nodes, the credentials and the limits of files from the settings of any process.
+    pub fn new(config: &Path, patience: Duration) -> Result<Self, Failure> {
+        let (settings, _) = Settings::load_any(config)?;
+        let key = peer_key(&settings)?;
+        let config = GatewayConfig {
+            data_nodes: settings.data_nodes(),
+            cluster: None,
+            request_timeout: patience,
+            refresh: Duration::from_secs(1),
+            requests_max: 1_024,
+        };
+        let seed = u64::from_le_bytes(lockstep_setup::random()?);
+        let gateway = Gateway::default();
+        let shown = key.clone();
+        gateway.start_here(move || {
+            GatewayActor::new(config, Box::new(CallClient::new(&shown, "operator", None)), seed, Arc::default())
+        });
+        Ok(Self {
+            gateway,
+            port: CallClient::new(&key, "operator", None),
+            files_bytes_max: settings.files.max_bytes,
+            file_bytes_max: settings.files.max_file_bytes,
+            mail_keys: MailKeys::new(settings.secret()?.as_str()),
+            patience,
+            has_told_of_wait: Cell::new(false),
+        })
+    }
+
+    /// For the vault. It serves no session.
+    pub fn service(&self) -> ClientService {
+        ClientService::new(Arc::new(self.gateway.clone()), SessionLimits { idle_hours: 0, lifetime_hours: 0 })
+    }
+
+    /// Sends a call to the primary. If there is none until the patience ends, the error names the cause.
+    pub async fn call(&self, call: ClientCall) -> Result<Answer, Failure> {
+        self.call_telling(call, |notice| complain(format_args!("lockstep: {notice}"))).await
+    }
+
+    async fn call_telling(&self, call: ClientCall, tell: impl Fn(String)) -> Result<Answer, Failure> {
+        let notice = async {
+            tokio::time::sleep(NOTICE_AFTER).await;
+            if !self.gateway.ready().await && self.patience > 2 * NOTICE_AFTER && !self.has_told_of_wait.replace(true) {
+                let cause = Failure::unavailable(&self.gateway.cluster().await);
+                tell(format!("{cause}; retrying for {} s", self.patience.as_secs()));
+            }
+            std::future::pending().await
+        };
+        let answer = tokio::select! {
+            answer = self.gateway.call(call) => answer,
+            never = notice => never,
+        };
+        self.has_told_of_wait.set(false);
+        if matches!(answer, Answer::Failed(OperationError::NotPrimary { .. })) {
+            return Err(Failure::unavailable(&self.gateway.cluster().await));
+        }
+        Ok(answer)
+    }
+
+    /// Asks all nodes until their report `is_enough`, or the patience ends. Returns the last report.
+    pub async fn report_when(&self, is_enough: impl Fn(&ClusterReport) -> bool) -> ClusterReport {
+        let begin = Instant::now();
+        loop {
+            let report = self.gateway.cluster().await;
+            if is_enough(&report) || begin.elapsed() >= self.patience {
+                return report;
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// The URL of a gateway that is not missing. Waits a few seconds for a gateway that is just starting.
+    pub async fn gateway_url(&self) -> Option<String> {
+        let begin = Instant::now();
+        loop {
+            let report = self.gateway.cluster().await;
+            let missing = report.missing_gateways();
+            let seen = report.reports().flat_map(|report| &report.gateways);
+            let live = seen.filter(|gateway| missing.iter().all(|missing| missing.name != gateway.name)).min();
+            if live.is_some() || begin.elapsed() >= NODE_TIMEOUT.min(self.patience) {
+                return live.map(|gateway| gateway.url.trim_end_matches('/').to_owned());
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// Tells all data nodes that answer. Failures are ignored, because only `lockstep status` and the metrics are affected.
+    pub async fn notify(&self, report: &ClusterReport, notice: &Notice) {
+        let nodes = report.nodes.iter().filter(|node| node.voter.as_ref().is_none_or(|voter| voter.node().is_some()));
+        join_all(nodes.map(|node| self.port.notify(&node.address, notice))).await;
+    }
+}
+
+impl Failure {
+    /// Explains why a cluster with this report does not serve.
+    pub fn unavailable(report: &ClusterReport) -> Self {
+        let states = report.nodes.iter().filter_map(|node| match &node.report {
+            Err(reason) => Some(format!("{}: {reason}", node.address)),
+            Ok(own) if report.view.is_none() => Some(format!("{}: {}", node.address, own.status.waiting_for)),
+            Ok(_) => None,
+        });
+        let states = states.collect::<Vec<_>>().join("; ");
+        let outlook = report.view.as_deref().map(|view| {
+            let (live, copies_min) = report.live_voters(view);
+            FaultTolerance::new(view, &live, copies_min)
+        });
+        Self::new(safe(&match outlook {
+            _ if report.reports().next().is_none() => {
+                format!(
+                    "no data node answers ({states}). Check that the nodes run, and the table [cluster] of the settings"
+                )
+            }
+            None => format!("the cluster has not started yet ({states})"),
+            Some(outlook) if !outlook.can_serve => format!("no data node leads; {} ({states})", outlook.text()),
+            Some(_) => "no data node leads at the moment; it is safe to run the command again".to_owned(),
+        }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_protocol::operation::ReadAccess;
+
+    #[actix_rt::test]
+    async fn calls_that_wait_together_print_one_notice() {
+        let (folder, closed) =
+            (tempfile::tempdir().expect("a folder"), tokio::net::TcpSocket::new_v4().expect("a socket"));
+        closed.bind(([127, 0, 0, 1], 0).into()).expect("a port");
+        let (config, secret, seed) =
+            (folder.path().join("a.toml"), folder.path().join("secret"), closed.local_addr().expect("bound"));
+        let settings = format!("[gateway]\nname = 'a'\n[cluster]\nseeds = ['{seed}']\nsecret_file = {secret:?}\n");
+        std::fs::write(&config, settings).and_then(|()| std::fs::write(secret, "s".repeat(32))).expect("written");
+        let operator = Operator::new(&config, Duration::from_secs(60)).expect("settings");
+        let (tell, mut notices) = tokio::sync::mpsc::unbounded_channel();
+        let call =
+            |_| operator.call_telling(ClientCall::Read(ReadAccess.into()), |notice| tell.send(notice).expect("heard"));
+        let first = async {
+            assert!(notices.recv().await.is_some_and(|notice| notice.contains("no data node answers")));
+            operator.gateway.cluster().await // The other calls would have asked for the cause before this.
+        };
+        tokio::select! {
+            _ = join_all((0..5).map(call)) => panic!("no notice came"),
+            _ = first => {}
+        }
+        assert!(notices.is_empty());
+    }
+}

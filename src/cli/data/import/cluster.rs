@@ -1,0 +1,292 @@
+//! The import's client of the cluster. A dry run reads but never writes. Without settings, the cluster counts as empty
+//! and closed.
+
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use futures_util::{StreamExt, TryStreamExt, stream};
+use lockstep_actors::gateway::ClientCall;
+use lockstep_api::service::operator as as_operator;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    Account, Act, Action, Answer, ChannelName, EMPTIED, FILE_BYTES_DEFAULT, File, IMPORT_ITEMS_MAX, ImportAnswer,
+    ImportLink, ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile,
+    OperationError, Outcome, PAGE_MAX, ReadAccess, ReadAccounts, ReadChannelKey, ReadImports, Refusal, TypedRead,
+    UserName,
+};
+use std::collections::BTreeMap;
+use std::fmt::Display;
+use std::path::Path;
+use std::time::Duration;
+
+/// How often a call is tried while it is aborted, or while the cluster is overloaded.
+const TRIES_MAX: u32 = 5;
+/// The first pause after `overloaded`. It doubles with each try.
+const PAUSE: Duration = Duration::from_millis(500);
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// How many small calls are under way together. More would delay the posts of users.
+pub const CALLS_AT_ONCE: usize = 128;
+
+pub struct Cluster {
+    operator: Option<Operator>,
+    is_dry_run: bool,
+}
+
+/// An imported message that a conversation holds.
+#[derive(Clone, Copy)]
+pub struct Held {
+    pub id: Timestamp,
+    /// Its id at the source.
+    pub posted_at: Timestamp,
+    /// The time of its import.
+    pub brought_at: Timestamp,
+}
+
+pub fn stopped(reason: impl Display) -> Failure {
+    Failure::new(format!("the command stopped: {reason}. Run it again: it continues where it was"))
+}
+
+fn failed(error: OperationError) -> Failure {
+    match error {
+        OperationError::UpgradeUnfinished => Failure::new(
+            "an import needs cluster version 10, and nothing was written. Upgrade every process, finish the upgrade \
+             with `lockstep upgrade --config FILE`, and run this command again",
+        ),
+        error => stopped(error),
+    }
+}
+
+/// Works on several items at a time, so that their calls share round trips and flushes. Keeps the order of the results.
+pub async fn at_once<I, T>(
+    count: usize,
+    items: impl IntoIterator<Item = I>,
+    work: impl AsyncFn(I) -> Result<T, Failure>,
+) -> Result<Vec<T>, Failure> {
+    stream::iter(items).map(|item| work(item)).buffered(count).try_collect().await
+}
+
+pub fn unexpected() -> Failure {
+    stopped("the cluster gave an answer of the wrong kind")
+}
+
+/// Repeats a call that the cluster had no time for, as during a view change. Such a call has had no effect.
+async fn patiently(pause: Duration, call: impl AsyncFn() -> Result<Answer, Failure>) -> Result<Answer, Failure> {
+    for tries in 1..TRIES_MAX {
+        match call().await? {
+            Answer::Failed(OperationError::Overloaded) => tokio::time::sleep(pause * (1 << (tries - 1))).await,
+            answer => return Ok(answer),
+        }
+    }
+    call().await
+}
+
+/// All items of a paged `ImportQuery`, whose answer is this variant of `ImportAnswer`.
+macro_rules! all {
+    ($cluster:expr, $variant:ident, $query:expr) => {
+        $cluster
+            .pages(|answer| if let ImportAnswer::$variant(items) = answer { Some(items) } else { None }, $query)
+            .await
+    };
+}
+
+impl Cluster {
+    pub fn new(config: Option<&Path>, is_dry_run: bool) -> Result<Self, Failure> {
+        Ok(Self { operator: config.map(|config| Operator::new(config, TIMEOUT)).transpose()?, is_dry_run })
+    }
+
+    /// Adds an entry to the audit trail, unless this is a dry run.
+    pub async fn record(&self, act: Act) {
+        if let Some(operator) = self.operator.as_ref().filter(|_| !self.is_dry_run) {
+            operator.record(act).await;
+        }
+    }
+
+    pub fn files_bytes_max(&self) -> u64 {
+        self.operator.as_ref().map_or(0, |operator| operator.files_bytes_max)
+    }
+
+    pub fn file_bytes_max(&self) -> u32 {
+        self.operator.as_ref().map_or(FILE_BYTES_DEFAULT, |operator| operator.file_bytes_max)
+    }
+
+    /// Like `try_write`, for a write that must not be refused.
+    pub async fn write(&self, action: impl Into<Action>) -> Result<Option<Outcome>, Failure> {
+        self.try_write(action).await?.map_err(stopped)
+    }
+
+    /// The outcome is None in a dry run.
+    pub async fn try_write(&self, action: impl Into<Action>) -> Result<Result<Option<Outcome>, Refusal>, Failure> {
+        let Some(operator) = self.operator.as_ref().filter(|_| !self.is_dry_run) else { return Ok(Ok(None)) };
+        let action = action.into();
+        for _ in 0..TRIES_MAX {
+            // The same key would get the stored outcome `Aborted` again.
+            let call = ClientCall::write(as_operator::operation(action.clone()));
+            match patiently(PAUSE, async || operator.call(call.clone()).await).await.map_err(stopped)? {
+                Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => {}
+                Answer::Written(outcome, _) => return Ok(Ok(Some(outcome))),
+                Answer::Failed(OperationError::Refused(refusal)) => return Ok(Err(refusal)),
+                Answer::Failed(error) => return Err(failed(error)),
+                Answer::Read(..) | Answer::Operator(_) => return Err(unexpected()),
+            }
+        }
+        Err(stopped(OperationError::Aborted))
+    }
+
+    /// None without a cluster, and for a missing part of a file.
+    async fn read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, Failure> {
+        let Some(operator) = &self.operator else { return Ok(None) };
+        let query = read.into().by(as_operator::caller());
+        match patiently(PAUSE, async || operator.call(ClientCall::Read(query.clone())).await).await? {
+            Answer::Read(found, _) => R::decode(found).ok_or_else(unexpected).map(Some),
+            Answer::Failed(OperationError::Refused(Refusal::FileNotFound(_))) => Ok(None),
+            Answer::Failed(error) => Err(failed(error)),
+            Answer::Written(..) | Answer::Operator(_) => Err(unexpected()),
+        }
+    }
+
+    /// None without a cluster.
+    pub async fn ask(&self, query: ImportQuery) -> Result<Option<ImportAnswer>, Failure> {
+        self.read(ReadImports { query: query.into() }).await
+    }
+
+    /// `query` gets the last item so far.
+    async fn pages<T>(
+        &self,
+        items: impl Fn(ImportAnswer) -> Option<Vec<T>>,
+        query: impl Fn(Option<&T>) -> ImportQuery,
+    ) -> Result<Vec<T>, Failure> {
+        let mut all = Vec::new();
+        while let Some(answer) = self.ask(query(all.last())).await? {
+            let page = items(answer).ok_or_else(unexpected)?;
+            let is_last = page.len() < PAGE_MAX as usize;
+            all.extend(page);
+            if is_last {
+                break;
+            }
+        }
+        Ok(all)
+    }
+
+    pub async fn is_further_name(&self, name: &ChannelName) -> Result<bool, Failure> {
+        Ok(self.read(ReadChannelKey { name: name.clone() }).await?.is_some_and(|found| found.key != *name))
+    }
+
+    pub async fn is_closed(&self) -> Result<bool, Failure> {
+        Ok(self.read(ReadAccess).await?.is_none_or(|access| access.is_closed))
+    }
+
+    pub async fn accounts(&self) -> Result<BTreeMap<UserName, Account>, Failure> {
+        let mut all = BTreeMap::<UserName, Account>::new();
+        loop {
+            let read = ReadAccounts { limit: PAGE_MAX, after: all.keys().next_back().cloned() };
+            let Some(page) = self.read(read).await? else { return Ok(all) };
+            all.extend(page.profiles.into_iter().map(|profile| (profile.account.user.clone(), profile.account)));
+            if !page.has_more {
+                return Ok(all);
+            }
+        }
+    }
+
+    /// All imports since cluster version 10, oldest first, each with its start.
+    pub async fn archives(&self) -> Result<Vec<(Timestamp, ImportedArchive)>, Failure> {
+        all!(self, Archives, |last| ImportQuery::Archives { after: last.map(|(at, _)| *at) })
+    }
+
+    pub async fn people(&self) -> Result<Vec<ImportedPerson>, Failure> {
+        all!(self, People, |last| ImportQuery::People { after: last.map(|person| person.source.clone()) })
+    }
+
+    pub async fn links(&self) -> Result<Vec<ImportLink>, Failure> {
+        all!(self, Links, |last| ImportQuery::Links { after: last.map(|link| link.channel.clone()) })
+    }
+
+    /// The members of a conversation, sorted. With `is_listed`, those that its source has listed.
+    pub async fn members(&self, channel: &ChannelName, is_listed: bool) -> Result<Vec<UserName>, Failure> {
+        all!(self, Members, |last| ImportQuery::Members { channel: channel.clone(), is_listed, after: last.cloned() })
+    }
+
+    /// The first of these imported messages with their files, at least one. `None` stands for one that is gone.
+    pub async fn copies(
+        &self,
+        channel: &ChannelName,
+        posted_at: impl Iterator<Item = Timestamp>,
+    ) -> Result<Vec<Option<(ImportedMessage, Vec<File>)>>, Failure> {
+        let posted_at = posted_at.take(IMPORT_ITEMS_MAX).collect();
+        match self.ask(ImportQuery::Copies { channel: channel.clone(), posted_at }).await? {
+            Some(ImportAnswer::Copies(copies)) if !copies.is_empty() => Ok(copies),
+            Some(_) => Err(unexpected()),
+            None => Ok(vec![None]),
+        }
+    }
+
+    /// The stored files of an imported message. If the source has deleted one, also the files that it still has.
+    pub async fn files(
+        &self,
+        channel: &ChannelName,
+        posted_at: Timestamp,
+    ) -> Result<(Vec<File>, Option<Vec<ListedFile>>), Failure> {
+        let Some((message, files)) = self.copies(channel, [posted_at].into_iter()).await?.pop().flatten() else {
+            return Ok((Vec::new(), None));
+        };
+        let remaining = |part| if let ImportedDetail::RemainingFiles(all) = part { Some(all) } else { None };
+        Ok((files, message.with.into_iter().find_map(remaining)))
+    }
+
+    pub async fn has_messages(&self, channel: &ChannelName) -> Result<bool, Failure> {
+        let answer = self.ask(ImportQuery::Ids { channel: channel.clone(), after: None }).await?;
+        Ok(matches!(answer, Some(ImportAnswer::Ids(ids)) if !ids.is_empty()))
+    }
+
+    /// The ids of all messages of a conversation, oldest first. An imported one comes with its time at the source.
+    pub async fn messages(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Option<Timestamp>)>, Failure> {
+        let name = || channel.clone();
+        let ids = all!(self, Ids, |last| ImportQuery::Ids { channel: name(), after: last.copied() })?;
+        if ids.is_empty() {
+            return Ok(Vec::new());
+        }
+        let mut pairs =
+            all!(self, Pairs, |last| ImportQuery::Imported { channel: name(), after: last.map(|one| one.0) })?;
+        pairs.sort_unstable_by_key(|(_, id)| *id);
+        let posted_at = |id| pairs.binary_search_by_key(&id, |(_, id)| *id).ok().map(|index| pairs[index].0);
+        Ok(ids.into_iter().map(|id| (id, posted_at(id))).collect())
+    }
+
+    /// The times at the source of the imported messages that must not come back: they were deleted or have expired here.
+    pub async fn gone(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, Failure> {
+        let name = || channel.clone();
+        let pairs = all!(self, Pairs, |last| ImportQuery::Imported { channel: name(), after: last.map(|one| one.0) })?;
+        let ids = all!(self, Ids, |last| ImportQuery::Ids { channel: name(), after: last.copied() })?;
+        Ok(pairs.into_iter().filter(|(_, id)| ids.binary_search(id).is_err()).map(|(posted_at, _)| posted_at).collect())
+    }
+
+    /// The imported messages of a conversation, oldest first, without the placeholders of an undo.
+    pub async fn held(&self, channel: &ChannelName) -> Result<Vec<Held>, Failure> {
+        let name = || channel.clone();
+        let undone = all!(self, Pairs, |last| ImportQuery::Undone { channel: name(), after: last.map(|one| one.0) })?;
+        let undone = BTreeMap::from_iter(undone);
+        let held = self.messages(channel).await?.into_iter().filter_map(|(id, posted_at)| {
+            Some(Held { id, posted_at: posted_at?, brought_at: undone.get(&id).copied().unwrap_or(id) })
+        });
+        Ok(held.filter(|held| held.brought_at != EMPTIED).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::cell::Cell;
+
+    #[actix_rt::test]
+    async fn an_overloaded_call_is_tried_five_times() {
+        for (overloads, last, tries) in
+            [(0, OperationError::Aborted, 1), (4, OperationError::Aborted, 5), (5, OperationError::Overloaded, 5)]
+        {
+            let calls = Cell::new(0);
+            let call = async || {
+                let is_overloaded = calls.replace(calls.get() + 1) < overloads;
+                Ok(Answer::Failed(if is_overloaded { OperationError::Overloaded } else { OperationError::Aborted }))
+            };
+            assert_eq!((patiently(Duration::ZERO, call).await.ok(), calls.get()), (Some(Answer::Failed(last)), tries));
+        }
+    }
+}

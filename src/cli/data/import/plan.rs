@@ -1,0 +1,330 @@
+//! Decides where each conversation of an archive goes, and how its members change. Writes nothing.
+//!
+//! - A private source never goes into a public channel. A channel that has become private moves with its history.
+//! - Only the operator makes a private conversation public.
+//! - A newer archive adds and removes members, and an older one does neither. If two archives are equally old, their
+//!   order is unknown: members leave, but nobody joins a private conversation.
+
+use super::cluster::{CALLS_AT_ONCE, Cluster, at_once};
+use crate::cli::common::Failure;
+use lockstep_api::guards::secrets;
+use lockstep_api::v1::conversations::direct_name;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{ChannelName, ImportLink, Label, Origin, Refusal, UserName};
+use lockstep_slack::archive::channels::{Kind, Source};
+use lockstep_slack::archive::names::Names;
+use lockstep_slack::archive::people::label;
+use lockstep_slack::archive::report::Report;
+use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
+
+const ORDER_UNKNOWN: &str = "this archive is no newer than an earlier one; if it is the newest, add --newest";
+const MEMBERS_MISSING: &str = "private conversation that is left out, because its record lacks `members`: its readers \
+                               here stay as they are; repair the record, or download the export again";
+
+/// The plan for one conversation.
+pub struct Target {
+    pub channel: ChannelName,
+    /// Its `members` are those who join.
+    pub origin: Origin,
+    pub leaving: Vec<UserName>,
+    /// Whether the cluster lacks the conversation, a change of its members, or the time of this archive.
+    pub needs_write: bool,
+    /// The conversations whose imported messages move to this one.
+    pub former: Vec<ChannelName>,
+    /// Whether the channel has another source, which gives it up.
+    pub is_taken_over: bool,
+    /// The retention period that it takes over from `former`.
+    pub retention_us: Option<u64>,
+}
+
+pub struct Planner<'a> {
+    cluster: &'a Cluster,
+    report: &'a mut Report,
+    links: BTreeMap<&'a Label, Vec<&'a ImportLink>>,
+    /// The channels that the operator has chosen, by id at Slack.
+    chosen: &'a BTreeMap<String, ChannelName>,
+    /// The conversations that have a source, or get one in this import.
+    used: BTreeSet<ChannelName>,
+    /// Direct conversations that are known to have no messages.
+    empty: BTreeSet<ChannelName>,
+    names: Names,
+    is_closed: bool,
+    as_of: Timestamp,
+    /// Stands in for the time of an archive that was imported before cluster version 10.
+    earlier_as_of: Timestamp,
+}
+
+/// The workspace and the id in a source.
+pub fn split(source: &Label) -> (&str, &str) {
+    source.as_str().split_once('/').unwrap_or_default()
+}
+
+/// A random name for a private channel.
+fn private_name() -> Result<ChannelName, Failure> {
+    Ok(ChannelName::of_private(secrets::random().map_err(|error| Failure::new(error.to_string()))?))
+}
+
+/// The users of the first sorted list that the second one lacks.
+fn without(all: &[UserName], others: &[UserName]) -> Vec<UserName> {
+    all.iter().filter(|user| others.binary_search(user).is_err()).cloned().collect()
+}
+
+fn handles(users: &[UserName]) -> String {
+    users.iter().map(|user| format!("@{user}")).collect::<Vec<_>>().join(", ")
+}
+
+impl<'a> Planner<'a> {
+    pub async fn new(
+        cluster: &'a Cluster,
+        (all, chosen): (&'a [ImportLink], &'a BTreeMap<String, ChannelName>),
+        as_of: Timestamp,
+        report: &'a mut Report,
+    ) -> Result<Self, Failure> {
+        let mut links = BTreeMap::<_, Vec<_>>::new();
+        all.iter().for_each(|link| links.entry(&link.source).or_default().push(link));
+        let own = all.iter().filter(|link| split(&link.source).0 == report.workspace && link.progress.is_none());
+        // The same archive must count as newer, because the earlier import did not follow its members.
+        let earlier_as_of = Timestamp(own.filter_map(|link| link.newest).max().unwrap_or_default().0.saturating_sub(1));
+        let used = all.iter().map(|link| &link.channel).chain(chosen.values()).cloned().collect();
+        let (names, is_closed) = (Names::default(), cluster.is_closed().await?);
+        Ok(Self {
+            cluster,
+            report,
+            links,
+            chosen,
+            used,
+            empty: BTreeSet::new(),
+            names,
+            is_closed,
+            as_of,
+            earlier_as_of,
+        })
+    }
+
+    /// Asks for all new direct conversations together, because `plan` would ask for one after the other.
+    pub async fn look_ahead(&mut self, sources: &[Source]) -> Result<(), Failure> {
+        let names = sources.iter().filter(|one| one.kind == Kind::Direct).map(|one| direct_name(&one.origin.members));
+        let if_empty = async |name| Ok((!self.cluster.has_messages(&name).await?).then_some(name));
+        let found = at_once(CALLS_AT_ONCE, names.filter(|name| !self.used.contains(name)), if_empty).await?;
+        self.empty = found.into_iter().flatten().collect();
+        Ok(())
+    }
+
+    /// None if the conversation is left out.
+    pub async fn plan(&mut self, source: &Source) -> Result<Option<Target>, Failure> {
+        let links = self.links.get(&source.origin.source).cloned().unwrap_or_default();
+        let current = links.iter().copied().find(|link| link.is_current);
+        if source.kind != Kind::Public && !self.is_closed {
+            self.report.lose(&format!("conversation that is left out: {}", Refusal::ClusterOpen), &source.folder);
+            if let Some(ImportLink { channel, .. }) = current {
+                let note = format!("#{channel} is private at Slack now, but its earlier messages stay public here");
+                self.report.notes.push(format!("{note}. Run `lockstep auth on`, and import again"));
+            }
+            return Ok(None);
+        }
+        if source.kind != Kind::Public && !source.lists_members {
+            self.report.lose(MEMBERS_MISSING, &source.folder);
+            return Ok(None);
+        }
+        let chosen = self.chosen.get(&source.id);
+        let target = match current {
+            Some(link) => self.known(source, link, chosen).await?,
+            None => Some(self.new_target(source, chosen).await?),
+        };
+        let Some(mut target) = target else { return Ok(None) };
+        target.former = links.iter().map(|link| link.channel.clone()).filter(|name| *name != target.channel).collect();
+        let former = links.iter().filter(|link| link.channel != target.channel);
+        if let Some(retention_us) = former.filter_map(|link| link.retention_us).min() {
+            self.carry_retention(&mut target, retention_us);
+        }
+        self.describe(source, &target);
+        Ok(Some(target))
+    }
+
+    /// A public target may have messages of its own, which the period would remove. So the operator decides there.
+    fn carry_retention(&mut self, target: &mut Target, retention_us: u64) {
+        let channel = &target.channel;
+        if channel.is_private() {
+            target.retention_us = Some(retention_us);
+        } else {
+            let note = format!("The messages that move to #{channel} leave their retention period behind");
+            self.report.notes.push(format!("{note}. `lockstep retain {channel} DAYS` sets one"));
+        }
+    }
+
+    /// Compares the archive with the one that the conversation follows.
+    fn age(&self, link: &ImportLink) -> Ordering {
+        self.as_of.cmp(&link.progress.map_or(self.earlier_as_of, |progress| progress.as_of))
+    }
+
+    async fn known(
+        &mut self,
+        source: &Source,
+        link: &ImportLink,
+        chosen: Option<&ChannelName>,
+    ) -> Result<Option<Target>, Failure> {
+        let (channel, age) = (&link.channel, self.age(link));
+        let members = self.cluster.members(channel, false).await?;
+        let (must_move, may_move) = if chosen.is_some_and(|chosen| chosen != channel) {
+            (true, !channel.is_private() || age.is_ge())
+        } else if channel.is_direct() {
+            let gains = !without(&source.origin.members, &members).is_empty();
+            (age.is_ge() && members != source.origin.members, age.is_gt() || !gains)
+        } else {
+            (source.kind != Kind::Public && !channel.is_private(), age.is_ge())
+        };
+        if must_move && !may_move {
+            let reason = format!("conversation that is left out, because its readers differ: {ORDER_UNKNOWN}");
+            self.report.lose(&reason, &source.folder);
+            return Ok(None);
+        }
+        if must_move {
+            return Ok(Some(self.new_target(source, chosen).await?));
+        }
+        if source.kind == Kind::Public && channel.is_private() && age.is_ge() {
+            let name = &source.folder;
+            let note =
+                format!("#{name} is public at Slack, and stays private here; --channel {name}=NAME makes it public");
+            self.report.notes.push(note);
+        }
+        Ok(Some(self.follow_members(source, link, &members).await?))
+    }
+
+    /// Follows the changes of the source's list. So users who have joined or left here stay as they are.
+    async fn follow_members(
+        &mut self,
+        source: &Source,
+        link: &ImportLink,
+        members: &[UserName],
+    ) -> Result<Target, Failure> {
+        let (channel, age, wanted) = (link.channel.clone(), self.age(link), &source.origin.members);
+        let listed = self.cluster.members(&channel, true).await?;
+        // Before cluster version 10, nothing recorded which members came from the source.
+        let from_source = if link.progress.is_none() && channel.is_private() { members } else { &listed };
+        let (mut joining, mut leaving) = (without(wanted, &listed), without(from_source, wanted));
+        if age.is_lt() || !source.lists_members {
+            (joining, leaving) = (Vec::new(), Vec::new());
+        }
+        if channel.is_private() {
+            let (title, new) = (&source.title, without(&joining, members));
+            if age.is_eq() && !new.is_empty() {
+                let reason = format!("member who was not added: {ORDER_UNKNOWN}");
+                self.report.lose_many(&reason, &format!("{} in {title}", handles(&new)), new.len() as u64);
+                joining = without(&joining, &new);
+            } else if !new.is_empty() {
+                self.report.changes.push(format!("{title} gains {}", handles(&new)));
+            }
+            self.report.changes.extend((!leaving.is_empty()).then(|| format!("{title} loses {}", handles(&leaving))));
+            let others = without(&without(members, wanted), from_source);
+            if !others.is_empty() {
+                self.report.notes.push(format!("{title} keeps {}, whom somebody has added here", handles(&others)));
+            }
+        }
+        if link.is_removed {
+            // Only those who join are told that the conversation is back.
+            let staying = without(members, &leaving).into_iter().filter(|user| listed.binary_search(user).is_ok());
+            joining.extend(staying);
+        }
+        let needs_write = link.is_removed || age.is_gt() || !joining.is_empty() || !leaving.is_empty();
+        let origin = Origin { members: joining, ..titled(source, &channel) };
+        Ok(Target {
+            channel,
+            origin,
+            leaving,
+            needs_write,
+            former: Vec::new(),
+            is_taken_over: false,
+            retention_us: None,
+        })
+    }
+
+    async fn new_target(&mut self, source: &Source, chosen: Option<&ChannelName>) -> Result<Target, Failure> {
+        let mut is_taken_over = false;
+        let channel = match (chosen, source.kind) {
+            (Some(chosen), _) => {
+                is_taken_over = self.has_other_source(source, chosen).await?;
+                chosen.clone()
+            }
+            (None, Kind::Public) => self.free_name(source).await?,
+            (None, Kind::Direct) => {
+                let name = direct_name(&source.origin.members);
+                if self.used.insert(name.clone())
+                    && (self.empty.contains(&name) || !self.cluster.has_messages(&name).await?)
+                {
+                    name
+                } else {
+                    private_name()?
+                }
+            }
+            (None, Kind::Private) => private_name()?,
+        };
+        let origin = titled(source, &channel);
+        let (leaving, former) = (Vec::new(), Vec::new());
+        Ok(Target { channel, origin, leaving, needs_write: true, former, is_taken_over, retention_us: None })
+    }
+
+    /// Fails if the channel still has messages of that other source.
+    async fn has_other_source(&self, source: &Source, channel: &ChannelName) -> Result<bool, Failure> {
+        let is_other = |link: &&ImportLink| link.channel == *channel && link.source != source.origin.source;
+        let has_other = self.links.values().flatten().any(is_other);
+        if has_other && !self.cluster.held(channel).await?.is_empty() {
+            return Err(Failure::new(format!(
+                "--channel: #{channel} has the messages of another imported channel. Choose another name, or remove \
+                 them with `lockstep import undo`"
+            )));
+        }
+        Ok(has_other)
+    }
+
+    /// Takes a name for this import. False if the conversation has a source or messages, or if a rename has taken it.
+    async fn take(&mut self, name: &ChannelName) -> Result<bool, Failure> {
+        Ok(self.used.insert(name.clone())
+            && !self.cluster.is_further_name(name).await?
+            && !self.cluster.has_messages(name).await?)
+    }
+
+    async fn free_name(&mut self, source: &Source) -> Result<ChannelName, Failure> {
+        let wish = self.names.channel(&source.folder, &source.id)?;
+        let mut name = wish.clone();
+        while !self.take(&name).await? {
+            name = self.names.channel(&source.folder, &source.id)?;
+        }
+        if name != wish {
+            self.report.taken_channels.insert(source.folder.clone(), name.to_string());
+        }
+        Ok(name)
+    }
+
+    fn describe(&mut self, source: &Source, Target { channel, former, .. }: &Target) {
+        self.report.channels += 1;
+        self.report.private += u64::from(channel.is_private());
+        let name = match channel.is_private() {
+            true => format!("the private channel \"{}\"", source.title),
+            false => format!("#{channel}"),
+        };
+        if source.kind == Kind::Public && channel.as_str() != source.folder {
+            self.report.renamed.insert(format!("#{}", source.folder), name.clone());
+        } else if source.kind == Kind::Direct && !channel.is_direct() {
+            self.report.renamed.insert(source.folder.clone(), name.clone());
+        }
+        for old in former {
+            self.report.changes.push(match old.is_private() && channel.is_private() {
+                true => format!("the imported messages of {} move to a conversation of these members", source.title),
+                false if old.is_private() => format!("the imported messages of {} move to {name}", source.title),
+                false => format!(
+                    "the imported messages of #{old} move to {name}; webhooks and bots of #{old} still post in public"
+                ),
+            });
+        }
+    }
+}
+
+/// The title shows the name at Slack, if the channel has another one here.
+fn titled(source: &Source, channel: &ChannelName) -> Origin {
+    let mut origin = source.origin.clone();
+    if !channel.is_direct() && channel.as_str() != source.folder && origin.details.title.is_none() {
+        origin.details.title = label(&source.title);
+    }
+    origin
+}

@@ -1,0 +1,79 @@
+//! Tells on standard error how far a long command is: at the start of each phase, and then every few seconds.
+//! Also tells how far an interrupted command came.
+
+use crate::cli::common::Failure;
+use crate::cli::common::interruption::{INTERRUPTED, on_interruption};
+use lockstep_console::output::complain;
+use std::fmt::Display;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::Duration;
+
+const PAUSE: Duration = Duration::from_secs(3);
+
+/// Makes the present line of a phase.
+type Line = dyn Fn() -> Option<String> + Send + Sync;
+
+/// The lines of the running phases, the outermost first.
+static RUNNING: Mutex<Vec<Weak<Line>>> = Mutex::new(Vec::new());
+
+/// One phase. Its lines end when it is dropped.
+pub struct Phase {
+    /// The number of finished items.
+    pub done: Arc<AtomicU64>,
+    _line: Arc<Line>,
+    _running: Sender<()>,
+}
+
+impl Phase {
+    /// Prints lines such as `importing people: 500 of 5000`. A phase without items is silent.
+    pub fn of(name: impl Display + Send + Sync + 'static, total: usize) -> Self {
+        Self::begin(move |done| (total > 0).then(|| format!("{name}: {done} of {total}")))
+    }
+
+    /// For a phase whose total is unknown.
+    pub fn open(name: &'static str, unit: &'static str) -> Self {
+        Self::begin(move |done| Some(if done == 0 { name.to_owned() } else { format!("{name}: {done} {unit} so far") }))
+    }
+
+    fn begin(line: impl Fn(u64) -> Option<String> + Send + Sync + 'static) -> Self {
+        let (done, (running, ended)) = (Arc::new(AtomicU64::new(0)), channel());
+        let counter = done.clone();
+        let line: Arc<Line> = Arc::new(move || line(counter.load(Ordering::Relaxed)));
+        let shown = Arc::downgrade(&line);
+        {
+            let mut all = RUNNING.lock().unwrap_or_else(PoisonError::into_inner);
+            all.retain(|line| line.strong_count() > 0);
+            all.push(shown.clone());
+        }
+        show(&shown);
+        std::thread::spawn(move || {
+            while ended.recv_timeout(PAUSE) == Err(RecvTimeoutError::Timeout) {
+                show(&shown);
+            }
+        });
+        Self { done, _line: line, _running: running }
+    }
+
+    pub fn advance(&self, items: usize) {
+        self.done.fetch_add(items as u64, Ordering::Relaxed);
+    }
+}
+
+fn show(line: &Weak<Line>) {
+    line.upgrade().and_then(|line| line()).into_iter().for_each(complain);
+}
+
+/// For a command whose writes are safe to repeat: an interruption says how far it came, and how it continues.
+pub fn report_interruption(command: &'static str) -> Result<(), Failure> {
+    on_interruption(move || {
+        let all = RUNNING.lock().unwrap_or_else(PoisonError::into_inner);
+        let lines: String = all.iter().filter_map(|line| line.upgrade()?()).map(|line| format!("\n  {line}")).collect();
+        complain(format_args!(
+            "lockstep: the {command} was interrupted, and is not complete.{lines}\n\
+             Its writes so far stay. Run the same command again: it continues where it was."
+        ));
+        std::process::exit(INTERRUPTED.into());
+    })
+}

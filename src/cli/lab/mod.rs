@@ -1,0 +1,4 @@
+//! Commands that use the test laboratory.
+
+pub mod company;
+pub mod demo;

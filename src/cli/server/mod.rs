@@ -1,0 +1,5 @@
+//! Commands that run a whole server, and install systemd services.
+
+pub mod install;
+pub mod serve;
+pub mod unit;

@@ -1,0 +1,133 @@
+//! The work that a server does for its operator: nightly backups, and a current list of seeds.
+
+use crate::backup::{BackupError, read};
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use crate::cli::data::backup;
+use crate::settings::{BackupSettings, Changes, Settings};
+use lockstep_actors::gateway::GatewayHandle;
+use lockstep_api::jobs::chores::{self, BACKUP};
+use lockstep_api::parse::instants::now;
+use lockstep_protocol::ids::ClusterId;
+use lockstep_protocol::operation::Trouble;
+use lockstep_setup::folder::Folder;
+use lockstep_setup::nightly;
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
+use tokio::sync::watch;
+
+const SEEDS_INTERVAL: Duration = Duration::from_secs(5);
+const BACKUP_POLL: Duration = Duration::from_secs(5);
+const BACKUP_RETRY: Duration = Duration::from_secs(600);
+
+/// With old seeds, a gateway might find no data node after a restart.
+pub(super) async fn keep_seeds(folder: &Folder, settings: &Settings, operator: &Operator) -> Infallible {
+    let mut known = BTreeSet::from_iter(settings.seeds());
+    loop {
+        tokio::time::sleep(SEEDS_INTERVAL).await;
+        let report = operator.gateway.cluster().await;
+        let Some((primary, view)) = report.primary().zip(report.view.as_ref()) else { continue };
+        // After a restore, the members include those of the former cluster.
+        let members = primary.status.members.data_addresses().filter(|address| known.contains(address));
+        let seeds = BTreeSet::from_iter(members.chain(view.replica_peers().map(|peer| peer.address)));
+        if seeds != known {
+            let mut changes = Changes::default();
+            changes.set("cluster.seeds", Vec::from_iter(seeds.iter().map(ToString::to_string)));
+            if let Err(failure) = folder.change_settings(&changes) {
+                log::warn!("the data nodes have changed, but `cluster.seeds` is as before: {failure}");
+            }
+            known = seeds;
+        }
+    }
+}
+
+/// Starts a thread, because a backup waits for the disk. Tells the cluster each new result.
+pub(super) async fn back_up_nightly(folder: &Folder, settings: &Settings, operator: &Operator) -> Infallible {
+    let (tell, mut results) = watch::channel(None);
+    if settings.backup.dir.as_os_str().is_empty() {
+        results.mark_changed(); // Ends a failure from earlier settings.
+    } else {
+        let cluster = loop {
+            if let Some(view) = operator.report_when(|report| report.view.is_some()).await.view {
+                break view.cluster;
+            }
+        };
+        let (nightly, tell) = (
+            Nightly { config: folder.settings(), settings: settings.backup.clone(), cluster, checked: None },
+            tell.clone(),
+        );
+        std::thread::spawn(move || nightly.run(&tell));
+    }
+    let process =
+        if settings.node.id > 0 { settings.node_voter().process_name() } else { settings.gateway.name.clone() };
+    let trouble = |cause| Trouble { at: now(), host: settings.backup.dir.display().to_string(), cause };
+    while results.changed().await.is_ok() {
+        let result = results.borrow_and_update().clone().map(|result| result.map_err(trouble));
+        while chores::report(&operator.service(), BACKUP, &process, result.clone()).await.is_err() {
+            tokio::time::sleep(BACKUP_POLL).await;
+        }
+    }
+    std::future::pending().await
+}
+
+struct Nightly {
+    config: PathBuf,
+    settings: BackupSettings,
+    cluster: ClusterId,
+    /// The size and the time of the file that was last read to its end.
+    checked: Option<(u64, SystemTime)>,
+}
+
+impl Nightly {
+    fn run(mut self, tell: &watch::Sender<Option<Result<(), String>>>) {
+        loop {
+            let file = nightly::current(&self.settings, self.cluster, jiff::Timestamp::now());
+            let damaged = file.with_added_extension("damaged");
+            let (result, pause) = match self.keep_whole(&file, &damaged) {
+                Err(failure) => {
+                    (Err(format!("{failure}. The server tries again every 10 minutes, and at a restart")), BACKUP_RETRY)
+                }
+                Ok(()) if damaged.exists() => (
+                    Err(format!(
+                        "the last backup was damaged, and is replaced. Check the disk, and delete {}",
+                        damaged.display()
+                    )),
+                    BACKUP_POLL,
+                ),
+                Ok(()) => (Ok(()), BACKUP_POLL),
+            };
+            if tell.borrow().as_ref() != Some(&result) {
+                tell.send_replace(Some(result.inspect_err(|cause| log::warn!("nightly backup: {cause}"))));
+            }
+            std::thread::sleep(pause);
+        }
+    }
+
+    /// Makes the file if it is missing or damaged. Older backups go only after it was read back.
+    fn keep_whole(&mut self, file: &Path, damaged: &Path) -> Result<(), Failure> {
+        let stamp = || file.metadata().and_then(|found| Ok((found.len(), found.modified()?))).ok();
+        let mut seen = stamp();
+        if seen.is_some() && seen == self.checked {
+            return Ok(());
+        }
+        let failed = |error| Failure::new(format!("`backup.dir` {}: {error}", self.settings.dir.display()));
+        let check = || read(file, |_| Ok::<_, BackupError>(()));
+        if let Err(error) = check() {
+            if matches!(error, BackupError::Damaged(_) | BackupError::Other(_)) && seen.is_some() {
+                std::fs::rename(file, damaged).map_err(failed)?;
+            } else if seen.is_some() {
+                return Err(error.into());
+            }
+            std::fs::create_dir_all(&self.settings.dir).map_err(failed)?;
+            backup::make(&self.config, file, (None, None), crate::cli::server::serve::PATIENCE, false)?;
+            seen = stamp();
+            let summary = check()?;
+            log::info!("the nightly backup {} has {}", file.display(), backup::describe(&summary));
+        }
+        nightly::prune(&self.settings, self.cluster, file).map_err(failed)?;
+        self.checked = seen;
+        Ok(())
+    }
+}

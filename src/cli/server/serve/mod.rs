@@ -1,0 +1,123 @@
+//! `lockstep serve`, `join` and `join-code`: a whole server in one process, and further machines for it.
+//!
+//! Not here: the server's files, and the trade of a code (`lockstep_setup`).
+
+mod chores;
+mod moving;
+mod parts;
+pub mod service;
+mod standing;
+mod welcome;
+
+use crate::cli::cluster::process;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::settings_file::SettingsFile;
+use crate::cli::common::terminal::print;
+use crate::cli::common::{Failure, block_on};
+use crate::settings::{Role, Settings};
+use clap::Args;
+use lockstep_console::output::complain;
+use lockstep_setup::flags;
+use lockstep_setup::folder::Folder;
+use lockstep_setup::plan::{Plan, check_ports};
+use serde_json::json;
+use std::process::ExitCode;
+use std::time::Duration;
+use welcome::Welcome;
+
+/// How long one call waits for a primary.
+const PATIENCE: Duration = Duration::from_secs(20);
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    #[command(flatten)]
+    flags: flags::Serve,
+    /// Make no first admin, so that no link gets into the log
+    #[arg(long, conflicts_with = "admin")]
+    no_link: bool,
+    /// Fail if the folder has no server, instead of making a new one
+    #[arg(long)]
+    existing: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct JoinCode {
+    #[command(flatten)]
+    config: SettingsFile,
+    /// Print the answer as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+impl From<lockstep_setup::Failure> for Failure {
+    fn from(failure: lockstep_setup::Failure) -> Self {
+        Self::new(failure.to_string())
+    }
+}
+
+pub fn run(Arguments { flags, no_link, existing }: &Arguments) -> Result<ExitCode, Failure> {
+    let folder = flags.machine.folder();
+    if *existing && !folder.has_server() {
+        let next =
+            "Mount its disk, or make a new server there with `lockstep service install` or `service join`, and --dir";
+        return Err(Failure::new(format!("{} has no server. {next}", folder.0.display())));
+    }
+    folder.require_own()?;
+    let plan = Plan::of(flags)?;
+    let _lock = plan.folder.lock()?;
+    check_ports(&plan.settings()?)?;
+    moving::leave_old_address(&plan)?;
+    plan.write()?;
+    run_in(&plan.folder, &Welcome::new(!no_link, flags.admin.clone()))
+}
+
+pub fn join(flags: &flags::Join) -> Result<ExitCode, Failure> {
+    let plan = block_on(lockstep_setup::join::join(flags))?;
+    let _lock = plan.folder.lock()?;
+    complain(format_args!(
+        "lockstep: the code is accepted. From now on, `lockstep serve --dir {:?}` starts this machine",
+        plan.folder.0
+    ));
+    check_ports(&plan.settings()?)?;
+    run_in(&plan.folder, &Welcome::new(false, None))
+}
+
+/// Checks the settings of each part that the file names.
+fn load(folder: &Folder) -> Result<(Settings, Role), Failure> {
+    let (settings, role) = Settings::load_any(&folder.settings())?;
+    let (other, has_other) = match role {
+        Role::Gateway => (Role::Node, settings.node.id > 0),
+        Role::Node => (Role::Gateway, !settings.gateway.name.is_empty()),
+    };
+    has_other.then(|| Settings::load(Some(&folder.settings()), other)).transpose()?;
+    Ok((settings, role))
+}
+
+fn run_in(folder: &Folder, welcome: &Welcome) -> Result<ExitCode, Failure> {
+    let (mut settings, role) = load(folder)?;
+    process::prepare(&mut settings, role);
+    block_on(parts::run(folder, &settings, welcome)).map(process::exit_code)
+}
+
+pub fn join_code(JoinCode { config, json }: &JoinCode) -> Result<ExitCode, Failure> {
+    let file = config.find()?;
+    let (settings, folder) = (Settings::load_any(&file)?.0, Folder(file.with_file_name(".")));
+    let code = block_on(async {
+        let operator = Operator::new(&file, PATIENCE)?;
+        operator.is_closed().await?; // Explains a cluster that does not serve.
+        Ok::<_, Failure>(lockstep_setup::join::make_code(&folder, &settings, &operator.service()).await?)
+    })?;
+    if settings.node.listen.ip().is_loopback() {
+        let listen = settings.node.listen;
+        complain(format_args!(
+            "lockstep: warning: other machines cannot reach {listen}. For them, restart this server with --address, and make a new code"
+        ));
+    }
+    let lines = [
+        format!("Run this on the new machine:\n\n  sudo lockstep service join {code}\n"),
+        "Without systemd, run `lockstep join CODE`. The code works once, for an hour, and gives access to all data."
+            .into(),
+    ];
+    print(*json, &json!({ "code": code }), lines);
+    Ok(ExitCode::SUCCESS)
+}

@@ -1,0 +1,161 @@
+//! Starts and stops the parts of a server: data node, witness and gateway.
+//!
+//! The voters start first, because the cluster may need them. The client port opens only when the cluster is closed.
+
+use super::welcome::Welcome;
+use super::{PATIENCE, chores};
+use crate::cli::cluster::members::served;
+use crate::cli::cluster::process;
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::peer_key::peer_key;
+use crate::gateway::{self, GatewayPlan, Ports, wait_until_removed};
+use crate::metrics::sources::{NodeSource, Sources};
+use crate::node::{self, NodePlan, Running, Signals, Stopped};
+use crate::settings::Settings;
+use crate::system::unix_seconds;
+use futures_util::future::OptionFuture;
+use lockstep_actors::gateway::GatewayHandle;
+use lockstep_api::server::listener::ClientServer;
+use lockstep_console::output::complain;
+use lockstep_peer::certificates::Certificates;
+use lockstep_peer::quorum::log_missing_voters;
+use lockstep_protocol::operation::CloseCluster;
+use lockstep_setup::folder::Folder;
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+
+const RETRY: Duration = Duration::from_secs(1);
+
+#[derive(Default)]
+struct Parts {
+    node: Option<Running>,
+    witness: Option<Running>,
+    clients: Option<ClientServer>,
+}
+
+/// Runs until a signal arrives, or until all parts are removed from the cluster.
+pub(super) async fn run(folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<Stopped, Failure> {
+    let (mut signals, mut parts) = (Signals::new().map_err(Failure::new)?, Parts::default());
+    let stopped = tokio::select! {
+        why = signals.next() => {
+            log::info!("{why}: stopping");
+            Ok(Stopped::Signal)
+        }
+        removed = parts.serve(folder, settings, welcome) => removed.map(|()| Stopped::Removed),
+    };
+    tokio::select! {
+        () = parts.stop() => {}
+        why = signals.next() => log::warn!("{why} again: stopping at once"),
+    }
+    stopped
+}
+
+async fn start(plan: Option<NodePlan>) -> Result<Option<Running>, Failure> {
+    OptionFuture::from(plan.map(node::start)).await.transpose().map_err(Failure::new)
+}
+
+/// Only a seed founds a cluster. So a server that has had data is none of its own seeds.
+fn node_plan(folder: &Folder, settings: &Settings) -> Result<NodePlan, Failure> {
+    let mut plan = process::node_plan(settings)?;
+    plan.config.seeds.retain(|seed| *seed != settings.node_address() || !folder.is_founded());
+    Ok(plan)
+}
+
+impl Parts {
+    async fn serve(&mut self, folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<(), Failure> {
+        process::refuse_unfinished_restore(&settings.node.data_dir)?;
+        let mut plan = (!settings.gateway.name.is_empty()).then(|| process::gateway_plan(settings)).transpose()?;
+        let operator = Operator::new(&folder.settings(), PATIENCE)?;
+        wait_until_old_seats_are_gone(&operator, settings).await;
+        self.node = start((settings.node.id > 0).then(|| node_plan(folder, settings)).transpose()?).await?;
+        self.witness = start(plan.as_mut().and_then(|plan| plan.witness.take())).await?;
+        if let Some(running) = &self.node {
+            actix_rt::spawn(log_missing_voters(running.node.clone(), peer_key(settings)?));
+        }
+        let certificates = Certificates::new(None, &peer_key(settings)?);
+        let sources = Sources { node: self.voter(), gateway: None, certificates, started_at: unix_seconds() };
+        let metrics = node::serve_metrics(settings.metrics_listen(), sources).map_err(Failure::new)?;
+        while let Err(failure) = close(&operator).await {
+            log::warn!("waiting for the cluster: {failure}");
+            tokio::time::sleep(RETRY).await;
+        }
+        folder.mark_founded()?;
+        if let Some(plan) = plan {
+            if let Some(metrics) = metrics {
+                metrics.stop_at_once().await; // The gateway takes the port, and adds its own metrics.
+            }
+            self.open_ports(plan, settings)?;
+        }
+        lockstep_setup::join::serve(folder.clone(), settings, operator.service(), Arc::new(operator.gateway.clone()))?;
+        tokio::select! {
+            never = chores::back_up_nightly(folder, settings, &operator) => match never {},
+            never = greet(welcome, &operator, settings) => match never {},
+            never = chores::keep_seeds(folder, settings, &operator) => match never {},
+            () = self.stop_removed_parts() => Ok(()),
+        }
+    }
+
+    fn voter(&self) -> Option<NodeSource> {
+        self.node.as_ref().or(self.witness.as_ref()).map(|running| running.source.clone())
+    }
+
+    /// The client port faces the internet, so only the metrics port shows metrics.
+    fn open_ports(&mut self, plan: GatewayPlan, settings: &Settings) -> Result<(), Failure> {
+        let (voter, plan) = (self.voter(), GatewayPlan { hides_metrics: true, ..plan });
+        let outgoing = settings.outgoing()?;
+        let site = |handle| gateway::mount(gateway::client_api(handle, settings, outgoing));
+        self.clients =
+            Some(Ports::bind(&plan).and_then(|ports| gateway::start(plan, ports, voter, site)).map_err(Failure::new)?);
+        Ok(())
+    }
+
+    async fn stop_removed_parts(&mut self) {
+        while self.node.is_some() || self.clients.is_some() {
+            let removed = tokio::select! {
+                () = wait_until_removed(self.node.as_mut()) => Self { node: self.node.take(), ..Self::default() },
+                () = wait_until_removed(self.witness.as_mut()) => {
+                    Self { node: None, witness: self.witness.take(), clients: self.clients.take() }
+                }
+            };
+            removed.stop().await;
+        }
+    }
+
+    /// The open requests need the data node, and its hand-over may need the witness.
+    async fn stop(self) {
+        OptionFuture::from(self.clients.map(ClientServer::stop)).await;
+        for voter in self.node.into_iter().chain(self.witness) {
+            voter.stop().await;
+        }
+    }
+}
+
+/// After a change of address, the heartbeats of this machine would keep it in the view, where nobody reaches it.
+async fn wait_until_old_seats_are_gone(operator: &Operator, settings: &Settings) {
+    let witness = settings.witness_voter().map(|voter| (voter, settings.witness_address()));
+    let own = Vec::from_iter(witness.into_iter().chain([(settings.node_voter(), settings.node_address())]));
+    while let Some(view) = served(&operator.gateway.cluster().await)
+        && let Some(old) =
+            view.voters().find(|peer| own.iter().any(|(me, new)| peer.voter == *me && peer.address != *new))
+    {
+        log::info!("waiting until the cluster gives up {} at its former address {}", old.voter, old.address);
+        tokio::time::sleep(RETRY).await;
+    }
+}
+
+async fn close(operator: &Operator) -> Result<(), Failure> {
+    if !operator.is_closed().await? {
+        operator.write(CloseCluster {}).await?;
+    }
+    Ok(())
+}
+
+/// The server runs on after a failure.
+async fn greet(welcome: &Welcome, operator: &Operator, settings: &Settings) -> Infallible {
+    if let Err(failure) = welcome.print(operator, settings).await {
+        complain(format_args!("lockstep: {failure}"));
+    }
+    std::future::pending().await
+}

@@ -1,0 +1,132 @@
+//! `lockstep service`: runs a server as the systemd unit `lockstep.service`. `install` is safe to repeat.
+
+use super::PATIENCE;
+use super::welcome::Welcome;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::{Failure, block_on};
+use crate::cli::server::install::{add_user, execute, program, refuse_closed_parents, require};
+use crate::cli::server::unit::{self, USER};
+use crate::settings::Settings;
+use clap::{Args, Subcommand};
+use lockstep_console::output::{complain, say};
+use lockstep_protocol::operation::UserName;
+use lockstep_setup::plan::{Plan, check_new_ports, check_ports, ports};
+use lockstep_setup::service::{UNIT_FILE, refuse_lost_folder, refuse_other_folder};
+use lockstep_setup::{certificate, flags};
+use std::ffi::OsStr;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+const UNIT: &str = "lockstep.service";
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    #[command(subcommand)]
+    what: ServiceCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum ServiceCommand {
+    /// Like `serve`, as a service. Run it again to change a flag, and to restart the server
+    Install(Box<flags::Serve>),
+    /// Like `join`, as a service
+    Join(Box<flags::Join>),
+}
+
+pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+    let program = prepare_machine()?;
+    match &arguments.what {
+        ServiceCommand::Install(flags) => {
+            refuse_other_folder(&flags.machine)?;
+            refuse_lost_folder(&flags.machine)?;
+            let plan = Plan::of(flags)?;
+            certificate::check(&plan.settings()?)?;
+            install(&plan, &program, flags.admin.clone())
+        }
+        ServiceCommand::Join(flags) => {
+            refuse_other_folder(&flags.machine)?;
+            let plan = block_on(lockstep_setup::join::join(flags))?;
+            say(format_args!(
+                "The code is accepted. If a later step fails, go on with `sudo lockstep service install --dir {:?}`.",
+                plan.folder.0
+            ));
+            install(&plan, &program, None)
+        }
+    }
+}
+
+/// Creates the user, and returns the program that the unit runs.
+fn prepare_machine() -> Result<PathBuf, Failure> {
+    if !nix::unistd::geteuid().is_root() {
+        return Err(Failure::new("only root can install a service. Run the command with sudo"));
+    }
+    execute("systemctl", ["daemon-reload"]).map_err(|failure| {
+        Failure::new(format!("{failure}. Without systemd, use `lockstep serve` or `lockstep join`"))
+    })?;
+    add_user()?;
+    program()
+}
+
+fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitCode, Failure> {
+    // A mistake in the settings must not stop a server that runs.
+    let old = plan.folder.has_server().then(|| crate::cli::server::serve::load(&plan.folder)).transpose()?;
+    let (settings, file) = (plan.settings()?, Path::new(UNIT_FILE));
+    let (unit, is_installed) = (unit_text(&plan.folder.0, &settings, program)?, file.exists());
+    // A server that runs in the foreground must not be drained in vain.
+    drop((!is_installed).then(|| plan.folder.lock()).transpose()?);
+    old.map_or(Ok(()), |(old, _)| check_new_ports(&old, &settings))?;
+    crate::cli::server::serve::moving::leave_old_address(plan)?;
+    if is_installed {
+        execute("systemctl", ["stop", UNIT])?;
+    }
+    let (welcome, written) = (Welcome::new(true, admin), write(plan, &settings, file, &unit));
+    // After a failure, the server runs on as it was.
+    if written.is_ok() || is_installed {
+        execute("systemctl", ["daemon-reload"])?;
+        execute("systemctl", ["enable", "--now", UNIT])?;
+    }
+    if written.is_err() && is_installed {
+        complain(format_args!("lockstep: the change failed, and {UNIT} was restarted"));
+    }
+    written?;
+    say(format_args!("{UNIT} is started, and starts with this machine. Its log: journalctl -u lockstep"));
+    block_on(async { welcome.print(&Operator::new(&plan.folder.settings(), 3 * PATIENCE)?, &settings).await })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn write(plan: &Plan, settings: &Settings, file: &Path, unit: &str) -> Result<(), Failure> {
+    let _lock = plan.folder.lock()?;
+    refuse_closed_parents(&plan.folder.0)?;
+    check_ports(settings)?;
+    let written = plan.write();
+    execute("chown", [OsStr::new("--recursive"), format!("{USER}:").as_ref(), plan.folder.0.join(".").as_ref()])?;
+    written?;
+    std::fs::write(file, unit).map_err(|error| Failure::new(format!("{}: {error}", file.display())))
+}
+
+/// Also checks the rights to the files outside the server's folder, and creates the folder for backups.
+fn unit_text(folder: &Path, settings: &Settings, program: &Path) -> Result<String, Failure> {
+    let is_outside = |path: &&Path| path.is_absolute() && !path.starts_with(folder);
+    let given = [settings.gateway.tls_certificate.as_path(), &settings.gateway.tls_key];
+    for file in given.into_iter().filter(is_outside) {
+        require("-r", file, "Let the group lockstep read this file, and enter the folders above it")?;
+    }
+    let backups = Some(settings.backup.dir.as_path()).filter(is_outside);
+    if let Some(dir) = backups {
+        if dir.symlink_metadata().is_err() {
+            execute(
+                "install",
+                ["-d", "-m", "700", "-o", USER, "-g", USER].map(OsStr::new).into_iter().chain([dir.as_ref()]),
+            )?;
+        }
+        require("-w", dir, "Give the folder to this user, or name a new one")?;
+    }
+    let start = format!(
+        "{} serve --dir {} --existing --no-link",
+        unit::quoted(program),
+        unit::quoted(folder).replace('$', "$$")
+    );
+    let port_min = ports(settings).iter().map(|(listen, _)| listen.port()).min().unwrap_or_default();
+    let written = Vec::from_iter([folder].into_iter().chain(backups));
+    Ok(unit::text("server", &start, &written, &[&given[..], &[program]].concat(), port_min))
+}

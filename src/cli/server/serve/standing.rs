@@ -1,0 +1,72 @@
+//! Checks this machine's own parts. A cluster can be healthy without them.
+
+use super::PATIENCE;
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::safe;
+use crate::settings::Settings;
+use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodePort};
+use lockstep_client::{Client, call};
+use lockstep_protocol::ids::Voter;
+use std::net::Ipv4Addr;
+use std::time::{Duration, Instant};
+
+const POLL: Duration = Duration::from_millis(250);
+const JOIN_AGAIN: &str = "Stop it, empty its folder, and let it join with a new code";
+
+fn has_left(report: &ClusterReport, voter: &Voter) -> bool {
+    report.primary().is_some_and(|primary| primary.status.members.has_left(voter))
+}
+
+/// False for a removed gateway.
+pub(super) fn runs_gateway(report: &ClusterReport, settings: &Settings) -> bool {
+    !settings.gateway.name.is_empty() && settings.witness_voter().is_none_or(|voter| !has_left(report, &voter))
+}
+
+/// Fails if all parts are removed, or if one belongs to another cluster than the primary.
+async fn require_member(operator: &Operator, settings: &Settings) -> Result<ClusterReport, Failure> {
+    let (report, has_node) = (operator.gateway.cluster().await, settings.node.id > 0);
+    let runs_node = has_node && !has_left(&report, &settings.node_voter());
+    if !runs_node && !runs_gateway(&report, settings) {
+        return Err(Failure::new(format!("this machine was removed from its cluster. {JOIN_AGAIN}")));
+    }
+    let cluster = report.primary().and_then(|primary| primary.cluster);
+    let witness = settings.witness_voter().map(|_| settings.witness_address());
+    for address in witness.into_iter().chain(has_node.then(|| settings.node_address())) {
+        let own = operator.port.report(&address).await.ok().and_then(|own| own.cluster);
+        if own.zip(cluster).is_some_and(|(own, cluster)| own != cluster) {
+            return Err(Failure::new(format!(
+                "this machine has the files of another cluster, such as the one before a restore. {JOIN_AGAIN}"
+            )));
+        }
+    }
+    Ok(report)
+}
+
+/// Ends only if this machine can never take part.
+pub(super) async fn wait_until_excluded(operator: &Operator, settings: &Settings) -> Failure {
+    loop {
+        tokio::time::sleep(4 * POLL).await;
+        if let Err(failure) = require_member(operator, settings).await {
+            return failure;
+        }
+    }
+}
+
+/// Waits until this machine's client port is ready. Returns false if it runs no gateway.
+pub(super) async fn wait_for_gateway(operator: &Operator, settings: &Settings) -> Result<bool, Failure> {
+    let (mut listen, begun) = (settings.gateway.listen, Instant::now());
+    if listen.ip().is_unspecified() {
+        listen.set_ip(Ipv4Addr::LOCALHOST.into()); // The wildcard of IPv6 also takes IPv4.
+    }
+    while runs_gateway(&require_member(operator, settings).await?, settings) {
+        let client = Client::new(&listen.to_string())?.asking_once(PATIENCE);
+        let Err(error) = client.ask(&call::ready()).await else { return Ok(true) };
+        if begun.elapsed() > PATIENCE {
+            let cause = safe(&error.to_string());
+            return Err(Failure::new(format!("this machine's gateway is not ready: {cause}. Read its log")));
+        }
+        tokio::time::sleep(POLL).await;
+    }
+    Ok(false)
+}

@@ -1,0 +1,154 @@
+//! Waits until a started server is usable, and prints its address and the link of the first admin.
+
+use super::standing::{runs_gateway, wait_for_gateway, wait_until_excluded};
+use crate::cli::accounts::invitations::Link;
+use crate::cli::accounts::lookup::all_profiles;
+use crate::cli::cluster::members::served;
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use crate::settings::Settings;
+use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodePort};
+use lockstep_api::jobs::certificate::Certificates;
+use lockstep_api::parse::instants::now_s;
+use lockstep_console::output::{complain, say};
+use lockstep_protocol::operation::{AddUser, CreatePasswordLink, UserName};
+use std::net::TcpStream;
+use std::time::{Duration, Instant};
+
+const POLL: Duration = Duration::from_millis(250);
+const CERTIFICATE_WAIT: Duration = Duration::from_secs(180);
+
+pub(super) struct Welcome {
+    makes_link: bool,
+    admin: Option<UserName>,
+    started_at_s: u64,
+}
+
+impl Welcome {
+    /// Call it before the server starts.
+    pub fn new(makes_link: bool, admin: Option<UserName>) -> Self {
+        Self { makes_link, admin, started_at_s: now_s() }
+    }
+
+    /// A bad certificate is an error. The link is printed anyway, because it works once a good one is there.
+    pub async fn print(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
+        let copies = tokio::select! {
+            copies = wait_for_parts(operator, settings) => copies?,
+            failure = wait_until_excluded(operator, settings) => return Err(failure),
+        };
+        let has_gateway = wait_for_gateway(operator, settings).await?;
+        let certificate = self.wait_for_certificate(operator, settings).await;
+        if certificate.is_ok() {
+            let place = if has_gateway { format!("at {}", settings.gateway_url()) } else { "as a data node".into() };
+            say(format_args!(
+                "Lockstep serves {place}. Copies of the data: {copies}. `lockstep join-code` adds a machine."
+            ));
+        }
+        // A new link ends the earlier one, so only the first machine makes it.
+        if self.makes_link
+            && settings.node.id == 1
+            && let Some(link) = self.first_link(operator).await?
+        {
+            let (_, secret) = link.address.split_once('#').unwrap_or_default();
+            // The data nodes may still know the gateway by its former address.
+            say(format_args!(
+                "The first admin chooses a password here, within a week:\n{}/invite#{secret}",
+                settings.gateway_url()
+            ));
+        }
+        certificate
+    }
+
+    async fn wait_for_certificate(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
+        lockstep_setup::certificate::check(settings)?;
+        let Some((wanted, _)) = settings.acme() else { return Ok(()) };
+        let (service, begun) = (operator.service(), Instant::now());
+        let cause = loop {
+            match service.read_vault::<Certificates>().await.unwrap_or_default().verdict(&wanted, self.started_at_s) {
+                Some(Ok(())) => return Ok(()),
+                Some(Err(cause)) => break cause,
+                None if begun.elapsed() > CERTIFICATE_WAIT => break "the order is not finished".to_owned(),
+                None => tokio::time::sleep(POLL).await,
+            }
+        };
+        Err(Failure::new(format!(
+            "{} has no certificate yet: {cause}. The server keeps trying, and `lockstep status` shows the result. \
+             It serves no earlier name; to go back, repeat the command with that name",
+            wanted.host
+        )))
+    }
+
+    /// `None` once anybody has signed in.
+    async fn first_link(&self, operator: &Operator) -> Result<Option<Link>, Failure> {
+        let accounts = Vec::from_iter(all_profiles(operator).await?.into_iter().map(|profile| profile.account));
+        if accounts.iter().any(|account| account.was_used() || (account.is_admin && account.is_disabled)) {
+            return Ok(None);
+        }
+        let is_meant = |user: &UserName| self.admin.as_ref().is_none_or(|admin| admin == user);
+        for other in accounts.iter().filter(|account| account.is_admin && !is_meant(&account.user)) {
+            let other = other.user.as_str();
+            complain(format_args!(
+                "lockstep: warning: {other} stays an admin. If that handle was a mistake, run `lockstep user disable {other}`"
+            ));
+        }
+        if let Some(known) = accounts.iter().find(|account| account.is_admin && is_meant(&account.user)) {
+            let again = |link| CreatePasswordLink { user: known.user.clone(), link };
+            return Link::create(operator, &known.user, again).await.map(Some);
+        }
+        let user = self.admin.clone().map_or_else(|| UserName::handle("admin"), Ok)?;
+        Link::create(operator, &user, |link| AddUser { user: user.clone(), is_admin: true, link }).await.map(Some)
+    }
+}
+
+/// The number of copies, once this machine has all its votes at its current address. A removed part needs none.
+fn copies_if_seated(report: &ClusterReport, settings: &Settings) -> Option<usize> {
+    let (view, members) = (served(report)?, &report.primary()?.status.members);
+    let (live, _) = report.live_voters(&view);
+    let is_settled = |voter, address, is_wanted: bool| match view.seat(&voter) {
+        Some(seat) => seat.address == address && live.contains(&voter),
+        None => !is_wanted || members.has_left(&voter),
+    };
+    let is_wanted = view.wants_witness_at(&settings.witness_address());
+    let has_witness =
+        settings.witness_voter().is_none_or(|voter| is_settled(voter, settings.witness_address(), is_wanted));
+    (has_witness && is_settled(settings.node_voter(), settings.node_address(), settings.node.id > 0))
+        .then_some(view.replicas.len())
+}
+
+/// Waits for the gateway, and for the data node's copy. Returns the number of copies.
+async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usize, Failure> {
+    let (name, me) = (&settings.gateway.name, settings.node_voter());
+    let has_gateway = |report: &ClusterReport| {
+        let mut all = report.reports().flat_map(|own| &own.upkeep).flat_map(|upkeep| &upkeep.gateways);
+        !runs_gateway(report, settings) || all.any(|gateway| gateway.name == *name && !gateway.is_overdue)
+    };
+    // The cluster remembers the former process for some seconds, so only the port shows that the new one runs.
+    let is_up = || TcpStream::connect_timeout(&lockstep_setup::join::listen(settings), POLL).is_ok();
+    let copies = |report: &ClusterReport| copies_if_seated(report, settings).filter(|_| has_gateway(report) && is_up());
+    loop {
+        operator.is_closed().await?; // Explains a cluster that does not serve.
+        if let Some(copies) = copies(&operator.report_when(|report| copies(report).is_some()).await) {
+            return Ok(copies);
+        }
+        let own = operator.port.report(&settings.node_address()).await;
+        let report = operator.gateway.cluster().await;
+        if let Some(copies) = copies(&report) {
+            return Ok(copies);
+        }
+        let is_copying = report.primary().is_some_and(|primary| primary.status.sync.is_some());
+        match own.ok().filter(|own| own.cluster.is_some()) {
+            Some(own) if is_copying && has_gateway(&report) => {
+                complain(format_args!(
+                    "lockstep: {me} still copies the data, and has applied entry {}",
+                    own.status.applied
+                ));
+            }
+            _ => {
+                let address = settings.node_address();
+                return Err(Failure::new(format!(
+                    "this machine takes no part yet. Check that the others reach {address} and the next port, and read its log"
+                )));
+            }
+        }
+    }
+}
