@@ -9,7 +9,7 @@ use crate::metrics::sources::{NodeSource, Sources};
 use crate::system::unix_seconds;
 use actix_rt::time::sleep;
 use actix_rt::{Arbiter, ArbiterHandle};
-use lockstep_actors::executor::{End, OnEnd};
+use lockstep_actors::runtime::executor::{End, OnEnd};
 use lockstep_actors::{Arbiters, Node, NodeConfig, open};
 use lockstep_net::acceptor::Server;
 use lockstep_peer::certificates::Certificates;

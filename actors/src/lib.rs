@@ -1,39 +1,35 @@
-//! The actors of a Lockstep node: they step the machines of `lockstep-protocol` and carry out their effects.
+//! The seven actors of Lockstep. Each is an actix actor, in the file of its name.
 //!
-//! # Map
-//!
-//! | actor | machines | arbiter |
+//! | actor | job | thread |
 //! | --- | --- | --- |
-//! | [`hosted::TransactionCoordinator`] | replica, coordinator, reads | work |
-//! | [`hosted::LockManager`] | lock table | work |
-//! | [`hosted::ElectionActor`] | election, campaign, bootstrap | vital |
-//! | [`hosted::HeartbeatActor`] | heartbeats | vital |
-//! | [`hosted::SyncActor`] | synchronisation | bulk |
-//! | [`storage`] | log, store and vote, in the [`engine`] | a thread of its own, not an actor |
+//! | [`storage::Storage`] | the log, the store and the vote, in the [`engine`] | work, and a thread for the disk |
+//! | [`lock_manager::LockManager`] | strict two-phase locking | work |
+//! | [`transaction_coordinator::TransactionCoordinator`] | two-phase commit, and reads | work |
+//! | [`election::ElectionActor`] | the Bully election, and the next view | vital |
+//! | [`heartbeat::HeartbeatActor`] | failure detection | vital |
+//! | [`sync::SyncActor`] | the join of a node | bulk |
+//! | [`gateway::GatewayActor`] | finds the primary, and sends it the calls of clients | one of a gateway |
 //!
-//! Each of the five actors is a [`shell::Shell`] around different machines. [`executor`] carries out their effects,
-//! [`mailboxes`] delivers their inputs, and [`metrics`] counts their work. A witness is the same node without a log.
-//! [`relay`] passes requests to the storage. [`gateway`] connects a gateway to the cluster.
+//! [`node`] starts the first six. A witness is the same node without a log. The rules are state machines in
+//! `lockstep_protocol`, and [`runtime`] steps them and carries out their effects.
 //!
-//! This crate has no sockets, settings or HTTP. The binary provides plain values and an [`executor::Outbox`]. The rules
-//! are in `lockstep_protocol`.
+//! This crate has no sockets, settings or HTTP. The binary provides plain values and a
+//! [`runtime::executor::Outbox`].
 
-pub mod clock;
+pub mod election;
 pub mod engine;
-pub mod executor;
 pub mod gateway;
-pub mod heard;
-pub mod hosted;
-pub mod mailboxes;
+pub mod heartbeat;
+pub mod lock_manager;
 pub mod metrics;
 mod moving;
 pub mod node;
-pub mod observe;
-pub mod relay;
-pub mod shell;
+pub mod runtime;
 pub mod storage;
+pub mod sync;
 #[cfg(test)]
 mod testing;
+pub mod transaction_coordinator;
 
 pub use node::{Arbiters, Node, NodeConfig, Opened, open};
 

@@ -1,7 +1,7 @@
 //! Applies `lockstep_protocol::moving` to a storage that is not served yet.
 
-use crate::clock::wall_us;
 use crate::engine::Engine;
+use crate::runtime::clock::wall_us;
 use lockstep_protocol::ids::{Address, Peer, Timestamp, WriteId};
 use lockstep_protocol::moving::moved;
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageRequest};

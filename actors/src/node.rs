@@ -5,16 +5,19 @@
 //!
 //! A witness runs the same actors. The machines that it does not need stay idle.
 
+use crate::election::ElectionActor;
 use crate::engine::{FaultPlan, Frozen};
-use crate::executor::{End, Executor, OnEnd, Outbox};
 use crate::gateway::{CallReplies, ClientCall, Leading, NodeReport};
-use crate::hosted::{ElectionActor, HeartbeatActor, LockManager, SyncActor, TransactionCoordinator};
+use crate::heartbeat::HeartbeatActor;
 use crate::lock;
-use crate::mailboxes::Mailboxes;
+use crate::lock_manager::LockManager;
 use crate::metrics::StorageMetrics;
-use crate::relay;
-use crate::shell::{Observe, Unstarted};
+use crate::runtime::executor::{End, Executor, OnEnd, Outbox};
+use crate::runtime::mailboxes::Mailboxes;
+use crate::runtime::shell::{Observe, Unstarted};
 use crate::storage::{self, Freeze, StorageHandle};
+use crate::sync::SyncActor;
+use crate::transaction_coordinator::TransactionCoordinator;
 use actix::Recipient;
 use actix_rt::ArbiterHandle;
 use lockstep_protocol::backup::{Copied, CopyFrom};
@@ -165,17 +168,17 @@ impl Opened {
         let Machines { replica, coordinator, locks, reads, heartbeat, election, campaign, sync, bootstrap } =
             Machines::new(&setup, &recovered);
         let actors = [
-            Unstarted::new(&arbiters.work, TransactionCoordinator(replica, coordinator, reads)),
-            Unstarted::new(&arbiters.work, LockManager(locks)),
-            Unstarted::new(&arbiters.vital, ElectionActor(election, campaign, bootstrap)),
-            Unstarted::new(&arbiters.vital, HeartbeatActor(heartbeat)),
-            Unstarted::new(&arbiters.bulk, SyncActor(sync)),
+            Unstarted::new(&arbiters.work, |shell| TransactionCoordinator { replica, coordinator, reads, shell }),
+            Unstarted::new(&arbiters.work, |shell| LockManager { locks, shell }),
+            Unstarted::new(&arbiters.vital, |shell| ElectionActor { election, campaign, bootstrap, shell }),
+            Unstarted::new(&arbiters.vital, |shell| HeartbeatActor { heartbeat, shell }),
+            Unstarted::new(&arbiters.bulk, |shell| SyncActor { sync, shell }),
         ];
         let mailboxes = Mailboxes::new(actors.each_ref().map(|actor| actor.inputs.clone()));
         let [coordinator, locks, election, heartbeat, sync] = actors.each_ref().map(|actor| actor.status.clone());
         let view = recovered.vote.map(|vote| Arc::new(vote.view));
         let handle = storage.clone();
-        let ask_storage = relay::start(&arbiters.work, move |request| handle.ask(request));
+        let ask_storage = storage::Storage::start_on(&arbiters.work, move |request| handle.ask(request));
         let executor = Arc::new(Executor::new(setup.me, &setup.seeds, view, mailboxes, ask_storage, outbox, on_end));
         let _ = executor_slot.set(executor.clone()); // Cannot fail: `start` consumes `self`.
         if !actors.into_iter().all(|actor| (actor.start)(executor.clone())) {
@@ -547,7 +550,7 @@ impl Node {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::executor::tests::{Probe, executor};
+    use crate::runtime::executor::tests::{Probe, executor};
     use lockstep_protocol::ids::Timestamp;
     use lockstep_protocol::operation::{Query, ReadMessage};
 

@@ -1,358 +1,101 @@
-//! The storage thread: serves the log and the store from the embedded engine.
+//! The actor `Storage`: takes the requests of all other actors for the log, the store and the vote.
 //!
-//! - Group commit: the thread takes all waiting requests, and flushes once for them. So groups grow with the load.
-//! - Requests before the first one that needs the flush, or after the last, are served separately. So clients do not
-//!   wait for the flush of the next batch, and a vote does not wait for a later apply.
-//! - Results go to `on_events`, in order. The first error goes to `on_failure`, which ends the process. A failed flush
-//!   is never retried.
-//! - Full scans, the event feed and queries over all channels (`walks.rs`) read snapshots on other threads. So they do
-//!   not delay votes.
-//! - When the last handle is dropped, the thread flushes, ends, and releases the data directory.
+//! It receives [`Ask`], and passes the requests in order to the storage thread (`storage/thread.rs`). Disk operations
+//! block, so they need a thread of their own. That thread sends the results to the actors that asked.
 //!
-//! The storage is not an actor, because its blocking calls would stall the other actors of the thread.
+//! The actor first lets the outbox send the messages of the same step. A woken storage thread often takes the core of
+//! the thread that woke it. Votes and commits would then wait for this node's disk, although the other nodes could work.
+//!
+//! Not here: the format on disk (`lockstep_protocol::storage`), and the embedded engine (`engine.rs`).
 
 mod indexer;
+mod thread;
 mod walks;
 
 pub use lockstep_index::FOLDER as INDEX_FOLDER;
+pub(crate) use thread::start_opened_by;
+pub use thread::{Freeze, OnEvents, OnFailure, StorageHandle, start, start_with_faults};
 
-use crate::engine::{Engine, FaultPlan, Freezer, Frozen, threads};
-use crate::lock;
-use crate::metrics::StorageMetrics;
-use lockstep_chat::table::memo::Memo;
-use lockstep_index::{Keeper, Published};
-use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::{self, Consumer, Feed, Position};
-use lockstep_protocol::ids::{Hash, Incarnation, Index, Voter};
-use lockstep_protocol::machine::Limits;
-use lockstep_protocol::storage::kv::{Assisted, Kv, TableError};
-use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageEvent, StorageRequest};
-use std::path::Path;
-use std::sync::mpsc::{Receiver, Sender, channel};
-use std::sync::{Arc, Mutex};
-use std::thread::JoinHandle;
-use tokio::sync::{oneshot, watch};
-use walks::Walks;
+use crate::runtime::executor::AskStorage;
+use crate::runtime::queue_again;
+use actix::{Actor, ActorFutureExt, AsyncContext, Context, Handler, Message, WrapFuture};
+use actix_rt::ArbiterHandle;
+use lockstep_protocol::storage::StorageRequest;
 
-/// Receives the results, on the storage's threads. Must not block.
-pub type OnEvents = Box<dyn Fn(Vec<StorageEvent>) + Send + Sync>;
+/// A lane of the outbox yields once before it sends, and may be woken after this actor.
+const YIELDS: usize = 2;
 
-/// Receives the fatal error, once. Runs on the storage thread, or on another one if that thread hangs in the engine.
-pub type OnFailure = Box<dyn Fn(TableError) + Send>;
+pub struct Storage {
+    to_thread: Box<dyn Fn(StorageRequest) + Send>,
+    waiting: Vec<StorageRequest>,
+}
 
-/// Reports only the first failure.
-#[derive(Clone)]
-struct FailureReporter(Arc<Mutex<Option<OnFailure>>>);
+#[derive(Message, Debug)]
+#[rtype(result = "()")]
+pub struct Ask(pub StorageRequest);
 
-impl FailureReporter {
-    fn report(&self, failure: TableError) {
-        let on_failure = lock(&self.0).take();
-        if let Some(on_failure) = on_failure {
-            on_failure(failure);
+impl Storage {
+    /// Starts the actor on the thread that sends votes and commits. Requests are lost once this thread has ended.
+    pub(crate) fn start_on(work: &ArbiterHandle, to_thread: impl Fn(StorageRequest) + Send + 'static) -> AskStorage {
+        let address = Self::start_in_arbiter(work, |_| Self { to_thread: Box::new(to_thread), waiting: Vec::new() });
+        #[allow(clippy::disallowed_methods, reason = "a machine would wait for ever for the result of a lost request")]
+        Box::new(move |request| address.do_send(Ask(request)))
+    }
+
+    fn pass_on(&mut self) {
+        self.waiting.drain(..).for_each(&self.to_thread);
+    }
+}
+
+impl Actor for Storage {
+    type Context = Context<Self>;
+}
+
+impl Handler<Ask> for Storage {
+    type Result = ();
+
+    fn handle(&mut self, Ask(request): Ask, ctx: &mut Self::Context) {
+        if self.waiting.is_empty() {
+            ctx.spawn(let_outbox_send().into_actor(self).map(|(), storage, _| storage.pass_on()));
         }
+        self.waiting.push(request);
     }
 }
 
-/// The most requests in one group, so that the first of them do not wait too long for their answers.
-const GROUP_REQUESTS_MAX: usize = 256;
-
-/// The most page queries in one group, because their answers stay in memory until the group is done.
-const GROUP_PAGES_MAX: usize = 32;
-
-#[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
-enum Call {
-    Serve(StorageRequest),
-    Inspection(Inspection),
-    Stop,
-}
-
-/// A read for operators, in contrast to a request of a machine. Runs after the requests of its group.
-type Inspection = Box<dyn FnOnce(&mut Server) -> Result<(), TableError> + Send>;
-
-pub enum Freeze {
-    /// The snapshot, and its last applied entry.
-    Done(Frozen, Index),
-    /// The store is past the requested index. Holds the last applied entry.
-    Passed(Index),
-    /// A snapshot is being installed.
-    NoStore,
-}
-
-/// Snapshot requests that wait for their index.
-#[derive(Default)]
-struct Freezes(Vec<(Index, oneshot::Sender<Freeze>)>);
-
-impl Freezes {
-    fn request(&mut self, at: Option<Index>, reply: oneshot::Sender<Freeze>, storage: &mut Storage<Engine>) {
-        let (applied, _) = storage.applied();
-        let answer = match at {
-            _ if !storage.is_whole() => Freeze::NoStore,
-            Some(at) if at > applied => return self.0.push((at, reply)),
-            Some(at) if at < applied => Freeze::Passed(applied),
-            Some(_) | None => Freeze::Done(storage.kv_mut().freeze(), applied),
-        };
-        let _ = reply.send(answer); // The caller may have gone.
+async fn let_outbox_send() {
+    for _ in 0..YIELDS {
+        queue_again().await;
     }
-
-    /// Answers the requests that are due, now that `applied` is the last applied entry.
-    fn reached(&mut self, engine: &Engine, applied: Index) {
-        let is_due = |(at, reply): &mut (Index, oneshot::Sender<Freeze>)| *at <= applied || reply.is_closed();
-        for (at, reply) in self.0.extract_if(.., is_due) {
-            // A join applies several entries at once, and may skip the index.
-            let answer = if at == applied { Freeze::Done(engine.freeze(), applied) } else { Freeze::Passed(applied) };
-            let _ = reply.send(answer); // The caller may have gone.
-        }
-    }
-}
-
-/// Sends requests to the storage thread. Clones share the thread.
-#[derive(Clone)]
-pub struct StorageHandle {
-    calls: Sender<Call>,
-    thread: Arc<Mutex<Option<JoinHandle<()>>>>,
-    metrics: Arc<StorageMetrics>,
-    applied: watch::Receiver<Index>,
-    index: Arc<Published>,
-    /// For the feeds of gateways. A feed that finds it in use does without.
-    memo: Arc<Mutex<Memo>>,
-    /// None once the thread has ended.
-    freezer: Arc<Mutex<Option<Freezer>>>,
-}
-
-impl StorageHandle {
-    /// Queues a request. Requests are served in order. Does nothing after the storage has ended.
-    pub fn ask(&self, request: StorageRequest) {
-        // If the thread has ended, it was stopped on purpose or has reported its failure.
-        let _ = self.calls.send(Call::Serve(request));
-    }
-
-    /// The last applied view changes, oldest first. Empty after the storage has ended.
-    pub async fn view_changes(&self, limit: usize) -> Vec<Change> {
-        self.read(move |storage| storage.view_changes(limit)).await.unwrap_or_default()
-    }
-
-    /// The hash of the entry at an index. `None` if the log lacks it, or the storage has ended.
-    pub async fn chain_at(&self, at: Index) -> Option<Hash> {
-        self.read(move |storage| storage.chain_at(at)).await.flatten()
-    }
-
-    /// Takes a snapshot when entry `at` is applied, or now if `at` is `None`. Returns `None` after the storage has
-    /// ended.
-    pub async fn freeze(&self, at: Option<Index>) -> Option<Freeze> {
-        let (reply, done) = oneshot::channel();
-        self.inspect(Box::new(move |server| {
-            server.freezes.request(at, reply, &mut server.storage);
-            Ok(())
-        }));
-        done.await.ok()
-    }
-
-    /// Subscribes to the index of the last applied entry.
-    pub fn applied(&self) -> watch::Receiver<Index> {
-        self.applied.clone()
-    }
-
-    /// Reads the events after a position ([`lockstep_protocol::feed::read`]) on another thread.
-    pub async fn feed(&self, consumer: Consumer, after: Option<Position>, bytes_max: usize) -> Feed {
-        let (freezer, memo) = (self.freezer.clone(), self.memo.clone());
-        let read = move || {
-            let frozen = lock(&freezer).as_ref().map(Freezer::freeze)?;
-            let mut memo = memo.try_lock().ok().filter(|_| consumer == Consumer::Gateway);
-            memo.iter_mut().for_each(|memo| memo.as_of = frozen.as_of);
-            Some(feed::read_for(
-                &Assisted { store: &frozen, memo: memo.as_deref(), index: None },
-                &consumer,
-                after,
-                bytes_max,
-            ))
-        };
-        match tokio::task::spawn_blocking(read).await {
-            Ok(Some(Ok(feed))) => feed,
-            Ok(Some(Err(error))) => {
-                log::error!("this node cannot read its events: {error}");
-                Feed::Behind
-            }
-            Ok(None) | Err(_) => Feed::Behind,
-        }
-    }
-
-    /// Runs `read` on the storage thread. Skips it if the caller has gone, because it would only delay other requests.
-    async fn read<T: Send + 'static>(
-        &self,
-        read: impl FnOnce(&Storage<Engine>) -> Result<T, TableError> + Send + 'static,
-    ) -> Option<T> {
-        let (reply, done) = oneshot::channel();
-        self.inspect(Box::new(move |server| {
-            if !reply.is_closed() {
-                let _ = reply.send(read(&server.storage)?);
-            }
-            Ok(())
-        }));
-        done.await.ok()
-    }
-
-    fn inspect(&self, inspect: Inspection) {
-        let _ = self.calls.send(Call::Inspection(inspect)); // If the thread has ended, the reply channel closes.
-    }
-
-    pub fn is_search_index_current(&self) -> bool {
-        self.index.is_current()
-    }
-
-    pub fn metrics(&self) -> &StorageMetrics {
-        &self.metrics
-    }
-
-    /// Stops the storage for all handles. Waits until all requests are served and flushed, and the directory is
-    /// released. Waiting queries over all channels get no answer. Must not be called on the storage thread.
-    pub fn stop(self) {
-        let _ = self.calls.send(Call::Stop);
-        // The lock is held during the join, so that another handle's `stop` waits too.
-        let mut thread = lock(&self.thread);
-        if let Some(thread) = thread.take() {
-            let _ = thread.join(); // A panic has aborted the process already.
-        }
-    }
-}
-
-/// Opens a node's data directory, creates it if need be, and serves it on a new thread.
-///
-/// # Errors
-/// When the directory is another voter's or in use, when it is damaged, and when the engine fails.
-pub fn start(
-    directory: &Path,
-    voter: Voter,
-    new_incarnation: Incarnation,
-    limits: &Limits,
-    on_events: OnEvents,
-    on_failure: OnFailure,
-) -> Result<(StorageHandle, Recovered), StorageError> {
-    start_with_faults(directory, voter, new_incarnation, limits, on_events, on_failure, FaultPlan::default())
-}
-
-/// Like [`start`], with injected faults for tests.
-pub fn start_with_faults(
-    directory: &Path,
-    voter: Voter,
-    new_incarnation: Incarnation,
-    limits: &Limits,
-    on_events: OnEvents,
-    on_failure: OnFailure,
-    faults: FaultPlan,
-) -> Result<(StorageHandle, Recovered), StorageError> {
-    start_opened_by(directory, on_events, on_failure, faults, |engine| {
-        Storage::open(engine, voter, new_incarnation, limits)
-    })
-}
-
-/// Like [`start_with_faults`]. `open` may write before the thread starts.
-pub(crate) fn start_opened_by(
-    directory: &Path,
-    on_events: OnEvents,
-    on_failure: OnFailure,
-    faults: FaultPlan,
-    open: impl FnOnce(Engine) -> Result<(Storage<Engine>, Recovered), StorageError>,
-) -> Result<(StorageHandle, Recovered), StorageError> {
-    let mut engine = Engine::open(directory, faults)?;
-    let failure = FailureReporter(Arc::new(Mutex::new(Some(on_failure))));
-    let watched = failure.clone();
-    engine.watch(move |error| watched.report(error))?;
-    let (mut storage, recovered) = open(engine)?;
-    let (calls, waiting) = channel();
-    let metrics = Arc::<StorageMetrics>::default();
-    let freezer = Arc::new(Mutex::new(Some(storage.kv_mut().freezer())));
-    let (report, applied) = watch::channel(storage.applied().0);
-    let kept = freezer.clone();
-    let on_events = Arc::new(on_events);
-    let index = Arc::<Published>::default();
-    let walks = Walks::start(&on_events, &failure, index.clone(), &storage.kv_mut().stamps)?;
-    let keeper = Keeper::new(directory, recovered.identity.incarnation.to_string(), index.clone());
-    let _indexer =
-        recovered.identity.voter.node().map(|_| indexer::start(keeper, storage.kv_mut().freezer())).transpose()?;
-    let (freezes, memo) = (Freezes::default(), Arc::new(Memo::new(storage.kv_mut().stamps.clone()).into()));
-    let mut server = Server { walks, _indexer, storage, freezes, metrics: metrics.clone(), on_events, applied: report };
-    let thread = threads::spawn("storage", move || {
-        if let Err(error) = server.serve_all(&waiting) {
-            failure.report(server.storage.kv_mut().cause(error));
-        }
-        // The freezer would keep the directory open.
-        *lock(&kept) = None;
-    })?;
-    let thread = Arc::new(Mutex::new(Some(thread)));
-    Ok((StorageHandle { calls, thread, metrics, applied, index, memo, freezer }, recovered))
-}
-
-/// The state of the storage thread.
-struct Server {
-    // Fields are dropped in order, and the snapshots of other threads must go before the directory is released.
-    walks: Walks,
-    _indexer: Option<threads::Background<()>>,
-    storage: Storage<Engine>,
-    freezes: Freezes,
-    metrics: Arc<StorageMetrics>,
-    on_events: Arc<OnEvents>,
-    applied: watch::Sender<Index>,
-}
-
-impl Server {
-    fn serve_all(&mut self, waiting: &Receiver<Call>) -> Result<(), TableError> {
-        loop {
-            let (mut requests, inspections, is_last) = next_group(waiting);
-            assert!(requests.len() + inspections.len() <= GROUP_REQUESTS_MAX, "a group is within its size limit");
-            let is_long = |request: &mut _| matches!(request, StorageRequest::Query { query, .. } if query.is_long());
-            let walked: Vec<_> = requests.extract_if(.., is_long).collect();
-            let behind = requests.iter().rposition(StorageRequest::needs_flush).map_or(0, |last| last + 1);
-            let rest = requests.split_off(behind);
-            let first = requests.iter().position(StorageRequest::needs_flush).unwrap_or_default();
-            let flushed = requests.split_off(first);
-            assert!(flushed.last().is_none_or(StorageRequest::needs_flush), "a flush waits for no later request");
-            for requests in [requests, flushed, rest].into_iter().filter(|requests| !requests.is_empty()) {
-                self.serve(requests)?;
-            }
-            if self.storage.is_whole() {
-                self.walks.answer(walked, &mut self.storage);
-            } else if !walked.is_empty() {
-                (self.on_events)(self.storage.perform(walked)?); // Cheap, because there is no store to read.
-            }
-            inspections.into_iter().try_for_each(|inspect| inspect(self))?;
-            if is_last {
-                return self.storage.kv_mut().flush();
-            }
-        }
-    }
-
-    fn serve(&mut self, requests: Vec<StorageRequest>) -> Result<(), TableError> {
-        let count = requests.len();
-        let events = self.storage.perform_watched(requests, &mut |engine, at| self.freezes.reached(engine, at))?;
-        self.metrics.served(count, self.storage.kv_mut().take_flush_times());
-        if !events.is_empty() {
-            (self.on_events)(events);
-        }
-        let (last, _) = self.storage.applied();
-        self.applied.send_if_modified(|known| std::mem::replace(known, last) != last);
-        self.storage.kv_mut().tidy()
-    }
-}
-
-/// Waits for a request, and takes those queued after it. The flag is true if the thread must stop afterwards.
-fn next_group(waiting: &Receiver<Call>) -> (Vec<StorageRequest>, Vec<Inspection>, bool) {
-    let (mut requests, mut inspections, mut pages) = (Vec::new(), Vec::new(), 0);
-    let first = waiting.recv().unwrap_or(Call::Stop); // All handles were dropped.
-    for call in std::iter::once(first).chain(waiting.try_iter()) {
-        match call {
-            Call::Serve(request) => {
-                pages += usize::from(matches!(&request, StorageRequest::Query { query, .. } if query.is_page()));
-                requests.push(request);
-            }
-            Call::Inspection(inspect) => inspections.push(inspect),
-            Call::Stop => return (requests, inspections, true),
-        }
-        if requests.len() + inspections.len() >= GROUP_REQUESTS_MAX || pages >= GROUP_PAGES_MAX {
-            break;
-        }
-    }
-    (requests, inspections, false)
 }
 
 #[cfg(test)]
-mod tests;
+mod tests {
+    use super::*;
+    use actix_rt::Arbiter;
+    use lockstep_protocol::ids::SessionId;
+    use tokio::sync::mpsc;
+
+    #[actix_rt::test]
+    async fn requests_arrive_in_order_after_the_peer_messages_of_their_step() {
+        let (record, mut recorded) = mpsc::unbounded_channel();
+        let storage = record.clone();
+        let ask = Storage::start_on(&Arbiter::current(), move |request| {
+            storage.send(Some(request)).expect("the test listens")
+        });
+        let unpin = |session| StorageRequest::Unpin { session: SessionId(session) };
+        ask(unpin(0));
+        assert_eq!(recorded.recv().await, Some(Some(unpin(0))), "the actor runs");
+        actix_rt::spawn(async move {
+            ask(unpin(1));
+            // A lane, which is woken after the actor.
+            actix_rt::spawn(async move {
+                queue_again().await;
+                record.send(None).expect("the test listens");
+            });
+            ask(unpin(2));
+        });
+        for expected in [None, Some(unpin(1)), Some(unpin(2))] {
+            assert_eq!(recorded.recv().await, Some(expected));
+        }
+    }
+}

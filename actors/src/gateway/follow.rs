@@ -117,7 +117,7 @@ impl Follow {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::observe::tests::view;
+    use crate::runtime::observe::tests::view;
 
     fn address(id: u32) -> Address {
         Address::new(&format!("127.0.0.1:{id}"))

@@ -4,7 +4,8 @@
 //! With thousands of channels, these queries would delay votes on the storage thread. Each query reads a snapshot that
 //! was taken at its turn in the storage's queue.
 
-use super::{FailureReporter, OnEvents};
+use super::OnEvents;
+use super::thread::FailureReporter;
 use crate::engine::threads::Background;
 use crate::engine::{Engine, Frozen};
 use lockstep_chat::table::memo::{Memo, Stamps};

@@ -16,7 +16,7 @@ use awc::error::{ConnectError, SendRequestError};
 use awc::http::{StatusCode, Uri, header};
 use bytes::Bytes;
 use futures_util::StreamExt;
-use lockstep_actors::clock::wall_us;
+use lockstep_actors::runtime::clock::wall_us;
 use lockstep_net::tls::{ClientStream, faults};
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::PROTOCOL_VERSION;

@@ -1,8 +1,8 @@
 //! Relays signals between gateways: keeps their last packets in memory, without reading them.
 
 use actix_rt::time::timeout;
-use lockstep_actors::clock::wall_us;
 use lockstep_actors::gateway::{SIGNAL_WAIT, SignalCursor, SignalPage};
+use lockstep_actors::runtime::clock::wall_us;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;

@@ -7,7 +7,7 @@
 use super::versions::{sender, url};
 use actix_web::http::header::HeaderMap;
 use lockstep_actors::gateway::{GatewayContact, Upkeep};
-use lockstep_actors::heard::{COMMANDS, GATEWAY_TIMEOUT, NAMES_MAX};
+use lockstep_actors::runtime::heard::{COMMANDS, GATEWAY_TIMEOUT, NAMES_MAX};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

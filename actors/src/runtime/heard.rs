@@ -128,7 +128,7 @@ impl Heard {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::executor::tests::peer;
+    use crate::runtime::executor::tests::peer;
     use lockstep_protocol::version::FIRST;
 
     #[test]

@@ -1,15 +1,15 @@
-//! Carries out the effects of a node's machines. All shells of the node share one executor.
+//! Carries out the effects of a node's machines. All actors of the node share one executor.
 //!
 //! Effects run in the order in which a step returned them. The one exception: the known view is updated first, so that
 //! no peer message or refusal names an older view.
 //!
 //! The binary provides the network as an [`Outbox`], and `storage.rs` handles the disk.
 
-use crate::clock::Clock;
-use crate::heard::Heard;
+use super::clock::Clock;
+use super::heard::Heard;
+use super::mailboxes::Mailboxes;
+use super::observe::Observer;
 use crate::lock;
-use crate::mailboxes::Mailboxes;
-use crate::observe::Observer;
 use lockstep_protocol::ids::{Address, Peer, RequestId, ViewNumber};
 use lockstep_protocol::machine::{Effect, Effects, Note};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
@@ -234,8 +234,8 @@ pub(crate) mod tests {
         Arc::new(Executor::new(
             peer(1),
             &[],
-            Some(crate::observe::tests::view(1, 1)),
-            crate::mailboxes::tests::closed(),
+            Some(crate::runtime::observe::tests::view(1, 1)),
+            crate::runtime::mailboxes::tests::closed(),
             Box::new(move |_| storage.note("storage".into())),
             Arc::new(probe.clone()),
             Arc::new(move |end| {
@@ -249,7 +249,7 @@ pub(crate) mod tests {
     fn section_11_no_peer_message_names_an_older_view() {
         let probe = Probe::default();
         let executor = executor(&probe);
-        let view = crate::observe::tests::view(5, 3);
+        let view = crate::runtime::observe::tests::view(5, 3);
         let mut effects = Effects::default();
         effects.send(&Address::new("127.0.0.1:2"), PeerMessage::AskView);
         effects.tell(Note::ViewChanged { view });

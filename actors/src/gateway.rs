@@ -1,23 +1,31 @@
-//! The gateway's actor: finds the primary, sends it the clients' calls, and holds them while there is no primary
+//! The actor `GatewayActor`: finds the primary, sends it the clients' calls, and holds them while there is no primary
 //! (section 10).
 //!
 //! The actor probes each known data node about once a second, or every few milliseconds while it knows no primary. Held
 //! calls only wait for these probes, so they put no load on a cluster during an election.
 //!
-//! `judge.rs` decides about retries, `follow.rs` tracks the primary, and a [`NodePort`] does the I/O.
+//! Handlers of the client port hold a [`GatewayHandle`], and the binary provides a [`NodePort`] for the I/O. So this
+//! module has no HTTP.
+//!
+//! Reading order: `calls.rs` (requests and answers), [`follow`] (finding the primary), [`judge`] (retries), [`feed`] (the
+//! source of events), [`metrics`].
 
-use super::feed::FeedSource;
-use super::follow::{Follow, Target};
-use super::judge::{Next, Outcome, Tries};
-use super::metrics::GatewayMetrics;
-use super::{
-    CallFailed, CallReply, CertificateSeen, ClientCall, ClusterReport, GatewayHandle, Leading, NodeAnswer, NodeReport,
-    SIGNAL_WAIT, SignalCursor, SignalPage,
-};
+mod calls;
+pub mod feed;
+pub mod follow;
+pub mod judge;
+pub mod metrics;
+
+pub use calls::*;
+pub use metrics::GatewayMetrics;
+
 use actix::{Actor, Addr, Context, Handler, Message, ResponseFuture};
 use actix_rt::time::{Instant, sleep, sleep_until, timeout};
+use feed::FeedSource;
+use follow::{Follow, Target};
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, LocalBoxFuture, OptionFuture, join_all};
+use judge::{Next, Outcome, Tries};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, ViewNumber, Voter};
@@ -431,9 +439,9 @@ impl GatewayHandle for Gateway {
 
 #[cfg(test)]
 mod tests {
-    use super::super::judge::FEW_REPLICAS_PAUSE_MS;
+    use super::judge::FEW_REPLICAS_PAUSE_MS;
     use super::*;
-    use crate::observe::tests::view;
+    use crate::runtime::observe::tests::view;
     use lockstep_protocol::feed::Page;
     use lockstep_protocol::ids::ClusterId;
     use lockstep_protocol::operation::ReadChannels;

@@ -1,19 +1,4 @@
 //! The requests of a gateway to the cluster, and their answers (section 10).
-//!
-//! This module has no HTTP. Handlers of the client port hold a [`GatewayHandle`], and the binary provides a
-//! [`NodePort`] to reach the nodes.
-//!
-//! Reading order: the types here, [`follow`] (finding the primary), [`judge`] (retries), [`feed`] (the source of
-//! events), [`actor`], [`metrics`].
-
-pub mod actor;
-pub mod feed;
-pub mod follow;
-pub mod judge;
-pub mod metrics;
-
-pub use actor::{Gateway, GatewayActor, GatewayConfig, NodePort};
-pub use metrics::GatewayMetrics;
 
 use futures_util::future::BoxFuture;
 use lockstep_protocol::change::Change;

@@ -6,7 +6,7 @@
 //!
 //! Small drift is not corrected, because it only makes timestamps less exact.
 
-use crate::heard::make_room;
+use super::heard::make_room;
 use crate::lock;
 use lockstep_protocol::ids::{Millis, Now, Timestamp};
 use std::collections::BTreeMap;
@@ -155,8 +155,8 @@ mod tests {
     fn expired_clocks_make_room_for_new_ones() {
         let clock = Clock::default();
         let others = || clock.others.lock().expect("no panic");
-        (0..=crate::heard::NAMES_MAX).for_each(|number| clock.hear(&number.to_string(), wall_us()));
-        assert_eq!(others().len(), crate::heard::NAMES_MAX);
+        (0..=crate::runtime::heard::NAMES_MAX).for_each(|number| clock.hear(&number.to_string(), wall_us()));
+        assert_eq!(others().len(), crate::runtime::heard::NAMES_MAX);
         others().values_mut().for_each(|(_, at)| *at -= REPORT_LIFETIME);
         clock.hear("new", wall_us());
         assert_eq!(Vec::from_iter(others().keys()), ["new"]);
