@@ -5,6 +5,7 @@ use crate::network::is_own;
 use clap::builder::TypedValueParser;
 use clap::{Args, ValueEnum};
 use lockstep_api::guards::origins::origin;
+use lockstep_api::service::webhook_account::refuse_handle;
 use lockstep_console::typed_path;
 use lockstep_protocol::operation::{Invalid, UserName};
 use lockstep_settings::is_acme_directory;
@@ -97,7 +98,8 @@ fn absolute() -> impl TypedValueParser<Value = PathBuf> {
 }
 
 fn handle(typed: &str) -> Result<UserName, Invalid> {
-    UserName::handle(typed.trim_start_matches('@'))
+    let user = UserName::handle(typed.trim_start_matches('@'))?;
+    refuse_handle(&user).map(|()| user)
 }
 
 fn is_plain(text: &str, signs: &[u8]) -> bool {

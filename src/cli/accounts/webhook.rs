@@ -10,11 +10,10 @@ use crate::cli::common::terminal::print;
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
 use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
-use lockstep_api::v1::webhooks::USER;
+use lockstep_api::service::operator as as_operator;
 use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
-    AccountAttribute, AccountKind, AddUser, ChannelName, CreateChannel, CreateToken, FindUsers, ReadJoined,
-    SetAccountAttribute, TokenKind, UserFilter, UserName, Window,
+    ChannelName, CreateChannel, CreateToken, FindUsers, ReadJoined, TokenKind, UserFilter, UserName, Window,
 };
 use serde_json::json;
 use std::process::ExitCode;
@@ -34,19 +33,18 @@ enum WebhookCommand {
         /// The channel to which it posts; a missing one is created. A message may name another public one
         channel: String,
         /// The user whose name the messages have
-        #[arg(long, value_name = "HANDLE", default_value = USER)]
+        #[arg(long, value_name = "HANDLE", default_value_t = UserName::webhook().to_string())]
         user: String,
     },
 }
 
 pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
     let Webhook { what: WebhookCommand::Create { channel, user }, target } = arguments;
-    let draw = || secrets::generate_token().map_err(|error| Failure::new(error.to_string()));
-    let token = draw()?;
+    let token = secrets::generate_token().map_err(|error| Failure::new(error.to_string()))?;
     let (id, url, channel, user) = block_on(async {
         let operator = target.operator()?;
-        let (default, is_default) = (UserName::new(USER)?, user.trim_start_matches('@') == USER);
-        let is_missing = is_default && !is_known(&operator, &default).await?;
+        let default = UserName::webhook();
+        let is_missing = user.trim_start_matches('@') == default.as_str() && !is_known(&operator, &default).await?;
         let user = if is_missing { default } else { active(&operator, user).await? };
         let channel = find_or_create(&operator, channel).await?;
         let not_in = || {
@@ -57,13 +55,9 @@ pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
         if channel.is_private() && !is_member(&operator, &channel, &user).await? {
             return Err(not_in());
         }
-        if is_missing {
-            // Nobody learns this link.
-            let link = secrets::hash(&draw()?).into();
-            operator.write(AddUser { user: user.clone(), is_admin: false, link }).await?;
-            // Only the page's lists need the mark, and a cluster with an unfinished upgrade refuses it.
-            let attribute = AccountAttribute::Kind(Some(AccountKind::Bot)).into();
-            let _ = operator.write(SetAccountAttribute { user: user.clone(), attribute }).await;
+        if user == UserName::webhook() {
+            let prepared = operator.service().prepare_webhook_account(&as_operator::caller()).await;
+            prepared.map_err(|error| Failure::new(error.detail()))?;
         }
         let kind = TokenKind::Webhook { channel: channel.clone() }.into();
         let create = CreateToken { user: user.clone(), token: secrets::hash(&token).into(), kind };

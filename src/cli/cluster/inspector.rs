@@ -11,7 +11,7 @@ use clap::Args;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_api::v1::cluster::change_json::ChangesJson;
 use lockstep_api::v1::cluster::state_json::ClusterJson;
-use lockstep_api::v1::jobs::JobList;
+use lockstep_api::v1::jobs::{JobList, warnings};
 use lockstep_client::{Client, Error, call};
 use lockstep_console::typed_path;
 use lockstep_protocol::operation::ReadJobs;
@@ -61,18 +61,20 @@ impl Inspector {
         }
     }
 
-    /// The list of `GET /v1/jobs`. `None` if the caller is no admin, or if the cluster gives no answer at once.
+    /// As `GET /v1/jobs`. `None` if the caller is no admin, or if the cluster gives no answer at once.
     pub async fn jobs(&self) -> Option<Value> {
         let asked = async {
             match self {
                 Self::Gateways(client) => client.ask(&call::jobs()).await.ok(),
                 Self::PeerPorts(operator) => {
-                    let chores = operator.service().read_vault().await.ok()?;
-                    Some(json!(JobList::new(&operator.read(ReadJobs).await.ok()?, &chores)))
+                    let service = operator.service();
+                    let chores = service.read_vault().await.ok()?;
+                    let warnings = warnings(&service).await.ok()?;
+                    Some(json!(JobList::new(&operator.read(ReadJobs).await.ok()?, &chores, warnings)))
                 }
             }
         };
-        timeout(JOBS_TIMEOUT, asked).await.ok()??.get_mut("jobs").map(Value::take)
+        timeout(JOBS_TIMEOUT, asked).await.ok()?
     }
 
     /// As `GET /v1/cluster/changes`.

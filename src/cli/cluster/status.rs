@@ -127,9 +127,9 @@ async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode
         }
     };
     if Health::of(&answer) != Health::NotServing
-        && let Some((jobs, all)) = inspector.jobs().await.zip(answer.as_object_mut())
+        && let Some((Value::Object(jobs), all)) = inspector.jobs().await.zip(answer.as_object_mut())
     {
-        all.insert("jobs".to_owned(), jobs);
+        all.extend(jobs);
     }
     let health = Health::of(&answer);
     output::write(clear);

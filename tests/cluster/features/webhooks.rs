@@ -1,9 +1,36 @@
 //! Incoming webhooks: their channels, their texts, their refusals and their secrets.
 
+mod account;
+
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
-use crate::support::http::Request;
+use crate::support::http::{Reply, Request};
 use crate::support::slack::{ANN, history, webhook};
 use serde_json::{Value, json};
+
+/// A webhook of the channel `alerts`.
+struct Hook {
+    cluster: Cluster,
+    path: String,
+}
+
+impl Hook {
+    fn new() -> Self {
+        let cluster = Cluster::ready(SMALL_WITH_EDITS);
+        assert_eq!(cluster.post("alerts", "first").status, 201);
+        Self { path: webhook(&cluster, &["alerts"]), cluster }
+    }
+
+    fn send(&self, body: &str) -> Reply {
+        self.cluster.insist(&Request::text(&self.path, body))
+    }
+
+    /// Posts, and returns the text that people see.
+    fn shown(&self, body: &str) -> String {
+        assert_eq!(self.send(body).text().as_deref(), Some("ok"), "{body:.200}");
+        let page = self.cluster.client(0).get("/v1/channels/alerts/messages?limit=1").expect("an answer").json;
+        page["messages"][0]["text"].as_str().expect("a text").to_owned()
+    }
+}
 
 #[test]
 fn a_webhook_restores_its_own_channel_and_creates_no_other() {

@@ -62,6 +62,7 @@ codes! {
         "The write never took effect and never will. Send it again with a new key: the old key keeps this answer for 24 \
          hours. Some clients repeat a request after 409 with the old key; turn that off.";
     UserExists: CONFLICT, "user_exists", "Choose another handle, or make a new link for this user.";
+    WebhookAccountTaken: CONFLICT, "webhook_account_taken", "A person has the account `webhook`. `lockstep status` names the remedy.";
     HandleReserved: CONFLICT, "handle_reserved", "`operator` stands for the command line. Choose another handle.";
     NameTaken: CONFLICT, "name_taken", "Another channel has or had this name. Choose another one.";
     EmailTaken: CONFLICT, "email_taken", "Another account has this e-mail address.";

@@ -111,6 +111,8 @@ pub enum ApiError {
     DeadLink,
     /// The author's name is not verified, and the gateway does not allow edits or deletions in that case.
     EditsOff,
+    /// A person can sign in to the account of webhooks.
+    WebhookAccountTaken,
     /// The caller may not add this user to a public channel.
     JoinForOther,
     /// An error of the cluster, or an equivalent one that the gateway found itself. Only a write has a `key`.
@@ -156,6 +158,7 @@ impl ApiError {
             Self::DeviceNotFound => (Code::DeviceNotFound, "There is no such device"),
             Self::DeadLink => (Code::DeadLink, "This link cannot be used any more"),
             Self::EditsOff => (Code::EditsOff, "Messages cannot be edited or deleted at this gateway"),
+            Self::WebhookAccountTaken => (Code::WebhookAccountTaken, "A person has the account of webhooks"),
             Self::JoinForOther => (Code::UserNotFound, "This user cannot be added"),
             Self::Operation { error, .. } => operation_row(error),
             Self::Internal(_) => (Code::Internal, "The gateway failed"),
@@ -205,6 +208,7 @@ impl ApiError {
                 bytes_max >> 20
             ),
             Self::DeadLink => "the link was used, replaced, or is too old; ask for a new one".to_owned(),
+            Self::WebhookAccountTaken => crate::service::webhook_account::TAKEN.to_owned(),
             Self::EditsOff => "this cluster is open, so nobody checks the names of authors; the setting `channels.edit = true` of the \
                                gateway allows it all the same"
                 .to_owned(),

@@ -16,6 +16,7 @@ mod renames;
 pub mod tokens;
 mod turns;
 pub mod vault;
+pub mod webhook_account;
 
 pub use caller::{Asked, Caller};
 

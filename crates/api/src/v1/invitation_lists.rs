@@ -8,7 +8,7 @@ use crate::parse::people_list::{self, Person};
 use actix_web::http::Method;
 use futures_util::StreamExt;
 use lockstep_protocol::operation::{
-    AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadInvitee, TokenHash, UserChange,
+    AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadInvitee, TokenHash, UserChange, UserName,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
@@ -70,6 +70,9 @@ async fn find(context: &Context<'_>, person: Person) -> Result<Result<(Person, b
     }
     Ok(match found {
         Invitee::New if !person.user.is_reserved() => Ok((person, false)),
+        Invitee::Awaited { user, .. } if user == UserName::webhook() => {
+            Err(format!("@{user} is the account of incoming webhooks"))
+        }
         Invitee::Awaited { user, owns_address } => {
             Ok((Person { user, address: person.address.filter(|_| !owns_address), name: None, ..person }, true))
         }

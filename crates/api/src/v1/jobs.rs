@@ -1,8 +1,10 @@
 //! Shows admins the state of the outgoing work.
 
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use crate::error::Failure;
 use crate::jobs::chores::Chores;
 use crate::json::Instant;
+use crate::service::{ClientService, webhook_account};
 use actix_web::http::Method;
 use lockstep_protocol::operation::{Job, JobName, ReadJobs, Trouble};
 use serde::Serialize;
@@ -40,10 +42,12 @@ struct JobJson<'a> {
 pub struct JobList<'a> {
     /// Push is listed from the first device on, and mail from the first gateway with `mail.host`.
     jobs: Vec<JobJson<'a>>,
+    /// Problems that an admin must mend, each with its remedy.
+    warnings: Vec<&'a str>,
 }
 
 impl<'a> JobList<'a> {
-    pub fn new(all: &'a BTreeMap<JobName, Job>, chores: &'a Chores) -> Self {
+    pub fn new(all: &'a BTreeMap<JobName, Job>, chores: &'a Chores, warnings: Vec<&'a str>) -> Self {
         let trouble = |Trouble { at, host, cause }: &'a Trouble| TroubleJson { at: Instant(*at), host, cause };
         let job = |(name, Job { lease, progress }): (&JobName, &'a Job)| JobJson {
             name: name.as_str(),
@@ -57,8 +61,12 @@ impl<'a> JobList<'a> {
             retrying: 0,
             trouble: fault.map(trouble),
         });
-        Self { jobs: all.iter().map(job).chain(chores).collect() }
+        Self { jobs: all.iter().map(job).chain(chores).collect(), warnings }
     }
+}
+
+pub async fn warnings(service: &ClientService) -> Result<Vec<&'static str>, Failure> {
+    Ok(Vec::from_iter(service.is_webhook_account_taken().await?.then_some(webhook_account::TAKEN)))
 }
 
 impl Call for ListJobs {
@@ -67,6 +75,8 @@ impl Call for ListJobs {
     type Answer<'a> = JobList<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        Reply::of(&JobList::new(&context.read(ReadJobs).await?, &context.api.service.read_vault().await?))
+        let jobs = context.read(ReadJobs).await?;
+        let service = &context.api.service;
+        Reply::of(&JobList::new(&jobs, &service.read_vault().await?, warnings(service).await?))
     }
 }

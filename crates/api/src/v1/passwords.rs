@@ -141,7 +141,8 @@ pub(super) async fn user_of_link(context: &Context<'_>, secret: &str) -> Result<
             error => error,
         })?;
     token.id = secrets::link_created_at(secret).unwrap_or(token.id);
-    let is_usable = token.kind == TokenKind::Link && !token.is_expired(now());
+    // The account of webhooks is in private channels, so no link opens it.
+    let is_usable = token.kind == TokenKind::Link && !token.is_expired(now()) && token.user != UserName::webhook();
     if is_usable { Ok(token.user) } else { Err(ApiError::DeadLink) }
 }
 

@@ -11,6 +11,7 @@ use crate::error::{ApiError, Code};
 use crate::json::Instant;
 use crate::json::accounts::{AttributesJson, KindJson};
 use crate::parse::names;
+use crate::service::webhook_account::refuse_handle;
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::operation::{
     Account, AccountAttribute, AccountPage, AddUser, ChangeUser, CreatePasswordLink, DisableUser, Label, Profile,
@@ -128,6 +129,7 @@ impl Call for Add {
     async fn handle(self, context: &Context<'_>, new: NewUser) -> Answered<Self> {
         let handle = new.handle.trim().trim_start_matches('@');
         let user = if new.earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
+        refuse_handle(&user)?;
         let address = new.email.as_deref().map(names::email).transpose()?;
         confirm_admin(context, new.password).await?;
         let add = |link: TokenHash| AddUser { user: user.clone(), is_admin: new.admin, link: link.into() };

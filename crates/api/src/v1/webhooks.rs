@@ -6,21 +6,17 @@ use super::passwords::confirm;
 use super::tokens::is_stored;
 use crate::call::values::{Cursor, Limit};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
+use crate::error::Code;
 use crate::guards::secrets;
 use crate::json::{Id, Instant};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    AccountAttribute, AccountKind, AddMember, AddUser, CreateToken, OperationError, ReadChannel, ReadWebhooks, Refusal,
-    RevokeToken, SetAccountAttribute, Token, TokenKind, UserName,
+    AddMember, Caller, CreateToken, ReadChannel, ReadWebhooks, RevokeToken, Token, TokenKind, UserName,
 };
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
-
-/// The account under which webhooks post, unless an operator names another one.
-pub const USER: &str = "webhook";
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = Webhook)]
@@ -115,6 +111,7 @@ impl Call for Create {
             Code::ChannelArchived,
             Code::MembersFixed,
             Code::UserNotFound,
+            Code::WebhookAccountTaken,
             Code::TooManyTokens,
             Code::TooManyConversations,
             Code::PasswordNeeded,
@@ -127,12 +124,17 @@ impl Call for Create {
     type Answer<'a> = CreatedWebhook<'a>;
 
     async fn handle(self, context: &Context<'_>, new: NewWebhook) -> Answered<Self> {
-        let (channel, user) = (names::channel(new.channel.trim())?, UserName::new(USER)?);
+        let channel = names::channel(new.channel.trim())?;
+        let user = UserName::webhook();
         // Refuses a caller who is no admin, before any step has an effect.
         context.read(ReadWebhooks { limit: 1, before: None }).await?;
         let channel = context.read(ReadChannel { channel }).await?.channel.name;
         confirm(context, new.password).await?;
-        add_bot(context, &user).await?;
+        context
+            .api
+            .service
+            .prepare_webhook_account(&Caller { user: context.me()?, proof: context.caller.proof })
+            .await?;
         if channel.is_private() {
             let add = AddMember { channel: channel.clone(), member: user.clone() };
             context.write_as((context.me()?, context.caller.proof), None, add).await?;
@@ -141,19 +143,8 @@ impl Call for Create {
         let hash = secrets::hash(&secret);
         let done = context.write(CreateToken { user: user.clone(), token: hash.into(), kind: kind.into() }).await?;
         let url = is_stored(context, hash).await.then(|| secrets::webhook_url(&context.api.url, &user, &secret));
-        Reply::of(&CreatedWebhook { id: Id(done.at), user: USER, channel: channel.as_str(), url })
+        Reply::of(&CreatedWebhook { id: Id(done.at), user: user.as_str(), channel: channel.as_str(), url })
     }
-}
-
-/// Adds the account if it is missing. Its password link is discarded.
-async fn add_bot(context: &Context<'_>, user: &UserName) -> Result<(), ApiError> {
-    let (caller, link) = ((context.me()?, context.caller.proof), secrets::hash(&secrets::generate_token()?).into());
-    match context.write_as(caller.clone(), None, AddUser { user: user.clone(), is_admin: false, link }).await {
-        Err(ApiError::Operation { error: OperationError::Refused(Refusal::UserExists(_)), .. }) => return Ok(()),
-        added => added?,
-    };
-    let attribute = AccountAttribute::Kind(Some(AccountKind::Bot)).into();
-    context.write_as(caller, None, SetAccountAttribute { user: user.clone(), attribute }).await.map(drop)
 }
 
 #[derive(Serialize, ToSchema)]

@@ -158,7 +158,7 @@ impl Visitor {
     fn free_handle(&self, store: &Overlay<'_>) -> Result<UserName, Failure> {
         let numbered = (2..=NUMBER_MAX).filter_map(|number| UserName::handle(&format!("{}{number}", self.handle)).ok());
         for handle in std::iter::once(self.handle.clone()).chain(numbered) {
-            if !handle.is_reserved() && accounts::find(store, &handle)?.is_none() {
+            if !handle.is_keyword() && accounts::find(store, &handle)?.is_none() {
                 return Ok(handle);
             }
         }

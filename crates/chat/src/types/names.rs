@@ -310,6 +310,11 @@ impl UserName {
         Self("operator".into())
     }
 
+    /// The account under which webhooks post, unless an operator names another one.
+    pub fn webhook() -> Self {
+        Self("webhook".into())
+    }
+
     /// Validates the user name (handle) of a new account. Names without an account follow the looser rule of `new`.
     pub fn handle(text: &str) -> Result<Self, Invalid> {
         let fits = is_slug(text, HANDLE_BYTES_MAX, b"._-");
@@ -317,8 +322,13 @@ impl UserName {
         fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("handle", reason))
     }
 
-    /// These words have another meaning in the audit trail or after an `@`. People cannot choose them.
+    /// People cannot choose these names.
     pub fn is_reserved(&self) -> bool {
+        self.is_keyword() || *self == Self::webhook()
+    }
+
+    /// These words have another meaning in the audit trail or after an `@`. Log entries depend on this list.
+    pub(crate) fn is_keyword(&self) -> bool {
         ["operator", "anonymous", "channel", "here", "everyone"].contains(&self.as_str())
     }
 

@@ -77,7 +77,7 @@ impl Walk {
         // Exports of different clusters share the workspace `TEAM`, so the operator must judge their equal handles.
         let known = directory.imported.values().filter(|person| person.source.as_str().starts_with(&prefix));
         let known = known.filter(|_| self.report.workspace != TEAM).map(|person| &person.user);
-        for user in known.chain(directory.chosen.values()).chain([&UserName::operator()]) {
+        for user in known.chain(directory.chosen.values()).chain(&[UserName::operator(), UserName::webhook()]) {
             self.people.names.reserve(user.as_str());
         }
         self.people.directory = directory;
@@ -101,8 +101,10 @@ impl Walk {
         let chosen = directory.chosen.get(id).or(directory.chosen.get(handle)).cloned();
         let is_chosen = chosen.is_some();
         // An export of Lockstep keeps its user names. Names from an open cluster need not be handles, and stay valid.
-        let mut ours = || UserName::new(handle).ok().filter(|_| self.report.workspace == TEAM && names.reserve(handle));
-        let user = match chosen.or(known.clone()).or_else(&mut ours) {
+        let is_for_webhooks = handle == UserName::webhook().as_str() && text(profile, "email").is_empty();
+        let is_free = |_: &UserName| self.report.workspace == TEAM && (is_for_webhooks || names.reserve(handle));
+        let ours = || UserName::new(handle).ok().filter(is_free);
+        let user = match chosen.or(known.clone()).or_else(ours) {
             Some(user) => user,
             None => names.handle(first(&[handle, name]), id).ok()?,
         };

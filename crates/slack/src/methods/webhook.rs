@@ -24,7 +24,6 @@ use lockstep_api::parse::names::{KEY_HEADER, single};
 use lockstep_api::service::Caller;
 use lockstep_api::state::ClientApi;
 use lockstep_api::v1::conversations::open_operation;
-use lockstep_api::v1::webhooks::USER;
 use lockstep_protocol::operation::{ChannelName, Opening, Proof, TokenKind, UserName};
 
 const PLAIN: &str = "text/plain; charset=utf-8";
@@ -77,7 +76,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
 /// Opens the webhook's conversation with a user. A webhook under a person's name must not write into theirs.
 async fn direct(api: &ClientApi, (me, proof): (&UserName, Proof), user: UserName) -> Result<ChannelName, SlackError> {
     api.service.may_enter(&Caller { proof, ..Caller::default() }).await?;
-    if me.as_str() != USER && !is_bot(api, me).await? {
+    if *me != UserName::webhook() && !is_bot(api, me).await? {
         return Err(SlackError::because(
             "channel_not_found",
             "only the webhook of a bot can write to a user; name a channel",

@@ -75,6 +75,8 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     lines.extend(certificates(cluster, Timestamp::now()));
     lines.extend(optional_tls(cluster));
     lines.extend(list(cluster, "jobs").iter().map(job));
+    let warnings = list(cluster, "warnings");
+    lines.extend(warnings.iter().filter_map(Value::as_str).map(|text| format!("WARNING: {}.", safe(text))));
     lines.push(String::new());
     lines
 }

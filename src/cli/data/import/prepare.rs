@@ -124,7 +124,7 @@ async fn directory(cluster: &Cluster, walk: &Walk, arguments: &Slack) -> Result<
         if !walk.lists_user(theirs) {
             return Err(wrong("the archive has no such user; take a name or an id from users.json"));
         }
-        if ours == UserName::operator().as_str() {
+        if [UserName::operator(), UserName::webhook()].iter().any(|reserved| reserved.as_str() == ours) {
             return Err(wrong("this handle is reserved; choose another one"));
         }
         let existing = UserName::new(ours).ok().filter(|user| accounts.contains_key(user));

@@ -2,8 +2,8 @@
 
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
-use crate::support::http::{Reply, Request};
-use crate::support::slack::{ANN, call, send, webhook};
+use crate::support::http::Request;
+use crate::support::slack::{ANN, call, send};
 use crate::support::web_socket::Wire;
 use serde_json::{Value, json};
 
@@ -137,30 +137,5 @@ fn a_revoked_token_learns_nothing_and_a_token_for_posts_finds_no_title() {
     assert_eq!(titles(member), ["invalid_auth"; 2]);
     for bearer in [member.as_str(), ANN] {
         assert_eq!(send(&cluster, bearer, "emoji.list", &json!({})).json["error"], "invalid_auth");
-    }
-}
-
-/// A webhook of the channel `alerts`.
-struct Hook {
-    cluster: Cluster,
-    path: String,
-}
-
-impl Hook {
-    fn new() -> Self {
-        let cluster = Cluster::ready(SMALL_WITH_EDITS);
-        assert_eq!(cluster.post("alerts", "first").status, 201);
-        Self { path: webhook(&cluster, &["alerts"]), cluster }
-    }
-
-    fn send(&self, body: &str) -> Reply {
-        self.cluster.insist(&Request::text(&self.path, body))
-    }
-
-    /// Posts, and returns the text that people see.
-    fn shown(&self, body: &str) -> String {
-        assert_eq!(self.send(body).text().as_deref(), Some("ok"), "{body:.200}");
-        let page = self.cluster.client(0).get("/v1/channels/alerts/messages?limit=1").expect("an answer").json;
-        page["messages"][0]["text"].as_str().expect("a text").to_owned()
     }
 }

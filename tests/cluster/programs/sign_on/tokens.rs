@@ -77,6 +77,8 @@ fn a_domain_a_group_or_an_invitation_lets_a_person_in() {
     assert_eq!(joe.json["user"], "joe");
     assert_eq!(post(cluster, (0, &cookie(&joe)), "/v1/tokens", &json!({ "name": "script" })).status, 201);
     assert_eq!(sign_on(none, &json!({ "sub": "member", "email": "mia@example.net" })).json["user"], "mia");
+    let reserved = json!({ "sub": "hook", "email": "hook@example.org", "preferred_username": "webhook", "groups": [] });
+    assert_eq!(sign_on(none, &reserved).json["user"], "webhook2");
     let guest = json!({ "sub": "guest", "email": "ada@example.net", "groups": ["other"] });
     is_refused(&sign_on(none, &guest), "sso_refused", "no domain or group");
     assert_eq!(sign_on(&json!({ "secret": link_secret(cluster, "ada") }), &guest).json["user"], "ada");

@@ -29,13 +29,19 @@ pub(super) fn of(provider: &Provider, claims: &Claims, voucher: Option<TokenHash
         || claims.list(&provider.groups_claim).any(|group| provider.groups.iter().any(|allowed| allowed == group));
     let subject = format!("{}\0{}", provider.issuer, claims.text("sub").unwrap_or_default());
     let wish = ["preferred_username", "email", "name"].iter().find_map(|name| names::guess_handle(claims.text(name)?));
+    let handle = match wish {
+        // The store numbers the other reserved handles.
+        Some(handle) if handle == UserName::webhook() => UserName::handle("webhook2")?,
+        Some(handle) => handle,
+        None => UserName::handle("user")?,
+    };
     Ok(Visitor {
         issuer: provider.issuer.clone(),
         subject: SubjectHash(*blake3::hash(subject.as_bytes()).as_bytes()),
         address,
         is_verified,
         is_allowed,
-        handle: wish.map_or_else(|| UserName::handle("user"), Ok)?,
+        handle,
         name: claims.text("name").and_then(display_name),
         voucher,
     })

@@ -1,0 +1,96 @@
+//! The account under which webhooks post. It joins private channels, so no person may be able to sign in to it.
+//!
+//! People cannot choose its handle, and no password link opens it. Earlier releases allowed both, so each new webhook
+//! checks the account first.
+
+use super::ClientService;
+use crate::error::{ApiError, Failure};
+use crate::guards::secrets;
+use crate::parse::names::scoped_key;
+use lockstep_protocol::operation::{
+    Account, AccountAttribute, AccountKind, AddUser, By, Caller, Invalid, OperationError, Profile, Proof, ReadAccess,
+    ReadSignIn, ReadTokens, Refusal, SetAccountAttribute, Token, TokenKind, TypedWrite, UserName,
+};
+
+/// The warning of `lockstep status`, and the reason why no webhook can be created.
+pub const TAKEN: &str = "a person has the account `webhook`, and reads every private channel that has a webhook. Run \
+                         `lockstep user disable webhook` and `lockstep user reset webhook`. Then create the webhooks again";
+
+/// Refuses the handle of this account for a person.
+pub fn refuse_handle(user: &UserName) -> Result<(), Invalid> {
+    let reason = "`webhook` is the account of incoming webhooks; choose another handle";
+    if *user == UserName::webhook() { Err(Invalid::new("handle", reason)) } else { Ok(()) }
+}
+
+struct State {
+    profile: Profile,
+    tokens: Vec<Token>,
+    has_identity: bool,
+}
+
+impl State {
+    fn is_bot(&self) -> bool {
+        self.profile.attributes.kind == Some(AccountKind::Bot)
+    }
+
+    /// An address counts, because single sign-on and a forgotten password open the account through it.
+    fn is_of_person(&self) -> bool {
+        let Account { has_password, is_admin, .. } = self.profile.account;
+        let is_personal = |token: &Token| match token.kind {
+            TokenKind::Browser => true,
+            TokenKind::Program { .. } => !self.is_bot(),
+            TokenKind::Link | TokenKind::Webhook { .. } => false,
+        };
+        let has_address = self.profile.attributes.email.is_some();
+        has_password || is_admin || has_address || self.has_identity || self.tokens.iter().any(is_personal)
+    }
+}
+
+impl ClientService {
+    /// `None` if the account is missing or disabled.
+    async fn webhook_account(&self) -> Result<Option<State>, Failure> {
+        let user = UserName::webhook();
+        let caller = Caller { user: user.clone(), proof: Proof::Operator };
+        let profile = self.read(By { caller, read: ReadAccess }).await?.profile;
+        let Some(profile) = profile.filter(|profile| !profile.account.is_disabled) else { return Ok(None) };
+        let has_identity = match self.read_as_operator(ReadSignIn::User(user.clone())).await {
+            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => false,
+            state => state?.is_connected,
+        };
+        Ok(Some(State { profile, has_identity, tokens: self.read_as_operator(ReadTokens { user }).await? }))
+    }
+
+    pub async fn is_webhook_account_taken(&self) -> Result<bool, Failure> {
+        Ok(self.webhook_account().await?.is_some_and(|state| state.is_of_person()))
+    }
+
+    /// Makes sure that the account exists, and is a bot's. The audit trail names `admin`.
+    pub async fn prepare_webhook_account(&self, admin: &Caller) -> Result<(), ApiError> {
+        let user = UserName::webhook();
+        let link = secrets::hash(&secrets::generate_token()?).into();
+        match self.write_for(admin, AddUser { user: user.clone(), is_admin: false, link }).await {
+            Err(ApiError::Operation { error: OperationError::Refused(Refusal::UserExists(_)), .. }) => {
+                let missing = || Failure::Operation(Refusal::UserNotFound(user.clone()).into());
+                let state = self.webhook_account().await?.ok_or_else(missing)?;
+                if state.is_of_person() {
+                    return Err(ApiError::WebhookAccountTaken);
+                }
+                if state.is_bot() {
+                    return Ok(());
+                }
+            }
+            added => added?,
+        }
+        // An account of release 0.2.0 lacks the mark, too.
+        let attribute = AccountAttribute::Kind(Some(AccountKind::Bot)).into();
+        match self.write_for(admin, SetAccountAttribute { user, attribute }).await {
+            Err(error) if error.is_upgrade_unfinished() => Ok(()), // The next webhook sets the mark.
+            marked => marked,
+        }
+    }
+
+    async fn write_for(&self, caller: &Caller, write: impl TypedWrite) -> Result<(), ApiError> {
+        self.write(scoped_key(caller.user.clone(), None)?, caller.proof, write).await?;
+        Ok(())
+    }
+}
