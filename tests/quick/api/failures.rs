@@ -73,6 +73,7 @@ async fn a_slack_post_to_a_title_reports_an_outage_as_temporary() {
     let details = Details { title: Some(Label::new("plans").expect("a title")), ..Details::default() };
     let joined = Conversation { channel, details, members: Vec::new(), newest: None, read: None, mentions: 0 };
     server.will_answer(Answer::Read(Found::Token(token), READ_RECEIPT));
+    server.will_answer(Answer::Read(Found::Binding(None), READ_RECEIPT));
     server.will_answer(Answer::Read(Found::Conversations(vec![joined]), READ_RECEIPT));
     server.will_answer(Answer::Failed(OperationError::Overloaded));
     let headers = [JSON, ("Authorization", "Bearer lst_1")];

@@ -306,6 +306,7 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::UserExists(_) => Code::UserExists,
         Refusal::LastAdmin(_) => Code::LastAdmin,
         Refusal::TooManyTokens => Code::TooManyTokens,
+        Refusal::TooManyNames => Code::InvalidArgument,
         Refusal::ChannelArchived(_) => Code::ChannelArchived,
         Refusal::ClusterOpen => Code::ClusterOpen,
         Refusal::MembersFixed => Code::MembersFixed,

@@ -1,6 +1,7 @@
 //! Channels: one record each, under its name.
 
 pub mod attributes;
+pub mod bindings;
 pub mod closing;
 pub mod conversations;
 pub mod memberships;

@@ -104,7 +104,7 @@ draws! {
         // The primary makes it from an `EditMessage`.
         RichEdit,
         // Each replaces a few records, and changes no conversation. The tests of their folders cover them.
-        SetPicture, ChangeTeam, SetJoinLink,
+        SetPicture, ChangeTeam, SetJoinLink, BindName,
         // The simulator has no passwords and no tokens.
         CreatePasswordLink, UsePasswordLink, SetPassword, DisableUser, CreateToken, RevokeToken, RecordTokenUse,
         UseJoinLink, ChangeSignIn, ChangeFactor, SignOn,

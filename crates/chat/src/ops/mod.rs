@@ -13,6 +13,7 @@ pub use crate::accounts::join_link::{SetJoinLink, UseJoinLink};
 pub use crate::accounts::ops::*;
 pub use crate::accounts::pictures::SetPicture;
 pub use crate::apps::ops::*;
+pub use crate::channels::bindings::BindName;
 pub use crate::channels::closing::SetClosed;
 pub use crate::channels::ops::*;
 pub use crate::files::ops::*;
@@ -216,6 +217,7 @@ operations! {
     PlaceFile since 10,
     ChangeApp since 10,
     SaveAppProgress since 10,
+    BindName since 11,
 }
 
 impl Action {
@@ -232,6 +234,7 @@ impl Action {
             | Self::MarkRead(MarkRead { channel, .. })
             | Self::BeginFile(BeginFile { channel, .. })
             | Self::SetLevel(SetLevel { channel, .. })
+            | Self::BindName(BindName { channel, .. })
             | Self::SetClosed(SetClosed { channel, .. }) => Some(channel),
             Self::RichPost(rich) => Some(&mut rich.post.channel),
             _ => None,

@@ -138,6 +138,7 @@ pub enum Found {
     References(Box<References>),
     Apps(Vec<StoredApp>),
     JoinTimes(BTreeMap<ChannelName, Timestamp>),
+    Binding(Option<ChannelName>),
 }
 
 impl Found {
@@ -318,6 +319,7 @@ plain_answers! {
     Vault(Option<VaultRecord>),
     Apps(Vec<StoredApp>),
     JoinTimes(BTreeMap<ChannelName, Timestamp>),
+    Binding(Option<ChannelName>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

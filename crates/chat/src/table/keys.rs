@@ -74,6 +74,7 @@
 //! | `G` `t`, name | when a public channel got this name by a rename, or was restored under it |
 //! | `G` `sign-in` | single sign-on and second factors: `sign_in/mod.rs` |
 //! | `G` `f`, user | the size of the files that the user has posted since cluster version 10 |
+//! | `G` `b`, user, hash | the channel to which this name has led the user; their number is under the user alone |
 //! | `G` `c`, user, channel | when the user closed this direct conversation |
 //! | `G` `r`, channel | the former record of a removed channel, which lists then need not skip |
 //! | `J` id | a profile picture |

@@ -117,6 +117,8 @@ pub enum Refusal {
     CommandTaken(Label),
     #[error("a team has at most 100 apps; remove one first")]
     TooManyApps,
+    #[error("this user has posted to 10,000 different names of channels; send the id of the channel")]
+    TooManyNames,
 }
 
 impl Refusal {
@@ -136,6 +138,7 @@ impl Refusal {
             Self::JoinLinkEnded => "dead_link",
             Self::LastAdmin(_) => "last_admin",
             Self::TooManyTokens => "too_many_tokens",
+            Self::TooManyNames => "invalid_argument",
             Self::ChannelArchived(_) => "channel_archived",
             Self::ClusterOpen => "cluster_open",
             Self::MembersFixed => "members_fixed",

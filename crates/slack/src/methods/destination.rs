@@ -1,13 +1,15 @@
 //! Finds the channel of a post that names it by id, name or title.
 //!
-//! Any user can create a public channel, or a private one with any title, and add a bot's user to it. So a new or
-//! renamed channel of another user must never change where a bot's posts go. Where the choice would be a guess, the post is refused.
+//! Any user can create a public channel, or a private one with any title, and add a bot's user to it. So the first post
+//! binds the name to its channel, and later posts go there or fail. If the first choice would be a guess, the post is
+//! refused.
 
 use super::refused::SlackError;
 use super::request::{SlackRequest, channel};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    By, Caller, Channel, ChannelName, JoinedFilter, Page, Proof, ReadChannel, ReadJoinedPage, ReadSearch, Term, slack,
+    BindName, By, Caller, Channel, ChannelName, JoinedFilter, Page, Proof, ReadBinding, ReadChannel, ReadJoinedPage,
+    ReadSearch, Term, TypedName, slack,
 };
 
 /// How many channels of one title are searched for a message of the caller. Other users control their number.
@@ -44,11 +46,43 @@ impl SlackRequest<'_> {
 
     /// The channel for a post. `to` is an id, a name, or the title of one of the caller's private channels.
     pub async fn destination(&self, to: &str) -> Result<ChannelName, SlackError> {
-        let (named, to) = (channel(to), to.trim());
-        if slack::channel_of(to).is_some() {
-            return named;
+        let to = to.trim();
+        if slack::channel_of(to).is_some() || self.caller.proof == Proof::Claimed {
+            return channel(to);
         }
+        let name = TypedName::new(to.strip_prefix('#').unwrap_or(to));
+        match self.binding(to, name).await {
+            Ok(Some(bound)) => Ok(bound),
+            Ok(None) => {
+                self.write_with_key(None, BindName { name, channel: self.first_choice(to).await? }).await?;
+                // A simultaneous request may have bound the name first.
+                self.binding(to, name).await?.ok_or_else(ambiguous)
+            }
+            Err(refused) if refused.is_upgrade_unfinished => self.first_choice(to).await,
+            Err(refused) => Err(refused),
+        }
+    }
+
+    /// The channel to which this name has led the caller before.
+    async fn binding(&self, to: &str, name: TypedName) -> Result<Option<ChannelName>, SlackError> {
         // The first read checks the token. Only a valid token that may not read gets the help of `Proof::Gateway`.
+        let bound = match self.read_with(self.caller.proof, ReadBinding { name }).await {
+            Err(refused) if refused.code == "missing_scope" => {
+                self.read_with(Proof::Gateway, ReadBinding { name }).await?
+            }
+            bound => return bound,
+        };
+        if bound.as_ref().is_none_or(|bound| !bound.is_private()) {
+            return Ok(bound);
+        }
+        // Such a token reaches a private channel only by its id, and must not learn its title.
+        self.read_with(Proof::Gateway, ReadChannel { channel: channel(to)? }).await?;
+        Err(ambiguous())
+    }
+
+    /// The channel for a name that the caller has not used yet.
+    async fn first_choice(&self, to: &str) -> Result<ChannelName, SlackError> {
+        let named = channel(to);
         let title = to.strip_prefix('#').unwrap_or(to);
         let (titled, may_read) = match self.titled(self.caller.proof, title).await {
             Err(refused) if refused.code == "missing_scope" => (self.titled(Proof::Gateway, title).await?, false),

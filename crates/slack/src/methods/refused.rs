@@ -12,12 +12,14 @@ pub struct SlackError {
     pub code: &'static str,
     /// The reason, for people.
     pub detail: Option<String>,
+    /// The cluster version does not know the call yet.
+    pub is_upgrade_unfinished: bool,
     retry_after_s: Option<u64>,
 }
 
 impl SlackError {
     pub fn new(code: &'static str) -> Self {
-        Self { code, detail: None, retry_after_s: None }
+        Self { code, detail: None, is_upgrade_unfinished: false, retry_after_s: None }
     }
 
     pub fn because(code: &'static str, detail: impl Into<String>) -> Self {
@@ -60,6 +62,7 @@ fn code_of_operation(error: &OperationError) -> &'static str {
         OperationError::Refused(refusal) => match refusal {
             Refusal::Unauthenticated => "invalid_auth",
             Refusal::AdminNeeded | Refusal::ClusterOpen => "restricted_action",
+            Refusal::TooManyNames => "invalid_arguments",
             Refusal::TokenTooWeak => "missing_scope",
             Refusal::ChannelArchived(_) => "is_archived",
             Refusal::MessageDeleted(_) => "message_not_found",
@@ -87,7 +90,11 @@ impl From<ApiError> for SlackError {
             _ => "internal_error",
         };
         let retry_after_s = error.retry_after_s().filter(|_| code == "ratelimited");
-        Self { retry_after_s, ..Self::because(code, error.detail()) }
+        Self {
+            retry_after_s,
+            is_upgrade_unfinished: error.is_upgrade_unfinished(),
+            ..Self::because(code, error.detail())
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! The channel that a name or a title leads a program to.
 
-use crate::support::accounts::{Person, closed, operator};
+use crate::support::accounts::{Person, add_user, closed, operator};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::Request;
 use crate::support::slack::{ANN, call, send};
@@ -57,6 +57,35 @@ fn a_channel_of_another_user_neither_silences_a_bot_nor_takes_over_its_posts() {
         private(&cluster, ada, "twins", &["bob"]);
     }
     assert_eq!(post_to(&cluster, bot, "twins"), "invalid_arguments", "nothing tells the two apart");
+}
+
+#[test]
+fn a_name_that_has_led_a_bot_to_a_channel_leads_there_or_fails() {
+    let (cluster, tokens) = closed(SMALL_WITH_EDITS);
+    let ada = Person(&cluster, &tokens["admin"]);
+    let bot = &tokens["member"];
+    let eve = format!("Bearer {}", add_user(&cluster, "eve"));
+    let path = |channel: &Value| format!("/v1/channels/{}", channel.as_str().expect("a name"));
+
+    let payroll = private(&cluster, ada.1, "payroll", &["bob"]);
+    assert_eq!(post_to(&cluster, bot, "#payroll"), payroll);
+    private(&cluster, &eve, "payroll", &["bob"]);
+    ada.does("PATCH", &path(&payroll), &json!({ "title": "payroll-2027" }));
+    assert_eq!(["#payroll", "Payroll"].map(|name| post_to(&cluster, bot, name)), [payroll.clone(), payroll]);
+
+    let legal = private(&cluster, ada.1, "legal", &["bob"]);
+    assert_eq!(post_to(&cluster, bot, "#legal"), legal);
+    public(&cluster, &eve, "legal");
+    ada.does("DELETE", &format!("{}/members?user=bob", path(&legal)), &Value::Null);
+    assert_eq!(post_to(&cluster, bot, "#legal"), "channel_not_found");
+    assert_eq!(post_to(&cluster, &tokens["post"], "#legal"), "invalid_arguments");
+
+    let older = private(&cluster, &eve, "builds", &[]);
+    let builds = public(&cluster, ada.1, "builds");
+    assert_eq!(post_to(&cluster, bot, "#builds"), builds);
+    Person(&cluster, &eve).does("POST", &format!("{}/members", path(&older)), &json!({ "handle": "bob" }));
+    assert_eq!(post_to(&cluster, bot, older.as_str().expect("an id")), older);
+    assert_eq!(post_to(&cluster, bot, "#builds"), builds);
 }
 
 #[test]

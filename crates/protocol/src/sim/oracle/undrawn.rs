@@ -40,6 +40,7 @@ macro_rules! operations {
             | Action::SetJoinLink(_)
             | Action::UseJoinLink(_)
             | Action::SetPicture(_)
+            | Action::BindName(_)
             | Action::ChangeTeam(_)
             | Action::RecordTokenUse(_)
     };
@@ -66,6 +67,7 @@ macro_rules! reads {
             | Query::FindChannels(_)
             | Query::ChannelKey(_)
             | Query::Closings(_)
+            | Query::Binding(_)
             | Query::Picture(_)
             | Query::JoinLink(_)
             | Query::Invitee(_)
