@@ -1,10 +1,10 @@
 //! Decides which account a person of the provider gets.
 //!
-//! The issuer and the subject identify a person. An address counts only at the first sign-in, because it can change
+//! The issuer and the subject identify a person. An address finds an account only at the first sign-in, because it can change
 //! its owner.
 
 use super::rules::{self, SignInRules};
-use super::{ensure, factor, key, record};
+use super::{address, ensure, factor, key, record};
 use crate::accounts::{self, Record, attributes, audit};
 use crate::mail::{addresses, links};
 use crate::request::context::Context;
@@ -17,6 +17,7 @@ use crate::team;
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::sign_in::{SignInAct, SignInRefusal};
@@ -245,10 +246,18 @@ impl Operation for SignOn {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let Some(user) = self.visitor.account(context.store)? else { return Ok(context.done()) };
-        self.visitor.use_link(context.store, &user)?;
-        self.visitor.complete(context, &user)?;
-        self.visitor.connect(context.store, &user)?;
-        record(context, Some(&user), SignInAct::Connected)
+        let connected = self.visitor.account(context.store)?;
+        if let Some(user) = &connected {
+            self.visitor.use_link(context.store, user)?;
+            self.visitor.complete(context, user)?;
+            self.visitor.connect(context.store, user)?;
+            record(context, Some(user), SignInAct::Connected)?;
+        }
+        if context.has(Feature::ProviderAddress)
+            && let Some(user) = owner(context.store, &self.visitor.subject)?
+        {
+            address::follow(context, &user, &self.visitor, connected.is_none())?;
+        }
+        Ok(context.done())
     }
 }

@@ -7,8 +7,10 @@
 //! | `r` | the team's rules |
 //! | `f`, user | the user's second factor |
 //! | `u`, user | the user's identity at the provider |
+//! | `a`, user | the address that the provider gave at the user's last sign-in |
 //! | `s`, subject | the user with this identity |
 
+mod address;
 pub mod factor;
 pub mod identity;
 pub mod rules;

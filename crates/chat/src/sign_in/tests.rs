@@ -79,6 +79,72 @@ fn only_a_verified_address_claims_an_account_and_only_once() {
     assert_eq!(sign_on(cluster, Visitor { issuer: "second".to_owned(), ..visitor(2, "bob") }), Ok(user("bob")));
 }
 
+fn address_of(cluster: &Cluster, name: &str) -> Option<String> {
+    let profile = cluster.read(name, ReadAccess).expect("an answer").profile.expect("an account");
+    profile.attributes.email.map(|address| address.as_str().trim_end_matches("@example.org").to_owned())
+}
+
+/// Ann signs in, and the provider names this address. Returns the address of her account.
+fn ann_comes(cluster: &mut Cluster, visitor: Visitor) -> Option<String> {
+    assert_eq!(sign_on(cluster, Visitor { handle: user("ann"), ..visitor }), Ok(user("ann")));
+    address_of(cluster, "ann")
+}
+
+fn confirm(cluster: &mut Cluster, name: &str, address: &str) {
+    let address = EmailAddress::new(address).expect("an address");
+    for change in [
+        EmailChange::Request(address.clone(), Nonce { random: [7; 16], at: Timestamp(1) }),
+        EmailChange::Confirm(address),
+    ] {
+        cluster.operate(ChangeEmail { user: user(name), change: change.into() });
+    }
+}
+
+#[test]
+fn an_address_of_the_provider_follows_it_and_the_old_one_is_free() {
+    let cluster = &mut team();
+    cluster.upgrade(11);
+    assert_eq!(ann_comes(cluster, visitor(1, "old")).as_deref(), Some("old"));
+    assert_eq!(ann_comes(cluster, visitor(1, "new")).as_deref(), Some("new"));
+    assert_eq!(sign_on(cluster, visitor(2, "old")), Ok(user("old")));
+    assert_eq!(ann_comes(cluster, Visitor { address: None, ..visitor(1, "new") }).as_deref(), Some("new"));
+    assert_eq!(ann_comes(cluster, Visitor { is_verified: false, ..visitor(1, "new") }).as_deref(), Some("new"));
+    for unusable in [Visitor { is_verified: false, ..visitor(1, "other") }, visitor(1, "bob")] {
+        assert_eq!(ann_comes(cluster, unusable), None, "the old address is no longer hers");
+        assert_eq!(ann_comes(cluster, visitor(1, "third")).as_deref(), Some("third"));
+    }
+    assert_eq!(address_of(cluster, "bob").as_deref(), Some("Bob"));
+}
+
+#[test]
+fn an_address_that_the_user_chose_or_removed_stays() {
+    let cluster = &mut team();
+    cluster.upgrade(11);
+    ann_comes(cluster, visitor(1, "old"));
+    confirm(cluster, "ann", "own@example.org");
+    for name in ["old", "new"] {
+        assert_eq!(ann_comes(cluster, visitor(1, name)).as_deref(), Some("own"));
+    }
+    cluster.operate(ChangeEmail { user: user("ann"), change: EmailChange::Remove.into() });
+    for name in ["new", "third"] {
+        assert_eq!(ann_comes(cluster, visitor(1, name)), None);
+    }
+}
+
+#[test]
+fn an_address_from_version_10_follows_after_the_upgrade_unless_the_user_chose_one_elsewhere() {
+    let own = "ann@example.net";
+    for (confirmed, expected) in [(None, "new"), (Some("old@example.org"), "new"), (Some(own), own)] {
+        let cluster = &mut team();
+        ann_comes(cluster, visitor(1, "old"));
+        assert_eq!(ann_comes(cluster, visitor(1, "new")).as_deref(), Some("old"), "version 10 applies as it did");
+        confirmed.inspect(|address| confirm(cluster, "ann", address));
+        cluster.upgrade(11);
+        ann_comes(cluster, Visitor { is_verified: false, ..visitor(1, "new") });
+        assert_eq!(ann_comes(cluster, visitor(1, "new")).as_deref(), Some(expected));
+    }
+}
+
 #[test]
 fn an_address_claims_no_account_with_a_second_factor() {
     assert_eq!(sign_on(&mut protected_team(), visitor(1, "bob")), Err(No::Protected));

@@ -36,6 +36,8 @@ pub enum Feature {
     SharedEntryCount,
     /// The store records which messages an entry changed, so that the search index can follow.
     SearchRevisions,
+    /// An address that came from the provider follows the provider at each sign-in.
+    ProviderAddress,
 }
 
 impl Feature {
@@ -56,6 +58,7 @@ impl Feature {
             | Self::EditsReplaceBlocks
             | Self::SharedEntryCount
             | Self::SearchRevisions => 10,
+            Self::ProviderAddress => 11,
         }
     }
 
