@@ -4,6 +4,7 @@ use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use lockstep_api::parse::names;
+use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
     ChannelName, Conversation, Details, Label, ReadChannel, ReadChannelKey, ReadPrivateChannels, UserName,
 };
@@ -77,8 +78,8 @@ pub fn name_in(typed: &str) -> Option<ChannelName> {
     names::channel(typed.trim().trim_start_matches('#')).ok()
 }
 
-/// Chooses between the existing channel that is `named` so, and the private channels with the typed title. Refuses if
-/// several fit. A generated name is never ambiguous, and a leading `#` prefers the public channel.
+/// Chooses between the existing channel that is `named` so, and the private channels with the typed title. A name
+/// wins over a title. Refuses if several titles fit.
 pub fn choose<'a>(
     typed: &str,
     named: Option<ChannelName>,
@@ -94,14 +95,23 @@ pub fn choose<'a>(
     let lines = titled.iter().map(Candidate::line).collect::<Vec<_>>().join("\n");
     match (named, &titled[..]) {
         (named, []) => Ok(named),
-        (None, [one]) => Ok(Some(one.name.clone())),
+        (None, [one]) => {
+            complain(format_args!(
+                "lockstep: no public channel has this name, so this means the private one:\n{lines}"
+            ));
+            Ok(Some(one.name.clone()))
+        }
         (None, _) => Err(Failure::new(format!(
             "several private channels have this title; give the generated name of one:\n{lines}"
         ))),
-        (Some(public), _) => Err(Failure::new(format!(
-            "a public and a private channel have this name. Write '#{public}' with the quotes for the public one, or \
-             give the generated name of a private one:\n{lines}"
-        ))),
+        // Any member can choose a title, so a title must not stop a script that names a public channel.
+        (Some(public), _) => {
+            complain(format_args!(
+                "lockstep: this means the public channel {public}. Write '#{public}' with the quotes to say so. For a \
+                 private channel with this title, give its generated name:\n{lines}"
+            ));
+            Ok(Some(public))
+        }
     }
 }
 

@@ -105,7 +105,7 @@ fn a_node_that_may_have_missed_writes_is_copied_only_as_the_last_resort() {
 }
 
 #[test]
-fn a_name_that_fits_several_channels_is_refused_with_their_list() {
+fn a_bare_name_means_the_public_channel_and_a_title_of_several_is_refused() {
     let mut site = Site::new(&[1], &[1]);
     site.start(&["node-1", "gateway-1"]);
     site.operate(&["user", "add", "ada"]).is(0, &[]);
@@ -124,16 +124,16 @@ fn a_name_that_fits_several_channels_is_refused_with_their_list() {
 
     let export = |file: &str, name: &str| site.operate(&["export", "jsonl", file, "--private", "--channel", name]);
     let both = ["'#plans'", private];
-    site.operate(&["retain", "plans", "30"]).is(1, &both);
-    site.operate(&["webhook", "create", "plans"]).is(1, &both);
-    site.operate(&["user", "admit", "ada", "plans"]).is(1, &both);
-    export("a", "plans").is(1, &both);
+    assert!(site.operate(&["retain", "plans", "30"]).is(0, &both).contains("plans keeps"));
+    assert!(site.operate(&["webhook", "create", "plans", "--json"]).is(0, &both).contains(r#""plans""#));
+    assert!(site.operate(&["user", "admit", "ada", "plans"]).is(0, &both).contains("ada is a member of plans"));
+    assert!(export("e", "plans").is(0, &both).contains("1 messages of 1 channels"));
     assert_eq!(export("a", "board").is(1, &["several private channels"]).matches("  board  @ada").count(), 2);
 
     site.operate(&["retain", "#plans", "30"]).is(0, &["plans keeps"]);
     site.operate(&["retain", private, "30"]).is(0, &[private]);
     export("b", "#plans").is(0, &["1 messages of 1 channels"]);
-    export("c", "our trip").is(0, &["0 messages of 1 channels"]);
+    export("c", "our trip").is(0, &["0 messages of 1 channels", "this means the private one", "Our trip"]);
     site.operate(&["export", "jsonl", "d", "--channel", "plans"]).is(0, &["1 messages of 1 channels"]);
 }
 
