@@ -20,6 +20,11 @@ pub fn current(settings: &BackupSettings, cluster: ClusterId, now: Timestamp) ->
     settings.dir.join(name(Offset::UTC.to_datetime(shifted).date(), cluster))
 }
 
+/// Explains a folder that has gone. The server does not create it again, because it may belong on a share.
+pub fn missing(dir: &Path) -> String {
+    format!("the folder {} is missing. Mount its disk or share, or create it for the server's user", dir.display())
+}
+
 fn name(night: Date, cluster: ClusterId) -> String {
     format!("lockstep-{night}-{:.8}.backup", cluster.to_string())
 }

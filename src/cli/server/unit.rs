@@ -30,7 +30,8 @@ impl Unit<'_> {
     pub fn text(&self, program: &Path) -> String {
         let Self { name, command, folder, port_min } = self;
         let config = quoted(&folder.join(SETTINGS_FILE)).replace('$', "$$");
-        text(name, &format!("{} {command} --config {config}", quoted(program)), &[folder], &[program], *port_min)
+        let paths = Paths { folder, backups: None, read: &[program] };
+        text(name, &format!("{} {command} --config {config}", quoted(program)), paths, *port_min)
     }
 }
 
@@ -40,19 +41,31 @@ pub fn installed_program() -> Option<&'static str> {
     PROGRAMS.into_iter().rfind(|place| std::fs::canonicalize(place).is_ok_and(|found| found == own))
 }
 
-/// A hardened unit that runs the command line `start`. It may write only to `written`, and also sees `read`.
-pub fn text(name: &str, start: &str, written: &[&Path], read: &[&Path], port_min: u16) -> String {
+/// The paths that a service uses.
+pub struct Paths<'a> {
+    /// The process may write here.
+    pub folder: &'a Path,
+    /// The process may write here, too. It starts without this folder, which may be on a share.
+    pub backups: Option<&'a Path>,
+    pub read: &'a [&'a Path],
+}
+
+/// A hardened unit that runs the command line `start`.
+pub fn text(name: &str, start: &str, Paths { folder, backups, read }: Paths<'_>, port_min: u16) -> String {
     let capability = if port_min < UNPRIVILEGED_PORT_MIN { "CAP_NET_BIND_SERVICE" } else { "" };
     // These two settings hide folders, and must not hide those of the process.
-    let is_needed = |top: &&str| written.iter().chain(read).any(|path| path.starts_with(top));
+    let is_needed = |top: &&str| [folder].iter().chain(&backups).chain(read).any(|path| path.starts_with(top));
     let is_outside = |hidden: &[&str]| if hidden.iter().any(is_needed) { "no" } else { "yes" };
     let (homes, temporary) = (is_outside(&["/home", "/root", "/run/user"]), is_outside(&["/tmp", "/var/tmp"]));
-    let folders = Vec::from_iter(written.iter().map(|path| quoted(path))).join(" ");
+    // Without the dash, systemd refuses to start a unit whose path is missing.
+    let optional = backups.map(|path| quoted(path).replacen('"', " \"-", 1));
+    let folders = quoted(folder) + &optional.unwrap_or_default();
+    let mounts = if backups.is_some() { " remote-fs.target" } else { "" };
     format!(
         "[Unit]
 Description=Lockstep {name}
 Wants=network-online.target
-After=network-online.target
+After=network-online.target{mounts}
 
 [Service]
 User={USER}

@@ -25,6 +25,10 @@ stand_in_ssh() {
 start_unit() {
   local file=/etc/systemd/system/$1 owner mask line rights=
   ! grep -q '^AmbientCapabilities=CAP_NET_BIND_SERVICE' "$file" || rights=$(echo --{inh,ambient}-caps=+net_bind_service)
+  # systemd refuses a unit with a missing path, unless a dash marks the path as optional.
+  while read -r line; do
+    [[ $line == -* || -e $line ]] || { echo "226/NAMESPACE: $line" && exit 1; }
+  done < <(sed -n 's/^ReadWritePaths=//p' "$file" | xargs --no-run-if-empty printf '%s\n')
   owner=$(sed -n 's/^User=//p' "$file")
   mask=$(sed -n 's/^UMask=//p' "$file")
   umask "${mask:-0022}"

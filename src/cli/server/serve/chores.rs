@@ -14,7 +14,7 @@ use lockstep_setup::folder::Folder;
 use lockstep_setup::nightly;
 use std::collections::BTreeSet;
 use std::convert::Infallible;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::{Duration, SystemTime};
 use tokio::sync::watch;
 
@@ -54,10 +54,8 @@ pub(super) async fn back_up_nightly(folder: &Folder, settings: &Settings, operat
                 break view.cluster;
             }
         };
-        let (nightly, tell) = (
-            Nightly { config: folder.settings(), settings: settings.backup.clone(), cluster, checked: None },
-            tell.clone(),
-        );
+        let nightly = Nightly { folder: folder.clone(), settings: settings.backup.clone(), cluster, checked: None };
+        let tell = tell.clone();
         std::thread::spawn(move || nightly.run(&tell));
     }
     let process =
@@ -73,7 +71,7 @@ pub(super) async fn back_up_nightly(folder: &Folder, settings: &Settings, operat
 }
 
 struct Nightly {
-    config: PathBuf,
+    folder: Folder,
     settings: BackupSettings,
     cluster: ClusterId,
     /// The size and the time of the file that was last read to its end.
@@ -120,13 +118,17 @@ impl Nightly {
             } else if seen.is_some() {
                 return Err(error.into());
             }
+            if self.folder.has_had_backups_in(&self.settings.dir) && !self.settings.dir.exists() {
+                return Err(Failure::new(nightly::missing(&self.settings.dir)));
+            }
             std::fs::create_dir_all(&self.settings.dir).map_err(failed)?;
-            backup::make(&self.config, file, (None, None), crate::cli::server::serve::PATIENCE, false)?;
+            backup::make(&self.folder.settings(), file, (None, None), crate::cli::server::serve::PATIENCE, false)?;
             seen = stamp();
             let summary = check()?;
             log::info!("the nightly backup {} has {}", file.display(), backup::describe(&summary));
         }
         nightly::prune(&self.settings, self.cluster, file).map_err(failed)?;
+        self.folder.mark_backups_in(&self.settings.dir)?;
         self.checked = seen;
         Ok(())
     }

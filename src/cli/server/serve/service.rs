@@ -5,14 +5,15 @@ use super::welcome::Welcome;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::{Failure, block_on};
 use crate::cli::server::install::{add_user, execute, program, refuse_closed_parents, require};
-use crate::cli::server::unit::{self, USER};
+use crate::cli::server::unit::{self, Paths, USER};
 use crate::settings::Settings;
 use clap::{Args, Subcommand};
 use lockstep_console::output::{complain, say};
 use lockstep_protocol::operation::UserName;
+use lockstep_setup::folder::Folder;
 use lockstep_setup::plan::{Plan, check_new_ports, check_ports, ports};
 use lockstep_setup::service::{UNIT_FILE, refuse_lost_folder, refuse_other_folder};
-use lockstep_setup::{certificate, flags};
+use lockstep_setup::{certificate, flags, nightly};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -71,7 +72,8 @@ fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitC
     // A mistake in the settings must not stop a server that runs.
     let old = plan.folder.has_server().then(|| crate::cli::server::serve::load(&plan.folder)).transpose()?;
     let (settings, file) = (plan.settings()?, Path::new(UNIT_FILE));
-    let (unit, is_installed) = (unit_text(&plan.folder.0, &settings, program)?, file.exists());
+    let unit = unit_text(&plan.folder, old.as_ref().map(|(old, _)| old), &settings, program)?;
+    let is_installed = file.exists();
     // A server that runs in the foreground must not be drained in vain.
     drop((!is_installed).then(|| plan.folder.lock()).transpose()?);
     old.map_or(Ok(()), |(old, _)| check_new_ports(&old, &settings))?;
@@ -105,28 +107,39 @@ fn write(plan: &Plan, settings: &Settings, file: &Path, unit: &str) -> Result<()
 }
 
 /// Also checks the rights to the files outside the server's folder, and creates the folder for backups.
-fn unit_text(folder: &Path, settings: &Settings, program: &Path) -> Result<String, Failure> {
-    let is_outside = |path: &&Path| path.is_absolute() && !path.starts_with(folder);
+fn unit_text(folder: &Folder, old: Option<&Settings>, settings: &Settings, program: &Path) -> Result<String, Failure> {
+    let is_outside = |path: &&Path| path.is_absolute() && !path.starts_with(&folder.0);
     let given = [settings.gateway.tls_certificate.as_path(), &settings.gateway.tls_key];
     for file in given.into_iter().filter(is_outside) {
         require("-r", file, "Let the group lockstep read this file, and enter the folders above it")?;
     }
     let backups = Some(settings.backup.dir.as_path()).filter(is_outside);
     if let Some(dir) = backups {
-        if dir.symlink_metadata().is_err() {
-            execute(
-                "install",
-                ["-d", "-m", "700", "-o", USER, "-g", USER].map(OsStr::new).into_iter().chain([dir.as_ref()]),
-            )?;
-        }
-        require("-w", dir, "Give the folder to this user, or name a new one")?;
+        prepare_backups(dir, folder.has_had_backups_in(dir) || old.is_some_and(|old| old.backup.dir == dir))?;
     }
+    let folder = folder.0.as_path();
     let start = format!(
         "{} serve --dir {} --existing --no-link",
         unit::quoted(program),
         unit::quoted(folder).replace('$', "$$")
     );
     let port_min = ports(settings).iter().map(|(listen, _)| listen.port()).min().unwrap_or_default();
-    let written = Vec::from_iter([folder].into_iter().chain(backups));
-    Ok(unit::text("server", &start, &written, &[&given[..], &[program]].concat(), port_min))
+    let read = [&given[..], &[program]].concat();
+    Ok(unit::text("server", &start, Paths { folder, backups, read: &read }, port_min))
+}
+
+/// Creates a new folder for backups. A known one that is missing may be on a share that is not mounted.
+fn prepare_backups(dir: &Path, is_known: bool) -> Result<(), Failure> {
+    if !is_known && dir.symlink_metadata().is_err() {
+        let flags = ["-d", "-m", "700", "-o", USER, "-g", USER].map(OsStr::new);
+        execute("install", flags.into_iter().chain([dir.as_ref()]))?;
+    }
+    match require("-w", dir, "Give the folder to this user, or name a new one") {
+        Err(failure) if is_known => {
+            let cause = if dir.exists() { failure.to_string() } else { nightly::missing(dir) };
+            complain(format_args!("lockstep: the nightly backup will fail: {cause}"));
+            Ok(())
+        }
+        checked => checked,
+    }
 }
