@@ -20,10 +20,10 @@ pub struct Group {
     pub names: &'static [&'static str],
 }
 
-/// A test checks that each command is in exactly one group.
+/// A test checks that each command that is not hidden is in exactly one group.
 pub const GROUPS: &[Group] = &[
     Group { title: "Run a server", names: &["serve", "service", "join-code", "join"] },
-    Group { title: "Start a cluster", names: &["demo", "init", "install", "node", "gateway"] },
+    Group { title: "Start a cluster", names: &["demo", "init", "node", "gateway"] },
     Group { title: "Write messages", names: &["post", "edit", "delete", "react", "star"] },
     Group { title: "Read messages", names: &["inbox", "history", "replies", "search", "stars", "tail"] },
     Group { title: "Manage channels", names: &["channels", "conversations", "retain"] },

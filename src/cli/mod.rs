@@ -67,7 +67,8 @@ enum Command {
     Drill(drill::Arguments),
     /// Write the settings, certificates and units of a new cluster
     Init(init::Arguments),
-    /// Run folders that `init` wrote as services of this machine
+    /// The earlier name of `service install --folder`
+    #[command(hide = true)]
     Install(install::Arguments),
     /// Run a data node
     Node(process::Arguments),

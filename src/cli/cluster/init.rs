@@ -247,7 +247,9 @@ fn next_steps(dir: &Path, members: &[Member]) {
         }
     };
     say(format_args!("{dir} has a folder for each process. Move each folder to the same path on its machine."));
-    say("With systemd, `sudo lockstep install FOLDER` starts a process as a service, instead of its command below.");
+    say(
+        "With systemd, `sudo lockstep service install --folder FOLDER` starts a process as a service, instead of its command below.",
+    );
     say("\n1. Start the data nodes:\n");
     start("node");
     say("\n2. Close the cluster. Until then, it believes any name that a client gives:\n");

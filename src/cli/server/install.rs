@@ -1,4 +1,4 @@
-//! `lockstep install`: runs folders that `lockstep init` wrote as services of this machine.
+//! `lockstep service install --folder`: runs folders that `lockstep init` wrote as services of this machine.
 //!
 //! The command creates the user, gives it the folders, writes the units, and starts them. It is safe to repeat. It
 //! refuses a gateway of an open cluster, so that an installation is never open by accident.
@@ -24,6 +24,7 @@ pub const UNITS: &str = "/etc/systemd/system";
 /// How long the data nodes may take to say whether the cluster is closed.
 const PATIENCE: Duration = Duration::from_secs(30);
 
+/// The arguments of `lockstep install`, the name of this command in release 0.3.0.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// The folders of the processes that run on this machine, such as /var/lib/lockstep/node-1
@@ -44,7 +45,11 @@ struct Service {
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
-    let services = arguments.folders.iter().map(|folder| check(folder, arguments.open));
+    install_folders(&arguments.folders, arguments.open)
+}
+
+pub fn install_folders(folders: &[PathBuf], may_be_open: bool) -> Result<ExitCode, Failure> {
+    let services = folders.iter().map(|folder| check(folder, may_be_open));
     let services = services.collect::<Result<Vec<_>, _>>()?;
     add_user()?;
     let program = program()?;

@@ -1,4 +1,4 @@
-//! The systemd unit of a process. `lockstep init` writes it into the process's folder, and `lockstep install` installs it.
+//! The systemd unit of a process. `lockstep init` writes it into the process's folder, and `lockstep service install --folder` installs it.
 
 use crate::cli::common::settings_file::SETTINGS_FILE;
 use crate::node::EXIT_REMOVED;

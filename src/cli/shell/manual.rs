@@ -48,7 +48,10 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
 /// Writes the pages of a command and of all below it. Returns their number.
 fn write_all(command: &Command, dir: &Path) -> io::Result<usize> {
     std::fs::write(dir.join(man(command).get_filename()), page(command)?)?;
-    command.get_subcommands().try_fold(1, |count, below| Ok(count + write_all(below, dir)?))
+    command
+        .get_subcommands()
+        .filter(|below| !below.is_hide_set())
+        .try_fold(1, |count, below| Ok(count + write_all(below, dir)?))
 }
 
 fn man(command: &Command) -> Man {

@@ -22,7 +22,7 @@ fn names() -> Vec<&'static str> {
 fn each_command_is_in_exactly_one_group() {
     let program = lockstep::cli::command();
     let (mut defined, mut grouped): (Vec<_>, _) =
-        (program.get_subcommands().map(|one| one.get_name()).collect(), names());
+        (program.get_subcommands().filter(|one| !one.is_hide_set()).map(|one| one.get_name()).collect(), names());
     defined.sort_unstable();
     grouped.sort_unstable();
     assert_eq!(grouped, defined, "change GROUPS in src/cli/help.rs");

@@ -1,6 +1,6 @@
 #!/bin/sh
 # After an upgrade, restarts the service of `lockstep service install`. After a removal, brings the services back.
-# Services of `lockstep install` are not restarted: their operator chooses the order.
+# Services of `lockstep service install --folder` are not restarted: their operator chooses the order.
 set -e
 case "$1" in configure | abort-remove) ;; *) exit 0 ;; esac
 disabled=/var/lib/lockstep-disabled-units

@@ -4,11 +4,12 @@ use super::PATIENCE;
 use super::welcome::Welcome;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::{Failure, block_on};
-use crate::cli::server::install::{add_user, execute, program, refuse_closed_parents, require};
+use crate::cli::server::install::{add_user, execute, install_folders, program, refuse_closed_parents, require};
 use crate::cli::server::unit::{self, Paths, USER};
 use crate::settings::Settings;
 use clap::{Args, Subcommand};
 use lockstep_console::output::{complain, say};
+use lockstep_console::typed_path;
 use lockstep_protocol::operation::UserName;
 use lockstep_setup::folder::Folder;
 use lockstep_setup::plan::{Plan, check_new_ports, check_ports, ports};
@@ -29,15 +30,33 @@ pub struct Arguments {
 #[derive(Debug, Subcommand)]
 enum ServiceCommand {
     /// Like `serve`, as a service. Run it again to change a flag, and to restart the server
-    Install(Box<flags::Serve>),
+    Install(Box<Install>),
     /// Like `join`, as a service
     Join(Box<flags::Join>),
 }
 
+#[derive(Debug, Args)]
+struct Install {
+    #[command(flatten)]
+    server: flags::Serve,
+    /// Instead of a server, run these folders of `lockstep init`, such as /var/lib/lockstep/node-1
+    #[arg(long = "folder", value_name = "FOLDER", num_args = 1.., value_parser = typed_path(), conflicts_with_all = server_flags())]
+    folders: Vec<PathBuf>,
+    /// Start a gateway of --folder although the cluster is open: every client can use any name
+    #[arg(long, requires = "folders", conflicts_with_all = server_flags())]
+    open: bool,
+}
+
+fn server_flags() -> Vec<clap::Id> {
+    flags::Serve::augment_args(clap::Command::new("")).get_arguments().map(|flag| flag.get_id().clone()).collect()
+}
+
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
-    let program = prepare_machine()?;
     match &arguments.what {
-        ServiceCommand::Install(flags) => {
+        ServiceCommand::Install(wanted) if !wanted.folders.is_empty() => install_folders(&wanted.folders, wanted.open),
+        ServiceCommand::Install(wanted) => {
+            let program = prepare_machine()?;
+            let flags = &wanted.server;
             refuse_other_folder(&flags.machine)?;
             refuse_lost_folder(&flags.machine)?;
             let plan = Plan::of(flags)?;
@@ -45,6 +64,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
             install(&plan, &program, flags.admin.clone())
         }
         ServiceCommand::Join(flags) => {
+            let program = prepare_machine()?;
             refuse_other_folder(&flags.machine)?;
             let plan = block_on(lockstep_setup::join::join(flags))?;
             say(format_args!(
