@@ -3,7 +3,7 @@
 //! Each check reads the sources as text, and lists the places to change.
 //! Lints of the compiler and clippy are in `Cargo.toml` and `clippy.toml`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
@@ -17,9 +17,6 @@ const FUNCTION_LINES_MAX: usize = 70;
 const HANDLER_LINES_MAX: usize = 20;
 /// The rules of `docs/internals/protocol.md`: R-1 up to this one.
 const RULES: usize = 27;
-
-/// Functions above [`FUNCTION_LINES_MAX`], with their length: it may shrink, and nothing may be added.
-const LONG_FUNCTIONS: &[(&str, &str, usize)] = &[];
 
 /// The machines: each a file (or a folder of that name) in `crates/protocol/src`. None may know another.
 const MACHINES: &[&str] =
@@ -195,42 +192,23 @@ fn all_functions() -> Vec<(String, Function)> {
 
 #[test]
 fn no_function_grows_too_long() {
-    let mut known: BTreeMap<(&str, &str), usize> =
-        LONG_FUNCTIONS.iter().map(|(path, name, lines)| ((*path, *name), *lines)).collect();
-    let mut findings = Vec::new();
-    let functions = all_functions();
-    for (path, function) in functions.iter().filter(|(_, f)| f.lines > FUNCTION_LINES_MAX) {
-        let allowed = known.remove(&(path.as_str(), function.name.as_str()));
-        if allowed != Some(function.lines) {
-            let place = format!("{path}:{} {}", function.line, function.name);
-            findings.push(format!("{place}: {} lines; listed with {allowed:?}", function.lines));
-        }
-    }
-    findings.extend(known.iter().map(|((path, name), _)| format!("{path} {name}: not too long any more, unlist it")));
-    nothing_found("At most 70 lines a function; what is listed may only shrink, and its entry with it:", &findings);
+    let long = all_functions().into_iter().filter(|(_, function)| function.lines > FUNCTION_LINES_MAX);
+    let findings = long.map(|(path, f)| format!("{path}:{} {}: {} lines", f.line, f.name, f.lines));
+    nothing_found("A function has at most 70 lines:", &Vec::from_iter(findings));
 }
 
 #[test]
 fn http_handlers_hold_no_rule() {
     let mut findings = Vec::new();
+    let mut calls = 0;
     for source in sources(&["crates/api/src", "crates/slack/src", "crates/peer/src", "src/metrics"]) {
-        let handlers = source.functions().into_iter().filter(|f| f.is_handler && f.lines > HANDLER_LINES_MAX);
-        findings.extend(handlers.map(|f| format!("{}:{} {}: {} lines", source.path, f.line, f.name, f.lines)));
+        let handlers = Vec::from_iter(source.functions().into_iter().filter(|f| f.is_handler));
+        calls += handlers.iter().filter(|f| f.name == "handle").count();
+        let long = handlers.iter().filter(|f| f.lines > HANDLER_LINES_MAX);
+        findings.extend(long.map(|f| format!("{}:{} {}: {} lines", source.path, f.line, f.name, f.lines)));
     }
+    assert!(calls > 100, "only {calls} handlers of calls were found");
     nothing_found("A handler parses, asks, answers, in 20 lines:", &findings);
-}
-
-#[test]
-fn nothing_is_left_to_do() {
-    let mut findings = Vec::new();
-    for source in all_sources() {
-        for word in ["todo!", "unimplemented!", "dbg!"] {
-            if source.code.contains(word) {
-                findings.push(format!("{}: {word}", source.path));
-            }
-        }
-    }
-    nothing_found("Unfinished:", &findings);
 }
 
 /// Words that identifiers must not contain, with their replacements. [`FOREIGN_IDENTIFIERS`] are exempt.

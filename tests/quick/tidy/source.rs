@@ -19,7 +19,7 @@ pub struct Function {
     pub line: usize,
     /// From `fn` to the closing brace, both counted.
     pub lines: usize,
-    /// Whether the function is async and has `HttpResponse` in its signature.
+    /// Whether the function is async, and answers a call or an HTTP request.
     pub is_handler: bool,
 }
 
@@ -42,7 +42,8 @@ impl Source {
         let close = open + matching_brace(&code[open..])?;
         let line = code[..at].matches('\n').count() + 1;
         let before = code[..at].rsplit(['\n', '}', ';']).next().unwrap_or_default();
-        let is_handler = before.contains("async") && code[at..open].contains("HttpResponse");
+        let is_handler = before.contains("async")
+            && ["Answered<", "HttpResponse"].iter().any(|answer| code[at..open].contains(answer));
         (!name.is_empty()).then(|| Function {
             name,
             line,
