@@ -1,10 +1,8 @@
 #!/usr/bin/env bash
-# What `.ci/run` and `.ci/quick` share: timed steps, jobs in the background, tools, and the lints.
+# The parts that `.ci/quick`, `.ci/run` and `.ci/full` share: timed steps, jobs in the background, tools, and the lints.
 # They read this file in the root of the repository.
 
 export CARGO_TERM_COLOR=never
-# A test that lacks the source of an old release fails, instead of being skipped.
-export LOCKSTEP_SKIP=never
 
 tools="$PWD/target/tools"
 python="$PWD/target/python"
@@ -137,7 +135,7 @@ sources() {
 lint_shell() {
   local files
   mapfile -t files < <(sources '*.sh')
-  linter shellcheck --external-sources .ci/run .ci/quick "${files[@]}"
+  linter shellcheck --external-sources .ci/full .ci/quick .ci/run "${files[@]}"
 }
 
 lint_python() {
@@ -158,6 +156,19 @@ lint_scripts() {
   step lint_shell
   step lint_python
   step lint_javascript
+}
+
+# The checks begin with a copy, so that macros and C libraries are compiled once.
+build() {
+  cargo test --workspace --locked --no-run
+  [[ -d target/checks ]] || tests/copy-dependencies.sh target/checks
+}
+
+# ignored_tests ARGUMENT...: runs ignored tests of tests/cluster, by their folders. It fails if there is none.
+ignored_tests() {
+  local command=(cargo test --workspace --test cluster -- --ignored "$@")
+  [[ "$("${command[@]}" --list)" == *": test"* ]] || { echo "No ignored test fits: $*" && return 1; }
+  "${command[@]}" 2>&1 | results
 }
 
 # Cargo locks its directory during a build, so clippy has its own.

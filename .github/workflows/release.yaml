@@ -1,4 +1,4 @@
-# For a tag such as v0.4.0: builds the packages, the image and the chart, and attaches them to a draft release.
+# For a tag such as v0.4.0: runs .ci/full, builds the packages, the image and the chart, and attaches them to a draft release.
 # If the repository's variable IMAGE is a name in GitHub's registry, the image is also pushed there.
 name: Release
 
@@ -13,7 +13,13 @@ defaults:
     shell: bash
 
 jobs:
+  full:
+    uses: ./.github/workflows/full.yaml
+    permissions:
+      contents: read
+
   release:
+    needs: full
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:

@@ -300,7 +300,8 @@ fn the_project_speaks_of_itself_alone() {
     let folders = ["actors", "config", "crates", "docker", "docs", "src", "tests", "tools", ".ci"];
     let mut paths = files(&folders, &["rs", "md", "toml", "sh", "yaml", "yml", "json", "html", "js", "css", "txt"]);
     paths.extend(
-        ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "Cargo.toml", ".ci/run", ".ci/quick"].map(str::to_owned),
+        ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "Cargo.toml", ".ci/full", ".ci/quick", ".ci/run"]
+            .map(str::to_owned),
     );
     let mut findings = Vec::new();
     for path in paths {

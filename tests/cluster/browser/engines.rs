@@ -1,6 +1,6 @@
 //! The main journey through the web page in Firefox and in WebKitGTK: sign in, post, reply, react, edit, attach, search.
 //!
-//! `tests/other-browsers.sh` installs the browsers, and runs these tests without a network.
+//! `.ci/full engines` installs the browsers, and runs these tests without a network.
 
 use super::conversation::{LIVE, pictures, say};
 use super::people::{accept, sign_in_again};
@@ -21,7 +21,7 @@ pub fn program(variable: &str) -> String {
 }
 
 #[test]
-#[ignore = "needs Firefox: run tests/other-browsers.sh"]
+#[ignore = "needs Firefox: run .ci/full engines"]
 fn the_main_journey_in_firefox() {
     let cluster = Cluster::ready(SMALL_WITH_EDITS);
     let options = json!({ "binary": program("LOCKSTEP_TEST_FIREFOX"), "args": ["-headless"] });
@@ -30,7 +30,7 @@ fn the_main_journey_in_firefox() {
 }
 
 #[test]
-#[ignore = "needs WebKitGTK: run tests/other-browsers.sh"]
+#[ignore = "needs WebKitGTK: run .ci/full engines"]
 fn the_main_journey_in_webkit() {
     let cluster = Cluster::ready(SMALL_WITH_EDITS);
     let options = json!({ "binary": program("LOCKSTEP_TEST_WEBKIT"), "args": ["--automation"] });

@@ -19,7 +19,7 @@ fn shown(machine: u8) -> Option<u128> {
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn each_failed_order_names_its_remedy_and_restarts_make_four_orders_an_hour() {
     isolated(|| {
         let _authority = authority(NINETY_DAYS_S);
@@ -57,7 +57,7 @@ fn each_failed_order_names_its_remedy_and_restarts_make_four_orders_an_hour() {
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn any_gateway_answers_the_challenge_and_the_certificate_outlasts_a_failed_order() {
     isolated(|| {
         let _authority = authority(NINETY_DAYS_S);
@@ -92,7 +92,7 @@ fn any_gateway_answers_the_challenge_and_the_certificate_outlasts_a_failed_order
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn a_certificate_renews_itself_without_a_restart() {
     isolated(|| {
         let _authority = authority(10);

@@ -52,7 +52,7 @@ fn join_while_writing(machine: u8, browser: &mut Browser, texts: &mut Vec<String
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn a_browser_writes_while_two_machines_join_and_goes_on_when_its_own_is_killed() {
     isolated_with(gate::enter_alone, || {
         let _authority = authority(NINETY_DAYS_S);
@@ -106,7 +106,7 @@ fn a_browser_writes_while_two_machines_join_and_goes_on_when_its_own_is_killed()
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
     isolated(|| {
         let first = Server::ready(1, &format!("serve {GIVEN}"));
@@ -153,7 +153,7 @@ fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn two_data_nodes_and_a_gateway_survive_the_loss_of_any_machine() {
     isolated(|| {
         let first = Server::ready(1, &format!("serve {GIVEN}"));
@@ -170,7 +170,7 @@ fn two_data_nodes_and_a_gateway_survive_the_loss_of_any_machine() {
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn one_of_two_machines_changes_its_address_or_is_refused() {
     isolated(|| {
         run("on 1 lockstep service install chat.example.com --proxy 127.0.0.1").is(0, &[]);

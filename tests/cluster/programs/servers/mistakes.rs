@@ -3,7 +3,7 @@
 use super::network::{GIVEN, Server, code, isolated, run, until};
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn the_service_keeps_its_folder_and_a_refusal_does_not_restart_it() {
     isolated(|| {
         run("on 1 lockstep service install --dir '/var/lib/our chat' --admin adda").is(0, &[]);
@@ -25,7 +25,7 @@ fn the_service_keeps_its_folder_and_a_refusal_does_not_restart_it() {
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn an_expired_certificate_is_refused_but_a_restart_with_it_runs_the_data_node() {
     isolated(|| {
         let key = rcgen::KeyPair::from_pem(&std::fs::read_to_string("key.pem").expect("a file")).expect("a key");
@@ -45,7 +45,7 @@ fn an_expired_certificate_is_refused_but_a_restart_with_it_runs_the_data_node() 
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
     isolated(|| {
         let mut servers = vec![Server::ready(1, &format!("serve {GIVEN}"))];
@@ -69,7 +69,7 @@ fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn a_gateway_from_before_a_restore_does_not_claim_to_serve() {
     isolated(|| {
         let founder = Server::ready(1, &format!("serve {GIVEN}"));

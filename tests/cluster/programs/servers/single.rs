@@ -10,7 +10,7 @@ fn password(output: &str) -> String {
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn a_server_begins_closed_on_loopback_and_later_gets_a_proxy_or_a_certificate() {
     isolated(|| {
         let server = Server::start(1, "serve --admin ada");
@@ -39,7 +39,7 @@ fn a_server_begins_closed_on_loopback_and_later_gets_a_proxy_or_a_certificate() 
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn wrong_flags_write_nothing() {
     isolated(|| {
         for (flags, code, reason) in [
@@ -58,7 +58,7 @@ fn wrong_flags_write_nothing() {
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn the_service_prints_the_link_backs_up_and_is_restored_as_the_manual_says() {
     isolated(|| {
         let _authority = authority(NINETY_DAYS_S);
@@ -94,7 +94,7 @@ fn the_service_prints_the_link_backs_up_and_is_restored_as_the_manual_says() {
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn a_single_server_follows_its_new_address_and_can_still_grow() {
     isolated(|| {
         let change = |machine: u8, ip: &str| {
@@ -123,7 +123,7 @@ fn a_single_server_follows_its_new_address_and_can_still_grow() {
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn lost_data_and_failed_backups_are_named_and_a_new_cluster_spares_old_backups() {
     isolated(|| {
         run("on 1 lockstep serve --existing").is(1, &["has no server"]);
@@ -149,7 +149,7 @@ fn lost_data_and_failed_backups_are_named_and_a_new_cluster_spares_old_backups()
 }
 
 #[test]
-#[ignore = "needs root, and the packages of `servers::` in CONTRIBUTING.md"]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn the_chat_starts_without_its_backup_share_and_writes_no_backup_below_the_mount_point() {
     isolated(|| {
         // Everybody may write below the mount point, so only the server's own rule keeps it from doing so.
