@@ -25,7 +25,7 @@ use feed::FeedSource;
 use follow::{Follow, Target};
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, LocalBoxFuture, OptionFuture, join_all};
-use judge::{Next, Outcome, Tries};
+use judge::{Next, Outcome, RetryState};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, ViewNumber, Voter};
@@ -250,7 +250,7 @@ impl Shared {
         assert!(self.metrics.under_way.get() <= self.config.requests_max as u64, "at most `requests_max` calls run");
         let mut was_held = false;
         let deadline = Instant::now() + self.config.request_timeout;
-        let mut tries = Tries::new(!matches!(call, ClientCall::Read(_)));
+        let mut tries = RetryState::new(!matches!(call, ClientCall::Read(_)));
         let mut target = self.target.subscribe();
         loop {
             let on_hold = target.borrow().is_none().then(|| self.metrics.on_hold.enter());

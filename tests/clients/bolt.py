@@ -11,7 +11,7 @@ from slack_bolt.adapter.socket_mode import SocketModeHandler
 from slack_sdk import WebClient
 
 GATEWAY, TOKEN = sys.argv[1:]
-PATIENCE_S = 60
+TIMEOUT_S = 60
 
 app = App(client=WebClient(token=TOKEN, base_url=f"{GATEWAY}/api/"))
 mentions = []
@@ -31,7 +31,7 @@ SocketModeHandler(app, app_token=TOKEN).connect()
 ann = WebClient(token="open-ann", base_url=f"{GATEWAY}/api/")
 ann.conversations_create(name="jokes")
 asked = ann.chat_postMessage(channel="jokes", text="knock knock, <@UHELPERZ9>")
-end = time.monotonic() + PATIENCE_S
+end = time.monotonic() + TIMEOUT_S
 while True:
     replies = ann.conversations_replies(channel=asked["channel"], ts=asked["ts"])["messages"][1:]
     if replies and mentions:

@@ -13,7 +13,7 @@ from slack_sdk import WebClient
 
 FIRST, SECOND, ONE, TWO, PERSON = sys.argv[1:]
 CONTENT = bytes(range(251)) * 5000
-PATIENCE_S = 60
+TIMEOUT_S = 60
 deeds = queue.Queue()
 
 
@@ -36,7 +36,7 @@ person.conversations_create(name="reports")
 start(FIRST, ONE)
 start(SECOND, TWO)
 asked = person.chat_postMessage(channel="reports", text="Report, please")
-done = sorted(deeds.get(timeout=PATIENCE_S) for _ in range(4))
+done = sorted(deeds.get(timeout=TIMEOUT_S) for _ in range(4))
 assert done == ["answered", "answered", "ignored", "ignored"], done
 replies = person.conversations_replies(channel=asked["channel"], ts=asked["ts"])["messages"][1:]
 assert len(replies) == len({reply["bot_id"] for reply in replies}) == 2, replies

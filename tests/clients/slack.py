@@ -16,7 +16,7 @@ from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.webhook import WebhookClient
 
 ONE, OTHER, WEBHOOK = sys.argv[1:]
-PATIENCE_S = 60
+TIMEOUT_S = 60
 
 
 def client(name, gateway=ONE):
@@ -32,7 +32,7 @@ def refused(call, *arguments, **parameters):
 
 
 def eventually(what, is_true):
-    end = time.monotonic() + PATIENCE_S
+    end = time.monotonic() + TIMEOUT_S
     while not is_true():
         assert time.monotonic() < end, what
         time.sleep(0.02)

@@ -33,14 +33,14 @@ pub(super) const FEW_REPLICAS_PAUSE_MS: u64 = 50;
 
 /// One request's tries so far.
 #[derive(Clone, Debug)]
-pub struct Tries {
+pub struct RetryState {
     is_write: bool,
     /// Whether any try may have taken effect.
     in_doubt: bool,
     last_refusal: Option<OperationError>,
 }
 
-impl Tries {
+impl RetryState {
     pub fn new(is_write: bool) -> Self {
         Self { is_write, in_doubt: false, last_refusal: None }
     }
@@ -122,7 +122,7 @@ mod tests {
 
     #[test]
     fn section_10_a_refused_write_is_tried_again_and_was_never_in_doubt() {
-        let mut tries = Tries::new(true);
+        let mut tries = RetryState::new(true);
         assert!(matches!(tries.judge(failed(not_primary())), Next::Retry { rediscover: true, .. }));
         assert!(matches!(tries.judge(Outcome::Failed(CallFailed::Unreached)), Next::Retry { pause_ms: 0, .. }));
         let few = OperationError::TooFewReplicas { replicas: 1, needed: 2 };
@@ -133,18 +133,18 @@ mod tests {
     #[test]
     fn section_10_a_write_that_may_have_taken_effect_is_never_called_undone() {
         for doubtful in [Outcome::Failed(CallFailed::Lost), Outcome::Deposed, failed(OperationError::OutcomeUnknown)] {
-            let mut tries = Tries::new(true);
+            let mut tries = RetryState::new(true);
             assert!(matches!(tries.judge(doubtful), Next::Retry { .. }));
             assert!(matches!(tries.judge(failed(OperationError::Overloaded)), Next::Retry { .. }));
             assert!(matches!(tries.judge(failed(not_primary())), Next::Retry { .. }));
             assert_eq!(tries.give_up(false, not_primary()), Answer::Failed(OperationError::OutcomeUnknown));
         }
-        assert_eq!(Tries::new(true).give_up(true, not_primary()), Answer::Failed(OperationError::OutcomeUnknown));
+        assert_eq!(RetryState::new(true).give_up(true, not_primary()), Answer::Failed(OperationError::OutcomeUnknown));
     }
 
     #[test]
     fn a_read_is_never_in_doubt() {
-        let mut tries = Tries::new(false);
+        let mut tries = RetryState::new(false);
         assert!(matches!(tries.judge(Outcome::Failed(CallFailed::Lost)), Next::Retry { .. }));
         assert_eq!(tries.give_up(true, not_primary()), Answer::Failed(not_primary()));
     }
@@ -152,7 +152,7 @@ mod tests {
     #[test]
     fn overload_and_final_errors_are_told_at_once() {
         for error in [OperationError::Overloaded, OperationError::Aborted, OperationError::KeyReused] {
-            assert_eq!(Tries::new(true).judge(failed(error.clone())), Next::Reply(Answer::Failed(error)));
+            assert_eq!(RetryState::new(true).judge(failed(error.clone())), Next::Reply(Answer::Failed(error)));
         }
     }
 }

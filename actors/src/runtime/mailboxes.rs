@@ -138,19 +138,19 @@ pub(crate) mod tests {
     }
 
     /// An actor that records its inputs.
-    struct Keeper(std::sync::mpsc::Sender<Vec<Delivery>>);
+    struct Recorder(std::sync::mpsc::Sender<Vec<Delivery>>);
 
     /// The mailboxes of actors that have stopped.
     pub(crate) fn closed() -> Mailboxes {
-        let (sender, _) = actix::dev::channel::channel::<Keeper>(1);
+        let (sender, _) = actix::dev::channel::channel::<Recorder>(1);
         Mailboxes::new(std::array::from_fn(|_| actix::Addr::new(sender.clone()).recipient()))
     }
 
-    impl actix::Actor for Keeper {
+    impl actix::Actor for Recorder {
         type Context = actix::Context<Self>;
     }
 
-    impl actix::Handler<Deliver> for Keeper {
+    impl actix::Handler<Deliver> for Recorder {
         type Result = ();
 
         fn handle(&mut self, Deliver(deliveries): Deliver, _: &mut Self::Context) {
@@ -163,8 +163,8 @@ pub(crate) mod tests {
         use actix::Actor;
         use lockstep_protocol::ids::{Hash, Index};
         let (kept, got) = std::sync::mpsc::channel();
-        let keeper = Keeper(kept).start();
-        let mailboxes = Mailboxes::new(std::array::from_fn(|_| keeper.clone().recipient()));
+        let recorder = Recorder(kept).start();
+        let mailboxes = Mailboxes::new(std::array::from_fn(|_| recorder.clone().recipient()));
         let position = |at| {
             let position = Note::LogPosition { log_end: Index(at), committed: (Index(at), Hash::default()) };
             route::note(position)
@@ -187,8 +187,8 @@ pub(crate) mod tests {
     async fn a_full_mailbox_drops_only_inputs_that_may_be_lost() {
         use actix::Actor;
         let (kept, got) = std::sync::mpsc::channel();
-        let keeper = Keeper(kept).start();
-        let mailboxes = Mailboxes::new(std::array::from_fn(|_| keeper.clone().recipient()));
+        let recorder = Recorder(kept).start();
+        let mailboxes = Mailboxes::new(std::array::from_fn(|_| recorder.clone().recipient()));
         let serving = |n| vec![MachineName::Reads.gets(Input::Note(Note::Serving { view: ViewNumber(n) }))];
         // The actor does not run until this test awaits.
         let room = (1..=MAILBOX_MESSAGES_MAX as u64).take_while(|n| mailboxes.try_deliver(serving(*n))).count();

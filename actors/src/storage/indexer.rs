@@ -3,7 +3,7 @@
 use crate::engine::threads::Background;
 use crate::engine::{Freezer, Frozen};
 use lockstep_chat::Feature;
-use lockstep_index::Keeper;
+use lockstep_index::IndexUpdater;
 use lockstep_protocol::storage::is_half_installed;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::store;
@@ -16,12 +16,12 @@ fn can_be_indexed(store: &Frozen) -> bool {
 }
 
 /// Dropping the result stops the thread after its current step.
-pub fn start(mut keeper: Keeper, freezer: Freezer) -> Result<Background<()>, TableError> {
+pub fn start(mut updater: IndexUpdater, freezer: Freezer) -> Result<Background<()>, TableError> {
     Background::start("indexer", move |stop| {
         let mut pause = Duration::ZERO;
         while stop.recv_timeout(pause) == Err(RecvTimeoutError::Timeout) {
             let store = freezer.freeze();
-            pause = keeper.step(can_be_indexed(&store).then_some(&store), Instant::now());
+            pause = updater.step(can_be_indexed(&store).then_some(&store), Instant::now());
         }
     })
 }

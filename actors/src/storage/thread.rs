@@ -15,7 +15,7 @@ use crate::engine::{Engine, FaultPlan, Freezer, Frozen, threads};
 use crate::lock;
 use crate::metrics::StorageMetrics;
 use lockstep_chat::table::memo::Memo;
-use lockstep_index::{Keeper, Published};
+use lockstep_index::{IndexUpdater, Published};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{self, Consumer, Feed, Position};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, Voter};
@@ -260,9 +260,9 @@ pub(crate) fn start_opened_by(
     let on_events = Arc::new(on_events);
     let index = Arc::<Published>::default();
     let walks = Walks::start(&on_events, &failure, index.clone(), &storage.kv_mut().stamps)?;
-    let keeper = Keeper::new(directory, recovered.identity.incarnation.to_string(), index.clone());
+    let updater = IndexUpdater::new(directory, recovered.identity.incarnation.to_string(), index.clone());
     let _indexer =
-        recovered.identity.voter.node().map(|_| indexer::start(keeper, storage.kv_mut().freezer())).transpose()?;
+        recovered.identity.voter.node().map(|_| indexer::start(updater, storage.kv_mut().freezer())).transpose()?;
     let (freezes, memo) = (Freezes::default(), Arc::new(Memo::new(storage.kv_mut().stamps.clone()).into()));
     let mut state =
         StorageThread { walks, _indexer, storage, freezes, metrics: metrics.clone(), on_events, applied: report };

@@ -31,15 +31,15 @@ struct Walk {
 }
 
 /// One queue for each caller, in the order of their turns. Callers without a name share a queue.
-struct Turns<T>(VecDeque<(Option<UserName>, VecDeque<T>)>);
+struct FairQueue<T>(VecDeque<(Option<UserName>, VecDeque<T>)>);
 
-impl<T> Default for Turns<T> {
+impl<T> Default for FairQueue<T> {
     fn default() -> Self {
         Self(VecDeque::new())
     }
 }
 
-impl<T> Turns<T> {
+impl<T> FairQueue<T> {
     fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -66,14 +66,14 @@ const TURNS_PER_INBOX: usize = 16;
 
 /// The page shows a conversation without its inbox. So under overload, inboxes wait longer than the rest.
 struct Queue<T> {
-    inboxes: Turns<T>,
-    others: Turns<T>,
+    inboxes: FairQueue<T>,
+    others: FairQueue<T>,
     turn: usize,
 }
 
 impl<T> Queue<T> {
     fn new() -> Self {
-        Self { inboxes: Turns::default(), others: Turns::default(), turn: 0 }
+        Self { inboxes: FairQueue::default(), others: FairQueue::default(), turn: 0 }
     }
 
     fn is_empty(&self) -> bool {
@@ -173,7 +173,7 @@ mod tests {
 
     #[test]
     fn many_queries_of_one_caller_delay_another_caller_by_one() {
-        let mut turns = Turns::default();
+        let mut turns = FairQueue::default();
         for (caller, job) in [("ada", 1), ("ada", 2), ("ada", 3), ("bob", 4), ("bob", 5)] {
             turns.push(UserName::new(caller).ok(), job);
         }

@@ -5,7 +5,7 @@
 use crate::call::{Body, Call};
 use crate::connection::{Connection, Trouble};
 use crate::request::Encoder;
-use crate::tries::{Next, Patience, Tries, Try};
+use crate::tries::{Next, Patience, RetryState, Try};
 use crate::{Error, Gateway};
 use serde::de::DeserializeOwned;
 use std::io::ErrorKind;
@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
 /// The default timeout of a call, including retries.
-const PATIENCE: Duration = Duration::from_secs(30);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(30);
 /// The least time for a try that [`Client::ending_on_time`] leaves.
 const TRY_MIN: Duration = Duration::from_secs(1);
 /// How many idle connections are kept.
@@ -58,7 +58,7 @@ impl Client {
             gateways: gateways.into(),
             user: None,
             token: None,
-            patience: Patience { whole: PATIENCE, unreachable: PATIENCE },
+            patience: Patience { whole: RETRY_TIMEOUT, unreachable: RETRY_TIMEOUT },
             answer_patience: None,
             ends_on_time: false,
             notice: None,
@@ -125,7 +125,7 @@ impl Client {
     /// Each variant of [`Error`] names the caller's next move.
     pub async fn ask<T: DeserializeOwned>(&self, call: &Call<T>) -> Result<T, Error> {
         let own_key = call.key.clone().map(|key| sendable("the idempotency key", key)).transpose()?;
-        let mut tries = Tries::new(self.gateways.len(), self.patience, call.is_write(), own_key);
+        let mut tries = RetryState::new(self.gateways.len(), self.patience, call.is_write(), own_key);
         let (begun, mut was_told) = (Instant::now(), false);
         let mut connection = match call.patience() {
             Some(patience) => Connection::new(self.gateways.clone(), 0).patient_for(patience),

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 /// How long an answer may take: longer than a gateway holds a request.
 pub const ANSWER_PATIENCE: Duration = Duration::from_secs(20);
-const CONNECT_PATIENCE: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// An answer, whatever its status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -109,7 +109,7 @@ impl Connection {
         self.stream = None;
         self.connects += 1;
         let connecting = Stream::connect(&self.gateways[self.place]);
-        self.stream = Some(tokio::time::timeout(CONNECT_PATIENCE, connecting).await??);
+        self.stream = Some(tokio::time::timeout(CONNECT_TIMEOUT, connecting).await??);
         Ok(())
     }
 

@@ -9,7 +9,7 @@ use crate::message::{Channel, Message};
 use crate::request::Encoder;
 use crate::response::{Malformed, parse};
 use crate::stream::Stream;
-use crate::tries::{Next, Patience, Tries, Try};
+use crate::tries::{Next, Patience, RetryState, Try};
 use crate::{Error, Gateway};
 use bytes::{Buf, BytesMut};
 use serde::Deserialize;
@@ -149,7 +149,7 @@ impl Events {
 
     /// A stream from the next gateway that gives one.
     async fn connect(&mut self) -> Result<Open, Error> {
-        let (begun, mut tries) = (Instant::now(), Tries::new(self.gateways.len(), self.patience, false, None));
+        let (begun, mut tries) = (Instant::now(), RetryState::new(self.gateways.len(), self.patience, false, None));
         loop {
             let tried = self.connect_once().await;
             match tries.hear(tried, begun.elapsed()) {

@@ -72,7 +72,7 @@ pub enum Next<T> {
 }
 
 /// The tries of one call so far.
-pub struct Tries {
+pub struct RetryState {
     gateways: usize,
     patience: Patience,
     /// A write's key.
@@ -87,7 +87,7 @@ pub struct Tries {
     in_doubt: bool,
 }
 
-impl Tries {
+impl RetryState {
     /// A write without `own_key` gets a new key.
     pub fn new(gateways: usize, patience: Patience, is_write: bool, own_key: Option<String>) -> Self {
         let is_own_key = own_key.is_some();
@@ -154,9 +154,9 @@ mod tests {
 
     const SECOND: Duration = Duration::from_secs(1);
 
-    fn tries(gateways: usize, own_key: Option<&str>) -> Tries {
+    fn tries(gateways: usize, own_key: Option<&str>) -> RetryState {
         let patience = Patience { whole: SECOND * 30, unreachable: SECOND };
-        Tries::new(gateways, patience, true, own_key.map(str::to_owned))
+        RetryState::new(gateways, patience, true, own_key.map(str::to_owned))
     }
 
     fn gateway() -> Gateway {

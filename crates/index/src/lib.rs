@@ -2,22 +2,22 @@
 //!
 //! The index is derived from the store, and is never replicated. After any error it is thrown away and built anew.
 //!
-//! Reading order: `fields` (what is stored), `files` (checksums), `writer`, `keeper`; for a search `view`, `names`,
+//! Reading order: `fields` (what is stored), `files` (checksums), `writer`, `updater`; for a search `view`, `names`,
 //! `segment` and `union`.
 //!
 //! Not here: what matches, and the confirmation of each proposal (`lockstep_chat::search`).
 
 mod fields;
 mod files;
-mod keeper;
 mod names;
 mod removal;
 mod segment;
 mod union;
+mod updater;
 mod view;
 mod writer;
 
-pub use keeper::{Keeper, Published};
+pub use updater::{IndexUpdater, Published};
 
 /// The index's folder in a data directory.
 pub const FOLDER: &str = "search";

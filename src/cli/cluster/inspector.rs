@@ -21,7 +21,7 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 /// How long the peer ports are asked by default while no data node answers.
-const PATIENCE_S: u64 = 1;
+const TIMEOUT_S: u64 = 1;
 const JOBS_TIMEOUT: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Args)]
@@ -41,7 +41,7 @@ pub enum Inspector {
 
 impl Inspector {
     pub fn new(Way { config, target }: &Way) -> Result<Self, Failure> {
-        let patience = Duration::from_secs(target.patience.unwrap_or(PATIENCE_S));
+        let patience = Duration::from_secs(target.patience.unwrap_or(TIMEOUT_S));
         let has_settings = || settings_file::is_variable_set() || settings_file::finds_only_a_server();
         if config.is_none() && (target.names_gateway() || !has_settings()) {
             return Ok(Self::Gateways(target.reader()?));

@@ -74,7 +74,7 @@ pub fn find(flag: Option<&Path>, wanted: Wanted) -> Result<PathBuf, Failure> {
 }
 
 fn in_usual_places(wanted: Wanted) -> Result<PathBuf, Failure> {
-    Places { server: Folder::usual(), installed: INSTALLED.as_ref(), demo: DEMO.as_ref() }.find(wanted)
+    SearchPaths { server: Folder::usual(), installed: INSTALLED.as_ref(), demo: DEMO.as_ref() }.find(wanted)
 }
 
 /// Whether this user has a folder of `lockstep serve`, and no other cluster in the usual places.
@@ -93,14 +93,14 @@ fn named_by_variable(file: PathBuf) -> Result<PathBuf, Failure> {
     Err(Failure::usage(format!("variable {VARIABLE} names {}, which {problem}. {next}", file.display())))
 }
 
-struct Places<'a> {
+struct SearchPaths<'a> {
     server: Folder,
     /// It has a folder for each process of `lockstep init`.
     installed: &'a Path,
     demo: &'a Path,
 }
 
-impl Places<'_> {
+impl SearchPaths<'_> {
     fn find(&self, wanted: Wanted) -> Result<PathBuf, Failure> {
         let (mut found, is_denied) = self.installed();
         match wanted {
@@ -172,7 +172,7 @@ mod tests {
             std::fs::write(root.path().join(folder).join(SETTINGS_FILE), "").expect("written");
         }
         let relative = |text: String| text.replace(&format!("{}/", root.path().display()), "");
-        let found = Places {
+        let found = SearchPaths {
             server: Folder(root.path().join("server")),
             installed: &root.path().join("lib"),
             demo: &root.path().join("demo"),

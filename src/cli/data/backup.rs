@@ -38,7 +38,7 @@ const FREEZE_WAIT: Duration = Duration::from_secs(2);
 /// How long `--last-resort` waits for a primary.
 const FAILOVER_WAIT: Duration = Duration::from_secs(5);
 /// How long a backup or an export waits by default for a data node that is starting.
-const PATIENCE_S: u64 = 30;
+const TIMEOUT_S: u64 = 30;
 /// The help of `--last-resort`.
 pub const LAST_RESORT: &str =
     "If the cluster has no primary, copy the data node that has most entries. Confirmed writes may be missing";
@@ -64,7 +64,7 @@ pub struct Backup {
     #[arg(long, help = LAST_RESORT)]
     last_resort: bool,
     /// Seconds to wait while the cluster has no primary
-    #[arg(long, value_name = "SECONDS", default_value_t = PATIENCE_S)]
+    #[arg(long, value_name = "SECONDS", default_value_t = TIMEOUT_S)]
     patience: u64,
     /// Print the answer as JSON
     #[arg(long, global = true)]
@@ -203,7 +203,7 @@ pub struct Source {
 impl Source {
     /// Reports `act` to the audit trail first.
     pub async fn freeze(config: &Path, act: Act, is_last_resort: bool) -> Result<Self, Failure> {
-        Self::freeze_within(config, Duration::from_secs(PATIENCE_S), act, is_last_resort).await
+        Self::freeze_within(config, Duration::from_secs(TIMEOUT_S), act, is_last_resort).await
     }
 
     async fn freeze_within(config: &Path, patience: Duration, act: Act, is_last_resort: bool) -> Result<Self, Failure> {

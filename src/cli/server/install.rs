@@ -22,7 +22,7 @@ use std::time::Duration;
 
 pub const UNITS: &str = "/etc/systemd/system";
 /// How long the data nodes may take to say whether the cluster is closed.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The arguments of `lockstep install`, the name of this command in release 0.3.0.
 #[derive(Debug, Args)]
@@ -85,9 +85,7 @@ fn check(folder: &Path, may_be_open: bool) -> Result<Service, Failure> {
     if TcpListener::bind(SocketAddr::new(listen.ip(), 0)).is_err() {
         return Err(Failure::new(format!("{name} listens at {listen}, which is another machine. Install it there")));
     }
-    if role == Role::Gateway
-        && !may_be_open
-        && !block_on(async { Operator::new(&config, PATIENCE)?.is_closed().await })?
+    if role == Role::Gateway && !may_be_open && !block_on(async { Operator::new(&config, TIMEOUT)?.is_closed().await })?
     {
         return Err(Failure::new(format!(
             "the cluster is open, so every client of {name} could use any name. First run `lockstep auth on --config \

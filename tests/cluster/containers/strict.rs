@@ -17,7 +17,7 @@ use std::thread::{JoinHandle, sleep, spawn};
 use std::time::{Duration, Instant};
 
 /// The connect timeout. A stopped container does not refuse connections; it stays silent.
-const CONNECT_PATIENCE: Duration = Duration::from_millis(50);
+const CONNECT_TIMEOUT: Duration = Duration::from_millis(50);
 /// Between two requests of one client.
 const PAUSE: Duration = Duration::from_millis(5);
 
@@ -88,7 +88,7 @@ fn run(gateways: &[SocketAddr], channel: &str, name: &str, stop: &AtomicBool) ->
 
 fn insist(clients: &mut [Client], request: &Request<'_>, text: &str, met: &mut Met) -> String {
     loop {
-        if clients[0].reach(CONNECT_PATIENCE).is_err() {
+        if clients[0].reach(CONNECT_TIMEOUT).is_err() {
             met.turned_away += 1;
             clients.rotate_left(1);
             continue;

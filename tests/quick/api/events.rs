@@ -15,7 +15,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 fn end(index: u64) -> Position {
     Position::after_entry(ViewNumber(3), Index(index))
@@ -63,7 +63,7 @@ impl Stream {
                 self.1 += std::str::from_utf8(&bytes[..count]).expect("text");
             }
         };
-        timeout(PATIENCE, reading).await.unwrap_or_else(|_| panic!("no {text:?} in {:?}", self.1));
+        timeout(TIMEOUT, reading).await.unwrap_or_else(|_| panic!("no {text:?} in {:?}", self.1));
         let at = self.1.find(text).expect("found") + text.len();
         let rest = self.1.split_off(at);
         std::mem::replace(&mut self.1, rest)
@@ -150,7 +150,7 @@ async fn streams_leave_room_for_requests() {
     let freed = async {
         while !Stream::open(&server, "/v1/events", "").await.until("\r\n\r\n").await.starts_with("HTTP/1.1 200") {}
     };
-    timeout(PATIENCE, freed).await.expect("a place");
+    timeout(TIMEOUT, freed).await.expect("a place");
 }
 
 struct Socket(Framed<BoxedSocket, Codec>);
@@ -170,7 +170,7 @@ impl Socket {
 
     async fn hear(&mut self) -> Value {
         loop {
-            match timeout(PATIENCE, self.0.next()).await.expect("a frame in time") {
+            match timeout(TIMEOUT, self.0.next()).await.expect("a frame in time") {
                 Some(Ok(Frame::Text(text))) => return serde_json::from_slice(&text).expect("JSON"),
                 Some(Ok(Frame::Ping(_) | Frame::Pong(_))) => {}
                 other => panic!("no text but {other:?}"),

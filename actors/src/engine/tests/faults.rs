@@ -12,7 +12,7 @@ use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 use tempfile::TempDir;
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// Too few tables to start a merge.
 const TABLES_UNMERGED: u8 = 4;
 
@@ -46,7 +46,7 @@ fn section_9_a_write_that_waits_for_a_failed_worker_is_told() {
         std::thread::yield_now();
     }
     drop(worker_waits);
-    let told = failed.recv_timeout(PATIENCE);
+    let told = failed.recv_timeout(TIMEOUT);
     assert!(matches!(&told, Ok(TableError::Engine(reason)) if reason.contains("log line")), "{told:?}");
 }
 
@@ -66,7 +66,7 @@ fn merge_with(change: impl Fn(&Path)) -> (TableError, String) {
     change(&changed);
     // A write may notice the failed merge first.
     while write_table(0).is_ok() {}
-    let told = failed.recv_timeout(PATIENCE).expect("the merge fails");
+    let told = failed.recv_timeout(TIMEOUT).expect("the merge fails");
     (told, changed.display().to_string())
 }
 

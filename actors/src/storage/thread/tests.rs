@@ -23,7 +23,7 @@ use std::sync::mpsc::{Receiver, channel, sync_channel};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 fn voter() -> Voter {
     Voter::Replica(NodeId(1))
@@ -287,8 +287,8 @@ fn r5_the_thread_answers_in_order_and_stop_lets_the_directory_go() {
     entries.iter().for_each(|entry| [write_log(entry), apply(entry)].into_iter().for_each(|ask| other.ask(ask)));
     for entry in &entries {
         let durable = StorageEvent::Durable { write: WriteId(entry.index.0), by: Writer::Replica };
-        assert_eq!(heard.recv_timeout(PATIENCE), Ok(durable));
-        let applied = heard.recv_timeout(PATIENCE);
+        assert_eq!(heard.recv_timeout(TIMEOUT), Ok(durable));
+        let applied = heard.recv_timeout(TIMEOUT);
         assert!(matches!(applied, Ok(StorageEvent::Applied { index, .. }) if index == entry.index), "{applied:?}");
     }
     handle.stop();
@@ -316,7 +316,7 @@ fn s2_a_query_into_every_channel_sees_what_was_applied_before_it() {
     let page = Page { limit: 9, before: None, after: None, ascending: false };
     let query = Query::StarsOf(ReadStarsOf { user: UserName::new("bob").expect("a name"), page });
     handle.ask(StorageRequest::Query { request: RequestId(7), query });
-    let answer = std::iter::from_fn(|| heard.recv_timeout(PATIENCE).ok()).find_map(|event| match event {
+    let answer = std::iter::from_fn(|| heard.recv_timeout(TIMEOUT).ok()).find_map(|event| match event {
         StorageEvent::Queried { request: RequestId(7), found, index } => Some((found, index)),
         _ => None,
     });
@@ -335,10 +335,10 @@ fn r5_a_failing_flush_is_reported_once_and_nothing_is_said_to_be_durable() {
     let (handle, heard, failed) = started(directory.path(), FaultPlan { fail_flush_file: Some(file.clone()) });
     let entries = history(2);
     handle.ask(write_log(&entries[0]));
-    assert!(heard.recv_timeout(PATIENCE).is_ok());
+    assert!(heard.recv_timeout(TIMEOUT).is_ok());
     fs::write(&file, b"").expect("writes");
     handle.ask(write_log(&entries[1]));
-    assert!(matches!(failed.recv_timeout(PATIENCE), Ok(TableError::Engine(_))));
+    assert!(matches!(failed.recv_timeout(TIMEOUT), Ok(TableError::Engine(_))));
     fs::remove_file(&file).expect("removes");
     handle.ask(write_log(&entries[1]));
     handle.stop();
@@ -355,7 +355,7 @@ fn section_9_a_failed_worker_is_told_although_nothing_is_asked() {
     }
     // More than the log's memtable holds. The memtable is sealed after the flush.
     handle.ask(write_log(&post(1, Hash::default(), 120_000)));
-    assert!(matches!(failed.recv_timeout(PATIENCE), Ok(TableError::Engine(_))));
+    assert!(matches!(failed.recv_timeout(TIMEOUT), Ok(TableError::Engine(_))));
     assert_eq!(heard.try_iter().count(), 1, "the request was done before the failure");
 }
 
@@ -385,10 +385,10 @@ fn r7_an_apply_does_not_wait_for_the_flush_of_a_later_request() {
     fs::write(&file, b"").expect("writes");
     handle.ask(apply(&entries[0]));
     handle.ask(write_log(&entries[1]));
-    assert!(matches!(heard.recv_timeout(PATIENCE), Ok(StorageEvent::Durable { .. })));
-    let applied = heard.recv_timeout(PATIENCE);
+    assert!(matches!(heard.recv_timeout(TIMEOUT), Ok(StorageEvent::Durable { .. })));
+    let applied = heard.recv_timeout(TIMEOUT);
     assert!(matches!(applied, Ok(StorageEvent::Applied { index: Index(1), .. })), "{applied:?}");
-    assert!(heard.recv_timeout(PATIENCE).is_err(), "the flush behind it failed");
+    assert!(heard.recv_timeout(TIMEOUT).is_err(), "the flush behind it failed");
     handle.stop();
 }
 

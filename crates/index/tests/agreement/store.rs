@@ -4,7 +4,7 @@ use lockstep_chat::prelude::{Action, By, Caller, FindMessages, Proof, TypedRead,
 use lockstep_chat::search::revisions;
 use lockstep_chat::table::kv::{Assisted, Direction, KeyRange, Table, Visit, WriteBatch};
 use lockstep_chat::{Applier, Hints, Overlay, ReadKv, Result, Segment, Timestamp};
-use lockstep_index::{FOLDER, Keeper, Published};
+use lockstep_index::{FOLDER, IndexUpdater, Published};
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -40,7 +40,7 @@ pub struct Store {
     pub last: Timestamp,
     pub published: Arc<Published>,
     segment: Segment,
-    keeper: Keeper,
+    updater: IndexUpdater,
     now: Instant,
     directory: tempfile::TempDir,
 }
@@ -48,9 +48,9 @@ pub struct Store {
 impl Store {
     pub fn new() -> Self {
         let (directory, published) = (tempfile::tempdir().expect("a folder"), Arc::<Published>::default());
-        let keeper = Keeper::new(directory.path(), "ours".into(), published.clone());
+        let updater = IndexUpdater::new(directory.path(), "ours".into(), published.clone());
         let (tables, segment) = Default::default();
-        Self { tables, last: Timestamp(100_000), published, segment, keeper, now: Instant::now(), directory }
+        Self { tables, last: Timestamp(100_000), published, segment, updater, now: Instant::now(), directory }
     }
 
     pub fn folder(&self) -> PathBuf {
@@ -59,7 +59,7 @@ impl Store {
 
     pub fn restart(&mut self, owner: &str) {
         self.published = Arc::default();
-        self.keeper = Keeper::new(self.directory.path(), owner.into(), self.published.clone());
+        self.updater = IndexUpdater::new(self.directory.path(), owner.into(), self.published.clone());
     }
 
     /// Applies the valid ones as one entry.
@@ -90,7 +90,7 @@ impl Store {
     /// Lets the index work once, this many seconds later. Returns whether it is current.
     pub fn index_after(&mut self, seconds: u64) -> bool {
         self.now += Duration::from_secs(seconds);
-        self.keeper.step(Some(&&self.tables), self.now);
+        self.updater.step(Some(&&self.tables), self.now);
         self.published.is_current()
     }
 

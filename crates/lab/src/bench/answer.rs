@@ -1,7 +1,7 @@
 //! Parses and checks the bodies of answers. An answer must show everything that was acknowledged before the request.
 
 use super::callers::Callers;
-use super::ledger::{Known, Ledger, Place};
+use super::outcome_log::{Known, OutcomeLog, Place};
 use super::text::{PostName, Texts, Wrong};
 use super::violation::Violation;
 use lockstep_protocol::ids::Timestamp;
@@ -69,13 +69,13 @@ pub struct Expected {
 
 impl Expected {
     /// Identifies the post behind a message, and checks its text and channel.
-    pub fn post(&self, ledger: &Ledger, message: &MessageJson<'_>) -> Result<Place, Violation> {
+    pub fn post(&self, outcome_log: &OutcomeLog, message: &MessageJson<'_>) -> Result<Place, Violation> {
         let id = Timestamp::parse(message.id).map_err(Violation::Unreadable)?;
         let post = self.texts.read(&message.text).map_err(|wrong| match wrong {
             Wrong::Strange => Violation::Strange { id },
             Wrong::Changed(post) => Violation::Changed { id, post },
         })?;
-        if message.channel == self.channels[ledger.channel_of(post)] {
+        if message.channel == self.channels[outcome_log.channel_of(post)] {
             Ok(Place { post, id })
         } else {
             Err(Violation::OtherChannel { id, channel: message.channel.to_owned() })
@@ -83,20 +83,27 @@ impl Expected {
     }
 
     /// Checks the answer to a post, and returns the id of the new message.
-    pub fn posted(&self, ledger: &Ledger, post: PostName, body: &[u8]) -> Result<Timestamp, Violation> {
-        let shown = self.post(ledger, &one(body)?)?;
+    pub fn posted(&self, outcome_log: &OutcomeLog, post: PostName, body: &[u8]) -> Result<Timestamp, Violation> {
+        let shown = self.post(outcome_log, &one(body)?)?;
         if shown.post == post { Ok(shown.id) } else { Err(Violation::Changed { id: shown.id, post }) }
     }
 
     /// Checks the answer to a read of one message.
-    pub fn message(&self, ledger: &Ledger, asked: Place, body: &[u8]) -> Result<(), Violation> {
-        self.same(ledger, asked, &one(body)?)
+    pub fn message(&self, outcome_log: &OutcomeLog, asked: Place, body: &[u8]) -> Result<(), Violation> {
+        self.same(outcome_log, asked, &one(body)?)
     }
 
     /// Checks the answer to adding or removing a star.
-    pub fn starred(&self, ledger: &Ledger, asked: Place, user: u32, star: bool, body: &[u8]) -> Result<(), Violation> {
+    pub fn starred(
+        &self,
+        outcome_log: &OutcomeLog,
+        asked: Place,
+        user: u32,
+        star: bool,
+        body: &[u8],
+    ) -> Result<(), Violation> {
         let message = one(body)?;
-        self.same(ledger, asked, &message)?;
+        self.same(outcome_log, asked, &message)?;
         let (name, id) = (self.callers.user_of(user), asked.id);
         match (star, message.starred_by.iter().any(|by| *by == name)) {
             (true, false) => Err(Violation::StarLost { writer: user, id }),
@@ -105,21 +112,27 @@ impl Expected {
         }
     }
 
-    fn same(&self, ledger: &Ledger, asked: Place, message: &MessageJson<'_>) -> Result<(), Violation> {
-        let shown = self.post(ledger, message)?;
+    fn same(&self, outcome_log: &OutcomeLog, asked: Place, message: &MessageJson<'_>) -> Result<(), Violation> {
+        let shown = self.post(outcome_log, message)?;
         if shown.id != asked.id {
             return Err(Violation::OtherMessage { asked: asked.id, id: shown.id });
         }
-        ledger.agrees(shown.post, shown.id)
+        outcome_log.agrees(shown.post, shown.id)
     }
 
     /// Checks a page of the newest messages of a channel. `known` is the state at the time of the request.
-    pub fn history(&self, ledger: &Ledger, channel: usize, known: Known, body: &[u8]) -> Result<(), Violation> {
+    pub fn history(
+        &self,
+        outcome_log: &OutcomeLog,
+        channel: usize,
+        known: Known,
+        body: &[u8],
+    ) -> Result<(), Violation> {
         let messages = page(body)?.messages;
         let mut places = Vec::with_capacity(messages.len());
         for message in &messages {
-            let place = self.in_channel(ledger, channel, message)?;
-            ledger.agrees(place.post, place.id)?;
+            let place = self.in_channel(outcome_log, channel, message)?;
+            outcome_log.agrees(place.post, place.id)?;
             places.push(place.id);
         }
         if let Some(pair) = places.windows(2).find(|pair| pair[0] <= pair[1]) {
@@ -137,9 +150,14 @@ impl Expected {
     }
 
     /// Like [`Expected::post`], but the message must also belong to `channel`.
-    pub fn in_channel(&self, ledger: &Ledger, channel: usize, message: &MessageJson<'_>) -> Result<Place, Violation> {
-        let place = self.post(ledger, message)?;
-        let is_of_it = ledger.channel_of(place.post) == channel;
+    pub fn in_channel(
+        &self,
+        outcome_log: &OutcomeLog,
+        channel: usize,
+        message: &MessageJson<'_>,
+    ) -> Result<Place, Violation> {
+        let place = self.post(outcome_log, message)?;
+        let is_of_it = outcome_log.channel_of(place.post) == channel;
         is_of_it
             .then_some(place)
             .ok_or_else(|| Violation::OtherChannel { id: place.id, channel: self.channels[channel].clone() })
@@ -159,13 +177,13 @@ mod tests {
     }
 
     /// Client 0's posts, all acknowledged: 0, 2, 4 ... in the first channel, 1, 3, 5 ... in the other; ids from 1 on.
-    fn told(count: u64) -> Ledger {
-        let mut ledger = Ledger::new(1, 2);
+    fn told(count: u64) -> OutcomeLog {
+        let mut outcome_log = OutcomeLog::new(1, 2);
         for id in 1..=count {
-            let post = ledger.begin_post(0);
-            ledger.acknowledge(post, Timestamp(id)).expect("ids grow");
+            let post = outcome_log.begin_post(0);
+            outcome_log.acknowledge(post, Timestamp(id)).expect("ids grow");
         }
-        ledger
+        outcome_log
     }
 
     fn post(number: u32) -> PostName {
@@ -193,64 +211,65 @@ mod tests {
         page_body(&ids.into_iter().map(of).collect::<Vec<_>>())
     }
 
-    fn history(ledger: &Ledger, body: &[u8]) -> Result<(), Violation> {
-        expected().history(ledger, 0, ledger.known(0), body)
+    fn history(outcome_log: &OutcomeLog, body: &[u8]) -> Result<(), Violation> {
+        expected().history(outcome_log, 0, outcome_log.known(0), body)
     }
 
     #[test]
     fn a_post_is_acknowledged_with_its_own_text() {
-        let (expected, ledger) = (expected(), told(3));
+        let (expected, outcome_log) = (expected(), told(3));
         let answer = one_body(&message(2, 9, CHANNELS[0], &[]));
-        assert_eq!(expected.posted(&ledger, post(2), &answer), Ok(Timestamp(9)));
+        assert_eq!(expected.posted(&outcome_log, post(2), &answer), Ok(Timestamp(9)));
         let changed = Violation::Changed { id: Timestamp(9), post: post(4) };
-        assert_eq!(expected.posted(&ledger, post(4), &answer), Err(changed), "another post's text");
+        assert_eq!(expected.posted(&outcome_log, post(4), &answer), Err(changed), "another post's text");
         let elsewhere = one_body(&message(2, 9, CHANNELS[1], &[]));
-        assert!(matches!(expected.posted(&ledger, post(2), &elsewhere), Err(Violation::OtherChannel { .. })));
+        assert!(matches!(expected.posted(&outcome_log, post(2), &elsewhere), Err(Violation::OtherChannel { .. })));
         for unreadable in ["", "{}", "null", r#"{"message": {"id": "x"}}"#, "HTTP/1.1 201 Created"] {
-            let read = expected.posted(&ledger, post(2), unreadable.as_bytes());
+            let read = expected.posted(&outcome_log, post(2), unreadable.as_bytes());
             assert!(matches!(read, Err(Violation::Unreadable(_))), "{unreadable:?}");
         }
     }
 
     #[test]
     fn a_history_shows_the_newest_first_and_all_that_was_known() {
-        let ledger = told(5);
-        assert_eq!(history(&ledger, &page_of([5, 3, 1])), Ok(()));
+        let outcome_log = told(5);
+        assert_eq!(history(&outcome_log, &page_of([5, 3, 1])), Ok(()));
         let not_in_order = |id, before| Violation::NotInOrder { id: Timestamp(id), before: Timestamp(before) };
-        assert_eq!(history(&ledger, &page_of([5, 1, 3])), Err(not_in_order(3, 1)));
-        assert_eq!(history(&ledger, &page_of([5, 3, 3, 1])), Err(not_in_order(3, 3)));
+        assert_eq!(history(&outcome_log, &page_of([5, 1, 3])), Err(not_in_order(3, 1)));
+        assert_eq!(history(&outcome_log, &page_of([5, 3, 3, 1])), Err(not_in_order(3, 3)));
         for stale in [&[3, 1][..], &[5, 3], &[]] {
-            let read = history(&ledger, &page_of(stale.iter().copied()));
+            let read = history(&outcome_log, &page_of(stale.iter().copied()));
             assert!(matches!(read, Err(Violation::Stale { expected: 3, known: Timestamp(5), .. })), "{stale:?}");
         }
     }
 
     #[test]
     fn a_history_has_a_hundred_messages_when_there_are_more() {
-        let ledger = told(301);
+        let outcome_log = told(301);
         let newest = |count: u64| page_of((0..count).map(|place| 301 - 2 * place));
-        assert_eq!(history(&ledger, &newest(100)), Ok(()));
-        assert!(matches!(history(&ledger, &newest(99)), Err(Violation::Stale { shown: 99, expected: 100, .. })));
-        assert_eq!(history(&ledger, &newest(101)), Err(Violation::TooLong { shown: 101, limit: 100 }));
+        assert_eq!(history(&outcome_log, &newest(100)), Ok(()));
+        assert!(matches!(history(&outcome_log, &newest(99)), Err(Violation::Stale { shown: 99, expected: 100, .. })));
+        assert_eq!(history(&outcome_log, &newest(101)), Err(Violation::TooLong { shown: 101, limit: 100 }));
         let without_the_newest = page_of((1..=100).map(|place| 301 - 2 * place));
-        assert!(matches!(history(&ledger, &without_the_newest), Err(Violation::Stale { shown: 100, .. })));
+        assert!(matches!(history(&outcome_log, &without_the_newest), Err(Violation::Stale { shown: 100, .. })));
     }
 
     #[test]
     fn a_history_of_another_channel_is_refused() {
-        let ledger = told(2);
+        let outcome_log = told(2);
         let other = page_body(&[message(1, 2, CHANNELS[1], &[])]);
         let of_other = Violation::OtherChannel { id: Timestamp(2), channel: CHANNELS[0].to_owned() };
-        assert_eq!(history(&ledger, &other), Err(of_other));
+        assert_eq!(history(&outcome_log, &other), Err(of_other));
         let named_wrong = page_body(&[message(0, 1, CHANNELS[1], &[])]);
-        assert!(matches!(history(&ledger, &named_wrong), Err(Violation::OtherChannel { .. })));
+        assert!(matches!(history(&outcome_log, &named_wrong), Err(Violation::OtherChannel { .. })));
     }
 
     #[test]
     fn a_message_is_the_one_that_was_asked_for() {
-        let (expected, ledger) = (expected(), told(5));
+        let (expected, outcome_log) = (expected(), told(5));
         let asked = Place { post: post(2), id: Timestamp(3) };
-        let read = |number, id| expected.message(&ledger, asked, &one_body(&message(number, id, CHANNELS[0], &[])));
+        let read =
+            |number, id| expected.message(&outcome_log, asked, &one_body(&message(number, id, CHANNELS[0], &[])));
         assert_eq!(read(2, 3), Ok(()));
         assert_eq!(read(4, 5), Err(Violation::OtherMessage { asked: Timestamp(3), id: Timestamp(5) }));
         assert!(matches!(read(4, 3), Err(Violation::OtherId { .. })), "another post's text under this id");
@@ -258,11 +277,11 @@ mod tests {
 
     #[test]
     fn a_star_is_there_once_it_was_given_and_gone_once_it_was_taken_back() {
-        let (expected, ledger) = (expected(), told(1));
+        let (expected, outcome_log) = (expected(), told(1));
         let asked = Place { post: post(0), id: Timestamp(1) };
         let read = |star, by: &[&str]| {
             let body = one_body(&message(0, 1, CHANNELS[0], by));
-            expected.starred(&ledger, asked, 7, star, &body)
+            expected.starred(&outcome_log, asked, 7, star, &body)
         };
         assert_eq!((read(true, &["u-0", "u-7"]), read(false, &["u-0"])), (Ok(()), Ok(())));
         assert!(matches!(read(true, &["u-0"]), Err(Violation::StarLost { writer: 7, .. })));

@@ -1,11 +1,11 @@
-//! One client: sends requests, checks each answer against the ledger, and records the outcome.
+//! One client: sends requests, checks each answer against the outcome log, and records the outcome.
 //!
 //! It never sends an operation twice. An operation that gets 409 or 503 never took effect, and one without an answer is
 //! in doubt. Both count as errors.
 
 use super::answer::{self, Expected};
 use super::follow::Followers;
-use super::ledger::{Known, Ledger, Place};
+use super::outcome_log::{Known, OutcomeLog, Place};
 use super::pace::Pace;
 use super::request::{Body, Request};
 use super::socket::Socket;
@@ -32,7 +32,7 @@ const PAUSE_S_MAX: u64 = 60;
 pub struct Shared {
     pub gateways: Arc<[Gateway]>,
     pub expected: Expected,
-    pub ledger: RefCell<Ledger>,
+    pub outcome_log: RefCell<OutcomeLog>,
     pub tally: RefCell<Tally>,
     pub followers: Followers,
     /// Web sockets that clients share; without one, each has a connection of its own.
@@ -43,7 +43,7 @@ pub struct Shared {
 pub struct Finished {
     pub gateways: Arc<[Gateway]>,
     pub expected: Expected,
-    pub ledger: Ledger,
+    pub outcome_log: OutcomeLog,
     pub tally: Tally,
     /// How long posts took until the last follower had them.
     pub followed: Done,
@@ -51,9 +51,9 @@ pub struct Finished {
 
 impl Shared {
     pub fn finish(self) -> Finished {
-        let Self { gateways, expected, ledger, tally, followers, .. } = self;
+        let Self { gateways, expected, outcome_log, tally, followers, .. } = self;
         let followed = followers.finish();
-        Finished { gateways, expected, ledger: ledger.into_inner(), tally: tally.into_inner(), followed }
+        Finished { gateways, expected, outcome_log: outcome_log.into_inner(), tally: tally.into_inner(), followed }
     }
 
     /// Opens `count` web sockets, which all clients share.
@@ -103,7 +103,7 @@ pub struct Client {
 }
 
 impl Client {
-    /// `number` is the client's writer number in the ledger. It also selects the first gateway.
+    /// `number` is the client's writer number in the outcome log. It also selects the first gateway.
     pub fn new(shared: Rc<Shared>, number: u32) -> Self {
         let connection = Connection::new(shared.gateways.clone(), number as usize);
         let encoder = shared.expected.callers.encoder_of(number);
@@ -172,22 +172,22 @@ impl Client {
     }
 
     fn task(&mut self, kind: Kind) -> Option<Task> {
-        let mut ledger = self.shared.ledger.borrow_mut();
+        let mut outcome_log = self.shared.outcome_log.borrow_mut();
         let star = |picked: Option<Place>| picked.map(|place| Task::Star { place, star: true });
         match kind {
-            Kind::Post => Some(Task::Post(ledger.begin_post(self.number))),
+            Kind::Post => Some(Task::Post(outcome_log.begin_post(self.number))),
             Kind::History => {
-                let channel = self.random.usize(..ledger.channels());
-                Some(Task::History { channel, known: ledger.known(channel) })
+                let channel = self.random.usize(..outcome_log.channels());
+                Some(Task::History { channel, known: outcome_log.known(channel) })
             }
-            Kind::Message => ledger.pick(&mut self.random).map(Task::Message),
-            Kind::Star => match ledger.starred(self.number) {
+            Kind::Message => outcome_log.pick(&mut self.random).map(Task::Message),
+            Kind::Star => match outcome_log.starred(self.number) {
                 Some(place) => Some(Task::Star { place, star: false }),
                 // Two clients that share a user must not star the same message.
                 None if self.shared.expected.callers.are_shared() => {
-                    star(ledger.pick_of(self.number, &mut self.random))
+                    star(outcome_log.pick_of(self.number, &mut self.random))
                 }
-                None => star(ledger.pick(&mut self.random)),
+                None => star(outcome_log.pick(&mut self.random)),
             },
         }
     }
@@ -206,8 +206,11 @@ fn request<'a>(shared: &Shared, task: &Task, key: &'a str, buffers: &'a mut Buff
     // Writing to a String cannot fail.
     let (method, key, body) = match task {
         Task::Post(post) => {
-            let _ =
-                write!(path, "/v1/channels/{}/messages", expected.channels[shared.ledger.borrow().channel_of(*post)]);
+            let _ = write!(
+                path,
+                "/v1/channels/{}/messages",
+                expected.channels[shared.outcome_log.borrow().channel_of(*post)]
+            );
             text.clear();
             expected.texts.write(*post, text);
             ("POST", Some(key), Some(Body { text: std::str::from_utf8(text).expect("texts are ASCII") }))
@@ -269,26 +272,28 @@ fn refused(task: &Task, answer: &Answer<'_>) -> Judged {
 
 /// Checks a successful answer. Records a post as acknowledged.
 fn read(shared: &Shared, client: u32, task: &Task, body: &[u8]) -> Result<(), Violation> {
-    let mut ledger = shared.ledger.borrow_mut();
+    let mut outcome_log = shared.outcome_log.borrow_mut();
     let expected = &shared.expected;
     match task {
         Task::Post(post) => {
-            let id = expected.posted(&ledger, *post, body)?;
-            ledger.acknowledge(*post, id)
+            let id = expected.posted(&outcome_log, *post, body)?;
+            outcome_log.acknowledge(*post, id)
         }
-        Task::History { channel, known } => expected.history(&ledger, *channel, *known, body),
-        Task::Message(place) => expected.message(&ledger, *place, body),
-        Task::Star { place, star } => expected.starred(&ledger, *place, client, *star, body),
+        Task::History { channel, known } => expected.history(&outcome_log, *channel, *known, body),
+        Task::Message(place) => expected.message(&outcome_log, *place, body),
+        Task::Star { place, star } => expected.starred(&outcome_log, *place, client, *star, body),
     }
 }
 
-/// Records the outcome in the ledger.
+/// Records the outcome in the outcome log.
 fn note(shared: &Shared, client: u32, task: &Task, told: &Judged) {
-    let mut ledger = shared.ledger.borrow_mut();
+    let mut outcome_log = shared.outcome_log.borrow_mut();
     match (task, told) {
-        (Task::Post(post), Judged::Refused { .. }) => ledger.refuse(*post),
-        (Task::Star { place, star }, Judged::Done) => ledger.star(client, *place, *star),
-        (Task::Star { place, .. }, Judged::Doubtful { .. } | Judged::Violation(_)) => ledger.doubt_star(client, *place),
+        (Task::Post(post), Judged::Refused { .. }) => outcome_log.refuse(*post),
+        (Task::Star { place, star }, Judged::Done) => outcome_log.star(client, *place, *star),
+        (Task::Star { place, .. }, Judged::Doubtful { .. } | Judged::Violation(_)) => {
+            outcome_log.doubt_star(client, *place)
+        }
         // A post is in doubt from the start, and `read` has already recorded a success.
         (Task::Post(_), Judged::Done | Judged::Doubtful { .. } | Judged::Violation(_))
         | (Task::Star { .. }, Judged::Refused { .. })
@@ -299,21 +304,21 @@ fn note(shared: &Shared, client: u32, task: &Task, told: &Judged) {
 #[cfg(test)]
 mod tests {
     use super::super::callers::Callers;
-    use super::super::ledger::Fate;
+    use super::super::outcome_log::Fate;
     use super::super::text::Texts;
     use super::*;
     use lockstep_protocol::ids::Timestamp;
 
     fn shared() -> Shared {
         let now = Instant::now();
-        let mut ledger = Ledger::new(1, 1);
-        let post = ledger.begin_post(0);
-        ledger.acknowledge(post, Timestamp(5)).expect("the first");
+        let mut outcome_log = OutcomeLog::new(1, 1);
+        let post = outcome_log.begin_post(0);
+        outcome_log.acknowledge(post, Timestamp(5)).expect("the first");
         let texts = Texts::new("0123456789ab", 64);
         Shared {
             gateways: Arc::from([]),
             expected: Expected { texts, channels: vec!["c".into()], callers: Callers::Each("u".into()) },
-            ledger: RefCell::new(ledger),
+            outcome_log: RefCell::new(outcome_log),
             tally: RefCell::new(Tally::new(now..now)),
             followers: super::super::follow::Followers::default(),
             sockets: RefCell::default(),
@@ -323,10 +328,10 @@ mod tests {
     const PLACE: Place = Place { post: PostName { writer: 0, number: 0 }, id: Timestamp(5) };
 
     fn wishes(shared: &Shared) -> [Task; 4] {
-        let mut ledger = shared.ledger.borrow_mut();
+        let mut outcome_log = shared.outcome_log.borrow_mut();
         [
-            Task::Post(ledger.begin_post(0)),
-            Task::History { channel: 0, known: ledger.known(0) },
+            Task::Post(outcome_log.begin_post(0)),
+            Task::History { channel: 0, known: outcome_log.known(0) },
             Task::Message(PLACE),
             Task::Star { place: PLACE, star: true },
         ]
@@ -352,7 +357,7 @@ mod tests {
         }
     }
 
-    /// The state of a post in the ledger after this answer.
+    /// The state of a post in the outcome log after this answer.
     fn fate_after(answered: Result<(u16, String), Trouble>) -> Option<Fate> {
         let shared = shared();
         let [task, ..] = wishes(&shared);
@@ -364,7 +369,7 @@ mod tests {
         };
         let told = judge(&shared, 0, &task, answered);
         note(&shared, 0, &task, &told);
-        shared.ledger.borrow().fate(PostName { writer: 0, number: 1 })
+        shared.outcome_log.borrow().fate(PostName { writer: 0, number: 1 })
     }
 
     #[test]

@@ -18,7 +18,7 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 /// How long a gateway may take to begin a stream.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 const READ_BYTES: usize = 16 << 10;
 
 #[derive(Default)]
@@ -47,7 +47,7 @@ impl Followers {
         for number in 0..count {
             let gateway = &gateways[number % gateways.len()];
             let wrong = |why: String| Failure::new(format!("{gateway} gives no events: {why}"));
-            let stream = tokio::time::timeout(PATIENCE, open(gateway, callers, &query)).await;
+            let stream = tokio::time::timeout(TIMEOUT, open(gateway, callers, &query)).await;
             let stream =
                 stream.map_err(|_| wrong("no answer in time".to_owned()))?.map_err(|e| wrong(e.to_string()))?;
             let is_here = !channels.iter().any(|channel| channel.ends_with("elsewhere"));

@@ -6,13 +6,13 @@
 //!
 //! Reading order: `work` (operations), `schedule` and `pace` (timing), `callers` and `client` (one client), `request`
 //! (encodings), `socket` (shared connections),
-//! `ledger` (outcomes), `answer` and `verifier` (checks), `tally`, `process` and `report`.
+//! `outcome_log`, `answer` and `verifier` (checks), `tally`, `process` and `report`.
 
 mod answer;
 mod callers;
 mod client;
 mod follow;
-mod ledger;
+mod outcome_log;
 mod pace;
 mod plan;
 pub(crate) mod process;
@@ -38,8 +38,8 @@ use answer::Expected;
 use callers::Callers;
 use client::{Finished, Shared};
 use follow::Followers;
-use ledger::Ledger;
 use lockstep_console::output::{say, write};
+use outcome_log::OutcomeLog;
 use process::Process;
 use read_back::{ReadBack, Reader, read_back};
 use report::{CostLine, Line, Verified};
@@ -84,7 +84,7 @@ async fn prepare(plan: &Plan) -> Result<Rc<Shared>, Failure> {
     let shared = Rc::new(Shared {
         gateways: plan.gateways.clone().into(),
         expected: Expected { texts: Texts::new(&run, plan.size), channels, callers },
-        ledger: RefCell::new(Ledger::new(plan.writers(), plan.channels)),
+        outcome_log: RefCell::new(OutcomeLog::new(plan.writers(), plan.channels)),
         tally: RefCell::new(Tally::new(now..now)),
         followers: Followers::default(),
         sockets: RefCell::default(),
@@ -113,7 +113,7 @@ async fn read_all_back(finished: &mut Finished) -> Vec<ReadBack> {
 }
 
 fn report(plan: &Plan, finished: Finished, measured: Measured, read_back: Vec<ReadBack>) -> Report {
-    let Finished { ledger, tally, followed, .. } = finished;
+    let Finished { outcome_log, tally, followed, .. } = finished;
     let (seconds, all) = (plan.lasts.as_secs_f64(), tally.all());
     let schedule = |rate| report::Schedule {
         rate,
@@ -130,7 +130,7 @@ fn report(plan: &Plan, finished: Finished, measured: Measured, read_back: Vec<Re
         processes: measured.costs.into_iter().map(cost).collect(),
         errors: tally.errors,
         reconnects: tally.reconnects,
-        verified: Verified::new(ledger.counts(), read_back, tally.violations),
+        verified: Verified::new(outcome_log.counts(), read_back, tally.violations),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Decides when a client sends its next request.
 
-use super::schedule::Turns;
+use super::schedule::DueOperations;
 use std::cell::Cell;
 use std::time::{Duration, Instant};
 
@@ -9,7 +9,7 @@ pub enum Pace {
     /// Closed loop: each client sends again as soon as it has an answer.
     Closed { until: Instant },
     /// Open loop: each idle client takes the next operation that is due.
-    Open(Turns),
+    Open(DueOperations),
     /// Preload: runs until `left` more operations have succeeded, or `errors_left` more have failed.
     Count { left: Cell<u64>, errors_left: Cell<u32> },
 }

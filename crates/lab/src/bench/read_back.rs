@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// How long one request is retried.
-const PATIENCE: Duration = Duration::from_secs(15);
+const TIMEOUT: Duration = Duration::from_secs(15);
 /// How long to wait before the next try.
 const PAUSE: Duration = Duration::from_millis(200);
 /// The longest page. Messages.
@@ -33,8 +33,8 @@ pub struct ReadBack {
 
 /// Reads all channels through this gateway, and checks them.
 pub async fn read_back(finished: &Finished, gateway: &Gateway, violations: &mut Violations) -> ReadBack {
-    let Finished { expected, ledger, .. } = finished;
-    let mut verifier = Verifier::new(ledger, expected, gateway.name(), violations);
+    let Finished { expected, outcome_log, .. } = finished;
+    let mut verifier = Verifier::new(outcome_log, expected, gateway.name(), violations);
     let read = read_all(expected, gateway, &mut verifier).await;
     let (messages, failure) = match read {
         Ok(()) => (verifier.finish(), None),
@@ -96,7 +96,7 @@ impl Reader {
                 Ok(Answer { status, body, .. }) => format!("{status} {}", answer::code(body)),
                 Err(trouble) => trouble.to_string(),
             };
-            if begun.elapsed() > PATIENCE {
+            if begun.elapsed() > TIMEOUT {
                 return Err(self.failure(&why));
             }
             tokio::time::sleep(PAUSE).await;
@@ -104,6 +104,6 @@ impl Reader {
     }
 
     fn failure(&self, why: &str) -> Failure {
-        Failure::new(format!("{} was asked for {} s in vain: {why}", self.gateway.name(), PATIENCE.as_secs()))
+        Failure::new(format!("{} was asked for {} s in vain: {why}", self.gateway.name(), TIMEOUT.as_secs()))
     }
 }

@@ -1,6 +1,6 @@
 //! The report of a run, as text and as JSON.
 
-use super::ledger::Counts;
+use super::outcome_log::Counts;
 use super::process::Cost;
 use super::read_back::ReadBack;
 use super::tally::{Done, Violations};

@@ -45,13 +45,13 @@ impl Schedule {
 }
 
 /// Hands out due operations, one at a time, in order.
-pub struct Turns {
+pub struct DueOperations {
     schedule: Schedule,
     taken: Cell<u64>,
     due: Arc<Semaphore>,
 }
 
-impl Turns {
+impl DueOperations {
     /// Starts the schedule thread, which ends once all operations are due.
     pub fn begin(schedule: Schedule) -> std::io::Result<Self> {
         let due = Arc::new(Semaphore::new(0));
@@ -118,7 +118,7 @@ mod tests {
     async fn a_late_client_gets_the_original_due_time() {
         let begin = Instant::now() - Duration::from_secs(100);
         let schedule = Schedule::new(begin, 10.0, Duration::from_secs(1));
-        let turns = Turns::begin(schedule).expect("a thread");
+        let turns = DueOperations::begin(schedule).expect("a thread");
         for number in 0..10 {
             assert_eq!(turns.next().await, Some(schedule.due_at(number)), "in order, however late");
         }
@@ -127,7 +127,8 @@ mod tests {
 
     #[actix_rt::test]
     async fn operations_that_no_client_took_are_counted() {
-        let turns = Turns::begin(Schedule::new(Instant::now(), 1e6, Duration::from_secs(1_000))).expect("a thread");
+        let turns =
+            DueOperations::begin(Schedule::new(Instant::now(), 1e6, Duration::from_secs(1_000))).expect("a thread");
         assert!(turns.next().await.is_some());
         turns.end();
         assert_eq!((turns.next().await, turns.left()), (None, 999_999_999));

@@ -4,7 +4,7 @@ use super::client::{Client, Shared};
 use super::pace::Pace;
 use super::plan::Plan;
 use super::process::{Cost, Process, between};
-use super::schedule::{Schedule, Turns};
+use super::schedule::{DueOperations, Schedule};
 use super::tally::Tally;
 use super::work::{Kind, Mix};
 use crate::Failure;
@@ -71,8 +71,8 @@ pub async fn measure(shared: &Rc<Shared>, plan: &Plan) -> Result<Measured, Failu
     Ok(Measured { costs: costs.collect(), unsent })
 }
 
-fn turns(schedule: Schedule) -> Result<Turns, Failure> {
-    Turns::begin(schedule).map_err(|e| Failure::new(format!("no thread for the schedule: {e}")))
+fn turns(schedule: Schedule) -> Result<DueOperations, Failure> {
+    DueOperations::begin(schedule).map_err(|e| Failure::new(format!("no thread for the schedule: {e}")))
 }
 
 fn spawn(shared: &Rc<Shared>, pace: &Rc<Pace>, mix: Mix, clients: usize) -> Vec<JoinHandle<()>> {

@@ -7,7 +7,7 @@
 //! `read_back.rs` supplies the history of each channel from one gateway, oldest first.
 
 use super::answer::{Expected, MessageJson};
-use super::ledger::{Fate, Ledger, Place};
+use super::outcome_log::{Fate, OutcomeLog, Place};
 use super::tally::Violations;
 use super::text::PostName;
 use super::violation::Violation;
@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The check of one gateway's histories.
 pub struct Verifier<'a> {
-    ledger: &'a Ledger,
+    outcome_log: &'a OutcomeLog,
     expected: &'a Expected,
     gateway: &'a str,
     stars: BTreeMap<Timestamp, BTreeSet<u32>>,
@@ -29,10 +29,15 @@ pub struct Verifier<'a> {
 }
 
 impl<'a> Verifier<'a> {
-    pub fn new(ledger: &'a Ledger, expected: &'a Expected, gateway: &'a str, violations: &'a mut Violations) -> Self {
-        let stars = ledger.stars();
+    pub fn new(
+        outcome_log: &'a OutcomeLog,
+        expected: &'a Expected,
+        gateway: &'a str,
+        violations: &'a mut Violations,
+    ) -> Self {
+        let stars = outcome_log.stars();
         let (seen, latest) = (BTreeMap::new(), BTreeMap::new());
-        Self { ledger, expected, gateway, stars, seen, channel: 0, last: None, latest, violations }
+        Self { outcome_log, expected, gateway, stars, seen, channel: 0, last: None, latest, violations }
     }
 
     /// Begins the next channel.
@@ -44,13 +49,13 @@ impl<'a> Verifier<'a> {
 
     /// Checks the channel's next message.
     pub fn message(&mut self, message: &MessageJson<'_>) {
-        let place = match self.expected.in_channel(self.ledger, self.channel, message) {
+        let place = match self.expected.in_channel(self.outcome_log, self.channel, message) {
             Ok(place) => place,
             Err(violation) => return self.broken(violation),
         };
         let checks = [
             self.once(place),
-            self.ledger.agrees(place.post, place.id),
+            self.outcome_log.agrees(place.post, place.id),
             self.after_the_last(place.id),
             self.in_the_writers_order(place.post),
             self.by_its_writer(place, &message.user),
@@ -66,7 +71,7 @@ impl<'a> Verifier<'a> {
 
     /// Reports lost posts and stars after the last channel. Returns the number of messages seen.
     pub fn finish(mut self) -> usize {
-        for (post, fate) in self.ledger.posts() {
+        for (post, fate) in self.outcome_log.posts() {
             if let (Fate::Acknowledged(id), false) = (fate, self.seen.contains_key(&post)) {
                 self.broken(Violation::Lost { post, id });
             }
@@ -100,7 +105,7 @@ impl<'a> Verifier<'a> {
         let latest = self.latest.entry(post.writer).or_insert(post.number);
         let later = *latest;
         *latest = later.max(post.number);
-        let is_answered = matches!(self.ledger.fate(post), Some(Fate::Acknowledged(_)));
+        let is_answered = matches!(self.outcome_log.fate(post), Some(Fate::Acknowledged(_)));
         if is_answered && later > post.number {
             return Err(Violation::Reordered { post, later: PostName { writer: post.writer, number: later } });
         }
@@ -117,7 +122,7 @@ impl<'a> Verifier<'a> {
         for user in &message.starred_by {
             let writer = self.expected.callers.writer_of(user, post);
             let is_right =
-                writer.is_some_and(|writer| wanted.remove(&writer) || self.ledger.is_star_doubtful(writer, id));
+                writer.is_some_and(|writer| wanted.remove(&writer) || self.outcome_log.is_star_doubtful(writer, id));
             if !is_right {
                 self.broken(Violation::StarStrange { id, user: user.to_string() });
             }
@@ -145,7 +150,7 @@ mod tests {
     /// Two clients posted into two channels: of client 0 posts 0 to 3, of client 1 posts 0 and 1. Post 2 of client 0 is in
     /// doubt, post 1 of client 1 is refused. Client 1 starred post 0 of client 0; nothing is known of client 0's star on it.
     struct Story {
-        ledger: Ledger,
+        outcome_log: OutcomeLog,
         expected: Expected,
     }
 
@@ -154,20 +159,20 @@ mod tests {
     }
 
     fn story() -> Story {
-        let mut ledger = Ledger::new(2, 2);
+        let mut outcome_log = OutcomeLog::new(2, 2);
         for writer in [0, 0, 0, 0, 1, 1] {
-            ledger.begin_post(writer);
+            outcome_log.begin_post(writer);
         }
         for (name, id) in [(post(0, 0), 10), (post(0, 1), 20), (post(0, 3), 40), (post(1, 0), 15)] {
-            ledger.acknowledge(name, Timestamp(id)).expect("ids grow");
+            outcome_log.acknowledge(name, Timestamp(id)).expect("ids grow");
         }
-        ledger.refuse(post(1, 1));
+        outcome_log.refuse(post(1, 1));
         let place = Place { post: post(0, 0), id: Timestamp(10) };
-        ledger.star(1, place, true);
-        ledger.doubt_star(0, place);
+        outcome_log.star(1, place, true);
+        outcome_log.doubt_star(0, place);
         let channels = vec!["a".to_owned(), "b".to_owned()];
         Story {
-            ledger,
+            outcome_log,
             expected: Expected {
                 texts: super::super::text::Texts::new(RUN, 64),
                 channels,
@@ -199,7 +204,7 @@ mod tests {
 
     fn check(story: &Story, channels: &[Vec<Shown>]) -> Vec<String> {
         let mut violations = Violations::default();
-        let mut verifier = Verifier::new(&story.ledger, &story.expected, "g", &mut violations);
+        let mut verifier = Verifier::new(&story.outcome_log, &story.expected, "g", &mut violations);
         for (place, messages) in channels.iter().enumerate() {
             verifier.channel(place);
             let json = |shown: &Shown| {

@@ -23,7 +23,7 @@ const TYPING: Duration = Duration::from_millis(500);
 /// The length of the phases other than the talk, unless that is shorter.
 const PHASE_MAX: Duration = Duration::from_secs(10);
 /// How long the last deliveries may take.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 struct Day<'d> {
     office: Rc<Office>,
@@ -107,10 +107,11 @@ impl Day<'_> {
 
     async fn phase(&self, name: &'static str, work: impl Future<Output = ()>) {
         complain(name);
-        let sample =
-            async || (self.servers.flushes().await, self.servers.used(), self.office.ledger.borrow().deliveries);
+        let sample = async || {
+            (self.servers.flushes().await, self.servers.used(), self.office.delivery_check.borrow().deliveries)
+        };
         let (before, begun) = (sample().await, Instant::now());
-        self.office.ledger.borrow_mut().phase = self.phases.borrow().len();
+        self.office.delivery_check.borrow_mut().phase = self.phases.borrow().len();
         work.await;
         let phase = Phase::between(name, begun.elapsed(), &before, &sample().await);
         self.phases.borrow_mut().push(phase);
@@ -135,13 +136,13 @@ impl Day<'_> {
 }
 
 pub async fn run(plan: &Plan, chart: Chart, servers: &Servers) -> Result<Report, Failure> {
-    let connector = awc::Connector::new().limit(1 << 20).timeout(PATIENCE);
+    let connector = awc::Connector::new().limit(1 << 20).timeout(TIMEOUT);
     let office = Rc::new(Office {
         chart,
-        ledger: RefCell::default(),
+        delivery_check: RefCell::default(),
         gateways: servers.gateways()?.into(),
         killed: RefCell::default(),
-        client: awc::Client::builder().connector(connector).timeout(PATIENCE).finish(),
+        client: awc::Client::builder().connector(connector).timeout(TIMEOUT).finish(),
         are_there: vec![Cell::new(false); plan.people],
     });
     let people = (0..plan.people).map(|number| Person::new(number, servers.token(number), office.clone())).collect();
@@ -161,10 +162,10 @@ pub async fn run(plan: &Plan, chart: Chart, servers: &Servers) -> Result<Report,
         day.lose_servers(short).await
     };
     day.talking(plan.people, plan.rate, work).await?;
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     sleep(2 * TYPING).await;
-    while day.office.ledger.borrow().missing > 0 && Instant::now() < deadline {
+    while day.office.delivery_check.borrow().missing > 0 && Instant::now() < deadline {
         sleep(TYPING).await;
     }
-    Ok(Report::of(plan, day.phases.take(), day.office.ledger.take()))
+    Ok(Report::of(plan, day.phases.take(), day.office.delivery_check.take()))
 }

@@ -4,12 +4,12 @@
 //! All people share one thread, because they share the machine with the cluster.
 //!
 //! Reading order: `chart` (who is where), `servers` and `founding` (the set-up), `person` (the requests), `line` (the
-//! socket), `ledger` (the check), `day` (the phases), `report`.
+//! socket), `delivery_check`, `day` (the phases), `report`.
 
 mod chart;
 mod day;
+mod delivery_check;
 mod founding;
-mod ledger;
 mod line;
 mod person;
 mod report;

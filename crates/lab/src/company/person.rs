@@ -1,7 +1,7 @@
 //! The requests of one person: those of `crates/web/app/store`, with its pauses. The browser already has the page's files.
 
 use super::chart::{self, Chart, Kind};
-use super::ledger::Ledger;
+use super::delivery_check::DeliveryCheck;
 use super::line::{Line, News, Posted};
 use fastrand::Rng;
 use lockstep_client::Gateway;
@@ -25,7 +25,7 @@ const AUTHORS: usize = 30;
 /// The state that all people share.
 pub struct Office {
     pub chart: Chart,
-    pub ledger: RefCell<Ledger>,
+    pub delivery_check: RefCell<DeliveryCheck>,
     /// The live ones, as a load balancer knows them.
     pub gateways: RefCell<Vec<Gateway>>,
     /// The gateway that was killed, and when.
@@ -63,18 +63,20 @@ impl Person {
     }
 
     fn fault(&self, what: impl Into<String>) {
-        self.office.ledger.borrow_mut().fault(what);
+        self.office.delivery_check.borrow_mut().fault(what);
     }
 
     fn phase(&self) -> usize {
-        self.office.ledger.borrow().phase
+        self.office.delivery_check.borrow().phase
     }
 
     /// A request whose own socket broke has no time. The wait for a new socket is reported apart.
     async fn ask(&self, (name, due_at): (&'static str, Instant), method: &str, path: &str, fields: &str) {
         let (phase, socket) = (self.phase(), self.socket.get());
         match self.line.ask(method, path, fields).await {
-            200..300 if socket == self.socket.get() => self.office.ledger.borrow_mut().time(phase, name, due_at),
+            200..300 if socket == self.socket.get() => {
+                self.office.delivery_check.borrow_mut().time(phase, name, due_at)
+            }
             200..300 => {}
             status => self.fault(format!("{name}: status {status}")),
         }
@@ -123,7 +125,7 @@ impl Person {
         };
         self.read_inbox();
         tokio::join!(sidebar, messages, header);
-        self.office.ledger.borrow_mut().time(phase, "open the page", due_at);
+        self.office.delivery_check.borrow_mut().time(phase, "open the page", due_at);
         actix_rt::spawn(async move {
             loop {
                 sleep(REPORT_EVERY).await;
@@ -163,7 +165,7 @@ impl Person {
 
     fn greet(self: &Rc<Self>, lost_at: Option<Instant>) {
         let (this, phase) = (self.clone(), self.phase());
-        lost_at.inspect(|at| self.office.ledger.borrow_mut().time(phase, "follow again", *at));
+        lost_at.inspect(|at| self.office.delivery_check.borrow_mut().time(phase, "follow again", *at));
         let spread = Duration::from_millis(lost_at.map_or(0, |_| fastrand::u64(3_000..9_000)));
         self.ask_later(spread, "cluster", "GET", CLUSTER.to_owned());
         actix_rt::spawn(async move {
@@ -192,7 +194,7 @@ impl Person {
 
     fn hear_post(self: &Rc<Self>, Posted { id, user, text }: &Posted<'_>) {
         let (chart, number) = (&self.office.chart, text.split(' ').next().and_then(|number| number.parse().ok()));
-        let Some(room) = self.office.ledger.borrow_mut().got(chart, self.number, number) else { return };
+        let Some(room) = self.office.delivery_check.borrow_mut().got(chart, self.number, number) else { return };
         let (room, is_own) = (&chart.rooms[room], *user == self.handle);
         if room.kind == Kind::Direct && !is_own {
             self.read_inbox();
@@ -204,9 +206,9 @@ impl Person {
 
     /// The time counts from `due_at`, so a late start counts, too.
     pub async fn post(self: Rc<Self>, room: usize, due_at: Instant) {
-        let Office { chart, ledger, are_there, .. } = &*self.office;
+        let Office { chart, delivery_check, are_there, .. } = &*self.office;
         let are_there = chart.rooms[room].members.iter().map(|member| are_there[*member].get());
-        let (number, text) = (ledger.borrow_mut().posts(room, due_at, are_there), chart::text(&mut Rng::new()));
+        let (number, text) = (delivery_check.borrow_mut().posts(room, due_at, are_there), chart::text(&mut Rng::new()));
         let fields = format!(r#","key":"{}","body":{{"text":"{number} {text}"}}"#, uuid::Uuid::now_v7());
         self.ask(("post", due_at), "POST", &format!("/v1/channels/{}/messages", chart.rooms[room].key), &fields).await;
     }

@@ -1,7 +1,7 @@
 //! The figures of a run, as text and as JSON.
 
 use super::Plan;
-use super::ledger::Ledger;
+use super::delivery_check::DeliveryCheck;
 use super::servers::Flushes;
 use crate::bench::process::{self, Process, Used};
 use serde::Serialize;
@@ -101,8 +101,8 @@ pub struct Report {
 }
 
 impl Report {
-    pub fn of(plan: &Plan, mut phases: Vec<Phase>, ledger: Ledger) -> Self {
-        let Ledger { times, deliveries, missing, mut faults, .. } = ledger;
+    pub fn of(plan: &Plan, mut phases: Vec<Phase>, delivery_check: DeliveryCheck) -> Self {
+        let DeliveryCheck { times, deliveries, missing, mut faults, .. } = delivery_check;
         for ((phase, name), all) in times {
             phases[phase].times.insert(name, Times::of(all));
         }

@@ -15,7 +15,7 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 const NODES: u32 = 3;
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 /// This file says that the directory is ours. After the set-up, it describes the company.
 const MARK: &str = "company";
 
@@ -81,8 +81,8 @@ impl Servers {
             || Failure::new(format!("the cluster does not get ready; see the logs in {}", self.layout.dir.display()));
         let client = Client::of(self.gateways()?);
         let client = if self.is_founded { client.with_token(&self.token(0))? } else { client };
-        Watch::through(vec![client]).wait_until(PATIENCE, is_whole).await.ok_or_else(late)?;
-        timeout(PATIENCE, self.until_indexed()).await.map_err(|_| late())
+        Watch::through(vec![client]).wait_until(TIMEOUT, is_whole).await.ok_or_else(late)?;
+        timeout(TIMEOUT, self.until_indexed()).await.map_err(|_| late())
     }
 
     async fn until_indexed(&self) {

@@ -19,7 +19,7 @@ const THINKS_MS: std::ops::Range<u64> = 10..50;
 /// The pause between two tries.
 const PAUSE: Duration = Duration::from_millis(50);
 /// How long a client still retries its last write after the load has stopped.
-const LAST_PATIENCE: Duration = Duration::from_secs(60);
+const LAST_TIMEOUT: Duration = Duration::from_secs(60);
 const IMPATIENT_ONE_IN: u32 = 4;
 /// How many of the newest messages the clients read and star.
 const KNOWN_MAX: usize = 400;
@@ -79,7 +79,7 @@ impl Shared {
 
     /// Whether the time for retries is over too.
     fn is_long_over(&self) -> bool {
-        self.stops.get().is_some_and(|at| at.elapsed() > LAST_PATIENCE)
+        self.stops.get().is_some_and(|at| at.elapsed() > LAST_TIMEOUT)
     }
 
     fn remember(&self, call: &Call) {

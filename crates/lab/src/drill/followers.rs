@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 /// Followers for each gateway.
 const EACH: usize = 2;
 /// How long a follower looks for a gateway that answers. A drill takes all of them away now and then.
-const PATIENCE: Duration = Duration::from_secs(300);
+const TIMEOUT: Duration = Duration::from_secs(300);
 
 /// The events that one follower received.
 #[derive(Default)]
@@ -75,7 +75,7 @@ impl Followers {
             let place = number % gateways.len();
             let told = Rc::<RefCell<Told>>::default();
             all.push((gateways[place].name().to_owned(), told.clone()));
-            let client = tokens.client(WATCHER, gateways)?.patient_for(PATIENCE);
+            let client = tokens.client(WATCHER, gateways)?.patient_for(TIMEOUT);
             let mut events = client.follow(&[], None).beginning_at(place);
             events.begin().await.map_err(|error| Failure::new(format!("no events: {error}")))?;
             tasks.push(actix_rt::spawn(follow(events, told)));

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 /// How long a gateway may take to answer.
-const PATIENCE: Duration = Duration::from_secs(3);
+const TIMEOUT: Duration = Duration::from_secs(3);
 /// The polling interval.
 const LOOK: Duration = Duration::from_millis(100);
 
@@ -57,7 +57,7 @@ impl Watch {
 
     /// Asks through these clients in turn, each of one gateway.
     pub fn through(clients: Vec<Client>) -> Self {
-        let clients = clients.into_iter().map(|client| client.asking_once(PATIENCE)).collect();
+        let clients = clients.into_iter().map(|client| client.asking_once(TIMEOUT)).collect();
         Self { clients, views: RefCell::default() }
     }
 

@@ -5,7 +5,7 @@
 
 mod client;
 mod code;
-mod ledger;
+mod codes;
 mod pinned;
 mod port;
 
@@ -17,7 +17,7 @@ use crate::authority::Signer;
 use crate::folder::{AUTHORITY, AUTHORITY_KEY, Folder};
 use crate::network::{JOIN_OFFSET, address, host_of};
 use code::{Code, Secret};
-use ledger::Ledger;
+use codes::JoinCodes;
 use lockstep_api::parse::instants::now_s;
 use lockstep_api::service::ClientService;
 use lockstep_settings::{Changes, Settings};
@@ -67,6 +67,6 @@ pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientSer
         .await
         .view
         .ok_or_else(|| Failure::new("no data node answers. Check them with `lockstep status`"))?;
-    service.change_vault(|ledger: &mut Ledger| ledger.add(&code.secret, now_s(), view.cluster)).await?;
+    service.change_vault(|codes: &mut JoinCodes| codes.add(&code.secret, now_s(), view.cluster)).await?;
     Ok(code.text())
 }

@@ -1,6 +1,6 @@
 //! The join port of a server. The peer port cannot do this job, because it admits only clients with a certificate.
 
-use super::ledger::{Ledger, Refused};
+use super::codes::{JoinCodes, Refused};
 use super::{Grant, PATH, RELEASE, Request};
 use crate::folder::{self, Folder};
 use crate::{Failure, network};
@@ -91,15 +91,15 @@ impl Source {
     /// The code is tried first, so that a stranger causes one read at most. It is used up last.
     async fn admit(&self, Request { secret, release, address }: &Request) -> Result<Grant, Failure> {
         let unavailable = || Failure::new("the cluster does not serve at the moment. Check it with `lockstep status`");
-        let mut ledger = self.service.read_vault::<Ledger>().await.map_err(|_| unavailable())?;
-        ledger.redeem(secret, address, now_s(), 0)?;
+        let mut codes = self.service.read_vault::<JoinCodes>().await.map_err(|_| unavailable())?;
+        codes.redeem(secret, address, now_s(), 0)?;
         if release != RELEASE {
             return Err(Failure(format!(
                 "the cluster runs Lockstep {RELEASE}, and this is {release}. Install the same release"
             )));
         }
         let report = self.cluster.cluster().await;
-        if !ledger.is_of(report.view.as_ref().ok_or_else(unavailable)?.cluster) {
+        if !codes.is_of(report.view.as_ref().ok_or_else(unavailable)?.cluster) {
             return Err(Refused::Restored.into());
         }
         let members = &report.primary().ok_or_else(unavailable)?.status.members;
@@ -113,7 +113,7 @@ impl Source {
         let ((mut settings, files), signer) = (self.shared_settings()?, self.folder.signer()?);
         settings.set("cluster.seeds", Vec::from_iter(members.data_addresses().map(|seed| seed.to_string())));
         let number =
-            self.service.change_vault(|ledger: &mut Ledger| ledger.redeem(secret, address, now_s(), id_max)).await??;
+            self.service.change_vault(|codes: &mut JoinCodes| codes.redeem(secret, address, now_s(), id_max)).await??;
         log::info!("machine {number} at {address:?} has used a join code");
         Ok(Grant { number, secret: self.secret.clone(), signer, settings, files })
     }

@@ -122,7 +122,7 @@ impl Nightly {
                 return Err(Failure::new(nightly::missing(&self.settings.dir)));
             }
             std::fs::create_dir_all(&self.settings.dir).map_err(failed)?;
-            backup::make(&self.folder.settings(), file, (None, None), crate::cli::server::serve::PATIENCE, false)?;
+            backup::make(&self.folder.settings(), file, (None, None), crate::cli::server::serve::TIMEOUT, false)?;
             seen = stamp();
             let summary = check()?;
             log::info!("the nightly backup {} has {}", file.display(), backup::describe(&summary));

@@ -5,8 +5,8 @@
 mod chores;
 mod moving;
 mod parts;
+mod readiness;
 pub mod service;
-mod standing;
 mod welcome;
 
 use crate::cli::cluster::process;
@@ -26,7 +26,7 @@ use std::time::Duration;
 use welcome::Welcome;
 
 /// How long one call waits for a primary.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -103,7 +103,7 @@ pub fn join_code(JoinCode { config, json }: &JoinCode) -> Result<ExitCode, Failu
     let file = config.find()?;
     let (settings, folder) = (Settings::load_any(&file)?.0, Folder(file.with_file_name(".")));
     let code = block_on(async {
-        let operator = Operator::new(&file, PATIENCE)?;
+        let operator = Operator::new(&file, TIMEOUT)?;
         operator.is_closed().await?; // Explains a cluster that does not serve.
         Ok::<_, Failure>(lockstep_setup::join::make_code(&folder, &settings, &operator.service()).await?)
     })?;

@@ -12,7 +12,7 @@ use lockstep_setup::plan::{Plan, is_single};
 use std::time::Duration;
 
 /// Enough for the others to notice a stopped machine.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Fails if the plan has a new address, and the cluster cannot do without the old one.
 pub(super) fn leave_old_address(plan: &Plan) -> Result<(), Failure> {
@@ -23,7 +23,7 @@ pub(super) fn leave_old_address(plan: &Plan) -> Result<(), Failure> {
     if old.node_address() == plan.settings()?.node_address() {
         return Ok(());
     }
-    block_on(async { leave(&Operator::new(&plan.folder.settings(), PATIENCE)?, &old).await }).map_err(|cause| {
+    block_on(async { leave(&Operator::new(&plan.folder.settings(), TIMEOUT)?, &old).await }).map_err(|cause| {
         Failure::new(format!("the address stays {}, and nothing was changed: {cause}", old.node_address()))
     })
 }

@@ -3,7 +3,7 @@
 //! The voters start first, because the cluster may need them. The client port opens only when the cluster is closed.
 
 use super::welcome::Welcome;
-use super::{PATIENCE, chores};
+use super::{TIMEOUT, chores};
 use crate::cli::cluster::members::served;
 use crate::cli::cluster::process;
 use crate::cli::common::Failure;
@@ -67,7 +67,7 @@ impl Parts {
     async fn serve(&mut self, folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<(), Failure> {
         process::refuse_unfinished_restore(&settings.node.data_dir)?;
         let mut plan = (!settings.gateway.name.is_empty()).then(|| process::gateway_plan(settings)).transpose()?;
-        let operator = Operator::new(&folder.settings(), PATIENCE)?;
+        let operator = Operator::new(&folder.settings(), TIMEOUT)?;
         wait_until_old_seats_are_gone(&operator, settings).await;
         self.node = start((settings.node.id > 0).then(|| node_plan(folder, settings)).transpose()?).await?;
         self.witness = start(plan.as_mut().and_then(|plan| plan.witness.take())).await?;

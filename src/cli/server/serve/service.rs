@@ -1,6 +1,6 @@
 //! `lockstep service`: runs a server as the systemd unit `lockstep.service`. `install` is safe to repeat.
 
-use super::PATIENCE;
+use super::TIMEOUT;
 use super::welcome::Welcome;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::{Failure, block_on};
@@ -112,7 +112,7 @@ fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitC
     }
     written?;
     say(format_args!("{UNIT} is started, and starts with this machine. Its log: journalctl -u lockstep"));
-    block_on(async { welcome.print(&Operator::new(&plan.folder.settings(), 3 * PATIENCE)?, &settings).await })?;
+    block_on(async { welcome.print(&Operator::new(&plan.folder.settings(), 3 * TIMEOUT)?, &settings).await })?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -1,6 +1,6 @@
 //! Waits until a started server is usable, and prints its address and the link of the first admin.
 
-use super::standing::{runs_gateway, wait_for_gateway, wait_until_excluded};
+use super::readiness::{runs_gateway, wait_for_gateway, wait_until_excluded};
 use crate::cli::accounts::invitations::Link;
 use crate::cli::accounts::lookup::all_profiles;
 use crate::cli::cluster::members::served;

@@ -24,7 +24,7 @@ const WRITERS: usize = 8;
 const WARM: Duration = Duration::from_secs(1);
 const WINDOW: Duration = Duration::from_secs(5);
 /// How long one step of a handshake may take: a room tells each newcomer about all others.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// One figure: a line in the file.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -53,7 +53,7 @@ impl Reader {
         self.stream.write_all(text.as_bytes()).await?;
         let finder = Finder::new(expected);
         while self.count(&finder) == 0 {
-            let read = timeout(PATIENCE, self.read()).await;
+            let read = timeout(TIMEOUT, self.read()).await;
             ensure!(read.with_context(|| format!("no {expected} in time"))?? > 0, "the server ended the connection");
         }
         Ok(())

@@ -22,7 +22,7 @@ struct Post {
 }
 
 #[derive(Default)]
-pub struct Ledger {
+pub struct DeliveryCheck {
     /// The number of the current phase.
     pub phase: usize,
     posts: Vec<Post>,
@@ -34,7 +34,7 @@ pub struct Ledger {
     pub faults: BTreeMap<String, usize>,
 }
 
-impl Ledger {
+impl DeliveryCheck {
     pub fn time(&mut self, phase: usize, name: &'static str, begun: Instant) {
         self.times.entry((phase, name)).or_default().push(begun.elapsed());
     }
@@ -84,14 +84,15 @@ mod tests {
 
     #[test]
     fn a_lost_a_doubled_and_a_misdirected_message_are_noticed() {
-        let (chart, mut ledger) = (Chart::of(40), Ledger::default());
+        let (chart, mut delivery_check) = (Chart::of(40), DeliveryCheck::default());
         assert!(chart.joined.iter().all(|rooms| rooms.len() == 61));
         let room = chart.rooms.len() - 1;
-        let (members, post) = (&chart.rooms[room].members, ledger.posts(room, Instant::now(), [true; 2].into_iter()));
+        let (members, post) =
+            (&chart.rooms[room].members, delivery_check.posts(room, Instant::now(), [true; 2].into_iter()));
         let stranger = (0..40).find(|person| !members.contains(person)).expect("somebody");
         for person in [members[0], members[0], stranger] {
-            ledger.got(&chart, person, Some(post));
+            delivery_check.got(&chart, person, Some(post));
         }
-        assert_eq!((ledger.missing, ledger.faults.len(), ledger.times.len()), (1, 2, 0));
+        assert_eq!((delivery_check.missing, delivery_check.faults.len(), delivery_check.times.len()), (1, 2, 0));
     }
 }

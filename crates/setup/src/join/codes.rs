@@ -31,7 +31,7 @@ pub(super) enum Refused {
 
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Ledger {
+pub(super) struct JoinCodes {
     /// A restore founds another cluster. The codes end with it, because they may have been used after the backup.
     cluster: String,
     /// The newest first.
@@ -39,11 +39,11 @@ pub(super) struct Ledger {
     last_number: u32,
 }
 
-impl Vaulted for Ledger {
+impl Vaulted for JoinCodes {
     const NAME: VaultName = VaultName::JoinCodes;
 }
 
-impl Ledger {
+impl JoinCodes {
     pub fn add(&mut self, secret: &Secret, now: u64, cluster: ClusterId) {
         if !self.is_of(cluster) {
             (self.cluster, self.codes) = (cluster.to_string(), Vec::new());
@@ -78,16 +78,16 @@ mod tests {
 
     #[test]
     fn a_code_works_once_and_for_an_hour_and_no_number_is_given_twice() {
-        let mut ledger = Ledger::default();
-        (1..=3).for_each(|secret| ledger.add(&[secret; 16], 0, ClusterId(1)));
-        assert_eq!(ledger.redeem(&[1; 16], "a", LIFETIME_S, 5), Ok(6));
-        assert_eq!(ledger.redeem(&[2; 16], "b", 0, 5), Ok(7), "the first machine is not in the view yet");
-        let before = ledger.clone();
-        assert_eq!(ledger.redeem(&[1; 16], "c", 0, 5), Err(Refused::Used("a".into())));
-        assert_eq!(ledger.redeem(&[3; 16], "c", LIFETIME_S + 1, 5), Err(Refused::Old));
-        assert_eq!(ledger.redeem(&[4; 16], "c", 0, 5), Err(Refused::Unknown));
-        assert!(ledger == before);
-        ledger.add(&[4; 16], 0, ClusterId(2));
-        assert_eq!(ledger.redeem(&[3; 16], "c", 0, 5), Err(Refused::Unknown), "it is from before a restore");
+        let mut codes = JoinCodes::default();
+        (1..=3).for_each(|secret| codes.add(&[secret; 16], 0, ClusterId(1)));
+        assert_eq!(codes.redeem(&[1; 16], "a", LIFETIME_S, 5), Ok(6));
+        assert_eq!(codes.redeem(&[2; 16], "b", 0, 5), Ok(7), "the first machine is not in the view yet");
+        let before = codes.clone();
+        assert_eq!(codes.redeem(&[1; 16], "c", 0, 5), Err(Refused::Used("a".into())));
+        assert_eq!(codes.redeem(&[3; 16], "c", LIFETIME_S + 1, 5), Err(Refused::Old));
+        assert_eq!(codes.redeem(&[4; 16], "c", 0, 5), Err(Refused::Unknown));
+        assert!(codes == before);
+        codes.add(&[4; 16], 0, ClusterId(2));
+        assert_eq!(codes.redeem(&[3; 16], "c", 0, 5), Err(Refused::Unknown), "it is from before a restore");
     }
 }

@@ -1,6 +1,6 @@
 //! Checks this machine's own parts. A cluster can be healthy without them.
 
-use super::PATIENCE;
+use super::TIMEOUT;
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
@@ -60,9 +60,9 @@ pub(super) async fn wait_for_gateway(operator: &Operator, settings: &Settings) -
         listen.set_ip(Ipv4Addr::LOCALHOST.into()); // The wildcard of IPv6 also takes IPv4.
     }
     while runs_gateway(&require_member(operator, settings).await?, settings) {
-        let client = Client::new(&listen.to_string())?.asking_once(PATIENCE);
+        let client = Client::new(&listen.to_string())?.asking_once(TIMEOUT);
         let Err(error) = client.ask(&call::ready()).await else { return Ok(true) };
-        if begun.elapsed() > PATIENCE {
+        if begun.elapsed() > TIMEOUT {
             let cause = safe(&error.to_string());
             return Err(Failure::new(format!("this machine's gateway is not ready: {cause}. Read its log")));
         }

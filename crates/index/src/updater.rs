@@ -47,7 +47,7 @@ impl Published {
     }
 }
 
-pub struct Keeper {
+pub struct IndexUpdater {
     folder: PathBuf,
     owner: String,
     published: Arc<Published>,
@@ -59,7 +59,7 @@ pub struct Keeper {
     was_full: bool,
 }
 
-impl Keeper {
+impl IndexUpdater {
     /// `owner` tells this data directory from all others.
     pub fn new(data_directory: &Path, owner: String, published: Arc<Published>) -> Self {
         let folder = data_directory.join(FOLDER);

@@ -1,6 +1,6 @@
 //! The outcomes of a run: which posts are acknowledged, refused or in doubt, and which stars were added.
 //!
-//! Every answer is checked against the ledger, during the run and after it. A refused post never took effect (S4). A
+//! Every answer is checked against the outcome log, during the run and after it. A refused post never took effect (S4). A
 //! post whose answer was lost may have taken effect once.
 
 use super::text::PostName;
@@ -54,13 +54,13 @@ pub struct Counts {
     pub doubtful: u64,
 }
 
-pub struct Ledger {
+pub struct OutcomeLog {
     writers: Vec<Writer>,
     channels: Vec<Known>,
     acknowledged: Vec<PostName>,
 }
 
-impl Ledger {
+impl OutcomeLog {
     pub fn new(writers: usize, channels: usize) -> Self {
         let mut all = Vec::new();
         all.resize_with(writers, Writer::default);
@@ -199,50 +199,50 @@ mod tests {
 
     #[test]
     fn posts_are_in_doubt_until_they_are_answered() {
-        let mut ledger = Ledger::new(2, 3);
-        let [one, two, three] = [0, 1, 1].map(|writer| ledger.begin_post(writer));
+        let mut outcome_log = OutcomeLog::new(2, 3);
+        let [one, two, three] = [0, 1, 1].map(|writer| outcome_log.begin_post(writer));
         assert_eq!((one.number, two.number, three.number), (0, 0, 1));
-        assert_eq!(ledger.acknowledge(two, Timestamp(5)), Ok(()));
-        ledger.refuse(three);
-        assert_eq!(ledger.counts(), Counts { acknowledged: 1, refused: 1, doubtful: 1 });
-        assert_eq!(ledger.known(ledger.channel_of(two)), Known { messages: 1, newest: Timestamp(5) });
-        assert_eq!(ledger.pick(&mut fastrand::Rng::with_seed(1)), Some(Place { post: two, id: Timestamp(5) }));
-        assert_eq!(ledger.fate(PostName { writer: 2, number: 0 }), None);
+        assert_eq!(outcome_log.acknowledge(two, Timestamp(5)), Ok(()));
+        outcome_log.refuse(three);
+        assert_eq!(outcome_log.counts(), Counts { acknowledged: 1, refused: 1, doubtful: 1 });
+        assert_eq!(outcome_log.known(outcome_log.channel_of(two)), Known { messages: 1, newest: Timestamp(5) });
+        assert_eq!(outcome_log.pick(&mut fastrand::Rng::with_seed(1)), Some(Place { post: two, id: Timestamp(5) }));
+        assert_eq!(outcome_log.fate(PostName { writer: 2, number: 0 }), None);
     }
 
     #[test]
     fn ids_that_a_writer_is_told_must_grow() {
-        let mut ledger = Ledger::new(1, 2);
-        let [one, two] = [0, 0].map(|writer| ledger.begin_post(writer));
-        assert_eq!(ledger.acknowledge(one, Timestamp(5)), Ok(()));
+        let mut outcome_log = OutcomeLog::new(1, 2);
+        let [one, two] = [0, 0].map(|writer| outcome_log.begin_post(writer));
+        assert_eq!(outcome_log.acknowledge(one, Timestamp(5)), Ok(()));
         let (id, before) = (Timestamp(5), Timestamp(5));
-        assert_eq!(ledger.acknowledge(two, id), Err(Violation::IdFell { post: two, id, before }));
+        assert_eq!(outcome_log.acknowledge(two, id), Err(Violation::IdFell { post: two, id, before }));
     }
 
     #[test]
     fn a_read_must_agree_with_the_recorded_outcome() {
-        let mut ledger = Ledger::new(1, 1);
-        let [there, refused, doubtful] = [0; 3].map(|writer| ledger.begin_post(writer));
-        ledger.acknowledge(there, Timestamp(5)).expect("the first");
-        ledger.refuse(refused);
+        let mut outcome_log = OutcomeLog::new(1, 1);
+        let [there, refused, doubtful] = [0; 3].map(|writer| outcome_log.begin_post(writer));
+        outcome_log.acknowledge(there, Timestamp(5)).expect("the first");
+        outcome_log.refuse(refused);
         let id = Timestamp(6);
-        assert_eq!((ledger.agrees(there, Timestamp(5)), ledger.agrees(doubtful, id)), (Ok(()), Ok(())));
-        assert_eq!(ledger.agrees(there, id), Err(Violation::OtherId { post: there, told: Timestamp(5), id }));
-        assert_eq!(ledger.agrees(refused, id), Err(Violation::RefusedIsThere { post: refused, id }));
+        assert_eq!((outcome_log.agrees(there, Timestamp(5)), outcome_log.agrees(doubtful, id)), (Ok(()), Ok(())));
+        assert_eq!(outcome_log.agrees(there, id), Err(Violation::OtherId { post: there, told: Timestamp(5), id }));
+        assert_eq!(outcome_log.agrees(refused, id), Err(Violation::RefusedIsThere { post: refused, id }));
         let post = PostName { writer: 0, number: 3 };
-        assert_eq!(ledger.agrees(post, id), Err(Violation::NeverPosted { post, id }));
+        assert_eq!(outcome_log.agrees(post, id), Err(Violation::NeverPosted { post, id }));
     }
 
     #[test]
     fn a_star_in_doubt_is_claimed_neither_way() {
-        let mut ledger = Ledger::new(1, 1);
-        let post = ledger.begin_post(0);
+        let mut outcome_log = OutcomeLog::new(1, 1);
+        let post = outcome_log.begin_post(0);
         let place = Place { post, id: Timestamp(5) };
-        ledger.star(0, place, true);
-        assert_eq!(ledger.stars(), BTreeMap::from([(place.id, BTreeSet::from([0]))]));
-        ledger.doubt_star(0, place);
-        assert!(ledger.stars().is_empty() && ledger.is_star_doubtful(0, place.id));
-        ledger.star(0, place, true);
-        assert!(ledger.stars().is_empty(), "the doubtful one may still come");
+        outcome_log.star(0, place, true);
+        assert_eq!(outcome_log.stars(), BTreeMap::from([(place.id, BTreeSet::from([0]))]));
+        outcome_log.doubt_star(0, place);
+        assert!(outcome_log.stars().is_empty() && outcome_log.is_star_doubtful(0, place.id));
+        outcome_log.star(0, place, true);
+        assert!(outcome_log.stars().is_empty(), "the doubtful one may still come");
     }
 }
