@@ -65,14 +65,12 @@ fn a_page_of_the_manual_is_short() {
 }
 
 #[test]
-fn only_the_results_have_dates() {
+fn no_page_has_a_date() {
     let is_date = |word: &&str| word.parse::<jiff::civil::Date>().is_ok() && word.contains('-');
     let mut findings = Vec::new();
     for page in pages().iter().filter(|page| page.path != "CHANGELOG.md" && !page.is_generated()) {
-        // These two name the first and the last day of their measurements.
-        let has_results = ["docs/internals/performance.md", "docs/internals/testing.md"].contains(&page.path.as_str());
         let dates: Vec<_> = page.prose.split(|c: char| !c.is_ascii_digit() && c != '-').filter(is_date).collect();
-        if dates.len() > if has_results { 2 } else { 0 } {
+        if !dates.is_empty() {
             findings.push(format!("{}: {dates:?}", page.path));
         }
     }

@@ -47,7 +47,7 @@ collect() {
   "$program" completions bash >"$share/bash-completion/completions/lockstep"
   "$program" completions zsh >"$share/zsh/site-functions/_lockstep"
   "$program" completions fish >"$share/fish/vendor_completions.d/lockstep.fish"
-  cp --recursive --parents --no-preserve=mode README.md CHANGELOG.md CONTRIBUTING.md LICENSE-* docs config/default.toml \
+  cp --recursive --parents --no-preserve=mode README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE-* docs config/default.toml \
     "$share/doc/lockstep"
   python3 tools/packaging/notices.py >"$share/doc/lockstep/copyright"
 }
