@@ -16,8 +16,6 @@ pub(crate) const AUTHORITY: &str = "authority.pem";
 pub(crate) const AUTHORITY_KEY: &str = "authority-key.pem";
 /// It lies beside the data directory, so that it outlasts the loss of that one.
 const FOUNDED: &str = "founded";
-/// Names the folder that has had this server's nightly backups.
-const BACKUP_FOLDER: &str = "backup-folder";
 
 const HEAD: &str = "# The settings of this server. Every other key has its default. Restart the server after a change.
 # `lockstep serve` saves its flags here, and keeps cluster.seeds current.";
@@ -46,14 +44,6 @@ impl Folder {
 
     pub fn is_founded(&self) -> bool {
         self.0.join(FOUNDED).exists()
-    }
-
-    pub fn mark_backups_in(&self, dir: &Path) -> Result<(), Failure> {
-        self.write(BACKUP_FOLDER, &dir.display().to_string())
-    }
-
-    pub fn has_had_backups_in(&self, dir: &Path) -> bool {
-        read(&self.0.join(BACKUP_FOLDER)).is_ok_and(|known| Path::new(&known) == dir)
     }
 
     /// Fails if the data are gone, and no other data node can have a copy.

@@ -2,14 +2,20 @@
 //!
 //! A name includes the cluster, so a new or restored cluster never removes the backups of another one.
 
+use crate::Failure;
+use crate::folder::Folder;
 use jiff::civil::Date;
 use jiff::tz::Offset;
 use jiff::{SignedDuration, Timestamp};
 use lockstep_protocol::ids::ClusterId;
 use lockstep_settings::BackupSettings;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fs, io};
+
+/// This file in the server's folder names the folder of the last backup, and its mount point.
+const BACKUP_DISK: &str = "backup-disk";
 
 /// An unfinished file without a write for this time is left over from a stopped process.
 const ABANDONED_AFTER: Duration = Duration::from_secs(3_600);
@@ -20,9 +26,36 @@ pub fn current(settings: &BackupSettings, cluster: ClusterId, now: Timestamp) ->
     settings.dir.join(name(Offset::UTC.to_datetime(shifted).date(), cluster))
 }
 
-/// Explains a folder that has gone. The server does not create it again, because it may belong on a share.
+/// Explains a folder that has gone, and that the server cannot create.
 pub fn missing(dir: &Path) -> String {
     format!("the folder {} is missing. Mount its disk or share, or create it for the server's user", dir.display())
+}
+
+/// The mount point of the file system that has this path, or would get it.
+fn mount_point(path: &Path) -> PathBuf {
+    let existing = path.ancestors().find_map(|above| above.canonicalize().ok()).unwrap_or_default();
+    let device = |path: &Path| path.metadata().ok().map(|found| found.dev());
+    existing.ancestors().take_while(|above| device(above) == device(&existing)).last().unwrap_or(&existing).to_owned()
+}
+
+/// Records the file system that holds the backups now.
+pub fn remember_disk(folder: &Folder, dir: &Path) -> Result<(), Failure> {
+    folder.write(BACKUP_DISK, &format!("{}\n{}", dir.display(), mount_point(dir).display()))
+}
+
+/// Fails if the file system of the last backup is not mounted. The next one would fill the disk below its mount point.
+pub fn require_disk(folder: &Folder, dir: &Path) -> Result<(), Failure> {
+    let record = folder.0.join(BACKUP_DISK);
+    let known = fs::read_to_string(&record).unwrap_or_default();
+    match known.split_once('\n') {
+        Some((same, disk)) if Path::new(same) == dir && mount_point(Path::new(disk)) != Path::new(disk) => {
+            Err(Failure(format!(
+                "{disk} is not mounted. Mount it. To put the backups on the disk below it, delete {}",
+                record.display()
+            )))
+        }
+        Some(_) | None => Ok(()),
+    }
 }
 
 fn name(night: Date, cluster: ClusterId) -> String {

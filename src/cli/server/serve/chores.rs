@@ -118,17 +118,17 @@ impl Nightly {
             } else if seen.is_some() {
                 return Err(error.into());
             }
-            if self.folder.has_had_backups_in(&self.settings.dir) && !self.settings.dir.exists() {
-                return Err(Failure::new(nightly::missing(&self.settings.dir)));
-            }
-            std::fs::create_dir_all(&self.settings.dir).map_err(failed)?;
+            let dir = &self.settings.dir;
+            nightly::require_disk(&self.folder, dir)?;
+            std::fs::create_dir_all(dir)
+                .map_err(|error| Failure::new(format!("{error}: {}", nightly::missing(dir))))?;
             backup::make(&self.folder.settings(), file, (None, None), crate::cli::server::serve::TIMEOUT, false)?;
             seen = stamp();
             let summary = check()?;
             log::info!("the nightly backup {} has {}", file.display(), backup::describe(&summary));
         }
         nightly::prune(&self.settings, self.cluster, file).map_err(failed)?;
-        self.folder.mark_backups_in(&self.settings.dir)?;
+        nightly::remember_disk(&self.folder, &self.settings.dir)?;
         self.checked = seen;
         Ok(())
     }

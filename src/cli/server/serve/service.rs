@@ -135,7 +135,7 @@ fn unit_text(folder: &Folder, old: Option<&Settings>, settings: &Settings, progr
     }
     let backups = Some(settings.backup.dir.as_path()).filter(is_outside);
     if let Some(dir) = backups {
-        prepare_backups(dir, folder.has_had_backups_in(dir) || old.is_some_and(|old| old.backup.dir == dir))?;
+        prepare_backups(folder, dir, old.is_some_and(|old| old.backup.dir == dir))?;
     }
     let folder = folder.0.as_path();
     let start = format!(
@@ -148,18 +148,22 @@ fn unit_text(folder: &Folder, old: Option<&Settings>, settings: &Settings, progr
     Ok(unit::text("server", &start, Paths { folder, backups, read: &read }, port_min))
 }
 
-/// Creates a new folder for backups. A known one that is missing may be on a share that is not mounted.
-fn prepare_backups(dir: &Path, is_known: bool) -> Result<(), Failure> {
-    if !is_known && dir.symlink_metadata().is_err() {
-        let flags = ["-d", "-m", "700", "-o", USER, "-g", USER].map(OsStr::new);
-        execute("install", flags.into_iter().chain([dir.as_ref()]))?;
-    }
-    match require("-w", dir, "Give the folder to this user, or name a new one") {
-        Err(failure) if is_known => {
-            let cause = if dir.exists() { failure.to_string() } else { nightly::missing(dir) };
-            complain(format_args!("lockstep: the nightly backup will fail: {cause}"));
-            Ok(())
+/// Creates a new folder for backups. A known one that is missing may be on a share, and must not stop the server.
+fn prepare_backups(folder: &Folder, dir: &Path, is_known: bool) -> Result<(), Failure> {
+    let is_missing = dir.symlink_metadata().is_err();
+    let usable = nightly::require_disk(folder, dir).map_err(Failure::from).and_then(|()| {
+        if is_missing && is_known {
+            return Err(Failure::new(nightly::missing(dir)));
         }
-        checked => checked,
+        if is_missing {
+            let flags = ["-d", "-m", "700", "-o", USER, "-g", USER].map(OsStr::new);
+            execute("install", flags.into_iter().chain([dir.as_ref()]))?;
+        }
+        require("-w", dir, "Give the folder to this user, or name a new one")
+    });
+    match usable {
+        Err(cause) if is_known => complain(format_args!("lockstep: the nightly backup will fail: {cause}")),
+        usable => usable?,
     }
+    Ok(())
 }

@@ -159,12 +159,14 @@ fn the_chat_starts_without_its_backup_share_and_writes_no_backup_below_the_mount
         until("on 1 lockstep status", "Nightly backup: made by node-1");
 
         run("on 1 sh -ec 'systemctl stop lockstep; umount /var/lib/nas; systemctl start lockstep'").is(0, &[]);
-        let status = until("on 1 lockstep status", "/var/lib/nas/lockstep is missing");
+        let status = until("on 1 lockstep status", "/var/lib/nas is not mounted");
         assert!(status.contains("Nightly backup: FAILS"), "{status}");
         run("on 1 lockstep user add bob").is(0, &[]);
-        run(install).is(0, &["the nightly backup will fail", "is missing"]);
+        run(install).is(0, &["the nightly backup will fail", "is not mounted"]);
         run("on 1 ls -A /var/lib/nas | grep .").is(1, &[]);
 
+        run("on 1 sh -ec 'mount -t tmpfs -o mode=755 tmpfs /var/lib/nas; systemctl restart lockstep'").is(0, &[]);
+        until("on 1 lockstep status", "/var/lib/nas/lockstep is missing");
         run("on 1 sh -ec 'install -d -o lockstep -m 700 /var/lib/nas/lockstep; systemctl restart lockstep'").is(0, &[]);
         until("on 1 lockstep status", "Nightly backup: made by node-1");
     });
