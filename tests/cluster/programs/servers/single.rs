@@ -153,21 +153,21 @@ fn lost_data_and_failed_backups_are_named_and_a_new_cluster_spares_old_backups()
 fn the_chat_starts_without_its_backup_share_and_writes_no_backup_below_the_mount_point() {
     isolated(|| {
         // Everybody may write below the mount point, so only the server's own rule keeps it from doing so.
-        run("on 1 sh -ec 'install -d -m 777 /var/lib/nas; mount -t tmpfs -o mode=755 tmpfs /var/lib/nas'").is(0, &[]);
+        run("install -d -m 777 /var/lib/nas && mount -t tmpfs -o mode=755 tmpfs /var/lib/nas").is(0, &[]);
         let install = "on 1 lockstep service install --backups /var/lib/nas/lockstep";
         run(install).is(0, &[]);
         until("on 1 lockstep status", "Nightly backup: made by node-1");
 
-        run("on 1 sh -ec 'systemctl stop lockstep; umount /var/lib/nas; systemctl start lockstep'").is(0, &[]);
+        run("on 1 systemctl stop lockstep && umount /var/lib/nas && on 1 systemctl start lockstep").is(0, &[]);
         let status = until("on 1 lockstep status", "/var/lib/nas is not mounted");
         assert!(status.contains("Nightly backup: FAILS"), "{status}");
         run("on 1 lockstep user add bob").is(0, &[]);
         run(install).is(0, &["the nightly backup will fail", "is not mounted"]);
         run("on 1 ls -A /var/lib/nas | grep .").is(1, &[]);
 
-        run("on 1 sh -ec 'mount -t tmpfs -o mode=755 tmpfs /var/lib/nas; systemctl restart lockstep'").is(0, &[]);
+        run("mount -t tmpfs -o mode=755 tmpfs /var/lib/nas && on 1 systemctl restart lockstep").is(0, &[]);
         until("on 1 lockstep status", "/var/lib/nas/lockstep is missing");
-        run("on 1 sh -ec 'install -d -o lockstep -m 700 /var/lib/nas/lockstep; systemctl restart lockstep'").is(0, &[]);
+        run("install -d -o lockstep -m 700 /var/lib/nas/lockstep && on 1 systemctl restart lockstep").is(0, &[]);
         until("on 1 lockstep status", "Nightly backup: made by node-1");
     });
 }
