@@ -5,7 +5,8 @@
 use super::{Answered, Call, Reply, Site};
 use crate::error::ApiError;
 use crate::parse::names;
-use crate::service::Caller;
+use crate::service::pages::Reading;
+use crate::service::{Asked, Caller};
 use crate::state::ClientApi;
 use actix_web::web;
 use lockstep_protocol::operation::{
@@ -91,8 +92,13 @@ impl<'a> Context<'a> {
         Ok(reading.answer()?)
     }
 
-    /// Like `read`, but equal requests at the same time also share their JSON. So `reply` may depend on nothing but the
-    /// read and its answer.
+    /// Like `read`, for a read with a fallback. `None` if the cluster version does not have this read yet.
+    pub async fn fetch_if_supported<R: TypedRead>(&self, read: R) -> Result<Option<Reading<Asked<R>>>, ApiError> {
+        let reading = self.api.service.fetch_if_supported(self.caller.attach_if_authenticated(read)?).await?;
+        Ok(reading.inspect(|reading| self.keep(reading.receipt())))
+    }
+
+    /// Like `read`, but equal requests at the same time also share their JSON. See [`Reply::shared`].
     pub async fn read_shared<R: TypedRead, C: Call>(
         &self,
         read: R,
@@ -100,7 +106,7 @@ impl<'a> Context<'a> {
     ) -> Answered<C> {
         let reading = self.api.service.fetch(self.caller.attach_if_authenticated(read)?).await?;
         self.keep(reading.receipt());
-        reading.json(|answer| reply(answer)?.into_json()).map(Reply::of_json)
+        Reply::shared(reading, reply)
     }
 
     /// Writes as the caller, with the request's idempotency key.

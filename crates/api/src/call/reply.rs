@@ -5,9 +5,11 @@ use super::bodies::JSON;
 use super::document::Schemas;
 use crate::error::ApiError;
 use crate::json::plain_json;
+use crate::service::pages::Reading;
 use actix_web::HttpResponse;
 use actix_web::http::StatusCode;
 use bytes::Bytes;
+use lockstep_protocol::operation::TypedRead;
 use serde::Serialize;
 use std::marker::PhantomData;
 use utoipa::ToSchema;
@@ -63,6 +65,11 @@ impl<C: Call> Reply<C> {
         Ok(Self::of_json(json.into()))
     }
 
+    /// All requests that share `reading` also share this JSON. So `reply` may depend only on the read and its answer.
+    pub fn shared<R: TypedRead>(reading: Reading<R>, reply: impl FnOnce(&R::Answer) -> Answered<C>) -> Answered<C> {
+        reading.json(|answer| reply(answer)?.into_json()).map(Self::of_json)
+    }
+
     pub fn raw(response: HttpResponse) -> Self
     where
         C::Answer<'static>: RawAnswer,
@@ -70,12 +77,12 @@ impl<C: Call> Reply<C> {
         Self(Output::Raw(response), PhantomData)
     }
 
-    pub(super) fn of_json(json: Bytes) -> Self {
+    fn of_json(json: Bytes) -> Self {
         let status = C::SPEC.statuses.first().copied().unwrap_or_default();
         Self(Output::Json { status, json, cookies: Vec::new() }, PhantomData)
     }
 
-    pub(super) fn into_json(self) -> Result<Bytes, ApiError> {
+    fn into_json(self) -> Result<Bytes, ApiError> {
         if let Output::Json { json, .. } = self.0 { Ok(json) } else { Err(NO_JSON) }
     }
 

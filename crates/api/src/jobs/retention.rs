@@ -5,9 +5,9 @@
 
 use crate::error::Failure;
 use crate::parse::instants::{DAY_US, now};
-use crate::service::ClientService;
+use crate::service::{ClientService, operator};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, Expire, ExpireAt, OperationError, ReadDue, ReadExpired};
+use lockstep_protocol::operation::{By, ChannelName, Expire, ExpireAt, OperationError, ReadDue, ReadExpired};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
@@ -72,12 +72,11 @@ pub async fn check(service: &ClientService, now: Option<Timestamp>) {
 
 async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
     for _ in 0..ROUNDS_MAX {
-        let channels = match service.read_as_operator(ReadDue { now }).await {
-            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => {
-                return remove_old_in_version_9(service, now).await;
-            }
-            channels => channels?,
+        let due = By { caller: operator::caller(), read: ReadDue { now } };
+        let Some(due) = service.fetch_if_supported(due).await? else {
+            return remove_old_in_version_9(service, now).await;
         };
+        let channels = due.answer()?;
         if channels.is_empty() {
             break;
         }

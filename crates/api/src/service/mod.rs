@@ -121,15 +121,21 @@ impl ClientService {
         self.share_by_any_name(read.into()).await.map(Reading::new)
     }
 
+    /// Like `fetch`, for a read with a fallback. `None` if the cluster version does not have this read yet.
+    pub async fn fetch_if_supported<R: TypedRead>(&self, read: R) -> Result<Option<Reading<R>>, Failure> {
+        match self.fetch(read).await {
+            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => Ok(None),
+            fetched => fetched.map(Some),
+        }
+    }
+
     /// Reads a page of a user's conversations. Cluster version 9 must read all of them for it.
     pub async fn joined_page(&self, page: By<ReadJoinedPage>) -> Result<(Vec<ListedConversation>, Receipt), Failure> {
-        match self.fetch(page.clone()).await {
-            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => {
-                let all = By { caller: page.caller, read: ReadJoined { user: page.read.user.clone() } };
-                self.fetch(all).await?.with_receipt().map(|(all, receipt)| (page.read.select(all), receipt))
-            }
-            fetched => fetched?.with_receipt(),
+        if let Some(reading) = self.fetch_if_supported(page.clone()).await? {
+            return reading.with_receipt();
         }
+        let all = By { caller: page.caller, read: ReadJoined { user: page.read.user.clone() } };
+        self.fetch(all).await?.with_receipt().map(|(all, receipt)| (page.read.select(all), receipt))
     }
 
     /// For a read that does not go through this service.

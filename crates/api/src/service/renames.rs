@@ -36,11 +36,9 @@ impl ClientService {
 
     /// Checks no right, and does not check that the channel exists.
     pub async fn key_of(&self, name: &ChannelName) -> Result<ChannelKey, Failure> {
-        match self.read(ReadChannelKey { name: name.clone() }).await {
-            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => {
-                Ok(ChannelKey { key: name.clone(), since: None })
-            }
-            read => read,
+        match self.fetch_if_supported(ReadChannelKey { name: name.clone() }).await? {
+            Some(reading) => reading.answer(),
+            None => Ok(ChannelKey { key: name.clone(), since: None }),
         }
     }
 

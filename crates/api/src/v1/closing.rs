@@ -3,7 +3,7 @@
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use actix_web::http::Method;
-use lockstep_protocol::operation::{ChannelName, Closings, OperationError, ReadClosings, SetClosed};
+use lockstep_protocol::operation::{ChannelName, Closings, ReadClosings, SetClosed};
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -12,9 +12,9 @@ const ERRORS: &[Code] = &[Code::ChannelNotFound, Code::NotDirect];
 
 /// The caller's closed conversations. There are none before cluster version 10.
 pub(super) async fn closings(context: &Context<'_>) -> Result<Closings, ApiError> {
-    match context.read(ReadClosings).await {
-        Err(ApiError::Operation { error: OperationError::UpgradeUnfinished, .. }) => Ok(Closings::default()),
-        read => read,
+    match context.fetch_if_supported(ReadClosings).await? {
+        Some(reading) => Ok(reading.answer()?),
+        None => Ok(Closings::default()),
     }
 }
 

@@ -1,10 +1,9 @@
 //! The limits that a client must know before it sends. A browser may lose the refusal of a long body.
 
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::Failure;
 use actix_web::http::Method;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{FILES_MAX, OperationError, ReadThumbnail, SMALL_FILE_BYTES_MAX};
+use lockstep_protocol::operation::{FILES_MAX, ReadThumbnail, SMALL_FILE_BYTES_MAX};
 use serde::Serialize;
 use std::time::Duration;
 use utoipa::ToSchema;
@@ -32,8 +31,8 @@ impl Call for GetLimits {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         // Thumbnails and large files need the same cluster version, and the version is checked before rights and ids.
-        let probe = tokio::time::timeout(TIMEOUT, context.api.service.read(ReadThumbnail { id: Timestamp(0) })).await;
-        let is_old = matches!(probe, Ok(Err(Failure::Operation(OperationError::UpgradeUnfinished))));
+        let probe = context.api.service.fetch_if_supported(ReadThumbnail { id: Timestamp(0) });
+        let is_old = matches!(tokio::time::timeout(TIMEOUT, probe).await, Ok(Ok(None)));
         let file_bytes_max = context.api.file_bytes_max.min(if is_old { SMALL_FILE_BYTES_MAX } else { u32::MAX });
         Reply::of(&Limits { file_bytes_max, files_max: FILES_MAX })
     }

@@ -16,7 +16,7 @@ use crate::parse::instants;
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, During, FindMessages, Invalid, MessagePage, OperationError, Page, Period, Term, TypedRead, UserName,
+    ChannelName, During, FindMessages, Invalid, MessagePage, Page, Period, Term, TypedRead, UserName,
 };
 use serde::Serializer;
 use serde::{Deserialize, Serialize};
@@ -200,20 +200,15 @@ impl Paging {
         R: TypedRead<Answer = MessagePage>,
     {
         let (page, period) = self.bounds(&list)?;
-        let ask = async |page, period| {
-            context.read_shared(During { period, read: read(page) }, |found| reply(found, &list, page, period)).await
-        };
-        match ask(page, period).await {
-            // Cluster versions below 10 can select only by ids.
-            Err(ApiError::Operation { error: OperationError::UpgradeUnfinished, .. })
-                if period != Period::default() =>
-            {
-                let (before, after) =
-                    (page.before.into_iter().chain(period.before).min(), page.after.max(period.after));
-                Box::pin(ask(Page { before, after, ..page }, Period::default())).await
-            }
-            answered => answered,
+        if period != Period::default()
+            && let Some(reading) = context.fetch_if_supported(During { period, read: read(page) }).await?
+        {
+            return Reply::shared(reading, |found| reply(found, &list, page, period));
         }
+        // Cluster versions below 10 can select only by ids. So the period, if there is one, limits the ids.
+        let before = page.before.into_iter().chain(period.before).min();
+        let page = Page { before, after: page.after.max(period.after), ..page };
+        context.read_shared(read(page), |found| reply(found, &list, page, Period::default())).await
     }
 }
 

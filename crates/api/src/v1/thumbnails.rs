@@ -11,12 +11,11 @@ use crate::http::body;
 use crate::json::Id;
 use crate::parse::file_type::kind_of;
 use crate::parse::media_type::MediaType;
+use crate::service::pages::Reading;
 use actix_web::http::header::{CONTENT_TYPE, EntityTag};
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    AddThumbnail, FileInfo, Invalid, OperationError, ReadThumbnail, THUMBNAIL_BYTES_MAX,
-};
+use lockstep_protocol::operation::{AddThumbnail, FileInfo, Invalid, ReadThumbnail, THUMBNAIL_BYTES_MAX};
 use lockstep_protocol::packed::Packed;
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -104,10 +103,8 @@ impl Call for GetThumbnail {
             response.headers_mut().remove(CONTENT_TYPE);
             return Ok(Reply::raw(response));
         }
-        let image = match context.read(ReadThumbnail { id }).await {
-            Err(ApiError::Operation { error: OperationError::UpgradeUnfinished, .. }) => Vec::new(),
-            found => found?.0,
-        };
+        let thumbnail = context.fetch_if_supported(ReadThumbnail { id }).await?.map(Reading::answer).transpose()?;
+        let image = thumbnail.map_or_else(Vec::new, |thumbnail| thumbnail.0);
         if image.is_empty() {
             return content(context, &request, id, &info).map(Reply::raw);
         }

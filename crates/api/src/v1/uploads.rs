@@ -177,9 +177,7 @@ impl Uploader<'_> {
                 Ok(reserve().await?.at)
             }
             // Release 0.2.0 answered 413 here. After 503, clients would send the file again and again.
-            Err(ApiError::Operation { error: OperationError::UpgradeUnfinished, .. })
-                if begun.info.bytes > SMALL_FILE_BYTES_MAX =>
-            {
+            Err(error) if error.is_upgrade_unfinished() && begun.info.bytes > SMALL_FILE_BYTES_MAX => {
                 Err(ApiError::FileNeedsUpgrade)
             }
             written => Ok(written?.at),

@@ -10,14 +10,15 @@ pub mod single_sign_on;
 mod visitors;
 
 use crate::call::{Context, Route};
-use crate::error::{ApiError, Failure};
-use lockstep_protocol::operation::{OperationError, ReadSignIn, SignInState};
+use crate::error::ApiError;
+use crate::service::operator;
+use lockstep_protocol::operation::{By, ReadSignIn, SignInState};
 
 /// Reads with the gateway's own rights. Cluster version 9 has only passwords.
 pub(super) async fn state(context: &Context<'_>, read: ReadSignIn) -> Result<SignInState, ApiError> {
-    match context.api.service.read_as_operator(read).await {
-        Err(Failure::Operation(OperationError::UpgradeUnfinished)) => Ok(SignInState::default()),
-        read => Ok(*read?),
+    match context.api.service.fetch_if_supported(By { caller: operator::caller(), read }).await? {
+        Some(reading) => Ok(*reading.answer()?),
+        None => Ok(SignInState::default()),
     }
 }
 
