@@ -3,7 +3,7 @@
 //! The codec is actix-http's. It compares a frame with its limit only after it has buffered the whole frame. So this
 //! file checks the announced length first. It also joins fragments, and counts outgoing bytes instead of messages.
 //!
-//! Not here: what the messages mean (`socket.rs`, `slack/socket.rs`).
+//! Not here: what the messages mean (`v1/socket.rs`, and the sockets of `lockstep_slack`).
 
 use crate::error::ApiError;
 use crate::guards::memory::{Budget, Claim};

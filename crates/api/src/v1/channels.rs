@@ -4,7 +4,7 @@ use super::paging::Place;
 use crate::call::bodies::{malformed, present};
 use crate::call::values::{Cursor, Limit};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::Code;
+use crate::error::{ApiError, Code};
 use crate::json::channels::ChannelJson;
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
@@ -178,29 +178,39 @@ impl Call for Change {
     type Answer<'a> = ChangedChannel<'a>;
 
     async fn handle(self, context: &Context<'_>, patch: ChannelPatch) -> Answered<Self> {
-        let ChannelPatch { title, topic, purpose, archived, name } = patch;
-        let channel = || self.channel.clone();
-        let change = |change: ChannelChange| context.write(ChangeChannel { channel: channel(), change: change.into() });
-        let set = |attribute: ChannelAttribute| {
-            context.write(SetChannelAttribute { channel: channel(), attribute: attribute.into() })
-        };
-        match (title, topic, purpose, archived, name) {
-            (Some(title), None, None, None, None) => {
-                change(ChannelChange::Title(names::line("title", title.as_deref(), Label::new)?)).await?
-            }
-            (None, Some(topic), None, None, None) => {
-                change(ChannelChange::Topic(names::line("topic", topic.as_deref(), Topic::new)?)).await?
-            }
-            (None, None, Some(purpose), None, None) => {
-                set(ChannelAttribute::Purpose(names::line("purpose", purpose.as_deref(), Purpose::new)?)).await?
-            }
-            (None, None, None, Some(is_archived), None) => change(ChannelChange::Archived(is_archived)).await?,
-            (None, None, None, None, Some(name)) => {
-                set(ChannelAttribute::Name(Some(new_name(&self.channel, &name)?))).await?
-            }
-            _ => return Err(malformed::<ChannelPatch>("one field at a time")),
+        let channel = self.channel.clone();
+        match patch.edit(&channel)? {
+            Edit::Change(change) => context.write(ChangeChannel { channel, change: change.into() }).await?,
+            Edit::Attribute(set) => context.write(SetChannelAttribute { channel, attribute: set.into() }).await?,
         };
         Reply::of(&ChangedChannel { channel: self.channel.as_str() })
+    }
+}
+
+/// The one thing that a patch changes. Each kind has its own operation.
+enum Edit {
+    Change(ChannelChange),
+    Attribute(ChannelAttribute),
+}
+
+impl ChannelPatch {
+    fn edit(self, channel: &ChannelName) -> Result<Edit, ApiError> {
+        Ok(match (self.title, self.topic, self.purpose, self.archived, self.name) {
+            (Some(title), None, None, None, None) => {
+                Edit::Change(ChannelChange::Title(names::line("title", title.as_deref(), Label::new)?))
+            }
+            (None, Some(topic), None, None, None) => {
+                Edit::Change(ChannelChange::Topic(names::line("topic", topic.as_deref(), Topic::new)?))
+            }
+            (None, None, Some(purpose), None, None) => {
+                Edit::Attribute(ChannelAttribute::Purpose(names::line("purpose", purpose.as_deref(), Purpose::new)?))
+            }
+            (None, None, None, Some(is_archived), None) => Edit::Change(ChannelChange::Archived(is_archived)),
+            (None, None, None, None, Some(name)) => {
+                Edit::Attribute(ChannelAttribute::Name(Some(new_name(channel, &name)?)))
+            }
+            _ => return Err(malformed::<Self>("one field at a time")),
+        })
     }
 }
 

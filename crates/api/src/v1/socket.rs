@@ -107,16 +107,8 @@ impl Call for Open {
             Some(true) | None => News::Events(self.filter.follow(context, None, &budget).await?.into()),
         };
         let (response, writer, reader) = websocket::accept(&request, body, context.api.limits.body_bytes_max, &budget)?;
-        let client = Rc::new(Client::new(context, caller, caller::sender(context.api, &request), budget));
-        let socket = Socket {
-            client,
-            writer,
-            news,
-            in_flight: FuturesUnordered::new(),
-            ready: VecDeque::new(),
-            request_bytes: 0,
-        };
-        context.api.spawn_for(caller::holder(context.api, &request), socket.serve(reader));
+        let client = Client::new(context, caller, caller::sender(context.api, &request), budget);
+        context.api.spawn_for(caller::holder(context.api, &request), Socket::new(client, writer, news).serve(reader));
         Ok(Reply::raw(response))
     }
 }
@@ -162,6 +154,17 @@ async fn last_item(api: Api, caller: Caller<'static>) -> StreamItem {
 }
 
 impl Socket {
+    fn new(client: Client, writer: Writer, news: News) -> Self {
+        Self {
+            client: Rc::new(client),
+            writer,
+            news,
+            in_flight: FuturesUnordered::new(),
+            ready: VecDeque::new(),
+            request_bytes: 0,
+        }
+    }
+
     async fn serve(mut self, reader: Reader) {
         let code = self.serve_until_closed(reader).await.unwrap_or_default();
         self.writer.close(code).await;
