@@ -17,7 +17,7 @@ use tokio::time::sleep;
 
 const HEARTBEAT: Duration = Duration::from_secs(1);
 /// Another gateway takes over after it has listened for this time without a heartbeat.
-const PATIENCE: Duration = Duration::from_secs(8);
+const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(8);
 /// How often a gateway asks whether a job has begun.
 const POLL: Duration = Duration::from_secs(2);
 const READ_RETRY: Duration = Duration::from_millis(500);
@@ -80,7 +80,7 @@ async fn acquire<'a>(
     }
     let (current, is_restart) = (known.and_then(|known| known.lease), std::mem::take(is_first));
     if let Some(current) = current.as_ref().filter(|current| !(is_restart && current.holder == *gateway))
-        && !api.signals.falls_silent(job, current.number, PATIENCE).await
+        && !api.signals.falls_silent(job, current.number, HEARTBEAT_TIMEOUT).await
     {
         return Ok(None);
     }

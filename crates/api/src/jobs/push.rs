@@ -1,6 +1,6 @@
 //! The push job: tells each device of the newest new item in each conversation.
 
-use super::alerts::{self, Delivered, Medium, Span, Turn};
+use super::alerts::{self, Delivered, Medium, ReceiverTask, Span};
 use super::lease::Lease;
 use super::quiet::is_quiet;
 use crate::guards::places::Places;
@@ -90,8 +90,8 @@ fn words(Missed { channel, title, .. }: &Missed, item: &Excerpt, team: &Team) ->
 
 impl Push<'_> {
     /// The news of a device that may get pushes now.
-    async fn news(&self, turn: &Turn<'_>, span: &Span) -> Option<(Device, Box<News>)> {
-        let mut news = turn.news(span).await.filter(|news| !news.missed.is_empty())?;
+    async fn news(&self, task: &ReceiverTask<'_>, span: &Span) -> Option<(Device, Box<News>)> {
+        let mut news = task.news(span).await.filter(|news| !news.missed.is_empty())?;
         let (device, token) = news.device.take()?;
         let has_ended = token.is_some_and(|token| self.lease.api.service.tokens.has_ended(&token));
         (!has_ended && !is_quiet(&news.profile.attributes, now())).then_some((device, news))
@@ -118,22 +118,22 @@ impl Medium for Push<'_> {
         Duration::ZERO
     }
 
-    async fn deliver(&self, turn: &Turn<'_>, span: &mut Span) -> Result<Delivered, Fault> {
-        let Some((device, mut news)) = self.news(turn, span).await else { return Ok(Delivered::Nothing) };
+    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault> {
+        let Some((device, mut news)) = self.news(task, span).await else { return Ok(Delivered::Nothing) };
         let (mut read_at, host) = (Instant::now(), host_of(&device.subscribed));
         let origin = Url::parse(device.subscribed.endpoint.as_str()).ok().map(|url| url.origin());
         let _place = self.services.take(origin, 1).await;
         while !news.missed.is_empty() {
             span.channels = news.missed.iter().map(|missed| missed.channel.clone()).collect();
             if read_at.elapsed() > FRESH_FOR {
-                let Some((_, fresh)) = self.news(turn, span).await else { break };
+                let Some((_, fresh)) = self.news(task, span).await else { break };
                 (news, read_at) = (fresh, Instant::now());
             }
             let Some(missed) = news.missed.pop() else { break };
             match self.send(&device, &missed, &news.team).await {
                 Ok(()) => self.lease.record_success(&host),
                 Err(fault) if fault.next == Next::Forget => {
-                    let remove = RemoveDevice { user: turn.receiver.user.clone(), id: device.id };
+                    let remove = RemoveDevice { user: task.receiver.user.clone(), id: device.id };
                     let _ = self.lease.api.service.write_as_operator(remove).await; // The next push tries again.
                     break;
                 }

@@ -4,9 +4,9 @@
 //! (`lockstep_actors::gateway`).
 
 pub mod audit;
+mod batcher;
 mod caller;
 mod echoes;
-mod gathering;
 pub mod operator;
 mod pace;
 pub mod pages;
@@ -47,7 +47,7 @@ pub struct ClientService {
     pub(crate) tokens: Tokens,
     pub(crate) positions: Positions,
     echoes: Echoes,
-    pub(crate) gathering: gathering::Gathering,
+    pub(crate) batcher: batcher::Batcher,
     recent: recent::RecentReport,
 }
 
@@ -69,7 +69,7 @@ impl ClientService {
             tokens: Tokens::new(sessions),
             positions: Positions::default(),
             echoes: Echoes::default(),
-            gathering: Default::default(),
+            batcher: Default::default(),
             recent: Default::default(),
         }
     }

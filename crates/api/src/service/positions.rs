@@ -63,7 +63,7 @@ impl ClientService {
     /// Stores a read position now, or queues it for the next write. A queued position is refused only for its
     /// caller, not for its channel. Needs an actix thread.
     pub async fn mark_read(&self, reader: Reader, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {
-        self.gathering.join(&reader.0).await;
+        self.batcher.wait(&reader.0).await;
         match self.positions.queued(&reader) {
             Some(QUEUED_MAX..) => return Err(Failure::Operation(OperationError::Overloaded)),
             // The caller's token may have been revoked since the last write.
@@ -86,7 +86,7 @@ impl ClientService {
                 sleep(PAUSE).await;
             }
             while let Some(waiting) = service.positions.take(&reader) {
-                service.gathering.join(&reader.0).await;
+                service.batcher.wait(&reader.0).await;
                 // The browser has a copy of a position that fails.
                 let store = |(channel, id)| service.store_position(&reader, channel, id).map(drop);
                 stream::iter(waiting).for_each_concurrent(WRITES_AT_ONCE, store).await;

@@ -184,7 +184,7 @@ impl ClientService {
         if is_noted || known.kind == TokenKind::Link {
             return;
         }
-        self.gathering.join(&known.user).await;
+        self.batcher.wait(&known.user).await;
         if let Ok(owner) = names::scoped_key(known.user.clone(), None) {
             // After a failure, the gateway checks again soon.
             let _ = self.write(owner, Proof::Token(token), RecordTokenUse { token: token.into() }).await;

@@ -1,8 +1,8 @@
-//! The signals of apps: requests to a socket at any gateway, the steps of the ledger, and notices for one person.
+//! The signals of apps: requests to a socket at any gateway, changes of the records of seals, and notices for a person.
 //!
 //! Unlike presence, they are sent at once, and none replaces another.
 
-use super::ledger::{Ledger, Serial, Step, Surface, Verdict};
+use super::seal_records::{SealRecords, Serial, Step, Surface, Verdict};
 use super::{ClientId, Notice, Signal, Signals, State};
 use crate::error::{ApiError, Failure};
 use lockstep_actors::gateway::GatewayHandle;
@@ -83,7 +83,7 @@ pub(super) enum AppSignal {
 
 #[derive(Default)]
 pub(super) struct Apps {
-    ledger: Ledger,
+    seal_records: SealRecords,
     /// The sockets at all gateways, with their last announcement.
     sockets: BTreeMap<Serial, (UserName, Instant)>,
     own_sockets: BTreeMap<Serial, mpsc::Sender<(u64, SocketRequest)>>,
@@ -131,7 +131,7 @@ impl State {
             }
             AppSignal::Reply { call, reply } => answer(&mut apps.replies, call, reply),
             AppSignal::Step { call, step, shown } => {
-                let verdict = apps.ledger.apply(step);
+                let verdict = apps.seal_records.apply(step);
                 if let Some(Shown { user, client, json }) = shown.filter(|_| verdict == Verdict::Done) {
                     clients.tell(&Notice::OfApp { user, client, json: json.into() });
                 }
@@ -179,7 +179,7 @@ impl Signals {
     /// The newest open surface that fits.
     pub async fn surface(&self, fits: impl Fn(&Surface) -> bool) -> Result<Option<Surface>, ApiError> {
         self.agree(Step::CatchUp, None).await?;
-        Ok(self.state().apps.ledger.open_surfaces().find(|surface| fits(surface)).cloned())
+        Ok(self.state().apps.seal_records.open_surfaces().find(|surface| fits(surface)).cloned())
     }
 
     pub fn apps_changed(&self) {
@@ -194,12 +194,12 @@ impl Signals {
     }
 
     /// `None` if no reply comes in time. The socket may have got the request.
-    pub async fn ask_socket(&self, socket: Serial, request: SocketRequest, patience: Duration) -> Option<SocketReply> {
+    pub async fn ask_socket(&self, socket: Serial, request: SocketRequest, wait_max: Duration) -> Option<SocketReply> {
         let (call, (tell, reply)) = (fastrand::u64(..), oneshot::channel());
         self.state().apps.replies.insert(call, tell);
         let is_own = self.state().apps.own_sockets.contains_key(&socket);
         self.pass(is_own, AppSignal::Request { socket, call, request });
-        timeout(patience, reply).await.ok()?.ok()
+        timeout(wait_max, reply).await.ok()?.ok()
     }
 
     /// Makes a socket of this gateway known to all gateways.

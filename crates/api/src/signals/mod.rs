@@ -5,11 +5,11 @@
 
 mod apps;
 mod clients;
-mod ledger;
+mod seal_records;
 
 pub use apps::{Repeat, Shown, SocketLine, SocketReply, SocketRequest};
 pub use clients::{ClientId, Interest, Notice};
-pub use ledger::{Serial, Step, Surface, Verdict};
+pub use seal_records::{Serial, Step, Surface, Verdict};
 
 use clients::Clients;
 use lockstep_actors::gateway::{GatewayHandle, SIGNAL_WAIT, SignalCursor};
@@ -158,8 +158,8 @@ impl Signals {
         self.state().heartbeats.get(&job).map(|(lease, _)| *lease)
     }
 
-    /// Returns true after listening for `patience` without a heartbeat of this lease, or false after one of a later lease.
-    pub async fn falls_silent(&self, job: JobName, lease: Timestamp, patience: Duration) -> bool {
+    /// Returns true after `wait_max` without a heartbeat of this lease, or false after a heartbeat of a later lease.
+    pub async fn falls_silent(&self, job: JobName, lease: Timestamp, wait_max: Duration) -> bool {
         let mut heard_at = self.state().listened;
         loop {
             sleep(RETRY).await;
@@ -169,7 +169,7 @@ impl Signals {
                 Some((heard, at)) if *heard == lease => heard_at = heard_at.max(*at),
                 Some(_) | None => {}
             }
-            if state.listened - heard_at >= patience {
+            if state.listened - heard_at >= wait_max {
                 return true;
             }
         }

@@ -91,7 +91,7 @@ impl Call for SetClient {
     async fn handle(self, context: &Context<'_>, state: ClientState) -> Answered<Self> {
         let (interest, signals) = (state.interest()?, &context.api.signals);
         context.caller.require_proof()?;
-        context.api.service.gathering.join(&context.me()?).await;
+        context.api.service.batcher.wait(&context.me()?).await;
         context.check_writer(None).await?;
         signals.update(&context.me()?, self.client, &interest);
         Reply::of(&Presence {
@@ -116,7 +116,7 @@ impl Call for Type {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.caller.require_proof()?;
-        context.api.service.gathering.join(&context.me()?).await;
+        context.api.service.batcher.wait(&context.me()?).await;
         let key = context.check_writer(Some(self.channel)).await?;
         context.api.signals.types(context.me()?, key.clone(), self.thread);
         Reply::of(&Typing { channel: key.to_string() })

@@ -6,7 +6,7 @@
 //!
 //! An event stream, a web socket or a download is one long answer. Each part that is sent counts as activity.
 
-use super::paced::Pace;
+use super::pipelining::PipelineGate;
 use actix_http::Request;
 use actix_http::body::{BodySize, MessageBody};
 use bytes::Bytes;
@@ -65,7 +65,7 @@ pub(super) struct Connection {
     is_streaming: Cell<bool>,
     is_trusted: Cell<bool>,
     shed: Notify,
-    pub(super) pace: Rc<Pace>,
+    pub(super) gate: Rc<PipelineGate>,
 }
 
 tokio::task_local! {
@@ -77,7 +77,7 @@ impl Connection {
     pub(super) fn begins(open: &Rc<Open>, address: Option<IpAddr>) -> Rc<Self> {
         open.count.set(open.count.get() + 1);
         *open.addresses.borrow_mut().entry(address).or_default() += 1;
-        let (activity, has_request_in_progress, has_streamed, is_streaming, is_trusted, shed, pace) =
+        let (activity, has_request_in_progress, has_streamed, is_streaming, is_trusted, shed, gate) =
             Default::default();
         let number = open.last_number.replace(open.last_number.get() + 1);
         let connection = Rc::new(Self {
@@ -90,7 +90,7 @@ impl Connection {
             is_streaming,
             is_trusted,
             shed,
-            pace,
+            gate,
         });
         open.all.borrow_mut().insert(number, Rc::downgrade(&connection));
         connection
@@ -152,7 +152,7 @@ impl Drop for Connection {
 
 /// Lets this task's connection read on, behind the head of this request.
 pub(super) fn begin_request(request: &mut Request) {
-    CONNECTION.with(|connection| connection.pace.begin(request));
+    CONNECTION.with(|connection| connection.gate.begin(request));
 }
 
 /// A guard for a request in progress. While it exists, the connection is not silent, and a graceful stop waits. The

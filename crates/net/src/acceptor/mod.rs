@@ -10,7 +10,7 @@
 //! Not here: the answers (`api`, `peer/server.rs`, `metrics/server.rs`).
 
 mod connection;
-mod paced;
+mod pipelining;
 pub mod tls;
 
 pub use connection::{Serving, count_activity, keep_alive, trust};
@@ -23,7 +23,7 @@ use actix_rt::net::{TcpListener, TcpStream};
 use actix_service::{IntoServiceFactory, Service, ServiceFactory, apply_fn_factory, map_config};
 use actix_web::dev::{AppConfig, Extensions};
 use connection::{Connection, Open, begin_request};
-use paced::Paced;
+use pipelining::GatedStream;
 use std::cell::Cell;
 use std::convert::Infallible;
 use std::fmt::Debug;
@@ -163,7 +163,7 @@ where
     });
     let service = HttpService::build()
         .keep_alive(limits.idle_timeout)
-        .on_connect_ext(move |_: &Paced<Io>, data: &mut Extensions| connections.count(data))
+        .on_connect_ext(move |_: &GatedStream<Io>, data: &mut Extensions| connections.count(data))
         .client_request_timeout(limits.header_timeout)
         .client_disconnect_timeout(DISCONNECT_TIMEOUT)
         .h1(map_config(app, |()| AppConfig::default()));
@@ -179,7 +179,7 @@ struct Acceptor<S> {
     tls: Option<Arc<Tls>>,
 }
 
-impl<S: Service<(Paced<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
+impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
     async fn serve(
         &self,
         listener: TcpListener,
@@ -257,15 +257,15 @@ impl<S: Service<(Paced<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
         if poll_fn(|context| self.service.poll_ready(context)).await.is_err() {
             return;
         }
-        let (service, tls, patience) = (self.service.clone(), self.tls.clone(), self.limits.header_timeout);
-        let pace = connection.pace.clone();
+        let (service, tls, timeout) = (self.service.clone(), self.tls.clone(), self.limits.header_timeout);
+        let gate = connection.gate.clone();
         let serve_connection = async move {
             let _ = stream.set_nodelay(true); // A client that has gone is noticed by the first read.
             let io = match tls {
-                Some(tls) => tls.accept(stream, patience).await.ok()?,
+                Some(tls) => tls.accept(stream, timeout).await.ok()?,
                 None => Either::Left(stream),
             };
-            Some(service.call((Paced::new(io, pace), address)).await)
+            Some(service.call((GatedStream::new(io, gate), address)).await)
         };
         connection.spawn(serve_connection, self.limits.silence_max);
     }

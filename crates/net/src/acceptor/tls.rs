@@ -88,8 +88,8 @@ impl Tls {
         self.current()?.end
     }
 
-    /// Performs the TLS handshake within `patience`. Plain HTTP passes if `plain` allows it, and else gets a 400.
-    pub(super) async fn accept(&self, mut stream: TcpStream, patience: Duration) -> io::Result<Io> {
+    /// Performs the TLS handshake within `timeout`. Plain HTTP passes if `plain` allows it, and else gets a 400.
+    pub(super) async fn accept(&self, mut stream: TcpStream, timeout: Duration) -> io::Result<Io> {
         let agreed = async {
             let mut first = [0];
             if stream.peek(&mut first).await? == 1 && first[0] != HANDSHAKE {
@@ -106,7 +106,7 @@ impl Tls {
             }
             Ok(Either::Right(Box::new(TlsAcceptor::from(self.config().await?).accept(stream).await?)))
         };
-        tokio::time::timeout(patience, agreed).await.unwrap_or_else(|_| Err(ErrorKind::TimedOut.into()))
+        tokio::time::timeout(timeout, agreed).await.unwrap_or_else(|_| Err(ErrorKind::TimedOut.into()))
     }
 }
 

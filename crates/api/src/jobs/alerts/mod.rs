@@ -1,17 +1,17 @@
 //! Follows the events, and gives each receiver whom they may concern a task. Pushes and mails share this.
 
-mod circles;
+mod groups;
 mod receiver;
 mod span;
 
-pub(super) use receiver::{Delivered, Medium, Turn};
+pub(super) use receiver::{Delivered, Medium, ReceiverTask};
 pub(super) use span::Span;
 
 use super::lease::{Lease, Lost};
 use super::retries::RETRIED_FOR;
-use circles::{Circles, Cursor};
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
+use groups::{Cursor, RecipientGroups};
 use lockstep_protocol::feed::{Consumer, Feed};
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{
@@ -38,7 +38,7 @@ const IDLE_SAVE_ENTRIES: u64 = 2_000;
 struct Alerts<'a, M> {
     lease: &'a Lease<'a>,
     medium: &'a M,
-    circles: RefCell<Circles>,
+    groups: RefCell<RecipientGroups>,
     backlogs: RefCell<BTreeMap<Receiver, Rc<Backlog>>>,
     started: mpsc::UnboundedSender<(Receiver, Rc<Backlog>)>,
     /// The entry up to which the events were read.
@@ -49,11 +49,11 @@ struct Alerts<'a, M> {
 pub(super) async fn run(lease: &Lease<'_>, medium: &impl Medium) {
     let (started, mut new) = mpsc::unbounded_channel();
     let position = lease.found.position.as_ref().and_then(|text| text.as_str().parse().ok());
-    let circles = Circles::at(Cursor { position, through: lease.found.through }).into();
-    let alerts = Alerts { lease, medium, circles, backlogs: RefCell::default(), started, entry: Cell::default() };
+    let groups = RecipientGroups::at(Cursor { position, through: lease.found.through }).into();
+    let alerts = Alerts { lease, medium, groups, backlogs: RefCell::default(), started, entry: Cell::default() };
     let (stored, reads) = (alerts.load().await, Reads::default());
     let serve = async |(receiver, backlog): (Receiver, Rc<Backlog>)| {
-        Turn { lease, receiver: &receiver, backlog: &backlog, reads: &reads }.serve(medium).await;
+        ReceiverTask { lease, receiver: &receiver, backlog: &backlog, reads: &reads }.serve(medium).await;
         alerts.backlogs.borrow_mut().remove(&receiver);
     };
     let receivers = async {
@@ -101,11 +101,11 @@ impl<M: Medium> Alerts<'_, M> {
     async fn follow(&self) -> Result<(), Lost> {
         loop {
             let mut is_busy = false;
-            if !self.circles.borrow().has_unlisted() {
+            if !self.groups.borrow().has_unlisted() {
                 is_busy = self.read_events().await?;
             }
             self.list_receivers().await;
-            if !is_busy && self.circles.borrow().is_empty() {
+            if !is_busy && self.groups.borrow().is_empty() {
                 sleep(M::FEED_PAUSE).await;
             }
         }
@@ -113,14 +113,14 @@ impl<M: Medium> Alerts<'_, M> {
 
     /// Returns whether more events are probably waiting.
     async fn read_events(&self) -> Result<bool, Lost> {
-        let (gateway, after) = (&self.lease.api.gateway, self.circles.borrow().cursor().position);
-        let wait = if self.circles.borrow().is_empty() { FEED_WAIT } else { Duration::ZERO };
+        let (gateway, after) = (&self.lease.api.gateway, self.groups.borrow().cursor().position);
+        let wait = if self.groups.borrow().is_empty() { FEED_WAIT } else { Duration::ZERO };
         let feed =
             if after.is_some() { gateway.feed(Consumer::Client(None), after, wait).await } else { Some(Feed::Reset) };
         match feed {
             Some(Feed::Page(page)) => {
                 self.entry.set(page.through.index);
-                self.circles.borrow_mut().add_page(&page);
+                self.groups.borrow_mut().add_page(&page);
                 return Ok(page.events.len() >= BUSY_PAGE_EVENTS);
             }
             Some(Feed::Reset) => self.start_from_inboxes().await?,
@@ -138,21 +138,21 @@ impl<M: Medium> Alerts<'_, M> {
         // The timestamp of this write is later than those of all events before `end`.
         let until = self.lease.save(Saved { progress: self.progress(), receivers: Vec::new() }).await?;
         let oldest = until.0.saturating_sub(RETRIED_FOR.as_secs() * 1_000_000);
-        let mut circles = self.circles.borrow_mut();
-        let since = Timestamp(oldest.max(circles.cursor().through.0));
-        circles.add(Circle::Everybody, Span::of_all(since, until), None);
-        circles.move_to(Cursor { position: Some(end.through), through: until });
+        let mut groups = self.groups.borrow_mut();
+        let since = Timestamp(oldest.max(groups.cursor().through.0));
+        groups.add(Circle::Everybody, Span::of_all(since, until), None);
+        groups.move_to(Cursor { position: Some(end.through), through: until });
         Ok(())
     }
 
-    /// Lists the next page of some circles.
+    /// Lists the next page of some groups.
     async fn list_receivers(&self) {
-        let circles = self.circles.borrow_mut().next_round();
-        if !circles.is_empty() {
-            let read = ReadAudience { job: self.lease.job, circles: circles.clone() };
+        let groups = self.groups.borrow_mut().next_round();
+        if !groups.is_empty() {
+            let read = ReadAudience { job: self.lease.job, circles: groups.clone() };
             let audiences = self.lease.read(read, self.entry.get()).await;
-            for ((circle, _), audience) in circles.iter().zip(audiences) {
-                let Some((span, author)) = self.circles.borrow_mut().advance(circle, audience.next) else { continue };
+            for ((group, _), audience) in groups.iter().zip(audiences) {
+                let Some((span, author)) = self.groups.borrow_mut().advance(group, audience.next) else { continue };
                 for receiver in audience.receivers.iter().filter(|one| Some(&one.user) != author.as_ref()) {
                     self.backlog(receiver).add(span.clone(), self.medium.delay(receiver));
                 }
@@ -162,7 +162,7 @@ impl<M: Medium> Alerts<'_, M> {
 
     fn progress(&self) -> Progress {
         let (Cursor { position, through }, (retrying, trouble)) =
-            (self.circles.borrow().finished(), self.lease.report());
+            (self.groups.borrow().finished(), self.lease.report());
         Progress { position: position.and_then(|at| Label::new(&at.to_string()).ok()), through, retrying, trouble }
     }
 

@@ -30,7 +30,7 @@ pub(in crate::jobs) trait Medium {
     fn interval(&self) -> Duration;
 
     /// Delivers the new items of `span`. It leaves in `span` the part that is not delivered.
-    async fn deliver(&self, turn: &Turn<'_>, span: &mut Span) -> Result<Delivered, Fault>;
+    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault>;
 }
 
 pub(in crate::jobs) enum Delivered {
@@ -86,23 +86,23 @@ impl Backlog {
     }
 }
 
-/// The reads of news that may be under way. So neither a large circle nor one user's devices delay other receivers.
+/// The reads of news that may be under way. So neither a large group nor one user's devices delay other receivers.
 #[derive(Default)]
 pub(super) struct Reads {
     bulk: Places<(), 2>,
-    /// Apart for large circles, so that their queue does not hold up the user's other devices.
+    /// Apart for large groups, so that their queue does not hold up the user's other devices.
     users: Places<(UserName, bool), 1>,
 }
 
 /// A receiver, as its medium sees it.
-pub(in crate::jobs) struct Turn<'a> {
+pub(in crate::jobs) struct ReceiverTask<'a> {
     pub(in crate::jobs) lease: &'a Lease<'a>,
     pub(in crate::jobs) receiver: &'a Receiver,
     pub(super) backlog: &'a Backlog,
     pub(super) reads: &'a Reads,
 }
 
-impl Turn<'_> {
+impl ReceiverTask<'_> {
     /// Reads the items of a span that are new now. `None` if the receiver is gone.
     pub(in crate::jobs) async fn news(&self, span: &Span) -> Option<Box<News>> {
         let _own = self.reads.users.take((self.receiver.user.clone(), span.is_bulk), 1).await;

@@ -26,7 +26,7 @@ pub(in crate::jobs) struct Span {
     /// Empty for all conversations.
     pub(in crate::jobs) channels: BTreeSet<ChannelName>,
     pub(super) began_at: Instant,
-    /// Whether it comes only from large circles.
+    /// Whether it comes only from large groups.
     pub(super) is_bulk: bool,
 }
 

@@ -2,7 +2,7 @@
 
 use super::CONNECTIONS_MAX;
 use super::content::{self, Part};
-use crate::jobs::alerts::{Delivered, Medium, Span, Turn};
+use crate::jobs::alerts::{Delivered, Medium, ReceiverTask, Span};
 use crate::jobs::quiet::is_quiet;
 use crate::outgoing::MailOptions;
 use crate::parse::instants::now;
@@ -39,8 +39,8 @@ impl Medium for MissedMail<'_> {
         self.options.interval
     }
 
-    async fn deliver(&self, turn: &Turn<'_>, span: &mut Span) -> Result<Delivered, Fault> {
-        let Some(due) = turn.news(span).await.filter(|news| !news.missed.is_empty()) else {
+    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault> {
+        let Some(due) = task.news(span).await.filter(|news| !news.missed.is_empty()) else {
             return Ok(Delivered::Nothing);
         };
         if is_quiet(&due.profile.attributes, now()) {
@@ -48,12 +48,12 @@ impl Medium for MissedMail<'_> {
         }
         let _connection = self.connections.acquire().await;
         // The mail also takes the younger items. Otherwise they would wait for the whole interval.
-        turn.widen(span);
-        let Some(mail) = turn.news(span).await.and_then(|news| compose(turn.lease.api, &news)) else {
+        task.widen(span);
+        let Some(mail) = task.news(span).await.and_then(|news| compose(task.lease.api, &news)) else {
             return Ok(Delivered::Nothing);
         };
         self.options.mailer.send(mail).await?;
-        turn.lease.record_success(self.options.mailer.host());
+        task.lease.record_success(self.options.mailer.host());
         Ok(Delivered::Sent)
     }
 }

@@ -26,7 +26,7 @@ impl Call for GetCluster {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let service = &context.api.service;
         if self.recent == Some(true) {
-            service.gathering.join(&context.me()?).await;
+            service.batcher.wait(&context.me()?).await;
             service.may_see_cluster(context.caller).await?;
             return Reply::of(&ClusterJson::from(&*service.recent_cluster().await));
         }

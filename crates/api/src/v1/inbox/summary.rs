@@ -62,7 +62,7 @@ impl Call for GetSummary {
     type Answer<'a> = InboxSummary<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        context.api.service.gathering.join(&context.me()?).await;
+        context.api.service.batcher.wait(&context.me()?).await;
         let summary = context.read_own(ReadSummary { user: context.me()? }).await?;
         let levels = summary.levels.iter().map(|(channel, level)| (channel.as_str(), (*level).into())).collect();
         let items = summary.items.iter().map(NewItem::from).collect();

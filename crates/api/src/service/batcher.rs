@@ -34,10 +34,11 @@ impl Window {
 
 /// Clones share the state.
 #[derive(Clone, Default)]
-pub(crate) struct Gathering(Arc<Mutex<Window>>);
+pub(crate) struct Batcher(Arc<Mutex<Window>>);
 
-impl Gathering {
-    pub(crate) async fn join(&self, user: &UserName) {
+impl Batcher {
+    /// Waits until the call may leave.
+    pub(crate) async fn wait(&self, user: &UserName) {
         let leaves_at = self.0.lock().unwrap_or_else(PoisonError::into_inner).join(user, Instant::now());
         if let Some(leaves_at) = leaves_at {
             sleep_until(leaves_at).await;

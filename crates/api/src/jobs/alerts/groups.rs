@@ -1,6 +1,6 @@
-//! Turns events into the circles of users that they may concern, and lists each circle page by page.
+//! Turns events into the groups of users that they may concern, and lists each group page by page.
 //!
-//! All messages for one circle share a pass through it. So a flood in a large channel costs one pass at a time.
+//! All messages for one group share a pass through it. So a flood in a large channel costs one pass at a time.
 
 use super::span::Span;
 use lockstep_protocol::feed::{Change, FeedEvent, Page, Position, Subject};
@@ -16,7 +16,7 @@ pub(super) struct Cursor {
     pub(super) through: Timestamp,
 }
 
-/// One listing of a circle.
+/// One listing of a group.
 struct Pass {
     span: Span,
     /// The user who wrote all of its messages, and so needs no alert.
@@ -32,17 +32,17 @@ struct Passes {
     next: Option<Pass>,
 }
 
-pub(super) struct Circles {
+pub(super) struct RecipientGroups {
     /// The end of the events that were added.
     cursor: (u64, Cursor),
     passes: BTreeMap<Circle, Passes>,
-    /// Each circle of `passes` is in one of these queues, or in the current round.
+    /// Each group of `passes` is in one of these queues, or in the current round.
     unlisted: VecDeque<Circle>,
     continued: VecDeque<Circle>,
 }
 
-/// The circles of an event. The text may be that of a later edit, so an edited post may have called anybody.
-fn circles_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<Circle> {
+/// The groups of an event. The text may be that of a later edit, so an edited post may have called anybody.
+fn groups_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<Circle> {
     let Subject::Message(message, notes) = subject else { return Vec::new() };
     let (channel, text) = (|| message.channel.clone(), message.text.as_str());
     match event.change {
@@ -68,7 +68,7 @@ fn circles_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<Circle> {
     all.into_iter().flatten().collect()
 }
 
-impl Circles {
+impl RecipientGroups {
     pub(super) fn at(cursor: Cursor) -> Self {
         Self { cursor: (0, cursor), passes: BTreeMap::new(), unlisted: VecDeque::new(), continued: VecDeque::new() }
     }
@@ -87,7 +87,7 @@ impl Circles {
         self.passes.is_empty()
     }
 
-    /// Whether a circle waits for its first page. No events are read then, which bounds the memory.
+    /// Whether a group waits for its first page. No events are read then, which bounds the memory.
     pub(super) fn has_unlisted(&self) -> bool {
         !self.unlisted.is_empty()
     }
@@ -98,21 +98,21 @@ impl Circles {
 
     pub(super) fn add_page(&mut self, page: &Page) {
         for one in &page.events {
-            for circle in circles_of(one) {
+            for group in groups_of(one) {
                 let channel = one.event.change.channel();
-                let is_bulk = !channel.is_direct() && matches!(circle, Circle::Members(_) | Circle::Listeners(_));
-                self.add(circle, Span::of(channel, one.event.at, is_bulk), Some(&one.event.user));
+                let is_bulk = !channel.is_direct() && matches!(group, Circle::Members(_) | Circle::Listeners(_));
+                self.add(group, Span::of(channel, one.event.at, is_bulk), Some(&one.event.user));
             }
         }
         let through = page.events.last().map_or(self.cursor().through, |last| last.event.at);
         self.move_to(Cursor { position: Some(page.through), through });
     }
 
-    pub(super) fn add(&mut self, circle: Circle, span: Span, author: Option<&UserName>) {
-        if !self.passes.contains_key(&circle) {
-            self.unlisted.push_back(circle.clone());
+    pub(super) fn add(&mut self, group: Circle, span: Span, author: Option<&UserName>) {
+        if !self.passes.contains_key(&group) {
+            self.unlisted.push_back(group.clone());
         }
-        match &mut self.passes.entry(circle).or_default().next {
+        match &mut self.passes.entry(group).or_default().next {
             Some(pass) => {
                 pass.span.merge(span);
                 pass.author.take_if(|known| Some(&*known) != author);
@@ -121,29 +121,29 @@ impl Circles {
         }
     }
 
-    /// The circles for one read, each with its last listed user. Each needs an `advance` before the next round.
+    /// The groups for one read, each with its last listed user. Each needs an `advance` before the next round.
     pub(super) fn next_round(&mut self) -> Vec<(Circle, Option<UserName>)> {
-        // Long circles get a small part of a round, so that the round stays short.
-        let mut circles = Vec::from_iter(self.continued.drain(..self.continued.len().min(CIRCLES_MAX / 10)));
-        circles.extend(self.unlisted.drain(..self.unlisted.len().min(CIRCLES_MAX - circles.len())));
-        let begin = |circle: Circle| {
-            let Passes { running, next } = self.passes.get_mut(&circle)?;
+        // Long groups get a small part of a round, so that the round stays short.
+        let mut groups = Vec::from_iter(self.continued.drain(..self.continued.len().min(CIRCLES_MAX / 10)));
+        groups.extend(self.unlisted.drain(..self.unlisted.len().min(CIRCLES_MAX - groups.len())));
+        let begin = |group: Circle| {
+            let Passes { running, next } = self.passes.get_mut(&group)?;
             *running = running.take().or_else(|| Some((next.take()?, None)));
-            Some((circle, running.as_ref()?.1.clone()))
+            Some((group, running.as_ref()?.1.clone()))
         };
-        circles.into_iter().filter_map(begin).collect()
+        groups.into_iter().filter_map(begin).collect()
     }
 
     /// Notes that a page was listed, and returns the span and the author for its receivers.
-    pub(super) fn advance(&mut self, circle: &Circle, last: Option<UserName>) -> Option<(Span, Option<UserName>)> {
-        let passes = self.passes.get_mut(circle)?;
+    pub(super) fn advance(&mut self, group: &Circle, last: Option<UserName>) -> Option<(Span, Option<UserName>)> {
+        let passes = self.passes.get_mut(group)?;
         let (pass, _) = passes.running.take()?;
         let listed = (pass.span.clone(), pass.author.clone());
         passes.running = last.is_some().then_some((pass, last));
         if passes.running.is_some() || passes.next.is_some() {
-            self.continued.push_back(circle.clone());
+            self.continued.push_back(group.clone());
         } else {
-            self.passes.remove(circle);
+            self.passes.remove(group);
         }
         Some(listed)
     }
@@ -156,21 +156,21 @@ mod tests {
     #[test]
     fn a_flood_shares_one_pass_and_the_progress_waits_for_its_last_page() {
         let cursor = |at| Cursor { position: None, through: Timestamp(at) };
-        let (mut circles, all, last) = (Circles::at(cursor(0)), Circle::Everybody, Some(UserName::anonymous()));
-        let post = |circles: &mut Circles, at| {
-            circles.add(Circle::Everybody, Span::of_all(Timestamp(at), Timestamp(at)), None);
-            circles.move_to(cursor(at));
+        let (mut groups, all, last) = (RecipientGroups::at(cursor(0)), Circle::Everybody, Some(UserName::anonymous()));
+        let post = |groups: &mut RecipientGroups, at| {
+            groups.add(Circle::Everybody, Span::of_all(Timestamp(at), Timestamp(at)), None);
+            groups.move_to(cursor(at));
         };
-        let list = |circles: &mut Circles, next| {
-            let round = circles.next_round();
-            let (span, _) = circles.advance(&all, next).expect("a pass");
-            (round.len(), round[0].1.is_some(), span.since.0, span.until.0, circles.finished().through.0)
+        let list = |groups: &mut RecipientGroups, next| {
+            let round = groups.next_round();
+            let (span, _) = groups.advance(&all, next).expect("a pass");
+            (round.len(), round[0].1.is_some(), span.since.0, span.until.0, groups.finished().through.0)
         };
-        post(&mut circles, 1);
-        assert_eq!(list(&mut circles, last.clone()), (1, false, 1, 1, 0));
-        (2..=9).for_each(|at| post(&mut circles, at));
-        assert_eq!(list(&mut circles, None), (1, true, 1, 1, 1));
-        assert_eq!(list(&mut circles, None), (1, false, 2, 9, 9));
-        assert!(circles.is_empty());
+        post(&mut groups, 1);
+        assert_eq!(list(&mut groups, last.clone()), (1, false, 1, 1, 0));
+        (2..=9).for_each(|at| post(&mut groups, at));
+        assert_eq!(list(&mut groups, None), (1, true, 1, 1, 1));
+        assert_eq!(list(&mut groups, None), (1, false, 2, 9, 9));
+        assert!(groups.is_empty());
     }
 }

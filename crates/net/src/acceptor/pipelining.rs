@@ -131,13 +131,13 @@ impl Part {
 
 /// The state that a connection's stream shares with its requests.
 #[derive(Default)]
-pub(super) struct Pace {
+pub(super) struct PipelineGate {
     part: Cell<Part>,
     /// The task whose read was held back.
     held: Cell<Option<Waker>>,
 }
 
-impl Pace {
+impl PipelineGate {
     pub(super) fn begin(&self, request: &mut Request) {
         self.part.set(Part::behind_head(request));
         self.wake();
@@ -148,34 +148,34 @@ impl Pace {
     }
 }
 
-pub(super) struct Paced<T> {
+pub(super) struct GatedStream<T> {
     stream: T,
-    pace: Rc<Pace>,
+    gate: Rc<PipelineGate>,
     /// Read, and not passed on yet.
     early: Bytes,
     is_write_blocked: bool,
     chunks: Chunks,
 }
 
-impl<T> Paced<T> {
-    pub(super) fn new(stream: T, pace: Rc<Pace>) -> Self {
-        Self { stream, pace, early: Bytes::new(), is_write_blocked: false, chunks: Chunks::default() }
+impl<T> GatedStream<T> {
+    pub(super) fn new(stream: T, gate: Rc<PipelineGate>) -> Self {
+        Self { stream, gate, early: Bytes::new(), is_write_blocked: false, chunks: Chunks::default() }
     }
 
     fn note_write<R>(&mut self, result: Poll<R>) -> Poll<R> {
         if std::mem::replace(&mut self.is_write_blocked, result.is_pending()) && result.is_ready() {
-            self.pace.wake();
+            self.gate.wake();
         }
         result
     }
 }
 
-impl<T: AsyncRead + Unpin> AsyncRead for Paced<T> {
+impl<T: AsyncRead + Unpin> AsyncRead for GatedStream<T> {
     fn poll_read(self: Pin<&mut Self>, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let this = self.get_mut();
-        let mut part = this.pace.part.get();
+        let mut part = this.gate.part.get();
         if part == Part::Queued || (this.is_write_blocked && matches!(part, Part::Gap | Part::Head { .. })) {
-            this.pace.held.set(Some(context.waker().clone()));
+            this.gate.held.set(Some(context.waker().clone()));
             return Poll::Pending;
         }
         if this.chunks.lack > CHUNKS_LACK_MAX {
@@ -197,12 +197,12 @@ impl<T: AsyncRead + Unpin> AsyncRead for Paced<T> {
             buffer.put_slice(&this.early[..passed]);
             this.early.advance(passed);
         }
-        this.pace.part.set(part);
+        this.gate.part.set(part);
         Poll::Ready(Ok(()))
     }
 }
 
-impl<T: AsyncWrite + Unpin> AsyncWrite for Paced<T> {
+impl<T: AsyncWrite + Unpin> AsyncWrite for GatedStream<T> {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let written = Pin::new(&mut self.stream).poll_write(context, bytes);
         self.note_write(written)

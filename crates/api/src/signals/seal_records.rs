@@ -78,7 +78,7 @@ pub enum Verdict {
 }
 
 #[derive(Default)]
-pub(super) struct Ledger {
+pub(super) struct SealRecords {
     uses: BTreeMap<Serial, u8>,
     /// `None` marks a closed one.
     surfaces: BTreeMap<Serial, Option<Surface>>,
@@ -90,7 +90,7 @@ fn trim<T>(records: &mut BTreeMap<Serial, T>) {
     }
 }
 
-impl Ledger {
+impl SealRecords {
     pub(super) fn apply(&mut self, step: Step) -> Verdict {
         trim(&mut self.uses);
         trim(&mut self.surfaces);
