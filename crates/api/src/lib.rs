@@ -18,18 +18,20 @@
 //! | [`events`] | the feed, and its subscribers |
 //! | [`signals`] | presence and typing, which are never stored |
 //! | [`service`] | typed reads and writes |
-//! | [`guards`] | limits, origins, proxies, passwords and secrets |
+//! | [`auth`] | passwords, secrets, origins and proxies |
+//! | [`limits`] | all limits of clients |
 //! | [`json`] | the JSON that answers and events share |
 //! | [`parse`] | texts and bytes as values |
 //! | [`error`] | errors and their codes |
 
+pub mod auth;
 pub mod call;
 pub mod error;
 pub mod events;
-pub mod guards;
 pub mod http;
 pub mod jobs;
 pub mod json;
+pub mod limits;
 pub mod outgoing;
 pub mod parse;
 pub mod server;

@@ -1,7 +1,7 @@
 //! The state that calls and jobs share for pushes and mails: the settings, the keys, and the counts.
 
+use crate::auth::mail_keys::MailKeys;
 use crate::error::Failure;
-use crate::guards::mail_keys::MailKeys;
 use crate::service::ClientService;
 use lockstep_outgoing::http::{Client, Policy};
 use lockstep_outgoing::mail::Mailer;

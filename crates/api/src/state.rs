@@ -1,16 +1,16 @@
 //! The state that all requests of a client port share, and the options that it is built from.
 
+use crate::auth::origins::Origins;
+use crate::auth::passwords::Passwords;
+use crate::auth::proxies::Proxies;
+use crate::auth::seals::Seals;
+use crate::auth::tickets::Tickets;
 use crate::events::Events;
-use crate::guards::limits::ClientLimits;
-use crate::guards::memory::{Holder, Memory};
-use crate::guards::origins::Origins;
-use crate::guards::passwords::Passwords;
-use crate::guards::proxies::Proxies;
-use crate::guards::quotas::Quotas;
-use crate::guards::rates::Rates;
-use crate::guards::seals::Seals;
-use crate::guards::shares::{Share, Shares};
-use crate::guards::tickets::Tickets;
+use crate::limits::cpu::{CpuBudget, CpuShare};
+use crate::limits::memory::{Holder, Memory};
+use crate::limits::quotas::Quotas;
+use crate::limits::rate::RequestRate;
+use crate::limits::request::ClientLimits;
 use crate::outgoing::{Outgoing, OutgoingOptions};
 use crate::service::ClientService;
 use crate::service::tokens::SessionLimits;
@@ -40,9 +40,9 @@ pub struct ClientApi {
     pub origins: Origins,
     pub events: Events,
     pub passwords: Passwords,
-    pub rates: Rates,
+    pub rates: RequestRate,
     pub memory: Memory,
-    shares: Shares,
+    cpu: CpuBudget,
     pub proxies: Proxies,
     pub tickets: Tickets,
     pub seals: Seals,
@@ -85,8 +85,8 @@ impl ClientApi {
         // Event subscriptions leave a quarter of the connections to other requests, above all to health checks.
         let streams_max = (options.limits.connections_max / 4 * 3).max(1);
         let service = ClientService::new(gateway.clone(), options.sessions);
-        let rates = Rates::new(options.requests_per_second_max);
-        let service = if rates.is_raised() { service } else { service.paced() };
+        let rates = RequestRate::new(options.requests_per_second_max);
+        let service = if rates.is_raised() { service } else { service.with_read_throttle() };
         Self {
             limits: options.limits,
             stop_delay: options.stop_delay,
@@ -97,7 +97,7 @@ impl ClientApi {
             passwords: Passwords::default(),
             rates,
             memory: Memory::default(),
-            shares: Shares::default(),
+            cpu: CpuBudget::default(),
             tickets: Tickets::new(&options.secret),
             seals: Seals::new(&options.secret),
             signals: Signals::default(),
@@ -118,8 +118,8 @@ impl ClientApi {
     }
 
     /// `None` if clients have no limit on their rate. They then have none on their time either.
-    pub fn shares(&self) -> Option<&Shares> {
-        self.rates.is_on(self.service.is_closed()).then_some(&self.shares)
+    pub fn cpu(&self) -> Option<&CpuBudget> {
+        self.rates.is_on(self.service.is_closed()).then_some(&self.cpu)
     }
 
     /// Runs the task of a socket within its client's share of time. Needs an actix thread.
@@ -128,8 +128,8 @@ impl ClientApi {
         actix_rt::spawn(async move { share.run(pin!(task)).await });
     }
 
-    pub(crate) fn share_of(&self, holder: Holder) -> Share {
-        Share { shares: self.shares().cloned(), holder: holder.whole() }
+    pub(crate) fn share_of(&self, holder: Holder) -> CpuShare {
+        CpuShare { budget: self.cpu().cloned(), holder: holder.whole() }
     }
 
     /// Whether browsers reach this gateway with TLS, its own or a proxy's.

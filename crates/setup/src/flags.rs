@@ -4,7 +4,7 @@ use crate::folder::Folder;
 use crate::network::is_own;
 use clap::builder::TypedValueParser;
 use clap::{Args, ValueEnum};
-use lockstep_api::guards::origins::origin;
+use lockstep_api::auth::origins::origin;
 use lockstep_api::service::webhook_account::refuse_handle;
 use lockstep_console::typed_path;
 use lockstep_protocol::operation::{Invalid, UserName};

@@ -39,5 +39,5 @@ impl From<lockstep_api::error::Failure> for Failure {
 
 /// Bytes from the system's secure generator.
 pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], Failure> {
-    lockstep_api::guards::secrets::random().map_err(|error| Failure(error.to_string()))
+    lockstep_api::auth::secrets::random().map_err(|error| Failure(error.to_string()))
 }

@@ -5,7 +5,7 @@
 use super::target::Output;
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
-use lockstep_api::guards::{mail_keys, secrets};
+use lockstep_api::auth::{mail_keys, secrets};
 use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
     AccountAttribute, AccountKind, Action, AddUser, ChangeEmail, ChangeUser, EmailAddress, EmailChange, JobName, Label,

@@ -6,7 +6,7 @@ use super::target::Target;
 use crate::cli::common::terminal::{field, moment, print};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand, ValueEnum};
-use lockstep_api::guards::secrets;
+use lockstep_api::auth::secrets;
 use lockstep_api::v1::tokens::TokenList;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{CreateToken, Label, ReadTokens, RevokeToken, Scope, TokenKind};

@@ -9,7 +9,7 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
-use lockstep_api::guards::secrets::{self, TOKEN_PREFIX};
+use lockstep_api::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_api::service::operator as as_operator;
 use lockstep_console::output::complain;
 use lockstep_protocol::operation::{

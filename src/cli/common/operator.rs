@@ -7,7 +7,7 @@ use super::terminal::safe;
 use crate::settings::Settings;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle};
-use lockstep_api::guards::mail_keys::MailKeys;
+use lockstep_api::auth::mail_keys::MailKeys;
 use lockstep_api::service::ClientService;
 use lockstep_api::service::tokens::SessionLimits;
 use lockstep_console::output::complain;

@@ -4,9 +4,9 @@ use super::fake::{READ_RECEIPT, Server};
 use argon2::password_hash::SaltString;
 use argon2::{Argon2, PasswordHasher};
 use futures_util::StreamExt;
-use lockstep_api::guards::passwords::{Attempt, Passwords, Verdict};
-use lockstep_api::guards::secrets;
-use lockstep_api::guards::tries::{Guesser, Tries};
+use lockstep_api::auth::passwords::{Attempt, Passwords, Verdict};
+use lockstep_api::auth::secrets;
+use lockstep_api::limits::logins::{LoginKey, LoginThrottle};
 use lockstep_api::parse::instants::now;
 use lockstep_protocol::feed::{Feed, Page, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
@@ -147,54 +147,57 @@ async fn an_old_session_of_single_sign_on_creates_no_token_and_sets_no_address()
         .is_problem(403, "sign_in_needed");
 }
 
-fn guesser(user: &str, address: u32) -> Guesser {
-    Guesser { user: user.to_owned(), address: Some(IpAddr::from(Ipv4Addr::from_bits(address)).into()) }
+fn login(user: &str, address: u32) -> LoginKey {
+    LoginKey { user: user.to_owned(), address: Some(IpAddr::from(Ipv4Addr::from_bits(address)).into()) }
 }
 
 #[test]
 fn pauses_double_up_to_a_minute_and_end_with_a_right_password() {
-    let (mut tries, mut at, ada) = (Tries::default(), Instant::now(), guesser("ada", 1));
+    let (mut throttle, mut at, ada) = (LoginThrottle::default(), Instant::now(), login("ada", 1));
     let pauses = [(); 12].map(|()| {
-        let (begins, pause) = (tries.wrong(&ada, at), tries.pause(&ada, at));
-        assert_eq!((begins, tries.pause(&guesser("ada", 2), at)), (pause.as_secs() == 2, Duration::ZERO));
+        let (begins, pause) = (throttle.wrong(&ada, at), throttle.pause(&ada, at));
+        assert_eq!((begins, throttle.pause(&login("ada", 2), at)), (pause.as_secs() == 2, Duration::ZERO));
         at += pause;
         pause.as_secs()
     });
     assert_eq!(pauses, [0, 0, 0, 0, 0, 2, 4, 8, 16, 32, 60, 60]);
-    tries.right(&ada, at);
-    tries.wrong(&ada, at);
-    assert_eq!(tries.pause(&ada, at), Duration::ZERO);
+    throttle.right(&ada, at);
+    throttle.wrong(&ada, at);
+    assert_eq!(throttle.pause(&ada, at), Duration::ZERO);
 }
 
 #[test]
 fn the_count_of_an_address_drains_and_right_passwords_renew_no_pause() {
-    let (mut tries, begun, new) = (Tries::default(), Instant::now(), guesser("new", 1));
-    tries.right(&guesser("ada", 1), begun);
+    let (mut throttle, begun, new) = (LoginThrottle::default(), Instant::now(), login("new", 1));
+    throttle.right(&login("ada", 1), begun);
     for n in 0..101 {
-        tries.wrong(&guesser(&format!("user-{n}"), 1), begun);
+        throttle.wrong(&login(&format!("user-{n}"), 1), begun);
     }
-    assert_eq!([tries.pause(&new, begun), tries.pause(&guesser("ada", 1), begun)].map(|pause| pause.as_secs()), [2, 0]);
+    assert_eq!(
+        [throttle.pause(&new, begun), throttle.pause(&login("ada", 1), begun)].map(|pause| pause.as_secs()),
+        [2, 0]
+    );
     let later = begun + Duration::from_secs(2);
-    tries.right(&guesser("bob", 1), later);
-    assert_eq!(tries.pause(&new, later), Duration::ZERO);
+    throttle.right(&login("bob", 1), later);
+    assert_eq!(throttle.pause(&new, later), Duration::ZERO);
     for minute in 1..1_000 {
         let at = begun + Duration::from_secs(60 * minute);
-        tries.wrong(&guesser(&format!("typo-{minute}"), 1), at);
-        assert_eq!(tries.pause(&new, at), Duration::ZERO, "minute {minute}");
+        throttle.wrong(&login(&format!("typo-{minute}"), 1), at);
+        assert_eq!(throttle.pause(&new, at), Duration::ZERO, "minute {minute}");
     }
 }
 
 #[test]
 fn guesses_from_many_addresses_pause_a_user_only_at_unfamiliar_ones() {
-    let (mut tries, at) = (Tries::default(), Instant::now());
-    tries.right(&guesser("ada", 0), at);
+    let (mut throttle, at) = (LoginThrottle::default(), Instant::now());
+    throttle.right(&login("ada", 0), at);
     let tested = (1..1_000).take_while(|address| {
-        let is_free = tries.pause(&guesser("ada", *address), at).is_zero();
-        tries.wrong(&guesser("ada", *address), at);
+        let is_free = throttle.pause(&login("ada", *address), at).is_zero();
+        throttle.wrong(&login("ada", *address), at);
         is_free
     });
     assert_eq!(tested.count(), 201);
-    assert_eq!(tries.pause(&guesser("ada", 0), at), Duration::ZERO);
+    assert_eq!(throttle.pause(&login("ada", 0), at), Duration::ZERO);
 }
 
 fn attempt(typed: &str, stored: Option<Password>) -> Attempt {

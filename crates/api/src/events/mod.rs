@@ -13,16 +13,15 @@
 mod fanout;
 mod frame;
 mod scope;
-mod slots;
 mod subscription;
 
 pub use frame::{EventJson, Frame};
 pub use scope::{NAMED_MAX, Wanted};
-pub use slots::Slot;
 pub use subscription::{StreamItem, Subscription};
 
 use crate::error::ApiError;
-use crate::guards::memory::Budget;
+use crate::limits::memory::Budget;
+use crate::limits::slots::{Slot, Slots};
 use crate::parse::names;
 use crate::service::Caller;
 use crate::service::{BROKEN_PEER, ClientService};
@@ -34,7 +33,6 @@ use lockstep_protocol::operation::{
     Answer, OperationError, Proof, ReadAccess, ReadJoined, ReadMemberships, TypedRead, UserName,
 };
 use scope::{Joined, Scope};
-use slots::Slots;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -212,7 +210,7 @@ impl Shared {
     /// applies it.
     async fn ask<R: TypedRead>(&self, read: R, entry: Index) -> Result<(R::Answer, Index), ApiError> {
         let query = read.into();
-        let _turn = self.service.turns().take(&query).await;
+        let _permit = self.service.read_permits().take(&query).await;
         loop {
             match self.gateway.call(ClientCall::Read(query.clone())).await {
                 Answer::Read(found, receipt) if receipt.index >= entry => {

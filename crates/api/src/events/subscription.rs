@@ -4,7 +4,7 @@ use super::fanout::Topic;
 use super::scope::{Joined, Scope};
 use super::{State, StreamSlot};
 use crate::events::Frame;
-use crate::guards::memory::Claim;
+use crate::limits::memory::Claim;
 use crate::service::Caller;
 use crate::signals::{Listener, Notice};
 use futures_util::future::{BoxFuture, FutureExt, OptionFuture, Shared};

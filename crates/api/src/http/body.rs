@@ -3,8 +3,8 @@
 //! Not here: parsing the body (`posted.rs`).
 
 use crate::error::ApiError;
-use crate::guards::limits::ClientLimits;
 use crate::http::{caller, metered};
+use crate::limits::request::ClientLimits;
 use crate::parse::media_type::MediaType;
 use crate::parse::plain_bytes::{is_packed, unpacked};
 use crate::state::ClientApi;

@@ -4,12 +4,12 @@
 //! still valid: each call carries the token's hash. So every gateway refuses a revoked token at once. `may_see_cluster`
 //! has an exception.
 
+use crate::auth::proxies::subscriber;
+use crate::auth::secrets::{TOKEN_PREFIX, hash, without_slack_prefix};
 use crate::error::ApiError;
-use crate::guards::memory::{Budget, Holder};
-use crate::guards::proxies::subscriber;
-use crate::guards::rates::Sender;
-use crate::guards::secrets::{TOKEN_PREFIX, hash, without_slack_prefix};
 use crate::http::cookies;
+use crate::limits::memory::{Budget, Holder};
+use crate::limits::rate::Sender;
 use crate::parse::names;
 use crate::parse::names::{USER_HEADER, single};
 use crate::service::Caller;

@@ -4,8 +4,8 @@
 //! takes the gateway for a part of that website. The header `Host` still has the website's name, so the gateway refuses
 //! it. A closed cluster needs no such check, because the website has no token.
 
+use crate::auth::origins::{FETCH_SITE, public_name};
 use crate::error::ApiError;
-use crate::guards::origins::{FETCH_SITE, public_name};
 use crate::state::ClientApi;
 use actix_web::HttpRequest;
 use actix_web::http::header::{HOST, HeaderMap, ORIGIN, USER_AGENT};

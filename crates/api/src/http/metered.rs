@@ -1,9 +1,9 @@
-//! Counts the bodies of requests and answers in their client's budget (`guards/memory.rs`).
+//! Counts the bodies of requests and answers in their client's budget (`limits/memory.rs`).
 
 use crate::error::ApiError;
-use crate::guards::limits::announced_bytes;
-use crate::guards::memory::{Budget, Claim, FREE_BYTES};
 use crate::http::caller;
+use crate::limits::memory::{Budget, Claim, FREE_BYTES};
+use crate::limits::request::announced_bytes;
 use crate::state::ClientApi;
 use actix_web::body::{BodySize, BoxBody, MessageBody};
 use actix_web::error::PayloadError;

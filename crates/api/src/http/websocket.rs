@@ -6,8 +6,8 @@
 //! Not here: what the messages mean (`v1/socket.rs`, and the sockets of `lockstep_slack`).
 
 use crate::error::ApiError;
-use crate::guards::memory::{Budget, Claim};
 use crate::http::queue::{self, Closed};
+use crate::limits::memory::{Budget, Claim};
 use actix_codec::{Decoder, Encoder};
 use actix_http::ws::{self, CloseCode, Codec, Frame, Item, Message, ProtocolError};
 use actix_web::body::BodyStream;

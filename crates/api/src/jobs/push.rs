@@ -3,7 +3,7 @@
 use super::alerts::{self, Delivered, Medium, ReceiverTask, Span};
 use super::lease::Lease;
 use super::quiet::is_quiet;
-use crate::guards::places::Places;
+use crate::limits::semaphore::KeyedSemaphore;
 use crate::parse::instants::now;
 use lockstep_outgoing::push::{PAYLOAD_BYTES_MAX, Pusher, Subscription};
 use lockstep_outgoing::{Fault, Next};
@@ -23,14 +23,16 @@ struct Push<'a> {
     lease: &'a Lease<'a>,
     pusher: Pusher,
     /// By origin. Without the port, a dead port of a vendor's host would take the places of its real service.
-    services: Places<Option<Origin>, REQUESTS_PER_HOST_MAX>,
+    services: KeyedSemaphore<Option<Origin>, REQUESTS_PER_HOST_MAX>,
 }
 
 pub(super) async fn run(lease: &Lease<'_>) {
     let api = lease.api;
     loop {
         match api.outgoing.pusher(&api.service, &api.url).await {
-            Ok(pusher) => return alerts::run(lease, &Push { lease, pusher, services: Places::default() }).await,
+            Ok(pusher) => {
+                return alerts::run(lease, &Push { lease, pusher, services: KeyedSemaphore::default() }).await;
+            }
             Err(_) => tokio::time::sleep(FRESH_FOR).await,
         }
     }
@@ -122,7 +124,7 @@ impl Medium for Push<'_> {
         let Some((device, mut news)) = self.news(task, span).await else { return Ok(Delivered::Nothing) };
         let (mut read_at, host) = (Instant::now(), host_of(&device.subscribed));
         let origin = Url::parse(device.subscribed.endpoint.as_str()).ok().map(|url| url.origin());
-        let _place = self.services.take(origin, 1).await;
+        let _permit = self.services.take(origin, 1).await;
         while !news.missed.is_empty() {
             span.channels = news.missed.iter().map(|missed| missed.channel.clone()).collect();
             if read_at.elapsed() > FRESH_FOR {

@@ -10,9 +10,9 @@ use crate::call::route::{Erased, ForeignRequest, Handler};
 use crate::call::site::Match;
 use crate::call::{Context, Rights, Route, Site, Spec};
 use crate::error::ApiError;
-use crate::guards::limits::announced_bytes;
-use crate::guards::memory::Budget;
 use crate::http::{caller, hosts, metered};
+use crate::limits::memory::Budget;
+use crate::limits::request::announced_bytes;
 use crate::parse::names::{KEY_HEADER, single};
 use crate::service::Caller;
 use crate::state::ClientApi;
@@ -74,10 +74,10 @@ async fn in_share<T>(
     route: &Route,
     work: Pin<&mut impl Future<Output = T>>,
 ) -> T {
-    let Some(shares) = api.shares().filter(|_| is_counted(route.spec.path)) else { return work.await };
+    let Some(cpu) = api.cpu().filter(|_| is_counted(route.spec.path)) else { return work.await };
     let holder =
         || if is_public(route) { caller::address_holder(api, request) } else { caller::holder(api, request).whole() };
-    shares.run(holder, caller::confirm_token(api, request), work).await
+    cpu.run(holder, caller::confirm_token(api, request), work).await
 }
 
 fn own_body_limit(route: &Route) -> Option<usize> {

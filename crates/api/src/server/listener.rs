@@ -4,7 +4,7 @@
 
 use crate::call::Site;
 use crate::events::Events;
-use crate::guards::limits::ClientLimits;
+use crate::limits::request::ClientLimits;
 use crate::server::dispatch::configure;
 use crate::service::ClientService;
 use actix_web::{App, web};

@@ -2,7 +2,7 @@
 
 use super::ClientService;
 use crate::error::{ApiError, Failure};
-use crate::guards::memory::Holder;
+use crate::limits::memory::Holder;
 use crate::parse::names;
 use lockstep_protocol::operation::{
     By, Caller as QueryCaller, Found, OperationError, Proof, Query, ReadAccess, Refusal, TokenHash, TokenKind,

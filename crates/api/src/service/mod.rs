@@ -6,22 +6,20 @@
 pub mod audit;
 mod batcher;
 mod caller;
-mod echoes;
 pub mod operator;
-mod pace;
 pub mod pages;
 pub mod positions;
 mod recent;
 mod renames;
 pub mod tokens;
-mod turns;
 pub mod vault;
 pub mod webhook_account;
 
 pub use caller::{Asked, Caller};
 
 use crate::error::Failure;
-use crate::service::echoes::Echoes;
+use crate::limits::event_bytes::{self, EventBytesLimit};
+use crate::limits::read_permits::ReadPermits;
 use crate::service::pages::{Pages, QueryResult, ReadResult, Reading};
 use crate::service::positions::Positions;
 use crate::service::tokens::{SessionLimits, Tokens};
@@ -46,7 +44,7 @@ pub struct ClientService {
     is_closed: Arc<AtomicBool>,
     pub(crate) tokens: Tokens,
     pub(crate) positions: Positions,
-    echoes: Echoes,
+    event_bytes: EventBytesLimit,
     pub(crate) batcher: batcher::Batcher,
     recent: recent::RecentReport,
 }
@@ -68,15 +66,15 @@ impl ClientService {
             is_closed: Arc::default(),
             tokens: Tokens::new(sessions),
             positions: Positions::default(),
-            echoes: Echoes::default(),
+            event_bytes: EventBytesLimit::default(),
             batcher: Default::default(),
             recent: Default::default(),
         }
     }
 
     /// Limits each user's time for pages. Call it before the first clone.
-    pub(crate) fn paced(self) -> Self {
-        Self { pages: Pages::paced().into(), ..self }
+    pub(crate) fn with_read_throttle(self) -> Self {
+        Self { pages: Pages::with_read_throttle().into(), ..self }
     }
 
     /// Executes a write. An error means that the write had no effect, or that its outcome is unknown.
@@ -87,10 +85,10 @@ impl ClientService {
         write: W,
     ) -> Result<(W::Answer, Receipt), Failure> {
         let operation = Operation::new(owner, write).with_proof(proof);
-        let place = self.echoes.place_for(&operation).await;
+        let permit = self.event_bytes.acquire(&operation).await;
         let (outcome, receipt) = self.execute_by_any_name(operation).await?;
-        if let Some(place) = place {
-            echoes::release(place, &outcome);
+        if let Some(permit) = permit {
+            event_bytes::release(permit, &outcome);
         }
         Ok((W::decode(outcome).ok_or(BROKEN_PEER)?, receipt))
     }
@@ -139,8 +137,8 @@ impl ClientService {
     }
 
     /// For a read that does not go through this service.
-    pub(crate) fn turns(&self) -> &turns::Turns {
-        &self.pages.turns
+    pub(crate) fn read_permits(&self) -> &ReadPermits {
+        &self.pages.read_permits
     }
 
     async fn share(&self, query: Query) -> ReadResult {

@@ -8,8 +8,8 @@
 //! A slow read delays later requests by 50 ms at most.
 
 use super::BROKEN_PEER;
-use super::turns::{Turn, Turns};
 use crate::error::{ApiError, Failure};
+use crate::limits::read_permits::{ReadPermit, ReadPermits};
 use bytes::Bytes;
 use lockstep_protocol::operation::{Found, Query, Receipt, TypedRead};
 use std::collections::HashMap;
@@ -72,8 +72,8 @@ impl<R: TypedRead> Reading<R> {
 
 pub(super) type ReadResult = Result<Arc<QueryResult>, Failure>;
 
-/// A result keeps its user's turn until the request takes it. Otherwise pages would pile up for paused requests.
-type Delivery = (ReadResult, Option<Arc<Turn>>);
+/// A result keeps its user's permit until the request takes it. Otherwise pages would pile up for paused requests.
+type Delivery = (ReadResult, Option<Arc<ReadPermit>>);
 
 /// The requests that wait for the next read of a page.
 type Waiters = Vec<oneshot::Sender<Delivery>>;
@@ -82,12 +82,12 @@ type Waiters = Vec<oneshot::Sender<Delivery>>;
 #[derive(Debug, Default)]
 pub(super) struct Pages {
     waiters: Mutex<HashMap<Query, Waiters>>,
-    pub(super) turns: Turns,
+    pub(super) read_permits: ReadPermits,
 }
 
 impl Pages {
-    pub(super) fn paced() -> Self {
-        Self { turns: Turns::paced(), ..Self::default() }
+    pub(super) fn with_read_throttle() -> Self {
+        Self { read_permits: ReadPermits::throttled(), ..Self::default() }
     }
 
     /// The result of a `read` of this query that begins after this call. Needs an actix thread.
@@ -100,7 +100,7 @@ impl Pages {
         if self.ask(&query, sender) {
             actix_rt::spawn(self.clone().read_for_all(query, read));
         }
-        result.await.map_or(Err(Failure::Internal("the read of a page was cancelled")), |(result, _turn)| result)
+        result.await.map_or(Err(Failure::Internal("the read of a page was cancelled")), |(result, _permit)| result)
     }
 
     /// Adds a request. Returns whether the page is not being read yet, so that the caller must start.
@@ -121,14 +121,14 @@ impl Pages {
         while let Some(mut waiters) = self.next(&query) {
             let (pages, read, query) = (self.clone(), read.clone(), query.clone());
             let reading = actix_rt::spawn(async move {
-                let turn = tokio::select! {
+                let permit = tokio::select! {
                     biased;
-                    turn = pages.turns.take(&query) => turn.map(Arc::new),
+                    permit = pages.read_permits.take(&query) => permit.map(Arc::new),
                     () = all_gone(&mut waiters) => return,
                 };
                 let result = read(query).await;
                 for waiter in waiters {
-                    let _ = waiter.send((result.clone(), turn.clone())); // Its client may have gone.
+                    let _ = waiter.send((result.clone(), permit.clone())); // Its client may have gone.
                 }
             });
             let _ = timeout(TIMEOUT, reading).await; // A slow read continues by itself.

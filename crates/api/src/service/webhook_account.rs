@@ -4,8 +4,8 @@
 //! checks the account first.
 
 use super::ClientService;
+use crate::auth::secrets;
 use crate::error::{ApiError, Failure};
-use crate::guards::secrets;
 use crate::parse::names::scoped_key;
 use lockstep_protocol::operation::{
     Account, AccountAttribute, AccountKind, AddUser, By, Caller, Invalid, OperationError, Profile, Proof, ReadAccess,

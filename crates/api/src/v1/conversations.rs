@@ -2,10 +2,10 @@
 
 use super::closing;
 use super::paging::Place;
+use crate::auth::secrets;
 use crate::call::values::{Cursor, Limit};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
-use crate::guards::secrets;
 use crate::json::channels::retention_days;
 use crate::json::{Id, Instant};
 use crate::parse::names;

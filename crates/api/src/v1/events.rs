@@ -8,9 +8,9 @@ use crate::call::reply::{Answer, RawAnswer};
 use crate::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::events::{EventJson, NAMED_MAX, StreamItem, Subscription, Wanted};
-use crate::guards::memory::Budget;
-use crate::guards::shares::Share;
 use crate::http::caller;
+use crate::limits::cpu::CpuShare;
+use crate::limits::memory::Budget;
 use crate::signals::ClientId;
 use actix_web::HttpResponse;
 use actix_web::body::{self, BodyStream};
@@ -150,7 +150,7 @@ impl Call for Follow {
     }
 }
 
-fn body(subscription: Subscription, share: Share) -> impl Stream<Item = Result<Bytes, Infallible>> {
+fn body(subscription: Subscription, share: CpuShare) -> impl Stream<Item = Result<Bytes, Infallible>> {
     // The first item gives the client its position, and shows proxies that the answer has begun.
     let hello = vec![StreamItem::Position(subscription.position())];
     unfold((Some(subscription), hello, share), |(subscription, mut items, share)| async move {

@@ -1,9 +1,9 @@
 //! Makes the link at which a user sets a password, and mails it if the admin wishes.
 
 use super::tokens::is_stored;
+use crate::auth::{mail_keys, secrets};
 use crate::call::Context;
 use crate::error::ApiError;
-use crate::guards::{mail_keys, secrets};
 use lockstep_protocol::operation::{
     ChangeEmail, EmailAddress, EmailChange, LinkKind, MailInvitation, Nonce, TokenHash, TypedWrite, UserName,
 };

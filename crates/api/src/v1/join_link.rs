@@ -3,9 +3,9 @@
 use super::passwords::confirm_admin;
 use super::session::{SignedIn, begin};
 use super::sign_in::gate::{Offered, Pass};
+use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code, Failure};
-use crate::guards::secrets;
 use crate::json::Instant;
 use crate::parse::instants::{DAY_US, now};
 use actix_web::http::Method;

@@ -1,14 +1,14 @@
 //! Checks and sets passwords.
 //!
-//! Not here: their rules, hashes and pauses (`guards/passwords.rs`).
+//! Not here: their rules, hashes and pauses (`auth/passwords.rs`).
 
 use super::session::{SignedIn, begin};
 use super::sign_in;
 use super::sign_in::gate::{Offered, Pass, require_passwords};
+use crate::auth::passwords::{Attempt, Verdict};
+use crate::auth::{mail_keys, secrets};
 use crate::call::{Answered, Call, Context, Http, JsonBody, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
-use crate::guards::passwords::{Attempt, Verdict};
-use crate::guards::{mail_keys, secrets};
 use crate::http::caller;
 use crate::parse::instants::now;
 use crate::parse::names;

@@ -9,9 +9,9 @@ use super::passwords::{check_for_session, stored};
 use super::sign_in;
 use super::sign_in::gate::{Offered, Pass, require_passwords};
 use super::sign_in::sign_in_rules::RulesJson;
+use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
-use crate::guards::secrets;
 use crate::http::caller;
 use crate::http::cookies::{self, Identity};
 use crate::json::accounts::AttributesJson;
@@ -108,8 +108,8 @@ impl Call for GetSession {
     type Answer<'a> = Session<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let _turn = match context.me() {
-            Ok(user) => context.api.service.turns().take_pages(user, context.caller.proof, 1).await,
+        let _permit = match context.me() {
+            Ok(user) => context.api.service.read_permits().take_pages(user, context.caller.proof, 1).await,
             Err(_) => None,
         };
         let (anonymous, known) = (Caller::default(), async { access(context, context.named()?).await });

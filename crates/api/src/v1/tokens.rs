@@ -1,9 +1,9 @@
 //! The caller's tokens.
 
 use super::passwords::confirm;
+use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::Code;
-use crate::guards::secrets;
 use crate::json::{Id, Instant};
 use actix_web::http::{Method, StatusCode};
 use lockstep_protocol::ids::Timestamp;

@@ -4,10 +4,10 @@
 
 use super::passwords::confirm;
 use super::tokens::is_stored;
+use crate::auth::secrets;
 use crate::call::values::{Cursor, Limit};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::Code;
-use crate::guards::secrets;
 use crate::json::{Id, Instant};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};

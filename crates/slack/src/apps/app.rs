@@ -3,8 +3,8 @@
 use super::endpoint::Endpoint;
 use super::settings::Settings;
 use data_encoding::HEXLOWER;
+use lockstep_api::auth::secrets;
 use lockstep_api::error::{ApiError, Code, Failure};
-use lockstep_api::guards::secrets;
 use lockstep_api::signals::{Serial, SocketReply, SocketRequest, Step};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::operation::{AppRecord, AppSecrets, By, Concealed, ReadApps, Refusal, TypedRead, UserName};

@@ -6,7 +6,7 @@ use super::request::SlackRequest;
 use super::table::Answer;
 use super::view::referred;
 use jiff::tz::TimeZone;
-use lockstep_api::guards::memory::Claim;
+use lockstep_api::limits::memory::Claim;
 use lockstep_api::parse::search_terms::{Searcher, terms};
 use lockstep_api::v1::conversations::direct_name;
 use lockstep_protocol::operation::{FindMessages, Hits, MessagePage, PAGE_MAX, Period};

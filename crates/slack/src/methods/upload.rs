@@ -8,7 +8,7 @@ use super::request::write;
 use actix_web::http::StatusCode;
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::{Buf, BytesMut};
-use lockstep_api::guards::mail_keys::MailKeys;
+use lockstep_api::auth::mail_keys::MailKeys;
 use lockstep_api::http::body::{Parts, media_type};
 use lockstep_api::http::caller::admit;
 use lockstep_api::parse::instants::now;

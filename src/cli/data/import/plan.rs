@@ -7,7 +7,7 @@
 
 use super::cluster::{CALLS_AT_ONCE, Cluster, at_once};
 use crate::cli::common::Failure;
-use lockstep_api::guards::secrets;
+use lockstep_api::auth::secrets;
 use lockstep_api::v1::conversations::direct_name;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChannelName, ImportLink, Label, Origin, Refusal, UserName};

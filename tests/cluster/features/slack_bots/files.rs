@@ -5,7 +5,7 @@ use crate::support::accounts::operator;
 use crate::support::bots::{BOT, Team};
 use crate::support::http::Request;
 use crate::support::slack::{Socket, call, history};
-use lockstep_api::guards::mail_keys::MailKeys;
+use lockstep_api::auth::mail_keys::MailKeys;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::Caller;
 use serde_json::{Value, json};

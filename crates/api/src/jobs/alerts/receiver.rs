@@ -1,9 +1,9 @@
 //! The task of one receiver: waits until a span is due, and has the medium deliver its items.
 
 use super::span::{Span, moment_of};
-use crate::guards::places::Places;
 use crate::jobs::lease::Lease;
 use crate::jobs::retries::Retry;
+use crate::limits::semaphore::KeyedSemaphore;
 use crate::parse::instants::now;
 use lockstep_outgoing::Fault;
 use lockstep_protocol::ids::{Index, Timestamp};
@@ -89,9 +89,9 @@ impl Backlog {
 /// The reads of news that may be under way. So neither a large group nor one user's devices delay other receivers.
 #[derive(Default)]
 pub(super) struct Reads {
-    bulk: Places<(), 2>,
+    bulk: KeyedSemaphore<(), 2>,
     /// Apart for large groups, so that their queue does not hold up the user's other devices.
-    users: Places<(UserName, bool), 1>,
+    users: KeyedSemaphore<(UserName, bool), 1>,
 }
 
 /// A receiver, as its medium sees it.

@@ -2,7 +2,7 @@
 
 use super::CONNECTIONS_MAX;
 use super::content::{self, Part};
-use crate::guards::secrets;
+use crate::auth::secrets;
 use crate::jobs::lease::Lease;
 use crate::jobs::retries::{RETRIED_FOR, Retry};
 use crate::parse::instants::now;

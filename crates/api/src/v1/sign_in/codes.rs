@@ -1,7 +1,7 @@
 //! One-time codes (RFC 6238) and recovery codes: makes them, and reads what people type.
 
+use crate::auth::secrets;
 use crate::error::ApiError;
-use crate::guards::secrets;
 use data_encoding::BASE32_NOPAD;
 use lockstep_protocol::operation::{Concealed, FactorSecret, Invalid, TokenHash};
 

@@ -4,10 +4,10 @@
 //! site, and the cookie can be `SameSite=Strict`.
 
 use super::{gate, state, visitors};
+use crate::auth::proxies::subscriber;
+use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
-use crate::guards::proxies::subscriber;
-use crate::guards::secrets;
 use crate::http::caller;
 use crate::http::cookies::{self, Identity};
 use crate::parse::instants::now;

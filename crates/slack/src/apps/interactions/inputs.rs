@@ -3,8 +3,8 @@
 use super::{Person, list_of, text_of};
 use crate::apps::app::App;
 use crate::methods::blocks;
+use lockstep_api::auth::seals::Sealed;
 use lockstep_api::error::ApiError;
-use lockstep_api::guards::seals::Sealed;
 use lockstep_api::parse::{json_guard, names};
 use lockstep_protocol::operation::slack;
 use serde::{Deserialize, Serialize};

@@ -7,7 +7,7 @@ use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use crate::methods::table::Answer;
 use crate::methods::{TEAM, blocks};
-use lockstep_api::guards::seals::Sealed;
+use lockstep_api::auth::seals::Sealed;
 use lockstep_api::signals::{ClientId, Serial, Shown, Step, Surface, Verdict};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::operation::{ChannelName, CheckWriter, UserName, slack};

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 const FEW: usize = 100;
 
 #[derive(Clone)]
-pub(super) struct Slots {
+pub(crate) struct Slots {
     max: usize,
     taken: Arc<Mutex<Taken>>,
 }
@@ -29,7 +29,7 @@ pub struct Slot {
 }
 
 impl Slots {
-    pub(super) fn new(max: usize) -> Self {
+    pub(crate) fn new(max: usize) -> Self {
         Self { max, taken: Arc::default() }
     }
 
@@ -38,7 +38,7 @@ impl Slots {
     }
 
     /// `user` is None without a proof. Such a caller could claim any name, so only the total counts.
-    pub(super) fn take(&self, user: Option<&str>) -> Result<Slot, ApiError> {
+    pub(crate) fn take(&self, user: Option<&str>) -> Result<Slot, ApiError> {
         let mut taken = self.taken();
         if taken.all >= self.max {
             return Err(ApiError::TooManyStreams { streams_max: self.max });

@@ -3,11 +3,11 @@
 //! A hash takes 19 MiB and about 30 ms of a core, so that stolen hashes are slow to crack. Only a few are computed at a
 //! time, on separate threads. Otherwise sign-ins would starve all other requests.
 //!
-//! Not here: the pauses after wrong passwords (`tries.rs`).
+//! Not here: the pauses after wrong passwords (`limits/logins.rs`).
 
+use crate::auth::proxies::subscriber;
 use crate::error::ApiError;
-use crate::guards::proxies::subscriber;
-use crate::guards::tries::{Guesser, Tries};
+use crate::limits::logins::{LoginKey, LoginThrottle};
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
@@ -35,7 +35,7 @@ const COMMON: &str = include_str!("passwords/common.txt");
 /// How many hashes are computed at a time.
 const AT_ONCE: usize = 2;
 /// Addresses and users share this many queues.
-const LANES: usize = 256;
+const QUEUES: usize = 256;
 
 const FAILED: ApiError = ApiError::Internal("the password cannot be hashed");
 
@@ -45,8 +45,8 @@ pub struct Passwords {
     threads: Arc<Semaphore>,
     /// The checks of one address wait for each other, and so do the new passwords of one user. So they hold up the others
     /// by one hash at most.
-    lanes: Arc<[Semaphore; LANES]>,
-    tries: Arc<Mutex<Tries>>,
+    queues: Arc<[Semaphore; QUEUES]>,
+    throttle: Arc<Mutex<LoginThrottle>>,
 }
 
 /// A password that a client has typed.
@@ -70,13 +70,13 @@ pub enum Verdict {
 
 impl Default for Passwords {
     fn default() -> Self {
-        let lanes = Arc::new(std::array::from_fn(|_| Semaphore::new(1)));
-        Self { threads: Arc::new(Semaphore::new(AT_ONCE)), lanes, tries: Arc::default() }
+        let queues = Arc::new(std::array::from_fn(|_| Semaphore::new(1)));
+        Self { threads: Arc::new(Semaphore::new(AT_ONCE)), queues, throttle: Arc::default() }
     }
 }
 
-fn lane_of(owner: impl Hash) -> usize {
-    (BuildHasherDefault::<DefaultHasher>::default().hash_one(owner) % LANES as u64) as usize
+fn queue_of(owner: impl Hash) -> usize {
+    (BuildHasherDefault::<DefaultHasher>::default().hash_one(owner) % QUEUES as u64) as usize
 }
 
 impl Passwords {
@@ -88,53 +88,53 @@ impl Passwords {
         }
         let mut salt = [0; 16];
         getrandom::fill(&mut salt).map_err(|_| FAILED)?;
-        let hashed = self.compute(lane_of(user), move || hashed(&password, &salt)).await?.ok_or(FAILED)?;
+        let hashed = self.compute(queue_of(user), move || hashed(&password, &salt)).await?.ok_or(FAILED)?;
         Password::new(&hashed).map_err(|_| FAILED)
     }
 
     /// Checks a password, unless the client must still pause. An unknown user takes as long as a known one.
     pub async fn check(&self, attempt: Attempt) -> Result<Verdict, ApiError> {
-        let guesser =
-            Guesser { user: attempt.user.as_str().to_ascii_lowercase(), address: attempt.address.map(subscriber) };
-        self.refuse_during_pause(&guesser)?;
+        let login =
+            LoginKey { user: attempt.user.as_str().to_ascii_lowercase(), address: attempt.address.map(subscriber) };
+        self.refuse_during_pause(&login)?;
         let passwords = self.clone();
         // The thread counts the try, so neither a burst nor a client that disconnects can outrun the count.
-        self.compute(lane_of(guesser.address), move || passwords.judge(&guesser, &attempt)).await?
+        self.compute(queue_of(login.address), move || passwords.judge(&login, &attempt)).await?
     }
 
-    fn judge(&self, guesser: &Guesser, attempt: &Attempt) -> Result<Verdict, ApiError> {
-        self.refuse_during_pause(guesser)?;
+    fn judge(&self, login: &LoginKey, attempt: &Attempt) -> Result<Verdict, ApiError> {
+        self.refuse_during_pause(login)?;
         if spellings(&attempt.typed).iter().any(|password| is_right(password, attempt.stored.as_ref())) {
-            self.tries().right(guesser, Instant::now());
+            self.throttle().right(login, Instant::now());
             return Ok(Verdict::Right);
         }
         // `docs/run/proxy.md` has a filter for this line. An unknown handle is left out, because it may be a password.
         let user = if attempt.stored.is_some() { attempt.user.as_str() } else { "an unknown user" };
         let address = attempt.address.map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
         log::warn!("wrong password from {address} for {user}");
-        Ok(Verdict::Wrong { begins_pauses: self.tries().wrong(guesser, Instant::now()) })
+        Ok(Verdict::Wrong { begins_pauses: self.throttle().wrong(login, Instant::now()) })
     }
 
-    fn refuse_during_pause(&self, guesser: &Guesser) -> Result<(), ApiError> {
-        let pause = self.tries().pause(guesser, Instant::now());
+    fn refuse_during_pause(&self, login: &LoginKey) -> Result<(), ApiError> {
+        let pause = self.throttle().pause(login, Instant::now());
         if pause.is_zero() { Ok(()) } else { Err(ApiError::TooManyTries { seconds: pause.as_secs() + 1 }) }
     }
 
-    fn tries(&self) -> MutexGuard<'_, Tries> {
-        self.tries.lock().unwrap_or_else(PoisonError::into_inner)
+    fn throttle(&self) -> MutexGuard<'_, LoginThrottle> {
+        self.throttle.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A task of its own waits for the permits, because `shares.rs` may pause the request. The thread keeps its permit
-    /// until the work is done, even if the request is cancelled.
+    /// A task of its own waits for the permits, because `limits/cpu.rs` may pause the request. The thread keeps its
+    /// permit until the work is done, even if the request is cancelled.
     async fn compute<T: Send + 'static>(
         &self,
-        lane: usize,
+        queue: usize,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, ApiError> {
-        let (Self { threads, lanes, .. }, (mut sender, result)) = (self.clone(), oneshot::channel());
+        let (Self { threads, queues, .. }, (mut sender, result)) = (self.clone(), oneshot::channel());
         tokio::spawn(async move {
             let computed = async {
-                let _turn = lanes[lane].acquire().await;
+                let _permit = queues[queue].acquire().await;
                 let permit = threads.acquire_owned().await.ok()?;
                 tokio::task::spawn_blocking(move || (work(), permit).0).await.ok()
             };

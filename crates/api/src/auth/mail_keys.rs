@@ -1,7 +1,7 @@
 //! The secrets in mails and links. They follow from the cluster's secret, so every gateway can make and check them.
 
+use crate::auth::secrets;
 use crate::error::ApiError;
-use crate::guards::secrets;
 use crate::parse::instants::{DAY_US, now};
 use blake3::{Hash, derive_key, keyed_hash};
 use data_encoding::BASE64URL_NOPAD as BASE64;

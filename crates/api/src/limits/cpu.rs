@@ -1,11 +1,11 @@
 //! Limits each client to half of the time of the gateway's thread, over all its requests and sockets.
 //!
 //! One thread serves all clients. A request can cost a thousand times as much as another, so a limit on their number
-//! does not protect the others. This guard measures the time itself, whatever the work is.
+//! does not protect the others. This limit measures the time itself, whatever the work is.
 //!
-//! Work that waits here is not polled. So it must hold nothing that other clients need (see `passwords.rs`).
+//! Work that waits here is not polled. So it must hold nothing that other clients need (see `auth/passwords.rs`).
 
-use crate::guards::memory::Holder;
+use crate::limits::memory::Holder;
 use std::cell::Cell;
 use std::collections::HashMap;
 use std::future::poll_fn;
@@ -47,11 +47,11 @@ struct Debt {
     queue: Arc<tokio::sync::Mutex<()>>,
 }
 
-/// The shares of one gateway. Clones share the state.
+/// The budgets of one gateway. Clones share the state.
 #[derive(Clone, Default)]
-pub struct Shares(Arc<Mutex<HashMap<Holder, Debt>>>);
+pub struct CpuBudget(Arc<Mutex<HashMap<Holder, Debt>>>);
 
-impl Shares {
+impl CpuBudget {
     /// Runs `work`, and pauses it while its client is over its share. `before_pause` runs once, before the first pause.
     pub async fn run<T>(
         &self,
@@ -113,16 +113,16 @@ impl Shares {
 }
 
 /// One client's share, for a socket or a stream. These outlast the handler of their request.
-pub(crate) struct Share {
+pub(crate) struct CpuShare {
     /// `None` if clients have no limit.
-    pub(crate) shares: Option<Shares>,
+    pub(crate) budget: Option<CpuBudget>,
     pub(crate) holder: Holder,
 }
 
-impl Share {
+impl CpuShare {
     pub(crate) async fn run<T>(&self, work: Pin<&mut impl Future<Output = T>>) -> T {
-        match &self.shares {
-            Some(shares) => shares.run(|| self.holder.clone(), async {}, work).await,
+        match &self.budget {
+            Some(budget) => budget.run(|| self.holder.clone(), async {}, work).await,
             None => work.await,
         }
     }
@@ -141,22 +141,22 @@ mod tests {
             done.set(done.get() + 1);
         };
         let all = futures_util::future::join_all([(); 3].map(async |()| in_steps(pin!(request())).await));
-        Shares::default().run(|| Holder::User("eve".into()), async {}, pin!(all)).now_or_never();
+        CpuBudget::default().run(|| Holder::User("eve".into()), async {}, pin!(all)).now_or_never();
         assert!(done.get() <= 1);
     }
 
     #[test]
     fn a_client_waits_as_long_as_it_has_worked_and_others_do_not() {
-        let (shares, begun, second) = (Shares::default(), Instant::now(), Duration::from_secs(1));
+        let (budget, begun, second) = (CpuBudget::default(), Instant::now(), Duration::from_secs(1));
         let (eve, ada) = (|| Holder::User("eve".into()), || Holder::User("ada".into()));
-        (0..1_000).for_each(|_| shares.count(ada, begun, STEP_FREE));
-        shares.count(eve, begun, second);
+        (0..1_000).for_each(|_| budget.count(ada, begun, STEP_FREE));
+        budget.count(eve, begun, second);
         let ended = begun + second;
         assert_eq!(
-            [shares.blocked_until(eve, ended), shares.blocked_until(ada, ended)],
+            [budget.blocked_until(eve, ended), budget.blocked_until(ada, ended)],
             [Some(ended + second - BURST), None]
         );
-        shares.count(ada, ended + second, BURST);
-        assert_eq!(shares.debts().len(), 1, "a paid debt is forgotten");
+        budget.count(ada, ended + second, BURST);
+        assert_eq!(budget.debts().len(), 1, "a paid debt is forgotten");
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! The reads of all users share one queue to a data node. So a user's further reads wait here, where they delay nobody.
 
-use super::pace::Pace;
-use crate::guards::places::Places;
+use super::read_throttle::ReadThrottle;
+use crate::limits::semaphore::KeyedSemaphore;
 use lockstep_protocol::operation::{Proof, Query, UserName};
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::OwnedSemaphorePermit;
@@ -14,53 +14,58 @@ const PAGES_MAX: usize = 8;
 const PAGES_PER_LONG_QUERY: u32 = 4;
 
 #[derive(Debug, Default)]
-pub(crate) struct Turns {
-    places: Places<UserName, PAGES_MAX>,
-    pace: Option<Arc<Mutex<Pace>>>,
+pub(crate) struct ReadPermits {
+    permits: KeyedSemaphore<UserName, PAGES_MAX>,
+    throttle: Option<Arc<Mutex<ReadThrottle>>>,
 }
 
-/// The time until it is dropped counts for its user's pace.
+/// The time until it is dropped counts for its user's throttle.
 #[derive(Debug)]
-pub(crate) struct Turn {
+pub(crate) struct ReadPermit {
     user: UserName,
     begun: Instant,
-    pace: Option<Arc<Mutex<Pace>>>,
-    _places: OwnedSemaphorePermit,
+    throttle: Option<Arc<Mutex<ReadThrottle>>>,
+    _permits: OwnedSemaphorePermit,
 }
 
-impl Drop for Turn {
+impl Drop for ReadPermit {
     fn drop(&mut self) {
-        if let Some(pace) = &self.pace {
-            pace.lock().unwrap_or_else(PoisonError::into_inner).count(self.user.clone(), self.begun, Instant::now());
+        if let Some(throttle) = &self.throttle {
+            throttle.lock().unwrap_or_else(PoisonError::into_inner).count(
+                self.user.clone(),
+                self.begun,
+                Instant::now(),
+            );
         }
     }
 }
 
-impl Turns {
-    pub(super) fn paced() -> Self {
-        Self { pace: Some(Arc::default()), ..Self::default() }
+impl ReadPermits {
+    pub(crate) fn throttled() -> Self {
+        Self { throttle: Some(Arc::default()), ..Self::default() }
     }
 
     /// Waits until the query may be sent. Keep the result until its answer. Callers without a proof never wait, because
     /// nothing tells them apart.
-    pub(crate) async fn take(&self, query: &Query) -> Option<Turn> {
+    pub(crate) async fn take(&self, query: &Query) -> Option<ReadPermit> {
         let caller = query.split().0.filter(|_| query.is_page())?;
         self.take_pages(caller.user.clone(), caller.proof, if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 }).await
     }
 
     /// For small reads that together cost as much as this many pages.
-    pub(crate) async fn take_pages(&self, user: UserName, proof: Proof, pages: u32) -> Option<Turn> {
+    pub(crate) async fn take_pages(&self, user: UserName, proof: Proof, pages: u32) -> Option<ReadPermit> {
         if proof == Proof::Claimed {
             return None;
         }
-        let pace = self.pace.clone().filter(|_| proof != Proof::Operator);
-        let _places = self.places.take(user.clone(), pages).await?;
-        let pause =
-            pace.as_ref().map(|pace| pace.lock().unwrap_or_else(PoisonError::into_inner).pause(&user, Instant::now()));
+        let throttle = self.throttle.clone().filter(|_| proof != Proof::Operator);
+        let _permits = self.permits.take(user.clone(), pages).await?;
+        let pause = throttle
+            .as_ref()
+            .map(|throttle| throttle.lock().unwrap_or_else(PoisonError::into_inner).pause(&user, Instant::now()));
         if let Some(pause) = pause.filter(|pause| !pause.is_zero()) {
             sleep(pause).await;
         }
-        Some(Turn { user, begun: Instant::now(), pace, _places })
+        Some(ReadPermit { user, begun: Instant::now(), throttle, _permits })
     }
 }
 
@@ -72,11 +77,11 @@ mod tests {
 
     #[test]
     fn the_third_long_query_of_a_user_waits_and_that_of_another_user_does_not() {
-        let turns = Turns::default();
+        let permits = ReadPermits::default();
         let take = |name| {
             let user = UserName::new(name).expect("a name");
             let caller = Caller { user: user.clone(), proof: Proof::Gateway };
-            turns.take(&By { caller, read: ReadJoined { user } }.into()).now_or_never()
+            permits.take(&By { caller, read: ReadJoined { user } }.into()).now_or_never()
         };
         let [first, second, third, other] = ["eve", "eve", "eve", "ada"].map(take);
         assert_eq!([&first, &second, &third, &other].map(Option::is_some), [true, true, false, true]);

@@ -3,7 +3,7 @@
 //! An event carries its whole message, so a small request for a star can cause a large event. All events reach a gateway
 //! through one feed. Without this limit, one user could delay the events of everybody.
 
-use crate::guards::places::Places;
+use crate::limits::semaphore::KeyedSemaphore;
 use lockstep_protocol::operation::{Note, Operation, Outcome, Proof, UserName};
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,15 +13,15 @@ use tokio::sync::OwnedSemaphorePermit;
 const WRITES_MAX: usize = 8;
 /// A lighter write never waits. Every change of a stored message has at least this weight.
 const WEIGHT_MIN: usize = 4 << 10;
-/// A write keeps its place this long for each byte of its message. That gives a user about 4 MB a second.
+/// A write keeps its permit this long for each byte of its message. That gives a user about 4 MB a second.
 const HELD_PER_BYTE: Duration = Duration::from_micros(2);
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Echoes(Arc<Places<UserName, WRITES_MAX>>);
+pub(crate) struct EventBytesLimit(Arc<KeyedSemaphore<UserName, WRITES_MAX>>);
 
-impl Echoes {
+impl EventBytesLimit {
     /// Waits until the operation may be sent. Callers without a proof never wait, because nothing tells them apart.
-    pub(super) async fn place_for(&self, operation: &Operation) -> Option<OwnedSemaphorePermit> {
+    pub(crate) async fn acquire(&self, operation: &Operation) -> Option<OwnedSemaphorePermit> {
         if operation.proof == Proof::Claimed || operation.action.weight() < WEIGHT_MIN {
             return None;
         }
@@ -35,13 +35,13 @@ fn bytes_of(outcome: &Outcome) -> usize {
     notes + outcome.message().map_or(0, |message| message.text.as_str().len() + stars(&message.starred_by))
 }
 
-/// Gives the place back, later for a large message. The answer does not wait for that.
-pub(super) fn release(place: OwnedSemaphorePermit, outcome: &Outcome) {
+/// Gives the permit back, later for a large message. The answer does not wait for that.
+pub(crate) fn release(permit: OwnedSemaphorePermit, outcome: &Outcome) {
     let bytes = bytes_of(outcome);
     if bytes >= WEIGHT_MIN {
         tokio::spawn(async move {
             tokio::time::sleep(HELD_PER_BYTE.saturating_mul(u32::try_from(bytes).unwrap_or(u32::MAX))).await;
-            drop(place);
+            drop(permit);
         });
     }
 }
@@ -56,21 +56,21 @@ mod tests {
     #[test]
     fn stars_of_large_messages_wait_for_each_other_and_not_for_another_user() {
         actix_rt::System::new().block_on(async {
-            let (echoes, id) = (Echoes::default(), Timestamp(1));
+            let (limit, id) = (EventBytesLimit::default(), Timestamp(1));
             let star = |name| {
                 Operation::new(ScopedKey::new(name, "key").expect("a key"), Star { id }).with_proof(Proof::Gateway)
             };
-            let place = |name| echoes.place_for(&star(name)).now_or_never().flatten();
+            let permit = |name| limit.acquire(&star(name)).now_or_never().flatten();
             let (channel, user) = (ChannelName::new("general").expect("a name"), UserName::anonymous());
             for (length, is_free) in [(1, true), (40_000, false)] {
                 let text = Text::new(&"x".repeat(length)).expect("a text");
                 let message =
                     Message { id, channel: channel.clone(), user: user.clone(), text, starred_by: Vec::new() };
                 (0..WRITES_MAX)
-                    .for_each(|_| release(place("eve").expect("a place"), &Outcome::Message(message.clone())));
-                assert_eq!([place("eve").is_some(), place("ada").is_some()], [is_free, true]);
+                    .for_each(|_| release(permit("eve").expect("a permit"), &Outcome::Message(message.clone())));
+                assert_eq!([permit("eve").is_some(), permit("ada").is_some()], [is_free, true]);
             }
-            assert!(echoes.place_for(&star("eve")).await.is_some(), "the places come back");
+            assert!(limit.acquire(&star("eve")).await.is_some(), "the permits come back");
         });
     }
 }

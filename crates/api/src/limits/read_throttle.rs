@@ -1,6 +1,6 @@
 //! Lets one user's pages be under way for a fifth of the time. The posts of others then mostly find the cluster idle.
 //!
-//! `guards/shares.rs` sees only the gateway's work, but most of a read's work is at the primary.
+//! `cpu.rs` sees only the gateway's work, but most of a read's work is at the primary.
 
 use lockstep_protocol::operation::UserName;
 use std::collections::HashMap;
@@ -21,9 +21,9 @@ struct Debt {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Pace(HashMap<UserName, Debt>);
+pub(super) struct ReadThrottle(HashMap<UserName, Debt>);
 
-impl Pace {
+impl ReadThrottle {
     pub(super) fn pause(&self, user: &UserName, now: Instant) -> Duration {
         self.0.get(user).map_or(Duration::ZERO, |debt| debt.paid_at - (now + DEBT_FREE))
     }
@@ -47,22 +47,26 @@ mod tests {
     fn a_loop_reads_a_fifth_of_the_time_however_many_reads_overlap() {
         let [eve, ada] = ["eve", "ada"].map(|name| UserName::new(name).expect("a name"));
         for overlapping in [1, 8] {
-            let (mut pace, mut now, read) = (Pace::default(), Instant::now(), Duration::from_millis(10));
+            let (mut throttle, mut now, read) = (ReadThrottle::default(), Instant::now(), Duration::from_millis(10));
             let pauses = [(); 200].map(|()| {
-                let pause = pace.pause(&eve, now);
+                let pause = throttle.pause(&eve, now);
                 now += pause + read;
-                (0..overlapping).for_each(|_| pace.count(eve.clone(), now - read, now));
+                (0..overlapping).for_each(|_| throttle.count(eve.clone(), now - read, now));
                 pause
             });
-            assert_eq!([pauses[100], pauses[199], pace.pause(&ada, now)], [Duration::ZERO, 4 * read, Duration::ZERO]);
+            assert_eq!(
+                [pauses[100], pauses[199], throttle.pause(&ada, now)],
+                [Duration::ZERO, 4 * read, Duration::ZERO]
+            );
         }
     }
 
     #[test]
     fn a_failover_causes_no_pause() {
-        let (mut pace, ada, begun) = (Pace::default(), UserName::new("ada").expect("a name"), Instant::now());
+        let (mut throttle, ada, begun) =
+            (ReadThrottle::default(), UserName::new("ada").expect("a name"), Instant::now());
         let now = begun + Duration::from_secs(30);
-        pace.count(ada.clone(), begun, now);
-        assert_eq!(pace.pause(&ada, now), Duration::ZERO);
+        throttle.count(ada.clone(), begun, now);
+        assert_eq!(throttle.pause(&ada, now), Duration::ZERO);
     }
 }

@@ -22,14 +22,14 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A handle in lower case, and the address of the client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Guesser {
+pub struct LoginKey {
     pub user: String,
     pub address: Option<IpNet>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Counted {
-    Pair(Guesser),
+    Pair(LoginKey),
     Address(Option<IpNet>),
     User(String),
 }
@@ -53,27 +53,27 @@ struct Count {
 }
 
 #[derive(Debug, Default)]
-pub struct Tries {
+pub struct LoginThrottle {
     counts: HashMap<Counted, Count>,
     /// The time of the last right password of each pair.
-    familiar: HashMap<Guesser, Instant>,
+    familiar: HashMap<LoginKey, Instant>,
     swept_at: Option<Instant>,
 }
 
-impl Tries {
+impl LoginThrottle {
     /// How long the next try must wait.
-    pub fn pause(&self, guesser: &Guesser, now: Instant) -> Duration {
-        let is_familiar = self.familiar.get(guesser).is_some_and(|at| now.duration_since(*at) < FAMILIAR);
-        let applying = counted(guesser).into_iter().filter(|key| !is_familiar || matches!(key, Counted::Pair(_)));
+    pub fn pause(&self, login: &LoginKey, now: Instant) -> Duration {
+        let is_familiar = self.familiar.get(login).is_some_and(|at| now.duration_since(*at) < FAMILIAR);
+        let applying = counted(login).into_iter().filter(|key| !is_familiar || matches!(key, Counted::Pair(_)));
         let ends = applying.filter_map(|key| Some(self.counts.get(&key)?.paused_until));
         ends.max().map_or(Duration::ZERO, |end| end.duration_since(now))
     }
 
     /// Counts a wrong password. Returns whether it is the first one that causes a pause, for any of its counts.
-    pub fn wrong(&mut self, guesser: &Guesser, now: Instant) -> bool {
+    pub fn wrong(&mut self, login: &LoginKey, now: Instant) -> bool {
         self.sweep(now);
         let mut begins_pauses = false;
-        for key in counted(guesser) {
+        for key in counted(login) {
             let (free, drain) = key.limit();
             let count = self.counts.entry(key).or_insert(Count { drained_at: now, paused_until: now });
             let level = (count.drained_at.duration_since(now) + drain).min(drain * (free + DOUBLINGS_MAX));
@@ -87,11 +87,11 @@ impl Tries {
         begins_pauses
     }
 
-    pub fn right(&mut self, guesser: &Guesser, now: Instant) {
+    pub fn right(&mut self, login: &LoginKey, now: Instant) {
         self.sweep(now);
-        self.counts.remove(&Counted::Pair(guesser.clone()));
-        if self.familiar.len() < FAMILIAR_MAX || self.familiar.contains_key(guesser) {
-            self.familiar.insert(guesser.clone(), now);
+        self.counts.remove(&Counted::Pair(login.clone()));
+        if self.familiar.len() < FAMILIAR_MAX || self.familiar.contains_key(login) {
+            self.familiar.insert(login.clone(), now);
         }
     }
 
@@ -104,6 +104,6 @@ impl Tries {
     }
 }
 
-fn counted(guesser: &Guesser) -> [Counted; 3] {
-    [Counted::Pair(guesser.clone()), Counted::Address(guesser.address), Counted::User(guesser.user.clone())]
+fn counted(login: &LoginKey) -> [Counted; 3] {
+    [Counted::Pair(login.clone()), Counted::Address(login.address), Counted::User(login.user.clone())]
 }

@@ -41,12 +41,12 @@ impl Bucket {
 
 /// The rate limiter of one gateway. Clones share the state.
 #[derive(Clone, Debug)]
-pub struct Rates {
+pub struct RequestRate {
     max: u32,
     buckets: Arc<Mutex<HashMap<Sender, Bucket>>>,
 }
 
-impl Rates {
+impl RequestRate {
     /// `max` is in requests a second. 0 selects the default.
     pub fn new(max: u32) -> Self {
         Self { max, buckets: Arc::default() }
@@ -92,13 +92,13 @@ mod tests {
 
     #[test]
     fn one_client_that_is_too_fast_is_slowed_down_and_others_are_not() {
-        let (rates, begun) = (Rates::new(10), Instant::now());
+        let (rates, begun) = (RequestRate::new(10), Instant::now());
         let [fast, slow] = [1, 2].map(|number| Sender::Token(TokenHash([number; 32])));
         let taken = (0..100).filter(|_| rates.count(fast.clone(), begun).is_ok()).count();
         assert_eq!(taken, 20, "two seconds' worth at once");
         assert_eq!(rates.count(slow, begun), Ok(()));
         let later = begun + Duration::from_secs(1);
         assert_eq!((0..100).filter(|_| rates.count(fast.clone(), later).is_ok()).count(), 10);
-        assert!(!Rates::new(0).is_on(false) && Rates::new(0).is_on(true));
+        assert!(!RequestRate::new(0).is_on(false) && RequestRate::new(0).is_on(true));
     }
 }

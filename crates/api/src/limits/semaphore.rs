@@ -5,18 +5,18 @@ use std::hash::Hash;
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// Each client has `COUNT` places.
+/// Each client has `COUNT` permits.
 #[derive(Debug)]
-pub(crate) struct Places<K, const COUNT: usize>(Mutex<HashMap<K, Arc<Semaphore>>>);
+pub(crate) struct KeyedSemaphore<K, const COUNT: usize>(Mutex<HashMap<K, Arc<Semaphore>>>);
 
-impl<K, const COUNT: usize> Default for Places<K, COUNT> {
+impl<K, const COUNT: usize> Default for KeyedSemaphore<K, COUNT> {
     fn default() -> Self {
         Self(Mutex::default())
     }
 }
 
-impl<K: Hash + Eq, const COUNT: usize> Places<K, COUNT> {
-    /// Waits for `count` places. They are free again when the result is dropped.
+impl<K: Hash + Eq, const COUNT: usize> KeyedSemaphore<K, COUNT> {
+    /// Waits for `count` permits. They are free again when the result is dropped.
     pub(crate) async fn take(&self, client: K, count: u32) -> Option<OwnedSemaphorePermit> {
         self.of(client).acquire_many_owned(count).await.ok()
     }
@@ -25,7 +25,7 @@ impl<K: Hash + Eq, const COUNT: usize> Places<K, COUNT> {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         // Idle clients go before the map grows. The reserve keeps the next sweep away.
         if all.len() == all.capacity() {
-            all.retain(|_, places| Arc::strong_count(places) > 1);
+            all.retain(|_, permits| Arc::strong_count(permits) > 1);
             let busy = all.len();
             all.reserve(busy);
         }
@@ -40,10 +40,10 @@ mod tests {
 
     #[test]
     fn idle_clients_are_forgotten_and_a_busy_one_keeps_waiting() {
-        let places = Places::<u32, 1>::default();
-        let take = |client| places.take(client, 1).now_or_never();
+        let permits = KeyedSemaphore::<u32, 1>::default();
+        let take = |client| permits.take(client, 1).now_or_never();
         let _held = take(0);
         assert!((1..1_000).all(|client| take(client).is_some()));
-        assert!(take(0).is_none() && places.0.lock().expect("a map").len() < 10);
+        assert!(take(0).is_none() && permits.0.lock().expect("a map").len() < 10);
     }
 }

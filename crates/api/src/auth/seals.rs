@@ -2,8 +2,8 @@
 //!
 //! All gateways derive the key from the cluster's secret. So any of them opens a seal, also after a restart.
 
+use crate::auth::secrets::random;
 use crate::error::ApiError;
-use crate::guards::secrets::random;
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use serde::Serialize;
