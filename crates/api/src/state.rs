@@ -5,9 +5,11 @@ use crate::auth::passwords::Passwords;
 use crate::auth::proxies::Proxies;
 use crate::auth::seals::Seals;
 use crate::auth::tickets::Tickets;
+use crate::error::ApiError;
 use crate::events::Events;
 use crate::limits::cpu::{CpuBudget, CpuShare};
-use crate::limits::memory::{Holder, Memory};
+use crate::limits::key::ClientKey;
+use crate::limits::memory::Memory;
 use crate::limits::quotas::Quotas;
 use crate::limits::rate::RequestRate;
 use crate::limits::request::ClientLimits;
@@ -22,7 +24,7 @@ use lockstep_protocol::operation::UserName;
 use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 pub struct ClientApi {
     pub service: ClientService,
@@ -117,19 +119,24 @@ impl ClientApi {
         }
     }
 
+    /// Counts a request, over HTTP or on a web socket. Fails if the client is over its rate.
+    pub fn count_request(&self, client: ClientKey, now: Instant) -> Result<(), ApiError> {
+        if self.rates.is_on(self.service.is_closed()) { self.rates.count(client, now) } else { Ok(()) }
+    }
+
     /// `None` if clients have no limit on their rate. They then have none on their time either.
     pub fn cpu(&self) -> Option<&CpuBudget> {
         self.rates.is_on(self.service.is_closed()).then_some(&self.cpu)
     }
 
     /// Runs the task of a socket within its client's share of time. Needs an actix thread.
-    pub fn spawn_for(&self, holder: Holder, task: impl Future<Output = ()> + 'static) {
-        let share = self.share_of(holder);
+    pub fn spawn_for(&self, client: ClientKey, task: impl Future<Output = ()> + 'static) {
+        let share = self.share_of(client);
         actix_rt::spawn(async move { share.run(pin!(task)).await });
     }
 
-    pub(crate) fn share_of(&self, holder: Holder) -> CpuShare {
-        CpuShare { budget: self.cpu().cloned(), holder: holder.whole() }
+    pub(crate) fn share_of(&self, client: ClientKey) -> CpuShare {
+        CpuShare { budget: self.cpu().cloned(), client: client.whole() }
     }
 
     /// Whether browsers reach this gateway with TLS, its own or a proxy's.

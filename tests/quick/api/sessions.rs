@@ -3,7 +3,8 @@
 use super::fake::{READ_RECEIPT, Server};
 use argon2::password_hash::SaltString;
 use argon2::{Argon2, PasswordHasher};
-use futures_util::StreamExt;
+use awc::ws::{Frame, Message};
+use futures_util::{SinkExt, StreamExt};
 use lockstep_api::auth::passwords::{Attempt, Passwords, Verdict};
 use lockstep_api::auth::secrets;
 use lockstep_api::limits::logins::{LoginKey, LoginThrottle};
@@ -38,6 +39,20 @@ async fn an_office_with_new_tokens_does_not_use_up_the_rate_of_its_address() {
     for number in 0..20 {
         let cookie = format!("lockstep_token=lst_{number}");
         assert_eq!(server.send("GET", "/v1/session", &[("Cookie", &cookie)], b"").await.body["user"], "ada");
+    }
+}
+
+#[actix_rt::test]
+async fn a_socket_that_opens_with_a_new_token_counts_for_the_token_and_not_for_its_address() {
+    let server = Server::with(&[("LOCKSTEP__GATEWAY__REQUESTS_PER_SECOND_MAX", "1")]);
+    store(&server, token(TokenKind::Browser, 0, 0));
+    for number in 0..20 {
+        let request = awc::Client::new().ws(format!("http://{}/v1/socket?events=false", server.address));
+        let opened = request.header("Cookie", format!("lockstep_token=lst_{number}")).connect().await;
+        let (_, mut socket) = opened.expect("the socket opens");
+        socket.send(Message::Text(r#"{"n": 1, "path": "/v1/session"}"#.into())).await.expect("it is sent");
+        let Some(Ok(Frame::Text(answer))) = socket.skip(1).next().await else { panic!("no answer after the hello") };
+        assert_eq!(serde_json::from_slice::<Value>(&answer).expect("JSON")["status"], 200, "socket {number}");
     }
 }
 

@@ -5,8 +5,8 @@
 //!
 //! Not here: the pauses after wrong passwords (`limits/logins.rs`).
 
-use crate::auth::proxies::subscriber;
 use crate::error::ApiError;
+use crate::limits::key::subscriber;
 use crate::limits::logins::{LoginKey, LoginThrottle};
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};

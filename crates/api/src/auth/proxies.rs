@@ -11,9 +11,6 @@ use ipnet::IpNet;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
-/// One subscriber usually has all IPv6 addresses with a prefix of this length.
-const SUBSCRIBER_BITS: u8 = 64;
-
 #[derive(Clone, Debug)]
 pub struct Proxies {
     sign_in: Arc<[IpNet]>,
@@ -23,12 +20,6 @@ pub struct Proxies {
 /// An address, or a network such as `10.1.0.0/16`.
 pub fn network(text: &str) -> Option<IpNet> {
     text.parse().ok().or_else(|| text.parse::<IpAddr>().ok().map(IpNet::from))
-}
-
-/// The addresses that a limit treats as one client.
-pub fn subscriber(address: IpAddr) -> IpNet {
-    // An IPv4 address is too short for the prefix, and stands for itself.
-    IpNet::new(address, SUBSCRIBER_BITS).map_or_else(|_| address.into(), |network| network.trunc())
 }
 
 impl Proxies {

@@ -150,7 +150,7 @@ impl Events {
 
     /// Takes a slot for a web socket without events.
     pub fn socket_slot(&self, caller: &Caller<'_>) -> Result<Slot, ApiError> {
-        self.0.slots.take(caller.proven())
+        self.0.slots.take(caller.client_key())
     }
 
     /// Tells all clients to connect elsewhere. The notices are spread over a few seconds.
@@ -332,7 +332,7 @@ struct StreamSlot {
 
 impl StreamSlot {
     fn take(shared: &Arc<Shared>, caller: &Caller<'_>) -> Result<Self, ApiError> {
-        let _slot = shared.slots.take(caller.proven())?;
+        let _slot = shared.slots.take(caller.client_key())?;
         let mut state = shared.state();
         let (id, bell) = state.fanout.add();
         if !std::mem::replace(&mut state.is_followed, true) {

@@ -3,22 +3,25 @@
 //! The gateway caches the owner of a token, because the owner never changes. The primary decides whether the token is
 //! still valid: each call carries the token's hash. So every gateway refuses a revoked token at once. `may_see_cluster`
 //! has an exception.
+//!
+//! The limits apply before the caller is proven. So a request also has a client, which follows from its headers and the
+//! cache alone. It is derived once, and changes only when the primary has judged the request's token.
 
-use crate::auth::proxies::subscriber;
 use crate::auth::secrets::{TOKEN_PREFIX, hash, without_slack_prefix};
 use crate::error::ApiError;
 use crate::http::cookies;
-use crate::limits::memory::{Budget, Holder};
-use crate::limits::rate::Sender;
+use crate::limits::key::{ClientKey, subscriber};
+use crate::limits::memory::Budget;
 use crate::parse::names;
 use crate::parse::names::{USER_HEADER, single};
 use crate::service::Caller;
 use crate::service::webhook_account::refuse_handle;
 use crate::state::ClientApi;
+use actix_web::HttpRequest;
 use actix_web::http::header::{AUTHORIZATION, HeaderMap};
-use actix_web::{HttpMessage, HttpRequest};
-use lockstep_protocol::operation::{Invalid, Proof, TokenHash};
+use lockstep_protocol::operation::{Invalid, Proof, TokenHash, UserName};
 use std::borrow::Cow;
+use std::cell::RefCell;
 
 /// The token of a request, and whether it is in a cookie.
 pub fn token(api: &ClientApi, headers: &HeaderMap) -> Option<(TokenHash, bool)> {
@@ -62,57 +65,90 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
         let user = named.map(Cow::Borrowed).or(in_cookie.map(Cow::Owned));
         return Ok(Caller { user, proof: Proof::Claimed, needs_origin_check });
     };
-    // A whole office can come from one address, with tokens that this gateway has not seen yet.
-    let charged = (!service.has_seen(&hash)).then(|| sender(api, request));
     let user = service.user_of_token(hash).await?;
-    charged.inspect(|address| api.rates.refund(address));
+    count_for_token(api, &user, hash);
     if named.is_some_and(|named| named != user.as_str()) {
         return Err(Invalid::new(USER_HEADER, "names another user than the token does; leave this header out").into());
     }
     Ok(Caller { user: Some(Cow::Owned(user.as_str().to_owned())), proof: Proof::Token(hash), needs_origin_check })
 }
 
-/// The identity that the rate limit applies to.
-pub fn sender(api: &ClientApi, request: &HttpRequest) -> Sender {
-    // An unknown token counts for its address. Else each made-up token would have a limit of its own.
-    if let Some((token, _)) = token(api, request.headers()).filter(|(token, _)| api.service.has_seen(token)) {
-        return Sender::Token(token);
+/// The client of one request.
+struct Client {
+    key: ClientKey,
+    /// The token of the headers, if it is not in the cache.
+    unknown_token: Option<TokenHash>,
+    /// A client that the handler has found in the path or the body. Only the request's memory counts for it, because
+    /// the work of finding it comes first, and `confirm_token` does not know it.
+    proven: Option<ClientKey>,
+}
+
+tokio::task_local! {
+    /// The extensions of the request would cost each post two allocations.
+    static CLIENT: RefCell<Client>;
+}
+
+impl Client {
+    fn of(api: &ClientApi, request: &HttpRequest) -> Self {
+        let token = token(api, request.headers()).map(|(hash, _)| hash);
+        // An unknown token counts for its address. Else each made-up token would have a limit of its own.
+        let known = token.and_then(|hash| Some(ClientKey::Token(api.service.seen_user(&hash)?, hash)));
+        let unknown_token = token.filter(|_| known.is_none());
+        let key = known.or_else(|| named_by_proxy(api, request)).unwrap_or_else(|| address_key(api, request));
+        Self { key, unknown_token, proven: None }
     }
-    match named_by_proxy(api, request) {
-        Some(name) => Sender::User(name.to_owned()),
-        None => Sender::Address(api.proxies.client(request).map(subscriber)),
-    }
+}
+
+/// Derives the client of a request, and keeps it while `answer` runs.
+pub fn with_client<F: Future>(api: &ClientApi, request: &HttpRequest, answer: F) -> impl Future<Output = F::Output> {
+    CLIENT.scope(RefCell::new(Client::of(api, request)), answer)
+}
+
+/// The client that the limits of this request count for. Outside of `with_client`, it is derived anew.
+pub fn client_key(api: &ClientApi, request: &HttpRequest) -> ClientKey {
+    CLIENT.try_with(|client| client.borrow().key.clone()).unwrap_or_else(|_| Client::of(api, request).key)
+}
+
+/// The client of a request whose token does not count.
+pub fn address_key(api: &ClientApi, request: &HttpRequest) -> ClientKey {
+    let network = api.proxies.client(request).map(subscriber);
+    ClientKey::Address { network, is_cluster_closed: api.service.is_closed() }
+}
+
+fn named_by_proxy(api: &ClientApi, request: &HttpRequest) -> Option<ClientKey> {
+    let name = request.headers().get(USER_HEADER).filter(|_| api.proxies.signs_in(request))?;
+    UserName::new(name.to_str().ok()?).ok().map(ClientKey::User)
+}
+
+fn change_client(change: impl FnOnce(&mut Client)) {
+    let _ = CLIENT.try_with(|client| change(&mut client.borrow_mut())); // Only `with_client` keeps a client.
+}
+
+/// The primary knows this token. If the cache did not, the request now counts for the token, and its address gets it
+/// back. A whole office can come from one address, with tokens that this gateway has not seen yet.
+fn count_for_token(api: &ClientApi, user: &UserName, hash: TokenHash) {
+    change_client(|client| {
+        if client.unknown_token.take_if(|unknown| *unknown == hash).is_some() {
+            api.rates.refund(&client.key);
+            client.key = ClientKey::Token(user.clone(), hash);
+        }
+    });
 }
 
 /// The budget that the request's memory counts in.
 pub fn budget(api: &ClientApi, request: &HttpRequest) -> Budget {
-    let proven = request.extensions().get::<Holder>().cloned();
-    api.memory.budget(proven.unwrap_or_else(|| holder(api, request)))
+    let proven = CLIENT.try_with(|client| client.borrow().proven.clone()).ok().flatten();
+    api.memory.budget(proven.unwrap_or_else(|| client_key(api, request)))
 }
 
-/// The client that the headers name. A token in the path or the body does not count, because the work of finding it
-/// comes first, and `confirm_token` does not know it.
-pub fn holder(api: &ClientApi, request: &HttpRequest) -> Holder {
-    let of_token = token(api, request.headers())
-        .and_then(|(hash, _)| Some(Holder::Token(api.service.seen_user(&hash)?.as_str().to_owned(), hash)));
-    let named = || Some(Holder::User(named_by_proxy(api, request)?.to_owned()));
-    of_token.or_else(named).unwrap_or_else(|| address_holder(api, request))
-}
-
-pub fn address_holder(api: &ClientApi, request: &HttpRequest) -> Holder {
-    let address = api.proxies.client(request).map(subscriber);
-    if api.service.is_closed() { Holder::Stranger(address) } else { Holder::Unproven(address) }
-}
-
-fn named_by_proxy<'a>(api: &ClientApi, request: &'a HttpRequest) -> Option<&'a str> {
-    request.headers().get(USER_HEADER).filter(|_| api.proxies.signs_in(request))?.to_str().ok()
-}
-
-/// Refuses a client that holds too much memory. `proven` is a client that the handler found outside of the headers:
-/// the request's further memory counts for it.
-pub fn admit(api: &ClientApi, request: &HttpRequest, proven: Option<Holder>) -> Result<Budget, ApiError> {
-    if let Some(holder) = proven {
-        request.extensions_mut().insert(holder);
+/// Refuses a client that holds too much memory. `proven` is a client that the handler has identified itself: the
+/// request's further memory counts for it.
+pub fn admit(api: &ClientApi, request: &HttpRequest, proven: Option<ClientKey>) -> Result<Budget, ApiError> {
+    if let Some(ClientKey::Token(user, hash)) = &proven {
+        count_for_token(api, user, *hash);
+    }
+    if proven.is_some() {
+        change_client(|client| client.proven = proven);
     }
     let budget = budget(api, request);
     budget.check().map(|()| budget)
@@ -120,7 +156,9 @@ pub fn admit(api: &ClientApi, request: &HttpRequest, proven: Option<Holder>) -> 
 
 /// Comes before memory that the primary has not agreed to. Otherwise a revoked token could use up its owner's budget.
 pub async fn confirm_token(api: &ClientApi, request: &HttpRequest) {
-    if let Some((hash, _)) = token(api, request.headers()) {
-        Box::pin(api.service.forget_if_revoked(hash)).await; // Boxed to keep the usual future small.
+    let Some((hash, _)) = token(api, request.headers()) else { return };
+    Box::pin(api.service.forget_if_revoked(hash)).await; // Boxed to keep the usual future small.
+    if !api.service.has_seen(&hash) {
+        change_client(|client| *client = Client { proven: client.proven.take(), ..Client::of(api, request) });
     }
 }

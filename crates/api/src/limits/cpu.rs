@@ -5,7 +5,7 @@
 //!
 //! Work that waits here is not polled. So it must hold nothing that other clients need (see `auth/passwords.rs`).
 
-use crate::limits::memory::Holder;
+use super::key::ClientKey;
 use std::cell::Cell;
 use std::collections::HashMap;
 use std::future::poll_fn;
@@ -49,13 +49,13 @@ struct Debt {
 
 /// The budgets of one gateway. Clones share the state.
 #[derive(Clone, Default)]
-pub struct CpuBudget(Arc<Mutex<HashMap<Holder, Debt>>>);
+pub struct CpuBudget(Arc<Mutex<HashMap<ClientKey, Debt>>>);
 
 impl CpuBudget {
     /// Runs `work`, and pauses it while its client is over its share. `before_pause` runs once, before the first pause.
     pub async fn run<T>(
         &self,
-        holder: impl Fn() -> Holder,
+        client: impl Fn() -> ClientKey,
         before_pause: impl Future<Output = ()>,
         mut work: Pin<&mut impl Future<Output = T>>,
     ) -> T {
@@ -63,50 +63,50 @@ impl CpuBudget {
         loop {
             let stepped = poll_fn(|context| {
                 let begun = Instant::now();
-                if self.blocked_until(&holder, begun).is_some() {
+                if self.blocked_until(&client, begun).is_some() {
                     return Poll::Ready(None);
                 }
                 STEP_BEGUN.set(Some(begun));
                 let polled = work.as_mut().poll(context);
                 STEP_BEGUN.set(None);
-                self.count(&holder, begun, begun.elapsed());
+                self.count(&client, begun, begun.elapsed());
                 polled.map(Some)
             });
             match (stepped.await, before_pause.take()) {
                 (Some(output), _) => return output,
                 (None, Some(first)) => first.await,
-                (None, None) => Box::pin(self.pause(holder())).await,
+                (None, None) => Box::pin(self.pause(client())).await,
             }
         }
     }
 
-    fn debts(&self) -> MutexGuard<'_, HashMap<Holder, Debt>> {
+    fn debts(&self) -> MutexGuard<'_, HashMap<ClientKey, Debt>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn blocked_until(&self, holder: impl Fn() -> Holder, now: Instant) -> Option<Instant> {
+    fn blocked_until(&self, client: impl Fn() -> ClientKey, now: Instant) -> Option<Instant> {
         let debts = self.debts();
         let is_over = |debt: &Debt| debt.paid_at > now + BURST;
         if !debts.values().any(is_over) {
             return None;
         }
-        debts.get(&holder()).filter(|debt| is_over(debt))?.paid_at.checked_sub(BURST)
+        debts.get(&client()).filter(|debt| is_over(debt))?.paid_at.checked_sub(BURST)
     }
 
     /// The debts stay few, because one thread cannot work long for many clients within `BURST`.
-    fn count(&self, holder: impl Fn() -> Holder, begun: Instant, spent: Duration) {
+    fn count(&self, client: impl Fn() -> ClientKey, begun: Instant, spent: Duration) {
         if spent > STEP_FREE {
             let mut debts = self.debts();
             debts.retain(|_, debt| debt.paid_at > begun || Arc::strong_count(&debt.queue) > 1);
-            let debt = debts.entry(holder()).or_insert_with(|| Debt { paid_at: begun, queue: Arc::default() });
+            let debt = debts.entry(client()).or_insert_with(|| Debt { paid_at: begun, queue: Arc::default() });
             debt.paid_at = debt.paid_at.max(begun) + spent + spent.min(PAUSE_MAX);
         }
     }
 
-    async fn pause(&self, holder: Holder) {
-        let Some(queue) = self.debts().get(&holder).map(|debt| debt.queue.clone()) else { return };
+    async fn pause(&self, client: ClientKey) {
+        let Some(queue) = self.debts().get(&client).map(|debt| debt.queue.clone()) else { return };
         let _first = queue.lock().await;
-        while let Some(until) = self.blocked_until(|| holder.clone(), Instant::now()) {
+        while let Some(until) = self.blocked_until(|| client.clone(), Instant::now()) {
             tokio::time::sleep_until(until.into()).await;
         }
     }
@@ -116,13 +116,13 @@ impl CpuBudget {
 pub(crate) struct CpuShare {
     /// `None` if clients have no limit.
     pub(crate) budget: Option<CpuBudget>,
-    pub(crate) holder: Holder,
+    pub(crate) client: ClientKey,
 }
 
 impl CpuShare {
     pub(crate) async fn run<T>(&self, work: Pin<&mut impl Future<Output = T>>) -> T {
         match &self.budget {
-            Some(budget) => budget.run(|| self.holder.clone(), async {}, work).await,
+            Some(budget) => budget.run(|| self.client.clone(), async {}, work).await,
             None => work.await,
         }
     }
@@ -141,14 +141,14 @@ mod tests {
             done.set(done.get() + 1);
         };
         let all = futures_util::future::join_all([(); 3].map(async |()| in_steps(pin!(request())).await));
-        CpuBudget::default().run(|| Holder::User("eve".into()), async {}, pin!(all)).now_or_never();
+        CpuBudget::default().run(|| ClientKey::user("eve"), async {}, pin!(all)).now_or_never();
         assert!(done.get() <= 1);
     }
 
     #[test]
     fn a_client_waits_as_long_as_it_has_worked_and_others_do_not() {
         let (budget, begun, second) = (CpuBudget::default(), Instant::now(), Duration::from_secs(1));
-        let (eve, ada) = (|| Holder::User("eve".into()), || Holder::User("ada".into()));
+        let (eve, ada) = (|| ClientKey::user("eve"), || ClientKey::user("ada"));
         (0..1_000).for_each(|_| budget.count(ada, begun, STEP_FREE));
         budget.count(eve, begun, second);
         let ended = begun + second;

@@ -9,9 +9,8 @@
 //!
 //! Not here: where the bytes are counted (`http/metered.rs`, `http/websocket.rs`, `events/subscription.rs`).
 
+use super::key::ClientKey;
 use crate::error::ApiError;
-use ipnet::IpNet;
-use lockstep_protocol::operation::TokenHash;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
@@ -27,28 +26,6 @@ pub const FREE_BYTES: usize = 16 << 10;
 /// At this many tracked clients, those that hold nothing are forgotten.
 const FORGET_AT_MIN: usize = 1_024;
 
-/// The client that memory counts for.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Holder {
-    /// A user without a token, or all tokens of a user together.
-    User(String),
-    Token(String, TokenHash),
-    /// Webhooks share one account, so each has a budget of its own.
-    Webhook(TokenHash),
-    /// A client of a closed cluster without a known token.
-    Stranger(Option<IpNet>),
-    /// A client of an open cluster. It needs no token, so it gets as much as a user.
-    Unproven(Option<IpNet>),
-}
-
-impl Holder {
-    /// The same client, whichever of its tokens it uses.
-    #[must_use]
-    pub fn whole(self) -> Self {
-        if let Self::Token(user, _) = self { Self::User(user) } else { self }
-    }
-}
-
 /// The budgets of one gateway. Clones share the state.
 #[derive(Clone, Default)]
 pub struct Memory {
@@ -58,7 +35,7 @@ pub struct Memory {
 
 #[derive(Default)]
 struct Accounts {
-    by_holder: HashMap<Holder, Weak<Account>>,
+    by_client: HashMap<ClientKey, Weak<Account>>,
     forget_at: usize,
 }
 
@@ -82,24 +59,24 @@ pub struct Claim {
 }
 
 impl Memory {
-    pub fn budget(&self, holder: Holder) -> Budget {
-        let user = matches!(holder, Holder::Token(..)).then(|| self.budget(holder.clone().whole()));
+    pub fn budget(&self, client: ClientKey) -> Budget {
+        let user = matches!(client, ClientKey::Token(..)).then(|| self.budget(client.clone().whole()));
         let mut accounts = self.accounts.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(account) = accounts.by_holder.get(&holder).and_then(Weak::upgrade) {
+        if let Some(account) = accounts.by_client.get(&client).and_then(Weak::upgrade) {
             return Budget(account);
         }
-        if accounts.by_holder.len() >= accounts.forget_at {
-            accounts.by_holder.retain(|_, account| account.strong_count() > 0);
-            accounts.forget_at = FORGET_AT_MIN.max(2 * accounts.by_holder.len());
+        if accounts.by_client.len() >= accounts.forget_at {
+            accounts.by_client.retain(|_, account| account.strong_count() > 0);
+            accounts.forget_at = FORGET_AT_MIN.max(2 * accounts.by_client.len());
         }
-        let (bytes_max, total) = match holder {
-            Holder::User(_) => (2 * CLIENT_BYTES_MAX, None),
-            Holder::Token(..) | Holder::Webhook(_) => (CLIENT_BYTES_MAX, None),
-            Holder::Stranger(_) => (STRANGER_BYTES_MAX, Some(self.of_addresses.clone())),
-            Holder::Unproven(_) => (CLIENT_BYTES_MAX, Some(self.of_addresses.clone())),
+        let (bytes_max, total) = match client {
+            ClientKey::User(_) => (2 * CLIENT_BYTES_MAX, None),
+            ClientKey::Token(..) | ClientKey::Webhook(_) => (CLIENT_BYTES_MAX, None),
+            ClientKey::Address { is_cluster_closed: true, .. } => (STRANGER_BYTES_MAX, Some(self.of_addresses.clone())),
+            ClientKey::Address { is_cluster_closed: false, .. } => (CLIENT_BYTES_MAX, Some(self.of_addresses.clone())),
         };
         let account = Arc::new(Account { held: AtomicUsize::new(0), bytes_max, total, user });
-        accounts.by_holder.insert(holder, Arc::downgrade(&account));
+        accounts.by_client.insert(client, Arc::downgrade(&account));
         Budget(account)
     }
 }
@@ -181,24 +158,25 @@ impl Drop for Claim {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lockstep_protocol::operation::{TokenHash, UserName};
 
     const MIB: usize = 1 << 20;
 
-    fn take(memory: &Memory, holder: &Holder, bytes: usize) -> Option<Claim> {
-        let mut claim = memory.budget(holder.clone()).claim(0);
+    fn take(memory: &Memory, client: &ClientKey, bytes: usize) -> Option<Claim> {
+        let mut claim = memory.budget(client.clone()).claim(0);
         claim.try_set(bytes).ok().map(|()| claim)
     }
 
-    fn all_of(memory: &Memory, holder: &Holder) -> Vec<Claim> {
-        std::iter::from_fn(|| take(memory, holder, MIB)).take(1_000).collect()
+    fn all_of(memory: &Memory, client: &ClientKey) -> Vec<Claim> {
+        std::iter::from_fn(|| take(memory, client, MIB)).take(1_000).collect()
     }
 
-    fn token(user: &str, number: u8) -> Holder {
-        Holder::Token(user.into(), TokenHash([number; 32]))
+    fn token(user: &str, number: u8) -> ClientKey {
+        ClientKey::Token(UserName::new(user).expect("a name"), TokenHash([number; 32]))
     }
 
-    fn stranger(number: u8) -> Holder {
-        Holder::Stranger(format!("192.0.2.{number}/32").parse().ok())
+    fn stranger(number: u8) -> ClientKey {
+        ClientKey::Address { network: format!("192.0.2.{number}/32").parse().ok(), is_cluster_closed: true }
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 pub mod cpu;
 pub(crate) mod event_bytes;
+pub mod key;
 pub mod logins;
 pub mod memory;
 pub mod quotas;

@@ -3,9 +3,8 @@
 //! A client is a known token in a header or a cookie, a user behind a sign-in proxy, or else an address. By default
 //! only closed clusters have a limit. Clients behind a proxy look like one, unless it is a forwarding proxy.
 
+use super::key::ClientKey;
 use crate::error::ApiError;
-use ipnet::IpNet;
-use lockstep_protocol::operation::TokenHash;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
@@ -16,15 +15,6 @@ const CLOSED_MAX: u32 = 1_000;
 const BURST_S: f64 = 2.0;
 /// At this many tracked clients, those whose bucket is at most a quarter full are forgotten.
 const KNOWN_MAX: usize = 10_000;
-
-/// The identity that a limit applies to.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Sender {
-    Token(TokenHash),
-    /// A user whom a proxy has signed in. All users behind the proxy have its address.
-    User(String),
-    Address(Option<IpNet>),
-}
 
 /// A leaky bucket: it held `requests` at the time `last`, and drains at the allowed rate.
 #[derive(Clone, Copy, Debug)]
@@ -43,7 +33,7 @@ impl Bucket {
 #[derive(Clone, Debug)]
 pub struct RequestRate {
     max: u32,
-    buckets: Arc<Mutex<HashMap<Sender, Bucket>>>,
+    buckets: Arc<Mutex<HashMap<ClientKey, Bucket>>>,
 }
 
 impl RequestRate {
@@ -63,24 +53,24 @@ impl RequestRate {
     }
 
     /// Takes a counted request back.
-    pub fn refund(&self, sender: &Sender) {
-        if let Some(bucket) = self.buckets.lock().unwrap_or_else(PoisonError::into_inner).get_mut(sender) {
+    pub fn refund(&self, client: &ClientKey) {
+        if let Some(bucket) = self.buckets.lock().unwrap_or_else(PoisonError::into_inner).get_mut(client) {
             bucket.requests -= 1.0;
         }
     }
 
-    /// Counts a request. Fails if the sender is over its limit.
-    pub fn count(&self, sender: Sender, now: Instant) -> Result<(), ApiError> {
+    /// Counts a request. Fails if the client is over its limit.
+    pub fn count(&self, client: ClientKey, now: Instant) -> Result<(), ApiError> {
         let max = if self.max == 0 { CLOSED_MAX } else { self.max };
         let mut buckets = self.buckets.lock().unwrap_or_else(PoisonError::into_inner);
         if buckets.len() >= KNOWN_MAX {
             buckets.retain(|_, bucket| bucket.level(max, now) > f64::from(max) / 2.0);
         }
-        let requests = buckets.get(&sender).map_or(0.0, |bucket| bucket.level(max, now));
+        let requests = buckets.get(&client).map_or(0.0, |bucket| bucket.level(max, now));
         if requests + 1.0 > f64::from(max) * BURST_S {
             return Err(ApiError::TooManyRequests { max });
         }
-        buckets.insert(sender, Bucket { requests: requests + 1.0, last: now });
+        buckets.insert(client, Bucket { requests: requests + 1.0, last: now });
         Ok(())
     }
 }
@@ -93,7 +83,7 @@ mod tests {
     #[test]
     fn one_client_that_is_too_fast_is_slowed_down_and_others_are_not() {
         let (rates, begun) = (RequestRate::new(10), Instant::now());
-        let [fast, slow] = [1, 2].map(|number| Sender::Token(TokenHash([number; 32])));
+        let [fast, slow] = ["fast", "slow"].map(ClientKey::user);
         let taken = (0..100).filter(|_| rates.count(fast.clone(), begun).is_ok()).count();
         assert_eq!(taken, 20, "two seconds' worth at once");
         assert_eq!(rates.count(slow, begun), Ok(()));

@@ -3,6 +3,7 @@
 //! One user may take many slots, as a bridge or a load test does, but only from the first half. The second half is kept
 //! for users who have few.
 
+use super::key::ClientKey;
 use crate::error::ApiError;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -19,13 +20,13 @@ pub(crate) struct Slots {
 #[derive(Default)]
 struct Taken {
     all: usize,
-    by_user: HashMap<String, usize>,
+    by_user: HashMap<ClientKey, usize>,
 }
 
 /// A slot is free again when this is dropped.
 pub struct Slot {
     slots: Slots,
-    user: Option<String>,
+    user: Option<ClientKey>,
 }
 
 impl Slots {
@@ -37,21 +38,22 @@ impl Slots {
         self.taken.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// `user` is None without a proof. Such a caller could claim any name, so only the total counts.
-    pub(crate) fn take(&self, user: Option<&str>) -> Result<Slot, ApiError> {
+    /// `client` is None without a proof. Such a caller could claim any name, so only the total counts.
+    pub(crate) fn take(&self, client: Option<ClientKey>) -> Result<Slot, ApiError> {
+        let user = client.map(ClientKey::whole);
         let mut taken = self.taken();
         if taken.all >= self.max {
             return Err(ApiError::TooManyStreams { streams_max: self.max });
         }
-        if let Some(user) = user {
+        if let Some(user) = &user {
             let streams = taken.by_user.get(user).copied().unwrap_or_default();
             if taken.all >= self.max / 2 && streams >= FEW.min(self.max.div_ceil(2)) {
                 return Err(ApiError::TooManyOwnStreams { streams });
             }
-            taken.by_user.insert(user.to_owned(), streams + 1);
+            taken.by_user.insert(user.clone(), streams + 1);
         }
         taken.all += 1;
-        Ok(Slot { slots: self.clone(), user: user.map(str::to_owned) })
+        Ok(Slot { slots: self.clone(), user })
     }
 }
 
@@ -72,10 +74,14 @@ mod tests {
     #[test]
     fn one_user_leaves_slots_for_the_others() {
         let slots = Slots::new(1_000);
-        let all_of = |user| std::iter::from_fn(|| slots.take(user).ok()).collect::<Vec<_>>();
+        let all_of =
+            |user: Option<&str>| std::iter::from_fn(|| slots.take(user.map(ClientKey::user)).ok()).collect::<Vec<_>>();
         let (eve, ada, unproven) = (all_of(Some("eve")), all_of(Some("ada")), all_of(None));
         assert_eq!([eve.len(), ada.len(), unproven.len()], [500, FEW, 400]);
-        assert_eq!(slots.take(Some("bob")).err(), Some(ApiError::TooManyStreams { streams_max: 1_000 }));
+        assert_eq!(
+            slots.take(Some(ClientKey::user("bob"))).err(),
+            Some(ApiError::TooManyStreams { streams_max: 1_000 })
+        );
         drop((eve, ada, unproven));
         assert!(slots.taken().all == 0 && slots.taken().by_user.is_empty());
     }

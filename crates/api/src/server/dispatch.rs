@@ -35,24 +35,32 @@ pub fn configure(config: &mut web::ServiceConfig) {
 
 /// Answers a request, and counts it.
 async fn serve(site: web::Data<Site>, request: HttpRequest, body: web::Payload) -> HttpResponse {
-    let (_serving, begun) = (Serving::begins(), Instant::now());
+    let _serving = Serving::begins();
+    let begun = Instant::now();
     let found = site.routes.find(request.method(), request.path());
-    let route = found.map(|found| found.route);
-    let answered = match (admit(&site.api, &request, route).await, found) {
-        (Ok(()), Some(found)) => {
-            in_share(&site.api, &request, found.route, pin!(answer(&site, &request, found, body))).await
-        }
-        (Ok(()), None) => no_route(&site, &request),
-        (Err(error), _) => Err(error),
-    };
-    // A refusal must not hide that a write took effect. `answer` stops the writes of a client that holds too much.
-    let may_refuse = route.is_some_and(|route| route.spec.is_read() && route.call().is_some());
-    let budget = || budget(&site.api, &request, route);
-    let answered = answered.and_then(|response| metered::response(response, budget, may_refuse));
-    let mut response = answered.unwrap_or_else(|error| refusal(route, error));
+    let answering = pin!(answer_within_limits(&site, &request, found, body));
+    let answered = caller::with_client(&site.api, &request, answering).await;
+    let mut response = answered.unwrap_or_else(|error| refusal(found.map(|found| found.route), error));
     site.calls.answered(found.map(|found| found.index), response.status(), begun);
     add_headers(&site.api, &request, &mut response);
     response
+}
+
+async fn answer_within_limits(
+    site: &web::Data<Site>,
+    request: &HttpRequest,
+    found: Option<Match<'_>>,
+    body: web::Payload,
+) -> Result<HttpResponse, ApiError> {
+    let route = found.map(|found| found.route);
+    admit(&site.api, request, route).await?;
+    let response = match found {
+        Some(found) => in_share(&site.api, request, found.route, pin!(answer(site, request, found, body))).await?,
+        None => no_route(site, request)?,
+    };
+    // A refusal must not hide that a write took effect. `answer` stops the writes of a client that holds too much.
+    let may_refuse = route.is_some_and(|route| route.spec.is_read() && route.call().is_some());
+    metered::response(response, || budget(&site.api, request, route), may_refuse)
 }
 
 /// Nobody checks the token of such a request, so it may be revoked. The request counts for its address.
@@ -62,7 +70,7 @@ fn is_public(route: &Route) -> bool {
 
 fn budget(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Budget {
     match route.is_none_or(is_public) {
-        true => api.memory.budget(caller::address_holder(api, request)),
+        true => api.memory.budget(caller::address_key(api, request)),
         false => caller::budget(api, request),
     }
 }
@@ -75,9 +83,9 @@ async fn in_share<T>(
     work: Pin<&mut impl Future<Output = T>>,
 ) -> T {
     let Some(cpu) = api.cpu().filter(|_| is_counted(route.spec.path)) else { return work.await };
-    let holder =
-        || if is_public(route) { caller::address_holder(api, request) } else { caller::holder(api, request).whole() };
-    cpu.run(holder, caller::confirm_token(api, request), work).await
+    let client =
+        || if is_public(route) { caller::address_key(api, request) } else { caller::client_key(api, request).whole() };
+    cpu.run(client, caller::confirm_token(api, request), work).await
 }
 
 fn own_body_limit(route: &Route) -> Option<usize> {
@@ -88,7 +96,9 @@ fn own_body_limit(route: &Route) -> Option<usize> {
 async fn admit(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Result<(), ApiError> {
     api.limits.check(request, route.and_then(own_body_limit))?;
     // The route's own path, because a request can spell it in several ways.
-    check_rate_limit(api, request, route.map_or(request.path(), |route| route.spec.path))?;
+    if is_counted(route.map_or(request.path(), |route| route.spec.path)) {
+        api.count_request(caller::client_key(api, request), Instant::now())?;
+    }
     match route {
         Some(Route { spec, .. }) if !spec.is_for_any_host => hosts::check(api, request, spec.opens_socket()).await,
         // The page's files are the same for everybody.
@@ -109,13 +119,6 @@ const COUNTED: [&str; 4] = ["/v1/", "/api/", "/services/", "/hooks/"];
 
 fn is_counted(path: &str) -> bool {
     COUNTED.iter().any(|counted| path.starts_with(counted))
-}
-
-fn check_rate_limit(api: &ClientApi, request: &HttpRequest, path: &str) -> Result<(), ApiError> {
-    if !api.rates.is_on(api.service.is_closed()) || !is_counted(path) {
-        return Ok(());
-    }
-    api.rates.count(caller::sender(api, request), Instant::now())
 }
 
 /// Browsers use only HTTPS for this host for a year. Subdomains are not included: they may belong to others.

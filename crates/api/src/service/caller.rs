@@ -2,7 +2,7 @@
 
 use super::ClientService;
 use crate::error::{ApiError, Failure};
-use crate::limits::memory::Holder;
+use crate::limits::key::ClientKey;
 use crate::parse::names;
 use lockstep_protocol::operation::{
     By, Caller as QueryCaller, Found, OperationError, Proof, Query, ReadAccess, Refusal, TokenHash, TokenKind,
@@ -56,10 +56,10 @@ impl Caller<'_> {
         self.proven().map(drop).ok_or_else(|| Failure::Operation(Refusal::Unauthenticated.into()).into())
     }
 
-    /// The client that the caller's memory counts for, if the caller has a proof.
-    pub fn holder(&self) -> Option<Holder> {
-        let user = self.proven()?.to_owned();
-        Some(if let Proof::Token(hash) = self.proof { Holder::Token(user, hash) } else { Holder::User(user) })
+    /// The client that the caller's limits count for, if the caller has a proof.
+    pub fn client_key(&self) -> Option<ClientKey> {
+        let user = UserName::new(self.proven()?).ok()?;
+        Some(if let Proof::Token(hash) = self.proof { ClientKey::Token(user, hash) } else { ClientKey::User(user) })
     }
 
     /// Attaches the caller to a read. Without a proof the read stays unchanged, so that unauthenticated callers can

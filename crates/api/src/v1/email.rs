@@ -2,13 +2,13 @@
 
 use super::passwords::{check, confirm, stored};
 use super::sign_in::gate::require_passwords;
-use crate::auth::proxies::subscriber;
 use crate::auth::{mail_keys, secrets};
 use crate::call::document::Schemas;
 use crate::call::parameters::Value;
 use crate::call::reply::{Answer, RawAnswer};
 use crate::call::{Answered, Body, Call, Context, JsonBody, Reply, Rights, Spec, bodies, parameters, values};
 use crate::error::{ApiError, Code};
+use crate::limits::key::subscriber;
 use crate::parse::instants::now;
 use crate::parse::names;
 use actix_web::HttpResponse;

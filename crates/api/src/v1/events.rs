@@ -140,7 +140,7 @@ impl Call for Follow {
         let last = request.headers().get(LAST_EVENT_ID).and_then(|id| id.to_str().ok()).filter(|id| !id.is_empty());
         let last = last.map(|id| Value::parse("Last-Event-ID", id)).transpose()?;
         let subscription = self.filter.follow(context, last, &caller::budget(context.api, &request)).await?;
-        let share = context.api.share_of(caller::holder(context.api, &request));
+        let share = context.api.share_of(caller::client_key(context.api, &request));
         let mut response = HttpResponse::Ok();
         response.insert_header((CONTENT_TYPE, EVENT_STREAM)).insert_header((X_ACCEL_BUFFERING, "no"));
         Ok(Reply::raw(match *request.method() {

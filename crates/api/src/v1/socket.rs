@@ -108,8 +108,9 @@ impl Call for Open {
             Some(true) | None => News::Events(self.filter.follow(context, None, &budget).await?.into()),
         };
         let (response, writer, reader) = websocket::accept(&request, body, context.api.limits.body_bytes_max, &budget)?;
-        let client = Client::new(context, caller, caller::sender(context.api, &request), budget);
-        context.api.spawn_for(caller::holder(context.api, &request), Socket::new(client, writer, news).serve(reader));
+        let key = caller::client_key(context.api, &request);
+        let client = Client::new(context, caller, key.clone(), budget);
+        context.api.spawn_for(key, Socket::new(client, writer, news).serve(reader));
         Ok(Reply::raw(response))
     }
 }

@@ -101,7 +101,7 @@ impl<'a> SlackRequest<'a> {
         let caller = caller_of(api, request, &parameters).await?;
         let (me, key) = (names::user(caller.user.as_deref())?, single(request.headers(), KEY_HEADER)?);
         let host = single(request.headers(), "Host")?.map(str::to_owned);
-        let budget = caller::admit(api, request, caller.holder())?;
+        let budget = caller::admit(api, request, caller.client_key())?;
         Ok(Self { api, parameters, caller, me, key: key.map(str::to_owned), host, budget })
     }
 

@@ -108,7 +108,7 @@ pub async fn store(
     let (Caller { user, proof }, id) = redeem(&api.outgoing.mail_keys, code, now())?;
     let sender = Sender { user: Some(user.as_str().into()), proof, needs_origin_check: false };
     api.service.may_enter(&sender).await?;
-    admit(api, request, sender.holder())?;
+    admit(api, request, sender.client_key())?;
     // The token may lack the right to read.
     let stored = api.service.read(By::trusted(&user, ReadFile { id })).await?;
     let (bytes, used) = (stored.file.info.bytes, || refused("used_url", "an upload address takes one file"));

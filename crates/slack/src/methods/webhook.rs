@@ -19,7 +19,7 @@ use actix_web::http::header::RETRY_AFTER;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_api::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_api::http::caller;
-use lockstep_api::limits::memory::Holder;
+use lockstep_api::limits::key::ClientKey;
 use lockstep_api::parse::names::{KEY_HEADER, single};
 use lockstep_api::service::Caller;
 use lockstep_api::state::ClientApi;
@@ -45,7 +45,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     let hash = secrets::hash(&format!("{TOKEN_PREFIX}{secret}"));
     let token = api.service.resolve_token(hash).await?;
     let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
-    caller::admit(api, request, Some(Holder::Webhook(hash)))?;
+    caller::admit(api, request, Some(ClientKey::Webhook(hash)))?;
     let mut sent = Parameters::of(api, request, payload).await?;
     if let Some(json) = sent.text("payload") {
         sent = Parameters::of_json(json)?;

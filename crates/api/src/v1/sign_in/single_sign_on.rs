@@ -4,12 +4,12 @@
 //! site, and the cookie can be `SameSite=Strict`.
 
 use super::{gate, state, visitors};
-use crate::auth::proxies::subscriber;
 use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::http::caller;
 use crate::http::cookies::{self, Identity};
+use crate::limits::key::subscriber;
 use crate::parse::instants::now;
 use crate::v1::passwords::{check, user_of_link};
 use crate::v1::session;

@@ -7,8 +7,8 @@ use crate::call::site::Match;
 use crate::call::spec::MESSAGE_BYTES;
 use crate::call::{Context, Rights, Site, ignored};
 use crate::error::ApiError;
+use crate::limits::key::ClientKey;
 use crate::limits::memory::{Budget, Claim};
-use crate::limits::rate::Sender;
 use crate::service::Caller;
 use actix_web::http::StatusCode;
 use actix_web::web;
@@ -50,7 +50,7 @@ pub struct Client {
     pub site: web::Data<Site>,
     pub caller: Caller<'static>,
     pub budget: Budget,
-    sender: Sender,
+    key: ClientKey,
     address: Option<IpAddr>,
     /// The free bytes of `ANSWERS_BYTES_MAX`.
     room: Arc<Semaphore>,
@@ -80,9 +80,9 @@ struct Success {
 }
 
 impl Client {
-    pub fn new(context: &Context<'_>, caller: Caller<'static>, sender: Sender, budget: Budget) -> Self {
+    pub fn new(context: &Context<'_>, caller: Caller<'static>, key: ClientKey, budget: Budget) -> Self {
         let room = Arc::new(Semaphore::new(ANSWERS_BYTES_MAX));
-        Self { site: context.site.clone(), caller, budget, sender, address: context.address, room }
+        Self { site: context.site.clone(), caller, budget, key, address: context.address, room }
     }
 
     /// `claim` counts the request, and then its answer.
@@ -107,8 +107,7 @@ impl Client {
 
     /// Applies the limit on requests.
     pub fn count(&self, now: Instant) -> Result<(), ApiError> {
-        let api = &self.site.api;
-        if api.rates.is_on(api.service.is_closed()) { api.rates.count(self.sender.clone(), now) } else { Ok(()) }
+        self.site.api.count_request(self.key.clone(), now)
     }
 
     /// The answer to a message that has no number.
