@@ -13,6 +13,7 @@ use crate::limits::memory::Memory;
 use crate::limits::quotas::Quotas;
 use crate::limits::rate::RequestRate;
 use crate::limits::request::ClientLimits;
+use crate::limits::table;
 use crate::outgoing::{Outgoing, OutgoingOptions};
 use crate::service::ClientService;
 use crate::service::tokens::SessionLimits;
@@ -54,7 +55,7 @@ pub struct ClientApi {
     pub outgoing: Outgoing,
     /// For adding and testing devices.
     pub device_quotas: Quotas<UserName>,
-    /// For the steps of single sign-on, by the client's address. A whole office may share one.
+    /// For the steps of single sign-on, by the client's address.
     pub sign_on_quotas: Quotas<Option<IpNet>>,
     /// For the mails of lost passwords, by the client's address.
     pub reset_quotas: Quotas<Option<IpNet>>,
@@ -84,17 +85,15 @@ pub struct Options {
 
 impl ClientApi {
     pub fn new(gateway: Arc<dyn GatewayHandle>, options: Options) -> Self {
-        // Event subscriptions leave a quarter of the connections to other requests, above all to health checks.
-        let streams_max = (options.limits.connections_max / 4 * 3).max(1);
         let service = ClientService::new(gateway.clone(), options.sessions);
         let rates = RequestRate::new(options.requests_per_second_max);
-        let service = if rates.is_raised() { service } else { service.with_read_throttle() };
+        let service = if rates.throttles_reads() { service.with_read_throttle() } else { service };
         Self {
             limits: options.limits,
             stop_delay: options.stop_delay,
             is_port_closed: Arc::default(),
             clients: Connections::default(),
-            events: Events::new(gateway.clone(), service.clone(), streams_max),
+            events: Events::new(gateway.clone(), service.clone(), table::streams_max(&options.limits)),
             service,
             passwords: Passwords::default(),
             rates,
@@ -104,11 +103,11 @@ impl ClientApi {
             seals: Seals::new(&options.secret),
             signals: Signals::default(),
             outgoing: Outgoing::new(options.outgoing, &options.secret),
-            device_quotas: Quotas::new(30, Duration::from_secs(10)),
-            sign_on_quotas: Quotas::new(600, Duration::from_secs(1)),
-            reset_quotas: Quotas::new(10, Duration::from_secs(60)),
-            unsubscribe_quotas: Quotas::new(10, Duration::from_secs(60)),
-            signal_quotas: Quotas::new(300, Duration::from_millis(100)),
+            device_quotas: Quotas::new(table::DEVICES),
+            sign_on_quotas: Quotas::new(table::SIGN_ONS),
+            reset_quotas: Quotas::new(table::PASSWORD_MAILS),
+            unsubscribe_quotas: Quotas::new(table::UNSUBSCRIBES),
+            signal_quotas: Quotas::new(table::APP_SIGNALS),
             proxies: options.proxies,
             url: options.url.trim_end_matches('/').into(),
             gateway,

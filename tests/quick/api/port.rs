@@ -42,7 +42,7 @@ impl GatewayHandle for Nobody {
     }
 }
 
-fn api() -> ClientApi {
+pub fn api() -> ClientApi {
     answering_after(Duration::ZERO)
 }
 

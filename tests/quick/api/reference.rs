@@ -1,14 +1,27 @@
-//! `crates/api/openapi.json` and the reference of calls come from the types of the calls.
+//! `crates/api/openapi.json` and the reference of calls come from the types of the calls. The manual's table of limits
+//! comes from the table in the code.
 
 use super::fake::Server;
 use crate::reference::{compare, compare_file};
 use lockstep_api::call::document::document;
+use lockstep_api::limits::table;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use std::path::Path;
 
 fn derived() -> Value {
     serde_json::to_value(document(&lockstep::gateway::routes())).expect("JSON")
+}
+
+#[test]
+fn the_manual_shows_the_table_of_limits() {
+    const PAGE: &str = "docs/build/limits.md";
+    let api = super::port::api();
+    let page = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(PAGE)).expect("the page");
+    let (before, rest) = page.split_once("| limit |").expect("the head of the table");
+    let (_, after) = rest.split_once("\n\n").expect("the end of the table");
+    compare_file(PAGE, &format!("{before}{}\n{after}", table::markdown(&api.limits, api.file_bytes_max)));
 }
 
 #[test]

@@ -8,6 +8,7 @@
 use crate::error::ApiError;
 use crate::limits::key::subscriber;
 use crate::limits::logins::{LoginKey, LoginThrottle};
+use crate::limits::table::PASSWORD_HASHES_MAX;
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
@@ -32,8 +33,6 @@ const HANDLE_CHARS_MIN: usize = 3;
 /// Frequent passwords in lower case, one a line. `passwords/NOTICE` has their sources and licences.
 const COMMON: &str = include_str!("passwords/common.txt");
 
-/// How many hashes are computed at a time.
-const AT_ONCE: usize = 2;
 /// Addresses and users share this many queues.
 const QUEUES: usize = 256;
 
@@ -71,7 +70,7 @@ pub enum Verdict {
 impl Default for Passwords {
     fn default() -> Self {
         let queues = Arc::new(std::array::from_fn(|_| Semaphore::new(1)));
-        Self { threads: Arc::new(Semaphore::new(AT_ONCE)), queues, throttle: Arc::default() }
+        Self { threads: Arc::new(Semaphore::new(PASSWORD_HASHES_MAX)), queues, throttle: Arc::default() }
     }
 }
 

@@ -2,8 +2,9 @@
 
 use crate::error::ApiError;
 use crate::http::caller;
-use crate::limits::memory::{Budget, Claim, FREE_BYTES};
+use crate::limits::memory::{Budget, Claim};
 use crate::limits::request::announced_bytes;
+use crate::limits::table::FREE_BYTES;
 use crate::state::ClientApi;
 use actix_web::body::{BodySize, BoxBody, MessageBody};
 use actix_web::error::PayloadError;

@@ -5,9 +5,11 @@
 //!
 //! Work that waits here is not polled. So it must hold nothing that other clients need (see `auth/passwords.rs`).
 
+use super::buckets::{Bucket, Buckets};
 use super::key::ClientKey;
+use super::semaphore::KeyedSemaphore;
+use super::table::CPU_BURST;
 use std::cell::Cell;
-use std::collections::HashMap;
 use std::future::poll_fn;
 use std::pin::{Pin, pin};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -16,8 +18,6 @@ use std::time::{Duration, Instant};
 
 /// A shorter step is not counted. Ordinary requests then need no lookup of their client.
 const STEP_FREE: Duration = Duration::from_micros(250);
-/// A client may be this far ahead of its share.
-const BURST: Duration = Duration::from_millis(100);
 /// The longest pause for one step. The whole process may have been stopped during that step.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
@@ -40,16 +40,21 @@ pub async fn in_steps<T>(mut work: Pin<&mut impl Future<Output = T>>) -> T {
     .await
 }
 
-struct Debt {
-    /// When the client has waited as long as it has worked.
-    paid_at: Instant,
-    /// The waiting work, in the order of its arrival. Only the first has a timer.
-    queue: Arc<tokio::sync::Mutex<()>>,
+#[derive(Default)]
+struct Debts {
+    /// A bucket is empty when its client has waited as long as it has worked.
+    buckets: Buckets<ClientKey>,
+    /// Has the highest level of all buckets. While it is within `CPU_BURST`, no step needs a lookup of its client.
+    highest: Bucket,
 }
 
 /// The budgets of one gateway. Clones share the state.
 #[derive(Clone, Default)]
-pub struct CpuBudget(Arc<Mutex<HashMap<ClientKey, Debt>>>);
+pub struct CpuBudget {
+    debts: Arc<Mutex<Debts>>,
+    /// The waiting work of each client, in the order of its arrival. Only the first has a timer.
+    queues: Arc<KeyedSemaphore<ClientKey, 1>>,
+}
 
 impl CpuBudget {
     /// Runs `work`, and pauses it while its client is over its share. `before_pause` runs once, before the first pause.
@@ -80,32 +85,30 @@ impl CpuBudget {
         }
     }
 
-    fn debts(&self) -> MutexGuard<'_, HashMap<ClientKey, Debt>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    fn debts(&self) -> MutexGuard<'_, Debts> {
+        self.debts.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn blocked_until(&self, client: impl Fn() -> ClientKey, now: Instant) -> Option<Instant> {
         let debts = self.debts();
-        let is_over = |debt: &Debt| debt.paid_at > now + BURST;
-        if !debts.values().any(is_over) {
+        if debts.highest.level(now) <= CPU_BURST {
             return None;
         }
-        debts.get(&client()).filter(|debt| is_over(debt))?.paid_at.checked_sub(BURST)
+        let level = debts.buckets.get(&client()).level(now);
+        (level > CPU_BURST).then(|| now + (level - CPU_BURST))
     }
 
-    /// The debts stay few, because one thread cannot work long for many clients within `BURST`.
     fn count(&self, client: impl Fn() -> ClientKey, begun: Instant, spent: Duration) {
         if spent > STEP_FREE {
-            let mut debts = self.debts();
-            debts.retain(|_, debt| debt.paid_at > begun || Arc::strong_count(&debt.queue) > 1);
-            let debt = debts.entry(client()).or_insert_with(|| Debt { paid_at: begun, queue: Arc::default() });
-            debt.paid_at = debt.paid_at.max(begun) + spent + spent.min(PAUSE_MAX);
+            let Debts { buckets, highest } = &mut *self.debts();
+            let bucket = buckets.get_mut(client(), begun);
+            bucket.fill(spent + spent.min(PAUSE_MAX), begun);
+            highest.set_level(highest.level(begun).max(bucket.level(begun)), begun);
         }
     }
 
     async fn pause(&self, client: ClientKey) {
-        let Some(queue) = self.debts().get(&client).map(|debt| debt.queue.clone()) else { return };
-        let _first = queue.lock().await;
+        let _first = self.queues.take(client.clone(), 1).await;
         while let Some(until) = self.blocked_until(|| client.clone(), Instant::now()) {
             tokio::time::sleep_until(until.into()).await;
         }
@@ -154,9 +157,12 @@ mod tests {
         let ended = begun + second;
         assert_eq!(
             [budget.blocked_until(eve, ended), budget.blocked_until(ada, ended)],
-            [Some(ended + second - BURST), None]
+            [Some(ended + second - CPU_BURST), None]
         );
-        budget.count(ada, ended + second, BURST);
-        assert_eq!(budget.debts().len(), 1, "a paid debt is forgotten");
+        for number in 1..1_000 {
+            budget.count(|| ClientKey::user(&format!("u{number}")), ended + number * second, CPU_BURST);
+        }
+        let debts = budget.debts();
+        assert!(debts.buckets.get_own(&eve()).is_none() && debts.buckets.len() < 10, "a paid debt is forgotten");
     }
 }

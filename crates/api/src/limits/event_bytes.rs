@@ -3,26 +3,19 @@
 //! An event carries its whole message, so a small request for a star can cause a large event. All events reach a gateway
 //! through one feed. Without this limit, one user could delay the events of everybody.
 
-use crate::limits::semaphore::KeyedSemaphore;
+use super::semaphore::KeyedSemaphore;
+use super::table::{LARGE_WRITE_BYTES, LARGE_WRITE_HELD_PER_BYTE, LARGE_WRITES_MAX};
 use lockstep_protocol::operation::{Note, Operation, Outcome, Proof, UserName};
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::sync::OwnedSemaphorePermit;
 
-/// A user has this many such writes under way.
-const WRITES_MAX: usize = 8;
-/// A lighter write never waits. Every change of a stored message has at least this weight.
-const WEIGHT_MIN: usize = 4 << 10;
-/// A write keeps its permit this long for each byte of its message. That gives a user about 4 MB a second.
-const HELD_PER_BYTE: Duration = Duration::from_micros(2);
-
 #[derive(Clone, Debug, Default)]
-pub(crate) struct EventBytesLimit(Arc<KeyedSemaphore<UserName, WRITES_MAX>>);
+pub(crate) struct EventBytesLimit(Arc<KeyedSemaphore<UserName, LARGE_WRITES_MAX>>);
 
 impl EventBytesLimit {
     /// Waits until the operation may be sent. Callers without a proof never wait, because nothing tells them apart.
     pub(crate) async fn acquire(&self, operation: &Operation) -> Option<OwnedSemaphorePermit> {
-        if operation.proof == Proof::Claimed || operation.action.weight() < WEIGHT_MIN {
+        if operation.proof == Proof::Claimed || operation.action.weight() < LARGE_WRITE_BYTES {
             return None;
         }
         self.0.take(operation.owner.user.clone(), 1).await
@@ -38,9 +31,10 @@ fn bytes_of(outcome: &Outcome) -> usize {
 /// Gives the permit back, later for a large message. The answer does not wait for that.
 pub(crate) fn release(permit: OwnedSemaphorePermit, outcome: &Outcome) {
     let bytes = bytes_of(outcome);
-    if bytes >= WEIGHT_MIN {
+    if bytes >= LARGE_WRITE_BYTES {
         tokio::spawn(async move {
-            tokio::time::sleep(HELD_PER_BYTE.saturating_mul(u32::try_from(bytes).unwrap_or(u32::MAX))).await;
+            tokio::time::sleep(LARGE_WRITE_HELD_PER_BYTE.saturating_mul(u32::try_from(bytes).unwrap_or(u32::MAX)))
+                .await;
             drop(permit);
         });
     }
@@ -66,7 +60,7 @@ mod tests {
                 let text = Text::new(&"x".repeat(length)).expect("a text");
                 let message =
                     Message { id, channel: channel.clone(), user: user.clone(), text, starred_by: Vec::new() };
-                (0..WRITES_MAX)
+                (0..LARGE_WRITES_MAX)
                     .for_each(|_| release(permit("eve").expect("a permit"), &Outcome::Message(message.clone())));
                 assert_eq!([permit("eve").is_some(), permit("ada").is_some()], [is_free, true]);
             }

@@ -6,19 +6,14 @@
 //!
 //! Each count drains with time. A right password never raises a count or renews a pause.
 
+use super::buckets::Buckets;
+use super::table::{FAMILIAR_FOR, LOGIN_PAUSE_MAX, Quota, WRONG_OF_ADDRESS, WRONG_OF_USER, WRONG_OF_USER_AT_ADDRESS};
 use ipnet::IpNet;
-use std::collections::HashMap;
+use std::hash::Hash;
 use std::time::{Duration, Instant};
 
-/// The first pause is 2 s. It doubles with each further wrong password, up to `PAUSE_MAX`.
+/// The first pause is 2 s. It doubles with each further wrong password, up to `LOGIN_PAUSE_MAX`.
 const DOUBLINGS_MAX: u32 = 6;
-const PAUSE_MAX: Duration = Duration::from_secs(60);
-/// How long the gateway remembers that a user has signed in from an address.
-const FAMILIAR: Duration = Duration::from_secs(30 * 24 * 3_600);
-/// The most pairs of user and address that are remembered as familiar.
-const FAMILIAR_MAX: usize = 50_000;
-/// How often drained counts are forgotten. Each new count costs a hash, which bounds their number.
-const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A handle in lower case, and the address of the client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -27,83 +22,78 @@ pub struct LoginKey {
     pub address: Option<IpNet>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-enum Counted {
-    Pair(LoginKey),
-    Address(Option<IpNet>),
-    User(String),
+/// One of the three counts. The state of a bucket is the end of its pause.
+#[derive(Debug)]
+struct Counts<K> {
+    quota: Quota,
+    buckets: Buckets<K, Option<Instant>>,
 }
 
-impl Counted {
-    /// How many wrong passwords cause no pause, and the time in which the count falls by one.
-    fn limit(&self) -> (u32, Duration) {
-        match self {
-            Self::Pair(_) => (5, Duration::from_secs(300)),
-            Self::Address(_) => (100, Duration::from_secs(30)),
-            Self::User(_) => (200, Duration::from_secs(15)),
+impl<K: Hash + Eq> Counts<K> {
+    fn new(quota: Quota) -> Self {
+        Self { quota, buckets: Buckets::default() }
+    }
+
+    fn pause(&self, key: &K, now: Instant) -> Duration {
+        self.buckets.get(key).state.map_or(Duration::ZERO, |end| end.duration_since(now))
+    }
+
+    /// Returns whether this is the first wrong password that causes a pause.
+    fn wrong(&mut self, key: K, now: Instant) -> bool {
+        let Quota { burst, step } = self.quota;
+        let bucket = self.buckets.get_mut(key, now);
+        let level = (bucket.level(now) + step).min(step * (burst + DOUBLINGS_MAX));
+        bucket.set_level(level, now);
+        let doublings = level.as_millis().div_ceil(step.as_millis()).saturating_sub(burst.into());
+        if doublings > 0 {
+            bucket.state = Some(now + Duration::from_secs(1 << doublings).min(LOGIN_PAUSE_MAX));
         }
+        doublings == 1
     }
 }
 
-#[derive(Clone, Copy, Debug)]
-struct Count {
-    /// When the count reaches zero.
-    drained_at: Instant,
-    paused_until: Instant,
+#[derive(Debug)]
+pub struct LoginThrottle {
+    of_pairs: Counts<LoginKey>,
+    of_addresses: Counts<Option<IpNet>>,
+    of_users: Counts<String>,
+    /// A right password fills the bucket of its pair. The pair is familiar until the bucket is empty.
+    familiar: Buckets<LoginKey>,
 }
 
-#[derive(Debug, Default)]
-pub struct LoginThrottle {
-    counts: HashMap<Counted, Count>,
-    /// The time of the last right password of each pair.
-    familiar: HashMap<LoginKey, Instant>,
-    swept_at: Option<Instant>,
+impl Default for LoginThrottle {
+    fn default() -> Self {
+        Self {
+            of_pairs: Counts::new(WRONG_OF_USER_AT_ADDRESS),
+            of_addresses: Counts::new(WRONG_OF_ADDRESS),
+            of_users: Counts::new(WRONG_OF_USER),
+            familiar: Buckets::default(),
+        }
+    }
 }
 
 impl LoginThrottle {
     /// How long the next try must wait.
     pub fn pause(&self, login: &LoginKey, now: Instant) -> Duration {
-        let is_familiar = self.familiar.get(login).is_some_and(|at| now.duration_since(*at) < FAMILIAR);
-        let applying = counted(login).into_iter().filter(|key| !is_familiar || matches!(key, Counted::Pair(_)));
-        let ends = applying.filter_map(|key| Some(self.counts.get(&key)?.paused_until));
-        ends.max().map_or(Duration::ZERO, |end| end.duration_since(now))
+        let of_pair = self.of_pairs.pause(login, now);
+        if self.familiar.get_own(login).is_some_and(|bucket| !bucket.level(now).is_zero()) {
+            return of_pair;
+        }
+        of_pair.max(self.of_addresses.pause(&login.address, now)).max(self.of_users.pause(&login.user, now))
     }
 
     /// Counts a wrong password. Returns whether it is the first one that causes a pause, for any of its counts.
     pub fn wrong(&mut self, login: &LoginKey, now: Instant) -> bool {
-        self.sweep(now);
-        let mut begins_pauses = false;
-        for key in counted(login) {
-            let (free, drain) = key.limit();
-            let count = self.counts.entry(key).or_insert(Count { drained_at: now, paused_until: now });
-            let level = (count.drained_at.duration_since(now) + drain).min(drain * (free + DOUBLINGS_MAX));
-            count.drained_at = now + level;
-            let doublings = level.as_millis().div_ceil(drain.as_millis()).saturating_sub(free.into());
-            if doublings > 0 {
-                count.paused_until = now + Duration::from_secs(1 << doublings).min(PAUSE_MAX);
-            }
-            begins_pauses |= doublings == 1;
-        }
-        begins_pauses
+        let begin_pauses = [
+            self.of_pairs.wrong(login.clone(), now),
+            self.of_addresses.wrong(login.address, now),
+            self.of_users.wrong(login.user.clone(), now),
+        ];
+        begin_pauses.contains(&true)
     }
 
     pub fn right(&mut self, login: &LoginKey, now: Instant) {
-        self.sweep(now);
-        self.counts.remove(&Counted::Pair(login.clone()));
-        if self.familiar.len() < FAMILIAR_MAX || self.familiar.contains_key(login) {
-            self.familiar.insert(login.clone(), now);
-        }
+        self.of_pairs.buckets.reset(login);
+        self.familiar.get_mut(login.clone(), now).set_level(FAMILIAR_FOR, now);
     }
-
-    fn sweep(&mut self, now: Instant) {
-        if self.swept_at.is_none_or(|at| now.duration_since(at) >= SWEEP_INTERVAL) {
-            self.swept_at = Some(now);
-            self.counts.retain(|_, count| count.drained_at > now);
-            self.familiar.retain(|_, at| now.duration_since(*at) < FAMILIAR);
-        }
-    }
-}
-
-fn counted(login: &LoginKey) -> [Counted; 3] {
-    [Counted::Pair(login.clone()), Counted::Address(login.address), Counted::User(login.user.clone())]
 }

@@ -10,33 +10,17 @@
 //! Not here: where the bytes are counted (`http/metered.rs`, `http/websocket.rs`, `events/subscription.rs`).
 
 use super::key::ClientKey;
+use super::map::ClientMap;
+use super::table::{ADDRESSES_MAX, FREE_BYTES, STRANGER_BYTES_MAX, TOKEN_BYTES_MAX, USER_BYTES_MAX};
 use crate::error::ApiError;
-use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
-
-/// Room for about ten of the largest pages.
-const CLIENT_BYTES_MAX: usize = 64 << 20;
-/// Room for the largest body, also when it is parsed.
-const STRANGER_BYTES_MAX: usize = 8 << 20;
-/// The total of all addresses, as a multiple of what one of them may hold.
-const ADDRESSES_MAX: usize = 8;
-/// A body or an answer of this size is never refused. So people sign in while strangers have used up their total.
-pub const FREE_BYTES: usize = 16 << 10;
-/// At this many tracked clients, those that hold nothing are forgotten.
-const FORGET_AT_MIN: usize = 1_024;
 
 /// The budgets of one gateway. Clones share the state.
 #[derive(Clone, Default)]
 pub struct Memory {
-    accounts: Arc<Mutex<Accounts>>,
+    accounts: Arc<Mutex<ClientMap<ClientKey, Weak<Account>>>>,
     of_addresses: Arc<AtomicUsize>,
-}
-
-#[derive(Default)]
-struct Accounts {
-    by_client: HashMap<ClientKey, Weak<Account>>,
-    forget_at: usize,
 }
 
 struct Account {
@@ -62,21 +46,18 @@ impl Memory {
     pub fn budget(&self, client: ClientKey) -> Budget {
         let user = matches!(client, ClientKey::Token(..)).then(|| self.budget(client.clone().whole()));
         let mut accounts = self.accounts.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(account) = accounts.by_client.get(&client).and_then(Weak::upgrade) {
+        let known = accounts.entry(client.clone(), |account| account.strong_count() == 0).or_default();
+        if let Some(account) = known.upgrade() {
             return Budget(account);
         }
-        if accounts.by_client.len() >= accounts.forget_at {
-            accounts.by_client.retain(|_, account| account.strong_count() > 0);
-            accounts.forget_at = FORGET_AT_MIN.max(2 * accounts.by_client.len());
-        }
         let (bytes_max, total) = match client {
-            ClientKey::User(_) => (2 * CLIENT_BYTES_MAX, None),
-            ClientKey::Token(..) | ClientKey::Webhook(_) => (CLIENT_BYTES_MAX, None),
+            ClientKey::User(_) => (USER_BYTES_MAX, None),
+            ClientKey::Token(..) | ClientKey::Webhook(_) => (TOKEN_BYTES_MAX, None),
             ClientKey::Address { is_cluster_closed: true, .. } => (STRANGER_BYTES_MAX, Some(self.of_addresses.clone())),
-            ClientKey::Address { is_cluster_closed: false, .. } => (CLIENT_BYTES_MAX, Some(self.of_addresses.clone())),
+            ClientKey::Address { is_cluster_closed: false, .. } => (TOKEN_BYTES_MAX, Some(self.of_addresses.clone())),
         };
         let account = Arc::new(Account { held: AtomicUsize::new(0), bytes_max, total, user });
-        accounts.by_client.insert(client, Arc::downgrade(&account));
+        *known = Arc::downgrade(&account);
         Budget(account)
     }
 }

@@ -1,51 +1,66 @@
-//! Small quotas for the calls that make a gateway contact another server.
+//! Limits how often each client does something. `table.rs` has the quotas.
 
-use std::collections::HashMap;
+use super::buckets::Buckets;
+use super::table::Quota;
 use std::hash::Hash;
-use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 
-/// With this many recent clients, further ones are refused.
-const KNOWN_MAX: usize = 50_000;
-
-/// A client may make `burst` calls at once, and then one in each `step`.
+/// The same quota for each client.
 pub struct Quotas<K> {
-    burst: u32,
-    step: Duration,
-    /// When each client's quota is full again, and when the full ones were last removed.
-    state: Mutex<(HashMap<K, Instant>, Instant)>,
+    quota: Quota,
+    buckets: Mutex<Buckets<K>>,
 }
 
 impl<K: Hash + Eq> Quotas<K> {
-    pub fn new(burst: u32, step: Duration) -> Self {
-        Self { burst, step, state: Mutex::new((HashMap::new(), Instant::now())) }
+    pub fn new(quota: Quota) -> Self {
+        Self { quota, buckets: Mutex::default() }
     }
 
     /// Counts a call. The error is the time in seconds after which the next one is allowed.
     pub fn count(&self, client: K, now: Instant) -> Result<(), u64> {
-        let (full_at, swept_at) = &mut *self.state.lock().unwrap_or_else(PoisonError::into_inner);
-        if now.duration_since(*swept_at) > self.step {
-            full_at.retain(|_, at| *at > now);
-            *swept_at = now;
+        let Quota { burst, step } = self.quota;
+        let mut buckets = self.buckets();
+        let bucket = buckets.get_mut(client, now);
+        if bucket.level(now) + step > burst * step {
+            return Err(step.as_secs());
         }
-        let next = full_at.get(&client).map_or(now, |at| now.max(*at)) + self.step;
-        if next - now > self.burst * self.step || full_at.len() >= KNOWN_MAX {
-            return Err(self.step.as_secs());
-        }
-        full_at.insert(client, next);
+        bucket.fill(step, now);
         Ok(())
+    }
+
+    /// Takes a counted call back.
+    pub fn refund(&self, client: &K) {
+        self.buckets().refund(client, self.quota.step);
+    }
+
+    fn buckets(&self) -> MutexGuard<'_, Buckets<K>> {
+        self.buckets.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::limits::table::CLIENTS_MAX;
+    use std::time::Duration;
+
+    const TWO: Quota = Quota { burst: 2, step: Duration::from_secs(60) };
 
     #[test]
     fn a_client_has_its_burst_and_then_one_call_a_step() {
-        let (step, now) = (Duration::from_secs(60), Instant::now());
-        let quotas = Quotas::new(2, step);
-        let calls = [(1, now), (1, now), (1, now), (2, now), (1, now + step), (1, now + step)];
+        let now = Instant::now();
+        let quotas = Quotas::new(TWO);
+        let calls = [(1, now), (1, now), (1, now), (2, now), (1, now + TWO.step), (1, now + TWO.step)];
         assert_eq!(calls.map(|(client, at)| quotas.count(client, at).is_ok()), [true, true, false, true, true, false]);
+    }
+
+    #[test]
+    fn a_flood_of_clients_neither_takes_nor_renews_the_quota_of_an_earlier_one() {
+        let now = Instant::now();
+        let quotas = Quotas::new(TWO);
+        let allowed = (0..CLIENTS_MAX + 100).filter(|client| quotas.count(*client, now).is_ok());
+        assert_eq!(allowed.count(), CLIENTS_MAX + 2);
+        assert_eq!([quotas.count(0, now), quotas.count(0, now)], [Ok(()), Err(60)]);
     }
 }

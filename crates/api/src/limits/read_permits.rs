@@ -3,15 +3,13 @@
 //! The reads of all users share one queue to a data node. So a user's further reads wait here, where they delay nobody.
 
 use super::read_throttle::ReadThrottle;
-use crate::limits::semaphore::KeyedSemaphore;
+use super::semaphore::KeyedSemaphore;
+use super::table::{PAGES_MAX, PAGES_PER_LONG_QUERY};
 use lockstep_protocol::operation::{Proof, Query, UserName};
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Instant;
 use tokio::sync::OwnedSemaphorePermit;
-use tokio::time::{Instant, sleep};
-
-/// A user has this many pages under way, or a quarter as many long queries.
-const PAGES_MAX: usize = 8;
-const PAGES_PER_LONG_QUERY: u32 = 4;
+use tokio::time::sleep;
 
 #[derive(Debug, Default)]
 pub(crate) struct ReadPermits {

@@ -2,40 +2,28 @@
 //!
 //! `cpu.rs` sees only the gateway's work, but most of a read's work is at the primary.
 
+use super::buckets::Buckets;
+use super::table::{READ_DEBT_FREE, READ_DEBT_PER_TIME};
 use lockstep_protocol::operation::UserName;
-use std::collections::HashMap;
-use std::time::Duration;
-use tokio::time::Instant;
+use std::time::{Duration, Instant};
 
-const DEBT_PER_READING: u32 = 5;
-/// A user with less debt does not wait. This allows more than a second of reading without a pause.
-const DEBT_FREE: Duration = Duration::from_secs(5);
 /// A longer read has mostly waited, as for a failover.
 const COUNTED_MAX: Duration = Duration::from_millis(250);
 
-#[derive(Debug)]
-struct Debt {
-    paid_at: Instant,
-    /// The end of the last read. Reads that overlap count once.
-    counted_until: Instant,
-}
-
+/// The state of a bucket is the end of the last read. Reads that overlap count once.
 #[derive(Debug, Default)]
-pub(super) struct ReadThrottle(HashMap<UserName, Debt>);
+pub(super) struct ReadThrottle(Buckets<UserName, Option<Instant>>);
 
 impl ReadThrottle {
     pub(super) fn pause(&self, user: &UserName, now: Instant) -> Duration {
-        self.0.get(user).map_or(Duration::ZERO, |debt| debt.paid_at - (now + DEBT_FREE))
+        self.0.get(user).level(now).saturating_sub(READ_DEBT_FREE)
     }
 
     pub(super) fn count(&mut self, user: UserName, begun: Instant, now: Instant) {
-        if self.0.len() == self.0.capacity() {
-            self.0.retain(|_, debt| debt.paid_at > now);
-            self.0.reserve(self.0.len());
-        }
-        let debt = self.0.entry(user).or_insert(Debt { paid_at: begun, counted_until: begun });
-        let spent = (now - begun.max(debt.counted_until)).min(COUNTED_MAX);
-        *debt = Debt { paid_at: debt.paid_at.max(now - spent) + DEBT_PER_READING * spent, counted_until: now };
+        let bucket = self.0.get_mut(user, now);
+        let begun = bucket.state.replace(now).map_or(begun, |counted_until| begun.max(counted_until));
+        let spent = (now - begun).min(COUNTED_MAX);
+        bucket.fill(READ_DEBT_PER_TIME * spent, now - spent);
     }
 }
 

@@ -1,13 +1,13 @@
 //! A semaphore for each client. A client's further work waits here, where it delays nobody else.
 
-use std::collections::HashMap;
+use super::map::ClientMap;
 use std::hash::Hash;
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// Each client has `COUNT` permits.
 #[derive(Debug)]
-pub(crate) struct KeyedSemaphore<K, const COUNT: usize>(Mutex<HashMap<K, Arc<Semaphore>>>);
+pub(crate) struct KeyedSemaphore<K, const COUNT: usize>(Mutex<ClientMap<K, Arc<Semaphore>>>);
 
 impl<K, const COUNT: usize> Default for KeyedSemaphore<K, COUNT> {
     fn default() -> Self {
@@ -23,13 +23,8 @@ impl<K: Hash + Eq, const COUNT: usize> KeyedSemaphore<K, COUNT> {
 
     fn of(&self, client: K) -> Arc<Semaphore> {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        // Idle clients go before the map grows. The reserve keeps the next sweep away.
-        if all.len() == all.capacity() {
-            all.retain(|_, permits| Arc::strong_count(permits) > 1);
-            let busy = all.len();
-            all.reserve(busy);
-        }
-        all.entry(client).or_insert_with(|| Semaphore::new(COUNT).into()).clone()
+        let entry = all.entry(client, |permits| Arc::strong_count(permits) == 1);
+        entry.or_insert_with(|| Semaphore::new(COUNT).into()).clone()
     }
 }
 

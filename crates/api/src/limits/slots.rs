@@ -4,12 +4,10 @@
 //! for users who have few.
 
 use super::key::ClientKey;
+use super::table::STREAMS_OF_USER;
 use crate::error::ApiError;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-
-/// Enough for all tabs and devices of a person.
-const FEW: usize = 100;
 
 #[derive(Clone)]
 pub(crate) struct Slots {
@@ -47,7 +45,7 @@ impl Slots {
         }
         if let Some(user) = &user {
             let streams = taken.by_user.get(user).copied().unwrap_or_default();
-            if taken.all >= self.max / 2 && streams >= FEW.min(self.max.div_ceil(2)) {
+            if taken.all >= self.max / 2 && streams >= STREAMS_OF_USER.min(self.max.div_ceil(2)) {
                 return Err(ApiError::TooManyOwnStreams { streams });
             }
             taken.by_user.insert(user.clone(), streams + 1);
@@ -77,7 +75,7 @@ mod tests {
         let all_of =
             |user: Option<&str>| std::iter::from_fn(|| slots.take(user.map(ClientKey::user)).ok()).collect::<Vec<_>>();
         let (eve, ada, unproven) = (all_of(Some("eve")), all_of(Some("ada")), all_of(None));
-        assert_eq!([eve.len(), ada.len(), unproven.len()], [500, FEW, 400]);
+        assert_eq!([eve.len(), ada.len(), unproven.len()], [500, STREAMS_OF_USER, 400]);
         assert_eq!(
             slots.take(Some(ClientKey::user("bob"))).err(),
             Some(ApiError::TooManyStreams { streams_max: 1_000 })

@@ -23,6 +23,7 @@ use crate::http::queue::Closed;
 use crate::http::websocket::{self, Incoming, Reader, Writer};
 use crate::limits::cpu::in_steps;
 use crate::limits::slots::Slot;
+use crate::limits::table::{SOCKET_REQUESTS_BYTES_MAX, SOCKET_REQUESTS_MAX};
 use crate::service::Caller;
 use crate::state::ClientApi;
 use actix_http::ws::CloseCode;
@@ -40,10 +41,6 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 use utoipa::openapi::Content;
 
-/// How many requests of one socket may be in flight. At this limit, the socket is not read.
-const REQUESTS_MAX: usize = 1_000;
-/// The same limit, in bytes of requests.
-const REQUESTS_BYTES_MAX: usize = 2 << 20;
 /// About the memory of a request in flight, beside its text.
 const WAITING_BYTES: usize = 6 << 10;
 /// How often a socket without events checks its caller. Each of its requests is checked anyway.
@@ -182,8 +179,8 @@ impl Socket {
         loop {
             self.send_ready().await?;
             let has_room = self.in_flight.is_empty()
-                || self.in_flight.len() < REQUESTS_MAX
-                    && self.request_bytes < REQUESTS_BYTES_MAX
+                || self.in_flight.len() < SOCKET_REQUESTS_MAX
+                    && self.request_bytes < SOCKET_REQUESTS_BYTES_MAX
                     && !self.client.budget.is_full();
             tokio::select! {
                 incoming = reader.next(), if has_room => match incoming {

@@ -9,6 +9,7 @@ use crate::call::{Context, Rights, Site, ignored};
 use crate::error::ApiError;
 use crate::limits::key::ClientKey;
 use crate::limits::memory::{Budget, Claim};
+use crate::limits::table::SOCKET_ANSWERS_BYTES_MAX;
 use crate::service::Caller;
 use actix_web::http::StatusCode;
 use actix_web::web;
@@ -26,8 +27,6 @@ use std::sync::Arc;
 use std::time::Instant;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// The room for the answers that the cluster prepares for one socket. Further requests wait for their turn.
-const ANSWERS_BYTES_MAX: usize = 8 << 20;
 /// An answer needs no room if it exceeds its request's body by less.
 const FREE_BYTES: usize = 4_096;
 
@@ -52,7 +51,7 @@ pub struct Client {
     pub budget: Budget,
     key: ClientKey,
     address: Option<IpAddr>,
-    /// The free bytes of `ANSWERS_BYTES_MAX`.
+    /// The free bytes of `SOCKET_ANSWERS_BYTES_MAX`.
     room: Arc<Semaphore>,
 }
 
@@ -81,7 +80,7 @@ struct Success {
 
 impl Client {
     pub fn new(context: &Context<'_>, caller: Caller<'static>, key: ClientKey, budget: Budget) -> Self {
-        let room = Arc::new(Semaphore::new(ANSWERS_BYTES_MAX));
+        let room = Arc::new(Semaphore::new(SOCKET_ANSWERS_BYTES_MAX));
         Self { site: context.site.clone(), caller, budget, key, address: context.address, room }
     }
 
