@@ -113,8 +113,8 @@ async fn a_stopping_server_answers_on_open_connections_and_takes_no_new_ones() {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address: SocketAddr = listener.local_addr().expect("bound");
     let server = serve(listener, mount(api()), None, || {}).expect("serves");
-    let (mut one, mut other) =
-        (TcpStream::connect(address).await.expect("taken"), TcpStream::connect(address).await.expect("taken"));
+    let mut one = TcpStream::connect(address).await.expect("taken");
+    let mut other = TcpStream::connect(address).await.expect("taken");
     for stream in [&mut one, &mut other] {
         assert!(!ask(stream, "/readyz").await.contains("connection: close"), "it stays open");
     }
@@ -239,7 +239,9 @@ async fn clients_beyond_the_connection_limit_wait() {
 #[actix_rt::test]
 async fn a_full_port_closes_its_oldest_idle_connection() {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let (address, mut api, mut held) = (listener.local_addr().expect("bound"), api(), Vec::new());
+    let address = listener.local_addr().expect("bound");
+    let mut api = api();
+    let mut held = Vec::new();
     api.limits.connections_max = 100;
     let server = serve(listener, mount(api), None, || {}).expect("serves");
     for _ in 0..150 {

@@ -122,7 +122,8 @@ fn describe(route: &str, call: &Value) -> String {
     lines.extend((!errors.is_empty()).then(|| format!("Errors: {}", errors.join(", "))));
     let rows = items(&call["parameters"]).filter(|parameter| parameter["in"] != "header").map(|parameter| {
         let need = if parameter["required"] == true { "required" } else { "optional" };
-        let (name, about) = (text(&parameter["name"]), text(&parameter["description"]));
+        let name = text(&parameter["name"]);
+        let about = text(&parameter["description"]);
         format!("| `{name}` | {} | {}, {need} | {about} |\n", kind(&parameter["schema"]), text(&parameter["in"]))
     });
     format!(

@@ -84,7 +84,8 @@ async fn a_session_ends_when_it_is_idle_or_old() {
 
 #[actix_rt::test]
 async fn the_list_of_tokens_leaves_out_ended_sessions() {
-    let (server, valid) = (Server::start(), token(TokenKind::Browser, 0, 0));
+    let server = Server::start();
+    let valid = token(TokenKind::Browser, 0, 0);
     store(&server, valid.clone());
     let both = vec![valid.clone(), token(TokenKind::Browser, 40 * DAY_US, 40 * DAY_US)];
     server.will_answer(Answer::Read(Found::Tokens(both), READ_RECEIPT));
@@ -94,7 +95,8 @@ async fn the_list_of_tokens_leaves_out_ended_sessions() {
 
 /// Returns after `signed_out` and the end of the stream. False if the session had ended before the stream began.
 async fn follow_to_the_end(path: &str, left_us: u64) -> bool {
-    let (server, through) = (Server::start(), Position::after_entry(ViewNumber(3), Index(10)));
+    let server = Server::start();
+    let through = Position::after_entry(ViewNumber(3), Index(10));
     server.fake.feeds.lock().expect("feeds").push_back(Feed::Page(Page { events: vec![], views: vec![], through }));
     server.will_answer(Answer::Read(Found::Conversations(Vec::new()), READ_RECEIPT));
     let session = token(TokenKind::Browser, 365 * DAY_US - left_us, 0);
@@ -129,7 +131,8 @@ async fn streams_and_sockets_end_with_their_session() {
 
 #[actix_rt::test]
 async fn a_link_ends_after_a_week_although_ids_are_ahead() {
-    let (server, secret) = (Server::start(), secrets::generate_link_secret().expect("a secret"));
+    let server = Server::start();
+    let secret = secrets::generate_link_secret().expect("a secret");
     assert!(secrets::link_created_at(&secret).is_some_and(|at| at <= now() && now().0 - at.0 < HOUR_US));
     store(&server, Token::new(ada(), Timestamp(now().0 + 60 * DAY_US), TokenKind::Link));
     let without_time = secrets::generate_token().expect("a secret");
@@ -168,9 +171,12 @@ fn login(user: &str, address: u32) -> LoginKey {
 
 #[test]
 fn pauses_double_up_to_a_minute_and_end_with_a_right_password() {
-    let (mut throttle, mut at, ada) = (LoginThrottle::default(), Instant::now(), login("ada", 1));
+    let mut throttle = LoginThrottle::default();
+    let mut at = Instant::now();
+    let ada = login("ada", 1);
     let pauses = [(); 12].map(|()| {
-        let (begins, pause) = (throttle.wrong(&ada, at), throttle.pause(&ada, at));
+        let begins = throttle.wrong(&ada, at);
+        let pause = throttle.pause(&ada, at);
         assert_eq!((begins, throttle.pause(&login("ada", 2), at)), (pause.as_secs() == 2, Duration::ZERO));
         at += pause;
         pause.as_secs()
@@ -183,7 +189,9 @@ fn pauses_double_up_to_a_minute_and_end_with_a_right_password() {
 
 #[test]
 fn the_count_of_an_address_drains_and_right_passwords_renew_no_pause() {
-    let (mut throttle, begun, new) = (LoginThrottle::default(), Instant::now(), login("new", 1));
+    let mut throttle = LoginThrottle::default();
+    let begun = Instant::now();
+    let new = login("new", 1);
     throttle.right(&login("ada", 1), begun);
     for n in 0..101 {
         throttle.wrong(&login(&format!("user-{n}"), 1), begun);
@@ -204,7 +212,8 @@ fn the_count_of_an_address_drains_and_right_passwords_renew_no_pause() {
 
 #[test]
 fn guesses_from_many_addresses_pause_a_user_only_at_unfamiliar_ones() {
-    let (mut throttle, at) = (LoginThrottle::default(), Instant::now());
+    let mut throttle = LoginThrottle::default();
+    let at = Instant::now();
     throttle.right(&login("ada", 0), at);
     let tested = (1..1_000).take_while(|address| {
         let is_free = throttle.pause(&login("ada", *address), at).is_zero();
@@ -221,7 +230,9 @@ fn attempt(typed: &str, stored: Option<Password>) -> Attempt {
 
 #[actix_rt::test]
 async fn hashes_of_passwords_as_they_were_typed_still_work() {
-    let (composed, decomposed, mixed) = ("\u{e9}t\u{e9} 123456", "e\u{301}te\u{301} 123456", "\u{e9}te\u{301} 123456");
+    let composed = "\u{e9}t\u{e9} 123456";
+    let decomposed = "e\u{301}te\u{301} 123456";
+    let mixed = "\u{e9}te\u{301} 123456";
     for (set, typed) in [(decomposed, composed), (mixed, mixed), ("1234567890", "1234567890")] {
         let salt = SaltString::encode_b64(&[1; 16]).expect("a salt");
         let hash = Argon2::default().hash_password(set.as_bytes(), &salt).expect("a hash").to_string();

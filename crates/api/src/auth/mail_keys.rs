@@ -81,7 +81,9 @@ mod tests {
 
     #[test]
     fn a_code_serves_one_user_one_purpose_and_one_cluster() {
-        let (keys, ada, at) = (MailKeys::new("secret"), UserName::anonymous(), Timestamp(5));
+        let keys = MailKeys::new("secret");
+        let ada = UserName::anonymous();
+        let at = Timestamp(5);
         let address = EmailAddress::new("ada@example.org").expect("an address");
         let code = keys.confirmation_code(&ada, &address, at);
         assert_eq!(keys.confirmed(&ada, &code, at), Some(address));

@@ -130,7 +130,8 @@ impl Passwords {
         queue: usize,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, ApiError> {
-        let (Self { threads, queues, .. }, (mut sender, result)) = (self.clone(), oneshot::channel());
+        let Self { threads, queues, .. } = self.clone();
+        let (mut sender, result) = oneshot::channel();
         tokio::spawn(async move {
             let computed = async {
                 let _permit = queues[queue].acquire().await;
@@ -176,7 +177,8 @@ fn weakness(user: &UserName, password: &str) -> Option<String> {
     if !(CHARS_MIN..=CHARS_MAX).contains(&password.chars().count()) {
         return Some(format!("a password has {CHARS_MIN} to {CHARS_MAX} characters"));
     }
-    let (password, handle) = (password.to_lowercase(), user.as_str().to_lowercase());
+    let password = password.to_lowercase();
+    let handle = user.as_str().to_lowercase();
     if COMMON.lines().any(|common| common == password) {
         return Some("this password is one of the most common ones, so choose another".to_owned());
     }

@@ -24,7 +24,8 @@ impl Seals {
 
     pub fn seal<T: Sealed>(&self, value: &T) -> Result<String, ApiError> {
         const FAILED: ApiError = ApiError::Internal("cannot seal a value");
-        let (nonce, mut bytes) = (random()?, postcard::to_stdvec(value).or(Err(FAILED))?);
+        let nonce = random()?;
+        let mut bytes = postcard::to_stdvec(value).or(Err(FAILED))?;
         let sealed =
             self.0.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(T::PURPOSE), &mut bytes);
         sealed.map(|()| BASE64.encode(&[&nonce[..], &bytes].concat())).or(Err(FAILED))

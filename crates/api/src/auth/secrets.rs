@@ -50,7 +50,8 @@ pub fn link(gateway_url: &str, user: &UserName, secret: &str) -> String {
 
 /// The address of a webhook, in Slack's form.
 pub fn webhook_url(gateway_url: &str, user: &UserName, token: &str) -> String {
-    let (bot, secret) = (slack::bot_id(user.as_str()), token.trim_start_matches(TOKEN_PREFIX));
+    let bot = slack::bot_id(user.as_str());
+    let secret = token.trim_start_matches(TOKEN_PREFIX);
     format!("{}/services/{}/{bot}/{secret}", gateway_url.trim_end_matches('/'), slack::TEAM)
 }
 

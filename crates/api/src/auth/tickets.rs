@@ -67,7 +67,9 @@ mod tests {
 
     #[test]
     fn a_ticket_is_taken_once_and_in_time_and_at_any_gateway() {
-        let (here, there, now) = (Tickets::new("secret"), Tickets::new("secret"), Timestamp(1_000));
+        let here = Tickets::new("secret");
+        let there = Tickets::new("secret");
+        let now = Timestamp(1_000);
         let caller = Caller { user: UserName::new("ada").expect("a name"), proof: Proof::Claimed };
         let issue = || here.issue(caller.clone(), 7_u8, now).expect("a ticket");
         let ticket = issue();

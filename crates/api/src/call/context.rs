@@ -38,8 +38,16 @@ impl<'a> Context<'a> {
         key: Option<&'a str>,
         address: Option<IpAddr>,
     ) -> Self {
-        let (ignored, receipt) = Default::default();
-        Self { site, api: &site.api, caller, caller_error: None, key, address, ignored, receipt }
+        Self {
+            site,
+            api: &site.api,
+            caller,
+            caller_error: None,
+            key,
+            address,
+            ignored: RefCell::default(),
+            receipt: Cell::default(),
+        }
     }
 
     /// The caller, unless the request names one wrongly.

@@ -84,7 +84,8 @@ struct SessionEnd(JoinHandle<()>);
 
 impl SessionEnd {
     fn watch(slot: &StreamSlot, caller: &Caller<'_>) -> Self {
-        let (ended, bell) = (slot.shared.service.clone().until_session_ends(caller.proof), slot.bell.clone());
+        let ended = slot.shared.service.clone().until_session_ends(caller.proof);
+        let bell = slot.bell.clone();
         Self(actix_rt::spawn(ended.map(move |()| bell.notify_one())))
     }
 }
@@ -235,10 +236,12 @@ impl Subscription {
     /// Asks the primary whether the caller may still read, and in which private conversations. If not, appends
     /// `SignedOut`. The check survives cancellation, because a busy socket cancels this future often.
     async fn recheck_access(&mut self, entry: Index, items: &mut Vec<StreamItem>) -> bool {
-        let (shared, caller) = (&self.slot.shared, &self.caller);
+        let shared = &self.slot.shared;
+        let caller = &self.caller;
         let checked = self.checked.get_or_insert_with(|| {
             let (tell, checked) = oneshot::channel();
-            let (shared, caller) = (shared.clone(), caller.clone());
+            let shared = shared.clone();
+            let caller = caller.clone();
             actix_rt::spawn(async move {
                 let _ = tell.send(shared.check(&caller, entry).await); // The client may have gone.
             });
@@ -262,14 +265,17 @@ impl Subscription {
     /// otherwise get its backlog, with texts that were edited after its token was revoked. Survives cancellation.
     async fn is_still_allowed(&mut self) -> bool {
         loop {
-            let (shared, caller) = (&self.slot.shared, &self.caller);
+            let shared = &self.slot.shared;
+            let caller = &self.caller;
             let changed_at = caller.proven().and_then(|user| shared.state().accounts.get(user).copied());
             let Some(entry) = changed_at.filter(|entry| *entry > self.allowed_at) else { return true };
             let (entry, check) = self.allowed.get_or_insert_with(|| {
-                let (shared, caller) = (shared.clone(), caller.clone());
+                let shared = shared.clone();
+                let caller = caller.clone();
                 (entry, actix_rt::spawn(async move { shared.check(&caller, entry).await.is_some() }))
             });
-            let (entry, is_allowed) = (*entry, check.await.unwrap_or(false));
+            let entry = *entry;
+            let is_allowed = check.await.unwrap_or(false);
             self.allowed = None;
             if !is_allowed {
                 return false;
@@ -288,7 +294,9 @@ impl Subscription {
 
     /// Takes the next events from the buffer.
     fn take(&mut self, items: &mut Vec<StreamItem>) -> Blocked {
-        let (now, id, mut bytes) = (self.slot.shared.now(), self.slot.id, 0);
+        let now = self.slot.shared.now();
+        let id = self.slot.id;
+        let mut bytes = 0;
         let State { buffer, fanout, profiles, .. } = &mut *self.slot.shared.state();
         if let Some(start) =
             self.unchecked_start.take_if(|start| buffer.through().is_some_and(|end| end.index >= *start))
@@ -337,7 +345,8 @@ impl Subscription {
     /// Fetches from a data node the events that the buffer no longer has.
     async fn read(&mut self, items: &mut Vec<StreamItem>) {
         self.claim.set(FETCH_BYTES);
-        let (shared, after) = (self.slot.shared.clone(), self.position());
+        let shared = self.slot.shared.clone();
+        let after = self.position();
         let feed =
             self.fetch.get_or_insert_with(|| shared.fetch(self.scope.consumer(), after).boxed().shared()).clone().await;
         if let Some(Feed::Page(page)) = &feed {

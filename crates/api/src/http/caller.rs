@@ -47,7 +47,8 @@ pub fn bearers(headers: &HeaderMap) -> impl Iterator<Item = &str> {
 /// Browsers and sign-in proxies add the user's identity to requests of other websites, too. It does not count for a
 /// listed website, which must send a token. `origins.rs` refuses all other websites.
 pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<'a>, ApiError> {
-    let (service, headers) = (&api.service, request.headers());
+    let service = &api.service;
+    let headers = request.headers();
     let named = single(headers, USER_HEADER)?;
     let is_listed = api.origins.is_listed_website(headers);
     let is_by_proxy =

@@ -44,7 +44,8 @@ pub async fn payload(
         return Ok(payload);
     }
     caller::confirm_token(api, request).await;
-    let (api, owner) = (api.clone(), request.clone());
+    let api = api.clone();
+    let owner = request.clone();
     let counted: LocalBoxStream<'static, _> = Box::pin(payload.map(move |part| {
         let bytes = part.as_ref().map_or(0, Bytes::len).min(bytes_max);
         bytes_max -= bytes;
@@ -83,7 +84,8 @@ pub fn response(
     if matches!(size, BodySize::None) || matches!(size, BodySize::Sized(bytes) if bytes <= FREE_BYTES as u64) {
         return Ok(response);
     }
-    let (mut claim, (head, body)) = (budget().claim(0), response.into_parts());
+    let mut claim = budget().claim(0);
+    let (head, body) = response.into_parts();
     let (part, rest) = body.try_into_bytes().map_or_else(|stream| (Bytes::new(), stream), |all| (all, ().boxed()));
     // A stream of a known size is a file. Each of its parts needs room before it is read.
     let reserved = match size {

@@ -239,7 +239,8 @@ pub fn accept(
 
 /// The frames of all waiting messages come in one part, so that one write carries them.
 fn encoded(mut messages: queue::Receiver<(Message, Claim)>) -> impl Stream<Item = Result<Bytes, ProtocolError>> {
-    let (mut codec, mut has_ended) = (Codec::new(), false);
+    let mut codec = Codec::new();
+    let mut has_ended = false;
     stream::poll_fn(move |context| {
         let mut frames = BytesMut::new();
         while !has_ended && let Poll::Ready(message) = messages.poll_recv(context) {

@@ -78,7 +78,8 @@ async fn acquire<'a>(
     if known.is_none() && matches!(job, JobName::Push | JobName::Apps) {
         return Ok(None);
     }
-    let (current, is_restart) = (known.and_then(|known| known.lease), std::mem::take(is_first));
+    let current = known.and_then(|known| known.lease);
+    let is_restart = std::mem::take(is_first);
     if let Some(current) = current.as_ref().filter(|current| !(is_restart && current.holder == *gateway))
         && !api.signals.falls_silent(job, current.number, HEARTBEAT_TIMEOUT).await
     {

@@ -101,7 +101,8 @@ impl Push<'_> {
 
     async fn send(&self, device: &Device, missed: &Missed, team: &Team) -> Result<(), Fault> {
         let Some(item) = missed.excerpts.last() else { return Ok(()) };
-        let ((title, body), channel) = (words(missed, item, team), missed.channel.as_str());
+        let (title, body) = words(missed, item, team);
+        let channel = missed.channel.as_str();
         let data = json!({ "id": item.id.to_string(), "arrived": item.arrived_at.to_string() });
         let notification =
             Notification { title: &title, body: &body, tag: channel, path: &format!("/c/{channel}/{}", item.id), data };
@@ -122,7 +123,8 @@ impl Medium for Push<'_> {
 
     async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault> {
         let Some((device, mut news)) = self.news(task, span).await else { return Ok(Delivered::Nothing) };
-        let (mut read_at, host) = (Instant::now(), host_of(&device.subscribed));
+        let mut read_at = Instant::now();
+        let host = host_of(&device.subscribed);
         let origin = Url::parse(device.subscribed.endpoint.as_str()).ok().map(|url| url.origin());
         let _permit = self.services.take(origin, 1).await;
         while !news.missed.is_empty() {
@@ -152,7 +154,8 @@ mod tests {
 
     #[test]
     fn every_notification_fits_into_a_push() {
-        let (long, path) = ("\u{1}".repeat(1_000), format!("/c/{}/1700000000.000001", "c".repeat(80)));
+        let long = "\u{1}".repeat(1_000);
+        let path = format!("/c/{}/1700000000.000001", "c".repeat(80));
         let notification = Notification { title: &long, body: &long, tag: &path, path: &path, data: json!({}) };
         assert!(notification.payload(&"h".repeat(300)).len() <= PAYLOAD_BYTES_MAX);
     }

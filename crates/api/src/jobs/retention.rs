@@ -47,7 +47,8 @@ impl CautiousClock {
 
 /// Looks for old messages, for as long as the gateway runs.
 pub async fn run(service: ClientService) {
-    let (start, mut clock) = (Instant::now(), CautiousClock { believed: (now(), Duration::ZERO) });
+    let start = Instant::now();
+    let mut clock = CautiousClock { believed: (now(), Duration::ZERO) };
     loop {
         tokio::time::sleep(PAUSE).await;
         check(&service, clock.read(now(), start.elapsed())).await;

@@ -150,8 +150,11 @@ mod tests {
 
     #[test]
     fn a_client_waits_as_long_as_it_has_worked_and_others_do_not() {
-        let (budget, begun, second) = (CpuBudget::default(), Instant::now(), Duration::from_secs(1));
-        let (eve, ada) = (|| ClientKey::user("eve"), || ClientKey::user("ada"));
+        let budget = CpuBudget::default();
+        let begun = Instant::now();
+        let second = Duration::from_secs(1);
+        let eve = || ClientKey::user("eve");
+        let ada = || ClientKey::user("ada");
         (0..1_000).for_each(|_| budget.count(ada, begun, STEP_FREE));
         budget.count(eve, begun, second);
         let ended = begun + second;

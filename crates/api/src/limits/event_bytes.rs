@@ -50,12 +50,14 @@ mod tests {
     #[test]
     fn stars_of_large_messages_wait_for_each_other_and_not_for_another_user() {
         actix_rt::System::new().block_on(async {
-            let (limit, id) = (EventBytesLimit::default(), Timestamp(1));
+            let limit = EventBytesLimit::default();
+            let id = Timestamp(1);
             let star = |name| {
                 Operation::new(ScopedKey::new(name, "key").expect("a key"), Star { id }).with_proof(Proof::Gateway)
             };
             let permit = |name| limit.acquire(&star(name)).now_or_never().flatten();
-            let (channel, user) = (ChannelName::new("general").expect("a name"), UserName::anonymous());
+            let channel = ChannelName::new("general").expect("a name");
+            let user = UserName::anonymous();
             for (length, is_free) in [(1, true), (40_000, false)] {
                 let text = Text::new(&"x".repeat(length)).expect("a text");
                 let message =

@@ -35,7 +35,9 @@ mod tests {
     fn a_loop_reads_a_fifth_of_the_time_however_many_reads_overlap() {
         let [eve, ada] = ["eve", "ada"].map(|name| UserName::new(name).expect("a name"));
         for overlapping in [1, 8] {
-            let (mut throttle, mut now, read) = (ReadThrottle::default(), Instant::now(), Duration::from_millis(10));
+            let mut throttle = ReadThrottle::default();
+            let mut now = Instant::now();
+            let read = Duration::from_millis(10);
             let pauses = [(); 200].map(|()| {
                 let pause = throttle.pause(&eve, now);
                 now += pause + read;
@@ -51,8 +53,9 @@ mod tests {
 
     #[test]
     fn a_failover_causes_no_pause() {
-        let (mut throttle, ada, begun) =
-            (ReadThrottle::default(), UserName::new("ada").expect("a name"), Instant::now());
+        let mut throttle = ReadThrottle::default();
+        let ada = UserName::new("ada").expect("a name");
+        let begun = Instant::now();
         let now = begun + Duration::from_secs(30);
         throttle.count(ada.clone(), begun, now);
         assert_eq!(throttle.pause(&ada, now), Duration::ZERO);

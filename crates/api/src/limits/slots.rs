@@ -74,7 +74,9 @@ mod tests {
         let slots = Slots::new(1_000);
         let all_of =
             |user: Option<&str>| std::iter::from_fn(|| slots.take(user.map(ClientKey::user)).ok()).collect::<Vec<_>>();
-        let (eve, ada, unproven) = (all_of(Some("eve")), all_of(Some("ada")), all_of(None));
+        let eve = all_of(Some("eve"));
+        let ada = all_of(Some("ada"));
+        let unproven = all_of(None);
         assert_eq!([eve.len(), ada.len(), unproven.len()], [500, STREAMS_OF_USER, 400]);
         assert_eq!(
             slots.take(Some(ClientKey::user("bob"))).err(),

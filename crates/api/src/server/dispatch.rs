@@ -206,7 +206,8 @@ async fn identify<'a>(
     request: &'a HttpRequest,
     spec: &Spec,
 ) -> Result<(Caller<'a>, Option<ApiError>), ApiError> {
-    let (headers, is_public) = (request.headers(), spec.rights == Rights::Everybody);
+    let headers = request.headers();
+    let is_public = spec.rights == Rights::Everybody;
     let caller = if is_public && !spec.is_read() { Ok(Caller::default()) } else { caller::of(api, request).await };
     let has_proof = || api.proxies.signs_in(request) || caller::token(api, headers).is_some();
     let caller = match caller {

@@ -60,8 +60,12 @@ pub fn serve(
     on_thread: impl FnOnce() + Send + 'static,
 ) -> io::Result<ClientServer> {
     let api = &site.api;
-    let (service, events, stop_delay) = (api.service.clone(), api.events.clone(), api.stop_delay);
-    let (limits, connections, is_closed) = (api.limits.into(), api.clients.clone(), api.is_port_closed.clone());
+    let service = api.service.clone();
+    let events = api.events.clone();
+    let stop_delay = api.stop_delay;
+    let limits = api.limits.into();
+    let connections = api.clients.clone();
+    let is_closed = api.is_port_closed.clone();
     let port = Port { listener, limits, connections, tls, is_closed };
     let app = || App::new().app_data(web::Data::new(site)).configure(configure);
     Ok(ClientServer { server: acceptor::serve(port, on_thread, app)?, service, events, stop_delay })

@@ -52,7 +52,8 @@ mod tests {
 
     #[test]
     fn calls_wait_only_after_a_window_with_many_callers() {
-        let (mut window, begun) = (Window::default(), Instant::now());
+        let mut window = Window::default();
+        let begun = Instant::now();
         let mut waiting = |number: u32, users: u32| {
             let names = (0..20).map(|call| UserName::new(&format!("u{}", call % users)).expect("a name"));
             names.filter_map(|user| window.join(&user, begun + number * WINDOW)).count()

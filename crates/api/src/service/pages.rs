@@ -119,7 +119,9 @@ impl Pages {
     async fn read_for_all(self: Arc<Self>, query: Query, read: impl AsyncFn(Query) -> ReadResult + 'static) {
         let read = Rc::new(read);
         while let Some(mut waiters) = self.next(&query) {
-            let (pages, read, query) = (self.clone(), read.clone(), query.clone());
+            let pages = self.clone();
+            let read = read.clone();
+            let query = query.clone();
             let reading = actix_rt::spawn(async move {
                 let permit = tokio::select! {
                     biased;
@@ -211,7 +213,9 @@ mod tests {
 
     /// Asks for the newest messages of this channel.
     async fn ask(pages: &Arc<Pages>, cluster: &Rc<Cluster>, channel: &str) -> actix_rt::task::JoinHandle<ReadResult> {
-        let (query, pages, cluster) = (newest(channel), pages.clone(), cluster.clone());
+        let query = newest(channel);
+        let pages = pages.clone();
+        let cluster = cluster.clone();
         let asked = actix_rt::spawn(async move { pages.get(query, async move |_| cluster.read().await).await });
         settle().await;
         asked
@@ -223,7 +227,8 @@ mod tests {
 
     #[actix_rt::test]
     async fn s2_a_request_during_a_read_sees_all_earlier_commits() {
-        let (pages, cluster) = (Arc::default(), Rc::new(Cluster::default()));
+        let pages = Arc::default();
+        let cluster = Rc::new(Cluster::default());
         let first = ask(&pages, &cluster, "general").await;
         cluster.committed.set(1);
         let second = ask(&pages, &cluster, "general").await;
@@ -240,7 +245,8 @@ mod tests {
 
     #[actix_rt::test]
     async fn another_page_is_read_at_once() {
-        let (pages, cluster) = (Arc::default(), Rc::new(Cluster::default()));
+        let pages = Arc::default();
+        let cluster = Rc::new(Cluster::default());
         let _general = ask(&pages, &cluster, "general").await;
         let _random = ask(&pages, &cluster, "random").await;
         assert_eq!(cluster.readings.borrow().len(), 2);
@@ -248,8 +254,10 @@ mod tests {
 
     #[actix_rt::test]
     async fn a_reading_that_hangs_keeps_nobody_else_waiting() {
-        let (pages, cluster) = (Arc::default(), Rc::new(Cluster::default()));
-        let (first, second) = (ask(&pages, &cluster, "general").await, ask(&pages, &cluster, "general").await);
+        let pages = Arc::default();
+        let cluster = Rc::new(Cluster::default());
+        let first = ask(&pages, &cluster, "general").await;
+        let second = ask(&pages, &cluster, "general").await;
         let second_reads = async {
             while cluster.readings.borrow().len() < 2 {
                 tokio::time::sleep(TIMEOUT).await;
@@ -264,8 +272,10 @@ mod tests {
 
     #[actix_rt::test]
     async fn nothing_is_read_for_clients_that_have_gone() {
-        let (pages, cluster) = (Arc::default(), Rc::new(Cluster::default()));
-        let (first, second) = (ask(&pages, &cluster, "general").await, ask(&pages, &cluster, "general").await);
+        let pages = Arc::default();
+        let cluster = Rc::new(Cluster::default());
+        let first = ask(&pages, &cluster, "general").await;
+        let second = ask(&pages, &cluster, "general").await;
         second.abort();
         settle().await;
         cluster.answer(true).await;

@@ -76,7 +76,8 @@ impl ClientService {
         if self.positions.keep(&reader, &channel, id) {
             return Ok(());
         }
-        let (service, (sender, receiver)) = (self.clone(), oneshot::channel());
+        let service = self.clone();
+        let (sender, receiver) = oneshot::channel();
         // The task continues if the client disconnects.
         actix_rt::spawn(async move {
             let stored = service.store_position(&reader, channel, id).await;
@@ -110,7 +111,8 @@ mod tests {
 
     #[test]
     fn the_last_position_of_each_conversation_waits_for_the_next_write() {
-        let (positions, channel) = (Positions::default(), |name: &str| ChannelName::new(name).expect("a name"));
+        let positions = Positions::default();
+        let channel = |name: &str| ChannelName::new(name).expect("a name");
         let ada = (UserName::new("ada").expect("a name"), Proof::Claimed);
         assert!(!positions.keep(&ada, &channel("a"), Timestamp(1)), "the first one is written at once");
         for (name, id) in [("a", 2), ("b", 3), ("a", 4)] {

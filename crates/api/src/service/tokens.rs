@@ -90,7 +90,8 @@ impl ClientService {
         }
         if known.use_checked_at.elapsed() > USE_CHECK_INTERVAL {
             known.use_checked_at = Instant::now();
-            let (service, hash) = (self.clone(), *hash);
+            let service = self.clone();
+            let hash = *hash;
             actix_rt::spawn(async move {
                 if let Ok(token) = service.valid_token(hash).await {
                     service.record_token_use(hash, &token).await;
@@ -142,7 +143,8 @@ impl ClientService {
         }
         let known = CachedToken { token: token.clone(), use_checked_at: Instant::now() };
         if cached.insert(hash, known).is_none() {
-            let (service, token) = (self.clone(), token.clone());
+            let service = self.clone();
+            let token = token.clone();
             actix_rt::spawn(async move { service.record_token_use(hash, &token).await });
         }
         Ok(token)

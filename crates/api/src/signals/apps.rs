@@ -102,7 +102,8 @@ impl Apps {
     }
 
     fn next_packet(&mut self) -> Option<Vec<u8>> {
-        let (mut signals, before) = (Vec::new(), self.unsent_bytes);
+        let mut signals = Vec::new();
+        let before = self.unsent_bytes;
         while before - self.unsent_bytes < PACKET_BYTES
             && let Some((signal, bytes)) = self.unsent.pop_front()
         {
@@ -169,7 +170,8 @@ impl Signals {
 
     /// Applies a step at all gateways. If it is done, they pass `shown` on.
     pub async fn agree(&self, step: Step, shown: Option<Shown>) -> Result<Verdict, ApiError> {
-        let (call, (tell, verdict)) = (fastrand::u64(..), oneshot::channel());
+        let call = fastrand::u64(..);
+        let (tell, verdict) = oneshot::channel();
         self.state().apps.verdicts.insert(call, tell);
         self.relay(AppSignal::Step { call, step, shown });
         let verdict = timeout(STEP_TIMEOUT, verdict).await.ok().and_then(Result::ok);
@@ -195,7 +197,8 @@ impl Signals {
 
     /// `None` if no reply comes in time. The socket may have got the request.
     pub async fn ask_socket(&self, socket: Serial, request: SocketRequest, wait_max: Duration) -> Option<SocketReply> {
-        let (call, (tell, reply)) = (fastrand::u64(..), oneshot::channel());
+        let call = fastrand::u64(..);
+        let (tell, reply) = oneshot::channel();
         self.state().apps.replies.insert(call, tell);
         let is_own = self.state().apps.own_sockets.contains_key(&socket);
         self.pass(is_own, AppSignal::Request { socket, call, request });
@@ -204,7 +207,8 @@ impl Signals {
 
     /// Makes a socket of this gateway known to all gateways.
     pub fn add_socket(&self, app: UserName) -> SocketLine {
-        let (socket, (sender, requests)) = (Serial::fresh(), mpsc::channel(REQUESTS_MAX));
+        let socket = Serial::fresh();
+        let (sender, requests) = mpsc::channel(REQUESTS_MAX);
         self.state().apps.own_sockets.insert(socket, sender);
         let line = SocketLine { signals: self.clone(), socket, app, requests };
         line.announce(true);

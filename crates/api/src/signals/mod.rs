@@ -205,7 +205,8 @@ impl Signals {
     }
 
     async fn receive(&self, gateway: &dyn GatewayHandle) {
-        let (mut cursor, mut since) = (SignalCursor::default(), Instant::now());
+        let mut cursor = SignalCursor::default();
+        let mut since = Instant::now();
         loop {
             let Some(page) = gateway.signals(cursor).await else {
                 sleep(RETRY).await;
@@ -254,7 +255,9 @@ mod tests {
 
     #[test]
     fn a_user_is_active_while_one_gateway_repeats_it() {
-        let (mut state, ada, now) = (State::default(), UserName::anonymous(), Instant::now());
+        let mut state = State::default();
+        let ada = UserName::anonymous();
+        let now = Instant::now();
         for (gateway, is_active) in [(1, true), (2, true), (2, false)] {
             state.hear(gateway, Signal::Active(ada.clone(), is_active), now);
         }

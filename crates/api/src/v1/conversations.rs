@@ -34,7 +34,8 @@ struct HeadJson<'a> {
 
 impl<'a> HeadJson<'a> {
     fn of(Channel { name, created_at, created_by }: &'a Channel, title: Option<&'a str>) -> Self {
-        let (private, direct) = (name.is_private(), name.is_direct());
+        let private = name.is_private();
+        let direct = name.is_direct();
         Self {
             name: name.as_str(),
             created_at: Instant(*created_at),

@@ -170,7 +170,8 @@ fn joined(items: &[StreamItem]) -> (Bytes, usize) {
     if let [item] = items {
         return (item.server_sent(), 1);
     }
-    let (mut all, mut count) = (BytesMut::new(), 0);
+    let mut all = BytesMut::new();
+    let mut count = 0;
     while let Some(item) = items.get(count).filter(|_| all.len() < PART_BYTES) {
         all.extend_from_slice(&item.server_sent());
         count += 1;

@@ -44,7 +44,8 @@ pub(super) async fn invite_by(
     (user, mailing): (&UserName, Mailing),
     store: impl AsyncFnOnce(TokenHash) -> Result<(), ApiError>,
 ) -> Result<Invitation, ApiError> {
-    let (nonce, is_wanted) = (mail_keys::nonce()?, mailing.is_wanted);
+    let nonce = mail_keys::nonce()?;
+    let is_wanted = mailing.is_wanted;
     let secret = context.api.outgoing.mail_keys.link_secret(LinkKind::Invitation, &nonce);
     store(secrets::hash(&secret)).await?;
     let link = is_stored(context, secrets::hash(&secret)).await.then(|| secrets::link(&context.api.url, user, &secret));

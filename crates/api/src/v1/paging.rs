@@ -176,7 +176,8 @@ impl Paging {
 
     /// The page that the cursor names, or else the other parameters.
     pub fn bounds(&self, list: &List) -> Result<(Page, Period), ApiError> {
-        let (Limit(limit), ascending) = (self.limit, self.order.map(|order| order == Order::Ascending));
+        let Limit(limit) = self.limit;
+        let ascending = self.order.map(|order| order == Order::Ascending);
         let at_cursor = self.cursor.decode(|text| match Place::decode(text)? {
             Place::Messages { list: of, ascending, before, after } if of == *list => {
                 Some((Page { limit, before, after, ascending }, Period::default()))
@@ -217,7 +218,8 @@ where
     C: for<'a> Call<Answer<'a> = PageJson<'a>>,
 {
     let next = found.next().and_then(|last| {
-        let (Page { before, after, ascending, .. }, list) = (page.beyond(last), list.clone());
+        let Page { before, after, ascending, .. } = page.beyond(last);
+        let list = list.clone();
         match period == Period::default() {
             true => Place::Messages { list, ascending, before, after }.encode(),
             false => Place::Dated { list, ascending, before, after, period }.encode(),

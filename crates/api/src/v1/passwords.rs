@@ -100,7 +100,8 @@ async fn use_link(
     new: &str,
     offered: Offered<'_>,
 ) -> Result<(UserName, (Password, Pass)), ApiError> {
-    let (link, user) = (secrets::hash(secret), user_of_link(context, secret).await?);
+    let link = secrets::hash(secret);
+    let user = user_of_link(context, secret).await?;
     let password = context.api.passwords.hash(&user, new).await?;
     let pass = Pass::check(context, &user, offered).await?;
     let set = UsePasswordLink { link: link.into(), password: password.clone() };
@@ -149,7 +150,8 @@ pub(super) async fn user_of_link(context: &Context<'_>, secret: &str) -> Result<
 /// Requires the password if the caller is a browser's session. Otherwise a minute at somebody's browser would be enough
 /// for lasting access. Programs and the users of a sign-in proxy have no password to give.
 pub async fn confirm(context: &Context<'_>, password: Option<String>) -> Result<(), ApiError> {
-    let (Proof::Token(hash), service) = (context.caller.proof, &context.api.service) else { return Ok(()) };
+    let Proof::Token(hash) = context.caller.proof else { return Ok(()) };
+    let service = &context.api.service;
     if service.resolve_token(hash).await?.kind != TokenKind::Browser {
         return Ok(());
     }

@@ -112,7 +112,8 @@ impl Call for GetSession {
             Ok(user) => context.api.service.read_permits().take_pages(user, context.caller.proof, 1).await,
             Err(_) => None,
         };
-        let (anonymous, known) = (Caller::default(), async { access(context, context.named()?).await });
+        let anonymous = Caller::default();
+        let known = async { access(context, context.named()?).await };
         let team = tokio::time::timeout(TIMEOUT, context.read_as_it_is(ReadTeamName));
         let (known, team, sign_in) = tokio::join!(known, team, rules(context));
         let team = team.ok().and_then(Result::ok).flatten();

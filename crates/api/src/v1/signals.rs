@@ -89,7 +89,8 @@ impl Call for SetClient {
     type Answer<'a> = Presence;
 
     async fn handle(self, context: &Context<'_>, state: ClientState) -> Answered<Self> {
-        let (interest, signals) = (state.interest()?, &context.api.signals);
+        let interest = state.interest()?;
+        let signals = &context.api.signals;
         context.caller.require_proof()?;
         context.api.service.batcher.wait(&context.me()?).await;
         context.check_writer(None).await?;

@@ -171,7 +171,8 @@ impl Socket {
 
     /// Returns the close code, or an error if the client has disconnected.
     async fn serve_until_closed(&mut self, mut reader: Reader) -> Result<Option<CloseCode>, Closed> {
-        let (position, user) = (self.news.position(), &self.client.caller.user);
+        let position = self.news.position();
+        let user = &self.client.caller.user;
         let hello =
             json!({ "type": "hello", "position": position, "user": user, "page": self.client.site.page.version });
         self.writer.text(hello.to_string()).await?;

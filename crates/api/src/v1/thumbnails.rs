@@ -95,7 +95,8 @@ impl Call for GetThumbnail {
     type Answer<'a> = FileBytes;
 
     async fn handle(self, context: &Context<'_>, Http { request, .. }: Self::Body) -> Answered<Self> {
-        let (id, info) = (self.id, complete_file(context, self.id).await?);
+        let id = self.id;
+        let info = complete_file(context, self.id).await?;
         let tag = EntityTag::new_strong(format!("{id}-thumbnail"));
         if is_cached(&request, &tag) {
             let mut response = head(StatusCode::NOT_MODIFIED, tag, &info).finish();

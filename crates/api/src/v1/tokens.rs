@@ -120,7 +120,8 @@ impl Call for Create {
         let scope = SCOPES.into_iter().find(|(text, _)| *text == new.scope.as_deref().unwrap_or("all"));
         let (_, scope) = scope.ok_or_else(|| Invalid::new("scope", "is one of all, read and post"))?;
         confirm(context, new.password).await?;
-        let (secret, kind) = (secrets::generate_token()?, TokenKind::Program { name, scope });
+        let secret = secrets::generate_token()?;
+        let kind = TokenKind::Program { name, scope };
         let hash = secrets::hash(&secret);
         let done = context.write(CreateToken { user: context.me()?, token: hash.into(), kind: kind.into() }).await?;
         Reply::of(&CreatedToken { id: Id(done.at), token: is_stored(context, hash).await.then_some(secret) })

@@ -113,8 +113,8 @@ impl Call for Upload {
     async fn handle(self, context: &Context<'_>, file: Arriving) -> Answered<Self> {
         let Arriving { first, rest, bytes, kind, pixels } = file;
         let kind = or_by_name(kind, self.name.as_str());
-        let (info, uploader) =
-            (FileInfo { name: self.name, kind, bytes, pixels }, Uploader { context, me: context.me()? });
+        let info = FileInfo { name: self.name, kind, bytes, pixels };
+        let uploader = Uploader { context, me: context.me()? };
         let begun =
             BeginFile { channel: self.channel, info: info.clone().into(), bytes_max: context.api.files_bytes_max };
         let key = names::scoped_key(context.me()?, context.key)?.key;
@@ -186,7 +186,8 @@ impl Uploader<'_> {
 
     /// Stores the parts after the first `known` bytes. Parts that are stored already are compared instead.
     async fn add(&self, id: Timestamp, known: u32, first: Bytes, mut parts: Parts) -> Result<(), ApiError> {
-        let (mut next, mut end) = (Some(first), 0);
+        let mut next = Some(first);
+        let mut end = 0;
         while let Some(part) = next {
             let begin = end;
             end += u32::try_from(part.len()).unwrap_or(u32::MAX);

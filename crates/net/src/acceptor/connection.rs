@@ -77,20 +77,18 @@ impl Connection {
     pub(super) fn begins(open: &Rc<Open>, address: Option<IpAddr>) -> Rc<Self> {
         open.count.set(open.count.get() + 1);
         *open.addresses.borrow_mut().entry(address).or_default() += 1;
-        let (activity, has_request_in_progress, has_streamed, is_streaming, is_trusted, shed, gate) =
-            Default::default();
         let number = open.last_number.replace(open.last_number.get() + 1);
         let connection = Rc::new(Self {
             number,
             open: open.clone(),
             address,
-            activity,
-            has_request_in_progress,
-            has_streamed,
-            is_streaming,
-            is_trusted,
-            shed,
-            gate,
+            activity: Cell::default(),
+            has_request_in_progress: Cell::default(),
+            has_streamed: Cell::default(),
+            is_streaming: Cell::default(),
+            is_trusted: Cell::default(),
+            shed: Notify::new(),
+            gate: Rc::default(),
         });
         open.all.borrow_mut().insert(number, Rc::downgrade(&connection));
         connection

@@ -214,7 +214,8 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
     }
 
     async fn accept_all(&self, listener: &TcpListener) -> Infallible {
-        let (connections_max, mut logged_at) = (self.limits.connections_max, None::<Instant>);
+        let connections_max = self.limits.connections_max;
+        let mut logged_at = None::<Instant>;
         let mut accepted = 0;
         loop {
             if self.open.count.get() >= connections_max {
@@ -257,7 +258,9 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
         if poll_fn(|context| self.service.poll_ready(context)).await.is_err() {
             return;
         }
-        let (service, tls, timeout) = (self.service.clone(), self.tls.clone(), self.limits.header_timeout);
+        let service = self.service.clone();
+        let tls = self.tls.clone();
+        let timeout = self.limits.header_timeout;
         let gate = connection.gate.clone();
         let serve_connection = async move {
             let _ = stream.set_nodelay(true); // A client that has gone is noticed by the first read.

@@ -236,7 +236,8 @@ mod tests {
 
     #[test]
     fn bytes_pass_up_to_the_end_of_the_next_head_however_they_are_split() {
-        let (head, next) = ("\r\nGET / HTTP/1.1\r\nHost: a\r\n\r\n", "GET / HTTP/1.1\n\n");
+        let head = "\r\nGET / HTTP/1.1\r\nHost: a\r\n\r\n";
+        let next = "GET / HTTP/1.1\n\n";
         let bodies = [
             (Part::Gap, ""),
             (Part::FIRST_CHUNK, "0\r\nDigest: a\r\n\r\n"),
@@ -244,7 +245,8 @@ mod tests {
             (Part::FIRST_CHUNK, "A;ff=1\r\na\r\n\r\n0\r\n\r\n\r\n1\r\n\n\r\n0\r\n\r\n"),
         ];
         for ((first, body), step) in bodies.into_iter().flat_map(|body| [1, 2, 7, 100].map(|step| (body, step))) {
-            let (mut part, all) = (first, [body, head, next].concat());
+            let mut part = first;
+            let all = [body, head, next].concat();
             let passed: usize = all.as_bytes().chunks(step).map(|piece| part.pass(piece, &mut Chunks::default())).sum();
             assert_eq!((passed, part), (body.len() + head.len(), Part::Queued), "{body:?} in steps of {step}");
         }

@@ -99,7 +99,8 @@ async fn caller_of(
 impl<'a> SlackRequest<'a> {
     pub async fn of(api: &'a ClientApi, request: &HttpRequest, parameters: Parameters) -> Result<Self, SlackError> {
         let caller = caller_of(api, request, &parameters).await?;
-        let (me, key) = (names::user(caller.user.as_deref())?, single(request.headers(), KEY_HEADER)?);
+        let me = names::user(caller.user.as_deref())?;
+        let key = single(request.headers(), KEY_HEADER)?;
         let host = single(request.headers(), "Host")?.map(str::to_owned);
         let budget = caller::admit(api, request, caller.client_key())?;
         Ok(Self { api, parameters, caller, me, key: key.map(str::to_owned), host, budget })
@@ -160,7 +161,8 @@ impl<'a> SlackRequest<'a> {
 
     /// The message that `field` names, if it is in the channel.
     pub async fn find_message(&self, field: &str) -> Result<NotedMessage, SlackError> {
-        let (channel, text) = (self.channel()?, self.parameters.needed(field)?);
+        let channel = self.channel()?;
+        let text = self.parameters.needed(field)?;
         let id = Timestamp::parse(text).map_err(|reason| SlackError::because("bad_timestamp", reason))?;
         match self.read(ReadMessage { id }).await {
             Ok(found) if found.message.channel == channel => Ok(found),

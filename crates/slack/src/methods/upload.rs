@@ -111,7 +111,8 @@ pub async fn store(
     admit(api, request, sender.client_key())?;
     // The token may lack the right to read.
     let stored = api.service.read(By::trusted(&user, ReadFile { id })).await?;
-    let (bytes, used) = (stored.file.info.bytes, || refused("used_url", "an upload address takes one file"));
+    let bytes = stored.file.info.bytes;
+    let used = || refused("used_url", "an upload address takes one file");
     if stored.received == bytes {
         return Err(used());
     }

@@ -58,7 +58,8 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
     // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
     let to = sent.text("channel").filter(|_| !own.is_private());
-    let (content, proof) = (Content::of_webhook(&sent), Proof::Token(hash));
+    let content = Content::of_webhook(&sent);
+    let proof = Proof::Token(hash);
     let (to, proof) = match to.and_then(addressee) {
         Some(user) if content.is_ok() => (direct(api, (&token.user, proof), user).await?, Proof::Gateway),
         Some(_) => return content.map(drop),

@@ -44,7 +44,8 @@ pub(super) struct RecipientGroups {
 /// The groups of an event. The text may be that of a later edit, so an edited post may have called anybody.
 fn groups_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<Circle> {
     let Subject::Message(message, notes) = subject else { return Vec::new() };
-    let (channel, text) = (|| message.channel.clone(), message.text.as_str());
+    let channel = || message.channel.clone();
+    let text = message.text.as_str();
     match event.change {
         Change::MessagePosted { .. } if message.channel.is_direct() => return vec![Circle::Members(channel())],
         Change::MessagePosted { .. } => {}
@@ -156,7 +157,9 @@ mod tests {
     #[test]
     fn a_flood_shares_one_pass_and_the_progress_waits_for_its_last_page() {
         let cursor = |at| Cursor { position: None, through: Timestamp(at) };
-        let (mut groups, all, last) = (RecipientGroups::at(cursor(0)), Circle::Everybody, Some(UserName::anonymous()));
+        let mut groups = RecipientGroups::at(cursor(0));
+        let all = Circle::Everybody;
+        let last = Some(UserName::anonymous());
         let post = |groups: &mut RecipientGroups, at| {
             groups.add(Circle::Everybody, Span::of_all(Timestamp(at), Timestamp(at)), None);
             groups.move_to(cursor(at));

@@ -51,7 +51,8 @@ pub(super) async fn run(lease: &Lease<'_>, medium: &impl Medium) {
     let position = lease.found.position.as_ref().and_then(|text| text.as_str().parse().ok());
     let groups = RecipientGroups::at(Cursor { position, through: lease.found.through }).into();
     let alerts = Alerts { lease, medium, groups, backlogs: RefCell::default(), started, entry: Cell::default() };
-    let (stored, reads) = (alerts.load().await, Reads::default());
+    let stored = alerts.load().await;
+    let reads = Reads::default();
     let serve = async |(receiver, backlog): (Receiver, Rc<Backlog>)| {
         ReceiverTask { lease, receiver: &receiver, backlog: &backlog, reads: &reads }.serve(medium).await;
         alerts.backlogs.borrow_mut().remove(&receiver);
@@ -84,7 +85,8 @@ impl<M: Medium> Alerts<'_, M> {
 
     /// Takes over the receivers that the former holder has stored.
     async fn load(&self) -> BTreeMap<Receiver, Waiting> {
-        let (mut stored, mut after) = (BTreeMap::new(), None);
+        let mut stored = BTreeMap::new();
+        let mut after = None;
         loop {
             let page = self.lease.read(ReadWaiting { job: self.lease.job, after }, Index(0)).await;
             after = page.get(RECEIVERS_MAX - 1).map(|(last, _)| last.clone());
@@ -113,7 +115,8 @@ impl<M: Medium> Alerts<'_, M> {
 
     /// Returns whether more events are probably waiting.
     async fn read_events(&self) -> Result<bool, Lost> {
-        let (gateway, after) = (&self.lease.api.gateway, self.groups.borrow().cursor().position);
+        let gateway = &self.lease.api.gateway;
+        let after = self.groups.borrow().cursor().position;
         let wait = if self.groups.borrow().is_empty() { FEED_WAIT } else { Duration::ZERO };
         let feed =
             if after.is_some() { gateway.feed(Consumer::Client(None), after, wait).await } else { Some(Feed::Reset) };
@@ -161,18 +164,20 @@ impl<M: Medium> Alerts<'_, M> {
     }
 
     fn progress(&self) -> Progress {
-        let (Cursor { position, through }, (retrying, trouble)) =
-            (self.groups.borrow().finished(), self.lease.report());
+        let Cursor { position, through } = self.groups.borrow().finished();
+        let (retrying, trouble) = self.lease.report();
         Progress { position: position.and_then(|at| Label::new(&at.to_string()).ok()), through, retrying, trouble }
     }
 
     /// Stores the changed receivers, and only then the position that they belong to.
     async fn keep_progress(&self, mut stored: BTreeMap<Receiver, Waiting>) -> Result<(), Lost> {
         let sent = || self.lease.counts().sent.load(Ordering::Relaxed);
-        let (mut saved, mut saved_when) = (self.lease.found.clone(), (Instant::now(), Index(0), sent()));
+        let mut saved = self.lease.found.clone();
+        let mut saved_when = (Instant::now(), Index(0), sent());
         loop {
             sleep(SAVE_INTERVAL).await;
-            let (progress, when) = (self.progress(), (Instant::now(), self.entry.get(), sent()));
+            let progress = self.progress();
+            let when = (Instant::now(), self.entry.get(), sent());
             let waiting = self.waiting();
             let changed = waiting.iter().filter(|(receiver, now)| stored.get(receiver) != Some(now));
             let mut changes = Vec::from_iter(changed.map(|(receiver, now)| (receiver.clone(), Some(*now))));

@@ -107,7 +107,8 @@ impl ReceiverTask<'_> {
     pub(in crate::jobs) async fn news(&self, span: &Span) -> Option<Box<News>> {
         let _own = self.reads.users.take((self.receiver.user.clone(), span.is_bulk), 1).await;
         let _shared = if span.is_bulk { self.reads.bulk.take((), 1).await } else { None };
-        let (receiver, channels) = (self.receiver.clone(), span.channels.iter().cloned().collect());
+        let receiver = self.receiver.clone();
+        let channels = span.channels.iter().cloned().collect();
         // The list of receivers has shown that the primary has applied the span's events.
         self.lease.read(ReadNews { receiver, channels, since: span.since, until: span.until }, Index(0)).await
     }
@@ -119,7 +120,9 @@ impl ReceiverTask<'_> {
 
     /// Returns when the backlog is empty.
     pub(super) async fn serve(&self, medium: &impl Medium) {
-        let (backlog, mut retry, mut later) = (self.backlog, None::<Retry<'_>>, None);
+        let backlog = self.backlog;
+        let mut retry = None::<Retry<'_>>;
+        let mut later = None;
         loop {
             let delay = medium.delay(self.receiver);
             let ripe_at = backlog.spans.borrow().iter().map(|span| span.began_at + delay).min();

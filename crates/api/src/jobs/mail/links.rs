@@ -19,7 +19,8 @@ use tokio::time::{Instant, sleep_until};
 const POLL: Duration = Duration::from_secs(2);
 
 pub(super) async fn run(lease: &Lease<'_>, mailer: &Mailer) {
-    let (mut retries, mut under_way) = (HashMap::<LinkMail, Retry<'_>>::new(), HashSet::new());
+    let mut retries = HashMap::<LinkMail, Retry<'_>>::new();
+    let mut under_way = HashSet::new();
     let mut sending = FuturesUnordered::new();
     loop {
         let mut all = waiting(lease).await;
@@ -45,7 +46,8 @@ pub(super) async fn run(lease: &Lease<'_>, mailer: &Mailer) {
 
 /// Each mail, and whether its account still wants it.
 async fn waiting(lease: &Lease<'_>) -> HashMap<LinkMail, bool> {
-    let (mut all, mut after) = (HashMap::new(), None);
+    let mut all = HashMap::new();
+    let mut after = None;
     loop {
         let page = lease.read(ReadLinkMails { after }, Index(0)).await;
         after = page.get(PAGE_MAX as usize - 1).map(|(last, _)| (last.user.clone(), last.kind));

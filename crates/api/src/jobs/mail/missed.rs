@@ -70,7 +70,8 @@ fn subject(first: &Missed, others: usize) -> String {
 
 /// `None` without a new item.
 fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News) -> Option<Mail> {
-    let (url, team) = (&api.url, team.name.as_ref().map_or("Lockstep", |name| name.as_str()));
+    let url = &api.url;
+    let team = team.name.as_ref().map_or("Lockstep", |name| name.as_str());
     let subject = format!("[{team}] {}", subject(missed.first()?, missed.len() - 1));
     let mut parts = vec![Part::Paragraph(format!("You have not seen these messages in {team} yet."))];
     for Missed { channel, title, excerpts, has_more } in missed.iter().take(CONVERSATIONS_MAX) {

@@ -86,7 +86,8 @@ impl Client {
 
     /// `claim` counts the request, and then its answer.
     pub async fn answer(&self, text: &str, mut claim: Claim) -> Ready {
-        let (begun, mut traces) = (Instant::now(), Traces::default());
+        let begun = Instant::now();
+        let mut traces = Traces::default();
         let answer = match serde_json::from_str::<SocketRequest<'_>>(text) {
             Ok(asked) => {
                 let answered = self.execute(&asked, begun, &mut traces).await;
