@@ -6,6 +6,7 @@ use super::target::Output;
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
 use lockstep_api::auth::{mail_keys, secrets};
+use lockstep_api::service::webhook_account::refuse_handle;
 use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
     AccountAttribute, AccountKind, Action, AddUser, ChangeEmail, ChangeUser, EmailAddress, EmailChange, JobName, Label,
@@ -63,6 +64,9 @@ pub async fn add_bot(
     (user, is_admin): (UserName, bool),
     name: Option<Label>,
 ) -> Result<Output, Failure> {
+    if is_admin {
+        refuse_handle(&user)?;
+    }
     // Fails during an upgrade, before an account without its kind exists.
     operator.read(ReadJobs).await?;
     // Nobody learns this link.
@@ -82,6 +86,7 @@ pub async fn add_user(
     (user, is_admin): (UserName, bool),
     (name, email): (Option<Label>, Option<EmailAddress>),
 ) -> Result<Output, Failure> {
+    refuse_handle(&user)?;
     let link = Link::create(operator, &user, |link| AddUser { user: user.clone(), is_admin, link }).await?;
     let complete = async |lack: &str, action: Action| {
         let warn = |failure: &Failure| {

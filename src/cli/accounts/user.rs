@@ -10,7 +10,6 @@ use crate::cli::common::terminal::{field, moment, print};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
 use lockstep_api::parse::names;
-use lockstep_api::service::webhook_account::refuse_handle;
 use lockstep_api::v1::users::UserList;
 use lockstep_protocol::operation::{
     AccountPage, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, DisableUser, FactorChange, Label,
@@ -110,9 +109,6 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
             UserCommand::Add { handle, admin, earlier, bot, .. } => {
                 let handle = handle.trim_start_matches('@');
                 let user = if *earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
-                if !*bot || *admin {
-                    refuse_handle(&user)?;
-                }
                 if *bot {
                     return add_bot(operator, (user, *admin), name).await;
                 }

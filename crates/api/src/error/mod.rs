@@ -22,6 +22,10 @@ pub const PROBLEM_JSON: &str = "application/problem+json";
 /// The `Retry-After` of a 503 and of `TooManyRequests`. A failover takes about this long.
 const RETRY_AFTER_S: u64 = 1;
 
+/// The warning of `lockstep status`, and the reason why no webhook can be created.
+pub const WEBHOOK_ACCOUNT_TAKEN: &str = "a person has the account `webhook`, and reads every private channel that has a webhook. Run \
+                         `lockstep user disable webhook` and `lockstep user reset webhook`. Then create the webhooks again";
+
 /// Why a read or a write has no result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Failure {
@@ -208,7 +212,7 @@ impl ApiError {
                 bytes_max >> 20
             ),
             Self::DeadLink => "the link was used, replaced, or is too old; ask for a new one".to_owned(),
-            Self::WebhookAccountTaken => crate::service::webhook_account::TAKEN.to_owned(),
+            Self::WebhookAccountTaken => WEBHOOK_ACCOUNT_TAKEN.to_owned(),
             Self::EditsOff => "this cluster is open, so nobody checks the names of authors; the setting `channels.edit = true` of the \
                                gateway allows it all the same"
                 .to_owned(),

@@ -12,10 +12,6 @@ use lockstep_protocol::operation::{
     ReadSignIn, ReadTokens, Refusal, SetAccountAttribute, Token, TokenKind, TypedWrite, UserName,
 };
 
-/// The warning of `lockstep status`, and the reason why no webhook can be created.
-pub const TAKEN: &str = "a person has the account `webhook`, and reads every private channel that has a webhook. Run \
-                         `lockstep user disable webhook` and `lockstep user reset webhook`. Then create the webhooks again";
-
 /// Refuses the handle of this account for a person.
 pub fn refuse_handle(user: &UserName) -> Result<(), Invalid> {
     let reason = "`webhook` is the account of incoming webhooks; choose another handle";

@@ -1,10 +1,10 @@
 //! Shows admins the state of the outgoing work.
 
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::Failure;
+use crate::error::{Failure, WEBHOOK_ACCOUNT_TAKEN};
 use crate::jobs::chores::Chores;
 use crate::json::Instant;
-use crate::service::{ClientService, webhook_account};
+use crate::service::ClientService;
 use actix_web::http::Method;
 use lockstep_protocol::operation::{Job, JobName, ReadJobs, Trouble};
 use serde::Serialize;
@@ -66,7 +66,7 @@ impl<'a> JobList<'a> {
 }
 
 pub async fn warnings(service: &ClientService) -> Result<Vec<&'static str>, Failure> {
-    Ok(Vec::from_iter(service.is_webhook_account_taken().await?.then_some(webhook_account::TAKEN)))
+    Ok(Vec::from_iter(service.is_webhook_account_taken().await?.then_some(WEBHOOK_ACCOUNT_TAKEN)))
 }
 
 impl Call for ListJobs {

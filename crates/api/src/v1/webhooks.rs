@@ -130,14 +130,11 @@ impl Call for Create {
         context.read(ReadWebhooks { limit: 1, before: None }).await?;
         let channel = context.read(ReadChannel { channel }).await?.channel.name;
         confirm(context, new.password).await?;
-        context
-            .api
-            .service
-            .prepare_webhook_account(&Caller { user: context.me()?, proof: context.caller.proof })
-            .await?;
+        let admin = Caller { user: context.me()?, proof: context.caller.proof };
+        context.api.service.prepare_webhook_account(&admin).await?;
         if channel.is_private() {
             let add = AddMember { channel: channel.clone(), member: user.clone() };
-            context.write_as((context.me()?, context.caller.proof), None, add).await?;
+            context.write_as((admin.user, admin.proof), None, add).await?;
         }
         let (secret, kind) = (secrets::generate_token()?, TokenKind::Webhook { channel: channel.clone() });
         let hash = secrets::hash(&secret);
