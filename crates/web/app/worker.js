@@ -9,7 +9,7 @@ const SCREENS = "{screens}".split(" ");
 const CACHE = `page-${VERSION}`;
 const ROOT = `/page/${VERSION}/`;
 /** After this time without an answer, the kept page opens. */
-const PATIENCE_MS = 2500;
+const TIMEOUT_MS = 2500;
 
 /** @typedef {Event & { waitUntil(work: Promise<unknown>): void }} WorkerEvent */
 /** @typedef {WorkerEvent & { request: Request, respondWith(answer: Promise<Response>): void }} RequestEvent */
@@ -56,7 +56,7 @@ async function activate() {
 async function screen(request) {
   const asked = fetch(request);
   /** @type {Promise<null>} */
-  const late = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS, null));
+  const late = new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS, null));
   const answer = await Promise.race([asked.catch(() => null), late]);
   if (answer && answer.status < 500) return answer;
   return await caches.match("/", { cacheName: CACHE, ignoreVary: true }) ?? asked;

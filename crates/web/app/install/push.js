@@ -7,7 +7,7 @@ import { me } from "../store/session.js";
 import { registration } from "./register.js";
 
 /** A browser that cannot reach its push service may never answer. */
-const PATIENCE_MS = 20_000;
+const TIMEOUT_MS = 20_000;
 
 /** This browser's entry in the user's devices. */
 export const device = kept("device", /** @type {{ id: string, user: string, key: string } | null} */ (null));
@@ -29,7 +29,7 @@ function deviceName() {
 
 /** @template T @param {Promise<T>} work @param {string} what @returns {Promise<T>} */
 const step = (work, what) =>
-  Promise.race([work, new Promise((_, fail) => setTimeout(fail, PATIENCE_MS, "no answer"))]).catch((error) => {
+  Promise.race([work, new Promise((_, fail) => setTimeout(fail, TIMEOUT_MS, "no answer"))]).catch((error) => {
     throw new Error(`${what} (${reasonOf(error)}).`);
   });
 

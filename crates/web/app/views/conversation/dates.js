@@ -2,7 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { showDate } from "../../lib/time.js";
-import { addDays, DAY_FIELD, dayOf, monthBefore, startOf, today } from "../found/days.js";
+import { addDays, DAY_FIELD, dayOf, monthBefore, startOf, today } from "../search/days.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";

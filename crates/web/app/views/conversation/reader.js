@@ -21,7 +21,7 @@ const LOOK_EVERY_MS = 130;
 /** The cluster's read position may arrive this long after the browser's, and the list then opens there. */
 const OPENING_MS = 3_000;
 /** After this time without the first unread message, the list shows the messages that the browser has. */
-const PATIENCE_MS = 500;
+const TIMEOUT_MS = 500;
 
 export class Reader {
   /** The message that is being edited. */
@@ -69,7 +69,7 @@ export class Reader {
     if (isShown) this.#aim(goal);
     this.#jump(goal, loaded);
     const showKept = () => this.#isLoading && !this.#span && !this.target && this.#aim("end");
-    const patience = setTimeout(showKept, PATIENCE_MS);
+    const timeout = setTimeout(showKept, TIMEOUT_MS);
     const ended = new AbortController();
     const options = { signal: ended.signal, passive: true };
     const moved = () => {
@@ -85,7 +85,7 @@ export class Reader {
     for (const type of ["focus", "blur", "visibilitychange"]) addEventListener(type, () => this.#look(), options);
     return () => {
       this.anchor = undefined;
-      clearTimeout(patience);
+      clearTimeout(timeout);
       ended.abort();
       sizes.disconnect();
       tabStop.close();

@@ -14,7 +14,7 @@ import { Composer, focusComposer } from "../composer/composer.js";
 import { authorOf, MessageAvatar, MessageHead } from "../conversation/author.js";
 import { PendingRow } from "../conversation/pending.js";
 import { Attachments } from "../files/attachments.js";
-import { content } from "../found/hits.js";
+import { content } from "../search/hits.js";
 import { Line } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
 import { counted } from "../ui/pages.js";

@@ -8,7 +8,7 @@ import { markDone, newItems, summary } from "../../store/inbox.js";
 import { message } from "../../store/messages.js";
 import { wantsNotifications } from "../../store/preferences.js";
 import { isShared } from "../../store/session.js";
-import { useMessages } from "../found/hits.js";
+import { useMessages } from "../search/hits.js";
 import { confirmed } from "../ui/dialog.js";
 import { counted, More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";

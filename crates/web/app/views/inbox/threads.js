@@ -4,7 +4,7 @@ import { h } from "../../lib/dom.js";
 import { newItems, summary } from "../../store/inbox.js";
 import { message } from "../../store/messages.js";
 import { follow } from "../conversation/follow.js";
-import { useMessages } from "../found/hits.js";
+import { useMessages } from "../search/hits.js";
 import { counted, More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";

@@ -42,9 +42,9 @@ const SCREENS = {
   threads: onDemand(() => import("../inbox/threads.js").then(({ Threads }) => Threads)),
   channels: onDemand(() => import("../channels/browse.js").then(({ Browse }) => Browse)),
   people: onDemand(() => import("../people/directory.js").then(({ Directory }) => Directory)),
-  search: onDemand(() => import("../found/search.js").then(({ Search }) => Search)),
+  search: onDemand(() => import("../search/search.js").then(({ Search }) => Search)),
   settings: onDemand(() => import("../account/settings.js").then(({ Settings }) => Settings)),
-  stars: onDemand(() => import("../found/stars.js").then(({ Stars }) => Stars)),
+  stars: onDemand(() => import("../search/stars.js").then(({ Stars }) => Stars)),
 };
 
 /** @param {string} name */

@@ -14,7 +14,7 @@ import { rank } from "./rank.js";
 
 const TYPING_MS = 80;
 /** After this time, Enter takes the best place that the browser knows. */
-const PATIENCE_MS = 1_500;
+const TIMEOUT_MS = 1_500;
 
 /** The server's places, and whether they are those for the typed text. @param {string} typed @returns {[Place[], boolean]} */
 function useFound(typed) {
@@ -24,7 +24,7 @@ function useFound(typed) {
     const stop = new AbortController();
     const ask = () =>
       askServer(typed, stop.signal).then((places) => stop.signal.aborted || setFound({ typed, places }));
-    const timers = [setTimeout(ask, TYPING_MS), setTimeout(() => setFound((old) => ({ ...old, typed })), PATIENCE_MS)];
+    const timers = [setTimeout(ask, TYPING_MS), setTimeout(() => setFound((old) => ({ ...old, typed })), TIMEOUT_MS)];
     return () => {
       stop.abort();
       timers.forEach(clearTimeout);
