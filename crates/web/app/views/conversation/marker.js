@@ -84,7 +84,7 @@ export class Marker {
   }
 
   /**
-   * @param {string[]} visible the ids on the screen
+   * @param {string[]} visible the messages whose text is on the screen
    * @returns {boolean} whether to look again soon
    */
   look(visible) {

@@ -7,6 +7,7 @@ import { openTimeline, timelineOf } from "../../store/timelines.js";
 import { NOTHING_READ } from "../../store/unread.js";
 import { Anchor } from "./anchor.js";
 import { Marker } from "./marker.js";
+import { screenOf, Sight, textOf } from "./sight.js";
 import { widen } from "./span.js";
 import { TabStop } from "./tab-stop.js";
 import { isInFront, isWatching } from "./watching.js";
@@ -45,6 +46,7 @@ export class Reader {
   #jumps = 0;
   #isLoading = true;
   #openedAt = performance.now();
+  #sight = new Sight();
   #frame = 0;
   #timer = 0;
 
@@ -226,7 +228,9 @@ export class Reader {
     if (!this.anchor) return;
     const rows = this.anchor.visible();
     this.#tabStop?.offer(rows.at(-1));
-    const isWaiting = this.marker.look(rows.flatMap((row) => row.dataset.id ?? []));
+    const screen = screenOf(this.anchor.scroller);
+    const readable = rows.filter((row) => this.#sight.shows(row, textOf(row), screen));
+    const isWaiting = this.marker.look(readable.flatMap((row) => row.dataset.id ?? []));
     if (isWaiting || !isWatching()) this.#lookSoon();
   }
 

@@ -1,0 +1,40 @@
+// Decides whether enough of a message's text is on the screen to read it. A name or a last line at the edge is not.
+
+/** Heights in the window, in pixels. @typedef {{ top: number, bottom: number }} Extent */
+
+/** A line's box is higher than its letters, so this much of a text may be cut off. */
+const SLACK_PX = 4;
+/** A text that fills this share of the list counts, however long it is. */
+const SCREENFUL = 0.75;
+/** The end of a text whose start has scrolled away must fill this share. */
+const REST = 0.25;
+
+export class Sight {
+  /** The rows whose start has been on the screen. @type {WeakSet<object>} */
+  #begun = new WeakSet();
+
+  /**
+   * A text counts if it is shown whole, if it fills the screen, or if the reader has scrolled from its start to its end.
+   * @param {object} row @param {Extent} text @param {Extent} screen the part of the list that nothing covers
+   */
+  shows(row, text, screen) {
+    const isShown = (/** @type {number} */ y) => y >= screen.top - SLACK_PX && y <= screen.bottom + SLACK_PX;
+    const shown = Math.min(text.bottom, screen.bottom) - Math.max(text.top, screen.top);
+    const room = screen.bottom - screen.top;
+    if (isShown(text.top)) this.#begun.add(row);
+    const isRest = this.#begun.has(row) && shown >= room * REST;
+    return shown >= room * SCREENFUL || (isShown(text.bottom) && (isShown(text.top) || isRest));
+  }
+}
+
+/** A row without a text has files, or the note that it was deleted. @param {Element} row @returns {Extent} */
+export const textOf = (row) =>
+  (row.querySelector(".text, .cards") ?? row.querySelector(".body") ?? row).getBoundingClientRect();
+
+/** The list without its sticky date, and without the button that floats over its end. @param {Element} scroller @returns {Extent} */
+export function screenOf(scroller) {
+  const { top, bottom } = scroller.getBoundingClientRect();
+  const date = scroller.querySelector(".day")?.getBoundingClientRect();
+  const jump = scroller.parentElement?.querySelector(".over-end > :not([hidden])")?.getBoundingClientRect();
+  return { top: date && date.top <= top + 1 ? date.bottom : top, bottom: jump?.top ?? bottom };
+}

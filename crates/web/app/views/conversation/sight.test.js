@@ -1,0 +1,27 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Sight } from "./sight.js";
+
+const screen = { top: 100, bottom: 900 };
+
+/** Whether a text of this height counts at each of these positions, one after the other. */
+function scrolled(height, ...tops) {
+  const sight = new Sight();
+  const row = {};
+  return tops.map((top) => sight.shows(row, { top, bottom: top + height }, screen));
+}
+
+test("a short text counts only while all of it is on the screen", () => {
+  assert.deepEqual(scrolled(22, 905, 890, 878, 100, 90, 70), [false, false, true, true, false, false]);
+  assert.deepEqual(scrolled(66, 856, 834, 78), [false, true, false]);
+});
+
+test("a long text counts when it fills the screen", () => {
+  assert.deepEqual(scrolled(2_000, 800, 400, 300, -500), [false, false, true, true]);
+  assert.deepEqual(scrolled(2_000, -1_150), [true]);
+});
+
+test("the end of a text counts only for a reader who has seen its start", () => {
+  assert.deepEqual(scrolled(550, -50), [false]);
+  assert.deepEqual(scrolled(550, 600, -50), [false, true]);
+});
