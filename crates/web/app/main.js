@@ -8,6 +8,7 @@ import { App } from "./views/shell/app.js";
 import { listenToApps, listenToKeys, listenToLinks } from "./views/shell/input.js";
 import { startNotifications } from "./views/shell/notifications.js";
 import { keepTheme, keepTitle, showNotices } from "./views/shell/window.js";
+import { watchFocus } from "./views/ui/pointer.js";
 
 function start() {
   startStore(import.meta.url.split("/").at(-2) ?? "");
@@ -16,6 +17,7 @@ function start() {
   showNotices();
   listenToLinks();
   listenToApps();
+  watchFocus();
   listenToKeys();
   startNotifications();
   registerWorker();

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { COMMON } from "./emoji.js";
 import { findEmoji } from "./search.js";
-import { allSections, foundSections, moved } from "./sections.js";
+import { allSections, foundSections, markedIn, moved } from "./sections.js";
 import { pictureIn, tableOf } from "./table.js";
 
 const table = tableOf(JSON.parse(readFileSync(new URL("./table.json", import.meta.url), "utf8")));
@@ -41,6 +41,13 @@ test("the picker has every emoji but the bare tones, and takes an unknown name o
   assert.equal(foundSections(table, habits, "thumbsup", false)[0].cells[0].name, "+1::skin-tone-3");
   assert.equal(foundSections(table, habits, "ship it now", true)[0].cells[0].name, "ship_it_now");
   assert.deepEqual(foundSections(table, habits, "ship it now", false), []);
+});
+
+test("Enter takes the first emoji, but words that name none only after they were chosen", () => {
+  const marked = (text, chosen) => markedIn(foundSections(table, { often: [], tone: 1 }, text, true), chosen);
+  assert.deepEqual(marked("tad", null), [0, 0]);
+  assert.equal(marked("e thing", null), undefined);
+  assert.deepEqual(marked("partyparrot", [0, 0]), [0, 0]);
 });
 
 test("the arrow keys cross sections and stop at the ends", () => {

@@ -6,7 +6,7 @@ import { icon } from "../lib/icons.js";
 import { openPopover } from "../views/ui/popover.js";
 import { emojiOf, emojiTable, loadEmoji } from "./emoji.js";
 import { noteUse, oftenUsed, skinTone } from "./recent.js";
-import { allSections, COLUMNS, foundSections, moved } from "./sections.js";
+import { allSections, COLUMNS, foundSections, markedIn, moved } from "./sections.js";
 
 /** @import { Cell, Section, Spot } from "./sections.js" */
 
@@ -125,8 +125,8 @@ function press(event, { text, mark, setMark, sections, find }, take) {
     setMark(next);
     document.getElementById(idOf(next))?.scrollIntoView({ block: "nearest" });
   } else if (event.key !== "Enter") return;
-  else if (emojiTable.value || !text) take(cell);
-  else loadEmoji().then(() => take(find(text)[0]?.cells[0]));
+  else if (emojiTable.value || !text) take(markedIn(sections, mark) && cell);
+  else loadEmoji().then(() => find(text)).then((found) => take(markedIn(found, null) && found[0].cells[0]));
   event.preventDefault();
 }
 
@@ -137,7 +137,7 @@ function Picker({ anyName, choose }) {
   const field = useRef(/** @type {HTMLElement | null} */ (null));
   // The keyboard of a phone would cover the emoji, so there the list has the focus.
   const isTouch = matchMedia("(pointer: coarse)").matches;
-  const spot = mark ?? FIRST;
+  const spot = markedIn(sections, mark);
   const cellAt = (/** @type {Spot | undefined} */ at) => at && sections[at[0]]?.cells[at[1]];
   const take = (/** @type {Cell | undefined} */ cell) => cell && choose(cell.name);
   const input = h("input", {
@@ -146,7 +146,7 @@ function Picker({ anyName, choose }) {
     "aria-label": "Find an emoji",
     "aria-expanded": true,
     "aria-controls": LIST,
-    "aria-activedescendant": cellAt(spot) && idOf(spot),
+    "aria-activedescendant": spot && cellAt(spot) && idOf(spot),
     placeholder: "Find an emoji",
     autocapitalize: "none",
     autocomplete: "off",
@@ -164,7 +164,7 @@ function Picker({ anyName, choose }) {
     onmousemove: (/** @type {Event} */ event) => setMark(spotOf(event) ?? mark),
   };
   const groups = sections.map((section, index) =>
-    h(Group, { section, index, marked: index === spot[0] ? spot[1] : -1 })
+    h(Group, { section, index, marked: index === spot?.[0] ? spot[1] : -1 })
   );
   return [
     h("label", { class: "input s" }, icon("search"), input),

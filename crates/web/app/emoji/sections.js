@@ -69,6 +69,14 @@ export function foundSections(table, { often, tone }, text, anyName) {
 }
 
 /**
+ * The marked spot, which Enter takes. A name that no emoji has must be chosen on purpose, because it may be any words.
+ * @param {Section[]} sections
+ * @param {Spot | null} chosen with an arrow key or the pointer
+ * @returns {Spot | undefined}
+ */
+export const markedIn = (sections, chosen) => chosen ?? (sections[0]?.cells[0]?.picture ? [0, 0] : undefined);
+
+/**
  * The spot after an arrow key. Up and Down keep the column where the next row has it.
  * @param {Section[]} sections
  * @param {Spot} spot

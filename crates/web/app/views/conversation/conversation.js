@@ -19,9 +19,9 @@ import { edit, openThread } from "./actions.js";
 import { Follow } from "./follow.js";
 import { Header } from "./header.js";
 import { List } from "./list.js";
-
 import { AddOffer, JoinOffer } from "./offers.js";
 import { Reader } from "./reader.js";
+import { redirectTyping } from "./typing.js";
 /** @import { Route } from "../../store/router.js" */
 
 const ID = /^\d{10}\.\d{6}$/;
@@ -132,6 +132,7 @@ export function Conversation({ route: { parts: [key, wanted], query } }) {
   const isMissing = useIsMissing(reader);
   useEffect(() => void (address && replace(address)), [address]);
   useEscape(reader, thread);
+  useEffect(redirectTyping, []);
   if (isLost || isMissing) return h(Missing, null);
   return h(
     Fragment,

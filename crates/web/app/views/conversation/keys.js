@@ -1,7 +1,8 @@
-// The keys in a list of messages.
+// The keys in a list of messages. Commands act only on a message that the keyboard has reached.
 
 import { canDelete } from "../../store/actions.js";
 import { message as messageOf } from "../../store/messages.js";
+import { focus } from "../ui/pointer.js";
 import { askToDelete, canReply, copyLink, edit, openThread, pickReaction, toggleStar } from "./actions.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
@@ -23,15 +24,15 @@ function actionsOf(message, row, reader) {
 /** @param {HTMLElement} row @param {Reader} reader @returns {Record<string, () => unknown>} */
 function movesOf(row, reader) {
   const rows = () => [...reader.anchor?.articles ?? []];
-  const focus = (/** @type {HTMLElement | undefined} */ next) => {
+  const moveTo = (/** @type {HTMLElement | undefined} */ next) => {
     next?.focus({ preventScroll: true });
     next?.scrollIntoView({ block: "nearest" });
   };
   return {
-    ArrowUp: () => focus(rows()[rows().indexOf(row) - 1]),
-    ArrowDown: () => focus(rows()[rows().indexOf(row) + 1]),
-    Home: () => focus(rows()[0]),
-    End: () => reader.toEnd().then(() => focus(rows().at(-1))),
+    ArrowUp: () => moveTo(rows()[rows().indexOf(row) - 1]),
+    ArrowDown: () => moveTo(rows()[rows().indexOf(row) + 1]),
+    Home: () => moveTo(rows()[0]),
+    End: () => reader.toEnd().then(() => moveTo(rows().at(-1))),
   };
 }
 
@@ -41,7 +42,7 @@ export function onListKey(event, reader) {
   const row = target.closest("article");
   if (!row || event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
   if (target.closest("form, textarea, input, audio, video, pre")) return;
-  const message = target === row && row.dataset.id && messageOf(row.dataset.id);
+  const message = target === row && !focus.isClicked && row.dataset.id && messageOf(row.dataset.id);
   const run = movesOf(row, reader)[event.key] ?? (message && actionsOf(message, row, reader)[event.key]);
   if (!run) return;
   // A letter would be typed into the field that it opens.

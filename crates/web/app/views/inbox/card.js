@@ -1,7 +1,7 @@
 // One card of the inbox: where its messages are, the messages, the actions, and a box for the answer.
 
 import { h } from "../../lib/dom.js";
-import { useState } from "../../lib/hooks.js";
+import { useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { message } from "../../store/messages.js";
@@ -10,7 +10,7 @@ import { nameOf } from "../../store/people.js";
 import { channelPath, go } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { timelineOf } from "../../store/timelines.js";
-import { Composer, focusComposer } from "../composer/composer.js";
+import { Composer } from "../composer/composer.js";
 import { authorOf, MessageAvatar, MessageHead } from "../conversation/author.js";
 import { PendingRow } from "../conversation/pending.js";
 import { Attachments } from "../files/attachments.js";
@@ -18,6 +18,7 @@ import { content } from "../search/hits.js";
 import { Line } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
 import { counted } from "../ui/pages.js";
+import { focus, isTyping, usesKey } from "../ui/pointer.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Group } from "./groups.js" */
@@ -100,7 +101,12 @@ function button({ label, icon: sign, key, run }, isMain) {
 export function Card({ group, actions, note, unread = 0 }) {
   const { ids, channel, reason, thread } = group;
   const [isAnswering, setAnswering] = useState(false);
-  const reply = () => isAnswering ? focusComposer(placeOf(group)) : setAnswering(true);
+  const element = useRef(/** @type {HTMLElement | null} */ (null));
+  const reply = () => {
+    setAnswering(true);
+    // The box is drawn in a microtask, too. Both come before the browser types a pressed key.
+    queueMicrotask(() => element.current?.querySelector("textarea")?.focus());
+  };
   /** @type {Action[]} */
   const all = [...actions.slice(0, -1), { label: "Reply", icon: "reply", key: "r", run: reply }, ...actions.slice(-1)];
   const href = reason === "thread" ? channelPath(channel, ids[0], ids[0]) : channelPath(channel, ids[0]);
@@ -108,6 +114,10 @@ export function Card({ group, actions, note, unread = 0 }) {
   const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
     const card = /** @type {HTMLElement} */ (event.currentTarget);
     if (event.key === "Escape" && !event.defaultPrevented && !event.isComposing) return card.focus();
+    if (focus.isClicked && isTyping(event) && !usesKey(/** @type {Element} */ (event.target), event.key)) {
+      event.stopPropagation();
+      return reply();
+    }
     if (event.target !== card || event.ctrlKey || event.metaKey || event.altKey) return;
     const run = event.key === "Enter" ? () => go(href) : all.find(({ key }) => key === event.key)?.run;
     if (!run) return;
@@ -118,6 +128,7 @@ export function Card({ group, actions, note, unread = 0 }) {
   return h(
     "article",
     {
+      ref: element,
       class: "item",
       tabindex: 0,
       "aria-label": words + labelOf(channel),

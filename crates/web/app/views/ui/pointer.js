@@ -1,0 +1,57 @@
+// Tells a focus that the mouse has placed from one that the keyboard has placed. Only the second takes letters as commands.
+//
+// `:focus-visible` cannot tell that: browsers switch it on at the first key.
+
+export class Focus {
+  /** The last element with the focus, outside of dialogs. A dialog gives the focus back to it. @type {unknown} */
+  #current = null;
+  #isClicked = false;
+  #isPressed = false;
+
+  /** A press on the element with the focus, or in a dialog, moves no focus. It counts nevertheless. */
+  press() {
+    this.#isPressed = this.#isClicked = true;
+  }
+
+  release() {
+    this.#isPressed = false;
+  }
+
+  /** @param {unknown} element */
+  move(element) {
+    if (element !== this.#current) this.#isClicked = this.#isPressed;
+    this.#current = element;
+  }
+
+  /** @param {string} key pressed outside of dialogs */
+  key(key) {
+    this.release();
+    if (/^(Tab|Arrow|Home|End)/.test(key)) this.#isClicked = false;
+  }
+
+  get isClicked() {
+    return this.#isClicked;
+  }
+}
+
+export const focus = new Focus();
+
+export function watchFocus() {
+  const isInDialog = (/** @type {Event} */ { target }) => target instanceof Element && target.closest("dialog");
+  addEventListener("mousedown", () => focus.press(), true);
+  addEventListener("mouseup", () => focus.release(), true);
+  addEventListener("focusin", (event) => isInDialog(event) || focus.move(event.target), true);
+  addEventListener("keydown", (event) => isInDialog(event) || focus.key(event.key), true);
+}
+
+/** Whether a key begins a text: a character, an accent, an input method, or a paste. @param {KeyboardEvent} event */
+export function isTyping({ key = "", ctrlKey, metaKey, altKey }) {
+  // Windows reports AltGr as Ctrl and Alt.
+  if (metaKey || (ctrlKey && !altKey)) return key.toLowerCase() === "v";
+  return [...key].length === 1 || key === "Dead" || key === "Process";
+}
+
+/** Whether an element uses this key itself. @param {Element} element @param {string} key */
+export const usesKey = (element, key) =>
+  element.matches("textarea, select, input:not([type=checkbox], [type=radio], [type=file])") ||
+  (key === " " && element.matches("audio, video"));
