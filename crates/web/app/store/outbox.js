@@ -3,20 +3,23 @@
 
 import { ask, askOverHttp, channelApi, isPassing, newKey, pause, pauseAfter, sentence } from "../api/client.js";
 import { signal } from "../lib/signal.js";
+import { typedNames } from "../text/typed-names.js";
 import { join } from "./joined.js";
 import { onOtherTab, read, write } from "./keep.js";
 import { lastIds, peekMessage } from "./messages.js";
 import { confirmed, me } from "./session.js";
 import { addMessage } from "./timelines.js";
 import { skipUnread } from "./inbox.js";
+import { resolveNames, tellOfUnknown } from "./typed-names.js";
 /** @import { Timeline } from "./timeline.js" */
 
 /** `text` is as the API takes it, and `files` are ids. */
 /** @typedef {{ channel: string, text: string, thread?: string | null, broadcast?: boolean, files?: string[] }} Post */
 /**
  * `after` is the conversation's last id at the first request. `canStop` comes after a long wait.
+ * With `hasNames`, the text has names that are not yet turned into usernames. `unknown` has those of nobody.
  * @typedef {Post & { id: string, key: string, at: number, user: string, state: "sending" | "waiting" | "failed",
- *   reason?: string, after?: string, canStop?: boolean }} Entry
+ *   reason?: string, after?: string, canStop?: boolean, hasNames?: boolean, unknown?: string[] }} Entry
  */
 
 const NAME = "outbox";
@@ -29,6 +32,8 @@ const CLOCKS_APART_MS = 60_000;
 export const outbox = signal(/** @type {Entry[]} */ ([]));
 /** The conversations whose queue runs. @type {Set<string>} */
 const busy = new Set();
+/** By the id of their entry. @type {Map<string, (text: string) => void>} */
+const listeners = new Map();
 
 /** @param {string} id */
 const entryOf = (id) => outbox.peek().find((entry) => entry.id === id);
@@ -41,6 +46,7 @@ function store(id, next) {
   };
   write(NAME, put(read(NAME, [])));
   outbox.value = put(outbox.peek());
+  if (!next) listeners.delete(id);
 }
 
 /** @param {string} id @param {Partial<Entry>} fields */
@@ -49,10 +55,16 @@ function change(id, fields) {
   if (entry) store(id, { ...entry, ...fields });
 }
 
-/** Shows a message at once, and sends it. Posting joins a public channel. @param {Post} post */
-export function send(post) {
+/**
+ * Shows a message at once, and sends it. Posting joins a public channel.
+ * @param {Post} post
+ * @param {(text: string) => void} [onStored]
+ */
+export function send(post, onStored) {
   const key = newKey();
-  store(key, { ...post, id: key, key, at: Date.now(), user: me(), state: "sending" });
+  const hasNames = typedNames(post.text).length > 0;
+  if (onStored) listeners.set(key, onStored);
+  store(key, { ...post, id: key, key, at: Date.now(), user: me(), state: "sending", hasNames });
   // The message may be stored much later, behind others that the user has not seen.
   if (!post.thread) skipUnread(post.channel, true);
   run(post.channel);
@@ -101,10 +113,19 @@ async function run(channel) {
       setTimeout(() => change(id, { canStop: true }), STOP_AFTER_MS),
     ];
     await confirmed;
+    if (entryOf(id)?.hasNames) await resolve(id);
     await deliver(id);
     timers.forEach(clearTimeout);
   }
   busy.delete(channel);
+}
+
+/** A key belongs to one text, so the text is final before the first request. @param {string} id */
+async function resolve(id) {
+  const { text, unknown, problem } = await resolveNames(entryOf(id)?.text ?? "");
+  // Another tab may have been quicker.
+  if (!entryOf(id)?.hasNames) return;
+  change(id, problem ? { state: "failed", reason: problem } : { text, unknown, hasNames: false });
 }
 
 /** Several tabs may send one entry, so all must come to the same next key. @param {string} key */
@@ -140,6 +161,8 @@ async function deliver(id) {
 
 /** @param {string} id @param {import("../api/types.js").Message} message @param {number} [copies] */
 function stored(id, message, copies) {
+  listeners.get(id)?.(message.text);
+  tellOfUnknown(entryOf(id)?.unknown ?? []);
   store(id, null);
   addMessage(message, { copies, storedAt: Date.now() });
   join(message.channel).catch(() => {});

@@ -98,6 +98,27 @@ test("a stopped message keeps its key for the next try", async () => {
   assert.deepEqual(stored(gateway), ["stopped"]);
 });
 
+const PRIYAS = [{ handle: "priya", display_name: "Priya Raman" }, { handle: "pshah", display_name: "Priya Shah" }];
+const directory = { status: 200, body: { users: PRIYAS, has_more: false } };
+
+test("a typed name waits for the server's people, and is stored as a username", async () => {
+  const gateway = await sending("@Priya Shah look", "next");
+  await gateway.requests[0].lose();
+  await retry();
+  await gateway.requests[0].answer(directory);
+  assert.equal(read("outbox", [])[0].text, "@pshah look", "saved before the first post");
+  while (gateway.requests.length) await gateway.requests[0].answer();
+  assert.deepEqual(stored(gateway), ["@pshah look", "next"]);
+});
+
+test("a name of two people is not sent", async () => {
+  const gateway = await sending("@Priya look");
+  await gateway.requests[0].answer(directory);
+  assert.deepEqual([gateway.requests, states()], [[], ["@Priya look failed"]]);
+  assert.match(outbox.peek()[0].reason, /called Priya: @priya, @pshah/);
+  discard(outbox.peek()[0]);
+});
+
 test("the next visit sends the user's own entries, unless their keys may have expired", async () => {
   const entry = (text, user, at) => ({ id: text, key: text, channel: "general", text, user, at, state: "sending" });
   write("outbox", [entry("old", "ada", 0), entry("foreign", "bob", Date.now()), entry("fresh", "ada", Date.now())]);

@@ -6,6 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { Table } from "../../lib/signal.js";
 import { allCommands, interact, loadApps, runShortcut, shortcutsOf } from "../../store/apps.js";
 import { draft, setDraft } from "../../store/drafts.js";
+import { resolveNamesNow } from "../../store/typed-names.js";
 import { escape } from "../../text/escape.js";
 import { attempt } from "../ui/toast.js";
 import { MATCH, ranked } from "./rank.js";
@@ -85,7 +86,7 @@ export async function runCommand(place) {
   try {
     if (!knownIn(text) && !await loadApps()) throw new ApiError(0, {});
     const outcome = knownIn(text) ? "ran" : await isMeantAsMessage(text) ? "message" : "kept";
-    if (outcome === "ran") await interact("command", { ...place, text: escape(text) });
+    if (outcome === "ran") await interact("command", { ...place, text: (await resolveNamesNow(escape(text))).text });
     // The user may have typed on meanwhile.
     const now = draft(place).text;
     if (outcome === "ran" && now.startsWith(text)) setDraft(place, { text: now.slice(text.length) });

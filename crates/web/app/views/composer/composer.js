@@ -25,7 +25,10 @@ import { emojiButton, insert, keepSelection } from "./tools.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Place } from "../../store/drafts.js" */
 /** @import { FieldRef } from "./formats.js" */
-/** @typedef {Place & { onSent?: (text: string) => void, onUp?: () => void }} Props `onUp`: Up in the empty field. */
+/**
+ * `onDone`: the server has stored a message, or has run a command. `onUp`: Up in the empty field.
+ * @typedef {Place & { onSent?: () => void, onDone?: (text: string) => void, onUp?: () => void }} Props
+ */
 
 const ARCHIVED = "This channel is archived. Nobody can write here.";
 
@@ -141,8 +144,16 @@ function alsoBox(channel, checked, set) {
   ];
 }
 
+/** @param {Place} place @param {boolean} broadcast @param {Props["onDone"]} onStored */
+function sendDraft(place, broadcast, onStored) {
+  const { text } = draft(place);
+  const { files, names } = takeFiles(place);
+  send({ ...place, text: escape(text.trim() ? text : names), files, broadcast }, onStored);
+  setDraft(place, { text: "" });
+}
+
 /** @param {Props} props */
-function Box({ channel, thread, onSent, onUp }) {
+function Box({ channel, thread, onSent, onDone, onUp }) {
   const place = { channel, thread: thread ?? undefined };
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
   const [broadcast, setBroadcast] = useState(false);
@@ -159,15 +170,14 @@ function Box({ channel, thread, onSent, onUp }) {
   const submit = async () => {
     if (!canSend) return;
     const outcome = commandOf(text) ? await runCommand(place) : "message";
-    if (outcome === "ran") onSent?.(text);
-    if (outcome !== "message") return;
-    const taken = takeFiles(place);
-    const sent = escape(text.trim() ? draft(place).text : taken.names);
-    send({ ...place, text: sent, files: taken.files, broadcast });
-    setDraft(place, { text: "" });
-    setBroadcast(false);
-    field.current?.focus({ preventScroll: true });
-    onSent?.(sent);
+    if (outcome === "kept") return;
+    if (outcome === "ran") onDone?.(text);
+    else {
+      sendDraft(place, broadcast, onDone);
+      setBroadcast(false);
+      field.current?.focus({ preventScroll: true });
+    }
+    onSent?.();
   };
   const label = thread ? "Reply" : `Message ${labelOf(channel)}`;
   const input = h(TextField, {

@@ -6,6 +6,7 @@ import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { editMessage } from "../../store/actions.js";
 import { keepEdit, unsavedEdit } from "../../store/edits.js";
 import { peekMessage, reread } from "../../store/messages.js";
+import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
 import { escape, typed } from "../../text/escape.js";
 import { ownText } from "../cards/content.js";
 import { lengthProblem, TextField } from "./field.js";
@@ -41,7 +42,9 @@ function useEdit(message, onClose) {
       : undefined;
     setSaving(true);
     try {
-      await editMessage(message, { text: escape(edit.text), extras, edited_at: edit.known });
+      const { text, unknown } = await resolveNamesNow(escape(edit.text));
+      await editMessage(message, { text, extras, edited_at: edit.known });
+      tellOfUnknown(unknown.filter((word) => !first.includes(`@${word}`)));
       end();
     } catch (failure) {
       const isOvertaken = failure instanceof ApiError && failure.code === "edited_meanwhile";

@@ -4,8 +4,9 @@ import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { showClock } from "../../lib/time.js";
 import { discard, stopTrying, tryAgain } from "../../store/outbox.js";
-import { nameOf } from "../../store/people.js";
+import { nameOf, people } from "../../store/people.js";
 import { typed } from "../../text/escape.js";
+import { withUsernames } from "../../text/typed-names.js";
 import { insertText } from "../composer/composer.js";
 import { spokenText, Text } from "../text/text.js";
 import { MessageAvatar, MessageHead } from "./author.js";
@@ -39,8 +40,12 @@ const failed = (entry) => [
   ]),
 ];
 
+/** The people that the page knows give a preview of the mentions. @param {Entry} entry */
+const shownText = ({ text, hasNames }) => hasNames ? withUsernames(text, people.values()).text : text;
+
 export const PendingRow = memo((/** @type {{ entry: Entry, isContinued: boolean }} */ { entry, isContinued }) => {
-  const { user, text, state, at } = entry;
+  const { user, state, at } = entry;
+  const text = shownText(entry);
   const message = { user, posted_at: new Date(at).toISOString() };
   const hasHead = !isContinued || state === "failed";
   const note = state === "failed" ? "failed" : "not sent yet";

@@ -80,13 +80,12 @@ const placeOf = ({ ids, channel, thread }) => ({
 /** @param {{ group: Group }} props */
 function Answer({ group }) {
   const [place] = useState(() => placeOf(group));
-  const [sent, setSent] = useState(/** @type {string[]} */ ([]));
+  const [stored, setStored] = useState(/** @type {string[]} */ ([]));
   const pending = pendingIn(timelineOf(place.channel, place.thread ?? null));
-  const stored = sent.filter((text) => !pending.some((entry) => entry.text === text));
   return [
     stored.map((text) => oneLine(me(), nameOf(me()), text)),
     pending.map((entry) => h(PendingRow, { key: entry.id, entry, isContinued: false })),
-    h(Composer, { ...place, onSent: (text) => setSent([...sent, text]) }),
+    h(Composer, { ...place, onDone: (text) => setStored((earlier) => [...earlier, text]) }),
   ];
 }
 

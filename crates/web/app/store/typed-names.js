@@ -1,0 +1,63 @@
+// Finds the people whose names a text has, before the text is sent. The page knows only some people, so the server searches.
+
+import { ANSWER_MS, ApiError } from "../api/client.js";
+import { isOfWord, letterAt } from "../text/letters.js";
+import { typedNames, withUsernames } from "../text/typed-names.js";
+import { notify } from "./notice.js";
+import { people, searchPeople } from "./people.js";
+import { isShared } from "./session.js";
+
+const FOUND_MAX = 100;
+const NAMED_MAX = 5;
+
+/** @param {string[]} names */
+const signed = (names) =>
+  names.slice(0, NAMED_MAX).map((name) => `@${name}`).join(", ") + (names.length > NAMED_MAX ? ", …" : "");
+
+/** @param {string} text @param {AbortSignal} [signal] */
+async function lookUp(text, signal) {
+  /** Whether a search had more matches than it gave. @type {Map<string, boolean>} */
+  const isCut = new Map();
+  const search = async (/** @type {string} */ q) => {
+    if (!isCut.has(q)) isCut.set(q, (await searchPeople({ q, show: "all", limit: FOUND_MAX }, signal)).has_more);
+    return isCut.get(q);
+  };
+  for (const { at, word } of typedNames(text)) {
+    // In a script without blanks, nothing shows where the name ends.
+    const isSpaced = isOfWord(letterAt(word, 0));
+    const next = text.slice(at + 1 + word.length).match(/^ +[\p{L}\p{M}]+/u)?.[0] ?? "";
+    const [wide, narrow] = isSpaced ? [word, word + next] : [1, 2].map((count) => [...word].slice(0, count).join(""));
+    if (await search(wide)) await search(narrow);
+  }
+}
+
+/**
+ * The text with usernames, and the words that name nobody. `problem` is a sentence if a name could mean several people.
+ * It waits for the server until `signal` aborts.
+ * @param {string} typed
+ * @param {AbortSignal} [signal]
+ */
+export async function resolveNames(typed, signal) {
+  // After a refusal, the people that the page knows must do.
+  await lookUp(typed, signal).catch(() => {});
+  const { text, unknown, ambiguous: [first] } = withUsernames(typed, people.values());
+  const problem = first &&
+    `Several people are called ${first.name}: ${signed(first.handles)}. Write the username of the one you mean.`;
+  return { text, unknown, problem };
+}
+
+/** The same for a user who waits. It throws if there is a problem, or no answer. @param {string} typed */
+export async function resolveNamesNow(typed) {
+  const late = AbortSignal.timeout(ANSWER_MS);
+  const resolved = await resolveNames(typed, late);
+  if (late.aborted) throw new ApiError(0, {});
+  if (resolved.problem) throw new Error(resolved.problem);
+  return resolved;
+}
+
+/** In an open cluster, anybody may sign in under such a name later. @param {string[]} unknown */
+export function tellOfUnknown(unknown) {
+  const names = [...new Set(unknown)];
+  if (!names.length || !isShared()) return;
+  notify(`${signed(names)} ${names.length > 1 ? "were" : "was"} not notified: nobody here has that name.`);
+}
