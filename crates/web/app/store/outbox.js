@@ -13,8 +13,11 @@ import { skipUnread } from "./inbox.js";
 import { resolveNames, tellOfUnknown } from "./typed-names.js";
 /** @import { Timeline } from "./timeline.js" */
 
-/** `text` is as the API takes it, and `files` are ids. */
-/** @typedef {{ channel: string, text: string, thread?: string | null, broadcast?: boolean, files?: string[] }} Post */
+/** `text` is as the API takes it, and `files` are ids. `attached` has the files as the draft had them. */
+/**
+ * @typedef {{ channel: string, text: string, thread?: string | null, broadcast?: boolean, files?: string[],
+ *   attached?: unknown[] }} Post
+ */
 /**
  * `after` is the conversation's last id at the first request. `canStop` comes after a long wait.
  * With `hasNames`, the text has names that are not yet turned into usernames. `unknown` has those of nobody.
@@ -28,12 +31,19 @@ const AGE_MAX_MS = 20 * 3_600_000;
 const WAITING_AFTER_MS = 1_000;
 const STOP_AFTER_MS = 10_000;
 const CLOCKS_APART_MS = 60_000;
+/** The server's sentences name a private conversation by its key. @type {Record<string, string>} */
+const REASONS = {
+  channel_archived: "The channel is archived.",
+  channel_not_found: "You are no longer in this conversation, or it was deleted.",
+};
 
 export const outbox = signal(/** @type {Entry[]} */ ([]));
 /** The conversations whose queue runs. @type {Set<string>} */
 const busy = new Set();
 /** By the id of their entry. @type {Map<string, (text: string) => void>} */
 const listeners = new Map();
+
+export const failedEntries = () => outbox.value.filter(({ state }) => state === "failed");
 
 /** @param {string} id */
 const entryOf = (id) => outbox.peek().find((entry) => entry.id === id);
@@ -152,7 +162,8 @@ async function deliver(id) {
       change(id, { key: keyAfter(key) });
       if (failures === 1) continue;
     } else if (answer && answer.status >= 400 && answer.status !== 401 && !isPassing(answer)) {
-      return change(id, { state: "failed", reason: sentence(answer.body.detail ?? "the server refused it.") });
+      const reason = REASONS[answer.body.code] ?? sentence(answer.body.detail ?? "the server refused it.");
+      return change(id, { state: "failed", reason });
     }
     wait(id);
     await pause(pauseAfter(failures, answer));

@@ -5,7 +5,7 @@ import { endPauses } from "../api/client.js";
 import { hearEvent } from "./events.js";
 import { setJoined } from "./joined.js";
 import { read, write } from "./keep.js";
-import { discard, outbox, resumeOutbox, send, stopTrying, tryAgain } from "./outbox.js";
+import { discard, failedEntries, outbox, resumeOutbox, send, stopTrying, tryAgain } from "./outbox.js";
 import { hasUnread } from "./unread.js";
 
 const states = () => outbox.peek().map(({ text, state }) => `${text} ${state}`);
@@ -83,6 +83,18 @@ test("a refused message stays with its reason, and does not hold up the next", a
   await gateway.requests[0].answer();
   assert.deepEqual([stored(gateway), states(), outbox.peek()[0].reason], [["next"], ["refused failed"], "Too long"]);
   discard(outbox.peek()[0]);
+});
+
+test("a refused message is listed as failed, also after a reload, and its reason names no key", async () => {
+  const gateway = await sending("too late");
+  const detail = "there is no channel GOQ4W4XUARHP3ZGG3Y3AG";
+  await gateway.requests[0].answer({ status: 404, body: { code: "channel_not_found", detail } });
+  outbox.value = [];
+  resumeOutbox();
+  const [{ text, reason }] = failedEntries();
+  assert.deepEqual([text, reason], ["too late", "You are no longer in this conversation, or it was deleted."]);
+  discard(failedEntries()[0]);
+  assert.deepEqual(failedEntries(), []);
 });
 
 test("a stopped message keeps its key for the next try", async () => {

@@ -147,8 +147,8 @@ function alsoBox(channel, checked, set) {
 /** @param {Place} place @param {boolean} broadcast @param {Props["onDone"]} onStored */
 function sendDraft(place, broadcast, onStored) {
   const { text } = draft(place);
-  const { files, names } = takeFiles(place);
-  send({ ...place, text: escape(text.trim() ? text : names), files, broadcast }, onStored);
+  const { names, ...files } = takeFiles(place);
+  send({ ...place, text: escape(text.trim() ? text : names), ...files, broadcast }, onStored);
   setDraft(place, { text: "" });
 }
 

@@ -4,8 +4,10 @@ import { ApiError, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { editMessage } from "../../store/actions.js";
+import { labelOf } from "../../store/channels.js";
 import { keepEdit, unsavedEdit } from "../../store/edits.js";
 import { peekMessage, reread } from "../../store/messages.js";
+import { notify } from "../../store/notice.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
 import { escape, typed } from "../../text/escape.js";
 import { ownText } from "../cards/content.js";
@@ -23,6 +25,8 @@ function useEdit(message, onClose) {
   const [edit, setEdit] = useState(() => unsavedEdit(message.id) ?? { text: first, known: message.edited_at ?? null });
   const [error, setError] = useState("");
   const [isSaving, setSaving] = useState(false);
+  const isOpen = useRef(true);
+  useLayoutEffect(() => () => isOpen.current = false, []);
   const change = (/** @type {typeof edit} */ next) => {
     setEdit(next);
     keepEdit(message.id, next.text === first ? undefined : next);
@@ -54,6 +58,7 @@ function useEdit(message, onClose) {
       }
       setError(isOvertaken ? MEANWHILE : reasonOf(failure));
       setSaving(false);
+      if (!isOpen.current) notify(`Your edit in ${labelOf(message.channel)} was not saved. Go there to try again.`);
     }
   };
   const setText = (/** @type {string} */ text) => change({ ...edit, text });

@@ -3,19 +3,24 @@
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { showClock } from "../../lib/time.js";
+import { channel as channelOf } from "../../store/channels.js";
+import { draft, setDraft } from "../../store/drafts.js";
 import { discard, stopTrying, tryAgain } from "../../store/outbox.js";
 import { nameOf, people } from "../../store/people.js";
 import { typed } from "../../text/escape.js";
 import { withUsernames } from "../../text/typed-names.js";
 import { insertText } from "../composer/composer.js";
 import { spokenText, Text } from "../text/text.js";
+import { copyText } from "./actions.js";
 import { MessageAvatar, MessageHead } from "./author.js";
 /** @import { Entry } from "../../store/outbox.js" */
 
 /** @param {Entry} entry */
 function edit(entry) {
-  const { channel, thread, text } = entry;
-  insertText({ channel, thread: thread ?? undefined }, typed(text));
+  const { channel, thread, text, attached = [] } = entry;
+  const place = { channel, thread: thread ?? undefined };
+  setDraft(place, { files: [...draft(place).files, ...attached] });
+  insertText(place, typed(text));
   discard(entry);
 }
 
@@ -30,22 +35,34 @@ function waiting(entry) {
   );
 }
 
-/** @param {Entry} entry */
-const failed = (entry) => [
+/** "Edit" moves the text into the composer, so it needs one that takes text. @param {Entry} entry @param {boolean} canEdit */
+const failed = (entry, canEdit) => [
   h("p", { class: "status", role: "alert" }, icon("alert"), h("span", { class: "grow" }, entry.reason)),
   h("div", { class: "row" }, [
     h("button", { type: "button", class: "button s", onClick: () => tryAgain(entry) }, icon("retry"), "Try again"),
-    h("button", { type: "button", class: "button s", onClick: () => edit(entry) }, "Edit"),
+    canEdit && h("button", { type: "button", class: "button s", onClick: () => edit(entry) }, "Edit"),
+    h("button", { type: "button", class: "button s", onClick: () => copyText(typed(entry.text)) }, "Copy text"),
     h("button", { type: "button", class: "button s", onClick: () => discard(entry) }, "Discard"),
   ]),
 ];
 
-/** The people that the page knows give a preview of the mentions. @param {Entry} entry */
-const shownText = ({ text, hasNames }) => hasNames ? withUsernames(text, people.values()).text : text;
+/**
+ * The people that the page knows give a preview of the mentions. A name in doubt must not look like a mention.
+ * @param {Entry} entry
+ */
+function content({ text, hasNames, state }) {
+  const preview = hasNames ? withUsernames(text, people.values()) : null;
+  if (preview && (state === "failed" || preview.ambiguous.length)) {
+    return h("div", { class: "text plain", "data-testid": "text", dir: "auto" }, typed(text));
+  }
+  const after = state === "sending" && h("span", { class: "receipt late" }, "Sending");
+  return h(Text, { text: preview?.text ?? text, after });
+}
 
-export const PendingRow = memo((/** @type {{ entry: Entry, isContinued: boolean }} */ { entry, isContinued }) => {
-  const { user, state, at } = entry;
-  const text = shownText(entry);
+/** `isAway`: the row stands outside of its conversation. @typedef {{ entry: Entry, isContinued: boolean, isAway?: boolean }} Props */
+
+export const PendingRow = memo((/** @type {Props} */ { entry, isContinued, isAway }) => {
+  const { user, text, state, at } = entry;
   const message = { user, posted_at: new Date(at).toISOString() };
   const hasHead = !isContinued || state === "failed";
   const note = state === "failed" ? "failed" : "not sent yet";
@@ -64,9 +81,9 @@ export const PendingRow = memo((/** @type {{ entry: Entry, isContinued: boolean 
       "div",
       { class: "body" },
       hasHead && h(MessageHead, { message }),
-      h(Text, { text, after: state === "sending" && h("span", { class: "receipt late" }, "Sending") }),
+      content(entry),
       state === "waiting" && waiting(entry),
-      state === "failed" && failed(entry),
+      state === "failed" && failed(entry, !isAway && !channelOf(entry.channel).archived),
     ),
   );
 });

@@ -91,11 +91,11 @@ export function detach(place, key) {
   setDraft(place, { files: kept(place).filter((one) => one.key !== key) });
 }
 
-/** The ids for the next message, and the names for one without a text. @param {Place} place */
+/** The files and their ids for the next message, and the names for one without a text. @param {Place} place */
 export function takeFiles(place) {
   const all = kept(place);
   setDraft(place, { files: [] });
-  return { files: all.flatMap(({ id }) => id ?? []), names: all.map(({ name }) => name).join(", ") };
+  return { attached: all, files: all.flatMap(({ id }) => id ?? []), names: all.map(({ name }) => name).join(", ") };
 }
 
 /** Office programs copy a picture of the text along with the text. @param {Place} place @param {ClipboardEvent} event */

@@ -12,6 +12,7 @@ import { ConnectionBar } from "./connection.js";
 import { Home, Visit } from "./home.js";
 import { Invitation, JoinTeam, screenOf, SignIn, Unsubscribe } from "./routes.js";
 import { Sidebar } from "./sidebar.js";
+import { UnsentBar } from "./unsent.js";
 /** @import { IconName } from "../../lib/icons.js" */
 
 /** Without a mouse, the sidebar stands between the start of the page and its content. @param {Event} event */
@@ -78,7 +79,7 @@ function Frame() {
     { class: isOpen ? "app home" : "app" },
     h("a", { class: "skip button", href: "#content", onClick: skip }, "Skip to content"),
     h(Sidebar),
-    h("div", { class: "workspace" }, h(ConnectionBar), h(Panes)),
+    h("div", { class: "workspace" }, h(ConnectionBar), h(UnsentBar), h(Panes)),
     h(Dock),
     h(Announcer),
   );

@@ -1,0 +1,27 @@
+// The bar that tells of failed messages on every screen. Their conversation may be closed, archived or out of reach.
+
+import { h, memo } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { failedEntries } from "../../store/outbox.js";
+import { counted } from "../conversation/words.js";
+import { spokenText } from "../text/text.js";
+import { attempt } from "../ui/toast.js";
+
+const EXCERPT_MAX = 200;
+
+const showAll = () => attempt(import("./unsent-list.js").then(({ openUnsent }) => openUnsent()));
+
+export const UnsentBar = memo(() => {
+  const failed = failedEntries();
+  if (!failed.length) return null;
+  const { text, hasNames } = failed[failed.length - 1];
+  const excerpt = text.slice(0, EXCERPT_MAX);
+  return h(
+    "div",
+    { class: "offline unsent", "data-testid": "unsent", role: "alert" },
+    icon("alert"),
+    h("b", null, `${counted(failed.length, "message was", "messages were")} not sent`),
+    h("bdi", { class: "grow cut" }, hasNames ? excerpt : spokenText(excerpt)),
+    h("button", { type: "button", "aria-haspopup": "dialog", onClick: showAll }, "Show"),
+  );
+});
