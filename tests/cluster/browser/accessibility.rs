@@ -1,35 +1,12 @@
 //! axe-core finds no fault of accessibility on any screen of the web page, or in its main dialogs.
-//!
-//! Each check takes the next of four looks, so that one pass covers light and dark, laptop and phone.
-//! `LOCKSTEP_AXE_SHIFT=1`, 2 or 3 gives each screen another look.
-//!
-//! This test needs Chromium, and PyPI's `axe-playwright-python` in the Python of `LOCKSTEP_TEST_PYTHON`. It only reads
-//! that package's `axe.min.js`, so install it with `--no-deps`.
 
-use super::people::accept;
 use crate::support::accounts::operator;
-use crate::support::browser::{Browser, ESCAPE, LAPTOP, Look, PHONE};
+use crate::support::axe::{Audit, LOOKS};
+use crate::support::browser::{Browser, ESCAPE};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::Request;
+use crate::support::page::accept;
 use serde_json::{Value, json};
-use std::process::Command;
-
-const LOOKS: [Look; 4] = [LAPTOP, Look { is_dark: true, ..PHONE }, Look { is_dark: true, ..LAPTOP }, PHONE];
-
-const TOOLS: &str = r#"const one = (selector) => document.querySelector(selector);
-    const press = (name, kind = "button") => [...document.querySelectorAll(kind)]
-      .findLast((it) => (it.ariaLabel ?? it.textContent).startsWith(name)).click();
-    const key = (key) => document.body.dispatchEvent(new KeyboardEvent("keydown", { key, ctrlKey: true, bubbles: true }));
-    const go = (href) => {
-      const link = document.body.appendChild(Object.assign(document.createElement("a"), { href }));
-      link.click();
-      link.remove();
-    };"#;
-
-/// Colours that are still changing would count as low contrast.
-const RUN: &str = r#"document.getAnimations().forEach((it) => it.cancel());
-    return axe.run({ resultTypes: ["violations"] }).then(({ violations }) =>
-      violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)))"#;
 
 /// The scripts that open a dialog over the conversation, and a selector of its content.
 const DIALOGS: &[(&[&str], &str)] = &[
@@ -68,49 +45,6 @@ const SCREENS: &[(&str, &str)] = &[
     ("/admin/audit", "[data-testid=audit-entry]"),
     ("/channels", "main[data-testid=channels] [data-testid=result]"),
 ];
-
-fn axe_source() -> String {
-    let python = std::env::var("LOCKSTEP_TEST_PYTHON").unwrap_or_else(|_| "python3".to_owned());
-    let find = "import importlib.util as u; print(u.find_spec('axe_playwright_python').submodule_search_locations[0])";
-    let folder = Command::new(python).args(["-c", find]).output().expect("Python").stdout;
-    let path = format!("{}/axe.min.js", String::from_utf8_lossy(&folder).trim());
-    std::fs::read_to_string(path).expect("axe.min.js: see the top of this file")
-}
-
-pub struct Audit {
-    pub browser: Browser,
-    axe: String,
-    checks: usize,
-    faults: Vec<String>,
-}
-
-impl Audit {
-    pub fn start() -> Self {
-        let checks = std::env::var("LOCKSTEP_AXE_SHIFT").map_or(0, |shift| shift.parse().expect("a number"));
-        Self { browser: Browser::start(LAPTOP), axe: axe_source(), checks, faults: Vec::new() }
-    }
-
-    pub fn finish(self) {
-        assert!(self.faults.is_empty(), "{}", self.faults.join("\n"));
-    }
-
-    /// Takes the next look, runs the scripts, and checks the page once `selector` is on it.
-    pub fn check(&mut self, scripts: &[&str], selector: &str) {
-        let look = LOOKS[self.checks % LOOKS.len()];
-        self.checks += 1;
-        self.browser.look_like(look);
-        for script in scripts {
-            self.browser.until(script, &format!("{TOOLS}\n{script}; return true"));
-        }
-        self.browser.until(selector, &format!("{TOOLS}\nreturn one({}) !== null", json!(selector)));
-        if self.browser.run("return !window.axe") == true {
-            self.browser.run(&self.axe);
-        }
-        let found = self.browser.run(RUN);
-        let found = found.as_array().expect("a list").iter();
-        self.faults.extend(found.map(|fault| format!("{scripts:?} {selector} {look:?}: {fault}")));
-    }
-}
 
 /// Fills a channel as ada, and returns the id of a thread.
 fn talk(browser: &mut Browser) -> Value {
@@ -157,7 +91,7 @@ fn axe_finds_nothing_on_any_screen() {
     for (scripts, selector) in DIALOGS {
         audit.check(scripts, selector);
         audit.browser.type_keys(&ESCAPE.to_string());
-        audit.browser.until("no dialog", r#"return !document.querySelector("dialog")"#);
+        audit.browser.wait_for_no("dialog");
     }
     audit.check(&["press('More actions')", "press('Edit', '[role=menuitem]')"], "[data-testid=editor]");
     let suggest = "one('[data-testid=editor]').focus(); document.execCommand('insertText', false, ' @a')";

@@ -3,13 +3,13 @@
 //!
 //! This test needs Chromium, and `slack_bolt` and `axe-playwright-python` in the Python of `LOCKSTEP_TEST_PYTHON`.
 
-use super::accessibility::Audit;
-use super::conversation::{LIVE, say};
-use super::people::{PASSWORD, accept, button, click, fill, picture, text};
 use crate::support::accounts::operator;
+use crate::support::axe::Audit;
 use crate::support::browser::{Browser, ENTER, ESCAPE, LAPTOP, TAB};
+use crate::support::element::{button, css, field, last};
 use crate::support::gate::{enter_alone, free_address};
 use crate::support::harness::{Cluster, DEMO, Plan};
+use crate::support::page::{LIVE, PASSWORD, accept, picture, say, text};
 use crate::support::process::{Helper, script};
 use serde_json::json;
 use std::net::SocketAddr;
@@ -21,18 +21,10 @@ const EPHEMERAL: &str = "[data-testid=ephemeral]";
 const COMPOSER: &str = "[data-testid=composer]";
 const QUESTION: &str = "[data-testid=confirm]";
 
-fn last(selector: &str) -> String {
-    format!("[...document.querySelectorAll({selector:?})].at(-1)")
-}
-
 /// Waits until the last element of this kind has these words.
 fn sees(browser: &mut Browser, selector: &str, words: &str) {
     let script = format!("const it = {}; return (it?.value || it?.innerText)?.includes({words:?})", last(selector));
     browser.until(&format!("{words:?} in {selector}"), &script);
-}
-
-fn sees_no(browser: &mut Browser, selector: &str) {
-    browser.until(&format!("no {selector}"), &format!("return !{}", last(selector)));
 }
 
 /// Types over the text of an element. A line break is Enter.
@@ -41,10 +33,6 @@ fn keys(browser: &mut Browser, selector: &str, typed: &str) {
         format!("const it = {}; it?.focus(); it?.select?.(); return document.activeElement === it", last(selector));
     browser.until(selector, &script);
     browser.type_keys(&typed.replace('\n', &ENTER.to_string()));
-}
-
-fn press(browser: &mut Browser, label: &str) {
-    click(browser, label, &button(label));
 }
 
 fn open(browser: &mut Browser, cluster: &Cluster, path: &str) {
@@ -85,14 +73,14 @@ fn a_bolt_app_works_over_socket_mode_and_over_http() {
     shortcuts_reach_the_app(&mut ada);
     each_control_sends_its_value(&mut ada);
     a_deploy_is_approved(&mut ada, &mut bob, "billing");
-    sees_no(&mut bob, EPHEMERAL);
+    bob.wait_for_no(EPHEMERAL);
     a_command_without_an_answer_stays(&mut ada.browser);
     drop(app);
 
     open(&mut ada.browser, &cluster, "/admin/apps/approvals");
     ada.check(&["press('Edit settings')"], "[data-testid=app-settings]");
-    fill(&mut ada.browser, "app-settings", "url", &format!("http://{address}/slack/events"));
-    fill(&mut ada.browser, "own-password", "password", PASSWORD);
+    ada.browser.fill(field("app-settings", "url"), &format!("http://{address}/slack/events"));
+    ada.browser.fill(field("own-password", "password"), PASSWORD);
     sees(&mut ada.browser, ".toast", "saved");
     let _app = start_app(&cluster, &variables, Some(address));
     open(&mut ada.browser, &cluster, "/c/general");
@@ -100,9 +88,9 @@ fn a_bolt_app_works_over_socket_mode_and_over_http() {
 
     open(&mut ada.browser, &cluster, "/admin/apps");
     ada.check(&[], "[data-testid=app]");
-    click(&mut ada.browser, "the app", &last("[data-testid=app] a"));
+    ada.browser.click(last("[data-testid=app] a"));
     for label in ["App actions", "Remove", "Remove"] {
-        press(&mut ada.browser, label);
+        ada.browser.click(button(label));
     }
     sees(&mut ada.browser, "main", "No apps yet");
     an_unknown_command_needs_a_yes(&mut bob);
@@ -114,8 +102,8 @@ fn a_bolt_app_works_over_socket_mode_and_over_http() {
 fn an_admin_pastes_the_manifest(ada: &mut Audit) -> String {
     let paste = format!("one('[name=manifest]').value = {}", json!(include_str!("../../clients/approvals.yaml")));
     ada.check(&["press('New app')", &paste], "[data-testid=new-app]");
-    press(&mut ada.browser, "Create");
-    fill(&mut ada.browser, "own-password", "password", PASSWORD);
+    ada.browser.click(button("Create"));
+    ada.browser.fill(field("own-password", "password"), PASSWORD);
     let variables = text(&mut ada.browser, "secret");
     ada.check(&["press('Done')"], "[data-testid=app-command]");
     variables
@@ -127,15 +115,15 @@ fn shortcuts_reach_the_app(ada: &mut Audit) {
     let ada = &mut ada.browser;
     ada.type_keys(&TAB.to_string());
     keys(ada, "[data-block=service] input", &format!("typed{ESCAPE}"));
-    press(ada, "Discard");
-    sees_no(ada, MODAL);
+    ada.click(button("Discard"));
+    ada.wait_for_no(MODAL);
     keys(ada, MESSAGE, "");
-    press(ada, "More actions");
+    ada.click(button("More actions"));
     sees(ada, "[role=menu]", "Count words");
     keys(ada, "[role=menuitem]:has(bdi)", "\n");
     sees(ada, EPHEMERAL, "It has 3 words.");
-    press(ada, "Dismiss");
-    sees_no(ada, EPHEMERAL);
+    ada.click(button("Dismiss"));
+    ada.wait_for_no(EPHEMERAL);
 }
 
 fn each_control_sends_its_value(ada: &mut Audit) {
@@ -143,7 +131,7 @@ fn each_control_sends_its_value(ada: &mut Audit) {
     sees(&mut ada.browser, EPHEMERAL, "This part cannot be shown.");
     keys(&mut ada.browser, "[data-action=echo_multi_static_select] button", "\ngre\n");
     ada.check(&[], "[data-testid=options] .pick");
-    press(&mut ada.browser, "Done");
+    ada.browser.click(button("Done"));
     sees(&mut ada.browser, EPHEMERAL, "Got green.");
     for (control, typed, value) in [
         ("external_select", "\nbug\n", "bug-1"),
@@ -167,26 +155,26 @@ fn a_deploy_is_approved(audit: &mut Audit, bob: &mut Browser, service: &str) {
     sees(ada, "[data-block=stage]:focus-within", "required");
     ada.type_keys(&format!("{ENTER}p{ENTER}{TAB}{ENTER}bob{ENTER}"));
     sees(ada, "[data-block=reviewer]", "bob");
-    press(ada, "Review");
+    ada.click(button("Review"));
     sees(ada, "[data-block=service]:focus-within", "Use small letters.");
     audit.check(&[], MODAL);
     let ada = &mut audit.browser;
     keys(ada, field, service);
-    press(ada, "More");
+    ada.click(button("More"));
     sees(ada, MODAL, "Notes");
     for label in ["Review", "Back", "Review", "Post"] {
-        press(ada, label);
+        ada.click(button(label));
     }
-    sees_no(ada, MODAL);
-    sees_no(ada, &format!("{COMPOSER}:not(:placeholder-shown)"));
+    ada.wait_for_no(MODAL);
+    ada.wait_for_no(css(&format!("{COMPOSER}:not(:placeholder-shown)")));
     sees(bob, MESSAGE, &format!("Deploy {service} to production, @bob?"));
     picture(bob, "app-card");
     keys(bob, "[data-action=approve] button", "\n");
-    press(bob, "Deploy");
+    bob.click(button("Deploy"));
     sees(bob, "article:focus", "Approved by @bob");
     sees(ada, MESSAGE, service);
     sees(ada, MESSAGE, "Approved by @bob");
-    sees_no(ada, "[data-action=approve]");
+    ada.wait_for_no("[data-action=approve]");
 }
 
 fn a_command_without_an_answer_stays(ada: &mut Browser) {
@@ -201,8 +189,8 @@ fn an_unknown_command_needs_a_yes(bob: &mut Browser) {
     say(bob, "/depoly secret");
     sees(bob, QUESTION, "/depoly is not a command");
     bob.type_keys(&ENTER.to_string());
-    sees_no(bob, QUESTION);
+    bob.wait_for_no(QUESTION);
     bob.type_keys(&format!(" no more{ENTER}"));
-    press(bob, "Send as message");
+    bob.click(button("Send as message"));
     sees(bob, "[data-state=stored]", "/depoly secret no more");
 }

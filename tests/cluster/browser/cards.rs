@@ -2,12 +2,12 @@
 //!
 //! This test needs Chromium and Debian's `prometheus-alertmanager`.
 
-use super::conversation::{enter, pictures};
 use crate::support::accounts::operator;
 use crate::support::browser::{Browser, LAPTOP, PHONE};
 use crate::support::gate::{eventually, free_address};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::{Client, Request};
+use crate::support::page::{enter, pictures};
 use serde_json::{Value, json};
 use std::process::{Child, Command, Stdio};
 

@@ -1,13 +1,13 @@
 //! Channels on the web page, in real browsers: the list of all, joining, details and the archive.
 
-use super::conversation::{LIVE, enter, say, wait_for};
-use super::people::{
-    accept, button, channel_action, click, fill, pick, picture, sign_in_again, text, wait_for_membership,
-    wait_for_sidebar, wait_for_title,
-};
 use crate::support::accounts::operator;
 use crate::support::browser::{Browser, ESCAPE, LAPTOP};
+use crate::support::element::{button, field};
 use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
+use crate::support::page::{
+    LIVE, accept, channel_action, enter, pick, picture, say, sign_in_again, text, wait_for_membership,
+    wait_for_messages, wait_for_sidebar, wait_for_title,
+};
 use serde_json::json;
 
 const COMPOSER: &str = r#"const one = document.querySelector("[data-testid=composer]"); return JSON.stringify([one?.readOnly, one?.value])"#;
@@ -33,9 +33,9 @@ fn a_channel_is_described_and_archived_while_others_watch() {
     // Another tab of this browser has a draft.
     bob.run(r#"localStorage.setItem("lockstep:draft:bob:general", '"from a tab"')"#);
     channel_action(&mut ada, "Details");
-    fill(&mut ada, "describe", "title", "Für alle");
+    ada.fill(field("describe", "title"), "Für alle");
     channel_action(&mut ada, "Details");
-    fill(&mut ada, "describe", "topic", "<b>Releases</b> and lunch");
+    ada.fill(field("describe", "topic"), "<b>Releases</b> and lunch");
     let topic = r#"return document.querySelector("[data-testid=topic]")?.innerText === "<b>Releases</b> and lunch""#;
     bob.until("the topic", topic);
     wait_for_sidebar(&mut bob, &["Für alle"]);
@@ -45,7 +45,7 @@ fn a_channel_is_described_and_archived_while_others_watch() {
     assert!(details.contains("#general") && !details.contains("Archive"), "{details}");
     bob.type_keys(&ESCAPE.to_string());
 
-    click(&mut bob, "another screen", r#"document.querySelector(".sidebar a[href='/stars']")"#);
+    bob.click(".sidebar a[href='/stars']");
     bob.until("the stars", r#"return document.querySelector("main h1")?.innerText === "Starred""#);
     assert_eq!(bob.run(r#"return localStorage.getItem("lockstep:draft:bob:general")"#), r#""from a tab""#);
     bob.run(r#"localStorage.removeItem("lockstep:draft:bob:general")"#);
@@ -56,8 +56,8 @@ fn a_channel_is_described_and_archived_while_others_watch() {
     bob.type_keys("half a tho");
     channel_action(&mut ada, "Details");
     picture(&mut ada, "details");
-    click(&mut ada, "the archive", &button("Archive channel"));
-    click(&mut ada, "a question", r#"document.querySelector("[data-testid=confirm] .primary")"#);
+    ada.click(button("Archive channel"));
+    ada.click("[data-testid=confirm] .primary");
     let is = |state: &str| format!("{COMPOSER} === {:?}", state);
     bob.until("a composer that takes no text", &is(r#"[true,"half a tho"]"#));
     wait_for_sidebar(&mut bob, &[]);
@@ -70,7 +70,7 @@ fn a_channel_is_described_and_archived_while_others_watch() {
     bob.open(&url("/c/general"));
     bob.until("the draft", &is(r#"[true,"half a tho"]"#));
     channel_action(&mut ada, "Details");
-    click(&mut ada, "the way back", &button("Unarchive channel"));
+    ada.click(button("Unarchive channel"));
     bob.until("a composer", &is(r#"[false,"half a tho"]"#));
     wait_for_sidebar(&mut bob, &["Für alle"]);
 }
@@ -117,10 +117,10 @@ fn a_second_browser_shows_the_channels_that_the_first_one_joined() {
     wait_for_sidebar(&mut second, &["general", "random"]);
     second.until("live events", LIVE);
     second.open(&url("/c/plans"));
-    click(&mut second, "the way in", &button("Join"));
+    second.click(button("Join"));
     wait_for_sidebar(&mut first, &["general", "plans", "random"]);
     channel_action(&mut first, "Details");
-    click(&mut first, "the way out", &button("Leave channel"));
+    first.click(button("Leave channel"));
     wait_for_sidebar(&mut second, &["plans", "random"]);
 
     // The second browser joins a channel while an older list of its channels is on the way.
@@ -129,12 +129,12 @@ fn a_second_browser_shows_the_channels_that_the_first_one_joined() {
     second.run(r#"fetch("/v1/channels/random/members?user=ada", { method: "DELETE" })"#);
     second.until("the older list", "return window.isHeld === true");
     second.run(r#"history.pushState(null, "", "/c/general"); dispatchEvent(new Event("popstate"))"#);
-    click(&mut second, "the way in", &button("Join"));
+    second.click(button("Join"));
     wait_for_sidebar(&mut first, &["general", "plans"]);
     // Events come in order, so this message shows that the event of the join has arrived.
     first.open(&url("/c/general"));
     say(&mut first, "joined");
-    wait_for(&mut second, &["general", "joined"]);
+    wait_for_messages(&mut second, &["general", "joined"]);
     second.run("release()");
     wait_for_sidebar(&mut second, &["general", "plans"]);
 }
@@ -165,16 +165,16 @@ fn the_list_of_channels_is_live_and_a_creator_looks_after_a_channel() {
     ada.type_keys("lun");
     wait_for_list(&mut ada, &["lunch"]);
 
-    click(&mut ada, "the dialog", &button("Create channel"));
-    fill(&mut ada, "new-channel", "name", "Design Thinking");
+    ada.click(button("Create channel"));
+    ada.fill(field("new-channel", "name"), "Design Thinking");
     wait_for_title(&mut ada, "design-thinking");
     channel_action(&mut ada, "Details");
-    fill(&mut ada, "describe", "name", "lunch");
+    ada.fill(field("describe", "name"), "lunch");
     ada.until("a refusal at the name", r#"return document.querySelector("[name=name]").ariaInvalid === "true""#);
-    fill(&mut ada, "describe", "name", "design");
+    ada.fill(field("describe", "name"), "design");
     wait_for_sidebar(&mut ada, &["design", "general"]);
     channel_action(&mut ada, "Members");
-    click(&mut ada, "the picker", &button("Add people"));
+    ada.click(button("Add people"));
     pick(&mut ada, "add-member", "Bob");
-    ada.until("bob", r#"return Boolean(document.querySelector("[data-testid=member][data-handle=bob]"))"#);
+    ada.wait_for("[data-testid=member][data-handle=bob]");
 }

@@ -1,9 +1,9 @@
 //! The cluster screen in a browser, while data nodes fail.
 
-use super::conversation::{enter, pictures};
-use super::people::{button, click};
 use crate::support::browser::{Browser, LAPTOP};
+use crate::support::element::button;
 use crate::support::harness::{Cluster, DEMO};
+use crate::support::page::{enter, pictures};
 
 const TOOLS: &str = r#"const all = (id) => [...document.querySelectorAll(`[data-testid=${id}]`)];
     const states = () => all("node").map((node) => node.dataset.state).sort().join();
@@ -21,13 +21,13 @@ fn a_failover_is_replayed_and_the_last_node_is_a_warning() {
     let whole = r#"states() === "primary,replica,replica" && level() === "ok" && all("change").length > 0
         && all("witness").map((it) => it.dataset.state).join() === "voting,voting""#;
     until(&mut ada, "a healthy cluster", whole);
-    click(&mut ada, "test writes", &button("Send test writes"));
+    ada.click(button("Send test writes"));
     until(&mut ada, "a write", r#"all("write")[0].dataset.copies === "3""#);
 
     let (_, first) = cluster.primary();
     cluster.node(first).kill();
     until(&mut ada, "a write after the failover", r#"all("write").at(-1).dataset.copies === "2""#);
-    click(&mut ada, "stop", &button("Stop"));
+    ada.click(button("Stop"));
     until(&mut ada, "no missing write", r#"all("write").every((it) => it.dataset.ms)"#);
     let replayed = r#"all("replay")[0].dataset.step === "serving" && all("replay")[0].dataset.view === all("view")[0].dataset.number
         && all("replay")[0].innerText"#;

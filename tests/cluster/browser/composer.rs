@@ -1,10 +1,10 @@
 //! Writing on the web page: the rules of Enter, suggestions, formats, drafts and the emoji picker.
 
-use super::conversation::{enter, pictures, say};
 use crate::support::accounts::operator;
 use crate::support::browser::{ARROW_UP, Browser, ENTER, ESCAPE, LAPTOP, TAB};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
+use crate::support::page::{enter, pictures, say};
 use serde_json::{Value, json};
 
 const ARROW_DOWN: char = '\u{e015}';
@@ -31,7 +31,7 @@ impl Writer {
         self.until(text, &format!("return field.value === {}", json!(text)));
     }
 
-    fn press(&mut self, modifiers: u8, key: &str, code: u32) {
+    fn key_with(&mut self, modifiers: u8, key: &str, code: u32) {
         let text = if key == "Enter" { "\r" } else { "" };
         let event = json!({ "type": "keyDown", "modifiers": modifiers, "key": key, "windowsVirtualKeyCode": code, "text": text });
         self.browser.devtools("Input.dispatchKeyEvent", &event);
@@ -111,15 +111,15 @@ fn suggestions_are_ranked_and_take_no_enter_unasked(ada: &mut Writer) {
 
 fn enter_and_formats(ada: &mut Writer) {
     ada.browser.type_keys("1. ");
-    ada.press(CONTROL, "b", 66);
+    ada.key_with(CONTROL, "b", 66);
     ada.browser.type_keys("one");
-    ada.press(CONTROL, "b", 66);
-    ada.press(SHIFT, "Enter", 13);
+    ada.key_with(CONTROL, "b", 66);
+    ada.key_with(SHIFT, "Enter", 13);
     ada.holds("1. *one*\n2. ");
-    ada.press(SHIFT, "Enter", 13);
+    ada.key_with(SHIFT, "Enter", 13);
     ada.browser.type_keys(&format!("```{ENTER}ls"));
     ada.holds("1. *one*\n```\nls");
-    ada.press(CONTROL, "Enter", 13);
+    ada.key_with(CONTROL, "Enter", 13);
     ada.sent("general", "1. *one*\n```\nls");
 
     ada.browser.type_keys("x");

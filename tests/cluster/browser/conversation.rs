@@ -1,72 +1,13 @@
 //! The web page in real browsers, on a real cluster.
 
 use crate::support::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look, TAB};
-use crate::support::gate::{WIDE, eventually};
+use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, DEMO};
 use crate::support::http::{Client, Request};
+use crate::support::page::{MESSAGES, enter, pictures, say, sign_in, url, wait_for_messages};
 use crate::support::relay::{Relay, Sockets};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
-use std::time::Instant;
-
-/// Id, state, copies and shown text of each message.
-const MESSAGES: &str = r#"return [...document.querySelectorAll("[data-testid=message]")].map((one) =>
-    [one.dataset.id ?? null, one.dataset.state, one.dataset.copies ?? null, one.querySelector("[data-testid=text]")?.innerText ?? ""])"#;
-
-fn url(gateway: SocketAddr) -> String {
-    format!("http://{gateway}")
-}
-
-/// Signs in to an open cluster, joins and opens a channel, and waits until events are live.
-pub fn enter(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &str) {
-    sign_in(browser, gateway, user, channel);
-    browser.until("live events", LIVE);
-}
-
-/// Whether events arrive, and the screen is drawn. Either can come first.
-pub const LIVE: &str = r#"return document.querySelector("[data-testid=connection]")?.dataset.state === "live"
-    && document.querySelector("main") !== null"#;
-
-fn sign_in(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &str) {
-    browser.open(&url(gateway));
-    // Keys that are typed before the form is there are lost.
-    browser.until(
-        "the form",
-        r#"const field = document.querySelector("[data-testid=signin] [name=handle]"); field?.focus();
-        return field !== null && document.hasFocus()"#,
-    );
-    browser.type_keys(&format!("{user}{ENTER}"));
-    browser.until("a name", r#"return document.querySelector("[data-testid=me]")?.innerText"#);
-    browser.until("a screen", r#"return location.pathname !== "/""#);
-    browser.run(&format!(
-        r#"const name = "lockstep:joined:{user}";
-        localStorage.setItem(name, JSON.stringify([...JSON.parse(localStorage.getItem(name)) ?? [], "{channel}"]))"#
-    ));
-    browser.open(&format!("{}/c/{channel}", url(gateway)));
-}
-
-/// Posts a text.
-pub fn say(browser: &mut Browser, text: &str) {
-    browser.until("the composer", r#"document.querySelector("[data-testid=composer]").focus(); return true"#);
-    browser.type_keys(&format!("{text}{ENTER}"));
-}
-
-/// Waits until these texts, and no others, are shown as stored, in this order.
-pub fn wait_for(browser: &mut Browser, texts: &[&str]) {
-    let (mut last, begun) = (Value::Null, Instant::now());
-    while begun.elapsed() < WIDE {
-        last = browser.run(MESSAGES);
-        let messages = last.as_array().expect("a list");
-        let shown: Vec<_> =
-            messages.iter().filter(|one| one[1] == "stored").filter_map(|one| one[3].as_str()).collect();
-        if shown == texts && messages.len() == texts.len() {
-            return;
-        }
-    }
-    panic!("waited in vain for {texts:?}: {last:#}");
-}
 
 /// Waits until the page shows the number of copies of its last message. The message's event can arrive before the
 /// answer with this number.
@@ -94,9 +35,9 @@ fn two_browsers_at_two_gateways_while_servers_die() {
 
     let mut texts = vec!["welcome", "<img src=x onerror=alert(1)>"];
     say(&mut ada, texts[1]);
-    wait_for(&mut ada, &texts);
+    wait_for_messages(&mut ada, &texts);
     assert_eq!(copies(&mut ada), json!("3"));
-    wait_for(&mut grace, &texts);
+    wait_for_messages(&mut grace, &texts);
     assert_eq!((ada.console(), grace.console()), (Vec::new(), Vec::new()), "nothing fails while all is well");
 
     // The message is on its way while the primary dies.
@@ -112,8 +53,8 @@ fn two_browsers_at_two_gateways_while_servers_die() {
     });
     texts.extend(both[2..].iter().map(String::as_str));
     assert_eq!(texts[2..].iter().collect::<BTreeSet<_>>(), BTreeSet::from([&"still there?", &"yes"]));
-    wait_for(&mut ada, &texts);
-    wait_for(&mut grace, &texts);
+    wait_for_messages(&mut ada, &texts);
+    wait_for_messages(&mut grace, &texts);
 
     // The gateway dies: the page names the other one, keeps what is typed, and sends it once when the gateway is back.
     cluster.gateways[0].kill();
@@ -123,8 +64,8 @@ fn two_browsers_at_two_gateways_while_servers_die() {
     say(&mut ada, "typed without a gateway");
     cluster.gateways[0].start();
     texts.push("typed without a gateway");
-    wait_for(&mut ada, &texts);
-    wait_for(&mut grace, &texts);
+    wait_for_messages(&mut ada, &texts);
+    wait_for_messages(&mut grace, &texts);
     let reply = Client::new(second).get("/v1/channels/general/messages?order=asc").expect("an answer");
     let stored: Vec<_> =
         reply.json["messages"].as_array().expect("messages").iter().filter_map(|one| one["text"].as_str()).collect();
@@ -154,7 +95,7 @@ fn a_message_whose_answer_was_lost_is_stored_once() {
     };
     eventually("the message is stored", stored);
     relay.break_off();
-    wait_for(&mut ada, &["welcome", "only once"]);
+    wait_for_messages(&mut ada, &["welcome", "only once"]);
     // By now the page has sent the message again, and got an answer.
     assert_eq!(copies(&mut ada), json!("3"));
     assert_eq!(stored(), Some(2));
@@ -165,10 +106,10 @@ fn a_message_whose_answer_was_lost_is_stored_once() {
 fn what_happens_while_the_page_opens_is_shown() {
     let (cluster, relay, mut ada) = behind_relay(Sockets::Wait, "before");
     sign_in(&mut ada, relay.address, "ada", "general");
-    wait_for(&mut ada, &["before"]);
+    wait_for_messages(&mut ada, &["before"]);
     assert_eq!(cluster.post("general", "meanwhile").status, 201);
     relay.let_sockets_pass();
-    wait_for(&mut ada, &["before", "meanwhile"]);
+    wait_for_messages(&mut ada, &["before", "meanwhile"]);
 }
 
 /// With a toolbar in each row, a busy channel takes over 50 ms a frame.
@@ -184,7 +125,7 @@ fn only_the_focused_message_has_a_toolbar() {
     }
     let mut ada = Browser::start(LAPTOP);
     enter(&mut ada, cluster.client_ports[0], "ada", "general");
-    wait_for(&mut ada, &["one", "two"]);
+    wait_for_messages(&mut ada, &["one", "two"]);
     ada.run(r#"document.querySelector("[data-testid=message]").focus()"#);
     assert_eq!(ada.run(WITH_TOOLBAR), json!([true, false]));
     ada.picture(&pictures().join("toolbar.png"));
@@ -196,13 +137,13 @@ fn only_the_focused_message_has_a_toolbar() {
     });
     assert!(is_reached, "Tab leads to the toolbar");
     ada.type_keys(&ENTER.to_string());
-    ada.until("the picker", r#"return document.querySelector("[data-testid=picker]") !== null"#);
+    ada.wait_for("[data-testid=picker]");
     ada.type_keys(&ESCAPE.to_string());
-    ada.until("no picker", r#"return document.querySelector("[data-testid=picker]") === null"#);
+    ada.wait_for_no("[data-testid=picker]");
     assert_eq!(ada.run(IS_AT_REACT), true, "the dialog gives the focus back");
 
     say(&mut ada, "three");
-    wait_for(&mut ada, &["one", "two", "three"]);
+    wait_for_messages(&mut ada, &["one", "two", "three"]);
     let stops = r#"return [...document.querySelectorAll("[data-testid=message]")].map((one) => one.tabIndex)"#;
     assert_eq!(ada.run(stops), json!([-1, -1, 0]), "Shift+Tab in the composer leads to the newest message");
 }
@@ -228,28 +169,21 @@ fn the_page_is_live_behind_a_proxy_without_web_sockets() {
     let (cluster, relay, mut ada) = behind_relay(Sockets::Refused, "before");
     enter(&mut ada, relay.address, "ada", "general");
     assert_eq!(cluster.post("general", "event").status, 201);
-    wait_for(&mut ada, &["before", "event"]);
+    wait_for_messages(&mut ada, &["before", "event"]);
     say(&mut ada, "answer");
-    wait_for(&mut ada, &["before", "event", "answer"]);
+    wait_for_messages(&mut ada, &["before", "event", "answer"]);
     assert_eq!(copies(&mut ada), json!("3"));
     // The stream breaks off, and goes on behind the last event.
     relay.break_off();
     assert_eq!(cluster.post("general", "later").status, 201);
-    wait_for(&mut ada, &["before", "event", "answer", "later"]);
+    wait_for_messages(&mut ada, &["before", "event", "answer", "later"]);
     // The page shows the name "ada", so the message is stored under this name.
     ada.run(SIGN_IN_AS_GRACE);
     ada.until("the other name", "return window.isSignedIn");
     say(&mut ada, "own");
-    wait_for(&mut ada, &["before", "event", "answer", "later", "own"]);
+    wait_for_messages(&mut ada, &["before", "event", "answer", "later", "own"]);
     let newest = Client::new(cluster.client_ports[1]).get("/v1/channels/general/messages?limit=1").expect("an answer");
     assert_eq!(newest.json["messages"][0]["user"], "ada");
-}
-
-/// The folder for screenshots, for visual inspection.
-pub fn pictures() -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("page");
-    std::fs::create_dir_all(&folder).expect("a folder for pictures");
-    folder
 }
 
 const TALK: &[(&str, &str)] = &[
@@ -263,7 +197,7 @@ const TALK: &[(&str, &str)] = &[
 ];
 
 /// Two channels that people have used, and an archived one.
-fn fill(cluster: &Cluster) {
+fn post_talk(cluster: &Cluster) {
     cluster.post("random", "hello");
     cluster.post("release-1", "done");
     for (user, text) in TALK {
@@ -285,7 +219,7 @@ fn fill(cluster: &Cluster) {
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn every_screen_fits_its_window_and_asks_nobody_else() {
     let mut cluster = Cluster::ready(DEMO);
-    fill(&cluster);
+    post_talk(&cluster);
     let (_, primary) = cluster.primary();
     cluster.node(primary).kill();
     cluster.primary();
@@ -299,7 +233,7 @@ fn every_screen_fits_its_window_and_asks_nobody_else() {
             let look = Look { width, height, is_dark };
             let mut browser = Browser::start(look);
             browser.open(&url(cluster.client_ports[0]));
-            browser.until("the form", r#"return document.querySelector("[data-testid=signin]") !== null"#);
+            browser.wait_for("[data-testid=signin]");
             let name = |screen: &str| {
                 pictures().join(format!("{screen}-{width}-{}.png", if is_dark { "dark" } else { "light" }))
             };
@@ -319,7 +253,7 @@ fn every_screen_fits_its_window_and_asks_nobody_else() {
                 "invite",
             ] {
                 browser.open(&format!("{}/{screen}", url(cluster.client_ports[0])));
-                browser.until("a screen", r#"return document.querySelector("main h1, main .title") !== null"#);
+                browser.wait_for("main h1, main .title");
                 browser.until("an answer", r#"return document.querySelector("main").innerText.length > 20"#);
                 let (file, _) = screen.split_once('?').unwrap_or((screen, ""));
                 browser.picture(&name(&file.replace('/', "-")));

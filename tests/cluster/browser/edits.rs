@@ -1,10 +1,10 @@
 //! Edits, deletions and reactions on the web page, in two browsers at two gateways.
 
-use super::conversation::{LIVE, pictures, say, wait_for};
-use super::people::{accept, button, click};
 use crate::support::accounts::operator;
 use crate::support::browser::{ARROW_UP, Browser, ENTER, ESCAPE, LAPTOP};
+use crate::support::element::{button, script};
 use crate::support::harness::{Cluster, TWO_GATEWAYS};
+use crate::support::page::{LIVE, accept, pictures, say, wait_for_messages};
 use serde_json::{Value, json};
 
 /// A button of the message at a place, counted from the newest.
@@ -16,7 +16,7 @@ fn button_of(place: usize, label: &str) -> String {
 
 /// Opens the menu of a message, and returns its entries.
 fn menu_of(browser: &mut Browser, place: usize) -> Value {
-    click(browser, "the menu", &button_of(place, "More actions"));
+    browser.click(script(&button_of(place, "More actions")));
     let entries = r#"const all = [...document.querySelectorAll("[role=menuitem]")]; return all.length > 0 && all.map((one) => one.innerText)"#;
     browser.until("its entries", entries)
 }
@@ -33,7 +33,7 @@ fn rewrite(browser: &mut Browser, text: &str) {
 
 /// Ada picks a reaction, and bob joins in with a click.
 fn react(ada: &mut Browser, bob: &mut Browser) {
-    click(ada, "the picker", &button_of(2, "React"));
+    ada.click(script(&button_of(2, "React")));
     ada.until("its field", r#"return document.activeElement === document.querySelector("[data-testid=picker] input")"#);
     ada.picture(&pictures().join("picker.png"));
     ada.type_keys(&format!("tad{ENTER}"));
@@ -45,7 +45,7 @@ fn react(ada: &mut Browser, bob: &mut Browser) {
     for browser in [&mut *ada, &mut *bob] {
         browser.until("the reaction", &reaction(1));
     }
-    click(bob, "the reaction", r#"document.querySelector("[data-testid=reaction]")"#);
+    bob.click("[data-testid=reaction]");
     for browser in [&mut *ada, &mut *bob] {
         browser.until("both reactions", &reaction(2));
     }
@@ -62,13 +62,13 @@ fn edit_what_was_changed(ada: &mut Browser, bob: &mut Browser) {
         r#"const id = [...document.querySelectorAll("[data-testid=message]")].at(-1).dataset.id;
            fetch(`/v1/messages/${id}`, { method: "PATCH", body: JSON.stringify({ text: "from a phone" }) })"#,
     );
-    wait_for(ada, &["welcome", "hello, all", "from a phone"]);
+    wait_for_messages(ada, &["welcome", "hello, all", "from a phone"]);
     rewrite(bob, "from a desk");
     let alert = r#"return document.querySelector(".editor [role=alert]:not([hidden])")?.innerText"#;
     let told = bob.until("a warning", alert);
     assert!(told.as_str().is_some_and(|told| told.contains("another window")), "{told}");
     rewrite(bob, "from a desk");
-    wait_for(ada, &["welcome", "hello, all", "from a desk"]);
+    wait_for_messages(ada, &["welcome", "hello, all", "from a desk"]);
 }
 
 #[test]
@@ -89,13 +89,13 @@ fn edits_deletions_and_reactions_are_live_on_both_sides_and_after_a_reload() {
     }
     say(&mut bob, "helo");
     say(&mut bob, "a secret");
-    wait_for(&mut ada, &["welcome", "helo", "a secret"]);
+    wait_for_messages(&mut ada, &["welcome", "helo", "a secret"]);
 
     menu_of(&mut bob, 2);
-    click(&mut bob, "the editor", &button("Edit"));
+    bob.click(button("Edit"));
     rewrite(&mut bob, "hello, all");
     for browser in [&mut ada, &mut bob] {
-        wait_for(browser, &["welcome", "hello, all", "a secret"]);
+        wait_for_messages(browser, &["welcome", "hello, all", "a secret"]);
         browser.until("the mark", r#"return document.querySelector("[data-testid=edited]")?.innerText === "edited""#);
     }
     let entries = menu_of(&mut ada, 2);
@@ -106,8 +106,8 @@ fn edits_deletions_and_reactions_are_live_on_both_sides_and_after_a_reload() {
     react(&mut ada, &mut bob);
     edit_what_was_changed(&mut ada, &mut bob);
     menu_of(&mut ada, 1);
-    click(&mut ada, "the question", &button("Delete"));
-    ada.until("the question", r#"return document.querySelector("[data-testid=confirm]") !== null"#);
+    ada.click(button("Delete"));
+    ada.wait_for("[data-testid=confirm]");
     ada.type_keys(&ENTER.to_string());
     let deleted = r#"const one = [...document.querySelectorAll("[data-testid=message]")].at(-1);
                      return one?.dataset.state === "deleted" && !document.body.innerText.includes("from a desk")"#;

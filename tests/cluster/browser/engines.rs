@@ -2,12 +2,11 @@
 //!
 //! `.ci/full engines` installs the browsers, and runs these tests without a network.
 
-use super::conversation::{LIVE, pictures, say};
-use super::people::{accept, sign_in_again};
 use crate::support::accounts::operator;
-use crate::support::browser::{ARROW_UP, Browser, ENTER};
+use crate::support::browser::{ARROW_UP, Browser, ENTER, program};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::Request;
+use crate::support::page::{LIVE, accept, pictures, say, sign_in_again};
 use serde_json::{Value, json};
 use std::process::Command;
 
@@ -15,10 +14,6 @@ const TOOLS: &str = r#"const all = (id, within = document) => [...within.querySe
     const one = (id, within) => all(id, within)[0];
     const stored = (text, within) => all("message", within)
       .find((it) => it.dataset.state === "stored" && one("text", it)?.innerText.trim() === text);"#;
-
-pub fn program(variable: &str) -> String {
-    std::env::var(variable).unwrap_or_else(|_| panic!("{variable} is not set: see CONTRIBUTING.md"))
-}
 
 #[test]
 #[ignore = "needs Firefox: run .ci/full engines"]

@@ -1,9 +1,8 @@
 //! Files on the web page, in two browsers at two gateways.
 
-use super::conversation::{enter, pictures};
-use super::people::click;
 use crate::support::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look};
 use crate::support::harness::{Cluster, Plan, SMALL_WITH_EDITS, TWO_GATEWAYS};
+use crate::support::page::{SEND, enter, pictures};
 use serde_json::json;
 
 /// Makes a picture, and hands it to the page in one of the ways in which people do.
@@ -31,7 +30,6 @@ const DROP: &str = r#"document.querySelector("main").dispatchEvent(new DragEvent
 const PASTE: &str = r#"document.querySelector("[data-testid=composer]").dispatchEvent(new ClipboardEvent("paste", { clipboardData: given, bubbles: true, cancelable: true }))"#;
 const CHOOSE: &str = r#"const field = document.querySelector("[data-testid=files]"); field.files = given.files; field.dispatchEvent(new Event("change"))"#;
 
-pub const SEND: &str = r#"document.querySelector("main [aria-label=Send]:enabled")"#;
 const UPLOADED: &str = r#"const row = document.querySelector("[data-testid=attachment]"); return Boolean(row) && !row.querySelector("progress")"#;
 
 /// Whether this many thumbnails have loaded.
@@ -57,7 +55,7 @@ fn an_image_is_attached_in_three_ways_and_shown_on_both_sides() {
         if count == 1 {
             ada.picture(&pictures().join("attachment.png"));
         }
-        click(&mut ada, "send", SEND);
+        ada.click(SEND);
         ada.until("the image", &images(count));
     }
     bob.until("the images", &images(3));
@@ -78,7 +76,7 @@ fn an_image_is_attached_in_three_ways_and_shown_on_both_sides() {
     cluster.gateways[0].kill();
     cluster.gateways[0].start();
     ada.until("the upload", UPLOADED);
-    click(&mut ada, "send", SEND);
+    ada.click(SEND);
     let plan = r#"return [...document.querySelectorAll("[data-testid=file] a.file")].filter((one) => one.innerText.startsWith("plan.txt")).length === 1"#;
     ada.until("the plan", plan);
     bob.until("the plan, once", plan);
@@ -93,7 +91,7 @@ fn the_viewer_works_with_keys(ada: &mut Browser) {
     attach(ada, CHOOSE);
     attach(ada, CHOOSE);
     ada.until("two uploads", r#"return document.querySelectorAll("[data-testid=attachment] img").length === 2"#);
-    click(ada, "send", SEND);
+    ada.click(SEND);
     ada.until("the images", &images(5));
     let ids = ada.run(
         r#"const links = [...document.querySelectorAll("[data-testid=file] a")].slice(-2);
@@ -168,10 +166,10 @@ fn audio_and_video_play_and_seek_and_refused_files_say_why() {
     assert_eq!(cluster.post("general", "hello").status, 201);
     let mut ada = Browser::start(LAPTOP);
     enter(&mut ada, cluster.client_ports[0], "ada", "general");
-    ada.until("the composer", r#"return document.querySelector("[data-testid=files]") !== null"#);
+    ada.wait_for("[data-testid=files]");
     ada.run(&format!("return (async () => {{ {MEDIA} {CHOOSE} }})()"));
-    ada.until("both uploads", r#"return !document.querySelector("[data-testid=attachment] progress")"#);
-    click(&mut ada, "send", SEND);
+    ada.wait_for_no("[data-testid=attachment] progress");
+    ada.click(SEND);
     ada.until(
         "both players",
         r#"return document.querySelectorAll("[data-state=stored] :is(video, audio)").length === 2"#,

@@ -1,10 +1,10 @@
 //! A team's first day in a real browser: the set-up, the join link, and invitations from a list.
 
-use super::admin::{PASSWORD, fill, one, pictures, press, shows};
-use super::people::{accept, text, wait_for_title};
 use crate::support::accounts::operator;
 use crate::support::browser::{Browser, LAPTOP};
+use crate::support::element::{button, css};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
+use crate::support::page::{PASSWORD, accept, picture_at_both_widths, text, wait_for_title};
 
 const OWN_PASSWORD: &str = "[data-testid=own-password] [name=password]";
 
@@ -16,38 +16,37 @@ fn the_first_admin_sets_the_team_up_and_a_person_joins_by_the_link() {
     operator(&cluster, &["auth", "on"]);
     let (page, home) = (&mut Browser::start(LAPTOP), format!("http://{}", cluster.client_ports[0]));
     accept(page, &invitation, "ada");
-    shows(page, "main", "Set up your team");
-    pictures(page, "first-setup");
-    fill(page, "[data-testid=setup] [name=name]", "Larkfield");
-    press(page, "Create join link");
-    press(page, "Create link");
-    fill(page, OWN_PASSWORD, PASSWORD);
+    page.wait_for(css("main").showing("Set up your team"));
+    picture_at_both_widths(page, "first-setup");
+    page.fill("[data-testid=setup] [name=name]", "Larkfield");
+    page.click(button("Create join link"));
+    page.click(button("Create link"));
+    page.fill(OWN_PASSWORD, PASSWORD);
     let link = text(page, "join-link");
-    pictures(page, "first-invite");
+    picture_at_both_widths(page, "first-invite");
 
     page.open(&format!("{home}/setup?step=slack"));
-    shows(page, "main", "--fetch-files");
-    pictures(page, "first-slack");
-    press(page, "Invite from a list");
-    fill(page, "[name=list]", "Maria Roe <maria@example.org>, kim@example.org, ada@example.net");
-    pictures(page, "first-list");
-    press(page, "Continue");
-    shows(page, "[data-testid=invite-list]", "@ada is taken");
-    press(page, "Create 2 invitations");
-    fill(page, OWN_PASSWORD, PASSWORD);
-    shows(page, "[data-testid=invite-list]", "Copy all links");
-    pictures(page, "first-links");
+    page.wait_for(css("main").showing("--fetch-files"));
+    picture_at_both_widths(page, "first-slack");
+    page.click(button("Invite from a list"));
+    page.fill("[name=list]", "Maria Roe <maria@example.org>, kim@example.org, ada@example.net");
+    picture_at_both_widths(page, "first-list");
+    page.click(button("Continue"));
+    page.wait_for(css("[data-testid=invite-list]").showing("@ada is taken"));
+    page.click(button("Create 2 invitations"));
+    page.fill(OWN_PASSWORD, PASSWORD);
+    page.wait_for(css("[data-testid=invite-list]").showing("Copy all links"));
+    picture_at_both_widths(page, "first-links");
 
     let page = &mut Browser::start(LAPTOP);
     page.open(&format!("{link}0"));
-    shows(page, "main", "This link does not work");
+    page.wait_for(css("main").showing("This link does not work"));
     page.open(&format!("{link}."));
-    fill(page, "[name=display_name]", "María Sol");
-    fill(page, "[name=password]", PASSWORD);
-    shows(page, "main", "This username is taken");
-    pictures(page, "first-join");
-    page.run(&format!("{}.select()", one("[name=handle]")));
-    fill(page, "[name=handle]", "sol");
+    page.fill("[name=display_name]", "María Sol");
+    page.fill("[name=password]", PASSWORD);
+    page.wait_for(css("main").showing("This username is taken"));
+    picture_at_both_widths(page, "first-join");
+    page.fill("[name=handle]", "sol");
     wait_for_title(page, "general");
-    shows(page, "button.me", "María Sol");
+    page.wait_for(css("button.me").showing("María Sol"));
 }

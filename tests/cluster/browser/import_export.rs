@@ -1,10 +1,10 @@
 //! The web page shows an archive of Slack, a program's messages, and a restored backup.
 
-use super::conversation::{enter, pictures};
 use crate::support::accounts::{lockstep, operator};
 use crate::support::browser::{Browser, LAPTOP};
 use crate::support::harness::{Cluster, SMALL};
 use crate::support::http::Request;
+use crate::support::page::{enter, pictures};
 use crate::support::process::{BINARY, Process};
 use crate::support::samples::archive;
 use serde_json::json;

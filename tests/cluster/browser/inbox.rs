@@ -1,11 +1,11 @@
 //! The inbox and the followed threads on the web page.
 
-use super::conversation::{LIVE, pictures};
-use super::people::{accept, button, click};
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look, PHONE};
+use crate::support::element::{button, css};
 use crate::support::gate::eventually;
 use crate::support::harness::TWO_GATEWAYS;
+use crate::support::page::{LIVE, accept, pictures};
 use serde_json::json;
 
 /// Waits until the sidebar and the tab's title have this count.
@@ -19,7 +19,7 @@ fn counts(browser: &mut Browser, count: u32) {
 }
 
 fn open(browser: &mut Browser, path: &str) {
-    click(browser, path, &format!(r#"document.querySelector("a[href='{path}']")"#));
+    browser.click(css(&format!("a[href='{path}']")));
 }
 
 fn has_focus(browser: &mut Browser, text: &str) {
@@ -39,7 +39,7 @@ fn items_stay_until_they_are_seen_in_their_place_or_done() {
     accept(&mut page, &operator(&cluster, &["user", "reset", "bob"]), "bob");
     page.until("live events", LIVE);
     open(&mut page, "/inbox");
-    page.until("the empty inbox", r#"return document.querySelector("[data-testid=inbox] .empty") !== null"#);
+    page.wait_for("[data-testid=inbox] .empty");
 
     ada.posts("general", &json!({ "text": "Tried it on staging :tada:", "thread": first }));
     for text in ["Do you have ten minutes?", "It is about April."] {
@@ -75,7 +75,7 @@ fn items_stay_until_they_are_seen_in_their_place_or_done() {
     open(&mut page, "/threads");
     page.until("a new reply", r#"return document.querySelector("[data-testid=item] .tag")?.innerText === "1 new""#);
     page.picture(&pictures().join("threads.png"));
-    click(&mut page, "the thread", r#"document.querySelector("[data-testid=item] .tag")"#);
+    page.click("[data-testid=item] .tag");
     page.until("the button", r#"return document.querySelector("[data-testid=follow]")?.innerText === "Following""#);
     counts(&mut page, 0);
     page.picture(&pictures().join("followed.png"));
@@ -87,8 +87,8 @@ fn items_stay_until_they_are_seen_in_their_place_or_done() {
     counts(&mut page, 1);
     open(&mut page, "/c/general");
     counts(&mut page, 0);
-    click(&mut page, "the menu", &button("Channel actions"));
-    click(&mut page, "mute", &button("Mute"));
+    page.click(button("Channel actions"));
+    page.click(button("Mute"));
     page.until("the sign", r#"return document.querySelector("a[href='/c/general']").ariaLabel.includes("muted")"#);
     assert_eq!(bob.inbox(""), [""; 0]);
 }

@@ -6,12 +6,11 @@ mod list;
 mod reading;
 mod texts;
 
-use super::conversation::{LIVE, pictures};
-use super::people::accept;
 use crate::support::accounts::operator;
-use crate::support::browser::{Browser, LAPTOP, PHONE};
+use crate::support::browser::{Browser, LAPTOP};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::Request;
+use crate::support::page::{LIVE, accept, picture_at_both_widths};
 
 use serde_json::{Value, json};
 
@@ -105,9 +104,6 @@ impl Team {
 
     /// Saves a screenshot at the widths of a phone and of a laptop.
     fn pictures(&mut self, name: &str) {
-        for (look, device) in [(PHONE, "phone"), (LAPTOP, "laptop")] {
-            self.ada.look_like(look);
-            self.ada.picture(&pictures().join(format!("{name}-{device}.png")));
-        }
+        picture_at_both_widths(&mut self.ada, name);
     }
 }

@@ -4,22 +4,22 @@
 //! checks share one.
 
 mod accessibility;
-pub mod admin;
+mod admin;
 mod apps;
 mod cards;
 mod channels;
 mod cluster;
 mod composer;
-pub mod conversation;
+mod conversation;
 mod edits;
-pub mod engines;
+mod engines;
 mod files;
 mod first_day;
 mod import_export;
 mod inbox;
 mod messages;
 mod offline;
-pub mod people;
+mod people;
 mod presence;
 mod search;
 mod shell;

@@ -1,22 +1,12 @@
 //! Presence, typing, the status, the pause and the quiet hours on the web page.
 
-use super::conversation::{LIVE, pictures};
-use super::people::accept;
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::browser::{Browser, ENTER, LAPTOP};
+use crate::support::element::button;
 use crate::support::gate::eventually;
 use crate::support::harness::TWO_GATEWAYS;
+use crate::support::page::{LIVE, accept, pictures};
 use serde_json::{Value, json};
-
-fn choose(browser: &mut Browser, label: &str) {
-    let find =
-        format!(r#"[...document.querySelectorAll("[role=menuitem]")].find((one) => one.innerText === "{label}")"#);
-    browser.until(label, &format!("{find}.click(); return true"));
-}
-
-fn click(browser: &mut Browser, selector: &str) {
-    browser.until(selector, &format!("document.querySelector({selector:?}).click(); return true"));
-}
 
 #[test]
 #[ignore = "needs chromium and chromium-driver"]
@@ -46,20 +36,20 @@ fn people_see_who_is_there_and_choose_when_to_be_told() {
             Some(bob.does("GET", "/v1/session", &Value::Null)[field].clone()).filter(|value| !value.is_null())
         })
     };
-    click(browser, ".sidebar button.me");
-    choose(browser, "Set a status");
+    browser.click(".sidebar button.me");
+    browser.click(button("Set a status"));
     browser.until("the field", r#"return document.activeElement.name === "status""#);
     browser.picture(&pictures().join("status.png"));
     browser.type_keys(&format!("Away{ENTER}"));
     assert_eq!(stored("status"), "Away");
-    browser.until("no dialog", r#"return !document.querySelector("dialog[open]")"#);
-    click(browser, ".sidebar button.me");
-    choose(browser, "Pause notifications");
-    choose(browser, "For 1 hour");
+    browser.wait_for_no("dialog[open]");
+    browser.click(".sidebar button.me");
+    browser.click(button("Pause notifications"));
+    browser.click(button("For 1 hour"));
     stored("paused_until");
-    click(browser, ".sidebar button.me");
-    choose(browser, "Notifications");
-    click(browser, "[name=quiet]");
+    browser.click(".sidebar button.me");
+    browser.click(button("Notifications"));
+    browser.click("[name=quiet]");
     assert_eq!(stored("quiet_hours")["from"], "22:00");
     browser.until("the hours", r#"return document.querySelector("[name=to]").value === "08:00""#);
     browser.picture(&pictures().join("notifications.png"));

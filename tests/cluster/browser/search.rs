@@ -1,11 +1,11 @@
 //! Search, and the jump to a date, on the web page.
 
-use super::conversation::{enter, pictures};
-use super::people::{button, click, fill, picture};
 use crate::support::accounts::lockstep;
 use crate::support::browser::{Browser, ENTER, LAPTOP, Look, PHONE};
+use crate::support::element::{button, field, last};
 use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
 use crate::support::http::Request;
+use crate::support::page::{enter, picture, pictures};
 use crate::support::samples::archive;
 use serde_json::{Value, json};
 
@@ -48,8 +48,8 @@ fn a_found_message_opens_among_its_neighbours() {
     );
     ada.picture(&pictures().join("search-found.png"));
     finds(&mut ada, "deployed", &["Café deployed"], &["deployed"]);
-    click(&mut ada, "the filter", &button("In"));
-    fill(&mut ada, "finder", "find", "gen");
+    ada.click(button("In"));
+    ada.fill(field("finder", "find"), "gen");
     let none = r#"return document.querySelector("[name=q]").value === "deployed in:general" && Boolean(document.querySelector(".empty"))"#;
     ada.until("nothing in that channel", none);
     finds(&mut ada, "nothing-like-this", &[], &[]);
@@ -61,9 +61,9 @@ fn a_found_message_opens_among_its_neighbours() {
     ada.until("the same after a reload", &count(1));
     ada.open(&format!("http://{}/search?q=deploy", cluster.client_ports[1]));
     ada.until("a first page", &count(20));
-    click(&mut ada, "more", &button("Search further back"));
+    ada.click(button("Search further back"));
     ada.until("all", &count(26));
-    click(&mut ada, "the oldest", r#"[...document.querySelectorAll("[data-testid=result]")].at(-1)"#);
+    ada.click(last("[data-testid=result]"));
     ada.until("its place", r#"return document.querySelector(".target [data-testid=text]")?.innerText === "deploy-0""#);
 
     let mut phone = Browser::start(Look { width: 390, height: 800, is_dark: true });
@@ -123,32 +123,32 @@ fn filters_are_typed_or_chosen_and_days_count_in_the_browsers_zone() {
     ada.open(&format!("http://{}/search", cluster.client_ports[0]));
     finds(&mut ada, r#"note -day16 -"day20 0""#, &["note today", "note day15 0"], &["note"; 2]);
     finds(&mut ada, "note on:2023-11-15", &["note day15 0"], &["note"]);
-    click(&mut ada, "the day's chip", r#"document.querySelector(".chip[aria-pressed=true]")"#);
+    ada.click(".chip[aria-pressed=true]");
     has_search(&mut ada, "note", 0, 4);
 
-    click(&mut ada, "the periods", &button("Any time"));
-    click(&mut ada, "the dialog", &button("Choose days"));
+    ada.click(button("Any time"));
+    ada.click(button("Choose days"));
     set_day(&mut ada, "first", "2023-11-16");
     set_day(&mut ada, "last", "2023-11-20");
-    click(&mut ada, "the form's button", &button("Search"));
+    ada.click(button("Search"));
     has_search(&mut ada, "note after:2023-11-15 before:2023-11-21", 1, 2);
     picture(&mut ada, "search-days");
-    click(&mut ada, "files", &button("Has file"));
+    ada.click(button("Has file"));
     has_search(&mut ada, "note after:2023-11-15 before:2023-11-21 has:file", 2, 0);
 
     let narrow = "note from:me in:general on:yesterday has:file -day15";
     finds(&mut ada, narrow, &[], &[]);
     has_search(&mut ada, narrow, 4, 0);
     ada.until("the user's name", &format!("return Boolean({})", button("From ada")));
-    click(&mut ada, "Search without filters", r#"document.querySelector(".empty a")"#);
+    ada.click(".empty a");
     has_search(&mut ada, "note", 0, 4);
 }
 
 /// Chooses a day in the open menu of dates.
 fn choose_date(browser: &mut Browser, day: &str) {
-    click(browser, "the dialog", &button("Choose a date"));
+    browser.click(button("Choose a date"));
     set_day(browser, "day", day);
-    click(browser, "the form's button", &button("Jump"));
+    browser.click(button("Jump"));
 }
 
 /// Waits until this message has the focus, and is on the screen.
@@ -164,10 +164,10 @@ fn lands_at(browser: &mut Browser, text: &str) {
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn a_jump_to_a_date_finds_imported_days_and_leaves_skipped_messages_unread() {
-    const DIVIDER: &str = r#"document.querySelector("[data-testid=day]")"#;
+    const DIVIDER: &str = "[data-testid=day]";
     let cluster = with_history(150);
     let mut ada = ada_in_tokyo(&cluster);
-    click(&mut ada, "a divider", DIVIDER);
+    ada.click(DIVIDER);
     choose_date(&mut ada, "2023-11-16");
     lands_at(&mut ada, "note day16 0");
     picture(&mut ada, "jump-date");
@@ -183,7 +183,7 @@ fn a_jump_to_a_date_finds_imported_days_and_leaves_skipped_messages_unread() {
 
     ada.look_like(PHONE);
     for (day, text, note) in [("2023-11-18", "note day20 0", "on"), ("2999-01-01", "note day20 149", "since")] {
-        click(&mut ada, "a divider", DIVIDER);
+        ada.click(DIVIDER);
         choose_date(&mut ada, day);
         lands_at(&mut ada, text);
         let toasts = r#"document.querySelector("[data-testid=toasts]").innerText"#;

@@ -1,11 +1,11 @@
 //! The parts around the screens of the web page: the sidebar, the switcher, a phone's Back, and the browser's storage.
 
-use super::conversation::{LIVE, wait_for};
-use super::people::{accept, button, click};
 use crate::support::accounts::operator;
 use crate::support::browser::{Browser, ENTER, LAPTOP, Look, PHONE};
+use crate::support::element::button;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::Request;
+use crate::support::page::{LIVE, accept, wait_for_messages};
 use serde_json::{Value, json};
 
 const GENERAL: &str = r#"document.querySelector("[data-testid=sidebar] a[href='/c/general']")"#;
@@ -42,7 +42,7 @@ impl Team {
         }
         team.ada.open(&format!("http://{}/c/random", team.cluster.client_ports[0]));
         team.ada.until("live events", LIVE);
-        wait_for(&mut team.ada, &["welcome"]);
+        wait_for_messages(&mut team.ada, &["welcome"]);
         team.until(r#"document.querySelector("[data-testid=sidebar] a[href='/c/random']").dataset.unread === "false""#);
         team
     }
@@ -87,20 +87,20 @@ fn news_during_a_click_does_not_lose_it(team: &mut Team) {
     team.say("general", "@ada look");
     team.until(&format!(r#"{GENERAL}.ariaLabel === "general, unread, 1 new for you""#));
     team.ada.devtools("Input.dispatchMouseEvent", &mouse("mouseReleased"));
-    wait_for(&mut team.ada, &["welcome", "@ada look"]);
+    wait_for_messages(&mut team.ada, &["welcome", "@ada look"]);
     team.until(&format!(r#"{GENERAL}.ariaLabel === "general""#));
 }
 
 fn a_pill_leads_to_news_out_of_sight(team: &mut Team) {
     team.ada.look_like(Look { height: 320, ..LAPTOP });
     team.say(&team.direct, "hello");
-    click(&mut team.ada, "the pill", &button("Mentions below"));
+    team.ada.click(button("Mentions below"));
     team.until(&format!("document.activeElement === {} && !{}", team.direct_row(), button("Mentions below")));
     team.ada.look_like(LAPTOP);
 }
 
 fn a_closed_conversation_returns_with_a_message(team: &mut Team) {
-    click(&mut team.ada, "the cross", r#"document.querySelector("[aria-label='Close the conversation with bob']")"#);
+    team.ada.click("[aria-label='Close the conversation with bob']");
     team.until(&format!("{} === null", team.direct_row()));
     team.until(
         r#"fetch("/v1/me").then((answer) => answer.json()).then((me) => me.conversations.some((one) => one.closed))"#,
@@ -110,7 +110,7 @@ fn a_closed_conversation_returns_with_a_message(team: &mut Team) {
 }
 
 fn the_switcher_finds_a_channel_by_its_words(team: &mut Team) {
-    click(&mut team.ada, "the switcher", r#"document.querySelector(".find")"#);
+    team.ada.click(".find");
     team.until(r#"document.getElementById(document.activeElement.getAttribute("aria-activedescendant")).innerText.includes("bob")"#);
     // Only the server knows this channel, and Enter comes before its answer.
     team.ada.type_keys(&format!("design thinking{ENTER}"));
@@ -119,7 +119,7 @@ fn the_switcher_finds_a_channel_by_its_words(team: &mut Team) {
 
 fn back_closes_the_sidebar_of_a_phone(team: &mut Team) {
     team.ada.look_like(PHONE);
-    click(&mut team.ada, "the sidebar", r#"document.querySelector("[aria-label='Conversations, 2 new for you']")"#);
+    team.ada.click("[aria-label='Conversations, 2 new for you']");
     team.until(&format!("{GENERAL}.checkVisibility()"));
     team.ada.run("history.back()");
     team.until(&format!(r#"!{GENERAL}.checkVisibility() && location.pathname === "/c/design-thinking""#));
@@ -139,10 +139,10 @@ fn signing_out_clears_the_browser_for_all_its_tabs() {
     // A tab writes its snapshot when it closes, also after another one has signed out.
     team.ada.run(r#"window.open("/c/general")"#);
     team.until(r#"localStorage.getItem("lockstep:last:ada") === '"general"'"#);
-    click(&mut team.ada, "the menu", r#"document.querySelector("[data-testid=me]")"#);
-    click(&mut team.ada, "the item", &button("Sign out"));
+    team.ada.click("[data-testid=me]");
+    team.ada.click(button("Sign out"));
     team.until(r#"document.querySelector("[data-testid=confirm]") !== null"#);
-    click(&mut team.ada, "the answer", &button("Sign out"));
+    team.ada.click(button("Sign out"));
     for tab in team.ada.ask("GET", "/window/handles", &Value::Null).as_array().expect("tabs") {
         team.ada.ask("POST", "/window", &json!({ "handle": tab }));
         team.until(r#"document.querySelector("[data-testid=signin]") !== null"#);

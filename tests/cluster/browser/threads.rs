@@ -1,10 +1,10 @@
 //! Threads on the web page, in two browsers at two gateways.
 
-use super::conversation::{LIVE, enter, pictures, wait_for};
-use super::people::click;
 use crate::support::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look};
+use crate::support::element::script;
 use crate::support::harness::{Cluster, TWO_GATEWAYS};
 use crate::support::http::Client;
+use crate::support::page::{LIVE, enter, pictures, wait_for_messages};
 use serde_json::json;
 
 /// A button of the first message in the conversation.
@@ -39,15 +39,15 @@ fn a_thread_is_live_on_both_sides_and_after_a_reload() {
     enter(&mut ada, cluster.client_ports[0], "ada", "general");
     enter(&mut bob, cluster.client_ports[1], "bob", "general");
 
-    click(&mut ada, "the thread", &button_of_first("Reply in thread"));
+    ada.click(script(&button_of_first("Reply in thread")));
     says_in_thread(&mut ada, "yes, at noon");
     ada.until("the reply", &texts("[data-testid=thread]", &["lunch?", "yes, at noon"]));
     let replies =
         |count| format!(r#"return document.querySelector("main [data-testid=replies]")?.dataset.count === "{count}""#);
     bob.until("one reply", &replies(1));
-    click(&mut bob, "the thread", r#"document.querySelector("main [data-testid=replies]")"#);
+    bob.click("main [data-testid=replies]");
     bob.until("the thread", &texts("[data-testid=thread]", &["lunch?", "yes, at noon"]));
-    click(&mut bob, "the box", r#"document.querySelector("[data-testid=thread] [name=broadcast]")"#);
+    bob.click("[data-testid=thread] [name=broadcast]");
     says_in_thread(&mut bob, "I will join");
     let all = ["lunch?", "yes, at noon", "I will join"];
     let shown = ["lunch?", "green", "I will join"];
@@ -62,9 +62,9 @@ fn a_thread_is_live_on_both_sides_and_after_a_reload() {
     ada.until("the same after a reload", &texts("[data-testid=thread]", &all));
     ada.until("live events", LIVE);
     ada.type_keys(&format!("unsent{ESCAPE}"));
-    ada.until("a sign of the draft", r#"return document.querySelector("main [data-testid=draft-reply]") !== null"#);
-    ada.until("no thread", r#"return !document.querySelector("[data-testid=thread]")"#);
-    wait_for(&mut ada, &shown);
+    ada.wait_for("main [data-testid=draft-reply]");
+    ada.wait_for_no("[data-testid=thread]");
+    wait_for_messages(&mut ada, &shown);
     ada.run("history.back()");
     ada.until("the thread again", &texts("[data-testid=thread]", &all));
 
@@ -77,11 +77,11 @@ fn a_thread_is_live_on_both_sides_and_after_a_reload() {
     assert_eq!(bob.run("return location.search.startsWith('?thread=')"), true);
     bob.open(&format!("http://{}/c/general", cluster.client_ports[1]));
     let of_reply = r#"[...document.querySelectorAll("main [data-testid=message] a")].find((one) => one.innerText === "Replied to a thread: lunch?")"#;
-    click(&mut bob, "the thread of a reply", of_reply);
+    bob.click(script(of_reply));
     bob.until("the same thread", &texts("[data-testid=thread]", &all));
     let mut phone = Browser::start(Look { width: 390, height: 800, is_dark: true });
     enter(&mut phone, cluster.client_ports[0], "grace", "general");
-    click(&mut phone, "the thread", r#"document.querySelector("main [data-testid=replies]")"#);
+    phone.click("main [data-testid=replies]");
     phone.until("the thread", &texts("[data-testid=thread]", &all));
     phone.picture(&pictures().join("thread-phone.png"));
 }

@@ -1,12 +1,12 @@
 //! Unread messages, mentions and notifications on the web page.
 
-use super::conversation::{LIVE, enter, pictures, say, wait_for};
-use super::people::{accept, click, sign_in_again, wait_for_membership};
 use crate::support::accounts::operator;
 use crate::support::browser::{Browser, ENTER, LAPTOP, Look, PHONE};
+use crate::support::element::script;
 use crate::support::fill::fill;
 use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
 use crate::support::http::Request;
+use crate::support::page::{LIVE, accept, enter, pictures, say, sign_in_again, wait_for_membership, wait_for_messages};
 use serde_json::json;
 
 /// Records notifications instead of showing them.
@@ -47,7 +47,7 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
     ada.open(&url("/c/general"));
     ada.until("live events", LIVE);
     say(&mut ada, "lunch?");
-    wait_for(&mut ada, &["welcome", "lunch?"]);
+    wait_for_messages(&mut ada, &["welcome", "lunch?"]);
     sign_in_again(&mut phone, &url("/"), "ada");
     for browser in [&mut ada, &mut phone] {
         browser.open(&url("/c/random"));
@@ -70,14 +70,14 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
         browser.until("the title", r#"return document.title.startsWith("(1) ")"#);
     }
     ada.picture(&pictures().join("mentions.png"));
-    click(&mut ada, "the channel", r#"document.querySelector("[data-testid=sidebar] a[href='/c/general']")"#);
+    ada.click("[data-testid=sidebar] a[href='/c/general']");
     for browser in [&mut ada, &mut phone] {
         general(browser, false, 0);
     }
     ada.picture(&pictures().join("mentioned.png"));
 
     // A reply in a thread of hers, while she looks at another channel.
-    click(&mut bob, "the thread", THREAD_OF_LUNCH);
+    bob.click(script(THREAD_OF_LUNCH));
     bob.until("the composer", r#"const one = document.querySelector("[data-testid=thread] [data-testid=composer]"); one?.focus(); return Boolean(one)"#);
     bob.type_keys(&format!("at noon{ENTER}"));
     notices(&mut phone, &["bob in #general: perhaps @ada, perhaps @adam", "bob in #general: at noon"]);
@@ -127,8 +127,8 @@ fn a_new_members_first_visit_reads_only_what_it_shows() {
         fetch("/v1/channels/long/members", { method: "POST", headers, body: '{"handle": "ada"}' })"#,
     );
     let row = r#"document.querySelector("[data-testid=sidebar] a[href='/c/long']")"#;
-    click(&mut ada, "the channel", row);
-    ada.until("the bar", r#"return document.querySelector(".unread-above") !== null"#);
+    ada.click(script(row));
+    ada.wait_for(".unread-above");
     assert_eq!(ada.run(&format!("return {row}.dataset.unread")), "true");
 }
 

@@ -3,12 +3,12 @@
 //!
 //! `LOCKSTEP_PAGE_MESSAGES` sets how many messages are scrolled past. The test prints all figures before it fails.
 
-use crate::browser::conversation::{LIVE, enter};
-use crate::browser::people::{button, click};
 use crate::support::browser::{Browser, LAPTOP};
+use crate::support::element::button;
 use crate::support::fill::fill;
 use crate::support::harness::{Cluster, DEMO};
 use crate::support::http::{Client, Request};
+use crate::support::page::{LIVE, enter};
 use serde_json::{Value, json};
 use std::thread::{scope, sleep};
 use std::time::{Duration, Instant};
@@ -154,7 +154,7 @@ impl Bench {
 
     /// Ten writers post ten messages a second each.
     fn flood(&mut self) {
-        click(&mut self.browser, "the jump", r#"document.querySelector("[data-testid=jump-newest]")"#);
+        self.browser.click("[data-testid=jump-newest]");
         self.browser.until("the end", r#"return document.querySelector("[data-testid=jump-newest]").hidden"#);
         self.browser.run("tasks.length = 0");
         let begun = Instant::now();
@@ -220,7 +220,7 @@ fn bar_the_page_stays_small_and_quick() {
     enter(&mut browser, cluster.client_ports[0], "ada", "other");
     let mut bench = Bench { browser, cluster, missed: Vec::new() };
     bench.visit("long");
-    click(&mut bench.browser, "Join", &button("Join"));
+    bench.browser.click(button("Join"));
     bench.first_visit();
     // The developer tools would keep all answers.
     bench.browser.devtools("Network.disable", &json!({}));

@@ -1,13 +1,11 @@
 //! The whole way of a push in a real Firefox. Only the relay is ours: `tests/clients/push_relay.py`.
 
-use crate::browser::conversation::LIVE;
-use crate::browser::engines::program;
-use crate::browser::people::accept;
 use crate::support::accounts::{Person, closed, operator};
-use crate::support::browser::Browser;
+use crate::support::browser::{Browser, program};
 use crate::support::gate::{self, eventually};
 use crate::support::harness::{DEMO, Plan};
 use crate::support::http::Client;
+use crate::support::page::{LIVE, accept};
 use crate::support::process::Helper;
 use serde_json::{Value, json};
 use std::net::SocketAddr;

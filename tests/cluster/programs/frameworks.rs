@@ -2,13 +2,12 @@
 //!
 //! They need Chromium, and the Python of `clients.rs` in `LOCKSTEP_TEST_PYTHON`.
 
-use crate::browser::admin::shows;
-use crate::browser::conversation::{LIVE, say};
-use crate::browser::people::accept;
 use crate::support::accounts::operator;
 use crate::support::bots::Team;
 use crate::support::browser::{Browser, LAPTOP};
+use crate::support::element::css;
 use crate::support::gate::eventually;
+use crate::support::page::{LIVE, accept, say};
 use crate::support::process::{Program, script};
 use serde_json::json;
 use std::fs::{File, read_to_string};
@@ -46,12 +45,12 @@ fn errbot_and_slack_machine_answer_a_typed_mention_and_a_permalink_opens() {
     eve.open(&format!("http://{}/archives/CGENERALZ9", team.cluster.client_ports[0]));
     eve.until("live events", LIVE);
     say(&mut eve, "@slack-machine hello");
-    shows(&mut eve, "main", "Hello, @eve");
+    eve.wait_for(css("main").showing("Hello, @eve"));
     say(&mut eve, "@errbot echo it works");
     eve.until("the echo", r#"return [...document.querySelectorAll("[data-testid=text]")].some((it) => it.innerText.trim() === "it works")"#);
 
     let reply = team.post(json!({ "text": "Only in the thread", "thread_ts": team.typed("Question") }));
     let link = team.ask("chat.getPermalink", json!({ "message_ts": reply["ts"] }));
     eve.open(link["permalink"].as_str().expect("a link"));
-    shows(&mut eve, "body", "Only in the thread");
+    eve.wait_for(css("body").showing("Only in the thread"));
 }

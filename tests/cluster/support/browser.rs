@@ -1,5 +1,6 @@
 //! A headless Chromium, driven over WebDriver (a W3C protocol of JSON over HTTP). The tests are in `page.rs`.
 
+use super::element::Element;
 use super::gate::{self, eventually};
 use super::http::{Client, Request};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
@@ -39,6 +40,11 @@ pub struct Look {
 
 pub const LAPTOP: Look = Look { width: 1_280, height: 800, is_dark: false };
 pub const PHONE: Look = Look { width: 390, height: 800, is_dark: false };
+
+/// The path of another browser, from a variable of the environment.
+pub fn program(variable: &str) -> String {
+    std::env::var(variable).unwrap_or_else(|_| panic!("{variable} is not set: see CONTRIBUTING.md"))
+}
 
 /// A browser with its own profile. It is closed on drop.
 pub struct Browser {
@@ -136,6 +142,33 @@ impl Browser {
                 None
             }
         })
+    }
+
+    /// Waits until the page has the element, and returns its visible text.
+    pub fn wait_for(&mut self, element: impl Into<Element>) -> String {
+        let element = element.into().to_string();
+        let text = self.until(&element, &format!(r#"const one = {element}; return one && (one.innerText ?? "")"#));
+        text.as_str().expect("a text").to_owned()
+    }
+
+    /// Waits until the page lacks the element.
+    pub fn wait_for_no(&mut self, element: impl Into<Element>) {
+        let element = element.into().to_string();
+        self.until(&format!("no {element}"), &format!("return !({element})"));
+    }
+
+    /// Waits for the element, and clicks it from a script. That reaches a hidden button, too, and moves no focus.
+    pub fn click(&mut self, element: impl Into<Element>) {
+        let element = element.into().to_string();
+        self.until(&element, &format!("const one = {element}; one?.click(); return Boolean(one)"));
+    }
+
+    /// Waits for a field, replaces its text, and presses Enter.
+    pub fn fill(&mut self, field: impl Into<Element>, text: &str) {
+        let field = field.into().to_string();
+        let select = format!("const one = {field}; one?.focus(); one?.select(); return document.activeElement === one");
+        self.until(&field, &select);
+        self.type_keys(&format!("{text}{ENTER}"));
     }
 
     /// Returns when the new page is loaded, so that no later check sees the old one.

@@ -1,8 +1,8 @@
 //! No message harms another one, misleads about a link, or breaks the layout.
 
 use super::Team;
-use crate::browser::people::{button, click};
 use crate::support::browser::PHONE;
+use crate::support::element::button;
 use serde_json::{Value, json};
 
 #[test]
@@ -47,9 +47,9 @@ fn no_message_hides_the_others(team: &mut Team) {
         "the menu",
         r#"[...message("odd").querySelectorAll("button")].find((it) => it.innerText === "More actions").click(); return true"#,
     );
-    click(&mut team.ada, "Delete", &button("Delete"));
+    team.ada.click(button("Delete"));
     team.until("the question", r#"return one("confirm") !== undefined"#);
-    click(&mut team.ada, "the answer", &button("Delete"));
+    team.ada.click(button("Delete"));
     team.until("the deletion", r#"return all("message")[7].dataset.state === "deleted""#);
 }
 

@@ -1,12 +1,10 @@
 //! Files in drafts, pictures in messages, and uploads that a proxy refuses.
 
 use super::{TOOLS, Team};
-use crate::browser::conversation::{enter, pictures, say};
-use crate::browser::files::SEND;
-use crate::browser::people::click;
 use crate::support::browser::{Browser, LAPTOP, PHONE};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
+use crate::support::page::{SEND, enter, pictures, say};
 use crate::support::relay::{Relay, Sockets};
 use nix::sys::signal::Signal;
 use serde_json::json;
@@ -70,7 +68,7 @@ fn a_draft_keeps_its_files(team: &mut Team) {
     team.ada.reload();
     assert!(listed(team, 3).contains("Attach the file again"));
     team.pictures("draft");
-    click(&mut team.ada, "Remove", r#"document.querySelector("[aria-label='Remove lost.pdf']")"#);
+    team.ada.click("[aria-label='Remove lost.pdf']");
     say(&mut team.ada, "see attached");
     team.until(
         "both files",
@@ -107,7 +105,7 @@ fn a_picture_stays_in_its_box(team: &mut Team) {
         attach(&mut team.ada, &format!(r#"new File([photo], "{name}", {{ type: photo.type }})"#));
     }
     listed(team, 3);
-    click(&mut team.ada, "Send", SEND);
+    team.ada.click(SEND);
     let images = team.until(
         "the images",
         r#"const images = all("file").map((it) => it.querySelector("img")).filter(Boolean);

@@ -1,10 +1,10 @@
 //! The list of messages: looking without joining, the scroll anchor, the keyboard, and a finger.
 
 use super::Team;
-use crate::browser::conversation::say;
-use crate::browser::people::{button, click};
 use crate::support::browser::{PHONE, TAB};
+use crate::support::element::button;
 use crate::support::gate::eventually;
+use crate::support::page::say;
 use serde_json::{Value, json};
 
 #[test]
@@ -31,7 +31,7 @@ fn a_link_into_history_joins_nothing(team: &mut Team, ids: &[String]) {
     team.open(&format!("/c/old/{}", ids[60]));
     team.until("a preview", r#"return one("preview") && isInView(message("old 60 link")) && texts().length === 130"#);
     assert_eq!(team.membership("old"), Value::Null);
-    click(&mut team.ada, "Join", &button("Join"));
+    team.ada.click(button("Join"));
     wait_until_read(team, &ids[129]);
 }
 
@@ -69,7 +69,7 @@ fn a_mention_offers_to_add_an_absent_person(team: &mut Team) {
     say(&mut team.ada, "@bob and @nobody, look.");
     let question = team.until("the question", r#"return one("absent").querySelector("p").innerText"#);
     assert_eq!(question, "bob is not in this channel. Add them?");
-    click(&mut team.ada, "Add", &button("Add"));
+    team.ada.click(button("Add"));
     let members = || team.ask("GET", "/v1/channels/old/members", &Value::Null)["members"].clone();
     eventually("the new member", || (members() == json!(["ada", "bob"])).then_some(()));
 }
@@ -92,6 +92,6 @@ fn a_tap_reaches_a_link_and_a_long_press_opens_the_sheet(team: &mut Team) {
     team.ada.devtools("Input.dispatchTouchEvent", &down);
     team.until("the sheet", r#"return one("actions").innerText.includes("Reply in thread")"#);
     team.ada.devtools("Input.dispatchTouchEvent", &up);
-    click(&mut team.ada, "Star", &button("Star"));
+    team.ada.click(button("Star"));
     team.until("the star", r#"return message("old 129 link").dataset.starred === "true" && !one("actions")"#);
 }

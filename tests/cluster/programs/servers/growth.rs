@@ -3,10 +3,10 @@
 use super::network::{
     GIVEN, NINETY_DAYS_S, ORDERING, Server, authority, code, curl, isolated, isolated_with, link, run, until,
 };
-use crate::browser::conversation::{LIVE, say, wait_for};
-use crate::browser::people::{fill, text};
 use crate::support::browser::Browser;
+use crate::support::element::field;
 use crate::support::gate;
+use crate::support::page::{LIVE, say, text, wait_for_messages};
 use serde_json::{Value, json};
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -37,7 +37,7 @@ fn write(browser: &mut Browser, texts: &mut Vec<String>) {
 }
 
 fn wait_for_all(browser: &mut Browser, texts: &[String]) {
-    wait_for(browser, &Vec::from_iter(texts.iter().map(String::as_str)));
+    wait_for_messages(browser, &Vec::from_iter(texts.iter().map(String::as_str)));
 }
 
 /// Writes until the machine has joined, but no more than the page draws at once.
@@ -63,7 +63,7 @@ fn a_browser_writes_while_two_machines_join_and_goes_on_when_its_own_is_killed()
             format!("/v1/channels/general/messages?limit=100 -H 'Authorization: Bearer {}'", token.is(0, &[]).trim());
         run(&curl(1, &format!(r#"{} --json '{{"text": "welcome"}}'"#, messages.replace("?limit=100", ""))))
             .is(0, &["HTTP/1.1 201"]);
-        fill(&mut ada, "signin", "password", "correct horse battery");
+        ada.fill(field("signin", "password"), "correct horse battery");
         assert_eq!(text(&mut ada, "me"), "admin");
         ada.open("https://chat.example.com/c/general");
         ada.until("live events", LIVE);
