@@ -5,7 +5,7 @@ use crate::support::browser::{Browser, LAPTOP};
 use crate::support::element::{button, css, named};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::Request;
-use crate::support::page::{PASSWORD, accept, picture_at_both_widths};
+use crate::support::page::{PASSWORD, accept, picture_in_each_look};
 use serde_json::json;
 
 /// Gives the password, and returns the secret of the dialog that follows.
@@ -26,7 +26,7 @@ fn manage_people(ada: &mut Browser) {
     ada.fill("[data-testid=invite] [name=handle]", "Maria");
     assert!(secret(ada).contains("/invite#maria/"));
     ada.wait_for(css(maria).showing("Invited"));
-    picture_at_both_widths(ada, "admin-people");
+    picture_in_each_look(ada, "admin-people");
     act_on(ada, maria, "Make admin");
     ada.fill("[data-testid=own-password] [name=password]", PASSWORD);
     ada.wait_for(css(maria).showing("Admin"));
@@ -59,7 +59,7 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
     ada.wait_for(css("[data-testid=default-channels] .pick").showing("alerts"));
     ada.click(button("Save channels"));
     ada.wait_for(css("[data-testid=toasts]").showing("default channels"));
-    picture_at_both_widths(&mut ada, "admin-team");
+    picture_in_each_look(&mut ada, "admin-team");
 
     ada.click(named("main a", "People"));
     manage_people(&mut ada);
@@ -75,7 +75,7 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
     let post = || cluster.insist(&Request::post(address.path(), "The disk is full")).status;
     assert_eq!(post(), 200);
     ada.wait_for(css("[data-testid=webhook]").showing("alerts"));
-    picture_at_both_widths(&mut ada, "admin-webhooks");
+    picture_in_each_look(&mut ada, "admin-webhooks");
     ada.click(button("Revoke"));
     ada.wait_for(css("[data-testid=confirm]").showing("#alerts"));
     ada.click(button("Revoke"));
@@ -84,7 +84,7 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
 
     ada.click(named("main a", "Audit log"));
     ada.wait_for(css("[data-testid=audit-entry][data-type=admin_made]").showing("Made @maria an admin"));
-    picture_at_both_widths(&mut ada, "admin-audit");
+    picture_in_each_look(&mut ada, "admin-audit");
     let faults: Vec<_> = ada.console().into_iter().filter(|entry| !entry.contains("Failed to load resource")).collect();
     assert!(faults.is_empty(), "{faults:?}");
 }

@@ -4,7 +4,7 @@ use crate::support::accounts::operator;
 use crate::support::browser::{Browser, LAPTOP};
 use crate::support::element::{button, css};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
-use crate::support::page::{PASSWORD, accept, picture_at_both_widths, text, wait_for_title};
+use crate::support::page::{PASSWORD, accept, picture_in_each_look, text, wait_for_title};
 
 const OWN_PASSWORD: &str = "[data-testid=own-password] [name=password]";
 
@@ -17,26 +17,26 @@ fn the_first_admin_sets_the_team_up_and_a_person_joins_by_the_link() {
     let (page, home) = (&mut Browser::start(LAPTOP), format!("http://{}", cluster.client_ports[0]));
     accept(page, &invitation, "ada");
     page.wait_for(css("main").showing("Set up your team"));
-    picture_at_both_widths(page, "first-setup");
+    picture_in_each_look(page, "first-setup");
     page.fill("[data-testid=setup] [name=name]", "Larkfield");
     page.click(button("Create join link"));
     page.click(button("Create link"));
     page.fill(OWN_PASSWORD, PASSWORD);
     let link = text(page, "join-link");
-    picture_at_both_widths(page, "first-invite");
+    picture_in_each_look(page, "first-invite");
 
     page.open(&format!("{home}/setup?step=slack"));
     page.wait_for(css("main").showing("--fetch-files"));
-    picture_at_both_widths(page, "first-slack");
+    picture_in_each_look(page, "first-slack");
     page.click(button("Invite from a list"));
     page.fill("[name=list]", "Maria Roe <maria@example.org>, kim@example.org, ada@example.net");
-    picture_at_both_widths(page, "first-list");
+    picture_in_each_look(page, "first-list");
     page.click(button("Continue"));
     page.wait_for(css("[data-testid=invite-list]").showing("@ada is taken"));
     page.click(button("Create 2 invitations"));
     page.fill(OWN_PASSWORD, PASSWORD);
     page.wait_for(css("[data-testid=invite-list]").showing("Copy all links"));
-    picture_at_both_widths(page, "first-links");
+    picture_in_each_look(page, "first-links");
 
     let page = &mut Browser::start(LAPTOP);
     page.open(&format!("{link}0"));
@@ -45,7 +45,7 @@ fn the_first_admin_sets_the_team_up_and_a_person_joins_by_the_link() {
     page.fill("[name=display_name]", "María Sol");
     page.fill("[name=password]", PASSWORD);
     page.wait_for(css("main").showing("This username is taken"));
-    picture_at_both_widths(page, "first-join");
+    picture_in_each_look(page, "first-join");
     page.fill("[name=handle]", "sol");
     wait_for_title(page, "general");
     page.wait_for(css("button.me").showing("María Sol"));

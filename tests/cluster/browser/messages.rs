@@ -3,14 +3,19 @@
 mod drawing;
 mod files;
 mod list;
+mod names;
 mod reading;
+mod seen;
 mod texts;
+mod typing;
+mod unsent;
 
 use crate::support::accounts::operator;
 use crate::support::browser::{Browser, LAPTOP};
-use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, Plan, SMALL_WITH_EDITS};
 use crate::support::http::Request;
-use crate::support::page::{LIVE, accept, picture_at_both_widths};
+use crate::support::page::{LIVE, accept, picture_in_each_look};
 
 use serde_json::{Value, json};
 
@@ -33,7 +38,11 @@ struct Team {
 
 impl Team {
     fn new() -> Self {
-        let cluster = Cluster::ready(SMALL_WITH_EDITS);
+        Self::on(SMALL_WITH_EDITS)
+    }
+
+    fn on(plan: Plan) -> Self {
+        let cluster = Cluster::ready(plan);
         let link = operator(&cluster, &["user", "add", "ada", "--admin"]);
         operator(&cluster, &["user", "add", "bob"]);
         let token = operator(&cluster, &["token", "create", "bob", "tests"]);
@@ -69,6 +78,20 @@ impl Team {
         self.post(channel, &json!({ "text": text }))
     }
 
+    /// Waits until the newest message or reply of a channel has this stored text, and returns it.
+    fn wait_until_stored(&self, channel: &str, text: &str) -> Value {
+        let path = format!("/v1/channels/{channel}/messages?limit=1");
+        let newest = || self.ask("GET", &path, &Value::Null)["messages"][0].take();
+        eventually(text, || Some(newest()).filter(|message| message["text"] == text))
+    }
+
+    /// The ids of ada's new items, as the cluster stores them.
+    fn inbox(&mut self) -> Vec<String> {
+        let ids =
+            r#"return fetch("/v1/inbox/summary").then((it) => it.json()).then((it) => it.items.map(({ id }) => id))"#;
+        serde_json::from_value(self.ada.run(ids)).expect("a list of ids")
+    }
+
     /// A conversation of ada as the cluster stores it. Null if she is no member.
     fn membership(&mut self, channel: &str) -> Value {
         self.ada.run(&format!(
@@ -102,8 +125,7 @@ impl Team {
         self.ada.until(what, &format!("{TOOLS}\n{script}"))
     }
 
-    /// Saves a screenshot at the widths of a phone and of a laptop.
     fn pictures(&mut self, name: &str) {
-        picture_at_both_widths(&mut self.ada, name);
+        picture_in_each_look(&mut self.ada, name);
     }
 }

@@ -163,6 +163,21 @@ impl Browser {
         self.until(&element, &format!("const one = {element}; one?.click(); return Boolean(one)"));
     }
 
+    /// Waits until nothing covers the middle of the element, and clicks there with the mouse.
+    pub fn click_with_mouse(&mut self, element: impl Into<Element>) {
+        let element = element.into().to_string();
+        let middle = format!(
+            r#"const one = {element};
+            const {{ left, top, width, height }} = one?.getBoundingClientRect() ?? {{}};
+            const [x, y] = [left + width / 2, top + height / 2].map(Math.round);
+            return width > 0 && one.contains(document.elementFromPoint(x, y)) && {{ type: "pointerMove", x, y }}"#
+        );
+        let to_middle = self.until(&element, &middle);
+        let [down, up] = ["pointerDown", "pointerUp"].map(|kind| json!({ "type": kind, "button": 0 }));
+        let mouse = json!({ "type": "pointer", "id": "mouse", "actions": [to_middle, down, up] });
+        self.ask("POST", "/actions", &json!({ "actions": [mouse] }));
+    }
+
     /// Waits for a field, replaces its text, and presses Enter.
     pub fn fill(&mut self, field: impl Into<Element>, text: &str) {
         let field = field.into().to_string();

@@ -1,6 +1,6 @@
 //! The steps on the web page that many tests take: signing in, writing, and waiting for what the page shows.
 
-use super::browser::{Browser, ENTER, LAPTOP, PHONE};
+use super::browser::{Browser, ENTER, LAPTOP, Look, PHONE};
 use super::element::{button, field};
 use super::gate::WIDE;
 use serde_json::{Value, json};
@@ -142,10 +142,12 @@ pub fn picture(browser: &mut Browser, name: &str) {
     browser.picture(&pictures().join(format!("{name}.png")));
 }
 
-/// Saves a screenshot at the widths of a phone and of a laptop.
-pub fn picture_at_both_widths(browser: &mut Browser, name: &str) {
-    browser.look_like(PHONE);
-    picture(browser, &format!("{name}-phone"));
-    browser.look_like(LAPTOP);
-    picture(browser, name);
+/// Saves a screenshot as on a phone, and as on a laptop in dark and in light.
+pub fn picture_in_each_look(browser: &mut Browser, name: &str) {
+    for (look, end) in [(PHONE, "-phone"), (Look { is_dark: true, ..LAPTOP }, "-dark"), (LAPTOP, "")] {
+        browser.look_like(look);
+        // Colours fade from one scheme to the other.
+        browser.run("document.getAnimations().forEach((one) => one instanceof CSSTransition && one.finish())");
+        picture(browser, &format!("{name}{end}"));
+    }
 }
