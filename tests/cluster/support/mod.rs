@@ -23,5 +23,6 @@ pub mod site;
 pub mod slack;
 pub mod small_disk;
 pub mod streams;
+pub mod team;
 pub mod view;
 pub mod web_socket;

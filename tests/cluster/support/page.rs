@@ -85,6 +85,12 @@ pub fn wait_for_messages(browser: &mut Browser, texts: &[&str]) {
     panic!("waited in vain for {texts:?}: {last:#}");
 }
 
+/// Waits until the page shows the number of copies of its last message. The message's event can arrive before the
+/// answer with this number.
+pub fn copies(browser: &mut Browser) -> Value {
+    browser.until("copies", r#"return [...document.querySelectorAll("[data-testid=message]")].at(-1).dataset.copies"#)
+}
+
 /// Waits until the open conversation has this title.
 pub fn wait_for_title(browser: &mut Browser, title: &str) {
     let script =

@@ -1,14 +1,14 @@
 //! No message harms another one, misleads about a link, or breaks the layout.
 
-use super::Team;
 use crate::support::browser::PHONE;
 use crate::support::element::button;
+use crate::support::team::Team;
 use serde_json::{Value, json};
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn messages_are_drawn_safely() {
-    let mut team = Team::new();
+    let mut team = Team::start();
     no_message_hides_the_others(&mut team);
     links_show_their_real_host_and_names_are_only_names(&mut team);
     reactions_wrap_and_keep_their_shape(&mut team);

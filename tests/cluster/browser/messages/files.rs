@@ -1,18 +1,18 @@
 //! Files in drafts, pictures in messages, and uploads that a proxy refuses.
 
-use super::{TOOLS, Team};
 use crate::support::browser::{Browser, LAPTOP, PHONE};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::page::{SEND, enter, pictures, say};
 use crate::support::relay::{Relay, Sockets};
+use crate::support::team::{TOOLS, Team};
 use nix::sys::signal::Signal;
 use serde_json::json;
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn files_are_kept_and_shown() {
-    let mut team = Team::new();
+    let mut team = Team::start();
     a_draft_keeps_its_files(&mut team);
     a_picture_stays_in_its_box(&mut team);
 }

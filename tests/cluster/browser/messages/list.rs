@@ -1,16 +1,16 @@
 //! The list of messages: looking without joining, the scroll anchor, the keyboard, and a finger.
 
-use super::Team;
 use crate::support::browser::{PHONE, TAB};
 use crate::support::element::button;
 use crate::support::gate::eventually;
 use crate::support::page::say;
+use crate::support::team::Team;
 use serde_json::{Value, json};
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn the_list_serves_visitors_keyboards_and_fingers() {
-    let mut team = Team::new();
+    let mut team = Team::start();
     let ids: Vec<_> =
         (0..130).map(|number| team.say("old", &format!("*old* {number} <https://a.example|link>"))).collect();
     a_link_into_history_joins_nothing(&mut team, &ids);

@@ -1,14 +1,14 @@
 //! A conversation opens at the right message, without a gap, and counts as read only as far as the user says.
 
-use super::Team;
 use crate::support::browser::ESCAPE;
 use crate::support::gate::eventually;
+use crate::support::team::Team;
 use serde_json::{Value, json};
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn conversations_open_at_the_right_message() {
-    let mut team = Team::new();
+    let mut team = Team::start();
     fall_behind(&mut team);
     the_last_read_message_stays_in_the_list(&mut team);
     shift_escape_marks_up_to_the_newest_message(&mut team);

@@ -1,12 +1,12 @@
 //! The page draws the parts of a text, and unfolds the longest texts piece by piece.
 
-use super::Team;
+use crate::support::team::Team;
 use serde_json::json;
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn texts_are_drawn_from_their_parts() {
-    let mut team = Team::new();
+    let mut team = Team::start();
     names_lists_and_code_have_their_elements(&mut team);
     each_line_has_its_direction(&mut team);
     a_long_text_unfolds_piece_by_piece(&mut team);

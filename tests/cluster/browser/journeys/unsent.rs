@@ -1,10 +1,10 @@
 //! A queued message that the server refuses is shown on every screen, until the user has dealt with it.
 
-use super::Team;
 use crate::support::browser::ESCAPE;
 use crate::support::element::{button, css};
 use crate::support::harness::TWO_GATEWAYS;
 use crate::support::page::say;
+use crate::support::team::Team;
 use serde_json::{Value, json};
 
 const BAR: &str = "[data-testid=unsent]";

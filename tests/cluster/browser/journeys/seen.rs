@@ -1,14 +1,14 @@
 //! A mention stays in the inbox until its text was on the screen (S7). A row at the edge of the list does not count.
 
-use super::Team;
 use crate::support::browser::PHONE;
 use crate::support::gate::eventually;
+use crate::support::team::Team;
 use serde_json::json;
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn a_mention_stays_until_its_text_was_on_the_screen() {
-    let mut team = Team::new();
+    let mut team = Team::start();
     let first = team.say("general", "hello");
     team.join("general");
     team.leave();

@@ -1,14 +1,14 @@
 //! Text that is typed after a click with the mouse goes to a composer. Letters are commands only after the keyboard's moves.
 
-use super::Team;
 use crate::support::browser::{ARROW_UP, ENTER, ESCAPE};
 use crate::support::element::{Element, css};
+use crate::support::team::Team;
 use serde_json::{Value, json};
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn typing_after_a_click_writes_a_message() {
-    let mut team = Team::new();
+    let mut team = Team::start();
     let first = team.say("general", "Can you look?");
     team.join("general");
     a_click_on_a_message_or_its_buttons(&mut team, &first);

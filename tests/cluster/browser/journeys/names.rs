@@ -1,10 +1,10 @@
 //! A name that is typed as the page shows it mentions its person. The writer learns of a name of nobody, or of several.
 
-use super::Team;
 use crate::support::accounts::operator;
 use crate::support::browser::{ARROW_UP, ENTER};
 use crate::support::element::{button, css};
 use crate::support::page::say;
+use crate::support::team::Team;
 use serde_json::json;
 
 const PEOPLE: [(&str, &str); 4] =
@@ -13,7 +13,7 @@ const PEOPLE: [(&str, &str); 4] =
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn typed_names_mention_the_right_people() {
-    let mut team = Team::new();
+    let mut team = Team::start();
     let first = team.say("general", "Who can help?");
     team.join("general");
     for (handle, name) in PEOPLE {
