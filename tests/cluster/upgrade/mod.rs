@@ -9,8 +9,8 @@ pub mod clients;
 pub mod finish;
 pub mod pinned;
 mod release1;
-mod release2;
 pub mod rolling;
+mod team;
 
 use crate::support::process::Release::{self, First, Second, Today};
 use finish::the_old_release_refuses_a_directory_whose_upgrade_is_finished;
