@@ -8,5 +8,6 @@ mod layout;
 mod metrics;
 mod packages;
 mod reference;
+mod releases;
 mod settings;
 mod tidy;
