@@ -2,7 +2,7 @@
 //!
 //! Release N wrote `tests/releaseN/node-2`; `README.md` there explains it. The tests open a copy.
 
-#[path = "../../tests/fixtures/release2/make/variants.rs"]
+#[path = "../../tests/fixtures/release3/make/variants.rs"]
 mod variants;
 
 use lockstep_actors::engine::{Engine, FaultPlan};
@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
 /// Each release, with the last committed entry in its directory. The next entry is in doubt.
-const RELEASES: [(u8, usize); 2] = [(1, 19), (2, 124)];
+const RELEASES: [(u8, usize); 3] = [(1, 19), (2, 124), (3, 425)];
 
 fn fixture(release: u8, name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../tests/fixtures/release{release}/{name}"))
@@ -74,11 +74,10 @@ fn section_9_the_engine_finds_every_pair_that_an_old_release_wrote() {
     for (release, committed) in RELEASES {
         let folder = directory(release);
         let engine = Engine::open(folder.path(), FaultPlan::default()).expect("opens");
-        let mut meta = pairs(&engine, Table::Meta);
-        meta.retain(|(key, _)| key != b"flushes");
-        let expected =
-            lines(release, "meta.txt").into_iter().map(|line| (line[0].clone().into_bytes(), line[1].clone()));
-        assert_eq!(meta, expected.collect::<Vec<_>>(), "release {release}: identity, format or vote differ");
+        let meta = pairs(&engine, Table::Meta).into_iter().filter(|(key, _)| key != b"flushes");
+        let meta = meta.map(|(key, value)| vec![key.escape_ascii().to_string().replace(' ', r"\x20"), value]);
+        let expected = lines(release, "meta.txt");
+        assert_eq!(meta.collect::<Vec<_>>(), expected, "release {release}: identity, format, vote or revisions differ");
         let log = pairs(&engine, Table::Log);
         assert_eq!(log.len(), committed + 1, "release {release}: all records are there, the last one in doubt");
         for ((key, record), line) in log.iter().zip(lines(release, "log.txt")) {
@@ -103,19 +102,51 @@ fn s5_an_old_directory_holds_the_store_of_its_last_committed_entry_and_goes_on()
     }
 }
 
-#[test]
-fn the_directory_of_release_2_has_every_kind_of_record() {
-    let folder = directory(2);
+/// The keys of the store in a release's directory.
+fn keys(release: u8) -> Vec<Vec<u8>> {
+    let folder = directory(release);
     let engine = Engine::open(folder.path(), FaultPlan::default()).expect("opens");
-    let kinds: BTreeSet<_> = pairs(&engine, Table::Store).into_iter().map(|(key, _)| char::from(key[0])).collect();
-    assert_eq!(String::from_iter(kinds), "ABEFHILMPRTUWabcdefghijklmnopqrstuvwxyz");
+    pairs(&engine, Table::Store).into_iter().map(|(key, _)| key).collect()
+}
+
+/// The first letter of a key is the kind of its record.
+fn kinds(keys: &[Vec<u8>]) -> String {
+    keys.iter().map(|key| char::from(key[0])).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 #[test]
-fn section_11_each_enumeration_of_release_2_has_new_variants_only_at_its_end() {
+fn the_directory_of_release_2_has_every_kind_of_record() {
+    assert_eq!(kinds(&keys(2)), "ABEFHILMPRTUWabcdefghijklmnopqrstuvwxyz");
+}
+
+/// The exception is `O`, which needs 100,000 entries in the audit trail.
+#[test]
+fn the_directory_of_release_3_has_every_kind_of_record() {
+    let keys = keys(3);
+    assert_eq!(kinds(&keys), "ABCDEFGHIJKLMNPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
+    // Several kinds share each of these letters. A name follows the letter.
+    let shared = [
+        ("G", "c f i n r t"),
+        ("Gsign-in\0", "f r s u"),
+        ("I", "b d e f h m o p r s u x"),
+        ("N", "a b c d e f g l o s t u"),
+        ("S", "a app app-progress d i j l q r v w x"),
+    ];
+    let prefixes =
+        shared.iter().flat_map(|(letter, names)| names.split(' ').map(move |name| format!("{letter}{name}\0")));
+    let missing: Vec<_> =
+        prefixes.filter(|prefix| !keys.iter().any(|key| key.starts_with(prefix.as_bytes()))).collect();
+    assert!(missing.is_empty(), "no key begins with these: {missing:?}");
+}
+
+#[test]
+fn section_11_each_enumeration_of_an_old_release_has_new_variants_only_at_its_end() {
     let today: Vec<_> = variants::listed().into_iter().map(|line| line + " ").collect();
-    let mut changed: Vec<_> = lines(2, "variants.txt").into_iter().map(|words| words.join(" ") + " ").collect();
-    assert!(changed.len() > 40, "the enumerations are found");
-    changed.retain(|old| !today.iter().any(|line| line.starts_with(old)));
-    assert!(changed.is_empty(), "a variant of these was moved, renamed or removed: {changed:#?}");
+    for release in [2, 3] {
+        let listed = lines(release, "variants.txt");
+        let mut changed: Vec<_> = listed.into_iter().map(|words| words.join(" ") + " ").collect();
+        assert!(changed.len() > 40, "the enumerations are found");
+        changed.retain(|old| !today.iter().any(|line| line.starts_with(old)));
+        assert!(changed.is_empty(), "a variant of release {release} was moved, renamed or removed: {changed:#?}");
+    }
 }

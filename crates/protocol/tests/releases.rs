@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 /// Each release, with the entries of its log.
-const RELEASES: [(u8, u64); 2] = [(1, 22), (2, 125)];
+const RELEASES: [(u8, u64); 3] = [(1, 22), (2, 125), (3, 426)];
 
 /// One entry of an old release.
 struct Logged {
@@ -53,14 +53,17 @@ fn empty() -> Storage<MemoryTable> {
     Storage::open(MemoryTable::default(), voter, Incarnation(1), &Limits::default()).expect("an empty table opens").0
 }
 
-/// Logs and applies one record, as a replica does.
-fn take(storage: &mut Storage<MemoryTable>, sealed: &[u8]) {
+/// Logs and applies one record, as a replica does. Returns the outcomes of its operations.
+fn take(storage: &mut Storage<MemoryTable>, sealed: &[u8]) -> Vec<Outcome> {
     let record: LogRecord = unseal(sealed).expect("an old record is readable");
     let apply = StorageRequest::Apply { entry: record.entry.clone() };
     let requests = vec![StorageRequest::WriteLog { write: WriteId(1), record }, apply];
     let events = storage.perform(requests).expect("it is applied");
-    let is_done = events.iter().any(|event| matches!(event, StorageEvent::Applied { .. }));
-    assert!(is_done, "the storage refused an old entry: {events:?}");
+    let outcomes = events.iter().find_map(|event| match event {
+        StorageEvent::Applied { outcomes, .. } => Some(outcomes.clone()),
+        _ => None,
+    });
+    outcomes.unwrap_or_else(|| panic!("the storage refused an old entry: {events:?}"))
 }
 
 #[test]
@@ -76,17 +79,48 @@ fn s5_each_entry_of_an_old_release_leaves_the_store_that_this_release_had() {
     }
 }
 
+/// The encoding of an enumeration begins with the number of its variant.
+fn number_of(variant: &impl Serialize) -> u8 {
+    postcard::to_stdvec(variant).expect("encodes")[0]
+}
+
+/// The numbers of all variants that the enumeration had in this release.
+fn numbers_in(release: u8, enumeration: &str) -> BTreeSet<u8> {
+    let line = lines(release, "variants.txt").into_iter().find(|line| line[0] == enumeration).expect("it is listed");
+    (0..).take(line.len() - 1).collect()
+}
+
 #[test]
-fn the_log_of_release_2_has_all_32_operations() {
-    let mut numbers = BTreeSet::new();
-    for Logged { sealed, .. } in log(2) {
-        let record: LogRecord = unseal(&sealed).expect("an old record is readable");
-        let Batch::Operations { operations, .. } = &record.entry.batch else { continue };
-        // The encoding of an operation begins with its number.
-        numbers
-            .extend(operations.iter().map(|logged| postcard::to_stdvec(&logged.operation.action).expect("encodes")[0]));
+fn each_operation_of_an_old_release_takes_effect_in_its_log_with_its_cluster_version() {
+    for (release, version, count) in [(2, 9, 32), (3, 10, 70)] {
+        let mut storage = empty();
+        let mut numbers = BTreeSet::new();
+        let mut is_upgraded = false;
+        for Logged { sealed, .. } in log(release) {
+            let outcomes = take(&mut storage, &sealed);
+            let record: LogRecord = unseal(&sealed).expect("an old record is readable");
+            is_upgraded |= record.entry.batch == Batch::Upgrade(version);
+            let Batch::Operations { operations, .. } = &record.entry.batch else { continue };
+            let applied = operations.iter().zip(outcomes).filter(|(_, outcome)| *outcome != Outcome::Aborted);
+            numbers.extend(applied.filter(|_| is_upgraded).map(|(logged, _)| number_of(&logged.operation.action)));
+        }
+        assert_eq!(numbers, numbers_in(release, "Action"), "release {release}");
+        assert_eq!(numbers.len(), count, "release {release}");
     }
-    assert_eq!(numbers, (0..32).collect());
+}
+
+#[test]
+fn each_read_of_an_old_release_has_an_answer_that_is_no_refusal() {
+    for release in [2, 3] {
+        let mut numbers = BTreeSet::new();
+        // The encoding of `Ok` begins with 0.
+        for line in lines(release, "questions.txt").iter().filter(|line| line[1] == "query" && bytes(&line[3])[0] == 0)
+        {
+            let query: Query = postcard::from_bytes(&bytes(&line[2])).expect("an old query is readable");
+            numbers.extend([&query, query.split().1].map(number_of));
+        }
+        assert_eq!(numbers, numbers_in(release, "Query"), "release {release}");
+    }
 }
 
 #[test]

@@ -4,10 +4,11 @@
 
 use super::read;
 use super::variants::{Seen, see};
-use lockstep_actors::gateway::{CallReplies, CallRequest, Leading, NodeReport};
+use lockstep_actors::gateway::{CallReplies, CallRequest, Leading, NodeReport, SignalPage, Upkeep};
+use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::backup::{Copied, CopyFrom, Record};
 use lockstep_protocol::change::Change;
-use lockstep_protocol::feed::Feed;
+use lockstep_protocol::feed::{Consumer, Feed};
 use lockstep_protocol::ids::Hash;
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
@@ -15,7 +16,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-const RELEASES: [u8; 2] = [1, 2];
+const RELEASES: [u8; 3] = [1, 2, 3];
 
 fn bytes(hex: &str) -> Vec<u8> {
     let byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).expect("ASCII"), 16).expect("hex digits");
@@ -28,6 +29,14 @@ fn same<T: Serialize + DeserializeOwned>(body: &[u8], seen: &mut Seen) -> Result
     let written = postcard::to_stdvec(&value).map_err(|error| format!("cannot be written: {error}"))?;
     see(&value, seen);
     if rest.is_empty() && written == body { Ok(()) } else { Err("is written with other bytes".to_owned()) }
+}
+
+/// Since release 3, a page of the feed ends with the users whom its events concern.
+fn same_events(body: &[u8], seen: &mut Seen) -> Result<(), String> {
+    let feed = Feed::decode(body).ok_or("cannot be read")?;
+    see(&feed, seen);
+    let is_same = postcard::to_stdvec(&feed.sendable()).is_ok_and(|written| written == body);
+    if is_same { Ok(()) } else { Err("is written with other bytes".to_owned()) }
 }
 
 /// Every example of `wire.txt`, and the variants in all of them.
@@ -46,6 +55,9 @@ fn checked(release: u8) -> Seen {
             "scan" => same::<ScanAnswer>(&body, seen),
             "chain" => same::<Option<Hash>>(&body, seen),
             "feed" => same::<Feed>(&body, seen),
+            "events" => same_events(&body, seen),
+            "consumer" => same::<Consumer>(&body, seen),
+            "signals" => same::<SignalPage>(&body, seen),
             "copy" => same::<CopyFrom>(&body, seen),
             "copied" => same::<Copied>(&body, seen),
             "backup" => same::<Record>(&body, seen),
@@ -100,14 +112,30 @@ fn section_11_every_report_of_an_old_release_is_written_with_the_same_fields() {
 }
 
 #[test]
+fn section_11_the_upkeep_of_release_3_is_written_with_the_same_fields() {
+    fn again<T: Serialize + DeserializeOwned>(body: &str) -> Value {
+        serde_json::to_value(serde_json::from_str::<T>(body).expect("it is readable")).expect("it can be written")
+    }
+    let lines = read(3, "upkeep.txt");
+    assert_eq!(lines.lines().count(), 3, "the examples are found");
+    for (kind, body) in lines.lines().map(|line| line.split_once(' ').expect("a kind and a body")) {
+        let written = if kind == "notice" { again::<Notice>(body) } else { again::<Upkeep>(body) };
+        assert!(extends(&written, &body.parse().expect("JSON")), "release 3 wrote\n{body}\nand today it is\n{written}");
+    }
+}
+
+#[test]
 fn section_11_every_variant_of_an_old_release_has_an_example_and_keeps_its_place() {
     let mut missing = Vec::new();
     for release in RELEASES {
         let mut seen = checked(release);
         seen.extend(checked_reports(release));
-        // A `StoredOutcome` never crosses the port. The digests in `log.txt` cover its bytes.
-        for line in read(release, "variants.txt").lines().filter(|line| !line.starts_with("StoredOutcome ")) {
+        for line in read(release, "variants.txt").lines() {
             let (name, variants) = line.split_once(' ').expect("a name and variants");
+            // These never cross the port. `log.txt` and `meta.txt` cover their bytes.
+            if ["StoredOutcome", "Revision"].contains(&name) {
+                continue;
+            }
             for (place, variant) in (0..).zip(variants.split(' ')) {
                 if !seen.contains(&(name.to_owned(), place, variant.to_owned())) {
                     missing.push(format!("release {release}: {name}::{variant} at place {place}"));
