@@ -19,7 +19,7 @@ mod joined;
 mod metrics;
 mod peer_certificates;
 mod push;
-mod reimport;
+pub mod reimport;
 mod rights;
 mod search_index;
 mod signals;

@@ -403,11 +403,8 @@ fn an_undo_removes_only_the_messages_of_its_import() {
     assert_eq!(team.texts("bob", "general"), ["", "edited here", "reply here"]);
 }
 
-#[test]
-fn an_import_of_release_2_is_confirmed_once_and_then_corrected() {
-    if !Release::Second.is_available() {
-        return;
-    }
+/// It needs an old binary, so `upgrade` has the test that calls it.
+pub fn an_import_of_release_2_is_confirmed_once_and_then_corrected() {
     Release::Second.is_next();
     let mut team = Team::new();
     let [first, second] = two_exports(&team);

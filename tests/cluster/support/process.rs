@@ -5,7 +5,6 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::cell::Cell;
 use std::fs::OpenOptions;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::OnceLock;
@@ -21,6 +20,8 @@ pub enum Release {
     First,
     /// Commit 65e917e.
     Second,
+    /// Commit f59d6177.
+    Third,
     /// This repository as it is.
     Today,
 }
@@ -33,53 +34,40 @@ thread_local! {
 impl Release {
     /// Processes that this test makes from now on run this release.
     pub fn is_next(self) {
+        self.binary(); // A build must precede the cluster, to have the machine alone.
         NEXT.set(self);
     }
 
-    /// Whether there is a binary of this release. If not, says that the test is skipped, and the caller must return.
-    /// With `LOCKSTEP_SKIP=never`, the test fails instead.
-    pub fn is_available(self) -> bool {
-        let Err(reason) = self.found() else { return true };
-        assert!(std::env::var("LOCKSTEP_SKIP").as_deref() != Ok("never"), "{reason}");
-        let line = format!("\n!!! SKIPPED: {}: {reason}\n", std::thread::current().name().unwrap_or("a test"));
-        // The output of `eprintln!` stays hidden if a test passes.
-        std::io::stderr().write_all(line.as_bytes()).expect("stderr is open");
-        false
+    /// The number in the names of its fixtures and variables. Today's program has none.
+    pub fn number(self) -> Option<u8> {
+        match self {
+            Self::First => Some(1),
+            Self::Second => Some(2),
+            Self::Third => Some(3),
+            Self::Today => None,
+        }
     }
 
+    /// Builds the binary of an old release if it is missing, which takes minutes. So a test that needs one must be
+    /// ignored.
     pub fn binary(self) -> &'static Path {
-        self.found().unwrap_or_else(|reason| panic!("{reason}"))
-    }
-
-    /// Builds the binary of an old release if it is missing, which takes minutes. The error says why there is no source.
-    fn found(self) -> Result<&'static Path, &'static str> {
-        static OLD: [OnceLock<Result<PathBuf, String>>; 2] = [OnceLock::new(), OnceLock::new()];
-        let number = match self {
-            Self::First => 1,
-            Self::Second => 2,
-            Self::Today => return Ok(Path::new(BINARY)),
-        };
-        let old = &OLD[number - 1];
+        static OLD: [OnceLock<PathBuf>; Release::Today as usize] = [const { OnceLock::new() }; _];
+        let Some(number) = self.number() else { return Path::new(BINARY) };
+        let old = &OLD[self as usize];
         // The compiler needs all cores. The turn comes first, or a test with a turn could wait for a test without one.
         let _turn = old.get().is_none().then(gate::enter_alone);
-        old.get_or_init(|| old_binary(number)).as_deref().map_err(String::as_str)
+        old.get_or_init(|| old_binary(number))
     }
 }
 
-fn old_binary(number: usize) -> Result<PathBuf, String> {
-    /// The script's exit code if the history lacks the release.
-    const NO_SOURCE: i32 = 3;
+fn old_binary(number: u8) -> PathBuf {
     if let Some(binary) = std::env::var_os(format!("LOCKSTEP_RELEASE_{number}")) {
-        return Ok(binary.into());
+        return binary.into();
     }
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/upgrade/build.sh");
     let built = Command::new("bash").arg(script).arg(number.to_string()).output().expect("bash starts");
-    let said = String::from_utf8_lossy(&built.stderr).trim_end().to_owned();
-    if built.status.code() == Some(NO_SOURCE) {
-        return Err(said);
-    }
-    assert!(built.status.success(), "release {number} could not be built:\n{said}");
-    Ok(String::from_utf8(built.stdout).expect("a path").trim_end().into())
+    assert!(built.status.success(), "release {number} could not be built:\n{}", String::from_utf8_lossy(&built.stderr));
+    String::from_utf8(built.stdout).expect("a path").trim_end().into()
 }
 
 /// A node or a gateway. It is killed on drop.

@@ -57,6 +57,10 @@ impl PushService {
         format!("[outgoing]\nallowed_hosts = [\"{}\"]\n", self.address).leak()
     }
 
+    pub fn endpoint(&self, device: &str) -> String {
+        format!("http://{}/{device}", self.address)
+    }
+
     pub fn subscription(endpoint: &str) -> Value {
         let keys =
             json!({ "p256dh": BASE64.encode(key().public_key().to_sec1_bytes()), "auth": BASE64.encode(SECRET) });
@@ -65,8 +69,7 @@ impl PushService {
 
     /// Returns the device's id.
     pub fn subscribe(&self, person: &Person<'_>, device: &str) -> String {
-        let added =
-            person.does("POST", "/v1/me/devices", &Self::subscription(&format!("http://{}/{device}", self.address)));
+        let added = person.does("POST", "/v1/me/devices", &Self::subscription(&self.endpoint(device)));
         added["id"].as_str().expect("an id").to_owned()
     }
 

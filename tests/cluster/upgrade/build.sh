@@ -2,7 +2,7 @@
 # Builds an old release out of this repository's history, once, and prints the path of its binary.
 # The exit code is 3 if the history lacks the release.
 #
-# tests/cluster/upgrade/build.sh 1|2 [--commit]
+# tests/cluster/upgrade/build.sh 1|2|3 [--commit]
 #
 # With --commit, it only prints the commit of the release.
 set -euo pipefail
@@ -11,7 +11,8 @@ cd "$(dirname "$0")/../../.."
 case "${1:-}" in
   1) commit=b1b80317852763ccb5558b16616c6ff4e0a98650 ;;
   2) commit=65e917e52737ba36818cccdd3870dd2487a0e28c ;;
-  *) echo "usage: tests/cluster/upgrade/build.sh 1|2 [--commit]" >&2 && exit 2 ;;
+  3) commit=f59d6177129dc857fa947e31a92bc2a1bd6eac5b ;;
+  *) echo "usage: tests/cluster/upgrade/build.sh 1|2|3 [--commit]" >&2 && exit 2 ;;
 esac
 release="$1"
 if [[ "${2:-}" == --commit ]]; then
@@ -27,7 +28,7 @@ build() {
     # Optimised dependencies would double the time of this build.
     options=(--config 'profile.dev.package."*".opt-level=0')
   else
-    # Release 2 has nearly our dependencies. A shared directory would be unsafe: the old crates have our names.
+    # Later releases have nearly our dependencies. A shared directory would be unsafe: the old crates have our names.
     tests/copy-dependencies.sh "$folder/target"
     # An example turns on the features that the tests need of the dependencies, so that the copies fit.
     options=(--workspace --example seeds --config profile.dev.package.lockstep-protocol.opt-level=0)

@@ -1,9 +1,9 @@
 //! Upgrades from old releases, on real processes of both binaries: one process at a time, under load, without a failed
 //! request.
 //!
-//! `upgrade/build.sh` builds an old release out of this repository's history, which takes minutes, once.
-//! `LOCKSTEP_RELEASE_1` and `LOCKSTEP_RELEASE_2` name binaries to take instead. Without either, a test says that it is
-//! skipped. `CONTRIBUTING.md` has the commands of the ignored tests.
+//! The tests here need old binaries, so they are ignored, and their names begin with `from_release_`. `build.sh` builds
+//! an old release out of this repository's history, once. `LOCKSTEP_RELEASE_3` and the like name binaries to take instead.
+//! The tests in the modules read only fixtures, except those that record them.
 
 pub mod clients;
 pub mod finish;
@@ -12,9 +12,11 @@ mod release1;
 pub mod rolling;
 mod team;
 
-use crate::support::process::Release::{self, First, Second, Today};
+use crate::features::reimport;
+use crate::support::process::Release::{self, First, Second, Third, Today};
 use finish::the_old_release_refuses_a_directory_whose_upgrade_is_finished;
 use rolling::{End, Rolling};
+use team::every_answer_is_given_at_each_step_of_an_upgrade;
 
 /// Goes forward, back and forward again, and finishes the upgrade.
 fn there_and_back(mut rolling: Rolling, old: Release) {
@@ -23,21 +25,6 @@ fn there_and_back(mut rolling: Rolling, old: Release) {
     }
     the_old_release_refuses_a_directory_whose_upgrade_is_finished(&mut rolling.cluster, old);
     rolling.finish();
-}
-
-#[test]
-fn from_release_2_and_back_a_closed_cluster_fails_no_request() {
-    if Second.is_available() {
-        there_and_back(Rolling::start(Second), Second);
-    }
-}
-
-#[test]
-#[ignore = "builds release 1, which takes minutes"]
-fn from_release_1_and_back_a_cluster_fails_no_request() {
-    let mut rolling = Rolling::start(First);
-    rolling.a_gateway_refuses_later_calls();
-    there_and_back(rolling, First);
 }
 
 fn with_kills(old: Release) {
@@ -51,13 +38,57 @@ fn with_kills(old: Release) {
 }
 
 #[test]
-#[ignore = "takes minutes: both directions, and kills at different points"]
-fn with_kills_from_release_1() {
+#[ignore = "needs release 1"]
+fn from_release_1_and_back_a_cluster_fails_no_request() {
+    let mut rolling = Rolling::start(First);
+    rolling.a_gateway_refuses_later_calls();
+    there_and_back(rolling, First);
+}
+
+#[test]
+#[ignore = "needs release 1"]
+fn from_release_1_with_kills() {
     with_kills(First);
 }
 
 #[test]
-#[ignore = "takes minutes: both directions, and kills at different points"]
-fn with_kills_from_release_2() {
+#[ignore = "needs release 2"]
+fn from_release_2_and_back_a_closed_cluster_fails_no_request() {
+    there_and_back(Rolling::start(Second), Second);
+}
+
+#[test]
+#[ignore = "needs release 2"]
+fn from_release_2_with_kills() {
     with_kills(Second);
+}
+
+#[test]
+#[ignore = "needs release 2"]
+fn from_release_2_every_answer_is_given_at_each_step() {
+    every_answer_is_given_at_each_step_of_an_upgrade(Second);
+}
+
+#[test]
+#[ignore = "needs release 2"]
+fn from_release_2_an_import_is_confirmed_once_and_then_corrected() {
+    reimport::an_import_of_release_2_is_confirmed_once_and_then_corrected();
+}
+
+#[test]
+#[ignore = "needs release 3"]
+fn from_release_3_and_back_a_closed_cluster_fails_no_request() {
+    there_and_back(Rolling::start(Third), Third);
+}
+
+#[test]
+#[ignore = "needs release 3"]
+fn from_release_3_with_kills() {
+    with_kills(Third);
+}
+
+#[test]
+#[ignore = "needs release 3"]
+fn from_release_3_every_answer_is_given_at_each_step() {
+    every_answer_is_given_at_each_step_of_an_upgrade(Third);
 }

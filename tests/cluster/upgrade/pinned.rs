@@ -1,7 +1,7 @@
 //! Checks the current program against the peer messages and client answers that old releases wrote.
 //!
-//! The files are in `tests/fixtures/release1` and `tests/fixtures/release2`; `README.md` there explains them. `release1.rs` and
-//! `release2.rs` start the gateways for the answers. Logs and data directories are tested in
+//! The files are in `tests/fixtures`, where the `README.md` of each release explains them. `release1.rs` and `team.rs`
+//! start the gateways for the answers. Logs and data directories are tested in
 //! `crates/protocol/tests/releases.rs` and `actors/tests/releases.rs`.
 
 pub mod exchange;

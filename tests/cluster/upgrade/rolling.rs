@@ -50,7 +50,7 @@ impl Rolling {
                 self.replace_nodes(release, end);
                 self.replace_gateways(release, end);
             }
-            Release::First | Release::Second => {
+            Release::First | Release::Second | Release::Third => {
                 self.replace_gateways(release, end);
                 self.replace_nodes(release, end);
             }

@@ -2,8 +2,8 @@
 //!
 //! In a fixture, `>` begins a line of a request, and `<` a line of its answer. Requests may have placeholders: `{id 1}`
 //! is the first id that an answer had, `{conversation 1}` the first private conversation, and `{x 9}` nine characters.
-//! `{id}`, `{cursor}`, `{token}`, `{link}` and `{cookie}` are the newest of their kind. `{position}` is that of the first
-//! read. A test may add others.
+//! `{id}`, `{cursor}`, `{token}`, `{link}`, `{cookie}`, `{picture}`, `{secret}` and `{recovery}` are the newest of their
+//! kind. `{position}` is that of the first read, and `{totp}` the current code for `{secret}`. A test may add others.
 //!
 //! In answers, placeholders replace ids, times, cursors, secrets and addresses, and `N` replaces counters. Texts for
 //! people may change.
@@ -11,11 +11,12 @@
 use crate::support::gate::WIDE;
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::operation::ChannelName;
+use ring::hmac;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::time::Instant;
+use std::time::{Instant, UNIX_EPOCH};
 
 /// One answer, with all that changes from run to run replaced.
 #[derive(Debug, PartialEq, Eq)]
@@ -131,6 +132,10 @@ fn compare(place: &str, old: &Value, new: &Value, missing: &mut Vec<String>) {
     }
 }
 
+/// Fields that differ from run to run, and that no later request needs.
+const RANDOM: [&str; 8] =
+    ["api_url", "app_token", "bot_token", "key", "qr", "signing_secret", "uri", "verification_token"];
+
 /// A stream of events is read up to the message with this text.
 const LAST_TEXT: &str = "the end";
 
@@ -186,6 +191,9 @@ impl Session {
                 filled = filled.replace(&format!("{{{kind} {number}}}"), value);
             }
         }
+        if filled.contains("{totp}") {
+            filled = filled.replace("{totp}", &one_time_code(&self.values["secret"]));
+        }
         let Some((before, rest)) = filled.split_once("{x ") else { return filled };
         let (count, after) = rest.split_once('}').expect("a closed brace");
         format!("{before}{}{after}", "x".repeat(count.parse().expect("a number")))
@@ -237,6 +245,7 @@ impl Session {
         match value {
             // Gateways record the use of a token in the background.
             _ if ["used_at", "seen_at"].contains(&field) => Value::String("a time or null".to_owned()),
+            _ if RANDOM.contains(&field) && !value.is_null() => Value::String("a random value".to_owned()),
             Value::Object(fields) => {
                 let replaced = fields.into_iter().map(|(name, value)| (name.clone(), self.replace(&name, value)));
                 Value::Object(replaced.collect())
@@ -253,7 +262,10 @@ impl Session {
         match field {
             "next" => self.keep("cursor", &text),
             "token" => self.keep("token", &text),
-            "link" => self.keep("link", text.rsplit('/').next().unwrap_or_default()),
+            "link" | "url" => self.keep("link", text.rsplit(['/', '#']).next().unwrap_or_default()),
+            "picture" => self.keep("picture", text.rsplit('/').next().unwrap_or_default()),
+            "factor_secret" => self.keep("secret", &text),
+            "recovery_codes" => self.keep("recovery", &text),
             _ if is_like(&text, "0000000000.000000") => {
                 if !self.ids.contains(&text) {
                     self.keep("id", &text);
@@ -269,6 +281,16 @@ impl Session {
             _ => text,
         }
     }
+}
+
+/// The current code of an authenticator app (RFC 6238).
+fn one_time_code(secret: &str) -> String {
+    let secret = data_encoding::BASE32_NOPAD.decode(secret.as_bytes()).expect("Base32");
+    let step = UNIX_EPOCH.elapsed().expect("a time").as_secs() / 30;
+    let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, &secret), &step.to_be_bytes());
+    let tag = tag.as_ref();
+    let bytes = tag[usize::from(tag[19] & 15)..].first_chunk().expect("4 of 20 bytes");
+    format!("{:06}", (u32::from_be_bytes(*bytes) & 0x7fff_ffff) % 1_000_000)
 }
 
 /// The place of a value, from 1. A new value is added.
