@@ -10,7 +10,7 @@ use lockstep_console::output::complain;
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::operation::{Answer, AppChange, AppSecrets, ChangeApp, ReadAccess, ReadApps, UserName};
 use lockstep_slack::apps::admin::AppJson;
-use lockstep_slack::apps::app::{App as KnownApp, Credentials};
+use lockstep_slack::apps::app::{App as KnownApp, Credentials, NO_TOKEN};
 use lockstep_slack::apps::manifest::Draft;
 use lockstep_slack::apps::settings::{Command, Settings};
 use serde_json::{Value, json};
@@ -212,7 +212,11 @@ fn line(app: &Value) -> String {
     let mut parts = vec![field(app, "name"), way];
     parts.extend(settings["events_url"].is_string().then(|| format!("(events: {})", field(settings, "events_url"))));
     parts.extend(settings["commands"].as_array().into_iter().flatten().map(|command| field(command, "command")));
-    parts.extend(trouble["at"].as_str().map(|at| format!("FAILS since {}: {}", moment(at), field(trouble, "cause"))));
+    if app["active"] == false {
+        parts.push(format!("STOPPED: {NO_TOKEN}"));
+    } else if let Some(at) = trouble["at"].as_str() {
+        parts.push(format!("FAILS since {}: {}", moment(at), field(trouble, "cause")));
+    }
     parts.extend(app["gap_at"].as_str().map(|at| format!("(missed events before {})", moment(at))));
     let given_up = &app["given_up"];
     parts.extend(given_up["at"].as_str().map(|at| {

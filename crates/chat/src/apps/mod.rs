@@ -14,6 +14,7 @@ use crate::table::failure::Failure;
 use crate::table::keys::{compose, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode};
+use crate::types::caller::{Scope, TokenKind};
 use crate::types::names::{Label, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -63,7 +64,7 @@ pub struct AppProgress {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredApp {
     pub record: AppRecord,
-    /// False while the bot's account is disabled.
+    /// False while the bot has no token with all its rights. The app then gets nothing.
     pub is_active: bool,
     pub progress: AppProgress,
 }
@@ -79,6 +80,12 @@ fn progress_key(name: &UserName) -> Vec<u8> {
 fn all(store: &Overlay<'_>) -> Result<Vec<AppRecord>> {
     let pairs = store.pairs(&under(&compose(b'S', &["app"], None), None))?;
     pairs.into_iter().map(|(key, value)| decode(&key, &value)).collect()
+}
+
+/// A disabled account has no tokens. A weaker token does not count, because an app both reads and posts.
+fn has_token(store: &Overlay<'_>, bot: &UserName) -> Result<bool> {
+    let tokens = accounts::tokens(store, bot)?;
+    Ok(tokens.iter().any(|token| matches!(token.kind, TokenKind::Program { scope: Scope::All, .. })))
 }
 
 /// Sums up all apps in the record of their job, which `lockstep status` shows.
@@ -127,7 +134,7 @@ impl Read for ReadApps {
             }
         };
         let complete = |record: AppRecord| {
-            let is_active = accounts::find_active(store, &record.name)?.is_some();
+            let is_active = has_token(store, &record.name)?;
             Ok(StoredApp { is_active, progress: store.read(&progress_key(&record.name))?.unwrap_or_default(), record })
         };
         records.into_iter().map(complete).collect()

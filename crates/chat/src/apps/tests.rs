@@ -13,6 +13,12 @@ fn add(name: &str) -> ChangeApp {
     change(name, AppChange::Add { settings, secrets, position: "1-1".to_owned() })
 }
 
+fn stored(cluster: &Cluster) -> StoredApp {
+    let found = cluster.read_by("operator", ReadApps::All.into());
+    let Ok(Found::Apps(mut apps)) = found else { panic!("{found:?}") };
+    apps.pop().expect("an app")
+}
+
 #[test]
 fn only_one_of_two_apps_gets_a_command() {
     let mut cluster = Cluster::team(10);
@@ -46,4 +52,16 @@ fn progress_needs_the_lease_and_does_not_pass_to_a_later_app_of_the_name() {
     cluster.operate(add("one"));
     cluster.operate(save(lease));
     assert!(!has_trouble(&cluster));
+}
+
+#[test]
+fn an_app_is_active_only_while_it_has_a_token() {
+    let mut cluster = Cluster::team(10);
+    let id = cluster.operate(add("one"));
+    assert!(stored(&cluster).is_active);
+    cluster.operate(RevokeToken { user: add("one").name, id });
+    assert!(!stored(&cluster).is_active);
+    let secrets = AppSecrets { token: TokenHash([78; 32]), signing_secret: Concealed(String::new()) };
+    cluster.operate(change("one", AppChange::Renew(secrets)));
+    assert!(stored(&cluster).is_active);
 }

@@ -1,6 +1,6 @@
 //! The calls with which admins manage apps. The gateway reads apps as the operator, so each call checks its caller.
 
-use super::app::{App, Credentials, not_found};
+use super::app::{App, Credentials, NO_TOKEN, not_found};
 use super::endpoint;
 use super::manifest::Draft;
 use super::settings::Settings;
@@ -83,6 +83,8 @@ pub struct AppJson {
     name: String,
     settings: Settings,
     created_at: Instant,
+    /// False if its token is revoked, or its bot is disabled. It then gets no events, commands or clicks.
+    active: bool,
     /// Its open sockets, at all gateways.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = usize, required)]
@@ -96,10 +98,11 @@ pub struct AppJson {
 }
 
 impl From<StoredApp> for AppJson {
-    fn from(StoredApp { record, progress, .. }: StoredApp) -> Self {
+    fn from(StoredApp { record, progress, is_active }: StoredApp) -> Self {
         Self {
             name: record.name.to_string(),
             created_at: Instant(record.created_at),
+            active: is_active,
             settings: App::from(record).settings,
             sockets: None,
             trouble: progress.trouble.map(|trouble| AppTrouble { at: Instant(trouble.at), cause: trouble.cause }),
@@ -175,6 +178,11 @@ pub(super) struct CreatedApp {
     credentials: Credentials,
 }
 
+/// Also finds an app without a token.
+async fn find(context: &Context<'_>, name: &UserName) -> Result<StoredApp, ApiError> {
+    context.api.service.read_as_operator(ReadApps::Named(name.clone())).await?.pop().ok_or_else(|| not_found(name))
+}
+
 async fn change(
     context: &Context<'_>,
     name: UserName,
@@ -182,8 +190,7 @@ async fn change(
     mut warnings: Vec<String>,
 ) -> Result<ChangedApp, ApiError> {
     context.write(ChangeApp { name: name.clone(), change: change.into() }).await?;
-    let stored = context.api.service.read_as_operator(ReadApps::Named(name.clone())).await?.pop();
-    let stored = stored.ok_or_else(|| not_found(&name))?;
+    let stored = find(context, &name).await?;
     let app = App::from(stored.record.clone());
     warnings.extend(app.settings.warning());
     let check = async |url| endpoint::policy(context.api, &app, url).check(url).await.is_err();
@@ -284,7 +291,11 @@ impl Call for Check {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.require_admin().await?;
-        let cause = App::named(context.api, &self.app).await?.check(context.api).await.err();
+        let stored = find(context, &self.app).await?;
+        let cause = match stored.is_active {
+            true => App::from(stored.record).check(context.api).await.err(),
+            false => Some(NO_TOKEN.to_owned()),
+        };
         Reply::of(&AppCheck { ok: cause.is_none(), cause })
     }
 }

@@ -19,6 +19,7 @@ use utoipa::ToSchema;
 pub(super) const PATIENCE: Duration = Duration::from_secs(3);
 pub(super) const ANSWER_BYTES_MAX: usize = 256 << 10;
 pub(super) const NO_SOCKET: &str = "the app has no open socket; start it with its app token";
+pub const NO_TOKEN: &str = "it has no valid token, so it gets nothing; make new secrets for the app, or remove it";
 
 pub fn app_id(name: &UserName) -> String {
     lockstep_text::ids::id('A', name.as_str())
@@ -73,7 +74,7 @@ impl From<AppRecord> for App {
 }
 
 impl App {
-    /// Only those whose bot is active. There are none before an upgrade is finished.
+    /// Only those with a valid token. There are none before an upgrade is finished.
     pub(crate) async fn find(api: &ClientApi, which: ReadApps) -> Result<Vec<Self>, ApiError> {
         match api.service.read_as_operator(which).await.map_err(ApiError::from) {
             Err(error) if error.is_upgrade_unfinished() => Ok(Vec::new()),

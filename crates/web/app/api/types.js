@@ -26,6 +26,7 @@
 
 /**
  * @typedef {{
+ *   active: boolean,
  *   created_at: Instant,
  *   gap_at?: Instant | null,
  *   given_up?: GivenUpEvents | null,

@@ -1,8 +1,8 @@
 //! Commands, clicks and views. The people use the second gateway, and the app uses the first.
 
 use super::program::Program;
-use super::{private_channel, text};
-use crate::support::accounts::{Person, closed};
+use super::{NONE, private_channel, text};
+use crate::support::accounts::{Person, closed, operator};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, Plan, SMALL_WITH_EDITS};
 use crate::support::http::{Client, Request};
@@ -258,5 +258,31 @@ fn a_view_belongs_to_one_person_and_one_app_and_outlasts_its_gateway() {
     assert_eq!(submit(&team.bob, pushed, json!({ "response_action": "clear" }))["view_action"], "clear");
     for closed in [&shown, pushed] {
         assert_eq!(submit(&team.bob, closed, Value::Null)["code"], "interaction_outdated");
+    }
+}
+
+#[test]
+fn an_app_whose_token_is_revoked_gets_nothing() {
+    for has_socket in [false, true] {
+        let team = Team::start(has_socket);
+        let ada = Person(&team.cluster, &team.ada);
+        let card = team.call("chat.postMessage", card())["ts"].take();
+        assert_eq!(team.command("general", "/bot", Value::Null), json!({}));
+        ada.posts("general", &json!({ "text": "before" }));
+        team.app.texts_through("before");
+
+        let id = operator(&team.cluster, &["token", "list", "bot"])["tokens"][0]["id"].take();
+        operator(&team.cluster, &["token", "revoke", "bot", text(&id)]);
+        ada.posts("general", &json!({ "text": "secret" }));
+        assert_eq!(team.respond(0, &json!({ "text": "late" })), 404);
+        assert_eq!(team.command("general", "/bot", Value::Null)["code"], "unknown_command");
+        assert_eq!(team.interact(&team.bob, click("message", &card), Value::Null)["code"], "app_not_found");
+        assert_eq!(operator(&team.cluster, &["app", "list"])["apps"][0]["active"], false);
+        assert!(text(&ada.does("POST", "/v1/apps/bot/check", NONE)["cause"]).contains("no valid token"));
+        eventually("the end of the delivery", || {
+            let cause = ada.does("GET", "/v1/apps", NONE)["apps"][0]["trouble"]["cause"].to_string();
+            cause.contains("no valid token").then_some(())
+        });
+        assert!(team.app.state().heard.iter().all(|one| one["event"]["text"] != "secret"));
     }
 }

@@ -132,6 +132,9 @@ impl<'a> Backlog<'a> {
             }
             let is_new = change.event.at > self.skips_through;
             let events = if is_new { self.listener.events(change, &joined).await? } else { Vec::new() };
+            if batch.is_empty() && !events.is_empty() {
+                self.listener.confirm_app().await?;
+            }
             self.through = self.through.max(change.event.at);
             self.pass(change.id, &events);
             batch.extend(events.into_iter().filter(|event| !self.progress.borrow().finished.contains(&event.id)));

@@ -4,7 +4,7 @@ use super::backlog::Backlog;
 use super::handover::Handover;
 use super::lanes::{Address, Lanes};
 use super::sender::Sender;
-use crate::apps::app::{App, NO_SOCKET};
+use crate::apps::app::{App, NO_SOCKET, NO_TOKEN};
 use actix_web::web;
 use lockstep_api::outgoing::Counts;
 use lockstep_api::parse::instants::now;
@@ -29,7 +29,7 @@ pub(super) struct Courier {
 impl Courier {
     pub(super) async fn run(self, is_active: bool) {
         if !is_active {
-            return self.record("its bot is disabled; make new secrets for the app, or remove it".to_owned(), true);
+            return self.record(NO_TOKEN.to_owned(), true);
         }
         let endpoint = self.app.endpoint(&self.api, self.app.settings.events_url.as_ref());
         let sender = endpoint.map(|endpoint| Sender::new(Address { courier: &self, endpoint }));

@@ -6,13 +6,14 @@ use crate::methods::{envelopes, events};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::{Index, Timestamp};
-use lockstep_protocol::operation::{ChannelName, ReadJobs, ReadJoinTimes, slack};
+use lockstep_protocol::operation::{ChannelName, ReadApps, ReadJobs, ReadJoinTimes, slack};
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Duration;
 
 const PRIMARY_POLL: Duration = Duration::from_millis(25);
+const APP_POLL: Duration = Duration::from_millis(500);
 
 /// When the bot joined each of its private conversations.
 type JoinTimes = BTreeMap<ChannelName, Timestamp>;
@@ -47,6 +48,17 @@ impl<'a> Listener<'a> {
             if self.applied.get() < entry {
                 tokio::time::sleep(PRIMARY_POLL).await;
             }
+        }
+        Ok(())
+    }
+
+    /// Call it between the reading of events and their sending. It waits while the app is revoked, changed or removed.
+    ///
+    /// The job replaces this task only after up to a second. A message of that second must not reach the former app.
+    pub(super) async fn confirm_app(&self) -> Result<(), SlackError> {
+        let find = || App::find(self.api, ReadApps::Named(self.app.name().clone()));
+        while !find().await?.iter().any(|found| found.record == self.app.record) {
+            tokio::time::sleep(APP_POLL).await;
         }
         Ok(())
     }
@@ -98,6 +110,7 @@ impl<'a> Listener<'a> {
             change.subject = subject;
         }
         let all = self.events(&change, &self.join_times(std::slice::from_ref(&change)).await?).await?;
+        self.confirm_app().await?;
         Ok(all.into_iter().find(|event| event.id == id).map(|event| event.payload))
     }
 }

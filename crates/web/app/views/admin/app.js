@@ -32,8 +32,10 @@ export const manifestField = () =>
   );
 
 /** @param {App} app */
-export function appState({ settings, sockets, trouble }) {
-  const [dot, words] = !settings.url && !sockets
+export function appState({ active, settings, sockets, trouble }) {
+  const [dot, words] = active === false
+    ? ["bad", "No valid token"]
+    : !settings.url && !sockets
     ? ["off", "Not connected"]
     : trouble
     ? ["bad", "Had a failure"]
@@ -103,7 +105,7 @@ function givenUpNote({ count, at, cause }) {
 
 /** @param {AppProps} props */
 export function AppDetails(props) {
-  const { name, settings: { title, description }, trouble, gap_at, given_up } = props.app;
+  const { name, active, settings: { title, description }, trouble, gap_at, given_up } = props.app;
   const label = "App actions";
   const openActions = (/** @type {any} */ event) =>
     openMenu(event.currentTarget, {
@@ -125,7 +127,9 @@ export function AppDetails(props) {
       h("button", { type: "button", class: "button end", onClick: () => attempt(check(props)) }, "Test"),
       h("button", { type: "button", class: "tool", "aria-label": label, onClick: openActions }, icon("more")),
     ),
-    trouble && h(Problem, null, `A delivery failed (${showSince(trouble.at)}): ${trouble.cause}.`),
+    active === false
+      ? h(Problem, null, "The app has no valid token, so it gets nothing. Make new tokens for it, or remove it.")
+      : trouble && h(Problem, null, `A delivery failed (${showSince(trouble.at)}): ${trouble.cause}.`),
     gap_at &&
     notes([`The app has missed events (${showSince(gap_at)}). It was away for too long, or a backup was restored.`]),
     given_up && notes([givenUpNote(given_up)]),
