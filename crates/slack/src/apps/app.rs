@@ -16,7 +16,7 @@ use url::form_urlencoded::Serializer;
 use utoipa::ToSchema;
 
 /// Slack's limit for an acknowledgement.
-pub(super) const PATIENCE: Duration = Duration::from_secs(3);
+pub(super) const ACK_TIMEOUT: Duration = Duration::from_secs(3);
 pub(super) const ANSWER_BYTES_MAX: usize = 256 << 10;
 pub(super) const NO_SOCKET: &str = "the app has no open socket; start it with its app token";
 pub const NO_TOKEN: &str = "it has no valid token, so it gets nothing; make new secrets for the app, or remove it";
@@ -131,7 +131,7 @@ impl App {
     ) -> Result<String, ApiError> {
         self.address(&mut payload);
         let answer = match self.endpoint(api, url) {
-            Some(endpoint) => timeout(PATIENCE, self.ask_endpoint(&endpoint, payload)).await.ok().transpose()?,
+            Some(endpoint) => timeout(ACK_TIMEOUT, self.ask_endpoint(&endpoint, payload)).await.ok().transpose()?,
             None => self.ask_socket(api, payload).await?,
         };
         let late = || self.error(Code::AppTimeout, "did not answer within 3 seconds. It may still act on your request");
@@ -148,7 +148,7 @@ impl App {
         }
         let kind = if payload["command"].is_string() { "slash_commands" } else { "interactive" }.to_owned();
         let request = SocketRequest::Interaction { kind, payload: payload.to_string() };
-        match api.signals.ask_socket(self.socket(api).ok_or_else(|| self.is_away())?, request, PATIENCE).await {
+        match api.signals.ask_socket(self.socket(api).ok_or_else(|| self.is_away())?, request, ACK_TIMEOUT).await {
             Some(SocketReply::Acknowledged(answer)) => Ok(Some(answer)),
             Some(SocketReply::Closed | SocketReply::Events { .. }) => Err(self.is_away()),
             None => Ok(None),

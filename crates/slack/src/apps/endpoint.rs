@@ -1,6 +1,6 @@
 //! Sends requests to one address of an app, with Slack's signature.
 
-use super::app::{ANSWER_BYTES_MAX, App, PATIENCE};
+use super::app::{ACK_TIMEOUT, ANSWER_BYTES_MAX, App};
 use actix_web::http::Method;
 use data_encoding::HEXLOWER;
 use lockstep_api::call::bodies::JSON;
@@ -81,7 +81,7 @@ impl<'a> Endpoint<'a> {
     ) -> Result<T, Failure> {
         let (sent_at, answer) = (Instant::now(), self.post(JSON, body, more).await);
         let status = answer.as_ref().ok().map(|answer| answer.status);
-        let symptom = Symptom { status, is_slow: sent_at.elapsed() > PATIENCE };
+        let symptom = Symptom { status, is_slow: sent_at.elapsed() > ACK_TIMEOUT };
         let retry_after = answer.as_ref().map_or(Duration::ZERO, |answer| answer.retry_after);
         answer.and_then(read).map_err(|cause| Failure { symptom, cause, retry_after })
     }

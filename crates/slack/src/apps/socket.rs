@@ -2,7 +2,7 @@
 //!
 //! Not here: the pace of the frames (`outbox.rs`), and the rules for events without an answer (`unacknowledged.rs`).
 
-use super::app::{ANSWER_BYTES_MAX, App, PATIENCE, app_id};
+use super::app::{ACK_TIMEOUT, ANSWER_BYTES_MAX, App, app_id};
 use super::outbox::{Kind, Outbox};
 use super::unacknowledged::Unacknowledged;
 use actix_http::ws::CloseCode;
@@ -47,7 +47,7 @@ pub(crate) struct AppSocket {
     hello: Option<String>,
     outbox: Outbox,
     unacknowledged: Unacknowledged,
-    /// The events from their request to the report of their end. A new courier hands them over again.
+    /// The events from their request to the report of their end. A new worker hands them over again.
     events: HashSet<u64>,
     /// Not reported yet.
     acknowledged: Vec<u64>,
@@ -136,7 +136,7 @@ impl AppSocket {
     }
 
     async fn flush(&mut self, last_pong: u64) -> Result<(), Closed> {
-        self.interactions.retain(|_, (_, at)| at.elapsed() < PATIENCE);
+        self.interactions.retain(|_, (_, at)| at.elapsed() < ACK_TIMEOUT);
         self.outbox.expire(|id| self.interactions.contains_key(id));
         while let Some((kind, mut text)) = self.outbox.pop(last_pong) {
             if let Kind::Event(id) = kind {

@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 const QUEUED_EVENTS: u64 = 1_000;
 const QUEUED_BYTES: usize = 2 << 20;
 /// After this silence, the app gets further events.
-const PROMPT: Duration = super::app::PATIENCE;
+const PROMPT: Duration = super::app::ACK_TIMEOUT;
 /// How long an app may work on one event.
 const WORK: Duration = Duration::from_secs(120);
 /// The pause before each repeat. The last two are Slack's. A queued event goes on with the last one.

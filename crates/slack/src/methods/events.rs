@@ -57,22 +57,22 @@ pub async fn for_reader(api: &ClientApi, me: &UserName, feed_event: &FeedEvent) 
         _ => Referred { users: [event.user.clone()].into(), ..Referred::default() },
     };
     let (view, channel) = (View::read(api, me, wanted).await?, event.change.channel().clone());
-    let mut teller = Teller { view, event, described: subject.channel(), is_group: false };
+    let mut renderer = EventRenderer { view, event, described: subject.channel(), is_group: false };
     if channel.is_direct() {
         let members = read_now(api, me, ReadMembers { channel: channel.clone(), limit: 2, after: None }).await?;
-        teller.is_group = members.is_some_and(|page| page.has_more);
+        renderer.is_group = members.is_some_and(|page| page.has_more);
     }
     // The event of a private conversation has neither title nor topic.
     if channel.is_private()
-        && teller.described.is_some()
-        && (teller.view.is_exact || matches!(event.change, Change::ChannelEdited { .. }))
+        && renderer.described.is_some()
+        && (renderer.view.is_exact || matches!(event.change, Change::ChannelEdited { .. }))
     {
-        teller.described = read_now(api, me, ReadChannel { channel }).await?;
+        renderer.described = read_now(api, me, ReadChannel { channel }).await?;
     }
-    Ok(teller.all(subject))
+    Ok(renderer.all(subject))
 }
 
-struct Teller<'a> {
+struct EventRenderer<'a> {
     view: View<'a>,
     event: &'a Event,
     described: Option<DescribedChannel>,
@@ -80,7 +80,7 @@ struct Teller<'a> {
     is_group: bool,
 }
 
-impl Teller<'_> {
+impl EventRenderer<'_> {
     fn by(&self) -> String {
         slack::user_id(self.event.user.as_str())
     }

@@ -1,15 +1,14 @@
-//! The job that delivers events. The holder of its lease runs one `courier` for each app, and stores their progress.
+//! The job that delivers events. The holder of its lease runs one `worker` for each app, and stores their progress.
 
 mod backlog;
-mod courier;
-mod handover;
-mod lanes;
+mod http;
 mod listener;
 mod sender;
+mod socket;
 mod tries;
+mod worker;
 
 use actix_web::web;
-use courier::Courier;
 use lockstep_api::jobs::lease::{Lease, Lost, compete};
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::ids::{Index, Timestamp};
@@ -20,6 +19,7 @@ use std::rc::Rc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::task::JoinSet;
+use worker::AppWorker;
 
 /// How often the job reads the apps and stores its progress. After a crash, the events of this time come again.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -29,7 +29,7 @@ const FINISHED_MAX: usize = 4_096;
 struct Running {
     stored: StoredApp,
     progress: Rc<RefCell<AppProgress>>,
-    /// Dropping it ends the courier.
+    /// Dropping it ends the worker.
     _task: JoinSet<()>,
 }
 
@@ -53,7 +53,7 @@ struct Job<'a> {
 }
 
 impl Job<'_> {
-    /// Starts, replaces and ends couriers. A replacement continues from the progress in memory.
+    /// Starts, replaces and ends workers. A replacement continues from the progress in memory.
     fn follow(&mut self, apps: Vec<StoredApp>) {
         let (mut former, mut has_changed) = (std::mem::take(&mut self.running), false);
         for stored in apps {
@@ -64,13 +64,13 @@ impl Job<'_> {
                 old => {
                     has_changed = true;
                     let progress = old.map_or_else(|| Rc::new(stored.progress.clone().into()), |old| old.progress);
-                    let courier = Courier {
+                    let worker = AppWorker {
                         api: self.api.clone(),
                         app: stored.record.clone().into(),
                         progress: progress.clone(),
                     };
                     let mut task = JoinSet::new();
-                    task.spawn_local(courier.run(stored.is_active));
+                    task.spawn_local(worker.run(stored.is_active));
                     Running { stored, progress, _task: task }
                 }
             };

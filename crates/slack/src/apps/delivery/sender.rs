@@ -1,7 +1,7 @@
 //! Shares the address of one app among its events and checks. The checks tell a bad event from an app that is down or busy.
 
-use super::tries::{Faults, PAUSE_MAX, PAUSE_MIN, Tries};
-use crate::apps::app::PATIENCE;
+use super::tries::{Faults, PAUSE_MAX, PAUSE_MIN, RetryState};
+use crate::apps::app::ACK_TIMEOUT;
 use crate::apps::endpoint::{Failure, Symptom};
 use std::cell::{Cell, RefCell};
 use std::time::{Duration, Instant};
@@ -24,7 +24,7 @@ pub(super) trait Receiver {
 }
 
 /// An event that its conversation no longer waits for.
-pub(super) struct Setback {
+pub(super) struct RetryLater {
     pub(super) cause: String,
     /// None if the event is given up.
     pub(super) again_in: Option<Duration>,
@@ -64,10 +64,10 @@ impl<R: Receiver> Sender<R> {
     /// Repeats `send` until it succeeds, or until its conversation must go on.
     pub(super) async fn deliver<T>(
         &self,
-        tries: &mut Tries,
+        tries: &mut RetryState,
         age: Duration,
         mut send: impl AsyncFnMut(Option<(usize, &'static str)>) -> Result<T, Failure>,
-    ) -> Result<T, Setback> {
+    ) -> Result<T, RetryLater> {
         let began_at = self.receiver.now();
         loop {
             let (permit, turn) = (self.requests.acquire().await, self.turn(tries.must_be_alone()).await);
@@ -84,7 +84,7 @@ impl<R: Receiver> Sender<R> {
             drop(permit);
             match tries.next_pause(is_to_blame, age).map(|pause| pause.max(wished_at - self.receiver.now())) {
                 Some(pause) if !tries.is_late() => self.receiver.sleep(pause).await,
-                again_in => return Err(Setback { cause: failure.cause, again_in }),
+                again_in => return Err(RetryLater { cause: failure.cause, again_in }),
             }
         }
     }
@@ -106,7 +106,7 @@ impl<R: Receiver> Sender<R> {
     }
 
     /// Returns whether the event is to blame for its failure.
-    async fn judge(&self, failure: &Failure, tries: &mut Tries, turn: Turn<'_>) -> bool {
+    async fn judge(&self, failure: &Failure, tries: &mut RetryState, turn: Turn<'_>) -> bool {
         let (symptom, now) = (failure.symptom, self.receiver.now());
         self.receiver.report(failure.cause.clone());
         if matches!(symptom.status, Some(429 | 503)) {
@@ -132,13 +132,13 @@ impl<R: Receiver> Sender<R> {
     async fn await_worker(&self, turn: Turn<'_>) {
         let checked_at = self.receiver.now();
         self.await_app(turn, |_| self.note_overload(), || true).await;
-        if self.receiver.now() - checked_at > PATIENCE {
+        if self.receiver.now() - checked_at > ACK_TIMEOUT {
             self.note_overload();
         }
     }
 
     /// Returns true after this many passed checks, and false as soon as a failed one has excused the event.
-    async fn examine(&self, tries: &mut Tries, mut checks: usize) -> bool {
+    async fn examine(&self, tries: &mut RetryState, mut checks: usize) -> bool {
         let mut is_excused = false;
         let note = |symptom| self.faults.borrow_mut().extend([(symptom, self.receiver.now())]);
         let is_enough = || {

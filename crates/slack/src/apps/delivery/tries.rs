@@ -23,7 +23,7 @@ const COPIES_MAX: usize = 8;
 pub(super) type Faults = HashMap<Symptom, Instant>;
 
 #[derive(Default)]
-pub(super) struct Tries {
+pub(super) struct RetryState {
     own: Vec<(Symptom, Instant)>,
     is_late: bool,
     old_failures: usize,
@@ -31,7 +31,7 @@ pub(super) struct Tries {
     waited: Duration,
 }
 
-impl Tries {
+impl RetryState {
     /// The number and the reason of a repeat, in Slack's words.
     ///
     /// Many apps drop a repeat. So a request that has probably not reached the app does not count.

@@ -2,7 +2,7 @@
 
 use super::ephemeral::Kept;
 use super::{charge_for, list_of, text_of};
-use crate::apps::app::{PATIENCE, app_id};
+use crate::apps::app::{ACK_TIMEOUT, app_id};
 use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use crate::methods::table::Answer;
@@ -158,7 +158,7 @@ impl SlackRequest<'_> {
         let trigger = self.api.seals.open::<Trigger>(self.parameters.needed("trigger_id")?);
         let Trigger { id, app, user, client, stack } =
             trigger.filter(|trigger| trigger.app == self.me).ok_or_else(|| SlackError::new("invalid_trigger_id"))?;
-        if id.age() > PATIENCE {
+        if id.age() > ACK_TIMEOUT {
             return Err(SlackError::because(
                 "expired_trigger_id",
                 "a trigger lasts 3 s; open a view first, and update it later",

@@ -1,8 +1,8 @@
 //! An app behind a rate limit and a load balancer, on a simulated clock. A day takes milliseconds.
 
-use super::super::tries::Tries;
-use super::{Receiver, Sender, Setback};
-use crate::apps::app::PATIENCE;
+use super::super::tries::RetryState;
+use super::{Receiver, RetryLater, Sender};
+use crate::apps::app::ACK_TIMEOUT;
 use crate::apps::endpoint::{Failure, Symptom};
 use futures_util::future::{join, join_all, select};
 use futures_util::task::{ArcWake, waker};
@@ -71,7 +71,7 @@ pub struct Fate {
     pub at: Duration,
     /// The number of the repeat in each request.
     pub requests: Vec<usize>,
-    pub tries: Tries,
+    pub tries: RetryState,
 }
 
 #[derive(Default)]
@@ -134,7 +134,7 @@ impl Model {
             self.alarms.borrow_mut().insert(self.now.get());
         }
         let status = status.filter(|_| time < TIMEOUT && kills == self.kills.get());
-        let (symptom, retry_after) = (Symptom { status, is_slow: time > PATIENCE }, self.app.retry_after);
+        let (symptom, retry_after) = (Symptom { status, is_slow: time > ACK_TIMEOUT }, self.app.retry_after);
         if status == GOOD.0 { Ok(()) } else { Err(Failure { symptom, cause: String::new(), retry_after }) }
     }
 }
@@ -179,7 +179,7 @@ fn simulate(model: &Model, future: impl Future) {
 }
 
 impl App {
-    /// Sends the events of these conversations, as `Lanes` does. All wait from the start. Their fates have the same order.
+    /// Sends the events of these conversations, as `HttpDelivery` does. All wait from the start. Their fates have the same order.
     pub fn receive(&self, conversations: &[Vec<Work>]) -> Vec<Fate> {
         // `join_all` polls all of its futures at each wake only up to this number.
         assert!(conversations.len() <= 30);
@@ -191,7 +191,7 @@ impl App {
                 model.request(fate.work).await
             };
             match sender.deliver(&mut fate.tries, model.now.get(), send).await {
-                Err(Setback { again_in: Some(pause), .. }) => {
+                Err(RetryLater { again_in: Some(pause), .. }) => {
                     late.borrow_mut().insert((model.now.get() + pause, place), fate)
                 }
                 end => {

@@ -3,10 +3,10 @@
 //! An event that keeps failing leaves its lane. Such events get their late tries one at a time.
 
 use super::backlog::Backlog;
-use super::courier::{Courier, FEED_WAIT, POLL};
 use super::listener::{Event, Listener, cannot_read};
-use super::sender::{Receiver, Sender, Setback};
-use super::tries::Tries;
+use super::sender::{Receiver, RetryLater, Sender};
+use super::tries::RetryState;
+use super::worker::{AppWorker, FEED_WAIT, POLL};
 use crate::apps::endpoint::{Endpoint, Failure};
 use futures_util::{StreamExt, stream};
 use lockstep_api::parse::instants::now;
@@ -27,7 +27,7 @@ const SPAN_MAX: usize = 10_000;
 const DECLINED: &str = "it has no listener for the event, or wants no repeat";
 
 pub(super) struct Address<'a> {
-    pub(super) courier: &'a Courier,
+    pub(super) worker: &'a AppWorker,
     pub(super) endpoint: Endpoint<'a>,
 }
 
@@ -37,7 +37,7 @@ impl Receiver for Address<'_> {
     }
 
     fn report(&self, cause: String) {
-        self.courier.record(cause, true);
+        self.worker.record(cause, true);
     }
 
     fn now(&self) -> Instant {
@@ -54,10 +54,10 @@ struct Waiting {
     change: Rc<FeedEvent>,
     /// With the time of its reading. Only the first try of a lane's first event has it, which bounds the memory.
     payload: Option<(String, Instant)>,
-    tries: Tries,
+    tries: RetryState,
 }
 
-pub(super) struct Lanes<'a> {
+pub(super) struct HttpDelivery<'a> {
     sender: &'a Sender<Address<'a>>,
     listener: Listener<'a>,
     /// A conversation is here while its lane runs.
@@ -68,9 +68,9 @@ pub(super) struct Lanes<'a> {
     failure: OnceCell<String>,
 }
 
-impl<'a> Lanes<'a> {
+impl<'a> HttpDelivery<'a> {
     pub(super) fn new(sender: &'a Sender<Address<'a>>) -> Self {
-        let Courier { api, app, .. } = sender.receiver.courier;
+        let AppWorker { api, app, .. } = sender.receiver.worker;
         let (waiting, late, failure) = Default::default();
         Self { sender, listener: Listener::new(api, app), waiting, late, failure }
     }
@@ -112,7 +112,7 @@ impl<'a> Lanes<'a> {
                 id,
                 change,
                 payload: is_first.then_some((payload, read_at)),
-                tries: Tries::default(),
+                tries: RetryState::default(),
             });
         }
         Ok(opened)
@@ -155,28 +155,28 @@ impl<'a> Lanes<'a> {
     }
 
     async fn deliver(&self, mut event: Waiting) -> Result<(), String> {
-        let (Address { courier, endpoint }, id) = (&self.sender.receiver, event.id);
+        let (Address { worker, endpoint }, id) = (&self.sender.receiver, event.id);
         let age = Duration::from_micros(now().0.saturating_sub(event.change.event.at.0));
         let send = async |retry| {
             match self.payload(id, &event.change, event.payload.take()).await {
                 Ok(Some(payload)) => {
                     let sent = endpoint.send_event(&payload, retry).await;
-                    courier.counts().failed.fetch_add(u64::from(!matches!(sent, Ok(true))), Relaxed);
-                    if sent? { courier.finish(id) } else { courier.give_up(id, DECLINED) }
+                    worker.counts().failed.fetch_add(u64::from(!matches!(sent, Ok(true))), Relaxed);
+                    if sent? { worker.finish(id) } else { worker.give_up(id, DECLINED) }
                 }
-                Ok(None) => courier.withdraw(id),
+                Ok(None) => worker.withdraw(id),
                 Err(cause) => return Ok(Err(cause)),
             }
             Ok(Ok(()))
         };
         match self.sender.deliver(&mut event.tries, age, send).await {
             Ok(outcome) => return outcome,
-            Err(Setback { again_in: Some(pause), .. }) => {
+            Err(RetryLater { again_in: Some(pause), .. }) => {
                 _ = self.late.borrow_mut().insert((Instant::now() + pause, id), event)
             }
-            Err(Setback { again_in: None, cause }) => {
-                courier.give_up(id, &cause);
-                courier.record(format!("an event was given up after repeated failures: {cause}"), false);
+            Err(RetryLater { again_in: None, cause }) => {
+                worker.give_up(id, &cause);
+                worker.record(format!("an event was given up after repeated failures: {cause}"), false);
             }
         }
         Ok(())

@@ -1,9 +1,9 @@
 //! Sends the events of one app. If its socket or the cluster fails, it begins again at the first unfinished event.
 
 use super::backlog::Backlog;
-use super::handover::Handover;
-use super::lanes::{Address, Lanes};
+use super::http::{Address, HttpDelivery};
 use super::sender::Sender;
+use super::socket::SocketDelivery;
 use crate::apps::app::{App, NO_SOCKET, NO_TOKEN};
 use actix_web::web;
 use lockstep_api::outgoing::Counts;
@@ -20,24 +20,26 @@ pub(super) const FEED_WAIT: Duration = Duration::from_secs(1);
 /// How often a busy socket is asked for its acknowledgements, and the pause after a failure.
 pub(super) const POLL: Duration = Duration::from_millis(200);
 
-pub(super) struct Courier {
+pub(super) struct AppWorker {
     pub(super) api: web::Data<ClientApi>,
     pub(super) app: App,
     pub(super) progress: Rc<RefCell<AppProgress>>,
 }
 
-impl Courier {
+impl AppWorker {
     pub(super) async fn run(self, is_active: bool) {
         if !is_active {
             return self.record(NO_TOKEN.to_owned(), true);
         }
         let endpoint = self.app.endpoint(&self.api, self.app.settings.events_url.as_ref());
-        let sender = endpoint.map(|endpoint| Sender::new(Address { courier: &self, endpoint }));
+        let sender = endpoint.map(|endpoint| Sender::new(Address { worker: &self, endpoint }));
         loop {
             let backlog = Backlog::new(&self.api, &self.app, &self.progress);
             let cause = match &sender {
-                Some(sender) => Lanes::new(sender).run(backlog).await,
-                None => Handover::new(&self).run(backlog).await.map_or_else(|cause| cause, |never| match never {}),
+                Some(sender) => HttpDelivery::new(sender).run(backlog).await,
+                None => {
+                    SocketDelivery::new(&self).run(backlog).await.map_or_else(|cause| cause, |never| match never {})
+                }
             };
             self.counts().failed.fetch_add(1, Relaxed);
             self.record(cause, true);

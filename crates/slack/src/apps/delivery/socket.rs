@@ -3,9 +3,9 @@
 //! The socket keeps no texts. It names the events that must come again, and they are read again.
 
 use super::backlog::Backlog;
-use super::courier::{Courier, FEED_WAIT, POLL};
 use super::listener::{Event, Listener, cannot_read};
-use crate::apps::app::{NO_SOCKET, PATIENCE};
+use super::worker::{AppWorker, FEED_WAIT, POLL};
+use crate::apps::app::{ACK_TIMEOUT, NO_SOCKET};
 use lockstep_api::signals::{Repeat, SocketReply, SocketRequest};
 use lockstep_protocol::feed::FeedEvent;
 use std::collections::{HashMap, VecDeque};
@@ -18,27 +18,22 @@ use tokio::time::sleep;
 const REPEATS_BYTES: usize = 128 << 10;
 const UNACKNOWLEDGED: &str = "it has no listener for the event, or has not acknowledged it in time";
 
-pub(super) struct Handover<'a> {
-    courier: &'a Courier,
+pub(super) struct SocketDelivery<'a> {
+    worker: &'a AppWorker,
     listener: Listener<'a>,
     /// The unfinished events, by id.
     sent: HashMap<u64, Rc<FeedEvent>>,
     due: VecDeque<Repeat>,
 }
 
-impl<'a> Handover<'a> {
-    pub(super) fn new(courier: &'a Courier) -> Self {
-        Self {
-            courier,
-            listener: Listener::new(&courier.api, &courier.app),
-            sent: HashMap::new(),
-            due: VecDeque::new(),
-        }
+impl<'a> SocketDelivery<'a> {
+    pub(super) fn new(worker: &'a AppWorker) -> Self {
+        Self { worker, listener: Listener::new(&worker.api, &worker.app), sent: HashMap::new(), due: VecDeque::new() }
     }
 
     /// Ends only if the socket or the cluster is away.
     pub(super) async fn run(mut self, mut backlog: Backlog<'_>) -> Result<Infallible, String> {
-        let Courier { api, app, progress } = self.courier;
+        let AppWorker { api, app, progress } = self.worker;
         let (mut socket, mut is_busy, mut must_wait) = (None, false, false);
         loop {
             let batch = if must_wait {
@@ -57,7 +52,7 @@ impl<'a> Handover<'a> {
             }
             is_busy = !batch.is_empty();
             let request = self.request(batch).await?;
-            let reply = api.signals.ask_socket(socket.ok_or(NO_SOCKET)?, request, PATIENCE).await;
+            let reply = api.signals.ask_socket(socket.ok_or(NO_SOCKET)?, request, ACK_TIMEOUT).await;
             let Some(SocketReply::Events { acknowledged, given_up, due, is_open, is_full, is_stalled }) = reply else {
                 return Err("its socket does not answer".to_owned());
             };
@@ -84,12 +79,12 @@ impl<'a> Handover<'a> {
         while bytes < REPEATS_BYTES
             && let Some(repeat) = self.due.pop_front()
         {
-            // The socket may also have events from an earlier courier.
+            // The socket may also have events from an earlier worker.
             let Some(change) = self.sent.get(&repeat.id) else { continue };
             let payload = self.listener.reread(repeat.id, change).await.map_err(cannot_read)?;
             if payload.is_none() {
                 self.sent.remove(&repeat.id);
-                self.courier.withdraw(repeat.id);
+                self.worker.withdraw(repeat.id);
             }
             bytes += payload.as_ref().map_or(0, String::len);
             repeats.push((repeat, payload));
@@ -98,19 +93,19 @@ impl<'a> Handover<'a> {
         Ok(SocketRequest::Events { new: batch.into_iter().map(|event| (event.id, event.payload)).collect(), repeats })
     }
 
-    /// Some may be from an earlier courier. The backlog then leaves them out.
+    /// Some may be from an earlier worker. The backlog then leaves them out.
     fn finish(&mut self, acknowledged: Vec<u64>, given_up: Vec<u64>) {
         for id in acknowledged {
             self.sent.remove(&id);
-            self.courier.finish(id);
+            self.worker.finish(id);
         }
         for id in given_up {
             // Another socket may have delivered an event that is unknown here.
             if self.sent.remove(&id).is_some() {
-                self.courier.give_up(id, UNACKNOWLEDGED);
-                self.courier.counts().failed.fetch_add(1, Relaxed);
+                self.worker.give_up(id, UNACKNOWLEDGED);
+                self.worker.counts().failed.fetch_add(1, Relaxed);
             } else {
-                self.courier.withdraw(id);
+                self.worker.withdraw(id);
             }
         }
     }
