@@ -3,6 +3,7 @@
 //! It edits only the places that Markdown gives a meaning. Lists and quotes are the same in both, and so is the
 //! markup in angle brackets that Mattermost also reads.
 
+use super::plain::escaped;
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
 use serde_json::{Map, Value, json};
 use std::ops::Range;
@@ -221,10 +222,6 @@ impl Edits<'_> {
             _ => {}
         }
     }
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 /// The parser fills each short row of a table with empty cells. So a few signs can stand for very many cells.

@@ -1,5 +1,5 @@
-//! Renders blocks and attachments as text, because the web page and terminals show only text. Elements without text,
-//! such as menus, are left out.
+//! Renders blocks and attachments as a message's text, for readers that draw no cards: terminals, search, pushes and mails.
+//! Elements without text, such as menus, are left out.
 //!
 //! Source: Slack's documentation of Block Kit, and of attachments.
 
