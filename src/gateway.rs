@@ -158,8 +158,7 @@ pub(crate) fn start(
 pub fn routes() -> Vec<Route> {
     lockstep_api::v1::routes()
         .into_iter()
-        .chain(lockstep_slack::methods::routes())
-        .chain(lockstep_slack::apps::routes())
+        .chain(lockstep_slack::routes())
         .collect()
 }
 

@@ -2,6 +2,7 @@
 
 use super::endpoint::Endpoint;
 use super::settings::Settings;
+use crate::methods::json::app_id;
 use data_encoding::HEXLOWER;
 use lockstep_api::auth::secrets;
 use lockstep_api::error::{ApiError, Code, Failure};
@@ -20,10 +21,6 @@ pub(super) const ACK_TIMEOUT: Duration = Duration::from_secs(3);
 pub(super) const ANSWER_BYTES_MAX: usize = 256 << 10;
 pub(super) const NO_SOCKET: &str = "the app has no open socket; start it with its app token";
 pub const NO_TOKEN: &str = "it has no valid token, so it gets nothing; make new secrets for the app, or remove it";
-
-pub fn app_id(name: &UserName) -> String {
-    lockstep_text::ids::id('A', name.as_str())
-}
 
 /// Slack's older proof, which some libraries still check.
 fn verification_token(signing_secret: &str) -> String {

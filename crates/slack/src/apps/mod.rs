@@ -18,7 +18,7 @@ pub use delivery::deliver_events;
 
 use lockstep_api::call::Route;
 
-pub fn routes() -> Vec<Route> {
+pub(crate) fn routes() -> Vec<Route> {
     vec![
         Route::of::<interactions::ListCommands>(),
         Route::of::<interactions::Interact>(),

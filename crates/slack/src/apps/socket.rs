@@ -2,9 +2,10 @@
 //!
 //! Not here: the pace of the frames (`outbox.rs`), and the rules for events without an answer (`unacknowledged.rs`).
 
-use super::app::{ACK_TIMEOUT, ANSWER_BYTES_MAX, App, app_id};
+use super::app::{ACK_TIMEOUT, ANSWER_BYTES_MAX, App};
 use super::outbox::{Kind, Outbox};
 use super::unacknowledged::Unacknowledged;
+use crate::methods::json::app_id;
 use actix_http::ws::CloseCode;
 use lockstep_api::error::{ApiError, Failure};
 use lockstep_api::events::{StreamItem, Subscription};

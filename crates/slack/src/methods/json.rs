@@ -4,7 +4,6 @@
 use super::TEAM;
 use super::content::current;
 use super::links::compact;
-use crate::apps::app::app_id;
 use lockstep_protocol::operation::{
     AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Label, Note, Profile,
     Purpose, Reaction, Setter, Topic, UserName, slack,
@@ -13,6 +12,10 @@ use lockstep_protocol::page::MessageRef;
 use serde_json::{Map, Value, json};
 
 const SECOND_US: u64 = 1_000_000;
+
+pub fn app_id(name: &UserName) -> String {
+    lockstep_text::ids::id('A', name.as_str())
+}
 
 /// Renders JSON for the caller `me`.
 #[derive(Clone, Copy, Debug)]

@@ -3,7 +3,6 @@
 use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::request::SlackRequest;
-use super::socket::Kind;
 use super::{TEAM, TEAM_NAME};
 use actix_web::{HttpRequest, web};
 use lockstep_api::error::ApiError;
@@ -12,11 +11,27 @@ use lockstep_api::parse::instants::now;
 use lockstep_api::parse::json_guard;
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::operation::{Caller, ReadAccess, ReadTeamName, slack};
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 pub type Answer = Result<Value, SlackError>;
 
-pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload: web::Payload) -> Answer {
+/// How a socket carries events.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Kind {
+    /// Without envelopes: Slack's Real Time Messaging.
+    Rtm,
+    /// In envelopes that the client acknowledges: Slack's Socket Mode.
+    App,
+}
+
+pub async fn call(
+    api: &ClientApi,
+    method: &str,
+    request: &HttpRequest,
+    payload: web::Payload,
+    answer: impl AsyncFnOnce(&SlackRequest<'_>) -> Answer,
+) -> Answer {
     let parameters = Parameters::of(api, request, payload).await?;
     if method == "api.test" {
         caller::confirm_token(api, request).await;
@@ -24,7 +39,7 @@ pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload:
         return Ok(test(&parameters));
     }
     let asked = SlackRequest::of(api, request, parameters).await?;
-    let mut json = match asked.answer(method).await {
+    let mut json = match answer(&asked).await {
         Err(refused) if refused.code == "bad_timestamp" && method.starts_with("chat.") && asked.is_bot().await? => {
             return Err(refused.replace_code("bad_timestamp", "message_not_found"));
         }
@@ -50,7 +65,8 @@ fn test(parameters: &Parameters) -> Value {
 }
 
 impl SlackRequest<'_> {
-    async fn answer(&self, method: &str) -> Answer {
+    /// `routes.rs` adds the methods that need an app.
+    pub(crate) async fn answer(&self, method: &str) -> Answer {
         match method {
             "auth.test" => self.who_am_i().await,
             "chat.postMessage" => self.post().await,
@@ -58,9 +74,6 @@ impl SlackRequest<'_> {
             "chat.delete" => self.delete().await,
             "chat.startStream" => self.start_stream().await,
             "chat.appendStream" | "chat.stopStream" => self.continue_stream(method == "chat.stopStream").await,
-            "chat.postEphemeral" => self.post_ephemeral().await,
-            "views.open" | "views.push" => self.open_view(method == "views.push").await,
-            "views.update" => self.update_view().await,
             "conversations.history" | "channels.history" => self.history().await,
             "conversations.replies" => self.replies().await,
             "conversations.list" => self.channels(None).await,

@@ -2,7 +2,8 @@
 
 use super::ephemeral::Kept;
 use super::{charge_for, list_of, text_of};
-use crate::apps::app::{ACK_TIMEOUT, app_id};
+use crate::apps::app::ACK_TIMEOUT;
+use crate::methods::json::app_id;
 use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use crate::methods::table::Answer;

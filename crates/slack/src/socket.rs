@@ -6,14 +6,14 @@
 //!
 //! Not here: the sockets of apps, whose events wait (`apps/socket.rs`).
 
-use super::envelopes::Envelopes;
-use super::events;
-use super::parameters::Parameters;
-use super::refused::SlackError;
-use super::request::SlackRequest;
-use super::table::Answer;
-use super::view;
 use crate::apps::socket::{AppSocket, is_of_app};
+use crate::methods::envelopes::Envelopes;
+use crate::methods::events;
+use crate::methods::parameters::Parameters;
+use crate::methods::refused::SlackError;
+use crate::methods::request::SlackRequest;
+use crate::methods::table::{Answer, Kind};
+use crate::methods::view;
 use actix_http::ws::CloseCode;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_api::error::ApiError;
@@ -31,7 +31,7 @@ use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::operation::{
     Caller as QueryCaller, ChannelName, OperationError, Proof, Refusal, UserName, slack,
 };
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use std::borrow::Cow;
@@ -48,15 +48,6 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const PING: Duration = Duration::from_secs(10);
 
 type Api = web::Data<ClientApi>;
-
-/// How a socket carries events.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Kind {
-    /// Without envelopes: Slack's Real Time Messaging.
-    Rtm,
-    /// In envelopes that the client acknowledges: Slack's Socket Mode.
-    App,
-}
 
 /// The fields that tell the messages of a client apart.
 #[derive(Deserialize)]
