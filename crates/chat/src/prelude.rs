@@ -5,6 +5,7 @@ pub use crate::accounts::audit::AuditEntry;
 pub use crate::accounts::join_link::JoinLink;
 pub use crate::accounts::pictures::{PICTURE_BYTES_MAX, Picture};
 pub use crate::accounts::{Account, Token, UserChange};
+pub use crate::apps::late::{LateChanges, LateEvent};
 pub use crate::apps::{AppProgress, AppRecord, AppSettings, StoredApp};
 pub use crate::channels::attributes::*;
 pub use crate::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};

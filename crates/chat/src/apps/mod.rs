@@ -2,6 +2,7 @@
 //!
 //! The store keeps names and commands unique. Only gateways understand the other settings.
 
+pub mod late;
 pub mod ops;
 
 use crate::accounts;

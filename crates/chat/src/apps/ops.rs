@@ -2,7 +2,7 @@
 
 use crate::accounts::attributes::{self, AccountAttribute, AccountKind};
 use crate::accounts::{self, Record, Token, audit};
-use crate::apps::{self, AppProgress, AppRecord, AppSettings, key, progress_key};
+use crate::apps::{self, AppProgress, AppRecord, AppSettings, key, late, progress_key};
 use crate::jobs::{self, JobName};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -138,6 +138,7 @@ impl ChangeApp {
             AppChange::Allow(allowed_urls) => AppRecord { allowed_urls, ..self.current(context.store)? },
             AppChange::Remove => {
                 self.revoke_tokens(context.store)?;
+                late::remove_all(context.store, &self.name)?;
                 // The empty record shows that the account was an app's.
                 context.store.put(progress_key(&self.name), encode(&AppProgress::default()));
                 return Ok(None);

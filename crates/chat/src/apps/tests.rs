@@ -65,3 +65,32 @@ fn an_app_is_active_only_while_it_has_a_token() {
     cluster.operate(change("one", AppChange::Renew(secrets)));
     assert!(stored(&cluster).is_active);
 }
+
+#[test]
+fn late_events_need_the_lease_and_end_with_their_app() {
+    let mut cluster = Cluster::team(11);
+    let created_at = cluster.operate(add("one"));
+    let lease =
+        cluster.operate(TakeLease { job: JobName::Apps, holder: Label::new("a").expect("a name"), replaces: None });
+    let save = |lease, added: &[u64], removed: &[u64]| {
+        let added = added.iter().map(|&id| LateEvent { id, change: vec![7] }).collect();
+        let changes = LateChanges { added, removed: removed.to_vec() }.into();
+        SaveLateEvents { lease, app: add("one").name, created_at, changes }
+    };
+    let ids = |cluster: &Cluster, after| {
+        let found = cluster.read_by("operator", ReadLateEvents { app: add("one").name, after }.into());
+        let Ok(Found::LateEvents(events)) = found else { panic!("{found:?}") };
+        Vec::from_iter(events.iter().map(|event| event.id))
+    };
+    assert_eq!(cluster.try_it("operator", Proof::Operator, save(created_at, &[1], &[])), refused(Refusal::LeaseLost));
+    cluster.operate(save(lease, &[u64::MAX, 0, 2], &[]));
+    cluster.operate(save(lease, &[3], &[2]));
+    assert_eq!(ids(&cluster, None), [0, 3, u64::MAX]);
+    assert_eq!(ids(&cluster, Some(0)), [3, u64::MAX]);
+    assert!(ids(&cluster, Some(u64::MAX)).is_empty());
+    assert_eq!(cluster.read("ada", ReadLateEvents { app: add("one").name, after: None }), Err(Refusal::AdminNeeded));
+    cluster.operate(change("one", AppChange::Remove));
+    cluster.operate(add("one"));
+    cluster.operate(save(lease, &[4], &[]));
+    assert!(ids(&cluster, None).is_empty());
+}

@@ -110,7 +110,7 @@ draws! {
         UseJoinLink, ChangeSignIn, ChangeFactor, SignOn,
         // The simulator has no gateway that sends pushes and mails. They change no conversation.
         TakeLease, SaveProgress, AddDevice, RemoveDevice, ProposePushKey, ChangeEmail, MailInvitation, RequestReset,
-        FinishLinkMail, WriteVault, ChangeApp, SaveAppProgress,
+        FinishLinkMail, WriteVault, ChangeApp, SaveAppProgress, SaveLateEvents,
         // The simulator has no images.
         AddThumbnail,
         PlaceFile,

@@ -12,6 +12,7 @@ pub use crate::access::ops::*;
 pub use crate::accounts::join_link::{SetJoinLink, UseJoinLink};
 pub use crate::accounts::ops::*;
 pub use crate::accounts::pictures::SetPicture;
+pub use crate::apps::late::SaveLateEvents;
 pub use crate::apps::ops::*;
 pub use crate::channels::bindings::BindName;
 pub use crate::channels::closing::SetClosed;
@@ -218,6 +219,7 @@ operations! {
     ChangeApp since 10,
     SaveAppProgress since 10,
     BindName since 11,
+    SaveLateEvents since 11,
 }
 
 impl Action {

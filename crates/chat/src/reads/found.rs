@@ -12,6 +12,7 @@ use crate::accounts::{Account, Token};
 use crate::alerts::audience::Audience;
 use crate::alerts::news::News;
 use crate::apps::StoredApp;
+use crate::apps::late::LateEvent;
 use crate::channels::attributes::ChannelAttributes;
 use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
@@ -139,6 +140,7 @@ pub enum Found {
     Apps(Vec<StoredApp>),
     JoinTimes(BTreeMap<ChannelName, Timestamp>),
     Binding(Option<ChannelName>),
+    LateEvents(Vec<LateEvent>),
 }
 
 impl Found {
@@ -320,6 +322,7 @@ plain_answers! {
     Apps(Vec<StoredApp>),
     JoinTimes(BTreeMap<ChannelName, Timestamp>),
     Binding(Option<ChannelName>),
+    LateEvents(Vec<LateEvent>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

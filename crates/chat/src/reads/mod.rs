@@ -13,6 +13,7 @@ pub use crate::accounts::reads::*;
 pub use crate::alerts::audience::{Audience, CIRCLES_MAX, Circle, ReadAudience};
 pub use crate::alerts::news::{Excerpt, Missed, News, ReadNews};
 pub use crate::apps::ReadApps;
+pub use crate::apps::late::ReadLateEvents;
 pub use crate::channels::bindings::{ReadBinding, TypedName};
 pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
@@ -234,6 +235,7 @@ reads! {
     Apps(ReadApps) since 10,
     JoinTimes(ReadJoinTimes) since 10,
     Binding(ReadBinding) since 11,
+    LateEvents(ReadLateEvents) since 11,
 }
 
 impl Query {
