@@ -6,8 +6,9 @@
 //!
 //! Not here: the sockets of apps, whose events wait (`apps/socket.rs`).
 
+mod envelopes;
+
 use crate::apps::socket::{AppSocket, is_of_app};
-use crate::methods::envelopes::Envelopes;
 use crate::methods::events;
 use crate::methods::parameters::Parameters;
 use crate::methods::refused::SlackError;
@@ -16,6 +17,7 @@ use crate::methods::table::{Answer, Kind};
 use crate::methods::view;
 use actix_http::ws::CloseCode;
 use actix_web::{HttpRequest, HttpResponse, web};
+use envelopes::Envelopes;
 use lockstep_api::error::ApiError;
 use lockstep_api::events::{StreamItem, Subscription, Wanted};
 use lockstep_api::http::caller::{admit, holder, sender};
@@ -28,9 +30,7 @@ use lockstep_api::parse::json_guard;
 use lockstep_api::service::Caller;
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::feed::FeedEvent;
-use lockstep_protocol::operation::{
-    Caller as QueryCaller, ChannelName, OperationError, Proof, Refusal, UserName, slack,
-};
+use lockstep_protocol::operation::{Caller as QueryCaller, ChannelName, OperationError, Proof, Refusal, UserName};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -97,7 +97,7 @@ fn start(
     let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
     let holder = caller.holder().unwrap_or_else(|| holder(api, request));
     api.spawn_for(holder.clone(), post_all(api.clone(), (caller, me.clone(), sender), queue, writer.clone()));
-    let envelopes = (kind == Kind::App).then(Envelopes::default);
+    let envelopes = (kind == Kind::App).then(|| Envelopes::new(me.clone()));
     let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, budget };
     api.spawn_for(holder, socket.serve(reader));
 }
@@ -168,6 +168,13 @@ async fn post(
     .await
 }
 
+async fn reread(api: &ClientApi, me: &UserName, bare: &FeedEvent) -> Result<Vec<Value>, SlackError> {
+    match events::with_message(api, me, bare).await? {
+        Some(change) => events::for_reader(api, me, &change).await,
+        None => Ok(Vec::new()),
+    }
+}
+
 impl Socket {
     async fn serve(mut self, reader: Reader) {
         let code = self.serve_until_closed(reader).await.unwrap_or_default();
@@ -198,19 +205,27 @@ impl Socket {
                     }
                 },
                 _ = ping.tick() => self.writer.ping().await?,
-                _ = look.tick() => {
-                    let overdue = self.overdue();
-                    let _copies = self.budget.claim(overdue.iter().map(String::len).sum());
-                    for again in overdue {
-                        self.writer.text(again).await?;
-                    }
-                }
+                _ = look.tick() => self.repeat(reader.heard_at).await?,
             }
         }
     }
 
-    fn overdue(&mut self) -> Vec<String> {
-        self.envelopes.as_mut().map_or_else(Vec::new, |envelopes| envelopes.overdue(Instant::now()))
+    /// Sends the repeats that are due. Each is read again, so it has the text and the rights of now.
+    async fn repeat(&mut self, heard_at: Instant) -> Result<(), Closed> {
+        let Some(envelopes) = &mut self.envelopes else { return Ok(()) };
+        for attempt in envelopes.due(heard_at, Instant::now(), now()) {
+            let text = match reread(&self.api, &self.me, &attempt.change).await {
+                Ok(all) => envelopes.repeat(&attempt, &all, Instant::now()),
+                Err(_) => {
+                    envelopes.postpone(&attempt, Instant::now() + POLL_INTERVAL);
+                    None
+                }
+            };
+            if let Some(text) = text {
+                self.writer.text(text).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Handles a ping, a message or an acknowledgement. Ignores the rest, such as typing notices.
@@ -218,7 +233,7 @@ impl Socket {
         let Ok(head) = serde_json::from_str::<Head>(&text) else { return Ok(()) };
         let (kind, bytes) = (head.r#type.as_deref(), text.len());
         if let (Some(id), Some(envelopes)) = (&head.envelope_id, &mut self.envelopes) {
-            envelopes.acknowledge(id);
+            envelopes.acknowledge(id, Instant::now());
         } else if kind == Some("message") {
             self.posts.send((text, self.budget.claim(bytes)), bytes).await?;
         } else if kind == Some("ping")
@@ -264,12 +279,12 @@ impl Socket {
                     }
                     tokio::time::sleep(POLL_INTERVAL).await;
                 };
-                let text_of = |event: Value| match &mut self.envelopes {
-                    Some(envelopes) => envelopes.wrap(&event, &slack::user_id(self.me.as_str()), Instant::now()),
-                    None => event.to_string(),
+                let texts = match &mut self.envelopes {
+                    Some(envelopes) => envelopes.wrap(frame.feed_event(), &all, Instant::now()),
+                    None => all.iter().map(Value::to_string).collect(),
                 };
                 // No parsed event waits for a client that does not read.
-                let texts = Vec::from_iter(all.into_iter().map(text_of));
+                drop(all);
                 for text in texts {
                     self.writer.text(text).await?;
                 }

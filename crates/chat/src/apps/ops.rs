@@ -121,7 +121,8 @@ impl ChangeApp {
                 self.add_token(context, &settings, &secrets);
                 let progress = AppProgress { position, through: context.at, ..AppProgress::default() };
                 context.store.put(progress_key(&self.name), encode(&progress));
-                let (name, signing_secret) = (self.name.clone(), secrets.signing_secret);
+                let name = self.name.clone();
+                let signing_secret = secrets.signing_secret;
                 AppRecord { name, created_at: context.at, settings, signing_secret, allowed_urls: Vec::new() }
             }
             AppChange::Set(settings) => {
@@ -186,7 +187,8 @@ impl Operation for ChangeApp {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
-        let (record, user) = (self.carry_out(context)?, self.name.clone());
+        let record = self.carry_out(context)?;
+        let user = self.name.clone();
         context.store.set(key(&user), record.map(|record| encode(&record)));
         apps::report(context)?;
         let change = match *self.change {

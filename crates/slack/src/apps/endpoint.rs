@@ -1,6 +1,7 @@
 //! Sends requests to one address of an app, with Slack's signature.
 
 use super::app::{ACK_TIMEOUT, ANSWER_BYTES_MAX, App};
+use super::delivery::retries::Reason;
 use actix_web::http::Method;
 use data_encoding::HEXLOWER;
 use lockstep_api::call::bodies::JSON;
@@ -21,20 +22,22 @@ pub(super) struct Endpoint<'a> {
     client: Client,
 }
 
-/// How a request has failed.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) struct Symptom {
-    /// None if no answer came.
-    pub(super) status: Option<u16>,
-    pub(super) is_slow: bool,
-}
-
 pub(super) struct Failure {
-    pub(super) symptom: Symptom,
+    pub(super) reason: Reason,
     /// For admins.
     pub(super) cause: String,
     /// Zero without such a header.
     pub(super) retry_after: Duration,
+}
+
+/// `status` is None if no answer came.
+pub(super) fn reason(status: Option<u16>, took: Duration) -> Reason {
+    match status {
+        Some(429 | 503) => Reason::Busy,
+        Some(502) | None if took <= ACK_TIMEOUT => Reason::NotReached,
+        Some(_) => Reason::Error,
+        None => Reason::Timeout,
+    }
 }
 
 /// The gateway's rules, with an exception if an operator has allowed exactly this address.
@@ -81,13 +84,13 @@ impl<'a> Endpoint<'a> {
     ) -> Result<T, Failure> {
         let (sent_at, answer) = (Instant::now(), self.post(JSON, body, more).await);
         let status = answer.as_ref().ok().map(|answer| answer.status);
-        let symptom = Symptom { status, is_slow: sent_at.elapsed() > ACK_TIMEOUT };
+        let reason = reason(status, sent_at.elapsed());
         let retry_after = answer.as_ref().map_or(Duration::ZERO, |answer| answer.retry_after);
-        answer.and_then(read).map_err(|cause| Failure { symptom, cause, retry_after })
+        answer.and_then(read).map_err(|cause| Failure { reason, cause, retry_after })
     }
 
     /// `retry` has the number and the reason of a repeat. Returns false if the app has declined the event for good.
-    pub(super) async fn send_event(&self, payload: &str, retry: Option<(usize, &str)>) -> Result<bool, Failure> {
+    pub(super) async fn send_event(&self, payload: &str, retry: Option<(u32, &str)>) -> Result<bool, Failure> {
         let retry = retry.map(|(number, reason)| (number.to_string(), reason));
         let headers =
             retry.iter().flat_map(|(number, why)| [("x-slack-retry-num", &**number), ("x-slack-retry-reason", why)]);

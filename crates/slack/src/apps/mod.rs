@@ -5,14 +5,14 @@
 
 pub mod admin;
 pub mod app;
-mod delivery;
+pub(crate) mod delivery;
 mod endpoint;
 mod interactions;
 pub mod manifest;
 mod outbox;
 pub mod settings;
 pub(crate) mod socket;
-mod unacknowledged;
+pub(crate) mod unacknowledged;
 
 pub use delivery::deliver_events;
 

@@ -17,7 +17,6 @@ pub(super) enum Kind {
     Interaction(String),
     /// With the id of the event. The text is only the payload.
     Event(u64),
-    Repeat,
 }
 
 #[derive(Default)]

@@ -1,6 +1,7 @@
 //! One socket of an app. It passes on the events and interactions that any gateway hands to it.
 //!
-//! Not here: the pace of the frames (`outbox.rs`), and the rules for events without an answer (`unacknowledged.rs`).
+//! Not here: the pace of the frames (`outbox.rs`), when a try has failed (`unacknowledged.rs`), and when the event comes
+//! again (`delivery/socket.rs`).
 
 use super::app::{ACK_TIMEOUT, ANSWER_BYTES_MAX, App};
 use super::outbox::{Kind, Outbox};
@@ -48,7 +49,7 @@ pub(crate) struct AppSocket {
     hello: Option<String>,
     outbox: Outbox,
     unacknowledged: Unacknowledged,
-    /// The events from their request to the report of their end. A new worker hands them over again.
+    /// The events from their request to the report of their try's end. A new worker hands them over again.
     events: HashSet<u64>,
     /// Not reported yet.
     acknowledged: Vec<u64>,
@@ -74,9 +75,17 @@ impl AppSocket {
     pub(crate) fn new(api: &ClientApi, me: &UserName, writer: Writer, claim: Claim) -> Self {
         let (line, count) = (api.signals.add_socket(me.clone()), api.signals.sockets_of(me).len());
         let hello = json!({ "type": "hello", "num_connections": count, "connection_info": { "app_id": app_id(me) } });
-        let (outbox, events, acknowledged, interactions) = Default::default();
-        let (hello, unacknowledged) = ((count <= SOCKETS_MAX).then(|| hello.to_string()), Unacknowledged::new());
-        Self { line, writer, hello, outbox, unacknowledged, events, acknowledged, interactions, claim }
+        Self {
+            line,
+            writer,
+            hello: (count <= SOCKETS_MAX).then(|| hello.to_string()),
+            outbox: Outbox::default(),
+            unacknowledged: Unacknowledged::new(),
+            events: HashSet::new(),
+            acknowledged: Vec::new(),
+            interactions: HashMap::new(),
+            claim,
+        }
     }
 
     /// `session` only tells when the token is revoked, or when the gateway stops.
@@ -141,7 +150,7 @@ impl AppSocket {
         self.outbox.expire(|id| self.interactions.contains_key(id));
         while let Some((kind, mut text)) = self.outbox.pop(last_pong) {
             if let Kind::Event(id) = kind {
-                text = self.unacknowledged.add(id, &text, Instant::now());
+                text = self.unacknowledged.send(id, &text, Instant::now());
             }
             self.writer.text(text).await?;
         }
@@ -162,37 +171,32 @@ impl AppSocket {
         }
     }
 
-    /// The clock for repeats and for giving up is `heard_at`. So a frozen app uses up no tries. A closed socket has none.
+    /// The clock for failures is `heard_at`. So a frozen app uses up no tries. A closed socket has none.
     fn report(&mut self, call: u64, heard_at: Option<Instant>) {
-        let (acknowledged, now) = (take(&mut self.acknowledged), Instant::now());
-        let given_up = Vec::from_iter(std::iter::from_fn(|| self.unacknowledged.give_up(heard_at?)));
-        for id in acknowledged.iter().chain(&given_up) {
+        let now = Instant::now();
+        let acknowledged = take(&mut self.acknowledged);
+        let failed = heard_at.map(|at| self.unacknowledged.failed(at)).unwrap_or_default();
+        for id in acknowledged.iter().chain(&failed) {
             self.events.remove(id);
         }
-        let due = heard_at.filter(|_| !self.outbox.is_full()).map(|at| self.unacknowledged.due(at)).unwrap_or_default();
-        let is_full = self.outbox.is_full() || self.unacknowledged.is_full(now);
-        let (is_open, is_stalled) = (heard_at.is_some(), self.unacknowledged.is_stalled(now));
-        self.line.reply(call, SocketReply::Events { acknowledged, given_up, due, is_open, is_full, is_stalled });
-    }
-
-    fn repeat(&mut self, Repeat { id, number }: Repeat, payload: Option<String>) {
-        match payload.map(|payload| self.unacknowledged.repeat(number, &payload)) {
-            Some(Some(text)) => self.outbox.push(Kind::Repeat, text),
-            Some(None) => {}
-            None => {
-                self.unacknowledged.remove(number);
-                self.events.remove(&id);
-            }
-        }
+        // A worker of release 3 repeats the events in `due`, and would lose those in `given_up`.
+        let reply = SocketReply::Events {
+            acknowledged,
+            given_up: Vec::new(),
+            due: failed.into_iter().map(|id| Repeat { id, number: 0 }).collect(),
+            is_open: heard_at.is_some(),
+            is_full: self.outbox.is_full() || self.unacknowledged.is_full(now),
+            is_stalled: self.unacknowledged.is_stalled(now),
+        };
+        self.line.reply(call, reply);
     }
 
     fn pass_on(&mut self, call: u64, request: SocketRequest, heard_at: Instant) {
         match request {
             SocketRequest::Events { new, repeats } => {
-                for (repeat, payload) in repeats {
-                    self.repeat(repeat, payload);
-                }
-                for (id, payload) in new {
+                // Only a worker of release 3 sends its repeats apart.
+                let repeats = repeats.into_iter().filter_map(|(repeat, payload)| Some((repeat.id, payload?)));
+                for (id, payload) in repeats.chain(new) {
                     if self.events.insert(id) {
                         self.outbox.push(Kind::Event(id), payload);
                     }

@@ -24,11 +24,23 @@ async fn read_now<R: TypedRead>(api: &ClientApi, me: &UserName, read: R) -> Resu
 }
 
 /// The message in its state of now. None if it has expired, or if `me` has lost access.
-pub async fn message_now(api: &ClientApi, me: &UserName, id: Timestamp) -> Result<Option<Subject>, SlackError> {
+async fn message_now(api: &ClientApi, me: &UserName, id: Timestamp) -> Result<Option<Subject>, SlackError> {
     match api.service.read(By::trusted(me, ReadMessage { id })).await.map_err(SlackError::from) {
         Err(refused) if refused.code == "message_not_found" => Ok(None),
         found => found.map(|NotedMessage { message, notes }| Some(Subject::Message(message, notes))),
     }
+}
+
+/// The form in which a change waits for a repeat. It takes little memory, and keeps no text that may be deleted.
+pub fn without_message(change: &FeedEvent) -> FeedEvent {
+    let subject = if change.event.message().is_some() { Subject::Account } else { change.subject.clone() };
+    FeedEvent { id: change.id, event: change.event.clone(), subject, concerned: Vec::new() }
+}
+
+/// Undoes `without_message`, with the message in its state of now. None if `me` can no longer read it.
+pub async fn with_message(api: &ClientApi, me: &UserName, bare: &FeedEvent) -> Result<Option<FeedEvent>, SlackError> {
+    let Some(id) = bare.event.message() else { return Ok(Some(bare.clone())) };
+    Ok(message_now(api, me, id).await?.map(|subject| FeedEvent { subject, ..bare.clone() }))
 }
 
 /// The Slack events for one change that `me` may see. Fails if the cluster does not answer.

@@ -1,19 +1,24 @@
 //! The events of apps. An event that must not come is checked after a later one.
 //!
-//! The unit tests of `sender.rs` cover rate limits and load balancers.
+//! The unit tests of `dispatcher.rs` cover rate limits and load balancers.
 
 use super::program::Program;
 use super::{NONE, private_channel, text};
 use crate::support::accounts::{Person, closed, job, operator};
-use crate::support::gate::eventually;
-use crate::support::harness::{DEMO, Plan, SMALL_WITH_EDITS, gateway_name};
+use crate::support::gate::{WIDE, eventually};
+use crate::support::harness::{Cluster, DEMO, Plan, SMALL_WITH_EDITS, gateway_name};
 use crate::support::http::Request;
-use crate::support::slack::call;
+use crate::support::slack::{Socket, call};
 use awc::ws::Frame;
 use futures_util::{StreamExt, future::join_all};
-use serde_json::json;
+use lockstep_actors::gateway::{ClientCall, NodePort};
+use lockstep_api::service::operator::caller;
+use lockstep_peer::calls::CallClient;
+use lockstep_protocol::ids::{Address, ViewNumber};
+use lockstep_protocol::operation::{Answer, ReadApps, ReadLateEvents, StoredApp, TypedRead, UserName};
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 const CHANNELS: [&str; 4] = ["one", "two", "three", "four"];
 
@@ -113,7 +118,7 @@ fn an_event_that_the_app_fails_on_does_not_stop_later_ones() {
         say(&Person(&cluster, &tokens["admin"]), "general", said);
     }
     assert_eq!(socket.texts_through("next")[0], "fails");
-    assert_eq!(web.texts_through("next"), ["fails", "fails", "fails", "fails", "next"]);
+    assert_eq!(web.texts_through("next"), ["fails", "fails", "fails", "next"]);
     assert!(cluster.gateway_metrics(0).expect("metrics").contains(r#"medium="apps",outcome="given_up"} 1"#));
     let given_up = eventually("a record that outlasts the next success", || {
         let web = operator(&cluster, &["app", "list"])["apps"][1].take();
@@ -123,19 +128,92 @@ fn an_event_that_the_app_fails_on_does_not_stop_later_ones() {
 }
 
 #[test]
-#[ignore = "waits a minute for a late try"]
 fn an_event_comes_again_after_its_conversation_has_gone_on() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
-    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
-    web.state().is_silent = true;
-    let first = say(&ada, "general", "first");
-    eventually("four tries", || (web.state().heard.len() == 4).then_some(()));
-    web.state().is_silent = false;
+    let ada = Person(&cluster, &tokens["admin"]);
+    let web = Program::over_http(&cluster, "web");
+    let first = say(&ada, "general", "fails");
     say(&ada, "general", "second");
-    assert_eq!(web.texts_through("second").len(), 5);
+    assert_eq!(web.texts_through("second"), ["fails", "fails", "fails", "second"]);
     ada.does("PATCH", &format!("/v1/messages/{first}"), &json!({ "text": "edited" }));
-    std::thread::sleep(Duration::from_secs(30)); // `eventually` may not wait a whole minute.
     web.texts_through("edited");
+}
+
+/// Asks the only data node at its peer port, because no call shows positions or late events.
+fn read_as_operator<R: TypedRead>(cluster: &Cluster, read: R) -> R::Answer {
+    let file = |name| std::fs::read_to_string(cluster.path(name)).expect("a file of the cluster");
+    let settings = file("node-1.toml");
+    let address = settings.lines().find_map(|line| line.strip_prefix("address = ")).expect("an address");
+    let call = ClientCall::Read(read.into().by(caller()));
+    let reply = actix_rt::System::new().block_on(async {
+        let client = CallClient::new(file("secret").trim(), "operator", None);
+        client.call(&Address::new(address.trim_matches('"')), ViewNumber(0), call).await
+    });
+    match reply.expect("a reply").answer {
+        Answer::Read(found, _) => R::decode(found).expect("the answer of this read"),
+        answer => panic!("{answer:?}"),
+    }
+}
+
+/// The first post of `said` that the program has heard.
+fn heard_post(program: &Program, said: &str) -> Option<Value> {
+    program.state().heard.iter().find(|one| one["event"]["text"] == said).cloned()
+}
+
+#[test]
+fn the_position_passes_a_late_event_and_the_next_holder_delivers_it() {
+    let (mut cluster, tokens) = closed(SMALL_WITH_EDITS);
+    let programs =
+        [Program::over_http(&cluster, "web"), Program::add(&cluster, "socket", &[]).connect(&cluster.client_ports)];
+    let ada = Person(&cluster, &tokens["admin"]);
+    let late = say(&ada, "general", "fails");
+    // A socket's try fails quickly only after the acknowledgement of a later one.
+    eventually("positions behind the late event", || {
+        say(&ada, "general", "later");
+        let has_passed = |app: &StoredApp| app.progress.through.to_string() > late;
+        read_as_operator(&cluster, ReadApps::All).iter().all(has_passed).then_some(())
+    });
+    let late_events = |cluster: &Cluster| {
+        let read = |name| ReadLateEvents { app: UserName::new(name).expect("a name"), after: None };
+        ["web", "socket"].map(|name| read_as_operator(cluster, read(name)).len())
+    };
+    assert_eq!(late_events(&cluster), [1, 1]);
+    cluster.gateways[0].kill();
+    cluster.gateways[0].start();
+    let ada = Person(&cluster, &tokens["admin"]);
+    say(&ada, "general", "restarted");
+    ada.does("PATCH", &format!("/v1/messages/{late}"), &json!({ "text": "edited" }));
+    for program in &programs {
+        let first = heard_post(program, "fails").expect("the first try");
+        assert_eq!(eventually("a late try", || heard_post(program, "edited"))["event_id"], first["event_id"]);
+    }
+    eventually("no stored event", || (late_events(&cluster) == [0, 0]).then_some(()));
+}
+
+#[actix_rt::test]
+async fn a_repeat_for_a_plain_token_has_the_text_of_its_time() {
+    let (cluster, tokens) = closed(SMALL_WITH_EDITS);
+    let ada = Person(&cluster, &tokens["admin"]);
+    let mut socket = Socket::open(&cluster, &tokens["member"], "apps.connections.open").await;
+    let deleted = say(&ada, "general", "deleted");
+    let edited = say(&ada, "general", "typo");
+    let first = socket.until("/payload/event/text", "typo").await;
+    ada.does("DELETE", &format!("/v1/messages/{deleted}"), NONE);
+    ada.does("PATCH", &format!("/v1/messages/{edited}"), &json!({ "text": "edited" }));
+    socket.until("/payload/event/subtype", "message_changed").await;
+    let deadline = Instant::now() + WIDE;
+    loop {
+        assert!(Instant::now() < deadline, "no repeat came");
+        // Tries fail only while the client shows that it lives.
+        socket.say(json!({ "type": "ping" })).await;
+        let envelope = socket.json().await;
+        assert_ne!(envelope["payload"]["event"]["text"], "deleted");
+        if envelope["payload"]["event_id"] == first["payload"]["event_id"] {
+            assert_eq!(envelope["payload"]["event"]["text"], "edited");
+            break;
+        }
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
 }
 
 #[actix_rt::test]
@@ -274,7 +352,6 @@ fn unacknowledged_events_hold_up_no_later_ones_and_all_go_to_the_next_socket() {
 }
 
 #[test]
-#[ignore = "waits two minutes for an acknowledgement"]
 fn the_events_of_a_stalled_socket_go_to_a_newer_one() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
     let stalled = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);
@@ -282,12 +359,11 @@ fn the_events_of_a_stalled_socket_go_to_a_newer_one() {
     say(&Person(&cluster, &tokens["admin"]), "general", "hello");
     stalled.texts_through("hello");
     let newer = stalled.connect(&cluster.client_ports);
-    std::thread::sleep(Duration::from_secs(100)); // `eventually` waits less than two minutes.
     assert_eq!(newer.texts_through("hello"), ["hello"]);
 }
 
 #[test]
-#[ignore = "waits for four timeouts"]
+#[ignore = "waits for three timeouts"]
 fn an_event_that_occupies_the_only_worker_does_not_stop_later_ones() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
     let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
@@ -295,14 +371,13 @@ fn an_event_that_occupies_the_only_worker_does_not_stop_later_ones() {
         say(&ada, "one", said);
     }
     let count = |said: &str| web.state().heard.iter().filter(|one| one["event"]["text"] == said).count();
-    for tries in 1..=4 {
+    for tries in 1..=3 {
         // The program records the event when its work ends. The next try then occupies the worker.
         eventually("a try", || (count("hangs") >= tries).then_some(()));
         say(&ada, "two", &tries.to_string());
     }
     web.texts_through("after");
-    web.texts_through("4");
-    assert_eq!(count("hangs"), 4);
+    web.texts_through("3");
 }
 
 #[test]

@@ -1,12 +1,13 @@
 //! Decides which changes an app hears, and turns them into its events. The rights and texts are those of now.
 
+use super::queue::{Attempt, Event};
 use crate::apps::app::{App, read_as};
 use crate::methods::refused::SlackError;
 use crate::methods::{envelopes, events};
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::feed::{Change, FeedEvent, Subject};
+use lockstep_protocol::feed::{Change, FeedEvent};
 use lockstep_protocol::ids::{Index, Timestamp};
-use lockstep_protocol::operation::{ChannelName, ReadApps, ReadJobs, ReadJoinTimes, slack};
+use lockstep_protocol::operation::{ChannelName, ReadApps, ReadJobs, ReadJoinTimes};
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -17,13 +18,6 @@ const APP_POLL: Duration = Duration::from_millis(500);
 
 /// When the bot joined each of its private conversations.
 type JoinTimes = BTreeMap<ChannelName, Timestamp>;
-
-pub(super) struct Event {
-    pub(super) id: u64,
-    pub(super) payload: String,
-    /// Without its message, so that a waiting event takes little memory.
-    pub(super) change: Rc<FeedEvent>,
-}
 
 pub(super) struct Listener<'a> {
     api: &'a ClientApi,
@@ -64,10 +58,20 @@ impl<'a> Listener<'a> {
     }
 
     pub(super) async fn join_times(&self, changes: &[FeedEvent]) -> Result<JoinTimes, SlackError> {
+        if let Some(last) = changes.last().filter(|_| changes.iter().any(|one| one.event.change.channel().is_private()))
+        {
+            self.await_primary(last.id.index).await?;
+        }
+        self.read_join_times(changes).await
+    }
+
+    async fn read_join_times(&self, changes: &[FeedEvent]) -> Result<JoinTimes, SlackError> {
         let all = changes.iter().map(|change| change.event.change.channel());
-        let (user, channels) = (self.app.name(), BTreeSet::from_iter(all.filter(|one| one.is_private()).cloned()));
-        let Some(last) = changes.last().filter(|_| !channels.is_empty()) else { return Ok(JoinTimes::new()) };
-        self.await_primary(last.id.index).await?;
+        let channels = BTreeSet::from_iter(all.filter(|one| one.is_private()).cloned());
+        if channels.is_empty() {
+            return Ok(JoinTimes::new());
+        }
+        let user = self.app.name();
         Ok(read_as(self.api, user, ReadJoinTimes { user: user.clone(), channels }).await?)
     }
 
@@ -85,32 +89,34 @@ impl<'a> Listener<'a> {
             return Ok(Vec::new());
         }
         let all = events::for_reader(self.api, self.app.name(), change).await?;
-        let subject = if change.event.message().is_some() { Subject::Account } else { change.subject.clone() };
-        let bare = Rc::new(FeedEvent { id: change.id, event: change.event.clone(), subject, concerned: Vec::new() });
-        let wanted = all.iter().enumerate().filter(|(_, event)| self.app.settings.wants(event));
-        let rendered = wanted.map(|(place, event)| {
-            // An edit can take one of these events away, so the place alone would not be stable.
-            let number = all[..place].iter().filter(|earlier| earlier["type"] == event["type"]).count();
-            let hash = blake3::hash(format!("{} {} {} {number}", change.id, change.event.at, event["type"]).as_bytes());
-            let id = u64::from_be_bytes(std::array::from_fn(|byte| hash.as_bytes()[byte]));
-            let mut payload =
-                envelopes::callback(event, &format!("{id:016X}"), &slack::user_id(self.app.name().as_str()));
+        let bare = Rc::new(events::without_message(change));
+        let wanted = envelopes::with_ids(change, &all).filter(|(_, event)| self.app.settings.wants(event));
+        let rendered = wanted.map(|(id, event)| {
+            let mut payload = envelopes::callback(event, id, self.app.name());
             self.app.address(&mut payload);
             Event { id, payload: payload.to_string(), change: bare.clone() }
         });
         Ok(rendered.collect())
     }
 
-    /// A new payload for an event that has waited. None if the app must no longer get it.
-    pub(super) async fn reread(&self, id: u64, bare: &FeedEvent) -> Result<Option<String>, SlackError> {
-        let mut change = bare.clone();
-        if let Some(message) = change.event.message() {
-            self.await_primary(change.id.index).await?;
-            let Some(subject) = events::message_now(self.api, self.app.name(), message).await? else { return Ok(None) };
-            change.subject = subject;
+    /// The payload for a try. None if the app must no longer get the event. The error is the cause, for admins.
+    pub(super) async fn payload(&self, attempt: &mut Attempt) -> Result<Option<String>, String> {
+        match attempt.payload.take() {
+            Some(payload) => Ok(Some(payload)),
+            None => self.reread(attempt).await.map_err(cannot_read),
         }
-        let all = self.events(&change, &self.join_times(std::slice::from_ref(&change)).await?).await?;
+    }
+
+    async fn reread(&self, attempt: &Attempt) -> Result<Option<String>, SlackError> {
+        // After a restore from a backup, the log may not reach the entry of a stored event for a long time.
+        if !attempt.is_stored {
+            self.await_primary(attempt.change.id.index).await?;
+        }
+        let Some(change) = events::with_message(self.api, self.app.name(), &attempt.change).await? else {
+            return Ok(None);
+        };
+        let all = self.events(&change, &self.read_join_times(std::slice::from_ref(&change)).await?).await?;
         self.confirm_app().await?;
-        Ok(all.into_iter().find(|event| event.id == id).map(|event| event.payload))
+        Ok(all.into_iter().find(|event| event.id == attempt.id).map(|event| event.payload))
     }
 }

@@ -1,11 +1,18 @@
 //! The job that delivers events. The holder of its lease runs one `worker` for each app, and stores their progress.
+//!
+//! Reading order: `retries` and `queue` (when an event comes), `backlog`, `window` and `listener` (where it comes from),
+//! `late` (where it waits), `breaker`, `dispatcher` and `http` (to an address), `socket` (to a socket).
 
 mod backlog;
+mod breaker;
+mod dispatcher;
 mod http;
+mod late;
 mod listener;
-mod sender;
+pub(crate) mod queue;
+pub(crate) mod retries;
 mod socket;
-mod tries;
+mod window;
 mod worker;
 
 use actix_web::web;
@@ -64,13 +71,9 @@ impl Job<'_> {
                 old => {
                     has_changed = true;
                     let progress = old.map_or_else(|| Rc::new(stored.progress.clone().into()), |old| old.progress);
-                    let worker = AppWorker {
-                        api: self.api.clone(),
-                        app: stored.record.clone().into(),
-                        progress: progress.clone(),
-                    };
+                    let worker = AppWorker::new(self.api.clone(), stored.record.clone().into(), progress.clone());
                     let mut task = JoinSet::new();
-                    task.spawn_local(worker.run(stored.is_active));
+                    task.spawn_local(worker.run(stored.is_active, self.lease.number));
                     Running { stored, progress, _task: task }
                 }
             };

@@ -1,112 +1,144 @@
-//! Hands events over to a socket of the app. All unfinished events are at one socket, so they arrive in order.
+//! Hands events over to a socket of the app. All tries under way are at one socket, so they arrive in order.
 //!
-//! The socket keeps no texts. It names the events that must come again, and they are read again.
+//! The socket keeps no texts and no schedule. It only reports acknowledgements and failed tries.
 
 use super::backlog::Backlog;
-use super::listener::{Event, Listener, cannot_read};
+use super::dispatcher::End;
+use super::listener::Listener;
+use super::retries::{Reason, Stage};
 use super::worker::{AppWorker, FEED_WAIT, POLL};
 use crate::apps::app::{ACK_TIMEOUT, NO_SOCKET};
-use lockstep_api::signals::{Repeat, SocketReply, SocketRequest};
-use lockstep_protocol::feed::FeedEvent;
-use std::collections::{HashMap, VecDeque};
-use std::convert::Infallible;
-use std::rc::Rc;
+use lockstep_api::parse::instants::now;
+use lockstep_api::signals::{Serial, SocketReply, SocketRequest};
 use std::sync::atomic::Ordering::Relaxed;
+use std::time::Instant;
 use tokio::time::sleep;
 
-/// A request takes no further repeat once it has this many bytes of them.
-const REPEATS_BYTES: usize = 128 << 10;
+/// The events and bytes of each stage after which a request takes no further one. Repeats must not delay new events.
+const REQUEST_LIMITS: [(Stage, usize, usize); 3] =
+    [(Stage::First, 200, 512 << 10), (Stage::Quick, 20, 64 << 10), (Stage::Late, 10, 64 << 10)];
 const UNACKNOWLEDGED: &str = "it has no listener for the event, or has not acknowledged it in time";
 
 pub(super) struct SocketDelivery<'a> {
     worker: &'a AppWorker,
     listener: Listener<'a>,
-    /// The unfinished events, by id.
-    sent: HashMap<u64, Rc<FeedEvent>>,
-    due: VecDeque<Repeat>,
+    socket: Option<Serial>,
+    /// Whether the last exchange with the socket moved an event.
+    is_busy: bool,
+    /// Whether the socket takes no further event for now.
+    is_full: bool,
+    /// Whether a failure came after the last reading. The texts of that reading are then not used.
+    has_waited: bool,
 }
 
 impl<'a> SocketDelivery<'a> {
     pub(super) fn new(worker: &'a AppWorker) -> Self {
-        Self { worker, listener: Listener::new(&worker.api, &worker.app), sent: HashMap::new(), due: VecDeque::new() }
+        Self {
+            worker,
+            listener: Listener::new(&worker.api, &worker.app),
+            socket: None,
+            is_busy: false,
+            is_full: false,
+            has_waited: false,
+        }
     }
 
-    /// Ends only if the socket or the cluster is away.
-    pub(super) async fn run(mut self, mut backlog: Backlog<'_>) -> Result<Infallible, String> {
-        let AppWorker { api, app, progress } = self.worker;
-        let (mut socket, mut is_busy, mut must_wait) = (None, false, false);
+    /// It never ends.
+    pub(super) async fn run(mut self, mut backlog: Backlog<'_>) {
         loop {
-            let batch = if must_wait {
+            if let Err(cause) = self.round(&mut backlog).await {
+                self.worker.counts().failed.fetch_add(u64::from(self.socket.is_some()), Relaxed);
+                self.worker.record(cause, true);
+                self.leave_socket();
+                self.has_waited = true;
                 sleep(POLL).await;
-                backlog.advance();
-                Vec::new()
-            } else {
-                backlog.next(if is_busy { POLL } else { FEED_WAIT }).await?
-            };
-            if self.sent.is_empty() && !must_wait {
-                socket = app.socket(api);
-                if batch.is_empty() {
-                    is_busy = false;
-                    continue;
+            }
+        }
+    }
+
+    /// The tries under way begin again at the newest socket. If that is the same one, it leaves them out.
+    fn leave_socket(&mut self) {
+        if self.socket.take().is_some() {
+            self.worker.queue.borrow_mut().restart(Instant::now());
+        }
+        self.is_full = false;
+    }
+
+    async fn round(&mut self, backlog: &mut Backlog<'_>) -> Result<(), String> {
+        let AppWorker { api, app, queue, .. } = self.worker;
+        backlog.advance();
+        if self.is_full {
+            sleep(POLL).await;
+        } else if queue.borrow().next_due(Stage::First).is_none() {
+            self.worker.read(backlog, if self.is_busy { POLL } else { FEED_WAIT }).await?;
+            self.has_waited = false;
+        }
+        self.is_busy = false;
+        if queue.borrow().count() == 0 && !self.is_full {
+            return Ok(());
+        }
+        if queue.borrow().is_idle() || self.socket.is_none() {
+            self.socket = app.socket(api);
+        }
+        let socket = self.socket.ok_or(NO_SOCKET)?;
+        let new = if self.is_full { Vec::new() } else { self.due_events().await? };
+        self.is_busy = !new.is_empty();
+        let reply = api.signals.ask_socket(socket, SocketRequest::Events { new, repeats: Vec::new() }, ACK_TIMEOUT);
+        self.hear(reply.await)
+    }
+
+    /// Begins the tries of one request. Returns their ids and payloads.
+    async fn due_events(&self) -> Result<Vec<(u64, String)>, String> {
+        let mut events = Vec::new();
+        for (stage, count_max, bytes_max) in REQUEST_LIMITS {
+            let mut bytes = 0;
+            let take = || self.worker.queue.borrow_mut().take(stage, Instant::now());
+            for mut attempt in std::iter::from_fn(take).take(count_max) {
+                attempt.payload.take_if(|_| self.has_waited);
+                match self.listener.payload(&mut attempt).await? {
+                    Some(payload) => {
+                        bytes += payload.len();
+                        events.push((attempt.id, payload));
+                    }
+                    None => self.worker.end(attempt.id, End::Withdrawn),
+                }
+                if bytes >= bytes_max {
+                    break;
                 }
             }
-            is_busy = !batch.is_empty();
-            let request = self.request(batch).await?;
-            let reply = api.signals.ask_socket(socket.ok_or(NO_SOCKET)?, request, ACK_TIMEOUT).await;
-            let Some(SocketReply::Events { acknowledged, given_up, due, is_open, is_full, is_stalled }) = reply else {
-                return Err("its socket does not answer".to_owned());
-            };
-            self.due.extend(due);
-            (is_busy, must_wait) = (is_busy || !acknowledged.is_empty() || !self.due.is_empty(), is_open && is_full);
-            self.finish(acknowledged, given_up);
-            if !is_open && !self.sent.is_empty() {
-                return Err(NO_SOCKET.to_owned());
-            }
-            if is_stalled && app.socket(api).is_some_and(|newest| Some(newest) != socket) {
-                backlog.rewind();
-                (self.sent, must_wait) = Default::default();
-            }
-            if self.sent.is_empty() {
-                self.due.clear();
-            }
-            let progress = &mut *progress.borrow_mut();
-            (progress.is_waiting, progress.trouble) = (false, None);
         }
+        Ok(events)
     }
 
-    async fn request(&mut self, batch: Vec<Event>) -> Result<SocketRequest, String> {
-        let (mut repeats, mut bytes) = (Vec::new(), 0);
-        while bytes < REPEATS_BYTES
-            && let Some(repeat) = self.due.pop_front()
-        {
-            // The socket may also have events from an earlier worker.
-            let Some(change) = self.sent.get(&repeat.id) else { continue };
-            let payload = self.listener.reread(repeat.id, change).await.map_err(cannot_read)?;
-            if payload.is_none() {
-                self.sent.remove(&repeat.id);
-                self.worker.withdraw(repeat.id);
-            }
-            bytes += payload.as_ref().map_or(0, String::len);
-            repeats.push((repeat, payload));
-        }
-        self.sent.extend(batch.iter().map(|event| (event.id, event.change.clone())));
-        Ok(SocketRequest::Events { new: batch.into_iter().map(|event| (event.id, event.payload)).collect(), repeats })
-    }
-
-    /// Some may be from an earlier worker. The backlog then leaves them out.
-    fn finish(&mut self, acknowledged: Vec<u64>, given_up: Vec<u64>) {
+    fn hear(&mut self, reply: Option<SocketReply>) -> Result<(), String> {
+        let Some(SocketReply::Events { acknowledged, given_up, due, is_open, is_full, is_stalled }) = reply else {
+            return Err("its socket does not answer".to_owned());
+        };
+        let worker = self.worker;
+        self.is_busy |= !acknowledged.is_empty();
+        self.is_full = is_full;
         for id in acknowledged {
-            self.sent.remove(&id);
-            self.worker.finish(id);
+            worker.end(id, End::Delivered);
         }
-        for id in given_up {
-            // Another socket may have delivered an event that is unknown here.
-            if self.sent.remove(&id).is_some() {
-                self.worker.give_up(id, UNACKNOWLEDGED);
-                self.worker.counts().failed.fetch_add(1, Relaxed);
-            } else {
-                self.worker.withdraw(id);
-            }
+        // Only a socket of release 3 gives events up. They come again, too.
+        for id in due.iter().map(|repeat| repeat.id).chain(given_up) {
+            self.fail(id);
         }
+        if !is_open || (is_stalled && worker.app.socket(&worker.api).is_some_and(|new| Some(new) != self.socket)) {
+            self.leave_socket();
+        }
+        let progress = &mut *worker.progress.borrow_mut();
+        progress.is_waiting = false;
+        progress.trouble = None;
+        Ok(())
+    }
+
+    fn fail(&self, id: u64) {
+        self.worker.counts().failed.fetch_add(1, Relaxed);
+        let goes_on = self.worker.queue.borrow_mut().fail(id, Reason::Timeout, Instant::now(), now());
+        if !goes_on {
+            self.worker.end(id, End::GivenUp(UNACKNOWLEDGED.to_owned()));
+        }
+        self.worker.make_room();
     }
 }

@@ -1,4 +1,4 @@
-//! Each event has its number as its id.
+//! Each event has its first envelope's number as its id.
 
 use super::*;
 use serde_json::Value;
@@ -6,41 +6,45 @@ use serde_json::Value;
 const SECOND: Duration = Duration::from_secs(1);
 
 struct Socket {
-    events: Unacknowledged,
+    envelopes: Unacknowledged,
     now: Instant,
-    repeated: Vec<u64>,
-    given_up: Vec<u64>,
+    failed: Vec<u64>,
 }
 
 impl Socket {
     fn with(count: usize, bytes: usize) -> Self {
-        let mut socket =
-            Self { events: Unacknowledged::new(), now: Instant::now(), repeated: Vec::new(), given_up: Vec::new() };
+        let mut socket = Self { envelopes: Unacknowledged::new(), now: Instant::now(), failed: Vec::new() };
         socket.send(count, bytes);
         socket
     }
 
     fn send(&mut self, count: usize, bytes: usize) {
         for _ in 0..count {
-            let id = self.events.sent;
-            self.events.add(id, &" ".repeat(bytes), self.now);
+            self.envelopes.send(self.envelopes.sent, &" ".repeat(bytes), self.now);
         }
     }
 
+    fn repeat(&mut self, id: u64) -> Value {
+        serde_json::from_str(&self.envelopes.send(id, "{}", self.now)).expect("JSON")
+    }
+
+    fn first_envelope(&self, id: u64) -> String {
+        format!("{}{id}-{id}", self.envelopes.prefix)
+    }
+
     fn acknowledge(&mut self, id: u64) {
-        assert_eq!(self.events.acknowledge(&self.events.envelope_id(id), self.now), Some(id));
+        assert_eq!(self.envelopes.acknowledge(&self.first_envelope(id), self.now), Some(id));
     }
 
     fn wait(&mut self, time: Duration) {
         for _ in 0..time.as_secs() {
             self.now += SECOND;
-            self.repeated.extend(self.events.due(self.now).iter().map(|repeat| repeat.id));
-            self.given_up.extend(std::iter::from_fn(|| self.events.give_up(self.now)));
+            self.failed.extend(self.envelopes.failed(self.now));
         }
     }
 
     fn is_full(&self) -> bool {
-        self.events.is_full(self.now)
+        self.envelopes.is_full(self.now)
     }
 }
 
@@ -48,12 +52,13 @@ impl Socket {
 fn a_late_first_acknowledgement_costs_no_event_and_few_repeats() {
     let mut socket = Socket::with(500, 0);
     socket.wait(25 * SECOND);
-    assert_eq!(socket.repeated, [0, 1, 2, 3, 4]);
-    for id in 0..500 {
-        socket.acknowledge(id);
+    assert_eq!(socket.failed, [0, 1, 2, 3, 4]);
+    (0..5).for_each(|id| socket.acknowledge(id));
+    for id in 5..500 {
         socket.wait(WORK - SECOND);
+        socket.acknowledge(id);
     }
-    assert_eq!((socket.repeated.len(), socket.given_up.len(), socket.events.bytes()), (5, 0, 0));
+    assert_eq!((socket.failed.len(), socket.envelopes.bytes()), (5, 0));
 }
 
 #[test]
@@ -63,7 +68,7 @@ fn events_without_a_listener_delay_later_ones_only_once() {
         socket.acknowledge(0);
         socket.send(count, bytes);
         assert!(socket.is_full());
-        socket.wait(PROMPT);
+        socket.wait(ACK_TIMEOUT);
         for _ in 0..10 {
             assert!(!socket.is_full());
             socket.send(count, bytes);
@@ -77,89 +82,69 @@ fn a_prompt_app_gets_further_events_as_it_acknowledges() {
     for id in 0..3 {
         assert!(socket.is_full());
         socket.acknowledge(id);
-        socket.wait(PROMPT - SECOND);
+        socket.wait(ACK_TIMEOUT - SECOND);
     }
     assert!(!socket.is_full());
 }
 
 #[test]
-fn a_skipped_event_comes_five_more_times_and_may_still_be_in_work() {
+fn a_skipped_envelope_fails_once_and_may_still_be_in_work() {
     let mut socket = Socket::with(3, 0);
+    socket.acknowledge(2);
     socket.wait(TIMEOUT - SECOND);
-    socket.acknowledge(1);
-    socket.acknowledge(2);
-    socket.wait(SKIPPED_MAX - SECOND);
-    assert_eq!((&socket.repeated[..], &socket.given_up[..]), (&[0; 5][..], &[][..]));
+    assert!(socket.failed.is_empty());
     socket.wait(SECOND);
-    assert_eq!(socket.given_up, [0]);
-}
-
-#[test]
-fn repeats_during_a_fault_use_up_no_tries() {
-    let mut socket = Socket::with(2, 0);
-    socket.wait(20 * WORK);
-    socket.send(1, 0);
-    socket.acknowledge(2);
-    socket.repeated.clear();
-    socket.wait(TIMEOUT);
-    assert!(socket.repeated.contains(&0) && socket.repeated.contains(&1), "{:?}", socket.repeated);
+    assert_eq!(socket.failed, [0, 1]);
+    socket.wait(2 * WORK);
+    assert_eq!(socket.failed, [0, 1]);
+    assert_eq!([0; 4].map(|id| socket.repeat(id)["retry_attempt"].take()), [1, 2, 3, 3]);
+    socket.acknowledge(0);
+    socket.acknowledge(1);
+    assert_eq!(socket.envelopes.bytes(), 0);
 }
 
 #[test]
 fn an_acknowledged_repeat_brings_the_events_before_it() {
     let mut socket = Socket::with(3, 0);
     socket.wait(TIMEOUT);
-    let repeat: Value = serde_json::from_str(&socket.events.repeat(0, "{}").expect("a text")).expect("JSON");
+    let repeat = socket.repeat(0);
     socket.send(1, 0);
-    assert_eq!(socket.events.acknowledge(repeat["envelope_id"].as_str().expect("an id"), socket.now), Some(0));
+    assert_eq!(socket.envelopes.acknowledge(repeat["envelope_id"].as_str().expect("an id"), socket.now), Some(0));
     socket.wait(TIMEOUT);
-    assert_eq!(socket.repeated, [0, 1, 2]);
+    assert_eq!(socket.failed, [0, 1, 2]);
 }
 
 #[test]
-fn a_skipped_event_of_a_busy_app_ends_after_its_tries() {
-    let mut socket = Socket::with(1_002, 0);
-    (1..1_002).for_each(|id| socket.acknowledge(id));
-    socket.wait(TRIES_MAX * TIMEOUT);
-    assert_eq!((socket.repeated, socket.given_up), (vec![0, 0, 0], vec![0]));
-}
-
-#[test]
-fn a_round_of_repeats_is_small_and_has_the_newest_events() {
-    let mut socket = Socket::with(10, 40_000);
-    socket.acknowledge(9);
-    socket.wait(TIMEOUT);
-    assert_eq!(socket.repeated, [7, 8]);
-}
-
-#[test]
-fn a_queued_event_is_given_up_only_after_an_hour_of_silence() {
-    let mut socket = Socket::with(2, 0);
+fn two_minutes_of_silence_end_all_tries_and_stall_the_socket() {
+    let mut socket = Socket::with(100, 0);
+    socket.acknowledge(0);
     socket.wait(WORK - SECOND);
-    assert!(!socket.events.is_stalled(socket.now));
-    socket.wait(SILENCE_MAX - WORK);
-    assert!(socket.events.is_stalled(socket.now) && socket.given_up.is_empty());
-    socket.send(1, 0);
+    assert!(!socket.envelopes.is_stalled(socket.now) && socket.failed.is_empty());
     socket.wait(SECOND);
-    assert_eq!(socket.given_up, [0, 1]);
+    assert_eq!(socket.failed, Vec::from_iter(1..100));
+    socket.repeat(1);
+    assert!(socket.envelopes.is_stalled(socket.now));
 }
 
 #[test]
-fn the_number_of_events_is_bounded() {
+fn the_number_of_envelopes_is_bounded() {
     let mut socket = Socket::with(EVENTS_MAX + 1, 0);
-    socket.wait(WORK - SECOND);
-    assert!(socket.is_full() && socket.given_up.is_empty());
-    socket.wait(SECOND);
-    assert_eq!((socket.is_full(), socket.given_up), (false, vec![0, 1]));
+    socket.wait(ACK_TIMEOUT);
+    assert!(socket.is_full());
+    socket.wait(WORK);
+    assert_eq!((socket.is_full(), socket.envelopes.bytes()), (false, EVENTS_MAX * EVENT_BYTES));
+    socket.wait(2 * LATE_PAUSE_MAX);
+    assert_eq!(socket.envelopes.bytes(), 0);
 }
 
 #[test]
-fn a_wrong_or_repeated_acknowledgement_changes_nothing() {
-    let Socket { mut events, now, .. } = Socket::with(2, 0);
-    let (first, foreign) = (events.envelope_id(0), Unacknowledged::new().envelope_id(1));
-    assert_eq!(events.acknowledge(&first, now), Some(0));
-    for wrong in [first, foreign, events.envelope_id(2), format!("{}é", events.prefix), String::new()] {
-        assert_eq!(events.acknowledge(&wrong, now), None, "{wrong}");
+fn a_wrong_or_repeated_acknowledgement_finishes_nothing() {
+    let mut socket = Socket::with(2, 0);
+    socket.acknowledge(0);
+    let foreign = Socket::with(2, 0).first_envelope(1);
+    let broken = format!("{}é", socket.envelopes.prefix);
+    for wrong in [socket.first_envelope(0), foreign, socket.first_envelope(2), broken, String::new()] {
+        assert_eq!(socket.envelopes.acknowledge(&wrong, socket.now), None, "{wrong}");
     }
-    assert_eq!(events.first_queued().map(|(number, _)| *number), Some(1));
+    assert_eq!(socket.envelopes.first_queued().map(|(number, _)| *number), Some(1));
 }

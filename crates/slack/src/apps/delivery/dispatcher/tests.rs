@@ -1,7 +1,7 @@
-//! Times are simulated, so their bounds do not depend on the machine.
+//! No event is lost, whatever stands before the app. Times are simulated, so their bounds do not depend on the machine.
 
-use super::super::tries::OLD;
-use super::model::{App, CRASHES, Fate, GOOD, KILLS, Limit, SECOND, Work, Workers};
+use super::super::retries::{AGE_MAX, LATE_PAUSE_MAX};
+use super::mock_app::{App, CRASHES, Fate, GOOD, KILLS, Limit, SECOND, Work, Workers};
 use std::time::Duration;
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -27,28 +27,44 @@ fn healthy_apps() -> impl Iterator<Item = App> {
     limits().flat_map(|limit| WORKERS.map(|workers| App { workers, limit, ..App::default() }))
 }
 
-/// Returns when the last event ended.
+/// Also checks that each bad event ends after a day. Returns when the last good event arrived.
 fn loses_no_good_event(app: &App, conversations: &[Vec<Work>]) -> Duration {
     let fates = app.receive(conversations);
     for Fate { work, is_given_up, at, .. } in &fates {
         assert_eq!(*is_given_up, *work != GOOD, "{work:?} at {at:?} with {app:?}");
+        assert!(!is_given_up || is_after_a_day(*at), "{work:?} at {at:?} with {app:?}");
     }
-    fates.iter().map(|fate| fate.at).max().expect("an event")
+    fates.iter().filter(|fate| !fate.is_given_up).map(|fate| fate.at).max().expect("an event")
+}
+
+fn is_after_a_day(at: Duration) -> bool {
+    (AGE_MAX..AGE_MAX + LATE_PAUSE_MAX + 5 * MINUTE).contains(&at)
 }
 
 #[test]
-fn a_failing_event_gets_six_tries_and_holds_up_its_conversation_for_four() {
+fn a_failing_event_comes_for_a_day_and_holds_up_its_conversation_for_three_tries() {
     let fates = App::default().receive(&[vec![FAILS, GOOD], vec![GOOD]]);
-    assert_eq!(fates[0].requests, [0, 1, 2, 3, 3, 3]);
-    let ends = Vec::from_iter(fates.iter().map(|fate| (fate.is_given_up, fate.at.as_secs())));
-    assert_eq!(ends, [(true, 367), (false, 6), (false, 0)]);
+    assert_eq!(fates[0].requests, [vec![0, 1, 2], vec![3; 32]].concat());
+    assert!(fates[0].is_given_up && is_after_a_day(fates[0].at));
+    assert_eq!([1, 2].map(|n| (fates[n].is_given_up, fates[n].at.as_secs())), [(false, 6), (false, 0)]);
 }
 
 #[test]
-fn an_event_that_occupies_the_only_worker_gets_six_tries() {
+fn an_event_that_occupies_the_only_worker_has_the_same_schedule() {
     for workers in WORKERS {
-        assert_eq!(App { workers, ..App::default() }.receive(&[vec![HANGS]])[0].requests.len(), 6, "{workers:?}");
+        let fates = App { workers, ..App::default() }.receive(&[vec![HANGS, GOOD]]);
+        let tries = fates[0].requests.len();
+        assert!((35..50).contains(&tries), "{tries} tries with {workers:?}");
+        assert!(!fates[1].is_given_up && fates[1].at < 5 * MINUTE, "{:?} with {workers:?}", fates[1].at);
     }
+}
+
+#[test]
+fn an_app_with_one_slow_worker_gets_few_events_twice() {
+    let slow = Work(Some(200), 2 * SECOND);
+    let fates = App { workers: Workers::One, ..App::default() }.receive(&vec![vec![slow; 10]; 12]);
+    assert!(fates.iter().all(|fate| !fate.is_given_up && !fate.was_late));
+    assert!(fates.iter().filter(|fate| fate.requests.len() > 1).count() <= 8);
 }
 
 #[test]
@@ -67,21 +83,32 @@ fn events_that_fail_beside_another_request_stay_in_order() {
     let good = Work(Some(200), SECOND);
     for (app, first) in [(App::default(), KILLS), (busy, good)] {
         let fates = app.receive(&[vec![vec![first]], vec![vec![good; 4]; 7]].concat());
-        assert!(fates[1..].iter().all(|fate| !fate.is_given_up && !fate.tries.is_late()), "{app:?}");
+        assert!(fates[1..].iter().all(|fate| !fate.is_given_up && !fate.was_late), "{app:?}");
     }
 }
 
 #[test]
-fn an_outage_of_five_minutes_that_checks_miss_costs_no_event() {
-    let app = App { database_outage: Duration::ZERO..5 * MINUTE, ..App::default() };
-    loses_no_good_event(&app, &vec![vec![GOOD; 60]; 3]);
+fn an_outage_that_checks_miss_costs_no_event() {
+    for minutes in [5, 23 * 60] {
+        let app = App { database_outage: Duration::ZERO..minutes * MINUTE, ..App::default() };
+        loses_no_good_event(&app, &vec![vec![GOOD; 60]; 3]);
+    }
 }
 
 #[test]
-fn an_outage_after_the_third_try_uses_up_no_try() {
-    let (database_outage, outage) = (Duration::ZERO..3 * SECOND, 3 * SECOND..60 * MINUTE);
-    let fates = App { database_outage, outage, ..App::default() }.receive(&[vec![GOOD]]);
-    assert_eq!((fates[0].is_given_up, fates[0].tries.is_late()), (false, false));
+fn an_outage_uses_up_one_try_and_keeps_the_order() {
+    for hours in [1, 30] {
+        let app = App { outage: SECOND / 10..hours * 60 * MINUTE, ..App::default() };
+        let fates = app.receive(&vec![vec![GOOD; 5]; 12]);
+        assert!(fates.iter().all(|fate| !fate.is_given_up && !fate.was_late && fate.requests.len() <= 2));
+    }
+}
+
+#[test]
+fn an_outage_during_the_repeats_costs_no_event() {
+    let app = App { database_outage: Duration::ZERO..3 * SECOND, outage: 3 * SECOND..60 * MINUTE, ..App::default() };
+    let fates = app.receive(&[vec![GOOD]]);
+    assert!(!fates[0].is_given_up && fates[0].at < 61 * MINUTE, "{:?}", fates[0].at);
 }
 
 #[test]
@@ -92,7 +119,8 @@ fn all_events_obey_retry_after() {
     assert!(requests <= 3 * 20 + 8, "{requests}");
     let app = App { retry_after: 30 * SECOND, ..App::default() };
     let fates = app.receive(&[vec![prompt(429)], vec![GOOD; 2_000]]);
-    assert!(fates[1..].windows(2).all(|pair| pair[1].at - pair[0].at < SECOND), "one event must not pause the others");
+    assert!(fates[2].at >= 30 * SECOND, "the pause is for all events");
+    assert!(fates[2_000].at < 10 * MINUTE, "one refused event must leave the others time: {:?}", fates[2_000].at);
 }
 
 #[test]
@@ -160,7 +188,7 @@ fn a_failing_event_ends_although_a_copy_is_down() {
 fn an_event_that_is_always_refused_or_crashes_the_app_ends_after_a_day() {
     for bad in [prompt(429), CRASHES] {
         let fates = App::default().receive(&[vec![bad], vec![GOOD; 100], vec![GOOD; 100]]);
-        assert!(fates[0].is_given_up && (OLD..OLD + 5 * MINUTE).contains(&fates[0].at), "{:?}", fates[0].at);
+        assert!(fates[0].is_given_up && is_after_a_day(fates[0].at), "{:?}", fates[0].at);
         assert!(fates[0].requests.len() < 3_000, "{}", fates[0].requests.len());
         assert!(fates[1..].iter().all(|fate| !fate.is_given_up && fate.at < 10 * MINUTE), "{bad:?}");
     }

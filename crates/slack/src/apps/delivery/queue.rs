@@ -1,0 +1,239 @@
+//! The unfinished events of one receiver, and the time of each one's next try. It does no I/O, and reads no clock.
+//!
+//! Not here: the pauses (`retries.rs`), and whether the app can take a try now (`breaker.rs`, `../unacknowledged.rs`).
+
+use super::retries::{Reason, RetryState, Stage};
+use lockstep_protocol::feed::FeedEvent;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::ChannelName;
+use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+/// Reading stops at this many unfinished events, or at this many conversations with a waiting one.
+pub(crate) const EVENTS_MAX: usize = 20_000;
+const CONVERSATIONS_MAX: usize = 100;
+/// Beyond this many late events, the oldest are given up. Bolt never acknowledges an event without a listener.
+const LATE_MAX: usize = 10_000;
+/// Even then an event stays late for this time, so that a short fault of a busy app loses nothing.
+const LATE_FOR_MIN: Duration = Duration::from_secs(600);
+/// An older payload is read again, because rights and texts may have changed.
+const FRESH_FOR: Duration = Duration::from_secs(2);
+
+pub(crate) struct Event {
+    pub(crate) id: u64,
+    pub(crate) payload: String,
+    /// Without its message, so that a waiting event takes little memory.
+    pub(crate) change: Rc<FeedEvent>,
+}
+
+/// One try of an event. The caller ends it with `fail`, `postpone` or `remove`.
+pub(crate) struct Attempt {
+    pub(crate) id: u64,
+    pub(crate) change: Rc<FeedEvent>,
+    /// None if the event must be read again.
+    pub(crate) payload: Option<String>,
+    pub(super) retries: RetryState,
+    pub(super) is_stored: bool,
+}
+
+struct Pending {
+    id: u64,
+    change: Rc<FeedEvent>,
+    /// With the time of its reading. Only an event that is due at once has it, which bounds the memory.
+    payload: Option<(String, Instant)>,
+    retries: RetryState,
+    /// None during a try, and behind another event of its conversation.
+    due: Option<(Stage, Instant)>,
+    is_stored: bool,
+}
+
+/// Events have numbers in the order of their arrival.
+#[derive(Default)]
+pub(crate) struct Queue {
+    events: BTreeMap<u64, Pending>,
+    numbers: HashMap<u64, u64>,
+    added: u64,
+    /// For each stage: the times of the next tries, with the events' numbers.
+    due: [BTreeSet<(Instant, u64)>; 3],
+    /// The events that are not late. None if no event waits for an earlier one, because a socket keeps their order.
+    conversations: Option<HashMap<ChannelName, VecDeque<u64>>>,
+    /// When each late event became late.
+    late: BTreeMap<u64, Instant>,
+    /// The numbers of the late events that the store lacks.
+    unsaved: BTreeSet<u64>,
+    /// The ids of finished events that the store may still have.
+    obsolete: BTreeSet<u64>,
+}
+
+impl Queue {
+    /// A queue in which an event waits for the earlier ones of its conversation, unless those are late.
+    pub(super) fn by_conversation() -> Self {
+        Self { conversations: Some(HashMap::new()), ..Self::default() }
+    }
+
+    pub(crate) fn count(&self) -> usize {
+        self.events.len()
+    }
+
+    pub(super) fn is_full(&self) -> bool {
+        self.count() >= EVENTS_MAX || self.conversations.as_ref().is_some_and(|all| all.len() >= CONVERSATIONS_MAX)
+    }
+
+    /// Whether each event has a time for its next try, so that no try is under way.
+    pub(super) fn is_idle(&self) -> bool {
+        self.due.iter().map(BTreeSet::len).sum::<usize>() == self.count()
+    }
+
+    pub(super) fn is_stored(&self, id: u64) -> bool {
+        self.numbers.get(&id).and_then(|number| self.events.get(number)).is_some_and(|event| event.is_stored)
+    }
+
+    pub(crate) fn oldest(&self) -> Option<u64> {
+        self.events.values().next().map(|event| event.id)
+    }
+
+    pub(super) fn next_due(&self, stage: Stage) -> Option<Instant> {
+        self.due[stage as usize].first().map(|(at, _)| *at)
+    }
+
+    /// Returns the event's number, unless the event is known.
+    fn insert(&mut self, event: Pending) -> Option<u64> {
+        if self.numbers.contains_key(&event.id) {
+            return None;
+        }
+        self.added += 1;
+        self.numbers.insert(event.id, self.added);
+        self.events.insert(self.added, event);
+        Some(self.added)
+    }
+
+    pub(crate) fn add(&mut self, Event { id, payload, change }: Event, now: Instant) {
+        let channel = change.event.change.channel().clone();
+        let waits = self.conversations.as_ref().is_some_and(|all| all.contains_key(&channel));
+        let payload = (!waits).then_some((payload, now));
+        let event = Pending { id, change, payload, retries: RetryState::default(), due: None, is_stored: false };
+        let Some(number) = self.insert(event) else { return };
+        if let Some(conversations) = &mut self.conversations {
+            conversations.entry(channel).or_default().push_back(number);
+        }
+        if !waits {
+            self.schedule(number, Some((Stage::First, now)));
+        }
+    }
+
+    /// Adds a late event from the store. It is due at once.
+    pub(super) fn restore(&mut self, id: u64, change: Rc<FeedEvent>, now: Instant) {
+        let event = Pending { id, change, payload: None, retries: RetryState::late(), due: None, is_stored: true };
+        let Some(number) = self.insert(event) else { return };
+        self.late.insert(number, now);
+        self.schedule(number, Some((Stage::Late, now)));
+    }
+
+    fn schedule(&mut self, number: u64, due: Option<(Stage, Instant)>) {
+        let Some(event) = self.events.get_mut(&number) else { return };
+        if let Some((stage, at)) = std::mem::replace(&mut event.due, due) {
+            self.due[stage as usize].remove(&(at, number));
+        }
+        if let Some((stage, at)) = due {
+            self.due[stage as usize].insert((at, number));
+        }
+    }
+
+    /// Begins the try that has been due for the longest time in this stage. So conversations take turns.
+    pub(crate) fn take(&mut self, stage: Stage, now: Instant) -> Option<Attempt> {
+        let &(_, number) = self.due[stage as usize].first().filter(|(at, _)| *at <= now)?;
+        self.schedule(number, None);
+        let Pending { id, change, payload, retries, is_stored, .. } = self.events.get_mut(&number)?;
+        let payload = payload.take().filter(|(_, read_at)| now <= *read_at + FRESH_FOR).map(|(text, _)| text);
+        Some(Attempt { id: *id, change: change.clone(), payload, retries: *retries, is_stored: *is_stored })
+    }
+
+    fn under_way(&mut self, id: u64) -> Option<(u64, &mut Pending)> {
+        let number = *self.numbers.get(&id)?;
+        Some((number, self.events.get_mut(&number).filter(|event| event.due.is_none())?))
+    }
+
+    /// Ends a try without counting it.
+    pub(crate) fn postpone(&mut self, id: u64, until: Instant) {
+        let Some((number, event)) = self.under_way(id) else { return };
+        let stage = event.retries.stage();
+        self.schedule(number, Some((stage, until)));
+    }
+
+    /// Ends a try, and begins the pause at `from`. Returns false if the caller must give the event up.
+    pub(crate) fn fail(&mut self, id: u64, reason: Reason, from: Instant, wall: Timestamp) -> bool {
+        let Some((number, event)) = self.under_way(id) else { return true };
+        let age = Duration::from_micros(wall.0.saturating_sub(event.change.event.at.0));
+        let Some(pause) = event.retries.fail(reason, age) else { return false };
+        let stage = event.retries.stage();
+        self.schedule(number, Some((stage, from + pause)));
+        if stage == Stage::Late && !self.late.contains_key(&number) {
+            self.late.insert(number, from);
+            self.unsaved.insert(number);
+            self.obsolete.remove(&id);
+            self.leave_conversation(number, from);
+        }
+        true
+    }
+
+    /// Lets the next event of the conversation begin.
+    fn leave_conversation(&mut self, number: u64, now: Instant) -> Option<()> {
+        let channel = self.events.get(&number)?.change.event.change.channel();
+        let conversations = self.conversations.as_mut()?;
+        let waiting = conversations.get_mut(channel)?;
+        waiting.pop_front_if(|first| *first == number)?;
+        match waiting.front().copied() {
+            Some(next) => self.schedule(next, Some((Stage::First, now))),
+            None => drop(conversations.remove(channel)),
+        }
+        Some(())
+    }
+
+    pub(crate) fn remove(&mut self, id: u64, now: Instant) {
+        let Some(number) = self.numbers.remove(&id) else { return };
+        self.schedule(number, None);
+        self.leave_conversation(number, now);
+        self.events.remove(&number);
+        self.unsaved.remove(&number);
+        if self.late.remove(&number).is_some() {
+            self.obsolete.insert(id);
+        }
+    }
+
+    /// The id of a late event that must make room.
+    pub(super) fn surplus(&self, now: Instant) -> Option<u64> {
+        let (number, since) = self.late.first_key_value().filter(|_| self.late.len() > LATE_MAX)?;
+        self.events.get(number).filter(|_| now >= *since + LATE_FOR_MIN).map(|event| event.id)
+    }
+
+    /// Begins again for another socket: in their order with the events that are not late. No try counts.
+    pub(super) fn restart(&mut self, now: Instant) {
+        let stage_of = |(number, event): (&u64, &Pending)| match event.retries.stage() {
+            Stage::First | Stage::Quick => Some((*number, Stage::First)),
+            Stage::Late => event.due.is_none().then_some((*number, Stage::Late)),
+        };
+        for (number, stage) in Vec::from_iter(self.events.iter().filter_map(stage_of)) {
+            self.schedule(number, Some((stage, now)));
+        }
+    }
+
+    /// The late events that the store lacks, with their ids.
+    pub(super) fn unsaved(&self) -> impl Iterator<Item = (u64, &FeedEvent)> {
+        self.unsaved.iter().filter_map(|number| self.events.get(number)).map(|event| (event.id, &*event.change))
+    }
+
+    /// Returns false if the event has ended meanwhile.
+    pub(super) fn note_stored(&mut self, id: u64) -> bool {
+        let Some(number) = self.numbers.get(&id).filter(|number| self.unsaved.remove(number)) else { return false };
+        self.events.get_mut(number).map(|event| event.is_stored = true).is_some()
+    }
+
+    /// The ids of finished events that the store may still have. The caller removes them.
+    pub(crate) fn obsolete(&mut self) -> &mut BTreeSet<u64> {
+        &mut self.obsolete
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

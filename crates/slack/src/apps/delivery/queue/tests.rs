@@ -1,0 +1,93 @@
+//! Tests of the queue's order and limits. All events happen at the time 0.
+
+use super::*;
+use lockstep_protocol::feed::{Change, Event as StoredEvent, Subject};
+use lockstep_protocol::operation::UserName;
+
+const MINUTE: Duration = Duration::from_secs(60);
+
+pub(crate) fn change(conversation: usize) -> FeedEvent {
+    let channel = ChannelName::new(format!("c{conversation}").as_str()).expect("a name");
+    let change = Change::MessagePosted { channel, is_first: false };
+    let event = StoredEvent { at: Timestamp(0), user: UserName::anonymous(), change };
+    FeedEvent { id: "1-1".parse().expect("a position"), event, subject: Subject::Account, concerned: Vec::new() }
+}
+
+pub(crate) fn event(id: u64, conversation: usize) -> Event {
+    Event { id, payload: String::new(), change: change(conversation).into() }
+}
+
+fn take_all(queue: &mut Queue, stage: Stage, now: Instant) -> Vec<u64> {
+    std::iter::from_fn(|| queue.take(stage, now)).map(|attempt| attempt.id).collect()
+}
+
+/// Lets all events fail three times. Returns the time at which they became late.
+fn make_late(queue: &mut Queue, start: Instant) -> Instant {
+    for (stage, minutes) in [(Stage::First, 0), (Stage::Quick, 1), (Stage::Quick, 2)] {
+        let now = start + minutes * MINUTE;
+        for id in take_all(queue, stage, now) {
+            assert!(queue.fail(id, Reason::Error, now, Timestamp(0)));
+        }
+    }
+    start + 2 * MINUTE
+}
+
+#[test]
+fn a_late_event_is_stored_once_and_removed_at_its_end() {
+    let mut queue = Queue::default();
+    let start = Instant::now();
+    (1..=3).for_each(|id| queue.add(event(id, 0), start));
+    queue.remove(3, start);
+    assert_eq!(queue.unsaved().count(), 0);
+    let now = make_late(&mut queue, start);
+    assert_eq!(Vec::from_iter(queue.unsaved().map(|(id, _)| id)), [1, 2]);
+    // The second one ends while the write is under way.
+    queue.remove(2, now);
+    assert_eq!([1, 2].map(|id| queue.note_stored(id)), [true, false]);
+    assert_eq!(take_all(&mut queue, Stage::Late, now + MINUTE), [1]);
+    assert!(queue.fail(1, Reason::Error, now + MINUTE, Timestamp(0)));
+    assert!(queue.is_stored(1) && queue.unsaved().count() == 0);
+    queue.remove(1, now + MINUTE);
+    assert_eq!(*queue.obsolete(), [1, 2].into());
+}
+
+#[test]
+fn only_events_that_are_late_for_ten_minutes_make_room() {
+    let mut queue = Queue::default();
+    let start = Instant::now();
+    (0..=LATE_MAX as u64).for_each(|id| queue.add(event(id, 0), start));
+    let now = make_late(&mut queue, start);
+    (LATE_MAX + 1..EVENTS_MAX).for_each(|id| queue.add(event(id as u64, 0), now));
+    assert!(queue.is_full());
+    assert_eq!(queue.surplus(now + LATE_FOR_MIN - MINUTE), None);
+    assert_eq!(queue.surplus(now + LATE_FOR_MIN), Some(0));
+    queue.remove(0, now);
+    assert_eq!((queue.surplus(now + LATE_FOR_MIN), queue.is_full()), (None, false));
+}
+
+#[test]
+fn another_socket_gets_the_events_in_their_order_and_a_stale_failure_does_not_count() {
+    let mut queue = Queue::default();
+    let now = Instant::now();
+    (1..=3).for_each(|id| queue.add(event(id, 0), now));
+    assert_eq!(take_all(&mut queue, Stage::First, now), [1, 2, 3]);
+    queue.add(event(4, 0), now);
+    for _ in 0..5 {
+        assert!(queue.fail(2, Reason::Timeout, now, Timestamp(0)));
+    }
+    assert!(!queue.is_idle());
+    queue.restart(now + MINUTE);
+    assert!(queue.is_idle());
+    assert_eq!(take_all(&mut queue, Stage::First, now + MINUTE), [1, 2, 3, 4]);
+}
+
+#[test]
+fn an_event_that_has_waited_keeps_no_text() {
+    let mut queue = Queue::by_conversation();
+    let now = Instant::now();
+    [(1, 0), (2, 0), (3, 1)].into_iter().for_each(|(id, conversation)| queue.add(event(id, conversation), now));
+    assert!(queue.take(Stage::First, now).is_some_and(|first| first.payload.is_some()));
+    queue.remove(1, now);
+    assert!(queue.take(Stage::First, now).is_some_and(|second| second.id == 2 && second.payload.is_none()));
+    assert!(queue.take(Stage::First, now + 2 * FRESH_FOR).is_some_and(|third| third.payload.is_none()));
+}
