@@ -3,28 +3,32 @@
 //! It needs HTTPS, follows no redirect, and connects only to public IP addresses. It checks them after it has resolved
 //! the name, and connects to those that it has checked. The operator's exceptions may be private, and may use HTTP.
 
+mod connect;
 mod download;
 
 pub use download::Download;
+pub use http::Method;
 
 use crate::addresses::is_public;
 use crate::fault::{Fault, Next, Step};
-use actix_service::fn_service;
-use actix_tls::connect::{ConnectError as TcpError, ConnectInfo, Connection};
-use awc::error::{ConnectError, SendRequestError};
-use awc::http::{Method, Uri, header};
-use futures_util::StreamExt;
-use lockstep_net::tls::{ClientStream, provider, server_name};
+use bytes::Bytes;
+use connect::Connector;
+use futures_util::stream::BoxStream;
+use futures_util::{StreamExt, TryStreamExt};
+use http::header::{CONTENT_LENGTH, HeaderMap, RETRY_AFTER, TRANSFER_ENCODING, USER_AGENT};
+use http_body_util::{BodyExt, Full};
+use hyper_util::client::legacy;
+use hyper_util::rt::{TokioExecutor, TokioTimer};
+use lockstep_net::tls::provider;
 use std::cell::RefCell;
 use std::collections::VecDeque;
-use std::io;
+use std::error::Error;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
-use std::time::Duration;
-use tokio::net::{TcpStream, lookup_host};
+use std::time::{Duration, SystemTime};
+use tokio::net::lookup_host;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
-use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 use url::{Origin, Position, Url};
@@ -34,6 +38,8 @@ pub const TIMEOUT: Duration = Duration::from_secs(10);
 /// For one of a host's addresses. The next one may be reachable.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 pub const CONNECTIONS_MAX: usize = 512;
+/// Servers close idle connections, and a request on a closing one fails.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 const POOLS_MAX: usize = 8;
 /// Only the beginning of an answer is read.
 const ANSWER_BYTES_MAX: usize = 1_024;
@@ -113,58 +119,27 @@ impl Policy {
         };
         self.tls.get_or_init(make).clone()
     }
-
-    async fn connect(&self, host: &str, port: u16, has_tls: bool) -> Result<ClientStream, Fault> {
-        let mut connected = Err(io::Error::from(io::ErrorKind::NotFound));
-        for address in self.resolve(host, port).await? {
-            let attempt = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await;
-            connected = attempt.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
-            if connected.is_ok() {
-                break;
-            }
-        }
-        let unreached = |error| Fault::new(host, Step::Connection, format!("cannot connect to port {port}: {error}"));
-        let stream = connected.and_then(|stream| stream.set_nodelay(true).map(|()| stream)).map_err(unreached)?;
-        if !has_tls {
-            return Ok(ClientStream::Plain(stream));
-        }
-        let failed = |error: String| Fault::new(host, Step::Tls, format!("TLS failed: {error}"));
-        let name = server_name(host).map_err(|error| failed(error.to_string()))?;
-        let secured = TlsConnector::from(self.tls().map_err(failed)?).connect(name, stream).await;
-        Ok(ClientStream::Tls(secured.map_err(|error| failed(error.to_string()))?.into()))
-    }
 }
 
 pub struct Response {
     pub host: String,
     pub status: u16,
-    pub headers: header::HeaderMap,
+    pub headers: HeaderMap,
     /// Zero without such a header.
     pub retry_after: Duration,
     /// The beginning of the body.
     pub text: String,
 }
 
+type Pool = legacy::Client<Connector, Full<Bytes>>;
+type Body = BoxStream<'static, Result<Bytes, Fault>>;
+
 /// A client for one thread. It keeps its connections open.
 pub struct Client {
     policy: Arc<Policy>,
-    /// One for each origin, the last used one last. The library closes idle connections only when their pool is dropped.
-    pools: RefCell<VecDeque<(Origin, awc::Client)>>,
+    /// One for each origin, the last used one last. The library does not limit the origins of a pool.
+    pools: RefCell<VecDeque<(Origin, Pool)>>,
     places: Semaphore,
-}
-
-/// `Policy::connect` does the TLS handshake below the library, which therefore sees only the scheme `http`.
-fn client(policy: Arc<Policy>, has_tls: bool) -> awc::Client {
-    let connect = fn_service(move |info: ConnectInfo<Uri>| {
-        let (policy, uri) = (policy.clone(), info.request().clone());
-        async move {
-            let connected = policy.connect(uri.host().unwrap_or_default(), uri.port_u16().unwrap_or(80), has_tls).await;
-            connected.map(|stream| Connection::new(uri, stream)).map_err(|fault| TcpError::Io(io::Error::other(fault)))
-        }
-    });
-    let connector = awc::Connector::new().connector(connect).timeout(2 * TIMEOUT).limit(CONNECTIONS_MAX);
-    let builder = awc::Client::builder().connector(connector).disable_timeout().disable_redirects();
-    builder.no_default_headers().add_default_header((header::USER_AGENT, "Lockstep")).finish()
 }
 
 impl Client {
@@ -172,10 +147,16 @@ impl Client {
         Self { policy, pools: RefCell::default(), places: Semaphore::new(CONNECTIONS_MAX) }
     }
 
-    fn pool(&self, url: &Url) -> awc::Client {
-        let (mut pools, origin) = (self.pools.borrow_mut(), url.origin());
+    fn new_pool(&self) -> Pool {
+        let mut builder = legacy::Client::builder(TokioExecutor::new());
+        builder.pool_timer(TokioTimer::new()).pool_idle_timeout(IDLE_TIMEOUT).build(Connector(self.policy.clone()))
+    }
+
+    fn pool(&self, url: &Url) -> Pool {
+        let mut pools = self.pools.borrow_mut();
+        let origin = url.origin();
         let known = pools.iter().position(|(other, _)| *other == origin).and_then(|place| pools.remove(place));
-        let pool = known.map_or_else(|| client(self.policy.clone(), url.scheme() == "https"), |(_, pool)| pool);
+        let pool = known.map_or_else(|| self.new_pool(), |(_, pool)| pool);
         if pools.len() == POOLS_MAX {
             pools.pop_front();
         }
@@ -183,13 +164,27 @@ impl Client {
         pool
     }
 
-    /// The pool's connector does TLS, so the library always sees `http`.
-    fn request(&self, method: Method, url: &Url) -> awc::ClientRequest {
-        let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default());
-        let plain = format!("http://{host}:{port}{}", &url[Position::BeforePath..Position::AfterQuery]);
-        self.pool(url)
-            .request(method, plain)
-            .insert_header((header::HOST, &url[Position::BeforeHost..Position::AfterPort]))
+    /// Returns when the head of the final answer has come. The library skips interim answers, such as 100 and 103.
+    async fn request(
+        &self,
+        (method, url): (Method, &Url),
+        headers: &[(&str, &str)],
+        body: Vec<u8>,
+    ) -> Result<http::Response<Body>, Fault> {
+        let host = url.host_str().unwrap_or_default().to_owned();
+        let mut request = http::Request::builder().uri(&url[..Position::AfterQuery]).header(USER_AGENT, "Lockstep");
+        if method == Method::POST {
+            // The library leaves it out for an empty body, which some servers refuse.
+            request = request.header(CONTENT_LENGTH, body.len());
+        }
+        for &(name, value) in headers {
+            request = request.header(name, value);
+        }
+        let request = request.method(method).body(Full::from(body));
+        let request = request.map_err(|error| Fault::new(&host, Step::Address, format!("no request fits: {error}")))?;
+        let response = self.pool(url).request(request).await.map_err(|error| fault_of(&host, &error))?;
+        let broken = move |error| Fault::new(&host, Step::Answer, format!("its answer broke off: {}", root(&error)));
+        Ok(response.map(|body| body.into_data_stream().map_err(broken).boxed()))
     }
 
     /// Any status is a `Response`.
@@ -211,24 +206,24 @@ impl Client {
         bytes_max: usize,
     ) -> Result<Response, Fault> {
         let url = self.policy.parse(address)?;
-        let (host, mut request) = (url.host_str().unwrap_or_default(), self.request(method, &url));
-        for &pair in headers {
-            request = request.insert_header(pair);
-        }
+        let host = url.host_str().unwrap_or_default();
         let exchange = async {
             let _place = self.places.acquire().await;
-            let mut response = request.send_body(body).await.map_err(|error| fault_of(host, &error))?;
+            let (head, mut parts) = self.request((method, &url), headers, body).await?.into_parts();
             let mut text = Vec::new();
-            while text.len() < bytes_max
-                && let Some(Ok(part)) = response.next().await
-            {
-                text.extend(part.iter().take(bytes_max - text.len()));
+            while text.len() < bytes_max {
+                match parts.next().await {
+                    Some(Ok(part)) => text.extend(part.iter().take(bytes_max - text.len())),
+                    Some(Err(fault)) if is_framed(&head.headers) => return Err(fault),
+                    // Many servers end an answer without a length, and without closing TLS properly.
+                    Some(Err(_)) | None => break,
+                }
             }
             Ok(Response {
                 host: host.to_owned(),
-                status: response.status().as_u16(),
-                headers: response.headers().clone(),
-                retry_after: retry_after(response.headers()),
+                status: head.status.as_u16(),
+                retry_after: retry_after(&head.headers),
+                headers: head.headers,
                 text: String::from_utf8_lossy(&text).trim().to_owned(),
             })
         };
@@ -237,24 +232,30 @@ impl Client {
     }
 }
 
-fn retry_after(headers: &header::HeaderMap) -> Duration {
-    let seconds = headers.get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
+/// Without a length or chunks, a broken connection looks like the end.
+fn is_framed(headers: &HeaderMap) -> bool {
+    headers.contains_key(CONTENT_LENGTH) || headers.contains_key(TRANSFER_ENCODING)
+}
+
+/// Reads the value of `Retry-After`, which has seconds or a date. None for a date in the past.
+pub(crate) fn seconds_to_wait(value: &str) -> Option<u64> {
+    let until_date = || httpdate::parse_http_date(value).ok()?.duration_since(SystemTime::now()).ok();
+    value.parse().ok().or_else(|| Some(until_date()?.as_secs()))
+}
+
+fn retry_after(headers: &HeaderMap) -> Duration {
+    let seconds = headers.get(RETRY_AFTER).and_then(|value| seconds_to_wait(value.to_str().ok()?));
     Duration::from_secs(seconds.unwrap_or(0).min(RETRY_AFTER_MAX_S))
 }
 
-fn fault_of(host: &str, error: &SendRequestError) -> Fault {
-    if let SendRequestError::Connect(ConnectError::Io(error)) = error
-        && let Some(fault) = error.get_ref().and_then(|inner| inner.downcast_ref::<Fault>())
-    {
-        return fault.clone();
-    }
-    let cause = match error {
-        SendRequestError::Connect(ConnectError::Disconnected) => {
-            "it closed the connection without an answer".to_owned()
-        }
-        error => format!("the connection broke: {error}"),
-    };
-    Fault::new(host, Step::Connection, cause)
+/// The first cause of an error. The library's own texts only name its step.
+fn root<'e>(error: &'e (dyn Error + 'static)) -> &'e (dyn Error + 'static) {
+    error.source().map_or(error, root)
+}
+
+fn fault_of(host: &str, error: &legacy::Error) -> Fault {
+    let broken = || Fault::new(host, Step::Connection, format!("the connection broke: {}", root(error)));
+    root(error).downcast_ref().cloned().unwrap_or_else(broken)
 }
 
 #[cfg(test)]
@@ -275,6 +276,51 @@ mod tests {
             let _ = stream.read_to_end(&mut Vec::new()).await;
         };
         (host, tokio::spawn(serve))
+    }
+
+    /// The result of a request to a server that sends these bytes, and then ends its stream.
+    async fn answered(answer: &str) -> Result<Response, Fault> {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let host = listener.local_addr().expect("an address").to_string();
+        let serve = async {
+            let (mut stream, _) = listener.accept().await.expect("a client");
+            stream.read_u8().await.expect("a request");
+            stream.write_all(answer.as_bytes()).await.expect("sent");
+            stream.shutdown().await.expect("ended");
+            stream
+        };
+        let address = format!("http://{host}/");
+        let client = Client::new(Policy::new(vec![host], Vec::new()).into());
+        tokio::join!(serve, client.post(&address, &[], Vec::new())).1
+    }
+
+    #[actix_rt::test]
+    async fn an_answer_that_breaks_off_is_a_fault() {
+        for rest in ["Content-Length: 20\r\n\r\n{\"text\":", "Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n"] {
+            let fault = answered(&format!("HTTP/1.1 200 OK\r\n{rest}")).await.err().expect("a fault");
+            assert_eq!((fault.step, fault.next), (Step::Answer, Next::Retry(Duration::ZERO)), "{fault}");
+        }
+        assert_eq!(answered("HTTP/1.0 200 OK\r\n\r\nwhole").await.expect("an answer").text, "whole");
+    }
+
+    #[actix_rt::test]
+    async fn interim_answers_are_skipped() {
+        let interim = "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n";
+        let answer = answered(&format!("{interim}HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok")).await;
+        assert_eq!(answer.map(|answer| (answer.status, answer.text)), Ok((200, "ok".to_owned())));
+    }
+
+    #[actix_rt::test]
+    async fn retry_after_has_seconds_or_a_date() {
+        let soon = httpdate::fmt_http_date(SystemTime::now() + Duration::from_secs(1_800));
+        let far = "Fri, 31 Dec 9999 23:59:59 GMT";
+        let past = "Sun, 06 Nov 1994 08:49:37 GMT";
+        for (value, seconds) in
+            [("7", 7..=7), (&soon, 1_200..=1_800), (far, 3_600..=3_600), (past, 0..=0), ("-", 0..=0)]
+        {
+            let answer = answered(&format!("HTTP/1.1 429 Wait\r\nRetry-After: {value}\r\n\r\n")).await;
+            assert!(seconds.contains(&answer.expect("an answer").retry_after.as_secs()), "{value}");
+        }
     }
 
     #[actix_rt::test]

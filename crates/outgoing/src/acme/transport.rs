@@ -2,7 +2,7 @@
 //!
 //! The operator has named the authority, so its address need not be public.
 
-use awc::http::header::HttpDate;
+use crate::http::seconds_to_wait;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::header::RETRY_AFTER;
@@ -15,7 +15,7 @@ use hyper_util::rt::TokioExecutor;
 use instant_acme::{BodyWrapper, BytesResponse, Error, HttpClient};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 use tokio_rustls::rustls::ClientConfig;
 
 const ANSWER_BYTES_MAX: usize = 256 << 10;
@@ -68,8 +68,7 @@ fn nonce_address(directory: &[u8]) -> Option<Uri> {
 }
 
 fn seconds(retry_after: &str) -> Option<u64> {
-    let until_date = || SystemTime::from(retry_after.parse::<HttpDate>().ok()?).duration_since(SystemTime::now()).ok();
-    Some(retry_after.parse().ok().or_else(|| Some(until_date()?.as_secs()))?.min(RETRY_AFTER_MAX_S))
+    Some(seconds_to_wait(retry_after)?.min(RETRY_AFTER_MAX_S))
 }
 
 #[cfg(test)]

@@ -1,11 +1,9 @@
 //! Reads a large answer in parts. The timeout counts for each part.
 
-use super::{Client, TIMEOUT, fault_of, retry_after};
+use super::{Body, Client, Method, TIMEOUT, is_framed, retry_after};
 use crate::fault::{Fault, Step};
-use awc::http::Method;
-use awc::http::header::{CONTENT_LENGTH, CONTENT_TYPE, HeaderName, TRANSFER_ENCODING};
 use futures_util::StreamExt;
-use futures_util::stream::LocalBoxStream;
+use http::header::CONTENT_TYPE;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -19,7 +17,7 @@ pub struct Download {
     /// Zero without such a header.
     pub retry_after: Duration,
     host: String,
-    parts: LocalBoxStream<'static, Result<Vec<u8>, String>>,
+    parts: Body,
 }
 
 fn silent(host: &str) -> Fault {
@@ -30,7 +28,7 @@ impl Download {
     /// `None` after the last part.
     pub async fn next_part(&mut self) -> Result<Option<Vec<u8>>, Fault> {
         let part = timeout(SILENCE_MAX, self.parts.next()).await.map_err(|_| silent(&self.host))?;
-        part.transpose().map_err(|error| Fault::new(&self.host, Step::Answer, format!("the download broke: {error}")))
+        Ok(part.transpose()?.map(Vec::from))
     }
 }
 
@@ -38,18 +36,17 @@ impl Client {
     /// Any status is a `Download`. The caller limits its size.
     pub async fn download(&self, address: &str) -> Result<Download, Fault> {
         let url = self.policy.parse(address)?;
-        let (host, sent) = (url.host_str().unwrap_or_default(), self.request(Method::GET, &url).send());
-        let response =
-            timeout(SILENCE_MAX, sent).await.map_err(|_| silent(host))?.map_err(|error| fault_of(host, &error))?;
-        let header =
-            |name: HeaderName| response.headers().get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
+        let host = url.host_str().unwrap_or_default();
+        let sent = timeout(SILENCE_MAX, self.request((Method::GET, &url), &[], Vec::new()));
+        let (head, parts) = sent.await.map_err(|_| silent(host))??.into_parts();
+        let media_type = head.headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok());
         Ok(Download {
-            status: response.status().as_u16(),
-            media_type: header(CONTENT_TYPE).to_ascii_lowercase(),
-            is_framed: !(header(CONTENT_LENGTH).is_empty() && header(TRANSFER_ENCODING).is_empty()),
-            retry_after: retry_after(response.headers()),
+            status: head.status.as_u16(),
+            media_type: media_type.unwrap_or_default().to_ascii_lowercase(),
+            is_framed: is_framed(&head.headers),
+            retry_after: retry_after(&head.headers),
             host: host.to_owned(),
-            parts: response.map(|part| part.map(Vec::from).map_err(|error| error.to_string())).boxed_local(),
+            parts,
         })
     }
 }

@@ -7,8 +7,7 @@ mod claims;
 pub use claims::Claims;
 
 use crate::fault::{Fault, Step};
-use crate::http::{self, Policy};
-use awc::http::Method;
+use crate::http::{self, Method, Policy};
 use data_encoding::BASE64URL_NOPAD;
 use openidconnect::core::{CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreProviderMetadata};
 use openidconnect::{

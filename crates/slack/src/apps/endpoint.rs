@@ -2,13 +2,12 @@
 
 use super::app::{ACK_TIMEOUT, ANSWER_BYTES_MAX, App};
 use super::delivery::retries::Reason;
-use actix_web::http::Method;
 use data_encoding::HEXLOWER;
 use lockstep_api::call::bodies::JSON;
 use lockstep_api::parse::instants::now;
 use lockstep_api::parse::names::fresh_key;
 use lockstep_api::state::ClientApi;
-use lockstep_outgoing::http::{Client, Policy, Response};
+use lockstep_outgoing::http::{Client, Method, Policy, Response};
 use lockstep_outgoing::{Next, Step};
 use ring::hmac;
 use serde_json::json;

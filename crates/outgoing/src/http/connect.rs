@@ -1,0 +1,138 @@
+//! Opens the connections of the HTTP client. It races a host's addresses, as RFC 8305 describes.
+//!
+//! The library's own connector would pass a literal IP address without asking the policy.
+
+use super::{CONNECT_TIMEOUT, Policy, TIMEOUT};
+use crate::fault::{Fault, Step};
+use futures_util::future::BoxFuture;
+use futures_util::stream::FuturesUnordered;
+use futures_util::{FutureExt, StreamExt};
+use http::Uri;
+use hyper_rustls::MaybeHttpsStream;
+use hyper_util::rt::TokioIo;
+use lockstep_net::tls::server_name;
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+use std::time::Duration;
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+use tokio_rustls::TlsConnector;
+
+/// The next address is tried after this time without a connection.
+const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
+
+type Stream = MaybeHttpsStream<TokioIo<TcpStream>>;
+
+#[derive(Clone)]
+pub(super) struct Connector(pub(super) Arc<Policy>);
+
+impl tower_service::Service<Uri> for Connector {
+    type Response = Stream;
+    type Error = Fault;
+    type Future = BoxFuture<'static, Result<Stream, Fault>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Fault>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, uri: Uri) -> Self::Future {
+        connect(self.0.clone(), uri, TIMEOUT).boxed()
+    }
+}
+
+/// The handshake needs a timeout of its own: the library goes on with a connection that its request no longer needs.
+async fn connect(policy: Arc<Policy>, uri: Uri, handshake_max: Duration) -> Result<Stream, Fault> {
+    let has_tls = uri.scheme_str() != Some("http");
+    let host = uri.host().unwrap_or_default();
+    let port = uri.port_u16().unwrap_or(if has_tls { 443 } else { 80 });
+    let connected = race(policy.resolve(host, port).await?, connect_to).await;
+    let unreached = |error| Fault::new(host, Step::Connection, format!("cannot connect to port {port}: {error}"));
+    let stream = TokioIo::new(connected.map_err(unreached)?);
+    if !has_tls {
+        return Ok(MaybeHttpsStream::Http(stream));
+    }
+    let failed = |error: String| Fault::new(host, Step::Tls, format!("TLS failed: {error}"));
+    let name = server_name(host).map_err(|error| failed(error.to_string()))?;
+    let secured = TlsConnector::from(policy.tls().map_err(failed)?).connect(name, TokioIo::new(stream));
+    let secured = timeout(handshake_max, secured).await.map_err(|_| failed("the server does not answer".to_owned()))?;
+    Ok(MaybeHttpsStream::Https(TokioIo::new(secured.map_err(|error| failed(error.to_string()))?)))
+}
+
+async fn connect_to(address: SocketAddr) -> io::Result<TcpStream> {
+    let stream = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await??;
+    stream.set_nodelay(true)?;
+    Ok(stream)
+}
+
+/// Keeps the resolver's order within IPv4 and within IPv6, and lets the two take turns.
+fn alternate(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
+    let mut counts = [0, 0];
+    let mut ranked = Vec::new();
+    for address in addresses {
+        let count = &mut counts[usize::from(address.is_ipv6())];
+        *count += 1;
+        ranked.push((*count, address));
+    }
+    ranked.sort_by_key(|(rank, _)| *rank);
+    ranked.into_iter().map(|(_, address)| address).collect()
+}
+
+/// Returns the first connection, or the last error.
+async fn race<T, F>(addresses: Vec<SocketAddr>, connect: impl Fn(SocketAddr) -> F) -> io::Result<T>
+where
+    F: Future<Output = io::Result<T>>,
+{
+    let mut untried = alternate(addresses).into_iter();
+    let mut attempts = FuturesUnordered::new();
+    let mut last_error = io::Error::from(io::ErrorKind::NotFound);
+    loop {
+        attempts.extend(untried.next().map(&connect));
+        match timeout(ATTEMPT_DELAY, attempts.next()).await {
+            Ok(Some(Ok(connection))) => return Ok(connection),
+            Ok(Some(Err(error))) => last_error = error,
+            Ok(None) => return Err(last_error),
+            Err(_) => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::cell::RefCell;
+
+    #[actix_rt::test]
+    async fn a_handshake_with_a_silent_server_ends() {
+        let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let host = silent.local_addr().expect("an address").to_string();
+        let uri = format!("https://{host}/").parse().expect("an address");
+        let connected = connect(Policy::new(vec![host], Vec::new()).into(), uri, Duration::from_millis(10));
+        let ended = timeout(Duration::from_secs(60), connected).await.expect("an end");
+        assert!(ended.is_err_and(|fault| fault.to_string().contains("does not answer")));
+    }
+
+    /// The attempts are mocks, and open no socket.
+    #[actix_rt::test]
+    async fn a_silent_address_does_not_hold_up_the_next_one() {
+        let addresses = ["[::1]:1", "[::1]:2", "[::1]:3", "127.0.0.1:4", "127.0.0.1:5"];
+        let addresses = addresses.map(|text| text.parse().expect("an address"));
+        let tried = RefCell::new(Vec::new());
+        let connect = |address: SocketAddr| {
+            tried.borrow_mut().push(address.port());
+            async move {
+                match address.port() {
+                    4 => Err(io::Error::from(io::ErrorKind::ConnectionRefused)),
+                    5 => Ok(5),
+                    _ => std::future::pending().await,
+                }
+            }
+        };
+        let raced = timeout(Duration::from_secs(30), race(addresses.to_vec(), connect)).await;
+        assert_eq!(raced.expect("no wait for the silent ones").ok(), Some(5));
+        assert_eq!(tried.take(), [1, 4, 2, 5]);
+        let refused = race(vec![addresses[3]], connect).await;
+        assert_eq!(refused.map_err(|error| error.kind()), Err(io::ErrorKind::ConnectionRefused));
+    }
+}
