@@ -130,16 +130,19 @@ pub(crate) fn start(
     let (mut site, sources) = with_metrics(site(handle), gateway_metrics, others);
     site.metrics.take_if(|_| hides_metrics);
     node::serve_metrics(metrics, sources)?;
-    let (api, service) = (site.api.clone(), site.api.service.clone());
+    let api = site.api.clone();
+    let service = site.api.service.clone();
     site.api.proxies.log();
     let server =
         client_server::serve(listener, site, tls.clone(), on_thread).map_err(|error| format!("{listen}: {error}"))?;
     if let (Some((wanted, listen)), Some(challenges), Some(tls)) = (acme, challenges, tls) {
         certificate::port::serve(challenges, api.clone()).map_err(|error| format!("{listen}: {error}"))?;
-        let (api, holder) = (api.clone(), holder.clone());
+        let api = api.clone();
+        let holder = holder.clone();
         actix_rt::spawn(async move { certificate::run(&api, holder.as_str(), &wanted, &tls).await });
     } else {
-        let (service, holder) = (service.clone(), holder.clone());
+        let service = service.clone();
+        let holder = holder.clone();
         actix_rt::spawn(async move {
             service.learn_access().await; // Waits for a primary.
             chores::report(&service, chores::CERTIFICATE, holder.as_str(), None).await
@@ -156,10 +159,7 @@ pub(crate) fn start(
 
 /// The routes of our own API, and of Slack's.
 pub fn routes() -> Vec<Route> {
-    lockstep_api::v1::routes()
-        .into_iter()
-        .chain(lockstep_slack::routes())
-        .collect()
+    lockstep_api::v1::routes().into_iter().chain(lockstep_slack::routes()).collect()
 }
 
 /// Mounts the APIs and the web page, without mail.
@@ -172,7 +172,8 @@ pub fn mount(api: ClientApi) -> Site {
 }
 
 pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing: OutgoingOptions) -> ClientApi {
-    let (gateway, sessions) = (&settings.gateway, settings.sessions);
+    let gateway = &settings.gateway;
+    let sessions = settings.sessions;
     let limits = ClientLimits {
         header_timeout_ms: gateway.header_timeout_ms,
         body_timeout_ms: gateway.body_timeout_ms,
@@ -205,8 +206,11 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing:
 
 /// Makes the client port show `metrics`, `others` and its own counts at `/metrics`. Also returns all these sources.
 pub fn with_metrics(mut site: Site, metrics: Arc<GatewayMetrics>, others: Sources) -> (Site, Sources) {
-    let (api, calls, clients) = (&site.api, site.calls.clone(), site.api.clients.clone());
-    let (events, deliveries) = (api.events.clone(), api.outgoing.counts.clone());
+    let api = &site.api;
+    let calls = site.calls.clone();
+    let clients = site.api.clients.clone();
+    let events = api.events.clone();
+    let deliveries = api.outgoing.counts.clone();
     let gateway = GatewaySource { handle: api.gateway.clone(), metrics, calls, clients, events, deliveries };
     let sources = Sources { gateway: Some(gateway), ..others };
     let shown = sources.clone();

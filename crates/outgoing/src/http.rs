@@ -97,7 +97,8 @@ impl Policy {
     /// Refuses an address that no request may go to. A name that is unknown now passes. It makes no connection.
     pub async fn check(&self, address: &str) -> Result<(), Fault> {
         let url = self.parse(address)?;
-        let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default());
+        let host = url.host_str().unwrap_or_default();
+        let port = url.port_or_known_default().unwrap_or_default();
         match timeout(CONNECT_TIMEOUT, self.resolve(host, port)).await {
             Ok(Err(fault)) if fault.next == Next::GiveUp => Err(fault),
             _ => Ok(()),
@@ -348,8 +349,8 @@ mod tests {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
         listener.set_nonblocking(true).expect("an option");
         let port = listener.local_addr().expect("an address").port();
-        let (strict, lenient) =
-            (Arc::new(Policy::default()), Policy::new(vec![format!("127.0.0.1:{port}")], Vec::new()));
+        let strict = Arc::new(Policy::default());
+        let lenient = Policy::new(vec![format!("127.0.0.1:{port}")], Vec::new());
         for host in ["127.0.0.1", "localhost", "2130706433", "0x7f.1", "[::ffff:127.0.0.1]"] {
             for address in ["http", "https"].map(|scheme| format!("{scheme}://{host}:{port}/x")) {
                 let fault = Client::new(strict.clone()).post(&address, &[], Vec::new()).await.err().expect("refused");

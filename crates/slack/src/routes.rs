@@ -79,7 +79,8 @@ fn take_file(
 }
 
 fn follow_link(ForeignRequest { variables, request, .. }: ForeignRequest<'_>) -> LocalBoxFuture<'_, HttpResponse> {
-    let (channel, message) = (variables.get("channel").unwrap_or_default(), variables.get("message"));
+    let channel = variables.get("channel").unwrap_or_default();
+    let message = variables.get("message");
     Box::pin(std::future::ready(links::redirect(&channel, message.as_deref(), request.query_string())))
 }
 

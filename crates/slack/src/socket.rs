@@ -183,7 +183,8 @@ impl Socket {
 
     /// Returns the close code, or an error if the client has disconnected.
     async fn serve_until_closed(&mut self, mut reader: Reader) -> Result<Option<CloseCode>, Closed> {
-        let (mut items, mut look) = (Vec::new(), interval(POLL_INTERVAL));
+        let mut items = Vec::new();
+        let mut look = interval(POLL_INTERVAL);
         let mut ping = interval_at((Instant::now() + PING).into(), PING);
         let info = json!({ "app_id": "ALOCKSTEP" });
         self.writer.text(json!({ "type": "hello", "num_connections": 1, "connection_info": info }).to_string()).await?;
@@ -231,7 +232,8 @@ impl Socket {
     /// Handles a ping, a message or an acknowledgement. Ignores the rest, such as typing notices.
     async fn hear(&mut self, text: String) -> Result<(), Closed> {
         let Ok(head) = serde_json::from_str::<Head>(&text) else { return Ok(()) };
-        let (kind, bytes) = (head.r#type.as_deref(), text.len());
+        let kind = head.r#type.as_deref();
+        let bytes = text.len();
         if let (Some(id), Some(envelopes)) = (&head.envelope_id, &mut self.envelopes) {
             envelopes.acknowledge(id, Instant::now());
         } else if kind == Some("message") {

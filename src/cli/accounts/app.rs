@@ -207,7 +207,8 @@ async fn with_secrets(
 }
 
 fn line(app: &Value) -> String {
-    let (settings, trouble) = (&app["settings"], &app["trouble"]);
+    let settings = &app["settings"];
+    let trouble = &app["trouble"];
     let way = if settings["url"].is_null() { "Socket Mode".to_owned() } else { field(settings, "url") };
     let mut parts = vec![field(app, "name"), way];
     parts.extend(settings["events_url"].is_string().then(|| format!("(events: {})", field(settings, "events_url"))));

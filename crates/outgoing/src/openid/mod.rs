@@ -121,7 +121,8 @@ impl OpenId {
 
     /// The address at which the person signs in. `scopes` are added to `openid`, `email` and `profile`.
     pub fn address(&self, attempt: &Attempt, scopes: &[String]) -> Result<String, Fault> {
-        let (state, nonce) = (CsrfToken::new(attempt.state.clone()), Nonce::new(attempt.nonce.clone()));
+        let state = CsrfToken::new(attempt.state.clone());
+        let nonce = Nonce::new(attempt.nonce.clone());
         let (url, ..) = self
             .client_for(attempt)?
             .authorize_url(CoreAuthenticationFlow::AuthorizationCode, || state, || nonce)
@@ -134,7 +135,8 @@ impl OpenId {
     /// Redeems the code, and checks the ID token's signature, issuer, audience, nonce and times. If the token lacks one
     /// of the `wanted` claims, it also asks the UserInfo endpoint.
     pub async fn redeem(&self, attempt: &Attempt, code: String, wanted: &[&str]) -> Result<Claims, Fault> {
-        let (client, host) = (self.client_for(attempt)?, &self.host);
+        let client = self.client_for(attempt)?;
+        let host = &self.host;
         let request = client.exchange_code(AuthorizationCode::new(code));
         let request = request.map_err(|error| fault(host, "it has no token endpoint", &error))?;
         let http = |request| send(&self.http, request);

@@ -41,7 +41,8 @@ pub struct Credentials {
 
 impl Credentials {
     pub fn generate(gateway_url: &str) -> Result<(Self, AppSecrets), ApiError> {
-        let (token, signing_secret) = (secrets::generate_token()?, HEXLOWER.encode(&secrets::random::<16>()?));
+        let token = secrets::generate_token()?;
+        let signing_secret = HEXLOWER.encode(&secrets::random::<16>()?);
         let stored = AppSecrets { token: secrets::hash(&token), signing_secret: Concealed(signing_secret.clone()) };
         let shown = Self {
             bot_token: format!("xoxb-{token}"),

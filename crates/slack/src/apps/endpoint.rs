@@ -81,7 +81,8 @@ impl<'a> Endpoint<'a> {
         more: &[(&str, &str)],
         read: impl FnOnce(Response) -> Result<T, String>,
     ) -> Result<T, Failure> {
-        let (sent_at, answer) = (Instant::now(), self.post(JSON, body, more).await);
+        let sent_at = Instant::now();
+        let answer = self.post(JSON, body, more).await;
         let status = answer.as_ref().ok().map(|answer| answer.status);
         let reason = reason(status, sent_at.elapsed());
         let retry_after = answer.as_ref().map_or(Duration::ZERO, |answer| answer.retry_after);

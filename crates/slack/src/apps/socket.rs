@@ -73,7 +73,8 @@ pub(crate) async fn is_of_app(api: &ClientApi, me: &UserName, caller: &Caller<'_
 
 impl AppSocket {
     pub(crate) fn new(api: &ClientApi, me: &UserName, writer: Writer, claim: Claim) -> Self {
-        let (line, count) = (api.signals.add_socket(me.clone()), api.signals.sockets_of(me).len());
+        let line = api.signals.add_socket(me.clone());
+        let count = api.signals.sockets_of(me).len();
         let hello = json!({ "type": "hello", "num_connections": count, "connection_info": { "app_id": app_id(me) } });
         Self {
             line,
@@ -110,8 +111,9 @@ impl AppSocket {
         mut reader: Reader,
         mut session: Subscription,
     ) -> Result<Option<CloseCode>, Closed> {
-        let (mut items, mut tick, mut ping) =
-            (Vec::new(), interval(TICK), interval_at((Instant::now() + PING).into(), PING));
+        let mut items = Vec::new();
+        let mut tick = interval(TICK);
+        let mut ping = interval_at((Instant::now() + PING).into(), PING);
         let Some(hello) = self.hello.take() else { return Ok(Some(CloseCode::Again)) };
         self.writer.text(hello).await?;
         loop {

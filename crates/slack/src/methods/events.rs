@@ -68,7 +68,8 @@ pub async fn for_reader(api: &ClientApi, me: &UserName, feed_event: &FeedEvent) 
         (change, _) if change.only_for().is_some() || *subject == Subject::Account => return Ok(Vec::new()),
         _ => Referred { users: [event.user.clone()].into(), ..Referred::default() },
     };
-    let (view, channel) = (View::read(api, me, wanted).await?, event.change.channel().clone());
+    let view = View::read(api, me, wanted).await?;
+    let channel = event.change.channel().clone();
     let mut renderer = EventRenderer { view, event, described: subject.channel(), is_group: false };
     if channel.is_direct() {
         let members = read_now(api, me, ReadMembers { channel: channel.clone(), limit: 2, after: None }).await?;
@@ -146,7 +147,8 @@ impl EventRenderer<'_> {
     }
 
     fn of_message(&self, message: &Message, notes: &[Note]) -> Vec<Value> {
-        let (shown, ts) = (self.view.message(message.into(), notes), message.id.to_string());
+        let shown = self.view.message(message.into(), notes);
+        let ts = message.id.to_string();
         let author = slack::user_id(message.user.as_str());
         let hidden = |subtype: &str, field: &str, value: Value| {
             // An earlier text never shows again.
@@ -188,7 +190,9 @@ impl EventRenderer<'_> {
                 !matches!(name.as_str(), "thread_ts" | "latest_reply") && !name.starts_with("reply_")
             });
         }
-        let (me, is_exact, mut more) = (self.view.renderer.me, self.view.is_exact, Vec::new());
+        let me = self.view.renderer.me;
+        let is_exact = self.view.is_exact;
+        let mut more = Vec::new();
         if message.user != *me && !(is_exact && self.kind() == "im") && mentioned(message.text.as_str()).contains(me) {
             let mut mention = json.clone();
             mention["type"] = json!("app_mention");
@@ -204,7 +208,9 @@ impl EventRenderer<'_> {
     }
 
     fn starred(&self, action: &str, message: &Message, shown: &Value) -> Vec<Value> {
-        let (channel, date, by) = (self.channel(), message.id.0 / SECOND_US, self.by());
+        let channel = self.channel();
+        let date = message.id.0 / SECOND_US;
+        let by = self.by();
         let item = json!({ "type": "message", "channel": channel, "message": shown, "date_create": date });
         let mut all = vec![json!({ "type": format!("star_{action}"), "user": by, "item": item })];
         if self.view.is_exact {
@@ -214,7 +220,8 @@ impl EventRenderer<'_> {
     }
 
     fn created(&self) -> Value {
-        let (name, created) = (self.event.change.channel().as_str(), self.event.at.0 / SECOND_US);
+        let name = self.event.change.channel().as_str();
+        let created = self.event.at.0 / SECOND_US;
         let channel = json!({ "id": self.channel(), "name": name, "created": created, "creator": self.by() });
         json!({ "type": "channel_created", "channel": channel })
     }
@@ -282,7 +289,8 @@ impl EventRenderer<'_> {
             "channel" => "C",
             _ => "G",
         };
-        let (user, name) = (slack::user_id(member.as_str()), format!("member_{deed}_channel"));
+        let user = slack::user_id(member.as_str());
+        let name = format!("member_{deed}_channel");
         let event =
             json!({ "type": name, "user": user, "team": TEAM, "channel": self.channel(), "channel_type": kind });
         let mut all = vec![event];

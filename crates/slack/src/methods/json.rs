@@ -108,8 +108,9 @@ impl Renderer<'_> {
         attributes: &ChannelAttributes,
         members: &[UserName],
     ) -> Value {
-        let (name, is_private, is_direct) =
-            (channel.name.as_str(), channel.name.is_private(), channel.name.is_direct());
+        let name = channel.name.as_str();
+        let is_private = channel.name.is_private();
+        let is_direct = channel.name.is_direct();
         let is_im = is_direct && members.len() <= 2;
         let title = details.title.as_ref().map(Label::as_str);
         let shown = match is_direct {

@@ -111,7 +111,8 @@ impl Edits<'_> {
         let inner = cells.strip_suffix('|').filter(|rest| !rest.ends_with('\\')).unwrap_or(cells).trim_end();
         let first = if inner.starts_with('|') { "– " } else { "" };
         let last = if inner.ends_with('|') && !inner.ends_with("\\|") { " –" } else { "" };
-        let (start, end) = (range.start + source.len() - cells.len(), range.start + source.len());
+        let start = range.start + source.len() - cells.len();
+        let end = range.start + source.len();
         self.all.extend([(range.start..start, first.to_owned()), (start + inner.len()..end, last.to_owned())]);
     }
 
@@ -257,7 +258,8 @@ pub fn converted(text: &str, sender: Sender) -> Option<String> {
     }
     all.extend(italics);
     all.sort_by_key(|(range, _)| (range.start, range.end));
-    let (mut converted, mut done) = (String::with_capacity(text.len()), 0);
+    let mut converted = String::with_capacity(text.len());
+    let mut done = 0;
     for (range, with) in all {
         converted.extend([text.get(done..range.start)?, with.as_str()]);
         done = range.end;

@@ -158,7 +158,8 @@ impl SlackRequest<'_> {
 
     async fn team(&self) -> Answer {
         self.read_own(ReadAccess).await?;
-        let (name, url) = (self.team_name().await, format!("{}/", self.api.url));
+        let name = self.team_name().await;
+        let url = format!("{}/", self.api.url);
         Ok(json!({ "team": {
             "id": TEAM, "name": name, "domain": "lockstep", "url": url,
             "email_domain": "", "icon": { "image_default": true },

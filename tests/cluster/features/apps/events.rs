@@ -34,7 +34,8 @@ fn say(person: &Person<'_>, channel: &str, text: &str) -> String {
 
 /// The ids of a channel's messages in the order of their first arrival. Checks the ids of repeats.
 fn arrivals(program: &Program, channel: &str) -> Vec<String> {
-    let (mut ids, mut first) = (BTreeMap::new(), Vec::new());
+    let mut ids = BTreeMap::new();
+    let mut first = Vec::new();
     for one in program.state().heard.iter().filter(|one| one["event"]["text"] == channel) {
         let ts = text(&one["event"]["ts"]).to_owned();
         match ids.insert(text(&one["event_id"]).to_owned(), ts.clone()) {
@@ -49,7 +50,8 @@ fn arrivals(program: &Program, channel: &str) -> Vec<String> {
 fn each_of_1000_events_arrives_in_order_while_the_app_its_gateway_and_the_primary_die() {
     let (mut cluster, tokens) = closed(DEMO);
     cluster.authorization = Some(tokens["admin"].clone());
-    let (admin, web) = (&tokens["admin"], Program::over_http(&cluster, "web"));
+    let admin = &tokens["admin"];
+    let web = Program::over_http(&cluster, "web");
     let holder =
         eventually("a lease", || (0..2).find(|n| job(&Person(&cluster, admin), "apps")["gateway"] == gateway_name(*n)));
     let gateways = [holder, 1 - holder].map(|n| cluster.client_ports[n]);
@@ -83,7 +85,8 @@ fn each_of_1000_events_arrives_in_order_while_the_app_its_gateway_and_the_primar
 #[test]
 fn waiting_events_obey_the_rights_of_today_and_reach_one_socket() {
     let (cluster, tokens) = closed(Plan { gateways: 2, ..SMALL_WITH_EDITS });
-    let (ada, app) = (Person(&cluster, &tokens["admin"]), Program::add(&cluster, "bot", &[]));
+    let ada = Person(&cluster, &tokens["admin"]);
+    let app = Program::add(&cluster, "bot", &[]);
     let [never, left, joined] = [&[][..], &["bot"], &["bot"]].map(|members| private_channel(&ada, members));
     let deleted = say(&ada, "general", "deleted");
     let direct = ada.does("POST", "/v1/conversations", &json!({ "members": ["bot"] }));
@@ -112,8 +115,8 @@ fn waiting_events_obey_the_rights_of_today_and_reach_one_socket() {
 #[test]
 fn an_event_that_the_app_fails_on_does_not_stop_later_ones() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
-    let (web, socket) =
-        (Program::over_http(&cluster, "web"), Program::add(&cluster, "socket", &[]).connect(&cluster.client_ports));
+    let web = Program::over_http(&cluster, "web");
+    let socket = Program::add(&cluster, "socket", &[]).connect(&cluster.client_ports);
     for said in ["fails", "unhandled", "next"] {
         say(&Person(&cluster, &tokens["admin"]), "general", said);
     }
@@ -231,7 +234,8 @@ async fn an_app_that_opens_its_sockets_at_once_gets_ten() {
 #[test]
 fn a_waiting_private_mention_keeps_its_text_after_an_edit_and_needs_an_earlier_invitation() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
-    let (ada, app) = (Person(&cluster, &tokens["admin"]), Program::add(&cluster, "bot", &[]));
+    let ada = Person(&cluster, &tokens["admin"]);
+    let app = Program::add(&cluster, "bot", &[]);
     let wanted = ["message", "app_mention", "member_joined_channel"].map(|event| ["--event", event]);
     operator(&cluster, &[&["app", "change", "bot"], wanted.as_flattened()].concat());
     let private = private_channel(&ada, &[]);
@@ -252,7 +256,8 @@ fn a_waiting_private_mention_keeps_its_text_after_an_edit_and_needs_an_earlier_i
 #[test]
 fn failing_events_hold_up_no_other_conversation_and_waiting_ones_are_read_again() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
-    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    let ada = Person(&cluster, &tokens["admin"]);
+    let web = Program::over_http(&cluster, "web");
     // More than one batch. Each takes 6 s.
     let failing = Vec::from_iter((0..120).map(|_| say(&ada, "one", "fails")));
     let [deleted, edited] = ["deleted", "typo"].map(|said| say(&ada, "one", said));
@@ -273,7 +278,8 @@ fn failing_events_hold_up_no_other_conversation_and_waiting_ones_are_read_again(
 #[test]
 fn an_app_that_is_too_busy_for_its_backlog_loses_no_event() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
-    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    let ada = Person(&cluster, &tokens["admin"]);
+    let web = Program::over_http(&cluster, "web");
     web.state().is_down = true;
     for n in 0..8 {
         say(&ada, &format!("c{n}"), "alone");
@@ -285,8 +291,8 @@ fn an_app_that_is_too_busy_for_its_backlog_loses_no_event() {
 #[test]
 fn a_repeat_on_a_socket_has_the_rights_and_the_text_of_its_time() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
-    let (ada, app) =
-        (Person(&cluster, &tokens["admin"]), Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports));
+    let ada = Person(&cluster, &tokens["admin"]);
+    let app = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);
     let private = private_channel(&ada, &["bot"]);
     let [deleted, _, edited] = ["general", &private, "general"].map(|channel| say(&ada, channel, "fails"));
     say(&ada, "general", "acknowledged");
@@ -334,8 +340,8 @@ fn a_socket_gets_the_next_burst_only_after_its_pong() {
 #[test]
 fn unacknowledged_events_hold_up_no_later_ones_and_all_go_to_the_next_socket() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
-    let (ada, silent) =
-        (Person(&cluster, &tokens["admin"]), Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports));
+    let ada = Person(&cluster, &tokens["admin"]);
+    let silent = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);
     say(&ada, "general", "acknowledged");
     silent.texts_through("acknowledged");
     silent.state().is_silent = true;
@@ -346,7 +352,8 @@ fn unacknowledged_events_hold_up_no_later_ones_and_all_go_to_the_next_socket() {
     }
     silent.texts_through(&texts[129]);
     silent.state().is_down = true;
-    let (mut heard, mut seen) = (silent.connect(&cluster.client_ports).texts_through(&texts[129]), BTreeSet::new());
+    let mut heard = silent.connect(&cluster.client_ports).texts_through(&texts[129]);
+    let mut seen = BTreeSet::new();
     heard.retain(|text| seen.insert(text.clone()));
     assert!(heard.ends_with(&texts), "the next socket got {} events", heard.len());
 }
@@ -366,7 +373,8 @@ fn the_events_of_a_stalled_socket_go_to_a_newer_one() {
 #[ignore = "waits for three timeouts"]
 fn an_event_that_occupies_the_only_worker_does_not_stop_later_ones() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
-    let (ada, web) = (Person(&cluster, &tokens["admin"]), Program::over_http(&cluster, "web"));
+    let ada = Person(&cluster, &tokens["admin"]);
+    let web = Program::over_http(&cluster, "web");
     for said in ["hangs", "after"] {
         say(&ada, "one", said);
     }

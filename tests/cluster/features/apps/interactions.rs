@@ -86,7 +86,8 @@ fn form() -> Value {
 fn a_command_is_answered_for_one_person_or_for_all() {
     for (has_socket, failure) in [(true, "app_timeout"), (false, "app_failed")] {
         let team = Team::start(has_socket);
-        let (mut ada_sees, mut bob_sees) = (team.screen(&team.ada), team.screen(&team.bob));
+        let mut ada_sees = team.screen(&team.ada);
+        let mut bob_sees = team.screen(&team.bob);
         assert_eq!(team.command("general", "/BOT for @ada", json!({ "text": "wait" })), json!({}));
         assert_eq!([&team.app.last()["text"], &team.app.last()["user_name"]], ["for <@UADAZ9Z9Z9|ada>", "bob"]);
         let first = bob_sees();
@@ -98,10 +99,8 @@ fn a_command_is_answered_for_one_person_or_for_all() {
         team.call("chat.postEphemeral", json!({ "channel": "general", "user": "UADAZ9Z9Z9", "text": "hers" }));
         assert_eq!([&first["text"], &ada_sees()["text"]], ["wait", "hers"]);
 
-        let (for_all, hush) = (
-            json!({ "response_type": "in_channel", "text": "shipped" }),
-            private_channel(&Person(&team.cluster, &team.bob), &[]),
-        );
+        let for_all = json!({ "response_type": "in_channel", "text": "shipped" });
+        let hush = private_channel(&Person(&team.cluster, &team.bob), &[]);
         team.command(&hush, "/bot", for_all.clone());
         assert_eq!((&bob_sees()["text"], team.texts(&hush)), (&for_all["text"], Vec::new()));
         let intruding = team.call("chat.postEphemeral", json!({ "channel": hush, "user": "UBOBZ9Z9Z9", "text": "x" }));
@@ -127,7 +126,8 @@ fn a_replacement_or_deletion_acts_only_on_the_first_answer_even_if_it_overtakes_
             team.app.state().is_slow = true;
             team.app.state().answer = acknowledgement;
             let body = json!({ "client": "1", "type": "command", "channel": "general", "text": "/bot" });
-            let (gateway, bob) = (team.cluster.client_ports[1], team.bob.clone());
+            let gateway = team.cluster.client_ports[1];
+            let bob = team.bob.clone();
             let command = std::thread::spawn(move || {
                 let request = Request::with_body("POST", "/v1/interactions", &body).with("Authorization", &bob);
                 Client::new(gateway).send(&request).expect("an answer");
@@ -137,7 +137,8 @@ fn a_replacement_or_deletion_acts_only_on_the_first_answer_even_if_it_overtakes_
             team.app.state().is_slow = false;
             command.join().expect("no panic");
             assert_eq!(team.respond(0, &json!({ "text": "more" })), 200);
-            let (first, second) = (bob_sees(), bob_sees());
+            let first = bob_sees();
+            let second = bob_sees();
             assert_eq!((&first["text"], text(&second["text"])), (&change["text"], "more"));
             assert_ne!(first["id"], second["id"]);
         }
@@ -179,7 +180,8 @@ fn an_ambiguous_click_is_refused_and_a_replacement_keeps_no_attachment() {
 #[test]
 fn a_click_carries_the_apps_own_value() {
     let team = Team::start(false);
-    let (ts, mut bob_sees) = (team.call("chat.postMessage", card())["ts"].clone(), team.screen(&team.bob));
+    let ts = team.call("chat.postMessage", card())["ts"].clone();
+    let mut bob_sees = team.screen(&team.bob);
     let press = |person, body| team.interact(person, body, Value::Null)["code"].clone();
     assert_eq!(press(&team.bob, click("message", &ts)), Value::Null);
     assert_eq!((&team.app.last()["actions"][0]["value"], &team.app.last()["message"]["ts"]), (&json!("own"), &ts));
@@ -210,10 +212,12 @@ fn a_click_carries_the_apps_own_value() {
 #[test]
 fn a_view_belongs_to_one_person_and_one_app_and_outlasts_its_gateway() {
     let mut team = Team::start(true);
-    let (mut bob_sees, other) = (team.screen(&team.bob), Program::add(&team.cluster, "other", &[]));
+    let mut bob_sees = team.screen(&team.bob);
+    let other = Program::add(&team.cluster, "other", &[]);
     team.command("general", "/bot", Value::Null);
     let open = json!({ "trigger_id": team.app.last()["trigger_id"], "view": form() });
-    let (view, again) = (team.call("views.open", open.clone())["view"].clone(), team.call("views.open", open.clone()));
+    let view = team.call("views.open", open.clone())["view"].clone();
+    let again = team.call("views.open", open.clone());
     assert_eq!(again["error"], "exchanged_trigger_id");
     let update = json!({ "view_id": view["id"], "hash": view["hash"], "view": form() });
     assert_eq!(send(&team.cluster, &other.bearer, "views.open", &open).json["error"], "invalid_trigger_id");
@@ -222,7 +226,8 @@ fn a_view_belongs_to_one_person_and_one_app_and_outlasts_its_gateway() {
         [(); 2].map(|()| team.call("views.update", update.clone())["error"].clone()),
         [Value::Null, json!("hash_conflict")]
     );
-    let (old, shown) = (bob_sees(), bob_sees());
+    let old = bob_sees();
+    let shown = bob_sees();
     assert!(!shown.to_string().contains("hidden words"));
 
     eventually("an old trigger", || {
@@ -230,8 +235,8 @@ fn a_view_belongs_to_one_person_and_one_app_and_outlasts_its_gateway() {
     });
     team.cluster.gateways[1].kill();
     team.cluster.gateways[1].start();
-    let (host, action) =
-        (json!({ "text": plain("Web"), "value": "web" }), json!({ "block_id": "host", "action_id": "a" }));
+    let host = json!({ "text": plain("Web"), "value": "web" });
+    let action = json!({ "block_id": "host", "action_id": "a" });
     let search = json!({ "type": "options", "seal": shown["seal"], "action": action });
     let offered = eventually("options", || {
         team.interact(&team.bob, search.clone(), json!({ "options": [host] }))["options"].get(0).cloned()

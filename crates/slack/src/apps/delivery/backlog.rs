@@ -41,7 +41,8 @@ impl<'a> Backlog<'a> {
         let AppProgress { ref position, through, is_waiting, .. } = *progress.borrow();
         // One operation can make several changes, which have the same time.
         let skips_through = app.record.created_at.max(Timestamp(through.0.saturating_sub(1)));
-        let (after, listener) = (position.parse().ok(), Listener::new(api, app));
+        let after = position.parse().ok();
+        let listener = Listener::new(api, app);
         Self {
             api,
             app,

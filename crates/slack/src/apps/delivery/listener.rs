@@ -77,7 +77,8 @@ impl<'a> Listener<'a> {
 
     /// A change from before the bot's invitation was passed over at first. It must not follow later ones on a second reading.
     fn hears(&self, change: &FeedEvent, joined: &JoinTimes) -> bool {
-        let (event, channel) = (&change.event, change.event.change.channel());
+        let event = &change.event;
+        let channel = change.event.change.channel();
         let is_own_removal = matches!(&event.change, Change::MemberRemoved { member, .. } if member == self.app.name());
         let may_read = !channel.is_private() || joined.get(channel).is_some_and(|since| *since <= event.at);
         let wants_any = self.app.settings.events.as_ref().is_none_or(|all| !all.is_empty());

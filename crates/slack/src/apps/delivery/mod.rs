@@ -62,7 +62,8 @@ struct Job<'a> {
 impl Job<'_> {
     /// Starts, replaces and ends workers. A replacement continues from the progress in memory.
     fn follow(&mut self, apps: Vec<StoredApp>) {
-        let (mut former, mut has_changed) = (std::mem::take(&mut self.running), false);
+        let mut former = std::mem::take(&mut self.running);
+        let mut has_changed = false;
         for stored in apps {
             let running = match former.remove(&stored.record.created_at) {
                 Some(old) if (&old.stored.record, old.stored.is_active) == (&stored.record, stored.is_active) => {

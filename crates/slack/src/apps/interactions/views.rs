@@ -45,7 +45,8 @@ pub(super) fn stack_of(surface: &Surface) -> Vec<Serial> {
 }
 
 fn check(view: &Value) -> Result<(), SlackError> {
-    let (blocks, mut ids) = (list_of(&view["blocks"]), HashSet::new());
+    let blocks = list_of(&view["blocks"]);
+    let mut ids = HashSet::new();
     let fits = |field: &str, max| {
         view[field].is_null() || view[field].as_str().is_some_and(|text| text.chars().count() <= max)
     };
@@ -179,12 +180,14 @@ impl SlackRequest<'_> {
     }
 
     pub async fn update_view(&self) -> Answer {
-        let (sent, external) = (self.sent_view().await?, self.parameters.text("external_id"));
+        let sent = self.sent_view().await?;
+        let external = self.parameters.text("external_id");
         let id = if external.is_some() { "" } else { self.parameters.needed("view_id")? };
         let id = id.strip_prefix('V').and_then(|digits| u64::from_str_radix(digits, 16).ok());
         let is_named = |one: &Surface| Some(one.id.0) == id || Some(one.external_id.as_str()) == external;
         let found = self.api.signals.surface(|one| is_named(one) && one.app == self.me && one.client.is_some()).await?;
-        let (surface, hash) = (found.ok_or_else(not_found)?, self.parameters.text("hash"));
+        let surface = found.ok_or_else(not_found)?;
+        let hash = self.parameters.text("hash");
         if hash.is_some_and(|hash| hash != surface.version.0.to_string()) {
             return Err(SlackError::new("hash_conflict"));
         }
