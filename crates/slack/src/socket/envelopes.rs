@@ -121,7 +121,7 @@ mod tests {
         assert!(repeats.iter().all(|(_, again)| again["payload"] == first["payload"]));
         assert_eq!([0, 1, 2, 3].map(|n| repeats[n].1["retry_attempt"].clone()), [1, 2, 3, 3]);
         assert_eq!(repeats[0].0, 6);
-        assert!(repeats.last().is_some_and(|(second, _)| *second >= 24 * 3_600 - 5) && repeats.len() < 40);
+        assert!(repeats.last().is_some_and(|(second, _)| *second >= 24 * 3_600 - 5) && repeats.len() < 45);
         assert_eq!(envelopes.bytes(), 0);
     }
 

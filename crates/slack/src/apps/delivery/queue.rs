@@ -165,7 +165,7 @@ impl Queue {
     pub(crate) fn fail(&mut self, id: u64, reason: Reason, from: Instant, wall: Timestamp) -> bool {
         let Some((number, event)) = self.under_way(id) else { return true };
         let age = Duration::from_micros(wall.0.saturating_sub(event.change.event.at.0));
-        let Some(pause) = event.retries.fail(reason, age) else { return false };
+        let Some(pause) = event.retries.fail(id, reason, age) else { return false };
         let stage = event.retries.stage();
         self.schedule(number, Some((stage, from + pause)));
         if stage == Stage::Late && !self.late.contains_key(&number) {

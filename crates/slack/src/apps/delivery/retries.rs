@@ -37,6 +37,12 @@ pub(super) fn backoff(first: Duration, earlier: u32, max: Duration) -> Duration 
     first.saturating_mul(2_u32.saturating_pow(earlier)).min(max)
 }
 
+/// Takes up to a quarter off a pause. Otherwise an event that once failed behind a bad one would follow it in every try.
+fn jitter(pause: Duration, id: u64, failures: u32) -> Duration {
+    let drawn = blake3::hash(format!("{id} {failures}").as_bytes()).as_bytes()[0];
+    pause - pause * u32::from(drawn) / 1_024
+}
+
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct RetryState {
     failures: u32,
@@ -66,7 +72,7 @@ impl RetryState {
     }
 
     /// Returns the pause before the next try, or None if the event is given up.
-    pub(super) fn fail(&mut self, reason: Reason, age: Duration) -> Option<Duration> {
+    pub(super) fn fail(&mut self, id: u64, reason: Reason, age: Duration) -> Option<Duration> {
         let number = RETRY_NUMBER_MAX.min(self.header.map_or(1, |(number, _)| number + 1));
         match reason {
             Reason::Busy if age < AGE_MAX => {
@@ -80,7 +86,7 @@ impl RetryState {
         }
         let earlier = self.failures;
         self.failures = earlier.saturating_add(1);
-        let late = || backoff(LATE_PAUSE_MIN, earlier - QUICK_PAUSES.len() as u32, LATE_PAUSE_MAX);
+        let late = || jitter(backoff(LATE_PAUSE_MIN, earlier - QUICK_PAUSES.len() as u32, LATE_PAUSE_MAX), id, earlier);
         QUICK_PAUSES.get(earlier as usize).copied().or_else(|| (age < AGE_MAX).then(late))
     }
 }
