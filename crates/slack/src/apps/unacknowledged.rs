@@ -1,7 +1,7 @@
 //! The envelopes that one socket has sent, and that its client has not acknowledged. Decides when a try has failed.
 //!
 //! Silence has two causes, which look the same: Bolt acknowledges no event without a listener, and a slow client has not
-//! reached the event yet. So an envelope fails quickly only if the client has acknowledged a later one.
+//! reached the event yet. So a first try fails quickly only if the client has acknowledged a later one.
 //!
 //! Not here: when the event comes again (`delivery/retries.rs`).
 
@@ -142,7 +142,9 @@ impl Unacknowledged {
 
     fn fail_next(&mut self, now: Instant) -> Option<u64> {
         let (&number, first) = self.under_way.first_key_value().filter(|(_, first)| now >= first.sent_at + TIMEOUT)?;
-        let has_failed = number < self.reached || self.silence(first, now) >= WORK || self.probe(now);
+        // The client has had its time for the event in the first try.
+        let silence_max = if first.retries > 0 { TIMEOUT } else { WORK };
+        let has_failed = number < self.reached || self.silence(first, now) >= silence_max || self.probe(now);
         let envelope = self.under_way.remove(&has_failed.then_some(number)?)?;
         Some(self.failed.entry(number).or_insert(envelope).event)
     }

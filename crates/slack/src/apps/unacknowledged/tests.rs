@@ -104,6 +104,16 @@ fn a_skipped_envelope_fails_once_and_may_still_be_in_work() {
 }
 
 #[test]
+fn a_repeat_fails_quickly_without_a_further_acknowledgement() {
+    let mut socket = Socket::with(2, 0);
+    socket.acknowledge(1);
+    socket.wait(TIMEOUT);
+    socket.repeat(0);
+    socket.wait(TIMEOUT);
+    assert_eq!(socket.failed, [0, 0]);
+}
+
+#[test]
 fn an_acknowledged_repeat_brings_the_events_before_it() {
     let mut socket = Socket::with(3, 0);
     socket.wait(TIMEOUT);
