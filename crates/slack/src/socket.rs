@@ -20,17 +20,17 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use envelopes::Envelopes;
 use lockstep_api::error::ApiError;
 use lockstep_api::events::{StreamItem, Subscription, Wanted};
-use lockstep_api::http::caller::{admit, holder, sender};
+use lockstep_api::http::caller::{admit, client_key};
 use lockstep_api::http::queue::{self, Closed};
 use lockstep_api::http::websocket::{self, Incoming, Reader, Writer};
+use lockstep_api::limits::key::ClientKey;
 use lockstep_api::limits::memory::{Budget, Claim};
-use lockstep_api::limits::rate::Sender;
 use lockstep_api::parse::instants::now;
 use lockstep_api::parse::json_guard;
 use lockstep_api::service::Caller;
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::feed::FeedEvent;
-use lockstep_protocol::operation::{Caller as QueryCaller, ChannelName, OperationError, Proof, Refusal, UserName};
+use lockstep_protocol::operation::{Caller as QueryCaller, ChannelName, OperationError, Refusal, UserName};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -74,13 +74,13 @@ pub async fn open(
     body: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
     let (me, caller, kind) = caller_of(api, ticket)?;
-    let budget = admit(api, request, caller.holder())?;
+    let budget = admit(api, request, caller.client_key())?;
     let is_app = kind == Kind::App && is_of_app(api, &me, &caller).await?;
     let wanted = Wanted { is_joined: false, channels: is_app.then(ChannelName::accounts).into_iter().collect() };
     let events = api.events.follow(caller.clone(), None, wanted, &budget).await?;
     let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max, &budget)?;
-    match caller.holder().filter(|_| is_app) {
-        Some(holder) => api.spawn_for(holder, AppSocket::new(api, &me, writer, budget.claim(0)).serve(reader, events)),
+    match caller.client_key().filter(|_| is_app) {
+        Some(client) => api.spawn_for(client, AppSocket::new(api, &me, writer, budget.claim(0)).serve(reader, events)),
         None => start(api, request, (me, caller, kind), (writer, reader), (events, budget)),
     }
     Ok(response)
@@ -93,13 +93,12 @@ fn start(
     (writer, reader): (Writer, Reader),
     (events, budget): (Subscription, Budget),
 ) {
-    let sender = if let Proof::Token(hash) = caller.proof { Sender::Token(hash) } else { sender(api, request) };
     let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
-    let holder = caller.holder().unwrap_or_else(|| holder(api, request));
-    api.spawn_for(holder.clone(), post_all(api.clone(), (caller, me.clone(), sender), queue, writer.clone()));
+    let client = caller.client_key().unwrap_or_else(|| client_key(api, request));
+    api.spawn_for(client.clone(), post_all(api.clone(), (caller, me.clone(), client.clone()), queue, writer.clone()));
     let envelopes = (kind == Kind::App).then(|| Envelopes::new(me.clone()));
     let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, budget };
-    api.spawn_for(holder, socket.serve(reader));
+    api.spawn_for(client, socket.serve(reader));
 }
 
 fn caller_of(api: &ClientApi, ticket: &str) -> Result<(UserName, Caller<'static>, Kind), ApiError> {
@@ -121,7 +120,7 @@ const ID_BYTES_MAX: usize = 1 << 10;
 /// Posts the messages of one client, one after the other, so that they keep their order.
 async fn post_all(
     api: Api,
-    (caller, me, sender): (Caller<'static>, UserName, Sender),
+    (caller, me, client): (Caller<'static>, UserName, ClientKey),
     mut queue: queue::Receiver<(String, Claim)>,
     writer: Writer,
 ) {
@@ -131,7 +130,7 @@ async fn post_all(
             .filter(|id| id.get().len() <= ID_BYTES_MAX)
             .and_then(|id| json_guard::tree(id.get()))
             .unwrap_or_default();
-        let posted = post(&api, (&caller, &me, &sender), &text, claim.budget()).await;
+        let posted = post(&api, (&caller, &me, &client), &text, claim.budget()).await;
         let answer = match posted {
             Ok(json) => {
                 json!({ "ok": true, "reply_to": id, "ts": json["ts"], "text": json["message"]["text"] })
@@ -146,13 +145,11 @@ async fn post_all(
 
 async fn post(
     api: &Api,
-    (caller, me, sender): (&Caller<'static>, &UserName, &Sender),
+    (caller, me, client): (&Caller<'static>, &UserName, &ClientKey),
     text: &str,
     budget: &Budget,
 ) -> Answer {
-    if api.rates.is_on(api.service.is_closed()) {
-        api.rates.count(sender.clone(), Instant::now())?;
-    }
+    api.count_request(client.clone(), Instant::now())?;
     api.service.note_use(caller.proof).await?;
     let parameters = Parameters::of_json(text)?;
     SlackRequest {

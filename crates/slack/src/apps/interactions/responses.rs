@@ -15,7 +15,7 @@ use lockstep_api::call::route::{Foreign, ForeignRequest, Handler};
 use lockstep_api::call::{Rights, Route, Spec};
 use lockstep_api::error::ApiError;
 use lockstep_api::http::caller;
-use lockstep_api::limits::memory::Holder;
+use lockstep_api::limits::key::ClientKey;
 use lockstep_api::service::Caller;
 use lockstep_api::signals::{Serial, Step, Verdict};
 use lockstep_api::state::ClientApi;
@@ -109,8 +109,8 @@ fn secret_hash(app: &App) -> [u8; 4] {
     std::array::from_fn(|byte| hash.as_bytes()[byte])
 }
 
-pub(super) fn holder(user: &UserName) -> Holder {
-    Holder::User(user.to_string())
+pub(super) fn holder(user: &UserName) -> ClientKey {
+    ClientKey::User(user.clone())
 }
 
 fn is_for_all(message: &Parameters) -> bool {
