@@ -1,9 +1,15 @@
 //! Tests that the current engine reads the data directories of old releases completely and unchanged.
 //!
-//! Release N wrote `tests/releaseN/node-2`; `README.md` there explains it. The tests open a copy.
+//! Release N wrote `tests/fixtures/releaseN/node-2`; `README.md` there explains it. The tests open a copy.
 
 #[path = "../../tests/fixtures/release3/make/variants.rs"]
 mod variants;
+
+/// The types that the old releases had in one module.
+mod operation {
+    pub use lockstep_chat::prelude::{RecipientGroup as Circle, *};
+    pub use lockstep_protocol::operation::{Answer, OperationError};
+}
 
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_protocol::ids::{Incarnation, Index, NodeId, Voter};

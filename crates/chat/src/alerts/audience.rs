@@ -14,13 +14,14 @@ use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-pub const CIRCLES_MAX: usize = 50;
-/// A read examines this many users of each circle. A message names fewer.
+pub const GROUPS_MAX: usize = 50;
+/// A read examines this many users of each group. A message names fewer.
 pub(super) const USERS_MAX: usize = 100;
 
 /// A set of users.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Circle {
+#[serde(rename = "Circle")] // The fixtures of release 3 list it under this name.
+pub enum RecipientGroup {
     /// The users whom a message mentions.
     Named(ChannelName, Timestamp),
     Members(ChannelName),
@@ -31,7 +32,7 @@ pub enum Circle {
     Everybody,
 }
 
-impl Circle {
+impl RecipientGroup {
     /// The next `USERS_MAX` users, by name.
     fn users(&self, store: &Overlay<'_>, after: Option<&UserName>) -> Result<Vec<UserName>> {
         let (kv, page) = (store.kv(), (USERS_MAX, Direction::Forward));
@@ -58,16 +59,16 @@ pub(super) fn wants_missed_mail(Profile { account, attributes }: &Profile) -> bo
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Audience {
     pub receivers: Vec<Receiver>,
-    /// The circle may go on after this user.
+    /// The group may go on after this user.
     pub next: Option<UserName>,
 }
 
-/// One page of each circle, in their order. Only the first `CIRCLES_MAX` count.
+/// One page of each group, in their order. Only the first `GROUPS_MAX` count.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadAudience {
     pub job: JobName,
     /// Each with the `next` of its last page.
-    pub circles: Vec<(Circle, Option<UserName>)>,
+    pub groups: Vec<(RecipientGroup, Option<UserName>)>,
 }
 
 impl ReadAudience {
@@ -98,8 +99,8 @@ impl Read for ReadAudience {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Audience>, Failure> {
         let mut all = Vec::new();
-        for (circle, after) in self.circles.iter().take(CIRCLES_MAX) {
-            let (users, mut receivers) = (circle.users(store, after.as_ref())?, Vec::new());
+        for (group, after) in self.groups.iter().take(GROUPS_MAX) {
+            let (users, mut receivers) = (group.users(store, after.as_ref())?, Vec::new());
             for user in &users {
                 receivers.extend(self.receivers(store, user)?);
             }

@@ -19,8 +19,8 @@ impl Cluster {
         Some(missed.into_iter().flat_map(|missed| missed.excerpts).map(|excerpt| excerpt.text).collect())
     }
 
-    fn audience(&self, circle: Circle, after: Option<UserName>) -> Audience {
-        let read = ReadAudience { job: JobName::Push, circles: vec![(circle, after)] };
+    fn audience(&self, group: RecipientGroup, after: Option<UserName>) -> Audience {
+        let read = ReadAudience { job: JobName::Push, groups: vec![(group, after)] };
         self.read("operator", read).expect("an audience").remove(0)
     }
 }
@@ -73,24 +73,24 @@ fn a_device_ends_with_its_token_and_a_user_has_few() {
 }
 
 #[test]
-fn each_circle_has_its_receivers_and_a_large_one_has_pages() {
+fn each_group_has_its_receivers_and_a_large_one_has_pages() {
     let (mut cluster, general) = (team(10), channel("general"));
     let [bob, eve] = ["bob", "eve"].map(|name| cluster.subscribes(name, "https://a", None));
     let id = cluster.posts_text("bob", "@eve");
     cluster.replies("ada", id, "yes");
     cluster.chooses("bob", Level::All);
-    let receivers = |cluster: &Cluster, circle| cluster.audience(circle, None).receivers;
-    assert_eq!(receivers(&cluster, Circle::Named(general.clone(), id)), std::slice::from_ref(&eve));
-    assert_eq!(receivers(&cluster, Circle::Listeners(general.clone())), std::slice::from_ref(&bob));
-    assert_eq!(receivers(&cluster, Circle::Followers(general.clone(), id)), [bob.clone(), eve.clone()]);
+    let receivers = |cluster: &Cluster, group| cluster.audience(group, None).receivers;
+    assert_eq!(receivers(&cluster, RecipientGroup::Named(general.clone(), id)), std::slice::from_ref(&eve));
+    assert_eq!(receivers(&cluster, RecipientGroup::Listeners(general.clone())), std::slice::from_ref(&bob));
+    assert_eq!(receivers(&cluster, RecipientGroup::Followers(general.clone(), id)), [bob.clone(), eve.clone()]);
     cluster.chooses("bob", Level::Mute);
-    assert_eq!(receivers(&cluster, Circle::Listeners(general.clone())), []);
+    assert_eq!(receivers(&cluster, RecipientGroup::Listeners(general.clone())), []);
     for number in 0..USERS_MAX {
         cluster.add(&format!("c{number}"), false, 100 + number as u8);
     }
-    let first = cluster.audience(Circle::Everybody, None);
+    let first = cluster.audience(RecipientGroup::Everybody, None);
     assert_eq!(first.receivers, [bob]);
-    assert_eq!(cluster.audience(Circle::Everybody, first.next), Audience { receivers: vec![eve], next: None });
+    assert_eq!(cluster.audience(RecipientGroup::Everybody, first.next), Audience { receivers: vec![eve], next: None });
 }
 
 #[test]

@@ -10,7 +10,7 @@ pub use crate::access::reads::*;
 pub use crate::accounts::join_link::ReadJoinLink;
 pub use crate::accounts::pictures::ReadPicture;
 pub use crate::accounts::reads::*;
-pub use crate::alerts::audience::{Audience, CIRCLES_MAX, Circle, ReadAudience};
+pub use crate::alerts::audience::{Audience, GROUPS_MAX, ReadAudience, RecipientGroup};
 pub use crate::alerts::news::{Excerpt, Missed, News, ReadNews};
 pub use crate::apps::ReadApps;
 pub use crate::apps::late::ReadLateEvents;

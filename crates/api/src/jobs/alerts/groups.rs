@@ -5,7 +5,7 @@
 use super::span::Span;
 use lockstep_protocol::feed::{Change, FeedEvent, Page, Position, Subject};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{CIRCLES_MAX, Circle, Note, UserName};
+use lockstep_protocol::operation::{GROUPS_MAX, Note, RecipientGroup, UserName};
 use std::collections::{BTreeMap, VecDeque};
 
 /// A place in the events.
@@ -35,21 +35,21 @@ struct Passes {
 pub(super) struct RecipientGroups {
     /// The end of the events that were added.
     cursor: (u64, Cursor),
-    passes: BTreeMap<Circle, Passes>,
+    passes: BTreeMap<RecipientGroup, Passes>,
     /// Each group of `passes` is in one of these queues, or in the current round.
-    unlisted: VecDeque<Circle>,
-    continued: VecDeque<Circle>,
+    unlisted: VecDeque<RecipientGroup>,
+    continued: VecDeque<RecipientGroup>,
 }
 
 /// The groups of an event. The text may be that of a later edit, so an edited post may have called anybody.
-fn groups_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<Circle> {
+fn groups_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<RecipientGroup> {
     let Subject::Message(message, notes) = subject else { return Vec::new() };
     let channel = || message.channel.clone();
     let text = message.text.as_str();
     match event.change {
-        Change::MessagePosted { .. } if message.channel.is_direct() => return vec![Circle::Members(channel())],
+        Change::MessagePosted { .. } if message.channel.is_direct() => return vec![RecipientGroup::Members(channel())],
         Change::MessagePosted { .. } => {}
-        Change::MessageEdited { .. } => return vec![Circle::Named(channel(), message.id)],
+        Change::MessageEdited { .. } => return vec![RecipientGroup::Named(channel(), message.id)],
         _ => return Vec::new(),
     }
     let is_edited = notes.iter().any(|note| matches!(note, Note::EditedAt(_)));
@@ -61,10 +61,10 @@ fn groups_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<Circle> {
     let is_shown = thread.is_none_or(|(_, is_shown)| is_shown);
     let calls_all = is_shown && may_call && (is_edited || lockstep_text::parse(text).calls_absent());
     let all = [
-        may_call.then(|| Circle::Named(channel(), message.id)),
-        thread.map(|(thread, _)| Circle::Followers(channel(), thread)),
-        calls_all.then(|| Circle::Members(channel())),
-        (is_shown && !calls_all).then(|| Circle::Listeners(channel())),
+        may_call.then(|| RecipientGroup::Named(channel(), message.id)),
+        thread.map(|(thread, _)| RecipientGroup::Followers(channel(), thread)),
+        calls_all.then(|| RecipientGroup::Members(channel())),
+        (is_shown && !calls_all).then(|| RecipientGroup::Listeners(channel())),
     ];
     all.into_iter().flatten().collect()
 }
@@ -101,7 +101,8 @@ impl RecipientGroups {
         for one in &page.events {
             for group in groups_of(one) {
                 let channel = one.event.change.channel();
-                let is_bulk = !channel.is_direct() && matches!(group, Circle::Members(_) | Circle::Listeners(_));
+                let is_bulk =
+                    !channel.is_direct() && matches!(group, RecipientGroup::Members(_) | RecipientGroup::Listeners(_));
                 self.add(group, Span::of(channel, one.event.at, is_bulk), Some(&one.event.user));
             }
         }
@@ -109,7 +110,7 @@ impl RecipientGroups {
         self.move_to(Cursor { position: Some(page.through), through });
     }
 
-    pub(super) fn add(&mut self, group: Circle, span: Span, author: Option<&UserName>) {
+    pub(super) fn add(&mut self, group: RecipientGroup, span: Span, author: Option<&UserName>) {
         if !self.passes.contains_key(&group) {
             self.unlisted.push_back(group.clone());
         }
@@ -123,11 +124,11 @@ impl RecipientGroups {
     }
 
     /// The groups for one read, each with its last listed user. Each needs an `advance` before the next round.
-    pub(super) fn next_round(&mut self) -> Vec<(Circle, Option<UserName>)> {
+    pub(super) fn next_round(&mut self) -> Vec<(RecipientGroup, Option<UserName>)> {
         // Long groups get a small part of a round, so that the round stays short.
-        let mut groups = Vec::from_iter(self.continued.drain(..self.continued.len().min(CIRCLES_MAX / 10)));
-        groups.extend(self.unlisted.drain(..self.unlisted.len().min(CIRCLES_MAX - groups.len())));
-        let begin = |group: Circle| {
+        let mut groups = Vec::from_iter(self.continued.drain(..self.continued.len().min(GROUPS_MAX / 10)));
+        groups.extend(self.unlisted.drain(..self.unlisted.len().min(GROUPS_MAX - groups.len())));
+        let begin = |group: RecipientGroup| {
             let Passes { running, next } = self.passes.get_mut(&group)?;
             *running = running.take().or_else(|| Some((next.take()?, None)));
             Some((group, running.as_ref()?.1.clone()))
@@ -136,7 +137,11 @@ impl RecipientGroups {
     }
 
     /// Notes that a page was listed, and returns the span and the author for its receivers.
-    pub(super) fn advance(&mut self, group: &Circle, last: Option<UserName>) -> Option<(Span, Option<UserName>)> {
+    pub(super) fn advance(
+        &mut self,
+        group: &RecipientGroup,
+        last: Option<UserName>,
+    ) -> Option<(Span, Option<UserName>)> {
         let passes = self.passes.get_mut(group)?;
         let (pass, _) = passes.running.take()?;
         let listed = (pass.span.clone(), pass.author.clone());
@@ -158,10 +163,10 @@ mod tests {
     fn a_flood_shares_one_pass_and_the_progress_waits_for_its_last_page() {
         let cursor = |at| Cursor { position: None, through: Timestamp(at) };
         let mut groups = RecipientGroups::at(cursor(0));
-        let all = Circle::Everybody;
+        let all = RecipientGroup::Everybody;
         let last = Some(UserName::anonymous());
         let post = |groups: &mut RecipientGroups, at| {
-            groups.add(Circle::Everybody, Span::of_all(Timestamp(at), Timestamp(at)), None);
+            groups.add(RecipientGroup::Everybody, Span::of_all(Timestamp(at), Timestamp(at)), None);
             groups.move_to(cursor(at));
         };
         let list = |groups: &mut RecipientGroups, next| {

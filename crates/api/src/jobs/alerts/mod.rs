@@ -15,7 +15,7 @@ use groups::{Cursor, RecipientGroups};
 use lockstep_protocol::feed::{Consumer, Feed};
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{
-    Circle, Label, Progress, RECEIVERS_MAX, ReadAudience, ReadWaiting, Receiver, Saved, Waiting,
+    Label, Progress, RECEIVERS_MAX, ReadAudience, ReadWaiting, Receiver, RecipientGroup, Saved, Waiting,
 };
 use receiver::{Backlog, Reads};
 use std::cell::{Cell, RefCell};
@@ -143,7 +143,7 @@ impl<M: Medium> Alerts<'_, M> {
         let oldest = until.0.saturating_sub(RETRIED_FOR.as_secs() * 1_000_000);
         let mut groups = self.groups.borrow_mut();
         let since = Timestamp(oldest.max(groups.cursor().through.0));
-        groups.add(Circle::Everybody, Span::of_all(since, until), None);
+        groups.add(RecipientGroup::Everybody, Span::of_all(since, until), None);
         groups.move_to(Cursor { position: Some(end.through), through: until });
         Ok(())
     }
@@ -152,7 +152,7 @@ impl<M: Medium> Alerts<'_, M> {
     async fn list_receivers(&self) {
         let groups = self.groups.borrow_mut().next_round();
         if !groups.is_empty() {
-            let read = ReadAudience { job: self.lease.job, circles: groups.clone() };
+            let read = ReadAudience { job: self.lease.job, groups: groups.clone() };
             let audiences = self.lease.read(read, self.entry.get()).await;
             for ((group, _), audience) in groups.iter().zip(audiences) {
                 let Some((span, author)) = self.groups.borrow_mut().advance(group, audience.next) else { continue };
