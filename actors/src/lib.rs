@@ -30,6 +30,7 @@ pub mod sync;
 #[cfg(test)]
 mod testing;
 pub mod transaction_coordinator;
+pub mod wall_clock;
 
 pub use node::{Arbiters, Node, NodeConfig, Opened, open};
 

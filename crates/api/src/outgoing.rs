@@ -4,28 +4,12 @@ use crate::auth::mail_keys::MailKeys;
 use crate::error::Failure;
 use crate::service::ClientService;
 use lockstep_outgoing::http::{Client, Policy};
-use lockstep_outgoing::mail::Mailer;
+use lockstep_outgoing::options::{MailOptions, OutgoingOptions};
 use lockstep_outgoing::push::{Pusher, SigningKey};
 use lockstep_protocol::operation::{JobName, Packed, ProposePushKey, PushKey, ReadPushKey};
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
-use std::time::Duration;
 use tokio::sync::OnceCell;
-
-pub struct MailOptions {
-    pub mailer: Mailer,
-    /// How long an item must be new before it is mailed.
-    pub delay: Duration,
-    /// The shortest time between two mails about a user's missed messages.
-    pub interval: Duration,
-}
-
-#[derive(Default)]
-pub struct OutgoingOptions {
-    pub policy: Arc<Policy>,
-    /// `None` turns mail off at this gateway.
-    pub mail: Option<MailOptions>,
-}
 
 /// The deliveries of one job at this gateway.
 #[derive(Debug, Default)]

@@ -8,6 +8,7 @@ mod fault;
 pub mod http;
 pub mod mail;
 pub mod openid;
+pub mod options;
 pub mod push;
 
 pub use fault::{Fault, Next, Step};

@@ -5,8 +5,7 @@
 use super::BOUNDS;
 use super::toml_file::RawValue;
 use config::ValueKind;
-use lockstep_api::auth::origins::origin;
-use lockstep_api::auth::proxies::network;
+use lockstep_net::forms::{network, origin};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use toml::de::DeValue;
 

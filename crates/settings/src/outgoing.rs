@@ -1,9 +1,9 @@
 //! Builds the means for pushes and mails from the tables `[mail]` and `[outgoing]`, and from the files that they name.
 
 use super::{MailSettings, Settings, SettingsError, text};
-use lockstep_api::outgoing::{MailOptions, OutgoingOptions};
 use lockstep_outgoing::http::Policy;
 use lockstep_outgoing::mail::{Mailer, Security, Server};
+use lockstep_outgoing::options::{MailOptions, OutgoingOptions};
 use std::path::Path;
 use std::time::Duration;
 

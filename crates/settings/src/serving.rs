@@ -2,7 +2,7 @@
 
 use super::layers::Layers;
 use super::{Settings, SettingsError};
-use lockstep_api::auth::origins::public_name;
+use lockstep_net::forms::public_name;
 use lockstep_outgoing::acme::Wanted;
 use serde::Deserialize;
 use std::net::SocketAddr;

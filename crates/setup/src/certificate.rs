@@ -2,7 +2,7 @@
 
 use crate::Failure;
 use crate::network::host_of;
-use lockstep_api::parse::instants::now_s;
+use lockstep_actors::wall_clock::now_s;
 use lockstep_net::tls::{Certified, certificates, server_name};
 use lockstep_settings::Settings;
 use std::path::Path;

@@ -12,7 +12,7 @@ use crate::cli::common::terminal::print;
 use crate::settings::{Changes, Role, Settings};
 use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
-use lockstep_api::parse::instants;
+use lockstep_actors::wall_clock;
 use lockstep_api::parse::names::fresh_key;
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
@@ -279,7 +279,7 @@ fn record_restore(installer: &mut Installer) -> Result<bool, Failure> {
     let state = store::state(kv).map_err(StorageError::from)?;
     let owner = ScopedKey::new(UserName::operator().as_str(), &fresh_key())?;
     let operation = Operation::new(owner, RecordAct { act: Act::Restore.into() });
-    let at = instants::now().max(Timestamp(state.last_timestamp.0.saturating_add(1))).min(TIMESTAMP_MAX);
+    let at = wall_clock::now().max(Timestamp(state.last_timestamp.0.saturating_add(1))).min(TIMESTAMP_MAX);
     let operations = vec![LoggedOperation { operation, channel: ChannelName::accounts(), at }];
     let batch = Batch::Operations { operations, keys_at: state.keys_at, expire_keys_before: Timestamp(0) };
     installer.put(Record::Entries(vec![Entry::new(state.index.next(), state.hash, batch).into()]))?;

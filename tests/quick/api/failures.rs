@@ -1,7 +1,7 @@
 //! Requests of which one step fails in the cluster: the client learns the true reason, and can retry.
 
 use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, stored_channel};
-use lockstep_api::parse::instants::now;
+use lockstep_actors::wall_clock::now;
 use lockstep_api::service::ClientService;
 use lockstep_api::service::tokens::SessionLimits;
 use lockstep_protocol::ids::Timestamp;

@@ -16,8 +16,8 @@ use actix_web::http::header::{
     ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE, ALLOW, HOST, HeaderMap, HeaderName, HeaderValue, ORIGIN,
     VARY,
 };
+use lockstep_net::forms::{origin, public_name};
 use std::sync::Arc;
-use url::{Host, Url};
 
 /// Set by browsers alone; no page can change it.
 pub(crate) const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
@@ -38,22 +38,6 @@ pub struct Origins {
     own: Option<Arc<str>>,
     /// The own origin, and those of `gateway.allowed_origins`.
     all: Arc<[String]>,
-}
-
-/// An origin as browsers write it: in lower case, without the usual port. None when the text is no origin, or has a
-/// path.
-pub fn origin(text: &str) -> Option<String> {
-    let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"))?;
-    let is_bare = url.path() == "/" && url.query().is_none() && url.fragment().is_none();
-    (is_bare && url.username().is_empty() && url.password().is_none()).then(|| url.origin().ascii_serialization())
-}
-
-/// The host of a URL, unless it is an IP address or a name of this machine. Nobody can point those elsewhere.
-pub fn public_name(url: &str) -> Option<String> {
-    let url = Url::parse(url).ok()?;
-    let Host::Domain(name) = url.host()? else { return None };
-    let name = name.trim_end_matches('.');
-    (name != "localhost" && !name.ends_with(".localhost")).then(|| name.to_owned())
 }
 
 impl Origins {

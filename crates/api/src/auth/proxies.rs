@@ -8,6 +8,7 @@
 use actix_web::HttpRequest;
 use actix_web::http::header::X_FORWARDED_FOR;
 use ipnet::IpNet;
+use lockstep_net::forms::network;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
@@ -15,11 +16,6 @@ use std::sync::Arc;
 pub struct Proxies {
     sign_in: Arc<[IpNet]>,
     forwarding: Arc<[IpNet]>,
-}
-
-/// An address, or a network such as `10.1.0.0/16`.
-pub fn network(text: &str) -> Option<IpNet> {
-    text.parse().ok().or_else(|| text.parse::<IpAddr>().ok().map(IpNet::from))
 }
 
 impl Proxies {

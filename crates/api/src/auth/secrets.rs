@@ -1,8 +1,8 @@
 //! The secrets of tokens and of password links.
 
 use crate::error::ApiError;
-use crate::parse::instants::now;
 use data_encoding::HEXLOWER;
+use lockstep_actors::wall_clock::now;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{TokenHash, UserName, slack};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};

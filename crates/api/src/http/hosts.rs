@@ -4,11 +4,12 @@
 //! takes the gateway for a part of that website. The header `Host` still has the website's name, so the gateway refuses
 //! it. A closed cluster needs no such check, because the website has no token.
 
-use crate::auth::origins::{FETCH_SITE, public_name};
+use crate::auth::origins::FETCH_SITE;
 use crate::error::ApiError;
 use crate::state::ClientApi;
 use actix_web::HttpRequest;
 use actix_web::http::header::{HOST, HeaderMap, ORIGIN, USER_AGENT};
+use lockstep_net::forms::public_name;
 
 /// The public name in the header `Host`.
 pub fn asked_name(headers: &HeaderMap) -> Option<String> {

@@ -2,8 +2,8 @@
 
 use crate::error::Failure;
 use crate::outgoing::Counts;
-use crate::parse::instants::now;
 use crate::state::ClientApi;
+use lockstep_actors::wall_clock::now;
 use lockstep_outgoing::Fault;
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{

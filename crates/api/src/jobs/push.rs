@@ -4,7 +4,7 @@ use super::alerts::{self, Delivered, Medium, ReceiverTask, Span};
 use super::lease::Lease;
 use super::quiet::is_quiet;
 use crate::limits::semaphore::KeyedSemaphore;
-use crate::parse::instants::now;
+use lockstep_actors::wall_clock::now;
 use lockstep_outgoing::push::{PAYLOAD_BYTES_MAX, Pusher, Subscription};
 use lockstep_outgoing::{Fault, Next};
 use lockstep_protocol::operation::{Device, Excerpt, Missed, News, Receiver, RemoveDevice, Subscribed, Team};

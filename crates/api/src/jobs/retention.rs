@@ -4,8 +4,9 @@
 //! Not here: which messages have expired. Each data node decides that from the log (`lockstep_chat::retention`).
 
 use crate::error::Failure;
-use crate::parse::instants::{DAY_US, now};
+use crate::parse::instants::DAY_US;
 use crate::service::{ClientService, operator};
+use lockstep_actors::wall_clock::now;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{By, ChannelName, Expire, ExpireAt, OperationError, ReadDue, ReadExpired};
 use std::sync::atomic::{AtomicU64, Ordering};

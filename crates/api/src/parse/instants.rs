@@ -13,16 +13,6 @@ pub const EXPECTED: &str =
 /// Unix time in seconds has this many digits from 2001 to 2286.
 const SECONDS_DIGITS: usize = 10;
 
-/// The time by this machine's clock.
-pub fn now() -> Timestamp {
-    Timestamp(u64::try_from(jiff::Timestamp::now().as_microsecond()).unwrap_or_default())
-}
-
-/// Seconds since 1970.
-pub fn now_s() -> u64 {
-    now().0 / 1_000_000
-}
-
 /// Reads an instant of a query, or the `edited_at` of an edit. Parts of a microsecond are cut off.
 pub fn parse(text: &str) -> Option<Timestamp> {
     Timestamp::parse(text).ok().or_else(|| since_1970(text)).or_else(|| rfc_3339(text))

@@ -2,8 +2,9 @@
 
 use crate::error::ApiError;
 use bytes::Bytes;
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use encoding_rs::{Encoding, UTF_8};
 use flate2::read::MultiGzDecoder;
+use lockstep_net::forms::utf_16;
 use std::borrow::Cow;
 use std::io::{self, Read};
 
@@ -73,16 +74,6 @@ pub fn characters<'a>(body: &'a [u8], charset: Option<&str>) -> Result<Cow<'a, s
     match charset.and_then(|name| Encoding::for_label(name.as_bytes())) {
         Some(encoding) if encoding != UTF_8 => decoded(encoding, body),
         Some(_) | None => Err(not_utf_8(body, error.valid_up_to())),
-    }
-}
-
-/// Detects UTF-16 without a byte order mark. This works if exactly one byte of the first character is 0, as in ASCII
-/// characters.
-pub fn utf_16(body: &[u8]) -> Option<&'static Encoding> {
-    match body {
-        [0, 1..=255, ..] => Some(UTF_16BE),
-        [1..=255, 0, ..] => Some(UTF_16LE),
-        _ => None,
     }
 }
 

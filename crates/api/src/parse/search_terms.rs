@@ -3,8 +3,9 @@
 //! Not here: what a word finds (`lockstep_chat::search`).
 
 use crate::error::ApiError;
-use crate::parse::{days, instants, names};
+use crate::parse::{days, names};
 use jiff::tz::TimeZone;
+use lockstep_actors::wall_clock;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChannelName, Invalid, Period, Term, UserName, fold};
 
@@ -78,7 +79,7 @@ fn period_of(typed: &str, zone: &TimeZone) -> Result<Option<Period>, ApiError> {
     let typed = typed.to_ascii_lowercase();
     let Some((filter @ ("before" | "after" | "on"), value)) = typed.split_once(':') else { return Ok(None) };
     let just_before = |at: Timestamp| at.0.checked_sub(1).map(Timestamp);
-    Ok(Some(match (filter, days::parse(value, zone, instants::now())) {
+    Ok(Some(match (filter, days::parse(value, zone, wall_clock::now())) {
         ("before", Some(day)) => Period { before: Some(day.start), after: None },
         ("after", Some(day)) => Period { before: None, after: just_before(day.end) },
         (_, Some(day)) => Period { before: Some(day.end), after: just_before(day.start) },
@@ -136,6 +137,7 @@ pub fn terms(typed: &str, searcher: &Searcher<'_>) -> Result<(Vec<Term>, Period)
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::parse::instants;
 
     fn search(typed: &str) -> Result<(Vec<Term>, Period), ApiError> {
         let direct_name =

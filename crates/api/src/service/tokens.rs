@@ -6,9 +6,9 @@
 //! Not here: whether a token is revoked. The primary decides that for each call.
 
 use crate::error::Failure;
-use crate::parse::instants::now;
 use crate::parse::names;
 use crate::service::ClientService;
+use lockstep_actors::wall_clock::now;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Proof, ReadToken, RecordTokenUse, Refusal, Token, TokenHash, TokenKind, UserName};
 use std::collections::HashMap;

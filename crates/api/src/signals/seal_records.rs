@@ -19,7 +19,7 @@ pub struct Serial(pub u64);
 
 impl Serial {
     pub fn fresh() -> Self {
-        Self(crate::parse::instants::now().0 << RANDOM_BITS | fastrand::u64(..1 << RANDOM_BITS))
+        Self(lockstep_actors::wall_clock::now().0 << RANDOM_BITS | fastrand::u64(..1 << RANDOM_BITS))
     }
 
     /// Has a later time, also if this gateway's clock is behind.

@@ -9,10 +9,10 @@ use crate::call::reply::{Answer, RawAnswer};
 use crate::call::{Answered, Body, Call, Context, JsonBody, Reply, Rights, Spec, bodies, parameters, values};
 use crate::error::{ApiError, Code};
 use crate::limits::key::subscriber;
-use crate::parse::instants::now;
 use crate::parse::names;
 use actix_web::HttpResponse;
 use actix_web::http::{Method, StatusCode, header};
+use lockstep_actors::wall_clock::now;
 use lockstep_protocol::operation::{
     AccountAttribute, ChangeEmail, EmailChange, Invalid, LinkKind, RequestReset, SetAccountAttribute,
 };

@@ -7,8 +7,9 @@ use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code, Failure};
 use crate::json::Instant;
-use crate::parse::instants::{DAY_US, now};
+use crate::parse::instants::DAY_US;
 use actix_web::http::Method;
+use lockstep_actors::wall_clock::now;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Invalid, JoinLink, OperationError, Proof, ReadJoinLink, Refusal, SetJoinLink, UseJoinLink, UserName,

@@ -10,9 +10,9 @@ use crate::auth::{mail_keys, secrets};
 use crate::call::{Answered, Call, Context, Http, JsonBody, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::http::caller;
-use crate::parse::instants::now;
 use crate::parse::names;
 use actix_web::http::Method;
+use lockstep_actors::wall_clock::now;
 use lockstep_protocol::operation::{
     AccountAttributes, By, ChangeEmail, EmailChange, Invalid, OperationError, Password, Proof, ReadAccess,
     ReadPassword, ReadSignIn, SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,

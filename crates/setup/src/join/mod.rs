@@ -18,7 +18,7 @@ use crate::folder::{AUTHORITY, AUTHORITY_KEY, Folder};
 use crate::network::{JOIN_OFFSET, address, host_of};
 use code::{Code, Secret};
 use codes::JoinCodes;
-use lockstep_api::parse::instants::now_s;
+use lockstep_actors::wall_clock::now_s;
 use lockstep_api::service::ClientService;
 use lockstep_settings::{Changes, Settings};
 use serde::{Deserialize, Serialize};

@@ -6,7 +6,7 @@ use crate::folder::{self, Folder};
 use crate::{Failure, network};
 use actix_web::{App, HttpResponse, web};
 use lockstep_actors::gateway::GatewayHandle;
-use lockstep_api::parse::instants::now_s;
+use lockstep_actors::wall_clock::now_s;
 use lockstep_api::service::ClientService;
 use lockstep_net::Connections;
 use lockstep_net::acceptor::tls::{Plain, Tls};

@@ -3,8 +3,8 @@
 use super::app::{ACK_TIMEOUT, ANSWER_BYTES_MAX, App};
 use super::delivery::retries::Reason;
 use data_encoding::HEXLOWER;
+use lockstep_actors::wall_clock::now;
 use lockstep_api::call::bodies::JSON;
-use lockstep_api::parse::instants::now;
 use lockstep_api::parse::names::fresh_key;
 use lockstep_api::state::ClientApi;
 use lockstep_outgoing::http::{Client, Method, Policy, Response};

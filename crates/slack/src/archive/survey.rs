@@ -5,7 +5,7 @@ use super::files::{CHANNELS, Files, Unreadable};
 use super::message::{instant, parse};
 use super::walk::Walk;
 use super::{OURS, UPLOADS, text};
-use lockstep_api::parse::instants::now;
+use lockstep_actors::wall_clock::now;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::Value;
 use serde_json::value::RawValue;

@@ -139,7 +139,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
 
     /// Writes these channels with their messages, and then the lists. Returns the number of messages.
     pub fn write(mut self, channels: &[ExportedConversation]) -> Result<u64, ExportError> {
-        let exported_at = lockstep_api::parse::instants::now().to_string();
+        let exported_at = lockstep_actors::wall_clock::now().to_string();
         let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());
         let mut taken = channels.iter().map(|one| one.channel.name.as_str().to_lowercase()).collect();

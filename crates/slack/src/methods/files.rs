@@ -8,8 +8,8 @@ use super::refused::SlackError;
 use super::request::{SlackRequest, key_of};
 use super::table::Answer;
 use super::upload;
+use lockstep_actors::wall_clock::now;
 use lockstep_api::parse::file_type::{BYTES, kind_of, or_by_name};
-use lockstep_api::parse::instants::now;
 use lockstep_api::parse::media_type::MediaType;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{

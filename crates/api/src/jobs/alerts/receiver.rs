@@ -4,7 +4,7 @@ use super::span::{Span, moment_of};
 use crate::jobs::lease::Lease;
 use crate::jobs::retries::Retry;
 use crate::limits::semaphore::KeyedSemaphore;
-use crate::parse::instants::now;
+use lockstep_actors::wall_clock::now;
 use lockstep_outgoing::Fault;
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{News, ReadNews, Receiver, UserName, Waiting};

@@ -1,6 +1,6 @@
 //! A span: the ids and the conversations in which something may have arrived for a receiver.
 
-use crate::parse::instants::now;
+use lockstep_actors::wall_clock::now;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::ChannelName;
 use std::collections::BTreeSet;

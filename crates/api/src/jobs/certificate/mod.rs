@@ -8,8 +8,8 @@ mod state;
 pub use state::Certificates;
 
 use super::chores::{self, CERTIFICATE};
-use crate::parse::instants::now_s;
 use crate::state::ClientApi;
+use lockstep_actors::wall_clock::now_s;
 use lockstep_net::acceptor::tls::Tls;
 use lockstep_net::tls::Certified;
 use lockstep_outgoing::acme::{self, Keep, Wanted};

@@ -6,7 +6,7 @@ mod missed;
 
 use super::alerts;
 use super::lease::Lease;
-use crate::outgoing::MailOptions;
+use lockstep_outgoing::options::MailOptions;
 
 /// The most connections to the mail server, for each of the two kinds.
 const CONNECTIONS_MAX: usize = 4;

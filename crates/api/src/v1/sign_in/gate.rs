@@ -5,7 +5,7 @@
 use super::{codes, state};
 use crate::call::Context;
 use crate::error::ApiError;
-use crate::parse::instants::now_s;
+use lockstep_actors::wall_clock::now_s;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     ChangeFactor, Factor, FactorChange, FactorSecret, OperationError, PasswordUse, Proof, ReadSignIn, SignInRefusal,

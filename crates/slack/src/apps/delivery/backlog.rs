@@ -7,7 +7,7 @@ use super::queue::Event;
 use super::window::Window;
 use crate::apps::app::App;
 use crate::methods::refused::SlackError;
-use lockstep_api::parse::instants::now;
+use lockstep_actors::wall_clock::now;
 use lockstep_api::state::ClientApi;
 use lockstep_protocol::feed::{Consumer, Feed, Page, Position};
 use lockstep_protocol::ids::Timestamp;

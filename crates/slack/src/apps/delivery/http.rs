@@ -8,7 +8,7 @@ use super::worker::{AppWorker, FEED_WAIT, POLL};
 use crate::apps::endpoint::Endpoint;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use lockstep_api::parse::instants::now;
+use lockstep_actors::wall_clock::now;
 use std::cell::RefCell;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Instant;

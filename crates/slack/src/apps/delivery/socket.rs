@@ -8,7 +8,7 @@ use super::listener::Listener;
 use super::retries::{Reason, Stage};
 use super::worker::{AppWorker, FEED_WAIT, POLL};
 use crate::apps::app::{ACK_TIMEOUT, NO_SOCKET};
-use lockstep_api::parse::instants::now;
+use lockstep_actors::wall_clock::now;
 use lockstep_api::signals::{Serial, SocketReply, SocketRequest};
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Instant;
