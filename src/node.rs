@@ -199,14 +199,13 @@ mod tests {
     use futures_util::{SinkExt, StreamExt};
     use lockstep_actors::engine::FaultPlan;
     use lockstep_actors::gateway::{ClientCall, NodePort};
+    use lockstep_chat::{ChannelName, CreateChannel, Found, Query, ReadChannels, UserName};
     use lockstep_peer::calls::CallClient;
     use lockstep_peer::http::{self as peer_http, RequestFailed};
     use lockstep_protocol::ids::{Address, ClusterId, NodeId, ViewNumber, Voter};
     use lockstep_protocol::machine::{Limits, Timing};
     use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
-    use lockstep_protocol::operation::{
-        Answer, ChannelName, CreateChannel, Found, IdempotencyKey, Operation, Query, ReadChannels, ScopedKey, UserName,
-    };
+    use lockstep_protocol::operation::{Answer, IdempotencyKey, Operation, ScopedKey};
     use std::path::Path;
 
     const SECRET: &str = "a secret of the cluster";

@@ -26,10 +26,11 @@ use follow::{Follow, Target};
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, LocalBoxFuture, OptionFuture, join_all};
 use judge::{Next, Outcome, RetryState};
+use lockstep_chat::{Query, ReadAccess};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, ViewNumber, Voter};
-use lockstep_protocol::operation::{Answer, OperationError, Query, ReadAccess};
+use lockstep_protocol::operation::{Answer, OperationError};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -442,10 +443,11 @@ mod tests {
     use super::judge::FEW_REPLICAS_PAUSE_MS;
     use super::*;
     use crate::runtime::observe::tests::view;
+    use lockstep_chat::ReadChannels;
+    use lockstep_chat::{ChannelName, Found};
     use lockstep_protocol::feed::Page;
     use lockstep_protocol::ids::ClusterId;
-    use lockstep_protocol::operation::ReadChannels;
-    use lockstep_protocol::operation::{ChannelName, Found, Receipt};
+    use lockstep_protocol::operation::Receipt;
     use lockstep_protocol::status::NodeStatus;
     use std::collections::BTreeMap;
     use std::sync::Mutex;
@@ -605,7 +607,8 @@ mod tests {
     }
 
     fn write() -> ClientCall {
-        use lockstep_protocol::operation::{CreateChannel, IdempotencyKey, Operation, ScopedKey, UserName};
+        use lockstep_chat::{CreateChannel, UserName};
+        use lockstep_protocol::operation::{IdempotencyKey, Operation, ScopedKey};
         let owner =
             ScopedKey { user: UserName::new("ada").expect("a name"), key: IdempotencyKey::new("k1").expect("a key") };
         let channel = ChannelName::new("general").expect("a name");

@@ -551,8 +551,8 @@ impl Node {
 mod tests {
     use super::*;
     use crate::runtime::executor::tests::{Probe, executor};
+    use lockstep_chat::{Query, ReadMessage};
     use lockstep_protocol::ids::Timestamp;
-    use lockstep_protocol::operation::{Query, ReadMessage};
 
     #[actix_rt::test]
     async fn a_call_that_is_late_keeps_no_other_answer_back() {

@@ -1,8 +1,9 @@
 //! Fixtures for the tests of the storage and the engine.
 
+use lockstep_chat::{Action, ChannelName, Post, Text};
 use lockstep_protocol::ids::{Attempt, Hash, Index, Timestamp, ViewNumber, WriteId};
 use lockstep_protocol::log::{Batch, Entry, LogRecord};
-use lockstep_protocol::operation::{Action, ChannelName, LoggedOperation, Operation, Post, ScopedKey, Text};
+use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
 use lockstep_protocol::storage::StorageRequest;
 use std::fs;
 use std::path::Path;

@@ -7,7 +7,7 @@ mod variants;
 
 /// The types that the old releases had in one module.
 mod operation {
-    pub use lockstep_chat::prelude::{RecipientGroup as Circle, *};
+    pub use lockstep_chat::{RecipientGroup as Circle, *};
     pub use lockstep_protocol::operation::{Answer, OperationError};
 }
 

@@ -15,12 +15,12 @@ pub mod sessions;
 
 use fake::{ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, page, stored, stored_channel, written};
 use lockstep_actors::gateway::ClientCall;
-use lockstep_protocol::ids::{Timestamp, ViewNumber};
-use lockstep_protocol::operation::{
-    Action, Answer, EXTRAS_BYTES_MAX, EditMessage, Emoji, Extras, Found, KnownEdit, Note, Notes, Operation,
-    OperationError, Outcome, Post, PostPart, Query, React, ReadChannels, ReadHistory, ReadMessage, ReadSearch,
-    ReadStars, ReadStarsOf, Star, Term, Text, Unstar,
+use lockstep_chat::{
+    Action, EXTRAS_BYTES_MAX, EditMessage, Emoji, Extras, Found, KnownEdit, Note, Notes, Outcome, Post, PostPart,
+    Query, React, ReadChannels, ReadHistory, ReadMessage, ReadSearch, ReadStars, ReadStarsOf, Star, Term, Text, Unstar,
 };
+use lockstep_protocol::ids::{Timestamp, ViewNumber};
+use lockstep_protocol::operation::{Answer, Operation, OperationError};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;

@@ -8,15 +8,16 @@ use lockstep::gateway::site;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_api::server::listener::serve;
+use lockstep_chat::{
+    Action, Channel, ChannelName, CreateChannel, Found, Message, Outcome, Page, Post, Query, ReadChannel, ReadHistory,
+    ReadMessage, Star, Text, Unstar, UserName,
+};
 use lockstep_client::Gateway;
 use lockstep_lab::bench::{Mix, Plan, Report, Work, measure};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
-use lockstep_protocol::operation::{
-    Action, Answer, Channel, ChannelName, CreateChannel, Found, Message, Operation, OperationError, Outcome, Page,
-    Post, Query, ReadChannel, ReadHistory, ReadMessage, Receipt, Star, Text, Unstar, UserName,
-};
+use lockstep_protocol::operation::{Answer, Operation, OperationError, Receipt};
 use lockstep_protocol::page::Messages;
 use std::net::TcpListener;
 use std::sync::{Arc, Mutex, PoisonError};

@@ -1,10 +1,11 @@
 //! The requests of a gateway to the cluster, and their answers (section 10).
 
 use futures_util::future::BoxFuture;
+use lockstep_chat::{Found, Proof, Query};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
-use lockstep_protocol::operation::{Answer, Found, Operation, Proof, Query};
+use lockstep_protocol::operation::{Answer, Operation};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::status::NodeStatus;
 use lockstep_protocol::version::FIRST;

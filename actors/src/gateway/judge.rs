@@ -4,7 +4,8 @@
 //! gateway passes on no refusal that could wrongly deny this.
 
 use super::CallFailed;
-use lockstep_protocol::operation::{Answer, OperationError, Refusal};
+use lockstep_chat::Refusal;
+use lockstep_protocol::operation::{Answer, OperationError};
 
 /// How one try ended.
 #[derive(Clone, Debug, PartialEq, Eq)]

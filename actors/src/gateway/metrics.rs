@@ -1,7 +1,8 @@
 //! A gateway's metrics of client calls. The binary counts HTTP requests, some of which never become a call.
 
 use crate::metrics::{Counter, Gauge};
-use lockstep_protocol::operation::{Answer, OperationError, Outcome};
+use lockstep_chat::Outcome;
+use lockstep_protocol::operation::{Answer, OperationError};
 
 /// The labels of the outcomes, in the order of [`GatewayMetrics::writes`].
 pub const ANSWERS: [&str; 12] = [

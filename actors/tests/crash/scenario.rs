@@ -5,6 +5,7 @@
 //! acknowledged step, or the step in progress.
 
 use lockstep_actors::engine::{Engine, FaultPlan};
+use lockstep_chat::{Action, ChannelName, Post, Text};
 use lockstep_protocol::change::Cause;
 use lockstep_protocol::ids::{
     Address, Attempt, ClusterId, Hash, Incarnation, Index, NodeId, SessionId, Timestamp, ViewNumber, Voter, WriteId,
@@ -12,7 +13,7 @@ use lockstep_protocol::ids::{
 use lockstep_protocol::log::{Batch, Entry, LogRecord};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::message::Pair;
-use lockstep_protocol::operation::{Action, ChannelName, LoggedOperation, Operation, Post, ScopedKey, Text};
+use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
 use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::StorageError;
 use lockstep_protocol::storage::kv::TableError;

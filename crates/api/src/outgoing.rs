@@ -3,10 +3,10 @@
 use crate::auth::mail_keys::MailKeys;
 use crate::error::Failure;
 use crate::service::ClientService;
+use lockstep_chat::{JobName, Packed, ProposePushKey, PushKey, ReadPushKey};
 use lockstep_outgoing::http::{Client, Policy};
 use lockstep_outgoing::options::{MailOptions, OutgoingOptions};
 use lockstep_outgoing::push::{Pusher, SigningKey};
-use lockstep_protocol::operation::{JobName, Packed, ProposePushKey, PushKey, ReadPushKey};
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use tokio::sync::OnceCell;

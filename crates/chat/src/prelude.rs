@@ -1,4 +1,4 @@
-//! The names that callers of operations and reads need. Other crates get them through `lockstep_protocol::operation`.
+//! The names that callers of operations and reads need. The root of the crate exports them.
 
 pub use crate::accounts::attributes::*;
 pub use crate::accounts::audit::AuditEntry;
@@ -9,7 +9,6 @@ pub use crate::apps::late::{LateChanges, LateEvent};
 pub use crate::apps::{AppProgress, AppRecord, AppSettings, StoredApp};
 pub use crate::channels::attributes::*;
 pub use crate::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
-pub use crate::export;
 pub use crate::files::{FILE_BYTES_DEFAULT, FILES_MAX, PART_BYTES_MAX, SMALL_FILE_BYTES_MAX, THUMBNAIL_BYTES_MAX};
 pub use crate::imports::listed_files::{LISTED_FILES_MAX, ListedFile};
 pub use crate::imports::records::{EMPTIED, ImportProgress, ImportedArchive, ImportedPerson};

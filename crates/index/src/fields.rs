@@ -1,6 +1,6 @@
 //! The fields of a message in the index: one set of terms, and three numbers. It stores no text and no word order.
 
-use lockstep_chat::prelude::ChannelName;
+use lockstep_chat::ChannelName;
 use lockstep_chat::search::documents::Document;
 use lockstep_text::tokens;
 use tantivy::schema::{FAST, Field, IndexRecordOption, Schema, TextFieldIndexing, TextOptions};

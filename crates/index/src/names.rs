@@ -1,7 +1,7 @@
 //! Finds users by the words of their display names. A search looks their mentions up, so a new name rewrites no message.
 
 use crate::fields;
-use lockstep_chat::prelude::{Label, UserName};
+use lockstep_chat::{Label, UserName};
 use lockstep_text::{Token, fold, tokens};
 use std::collections::BTreeSet;
 

@@ -21,14 +21,15 @@ use lockstep_actors::gateway::{
     CallFailed, CallReplies, CallReply, CallRequest, CertificateSeen, ClientCall, Leading, NodePort, NodeReport,
     SignalCursor, SignalPage,
 };
+use lockstep_chat::{
+    Cost, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, PAGE_BYTES_MAX, STARS_MAX, TEXT_CHARS_MAX, USER_BYTES_MAX,
+    USERS_BYTES_MAX,
+};
 use lockstep_protocol::backup::{Copied, CopyFrom};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, Hash, Index, ViewNumber};
-use lockstep_protocol::operation::{
-    Answer, Cost, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, OperationError, PAGE_BYTES_MAX, STARS_MAX,
-    TEXT_CHARS_MAX, USER_BYTES_MAX, USERS_BYTES_MAX,
-};
+use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::FIRST;
 use std::cell::{Cell, RefCell};
@@ -47,8 +48,7 @@ const BATCH_BYTES: usize = 4 << 20;
 const BATCH_PAGES_MAX: usize = 8;
 /// The size of a full page. Texts, users who starred, users who reacted, and extras with files each have a budget of
 /// `PAGE_BYTES_MAX`. Each message adds the names of its reactions.
-const PAGE_ANSWER_BYTES_MAX: usize =
-    4 * PAGE_BYTES_MAX + lockstep_protocol::operation::PAGE_MAX as usize * NAMES_BYTES_MAX;
+const PAGE_ANSWER_BYTES_MAX: usize = 4 * PAGE_BYTES_MAX + lockstep_chat::PAGE_MAX as usize * NAMES_BYTES_MAX;
 /// The largest message. Each character may have four bytes. `NAMES_BYTES_MAX` covers the names of its reactions, and
 /// `USERS_BYTES_MAX` the users who reacted.
 const MESSAGE_BYTES_MAX: usize = 4 * TEXT_CHARS_MAX

@@ -8,14 +8,13 @@
 //! Not here: times (`lockstep bench`, `tools/benches/peers`).
 
 use allocation_counter::{AllocationInfo, measure};
+use lockstep_chat::{ChannelName, Message, Page, Post, Query, ReadHistory, Text, UserName};
 use lockstep_protocol::ids::{Address, Incarnation, Millis, NodeId, Now, Peer, RequestId, Timestamp, Voter};
 use lockstep_protocol::lock::{LockOwner, LockTable, Mode, Resource};
 use lockstep_protocol::log::{LogRecord, seal, unseal};
 use lockstep_protocol::machine::{Effect, Input, Limits, Machine, Note, Timing};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
-use lockstep_protocol::operation::{
-    ChannelName, Message, Operation, Page, Post, Query, ReadHistory, ScopedKey, Text, UserName,
-};
+use lockstep_protocol::operation::{Operation, ScopedKey};
 use lockstep_protocol::page::Messages;
 use lockstep_protocol::route;
 use lockstep_protocol::sim::node::Process;

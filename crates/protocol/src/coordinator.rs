@@ -44,9 +44,7 @@ use crate::ids::{
 use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Input, Limits, Machine, Note, Setup, Timing, misrouted};
 use crate::message::PeerMessage as P;
-use crate::operation::{
-    Answer, LoggedOperation, Operation, OperationError, Outcome, Proof, Receipt, RichPost, ScopedKey,
-};
+use crate::operation::{Answer, LoggedOperation, Operation, OperationError, Receipt, ScopedKey};
 use crate::status::{NodeStatus, Role};
 use crate::storage::{StorageEvent, StorageRequest, Verdict};
 use crate::tally::Tally;
@@ -54,6 +52,7 @@ use crate::version::UNQUOTED_SINCE;
 use crate::view::View;
 use flight::{Flight, Stage};
 use leaving::Leaving;
+use lockstep_chat::{Outcome, Proof, RichPost};
 use queue::{Clients, Pending, Queue};
 use slow::Laggard;
 use std::collections::VecDeque;

@@ -24,7 +24,7 @@ pub use private::Memberships;
 pub use read::{read, read_for};
 
 use crate::ids::{Index, ViewNumber};
-use crate::operation::UserName;
+use lockstep_chat::UserName;
 pub use lockstep_chat::events::{ACCOUNTS, Change, Event, Subject};
 use serde::{Deserialize, Serialize};
 use std::fmt;

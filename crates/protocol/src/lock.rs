@@ -18,8 +18,8 @@
 
 use crate::ids::{Millis, Now, RequestId};
 use crate::machine::{Effects, Input, Machine, Note, misrouted};
-use crate::operation::ChannelName;
 use crate::status::NodeStatus;
+use lockstep_chat::ChannelName;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

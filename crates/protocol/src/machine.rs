@@ -11,12 +11,13 @@ use crate::lock::{LockOwner, Mode, Resource};
 use crate::log::Entry;
 use crate::member::Members;
 use crate::message::{PeerMessage, SyncFrom};
-use crate::operation::{Answer, Operation, Query};
+use crate::operation::{Answer, Operation};
 use crate::operator::OperatorCall;
 use crate::status::NodeStatus;
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::version::KnownVersions;
 use crate::view::View;
+use lockstep_chat::Query;
 use std::sync::Arc;
 
 /// A state machine that decides one thing.

@@ -1,10 +1,12 @@
 //! Client requests as the nodes carry them: a write with its idempotency key, and every answer.
 //!
-//! The crate `lockstep_chat` defines the effect of a write. Its types are re-exported here.
+//! The crate `lockstep_chat` defines the effect of a write.
 
 use crate::ids::{Index, NodeId, Timestamp, ViewNumber};
 use crate::operator::OperatorAnswer;
-pub use lockstep_chat::prelude::*;
+use lockstep_chat::{
+    Action, ChannelName, Found, Invalid, Outcome, Proof, Refusal, STARS_MAX, UserName, is_visible_ascii,
+};
 use serde::{Deserialize, Serialize};
 
 pub const KEY_BYTES_MAX: usize = 255;

@@ -21,10 +21,11 @@ use crate::ids::{Index, Millis, Now, Peer, RequestId, ViewNumber, Voter};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
 use crate::message::{PeerMessage, PeerMessage as P, Refusal};
-use crate::operation::{Answer, ChannelName, Found, OperationError, Query, Receipt, Target};
+use crate::operation::{Answer, OperationError, Receipt};
 use crate::status::NodeStatus;
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::view::View;
+use lockstep_chat::{ChannelName, Found, Query, Target};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

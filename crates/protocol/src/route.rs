@@ -9,12 +9,13 @@ use crate::ids::{Address, ClusterId, Peer, RequestId, ViewNumber};
 use crate::lock::LockOwner;
 use crate::machine::{Input, Note};
 use crate::message::{BallotAnswer, Envelope, PROTOCOL_VERSION, PeerMessage as P};
-use crate::operation::{Operation, Query};
+use crate::operation::Operation;
 use crate::operator::OperatorCall;
 use crate::storage::{StorageEvent, Writer};
 use crate::version::KnownVersions;
 use crate::view::View;
 use MachineName::{Bootstrap, Campaign, Coordinator, Election, Heartbeat, Locks, Reads, Replica, Sync};
+use lockstep_chat::Query;
 
 /// An input for one machine.
 #[derive(Clone, Debug, PartialEq)]

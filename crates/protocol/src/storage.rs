@@ -28,10 +28,11 @@ use crate::ids::{Ballot, Hash, Incarnation, Index, RequestId, SessionId, Timesta
 use crate::log::{Entry, LogRecord};
 use crate::member::Members;
 use crate::message::Pair;
-use crate::operation::{ChannelName, Found, Operation, OperationError, Outcome, Query};
+use crate::operation::{Operation, OperationError};
 use crate::version::{FIRST, LAYOUT_FIRST, NEWEST};
 use crate::view::View;
 use lockstep_chat::table::kv::TableError;
+use lockstep_chat::{ChannelName, Found, Outcome, Query};
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 use std::sync::Arc;

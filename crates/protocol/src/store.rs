@@ -26,14 +26,16 @@ pub use views::{VIEWS_MAX, last as view_changes};
 
 use crate::ids::{Hash, Index, Timestamp, ViewNumber};
 use crate::log::{Batch, Entry};
-use crate::operation::{Found, Operation, OperationError, Outcome, Query};
+use crate::operation::{Operation, OperationError};
 use crate::storage::Verdict;
 use crate::version::FIRST;
 use answers::NewKeys;
 use lockstep_chat::table::keys::LAST_OF_VERSION_9;
 use lockstep_chat::table::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
 use lockstep_chat::table::overlay::{decode, encode};
-use lockstep_chat::{Applier, Authorizer, Failure, Feature, Overlay, ReadKv, Result, StoredOutcome};
+use lockstep_chat::{
+    Applier, Authorizer, Failure, Feature, Found, Outcome, Overlay, Query, ReadKv, Result, StoredOutcome,
+};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 

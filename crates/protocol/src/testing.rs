@@ -8,10 +8,11 @@ use crate::ids::{
 use crate::log::{Batch, Entry};
 use crate::machine::{Effect, Effects, Limits, Note, Setup, Timing};
 use crate::message::PeerMessage;
-use crate::operation::{Action, ChannelName, LoggedOperation, Operation, Post, ScopedKey, Text};
+use crate::operation::{LoggedOperation, Operation, ScopedKey};
 use crate::status::NodeStatus;
 use crate::storage::{Identity, PaxosState, Recovered, StorageRequest};
 use crate::view::{Seat, View};
+use lockstep_chat::{Action, ChannelName, Post, Text};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

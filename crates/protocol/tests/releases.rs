@@ -7,10 +7,11 @@ mod releases {
     pub mod table;
 }
 
+use lockstep_chat::{ChannelName, Outcome, Proof, Query};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, NodeId, RequestId, Voter, WriteId};
 use lockstep_protocol::log::{Batch, LogRecord, seal, unseal};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::operation::{ChannelName, Operation, OperationError, Outcome, Proof, Query};
+use lockstep_protocol::operation::{Operation, OperationError};
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, Verdict};
 use releases::table::MemoryTable;
 use serde::{Deserialize, Serialize};

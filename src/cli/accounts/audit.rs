@@ -6,7 +6,7 @@ use crate::cli::common::Failure;
 use crate::cli::common::terminal::{field, moment, print};
 use clap::Args;
 use lockstep_api::v1::audit::AuditList;
-use lockstep_protocol::operation::{PAGE_MAX, ReadAudit};
+use lockstep_chat::{PAGE_MAX, ReadAudit};
 use serde_json::{Value, json};
 use std::process::ExitCode;
 

@@ -8,7 +8,7 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
-use lockstep_protocol::operation::{AddUser, CloseCluster, UserName};
+use lockstep_chat::{AddUser, CloseCluster, UserName};
 use serde_json::json;
 use std::process::ExitCode;
 

@@ -7,11 +7,11 @@ use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
 use lockstep_api::auth::{mail_keys, secrets};
 use lockstep_api::service::webhook_account::refuse_handle;
-use lockstep_console::output::complain;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     AccountAttribute, AccountKind, Action, AddUser, ChangeEmail, ChangeUser, EmailAddress, EmailChange, JobName, Label,
     LinkKind, MailInvitation, Nonce, ReadJobs, SetAccountAttribute, TokenHash, UserChange, UserName,
 };
+use lockstep_console::output::complain;
 use serde_json::json;
 
 pub struct Link {

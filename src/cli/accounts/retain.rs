@@ -6,7 +6,7 @@ use crate::cli::common::terminal::print;
 use crate::cli::common::{Failure, block_on};
 use clap::Args;
 use lockstep_api::parse::instants::DAY_US;
-use lockstep_protocol::operation::{ChangeChannel, ChannelChange};
+use lockstep_chat::{ChangeChannel, ChannelChange};
 use serde_json::json;
 use std::process::ExitCode;
 

@@ -6,8 +6,8 @@ use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::{Failure, block_on};
 use crate::settings::Settings;
 use clap::Args;
+use lockstep_chat::{Action, TypedRead, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Action, TypedRead, UserName};
 use serde_json::Value;
 use std::time::Duration;
 

@@ -8,8 +8,8 @@ use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand, ValueEnum};
 use lockstep_api::auth::secrets;
 use lockstep_api::v1::tokens::TokenList;
+use lockstep_chat::{CreateToken, Label, ReadTokens, RevokeToken, Scope, TokenKind};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{CreateToken, Label, ReadTokens, RevokeToken, Scope, TokenKind};
 use serde_json::{Value, json};
 use std::process::ExitCode;
 

@@ -11,10 +11,11 @@ use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
 use lockstep_api::parse::names;
 use lockstep_api::v1::users::UserList;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     AccountPage, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, DisableUser, FactorChange, Label,
-    OperationError, UserChange, UserName,
+    UserChange, UserName,
 };
+use lockstep_protocol::operation::OperationError;
 use serde_json::{Value, json};
 use std::process::ExitCode;
 

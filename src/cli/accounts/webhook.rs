@@ -11,10 +11,10 @@ use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
 use lockstep_api::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_api::service::operator as as_operator;
-use lockstep_console::output::complain;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     ChannelName, CreateChannel, CreateToken, FindUsers, ReadJoined, TokenKind, UserFilter, UserName, Window,
 };
+use lockstep_console::output::complain;
 use serde_json::json;
 use std::process::ExitCode;
 

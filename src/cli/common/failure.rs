@@ -1,6 +1,6 @@
 //! The error of a command, with its exit code.
 
-use lockstep_protocol::operation::Invalid;
+use lockstep_chat::Invalid;
 
 /// The error of a command, as a sentence for people.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -165,7 +165,7 @@ impl Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_protocol::operation::ReadAccess;
+    use lockstep_chat::ReadAccess;
 
     #[actix_rt::test]
     async fn calls_that_wait_together_print_one_notice() {

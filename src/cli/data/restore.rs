@@ -14,6 +14,7 @@ use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_actors::wall_clock;
 use lockstep_api::parse::names::fresh_key;
+use lockstep_chat::{Act, ChannelName, RecordAct, UserName};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_protocol::backup::Record;
@@ -23,7 +24,7 @@ use lockstep_protocol::ids::{
 };
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::operation::{Act, ChannelName, LoggedOperation, Operation, RecordAct, ScopedKey, UserName};
+use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
 use lockstep_protocol::storage::{PaxosState, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::store;
 use lockstep_protocol::view::{Seat, View};

@@ -7,12 +7,10 @@
 
 use super::http::{Client, Request};
 use super::load::Told;
+use lockstep_chat::{Action, Caller, ChannelName, Found, Page, Post, Proof, Query, ReadHistory, UserName};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, NodeId, Timestamp, Voter};
 use lockstep_protocol::log::{Batch, LogRecord};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::operation::{
-    Action, Caller, ChannelName, Found, Page, Post, Proof, Query, ReadHistory, UserName,
-};
 use lockstep_protocol::storage::{StorageEvent, StorageRequest};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};

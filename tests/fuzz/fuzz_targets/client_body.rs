@@ -10,7 +10,7 @@ use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_actors::gateway::ClientCall;
 use lockstep_fuzz::client::{Reply, call};
-use lockstep_protocol::operation::{Action, Post, Text};
+use lockstep_chat::{Action, Post, Text};
 use serde_json::{Map, Value};
 
 const KINDS: [Option<&str>; 8] = [

@@ -10,7 +10,7 @@ use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_actors::gateway::ClientCall;
 use lockstep_fuzz::client::{NEWEST, OLDEST, Reply, call};
-use lockstep_protocol::operation::{PAGE_MAX, Page, Query, ReadChannels, ReadHistory, ReadStars, ReadStarsOf};
+use lockstep_chat::{PAGE_MAX, Page, Query, ReadChannels, ReadHistory, ReadStars, ReadStarsOf};
 
 const LISTS: [&str; 5] =
     ["/v1/channels/general/messages", "/v1/channels/general/stars", "/v1/channels", "/v1/cluster/changes", "/v1/stars"];
@@ -53,7 +53,7 @@ fn follows(query: &Query) -> Query {
         }
         Query::Channels(ReadChannels { limit, after }) => {
             *limit = 100;
-            *after = lockstep_protocol::operation::ChannelName::new("zebra").ok();
+            *after = lockstep_chat::ChannelName::new("zebra").ok();
         }
         _ => {}
     }

@@ -9,7 +9,7 @@ use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_actors::gateway::ClientCall;
 use lockstep_fuzz::client::{Reply, call, percent_encoded};
-use lockstep_protocol::operation::{PAGE_MAX, Query, ReadChannels, ReadHistory, ReadStars, ReadStarsOf};
+use lockstep_chat::{PAGE_MAX, Query, ReadChannels, ReadHistory, ReadStars, ReadStarsOf};
 
 const LISTS: [&str; 6] = [
     "/v1/channels/general/messages?cursor=",

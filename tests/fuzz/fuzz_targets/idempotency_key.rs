@@ -10,10 +10,8 @@ use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Hash, Index, Timestamp};
 use lockstep_protocol::log::{Batch, Entry};
-use lockstep_protocol::operation::{
-    Action, ChannelName, CreateChannel, IdempotencyKey, KEY_BYTES_MAX, ScopedKey, LoggedOperation, Operation,
-    OperationError, Outcome, Post, Star, Text, Unstar,
-};
+use lockstep_chat::{Action, ChannelName, CreateChannel, Outcome, Post, Star, Text, Unstar};
+use lockstep_protocol::operation::{IdempotencyKey, KEY_BYTES_MAX, ScopedKey, LoggedOperation, Operation, OperationError};
 use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, Verdict};
 use std::collections::BTreeMap;

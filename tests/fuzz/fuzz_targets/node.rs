@@ -11,9 +11,8 @@ use lockstep_fuzz::messages::{node, peer};
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{NodeId, Timestamp, WriteId};
 use lockstep_protocol::machine::{Limits, Note};
-use lockstep_protocol::operation::{
-    ChannelName, Operation, Page, Query, ReadChannels, ReadHistory, ReadMessage, ReadStars, ScopedKey, Star, Unstar,
-};
+use lockstep_chat::{ChannelName, Page, Query, ReadChannels, ReadHistory, ReadMessage, ReadStars, Star, Unstar};
+use lockstep_protocol::operation::{Operation, ScopedKey};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::route;
 use lockstep_protocol::storage::{PaxosState, Storage, StorageRequest};

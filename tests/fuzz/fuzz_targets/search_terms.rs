@@ -10,7 +10,7 @@ use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::client::percent_encoded;
 use lockstep_fuzz::port::Port;
 use lockstep_fuzz::team::{ADA, BOB, general, private};
-use lockstep_protocol::operation::ChannelName;
+use lockstep_chat::ChannelName;
 use lockstep_text::fold;
 use serde_json::{Value, json};
 

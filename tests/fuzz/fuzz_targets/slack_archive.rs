@@ -11,7 +11,7 @@ use lockstep_slack::archive::files::Files;
 use lockstep_slack::archive::people::Directory;
 use lockstep_slack::archive::report::{Mode, Report};
 use lockstep_slack::archive::walk::{Step, Walk};
-use lockstep_protocol::operation::{ChannelName, IMPORT_ITEMS_MAX, Import, ImportedDetail};
+use lockstep_chat::{ChannelName, IMPORT_ITEMS_MAX, Import, ImportedDetail};
 use std::collections::{BTreeMap, HashSet};
 use std::io::{Cursor, Write};
 use zip::write::SimpleFileOptions;

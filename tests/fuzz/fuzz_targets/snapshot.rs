@@ -10,7 +10,7 @@ use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{RequestId, SessionId, Timestamp, WriteId};
 use lockstep_protocol::message::Pair;
-use lockstep_protocol::operation::{ChannelName, Page, Query, ReadChannels, ReadHistory, ReadMessage, ReadStars};
+use lockstep_chat::{ChannelName, Page, Query, ReadChannels, ReadHistory, ReadMessage, ReadStars};
 use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest};
 use lockstep_protocol::sync::chunk_checksum;

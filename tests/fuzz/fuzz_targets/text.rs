@@ -6,7 +6,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use lockstep_protocol::operation::UserName;
+use lockstep_chat::UserName;
 use lockstep_text::{MENTIONED_MAX, escaped, fold, has_markup, parse};
 
 fuzz_target!(|text: &str| {

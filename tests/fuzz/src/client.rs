@@ -17,11 +17,8 @@ use lockstep_api::server::dispatch::configure;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
-use lockstep_protocol::operation::{
-    Action, Answer, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType,
-    OpenConversation, OperationError, Outcome, Query, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch,
-    ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, Receipt, RemoveChannel, Text, Token, TokenKind, UserName,
-};
+use lockstep_chat::{Action, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType, OpenConversation, Outcome, Query, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, RemoveChannel, Text, Token, TokenKind, UserName};
+use lockstep_protocol::operation::{Answer, OperationError, Receipt};
 use lockstep_protocol::packed::Packed;
 use lockstep_protocol::page::Messages;
 use lockstep_protocol::store::query_empty;

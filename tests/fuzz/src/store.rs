@@ -6,7 +6,8 @@ use lockstep_protocol::ids::{
 };
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::operation::{Action, ChannelName, ScopedKey, LoggedOperation, Operation, Post, Star, Text};
+use lockstep_chat::{Action, ChannelName, Post, Star, Text};
+use lockstep_protocol::operation::{ScopedKey, LoggedOperation, Operation};
 use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageRequest};
 use lockstep_protocol::view::{Seat, View};

@@ -11,11 +11,8 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, RequestId, Timestamp, ViewNumber};
 use lockstep_protocol::log::{Batch, Entry};
-use lockstep_protocol::operation::{
-    Action, AddUser, Answer, ChannelName, CloseCluster, CreateChannel, CreateToken, Label, LoggedOperation, Message,
-    OpenConversation, Opening, Operation, OperationError, Outcome, PRIVATE_ID_DIGITS, Proof, Query, Receipt, Scope,
-    ScopedKey, TokenKind, UserName,
-};
+use lockstep_chat::{Action, AddUser, ChannelName, CloseCluster, CreateChannel, CreateToken, Label, Message, OpenConversation, Opening, Outcome, PRIVATE_ID_DIGITS, Proof, Query, Scope, TokenKind, UserName};
+use lockstep_protocol::operation::{Answer, LoggedOperation, Operation, OperationError, Receipt, ScopedKey};
 use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, Verdict};
 use lockstep_protocol::version::NEWEST;

@@ -4,11 +4,12 @@ use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT, Server, channel_name, operati
 use lockstep_actors::wall_clock::now;
 use lockstep_api::service::ClientService;
 use lockstep_api::service::tokens::SessionLimits;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    Answer, Channel, ChannelName, Conversation, Details, Found, Label, MarkRead, OperationError, Outcome, Proof,
-    ReadMessage, ReadTokens, Refusal, Token, TokenKind, UserName,
+use lockstep_chat::{
+    Channel, ChannelName, Conversation, Details, Found, Label, MarkRead, Outcome, Proof, ReadMessage, ReadTokens,
+    Refusal, Token, TokenKind, UserName,
 };
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{Answer, OperationError};
 use std::sync::Arc;
 
 const JSON: (&str, &str) = ("Content-Type", "application/json");

@@ -7,13 +7,13 @@ use lockstep::metrics::sources::Sources;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_api::server::listener::{ClientServer, serve};
+use lockstep_chat::{
+    Action, Channel, ChannelKey, ChannelName, Found, Message, Outcome, Query, SignInState, Text, Token, UserName,
+};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Page, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
-use lockstep_protocol::operation::{
-    Action, Answer, Channel, ChannelKey, ChannelName, Found, Message, Operation, Outcome, Query, Receipt, SignInState,
-    Text, Token, UserName,
-};
+use lockstep_protocol::operation::{Answer, Operation, Receipt};
 use lockstep_protocol::page::Messages;
 use serde_json::Value;
 use std::collections::{BTreeMap, VecDeque};

@@ -5,10 +5,9 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::ClientCall;
+use lockstep_chat::{Action, ChannelName, Found, Post, Query, ReadChannel, ReadHistory};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    Action, Answer, ChannelName, Found, OperationError, Post, Query, ReadChannel, ReadHistory,
-};
+use lockstep_protocol::operation::{Answer, OperationError};
 use std::io::Write;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;

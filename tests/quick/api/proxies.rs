@@ -2,7 +2,8 @@
 
 use super::fake::{READ_RECEIPT, Server, page, written};
 use lockstep_actors::gateway::ClientCall;
-use lockstep_protocol::operation::{Answer, Caller, Found, Proof, Query, Refusal, UserName};
+use lockstep_chat::{Caller, Found, Proof, Query, Refusal, UserName};
+use lockstep_protocol::operation::Answer;
 
 /// A gateway of a closed cluster, which has heard that it is closed.
 async fn closed(trusted: &str) -> Server {

@@ -5,10 +5,9 @@ use lockstep_actors::gateway::ClientCall;
 use lockstep_api::jobs::retention::{check, failures};
 use lockstep_api::service::ClientService;
 use lockstep_api::service::tokens::SessionLimits;
+use lockstep_chat::{Action, ChannelName, Expire, ExpireAt, Found, Outcome, Query, ReadDue, ReadExpired};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    Action, Answer, ChannelName, Expire, ExpireAt, Found, OperationError, Outcome, Query, ReadDue, ReadExpired,
-};
+use lockstep_protocol::operation::{Answer, OperationError};
 use std::sync::{Arc, Mutex};
 
 const DAY_US: u64 = 24 * 3_600 * 1_000_000;

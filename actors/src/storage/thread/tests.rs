@@ -3,13 +3,11 @@
 use super::{OnEvents, OnFailure, StorageHandle, start, start_with_faults};
 use crate::engine::{Engine, FaultPlan};
 use crate::testing::{apply, copy_directory, history, post, write_log};
+use lockstep_chat::{Action, ChannelName, Found, Page, Query, ReadHistory, ReadStarsOf, Star, UserName};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, NodeId, RequestId, SessionId, Timestamp, Voter, WriteId};
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::operation::{
-    Action, ChannelName, Found, LoggedOperation, Operation, Page, Query, ReadHistory, ReadStarsOf, ScopedKey, Star,
-    UserName,
-};
+use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
 use lockstep_protocol::storage::StorageError;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, WriteBatch};

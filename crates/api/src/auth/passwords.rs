@@ -12,7 +12,7 @@ use crate::limits::table::PASSWORD_HASHES_MAX;
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
-use lockstep_protocol::operation::{Invalid, Password, UserName};
+use lockstep_chat::{Invalid, Password, UserName};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};

@@ -3,8 +3,8 @@
 use crate::error::ApiError;
 use data_encoding::HEXLOWER;
 use lockstep_actors::wall_clock::now;
+use lockstep_chat::{TokenHash, UserName, slack};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{TokenHash, UserName, slack};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
 /// Every token begins with this prefix. `/v1` ignores other text in `Authorization`, which may be meant for a proxy.

@@ -6,8 +6,8 @@
 
 use blake3::{Hash, OUT_LEN, derive_key, keyed_hash};
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
+use lockstep_chat::Caller;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::Caller;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -63,7 +63,7 @@ impl Tickets {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_protocol::operation::{Proof, UserName};
+    use lockstep_chat::{Proof, UserName};
 
     #[test]
     fn a_ticket_is_taken_once_and_in_time_and_at_any_gateway() {

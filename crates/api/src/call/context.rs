@@ -9,9 +9,8 @@ use crate::service::pages::Reading;
 use crate::service::{Asked, Caller};
 use crate::state::ClientApi;
 use actix_web::web;
-use lockstep_protocol::operation::{
-    By, ChannelName, CheckWriter, Proof, ReadAudit, Receipt, TypedRead, TypedWrite, UserName,
-};
+use lockstep_chat::{By, ChannelName, CheckWriter, Proof, ReadAudit, TypedRead, TypedWrite, UserName};
+use lockstep_protocol::operation::Receipt;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::net::IpAddr;

@@ -4,7 +4,7 @@
 use super::Spec;
 use super::route::Erased;
 use actix_web::http::header::{HeaderName, HeaderValue};
-use lockstep_protocol::operation::Invalid;
+use lockstep_chat::Invalid;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use std::collections::BTreeSet;
 use url::form_urlencoded;

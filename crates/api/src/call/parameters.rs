@@ -4,7 +4,7 @@
 
 use super::path::Variables;
 use crate::error::ApiError;
-use lockstep_protocol::operation::Invalid;
+use lockstep_chat::Invalid;
 use std::borrow::Cow;
 use url::form_urlencoded;
 use utoipa::openapi::schema::{ArrayBuilder, ObjectBuilder, Schema};

@@ -9,7 +9,7 @@ use crate::service::pages::Reading;
 use actix_web::HttpResponse;
 use actix_web::http::StatusCode;
 use bytes::Bytes;
-use lockstep_protocol::operation::TypedRead;
+use lockstep_chat::TypedRead;
 use serde::Serialize;
 use std::marker::PhantomData;
 use utoipa::ToSchema;

@@ -3,8 +3,8 @@
 use super::parameters::Value;
 use crate::error::ApiError;
 use crate::parse::names;
+use lockstep_chat::{ChannelName, Invalid, PAGE_MAX, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, Invalid, PAGE_MAX, UserName};
 use utoipa::openapi::schema::{ObjectBuilder, Type};
 
 /// The schema of a text that is not empty.

@@ -2,8 +2,8 @@
 //!
 //! Not here: whether a stream gets the event (`scope.rs`).
 
+use lockstep_chat::{ChannelName, UserName};
 use lockstep_protocol::feed::{ACCOUNTS, Change, FeedEvent};
-use lockstep_protocol::operation::{ChannelName, UserName};
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;

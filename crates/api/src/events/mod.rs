@@ -27,11 +27,10 @@ use crate::service::Caller;
 use crate::service::{BROKEN_PEER, ClientService};
 use fanout::{Fanout, StreamId};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
+use lockstep_chat::{Proof, ReadAccess, ReadJoined, ReadMemberships, TypedRead, UserName};
 use lockstep_protocol::feed::{Buffer, BufferLimits, Change, Consumer, Feed, Follower, Heard, Position};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
-use lockstep_protocol::operation::{
-    Answer, OperationError, Proof, ReadAccess, ReadJoined, ReadMemberships, TypedRead, UserName,
-};
+use lockstep_protocol::operation::{Answer, OperationError};
 use scope::{Joined, Scope};
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -2,9 +2,9 @@
 
 use super::fanout::{Topic, members_of};
 use super::{Frame, StreamItem};
+use lockstep_chat::{ChannelName, UserName};
 use lockstep_protocol::feed::{ACCOUNTS, Change, Consumer, FeedEvent, Memberships};
 use lockstep_protocol::ids::Index;
-use lockstep_protocol::operation::{ChannelName, UserName};
 use std::collections::BTreeSet;
 
 /// With `is_joined`, a client may name this many channels.

@@ -19,7 +19,7 @@ use crate::service::webhook_account::refuse_handle;
 use crate::state::ClientApi;
 use actix_web::HttpRequest;
 use actix_web::http::header::{AUTHORIZATION, HeaderMap};
-use lockstep_protocol::operation::{Invalid, Proof, TokenHash, UserName};
+use lockstep_chat::{Invalid, Proof, TokenHash, UserName};
 use std::borrow::Cow;
 use std::cell::RefCell;
 

@@ -13,7 +13,7 @@ use actix_web::{FromRequest, HttpMessage, HttpRequest, HttpResponse, dev, web};
 use bytes::Bytes;
 use futures_util::StreamExt;
 use futures_util::stream::LocalBoxStream;
-use lockstep_protocol::operation::PART_BYTES_MAX;
+use lockstep_chat::PART_BYTES_MAX;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 

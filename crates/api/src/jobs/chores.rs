@@ -3,7 +3,7 @@
 use crate::error::Failure;
 use crate::service::ClientService;
 use crate::service::vault::Vaulted;
-use lockstep_protocol::operation::{Trouble, VaultName};
+use lockstep_chat::{Trouble, VaultName};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -4,12 +4,12 @@ use crate::error::Failure;
 use crate::outgoing::Counts;
 use crate::state::ClientApi;
 use lockstep_actors::wall_clock::now;
+use lockstep_chat::{
+    JobName, Label, Progress, ReadJobs, Refusal, SaveProgress, Saved, TakeLease, Trouble, TypedRead, TypedWrite,
+};
 use lockstep_outgoing::Fault;
 use lockstep_protocol::ids::{Index, Timestamp};
-use lockstep_protocol::operation::{
-    JobName, Label, OperationError, Progress, ReadJobs, Refusal, SaveProgress, Saved, TakeLease, Trouble, TypedRead,
-    TypedWrite,
-};
+use lockstep_protocol::operation::OperationError;
 use std::cell::{Cell, RefCell};
 use std::sync::atomic::Ordering;
 use std::time::Duration;

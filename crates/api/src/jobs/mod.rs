@@ -11,7 +11,7 @@ pub mod retention;
 mod retries;
 
 use crate::state::ClientApi;
-use lockstep_protocol::operation::{JobName, Label};
+use lockstep_chat::{JobName, Label};
 
 /// Does the outgoing work whenever this gateway holds a job's lease. Needs an actix thread.
 pub async fn send_out(api: &ClientApi, gateway: &Label) {

@@ -1,8 +1,8 @@
 //! Decides whether a user wants no notification now. `crates/web/app/store/quiet.js` does the same for an open page.
 
 use jiff::tz::TimeZone;
+use lockstep_chat::{AccountAttributes, QuietHours};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{AccountAttributes, QuietHours};
 
 pub(super) fn is_quiet(attributes: &AccountAttributes, now: Timestamp) -> bool {
     let is_paused = attributes.paused_until.is_some_and(|until| now < until);
@@ -20,7 +20,7 @@ fn is_within(QuietHours { from, to, zone }: &QuietHours, now: Timestamp) -> Opti
 mod tests {
     use super::*;
     use crate::parse::instants::rfc_3339;
-    use lockstep_protocol::operation::Label;
+    use lockstep_chat::Label;
 
     #[test]
     fn quiet_hours_span_midnight_and_follow_summer_time() {

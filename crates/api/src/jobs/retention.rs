@@ -7,8 +7,9 @@ use crate::error::Failure;
 use crate::parse::instants::DAY_US;
 use crate::service::{ClientService, operator};
 use lockstep_actors::wall_clock::now;
+use lockstep_chat::{By, ChannelName, Expire, ExpireAt, ReadDue, ReadExpired};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{By, ChannelName, Expire, ExpireAt, OperationError, ReadDue, ReadExpired};
+use lockstep_protocol::operation::OperationError;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 

@@ -2,8 +2,8 @@
 
 use crate::json::Instant;
 use jiff::tz::TimeZone;
+use lockstep_chat::{AccountAttributes, AccountKind, Invalid, Label, QuietHours};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{AccountAttributes, AccountKind, Invalid, Label, QuietHours};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

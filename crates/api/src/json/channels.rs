@@ -2,7 +2,7 @@
 
 use super::Instant;
 use crate::parse::instants::DAY_US;
-use lockstep_protocol::operation::{Channel, ChannelName, DescribedChannel, Details, Label, Purpose, Topic};
+use lockstep_chat::{Channel, ChannelName, DescribedChannel, Details, Label, Purpose, Topic};
 use serde::Serialize;
 use std::ops::Not;
 use utoipa::ToSchema;

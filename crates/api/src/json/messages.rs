@@ -3,7 +3,7 @@
 use super::plain_json::{self, PlainStr};
 use super::{Id, Instant};
 use crate::parse::json_guard::has_reserved_key;
-use lockstep_protocol::operation::{File, FileInfo, Message, Note, Reaction, UserName};
+use lockstep_chat::{File, FileInfo, Message, Note, Reaction, UserName};
 use lockstep_protocol::page::MessageRef;
 use serde::Serialize;
 use serde_json::value::RawValue;

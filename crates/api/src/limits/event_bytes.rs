@@ -5,7 +5,8 @@
 
 use super::semaphore::KeyedSemaphore;
 use super::table::{LARGE_WRITE_BYTES, LARGE_WRITE_HELD_PER_BYTE, LARGE_WRITES_MAX};
-use lockstep_protocol::operation::{Note, Operation, Outcome, Proof, UserName};
+use lockstep_chat::{Note, Outcome, Proof, UserName};
+use lockstep_protocol::operation::Operation;
 use std::sync::Arc;
 use tokio::sync::OwnedSemaphorePermit;
 
@@ -44,8 +45,9 @@ pub(crate) fn release(permit: OwnedSemaphorePermit, outcome: &Outcome) {
 mod tests {
     use super::*;
     use futures_util::FutureExt;
+    use lockstep_chat::{ChannelName, Message, Star, Text};
     use lockstep_protocol::ids::Timestamp;
-    use lockstep_protocol::operation::{ChannelName, Message, ScopedKey, Star, Text};
+    use lockstep_protocol::operation::ScopedKey;
 
     #[test]
     fn stars_of_large_messages_wait_for_each_other_and_not_for_another_user() {

@@ -3,7 +3,7 @@
 //! Not here: which client a request belongs to (`http/caller.rs`).
 
 use ipnet::IpNet;
-use lockstep_protocol::operation::{TokenHash, UserName};
+use lockstep_chat::{TokenHash, UserName};
 use std::net::IpAddr;
 
 /// One subscriber usually has all IPv6 addresses with a prefix of this length.

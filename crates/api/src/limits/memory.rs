@@ -139,7 +139,7 @@ impl Drop for Claim {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_protocol::operation::{TokenHash, UserName};
+    use lockstep_chat::{TokenHash, UserName};
 
     const MIB: usize = 1 << 20;
 

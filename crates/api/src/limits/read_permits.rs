@@ -5,7 +5,7 @@
 use super::read_throttle::ReadThrottle;
 use super::semaphore::KeyedSemaphore;
 use super::table::{PAGES_MAX, PAGES_PER_LONG_QUERY};
-use lockstep_protocol::operation::{Proof, Query, UserName};
+use lockstep_chat::{Proof, Query, UserName};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 use tokio::sync::OwnedSemaphorePermit;
@@ -71,7 +71,7 @@ impl ReadPermits {
 mod tests {
     use super::*;
     use futures_util::FutureExt;
-    use lockstep_protocol::operation::{By, Caller, ReadJoined};
+    use lockstep_chat::{By, Caller, ReadJoined};
 
     #[test]
     fn the_third_long_query_of_a_user_waits_and_that_of_another_user_does_not() {

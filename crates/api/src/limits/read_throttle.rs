@@ -4,7 +4,7 @@
 
 use super::buckets::Buckets;
 use super::table::{READ_DEBT_FREE, READ_DEBT_PER_TIME};
-use lockstep_protocol::operation::UserName;
+use lockstep_chat::UserName;
 use std::time::{Duration, Instant};
 
 /// A longer read has mostly waited, as for a failover.

@@ -3,7 +3,7 @@
 //! `docs/build/limits.md` has the same table, and a test keeps the two equal. A new limit needs a row in [`markdown`].
 
 use super::request::ClientLimits;
-use lockstep_protocol::operation::PART_BYTES_MAX;
+use lockstep_chat::PART_BYTES_MAX;
 use std::fmt;
 use std::time::Duration;
 

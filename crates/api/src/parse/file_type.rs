@@ -4,7 +4,7 @@ use crate::error::ApiError;
 use crate::parse::images::shown_size;
 use crate::parse::media_type::MediaType;
 use imagesize::ImageType;
-use lockstep_protocol::operation::MimeType;
+use lockstep_chat::MimeType;
 
 pub const BYTES: &str = "application/octet-stream";
 

@@ -2,11 +2,9 @@
 
 use crate::error::ApiError;
 use actix_web::http::header::HeaderMap;
+use lockstep_chat::{ChannelName, EmailAddress, HANDLE_BYTES_MAX, Invalid, ReadAccounts, USER_BYTES_MAX, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    ChannelName, EmailAddress, HANDLE_BYTES_MAX, IdempotencyKey, Invalid, ReadAccounts, ScopedKey, USER_BYTES_MAX,
-    UserName,
-};
+use lockstep_protocol::operation::{IdempotencyKey, ScopedKey};
 use uuid::Uuid;
 
 /// The caller's name. This header proves nothing by itself.

@@ -1,7 +1,7 @@
 //! Reads a list of people as admins paste it: from a mail's header, from a spreadsheet, or typed.
 
 use crate::parse::names;
-use lockstep_protocol::operation::{EmailAddress, Invalid, Label, UserName};
+use lockstep_chat::{EmailAddress, Invalid, Label, UserName};
 
 const PEOPLE_MAX: usize = 200;
 const BYTES_MAX: usize = 64 << 10;

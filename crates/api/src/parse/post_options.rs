@@ -4,8 +4,8 @@
 
 use crate::error::ApiError;
 use crate::parse::{instants, json_guard};
+use lockstep_chat::{Extras, ExtrasEdit, FILES_MAX, Invalid, KnownEdit, PostPart};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Extras, ExtrasEdit, FILES_MAX, Invalid, KnownEdit, PostPart};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 

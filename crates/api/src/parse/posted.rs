@@ -13,7 +13,7 @@ use crate::parse::plain_bytes::characters;
 use crate::parse::post_options::{EXTRAS, PostOptions};
 use bytes::Bytes;
 use futures_util::stream::once;
-use lockstep_protocol::operation::{Invalid, Text};
+use lockstep_chat::{Invalid, Text};
 use multer::Multipart;
 use percent_encoding::percent_decode_str;
 use serde::Deserialize;

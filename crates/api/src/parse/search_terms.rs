@@ -6,8 +6,8 @@ use crate::error::ApiError;
 use crate::parse::{days, names};
 use jiff::tz::TimeZone;
 use lockstep_actors::wall_clock;
+use lockstep_chat::{ChannelName, Invalid, Period, Term, UserName, fold};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, Invalid, Period, Term, UserName, fold};
 
 /// The most words, phrases and conditions in one search.
 const TERMS_MAX: usize = 20;

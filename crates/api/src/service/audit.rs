@@ -1,8 +1,8 @@
 //! The entries of the audit trail that a gateway reports.
 
 use crate::service::ClientService;
+use lockstep_chat::{Act, Label, RecordAct, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Act, Label, RecordAct, UserName};
 use std::net::IpAddr;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};

@@ -2,7 +2,7 @@
 //!
 //! A call alone costs the cluster a round of messages, and perhaps a flush. Calls at the same moment share both.
 
-use lockstep_protocol::operation::UserName;
+use lockstep_chat::UserName;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};

@@ -4,10 +4,10 @@ use super::ClientService;
 use crate::error::{ApiError, Failure};
 use crate::limits::key::ClientKey;
 use crate::parse::names;
-use lockstep_protocol::operation::{
-    By, Caller as QueryCaller, Found, OperationError, Proof, Query, ReadAccess, Refusal, TokenHash, TokenKind,
-    TypedRead, UserName,
+use lockstep_chat::{
+    By, Caller as QueryCaller, Found, Proof, Query, ReadAccess, Refusal, TokenHash, TokenKind, TypedRead, UserName,
 };
+use lockstep_protocol::operation::OperationError;
 use std::borrow::Cow;
 use std::time::Duration;
 

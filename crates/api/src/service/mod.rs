@@ -24,12 +24,12 @@ use crate::service::pages::{Pages, QueryResult, ReadResult, Reading};
 use crate::service::positions::Positions;
 use crate::service::tokens::{SessionLimits, Tokens};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
+use lockstep_chat::{
+    By, ListedConversation, Outcome, Proof, Query, ReadAccess, ReadJoined, ReadJoinedPage, TypedRead, TypedWrite,
+};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::ViewNumber;
-use lockstep_protocol::operation::{
-    Answer, By, ListedConversation, Operation, OperationError, Outcome, Proof, Query, ReadAccess, ReadJoined,
-    ReadJoinedPage, Receipt, ScopedKey, TypedRead, TypedWrite,
-};
+use lockstep_protocol::operation::{Answer, Operation, OperationError, Receipt, ScopedKey};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;

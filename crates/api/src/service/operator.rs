@@ -4,9 +4,8 @@
 use super::{BROKEN_PEER, ClientService};
 use crate::error::Failure;
 use crate::parse::names::fresh_key;
-use lockstep_protocol::operation::{
-    Action, By, Caller, IdempotencyKey, Operation, Proof, Receipt, ScopedKey, TypedRead, TypedWrite, UserName,
-};
+use lockstep_chat::{Action, By, Caller, Proof, TypedRead, TypedWrite, UserName};
+use lockstep_protocol::operation::{IdempotencyKey, Operation, Receipt, ScopedKey};
 
 /// The caller of the operator's reads.
 pub fn caller() -> Caller {

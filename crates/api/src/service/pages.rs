@@ -11,7 +11,8 @@ use super::BROKEN_PEER;
 use crate::error::{ApiError, Failure};
 use crate::limits::read_permits::{ReadPermit, ReadPermits};
 use bytes::Bytes;
-use lockstep_protocol::operation::{Found, Query, Receipt, TypedRead};
+use lockstep_chat::{Found, Query, TypedRead};
+use lockstep_protocol::operation::Receipt;
 use std::collections::HashMap;
 use std::marker::PhantomData;
 use std::mem::take;
@@ -160,8 +161,9 @@ async fn all_gone(waiters: &mut Waiters) {
 mod tests {
     use super::*;
     use futures_util::FutureExt;
+    use lockstep_chat::{ChannelName, Page, ReadHistory};
     use lockstep_protocol::ids::{Index, ViewNumber};
-    use lockstep_protocol::operation::{ChannelName, OperationError, Page, ReadHistory};
+    use lockstep_protocol::operation::OperationError;
     use lockstep_protocol::page::Messages;
     use std::cell::{Cell, RefCell};
     use std::collections::VecDeque;

@@ -4,9 +4,8 @@
 use super::ClientService;
 use crate::error::Failure;
 use crate::service::pages::ReadResult;
-use lockstep_protocol::operation::{
-    ChannelKey, ChannelName, Operation, OperationError, Outcome, Query, ReadChannelKey, Receipt, Refusal,
-};
+use lockstep_chat::{ChannelKey, ChannelName, Outcome, Query, ReadChannelKey, Refusal};
+use lockstep_protocol::operation::{Operation, OperationError, Receipt};
 
 impl ClientService {
     pub(super) async fn execute_by_any_name(&self, mut operation: Operation) -> Result<(Outcome, Receipt), Failure> {

@@ -2,8 +2,9 @@
 
 use super::ClientService;
 use crate::error::Failure;
+use lockstep_chat::{Packed, ReadVault, Refusal, VaultName, WriteVault};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{OperationError, Packed, ReadVault, Refusal, VaultName, WriteVault};
+use lockstep_protocol::operation::OperationError;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -7,10 +7,11 @@ use super::ClientService;
 use crate::auth::secrets;
 use crate::error::{ApiError, Failure};
 use crate::parse::names::scoped_key;
-use lockstep_protocol::operation::{
-    Account, AccountAttribute, AccountKind, AddUser, By, Caller, Invalid, OperationError, Profile, Proof, ReadAccess,
-    ReadSignIn, ReadTokens, Refusal, SetAccountAttribute, Token, TokenKind, TypedWrite, UserName,
+use lockstep_chat::{
+    Account, AccountAttribute, AccountKind, AddUser, By, Caller, Invalid, Profile, Proof, ReadAccess, ReadSignIn,
+    ReadTokens, Refusal, SetAccountAttribute, Token, TokenKind, TypedWrite, UserName,
 };
+use lockstep_protocol::operation::OperationError;
 
 /// Refuses the handle of this account for a person.
 pub fn refuse_handle(user: &UserName) -> Result<(), Invalid> {

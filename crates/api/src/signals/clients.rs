@@ -1,8 +1,8 @@
 //! The clients at this gateway that send or want signals. A client is one tab or one app of a user.
 
 use bytestring::ByteString;
+use lockstep_chat::{ChannelName, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, UserName};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{BuildHasher, RandomState};

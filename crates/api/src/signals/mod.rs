@@ -13,8 +13,8 @@ pub use seal_records::{Serial, Step, Surface, Verdict};
 
 use clients::Clients;
 use lockstep_actors::gateway::{GatewayHandle, SIGNAL_WAIT, SignalCursor};
+use lockstep_chat::{ChannelName, JobName, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, JobName, UserName};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -4,8 +4,8 @@
 //! A gateway knows nothing from before its start. It then trusts the seal.
 
 use super::ClientId;
+use lockstep_chat::UserName;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::UserName;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -5,7 +5,7 @@ use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::json::{Id, Instant};
 use crate::parse::instants::DAY_US;
 use actix_web::http::Method;
-use lockstep_protocol::operation::{AccountChange, Act, AuditEntry, AuditPage, ReadAudit, TokenKind, UserName};
+use lockstep_chat::{AccountChange, Act, AuditEntry, AuditPage, ReadAudit, TokenKind, UserName};
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -8,7 +8,7 @@ use crate::error::{ApiError, Code};
 use crate::json::channels::ChannelJson;
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     ChangeChannel, ChannelAttribute, ChannelChange, ChannelName, CreateChannel, Invalid, Label, Purpose, ReadChannel,
     ReadChannels, RemoveChannel, SetChannelAttribute, Topic,
 };

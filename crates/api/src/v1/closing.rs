@@ -3,7 +3,7 @@
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use actix_web::http::Method;
-use lockstep_protocol::operation::{ChannelName, Closings, ReadClosings, SetClosed};
+use lockstep_chat::{ChannelName, Closings, ReadClosings, SetClosed};
 use serde::Serialize;
 use utoipa::ToSchema;
 

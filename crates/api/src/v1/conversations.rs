@@ -10,7 +10,7 @@ use crate::json::channels::retention_days;
 use crate::json::{Id, Instant};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     Channel, ChannelName, Closings, Conversation, DIRECT_MEMBERS_MAX, Invalid, JoinedFilter, Label, ListedConversation,
     OpenConversation, Opening, PAGE_MAX, Purpose, ReadJoined, ReadJoinedPage, Topic, UserName,
 };

@@ -7,11 +7,11 @@ use crate::json::{Id, Instant};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use data_encoding::BASE64URL_NOPAD;
-use lockstep_outgoing::Next;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     AddDevice, Device, Endpoint, Invalid, Label, Packed, Proof, ReadAccess, ReadDevices, RemoveDevice, Subscribed,
 };
+use lockstep_outgoing::Next;
+use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use utoipa::ToSchema;

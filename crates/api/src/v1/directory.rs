@@ -9,7 +9,7 @@ use crate::json::Instant;
 use crate::json::channels::ChannelJson;
 use crate::parse::names;
 use actix_web::http::Method;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     ChannelName, FindChannels, FindUsers, Invalid, LOOKUP_NAMES_MAX, Label, Matches, UserFilter, UserName, Window,
     slack,
 };

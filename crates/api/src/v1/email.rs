@@ -13,9 +13,7 @@ use crate::parse::names;
 use actix_web::HttpResponse;
 use actix_web::http::{Method, StatusCode, header};
 use lockstep_actors::wall_clock::now;
-use lockstep_protocol::operation::{
-    AccountAttribute, ChangeEmail, EmailChange, Invalid, LinkKind, RequestReset, SetAccountAttribute,
-};
+use lockstep_chat::{AccountAttribute, ChangeEmail, EmailChange, Invalid, LinkKind, RequestReset, SetAccountAttribute};
 use serde::{Deserialize, Serialize};
 use std::time::Instant;
 use utoipa::ToSchema;

@@ -7,9 +7,7 @@ use crate::error::{ApiError, Code};
 use crate::parse::people_list::{self, Person};
 use actix_web::http::Method;
 use futures_util::StreamExt;
-use lockstep_protocol::operation::{
-    AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadInvitee, TokenHash, UserChange, UserName,
-};
+use lockstep_chat::{AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadInvitee, TokenHash, UserChange, UserName};
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
 use utoipa::ToSchema;

@@ -4,7 +4,7 @@ use super::tokens::is_stored;
 use crate::auth::{mail_keys, secrets};
 use crate::call::Context;
 use crate::error::ApiError;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     ChangeEmail, EmailAddress, EmailChange, LinkKind, MailInvitation, Nonce, TokenHash, TypedWrite, UserName,
 };
 use serde::Serialize;

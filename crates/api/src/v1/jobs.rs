@@ -6,7 +6,7 @@ use crate::jobs::chores::Chores;
 use crate::json::Instant;
 use crate::service::ClientService;
 use actix_web::http::Method;
-use lockstep_protocol::operation::{Job, JobName, ReadJobs, Trouble};
+use lockstep_chat::{Job, JobName, ReadJobs, Trouble};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;

@@ -10,10 +10,9 @@ use crate::json::Instant;
 use crate::parse::instants::DAY_US;
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
+use lockstep_chat::{Invalid, JoinLink, Proof, ReadJoinLink, Refusal, SetJoinLink, UseJoinLink, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    Invalid, JoinLink, OperationError, Proof, ReadJoinLink, Refusal, SetJoinLink, UseJoinLink, UserName,
-};
+use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -2,8 +2,8 @@
 
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use actix_web::http::Method;
+use lockstep_chat::{FILES_MAX, ReadThumbnail, SMALL_FILE_BYTES_MAX};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{FILES_MAX, ReadThumbnail, SMALL_FILE_BYTES_MAX};
 use serde::Serialize;
 use std::time::Duration;
 use utoipa::ToSchema;

@@ -5,9 +5,8 @@ use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parame
 use crate::error::{ApiError, Code};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
-use lockstep_protocol::operation::{
-    AddMember, ChannelName, OperationError, ReadMembers, Refusal, RemoveMember, UserName,
-};
+use lockstep_chat::{AddMember, ChannelName, ReadMembers, Refusal, RemoveMember, UserName};
+use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

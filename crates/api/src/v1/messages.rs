@@ -11,11 +11,11 @@ use crate::json::messages::MessageJson;
 use crate::state::ClientApi;
 use actix_web::http::{Method, StatusCode};
 use bodies::{MessageEdit, NewMessage};
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     ChannelName, DeleteMessage, EditMessage, Post, Proof, ReadHistory, ReadMessage, ReadWithoutHiddenReplies, RichPost,
     WrittenMessage,
 };
+use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use std::ops::Not;
 use utoipa::ToSchema;

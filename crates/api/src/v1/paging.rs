@@ -14,10 +14,8 @@ use crate::json::messages;
 use crate::json::messages::MessageJson;
 use crate::parse::instants;
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
+use lockstep_chat::{ChannelName, During, FindMessages, Invalid, MessagePage, Page, Period, Term, TypedRead, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    ChannelName, During, FindMessages, Invalid, MessagePage, Page, Period, Term, TypedRead, UserName,
-};
 use serde::Serializer;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

@@ -13,10 +13,11 @@ use crate::http::caller;
 use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
-use lockstep_protocol::operation::{
-    AccountAttributes, By, ChangeEmail, EmailChange, Invalid, OperationError, Password, Proof, ReadAccess,
-    ReadPassword, ReadSignIn, SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,
+use lockstep_chat::{
+    AccountAttributes, By, ChangeEmail, EmailChange, Invalid, Password, Proof, ReadAccess, ReadPassword, ReadSignIn,
+    SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,
 };
+use lockstep_protocol::operation::OperationError;
 use serde::Deserialize;
 use utoipa::ToSchema;
 

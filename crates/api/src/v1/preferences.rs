@@ -6,7 +6,7 @@ use crate::error::{ApiError, Code};
 use crate::json::accounts::{AttributesJson, QuietHoursJson};
 use crate::parse::instants;
 use actix_web::http::Method;
-use lockstep_protocol::operation::{AccountAttribute, Invalid, ReadAccess, SetAccountAttribute};
+use lockstep_chat::{AccountAttribute, Invalid, ReadAccess, SetAccountAttribute};
 use serde::Deserialize;
 use utoipa::ToSchema;
 

@@ -7,8 +7,8 @@ use crate::call::values::text;
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use actix_web::http::Method;
+use lockstep_chat::{Emoji, React};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Emoji, React};
 use utoipa::openapi::schema::ObjectBuilder;
 
 /// People may write `:tada:`.

@@ -9,9 +9,8 @@ use crate::error::{ApiError, Code};
 use crate::parse::search_terms::{self, Searcher};
 use actix_web::http::Method;
 use jiff::tz::TimeZone;
-use lockstep_protocol::operation::{
-    FindMessages, Hits, Invalid, MessageList, MessagePage, OperationError, Period, ReadSearch, Refusal, Term,
-};
+use lockstep_chat::{FindMessages, Hits, Invalid, MessageList, MessagePage, Period, ReadSearch, Refusal, Term};
+use lockstep_protocol::operation::OperationError;
 use utoipa::openapi::schema::ObjectBuilder;
 
 /// The search as it was typed. Its meaning depends on the caller.

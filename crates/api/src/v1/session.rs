@@ -19,11 +19,11 @@ use crate::parse::names;
 use crate::service::Caller;
 use actix_web::HttpRequest;
 use actix_web::http::Method;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     Access, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadSignIn, ReadTeamName, RevokeToken,
     SignInRules, TokenKind, UserName,
 };
+use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
 use std::time::Duration;

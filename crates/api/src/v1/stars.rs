@@ -6,8 +6,8 @@ use crate::call::spec::MESSAGE_BYTES;
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::Code;
 use actix_web::http::Method;
+use lockstep_chat::{ChannelName, ReadStars, ReadStarsOf, Star, Unstar, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, ReadStars, ReadStarsOf, Star, Unstar, UserName};
 
 parameters! {
     /// Reads the starred messages of a channel, in pages.

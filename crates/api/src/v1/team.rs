@@ -5,7 +5,7 @@ use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parame
 use crate::error::{ApiError, Code};
 use crate::parse::names;
 use actix_web::http::Method;
-use lockstep_protocol::operation::{ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadTeam, TeamChange};
+use lockstep_chat::{ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadTeam, TeamChange};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

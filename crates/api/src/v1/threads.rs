@@ -4,8 +4,8 @@ use super::paging::{List, PageJson, Paging};
 use crate::call::{Answered, Call, Context, Rights, Spec, parameters};
 use crate::error::Code;
 use actix_web::http::Method;
+use lockstep_chat::ReadReplies;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::ReadReplies;
 
 parameters! {
     /// Reads the replies to a message, in pages.

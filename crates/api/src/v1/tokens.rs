@@ -6,10 +6,8 @@ use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parame
 use crate::error::Code;
 use crate::json::{Id, Instant};
 use actix_web::http::{Method, StatusCode};
+use lockstep_chat::{CreateToken, Invalid, Label, ReadTokens, RevokeToken, Scope, Token, TokenHash, TokenKind};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    CreateToken, Invalid, Label, ReadTokens, RevokeToken, Scope, Token, TokenHash, TokenKind,
-};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

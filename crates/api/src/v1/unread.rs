@@ -4,8 +4,8 @@ use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::Code;
 use crate::json::Id;
 use actix_web::http::{Method, StatusCode};
+use lockstep_chat::ChannelName;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::ChannelName;
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -17,12 +17,12 @@ use crate::parse::file_type::{BYTES, kind_of, or_by_name};
 use crate::parse::names::{self, KEY_HEADER, fresh_key};
 use actix_web::http::{Method, StatusCode};
 use bytes::Bytes;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, File, FileInfo, FileName, IdempotencyKey, Invalid,
-    MimeType, OperationError, PART_BYTES_MAX, Proof, ReadFile, ReadFilePart, Refusal, SMALL_FILE_BYTES_MAX, TypedRead,
-    UserName,
+use lockstep_chat::{
+    AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, File, FileInfo, FileName, Invalid, MimeType,
+    PART_BYTES_MAX, Proof, ReadFile, ReadFilePart, Refusal, SMALL_FILE_BYTES_MAX, TypedRead, UserName,
 };
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use lockstep_protocol::packed::Packed;
 use serde::Serialize;
 use utoipa::ToSchema;

@@ -13,7 +13,7 @@ use crate::json::accounts::{AttributesJson, KindJson};
 use crate::parse::names;
 use crate::service::webhook_account::refuse_handle;
 use actix_web::http::{Method, StatusCode};
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     Account, AccountAttribute, AccountPage, AddUser, ChangeUser, CreatePasswordLink, DisableUser, Label, Profile,
     ReadAccounts, SetAccountAttribute, TokenHash, UserChange, UserName,
 };

@@ -11,10 +11,10 @@ use crate::error::Code;
 use crate::json::{Id, Instant};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     AddMember, Caller, CreateToken, ReadChannel, ReadWebhooks, RevokeToken, Token, TokenKind, UserName,
 };
+use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

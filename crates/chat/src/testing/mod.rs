@@ -7,6 +7,7 @@ mod table;
 pub(crate) mod prelude {
     pub(crate) use super::helpers::*;
     pub(crate) use super::{Cluster, Request};
+    pub(crate) use crate::export;
     pub(crate) use crate::prelude::*;
     pub(crate) use crate::types::events::Change;
     pub(crate) use crate::types::time::Timestamp;

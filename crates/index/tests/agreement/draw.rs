@@ -3,7 +3,7 @@
 use crate::store::Store;
 use fastrand::Rng;
 use lockstep_chat::Timestamp;
-use lockstep_chat::prelude::*;
+use lockstep_chat::*;
 
 const USERS: [&str; 4] = ["ada", "bob", "eve", "kim"];
 const CHANNELS: [&str; 4] = ["general", "brief", "GAAAAAAAAAAAAAAAAAAAA", "GBBBBBBBBBBBBBBBBBBBB"];

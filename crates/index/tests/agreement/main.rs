@@ -5,9 +5,9 @@ mod store;
 
 use fastrand::Rng;
 use lockstep_chat::Timestamp;
-use lockstep_chat::prelude::*;
 use lockstep_chat::search::revisions;
 use lockstep_chat::table::kv::WriteBatch;
+use lockstep_chat::*;
 use store::{Store, ask};
 
 /// Scans in the order of the ids, and sorts afterwards. An excluded phrase is a scan of its own.

@@ -1,8 +1,8 @@
 //! A store in memory with its index on disk.
 
-use lockstep_chat::prelude::{Action, By, Caller, FindMessages, Proof, TypedRead, UserName};
 use lockstep_chat::search::revisions;
 use lockstep_chat::table::kv::{Assisted, Direction, KeyRange, Table, Visit, WriteBatch};
+use lockstep_chat::{Action, By, Caller, FindMessages, Proof, TypedRead, UserName};
 use lockstep_chat::{Applier, Hints, Overlay, ReadKv, Result, Segment, Timestamp};
 use lockstep_index::{FOLDER, IndexUpdater, Published};
 use std::cell::Cell;

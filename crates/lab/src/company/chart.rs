@@ -1,7 +1,7 @@
 //! The people and conversations of a company. The same size always gives the same company.
 
 use fastrand::Rng;
-use lockstep_protocol::operation::ChannelName;
+use lockstep_chat::ChannelName;
 
 /// For each person: the number of channels of a kind, and the number of their members.
 const PUBLIC: (usize, usize) = (20, 80);

@@ -6,12 +6,12 @@ use super::servers::Servers;
 use crate::Failure;
 use fastrand::Rng;
 use futures_util::{StreamExt, TryStreamExt, stream};
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     Action, AddUser, ChannelName, CloseCluster, CreateToken, Details, IMPORT_ITEMS_MAX, Import, ImportConversation,
     ImportPeople, ImportReading, ImportedMessage, ImportedPerson, Invalid, Label, MarkImportRead, Origin, SourceChange,
     Text, TokenKind, UserName,
 };
+use lockstep_protocol::ids::Timestamp;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 const AT_ONCE: usize = 512;

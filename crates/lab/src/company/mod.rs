@@ -17,9 +17,9 @@ mod servers;
 
 use crate::Failure;
 use chart::Chart;
+use lockstep_chat::{Action, TokenHash};
 use lockstep_console::Stops;
 use lockstep_console::output::{complain, say};
-use lockstep_protocol::operation::{Action, TokenHash};
 use servers::Servers;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;

@@ -13,8 +13,9 @@
 use crate::ids::{Millis, RequestId};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effects, Limits, Note};
-use crate::operation::{ChannelName, IdempotencyKey, Operation, Outcome, ScopedKey};
+use crate::operation::{IdempotencyKey, Operation, ScopedKey};
 use crate::storage::Verdict;
+use lockstep_chat::{ChannelName, Outcome};
 use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 

@@ -7,8 +7,8 @@ use crate::lock::LockOwner;
 use crate::log::Batch;
 use crate::machine::{Effects, Note};
 use crate::message::{PeerMessage, Refusal};
-use crate::operation::Outcome;
 use crate::view::View;
+use lockstep_chat::Outcome;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 

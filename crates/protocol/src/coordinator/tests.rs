@@ -12,9 +12,10 @@ use crate::ids::Peer;
 use crate::lock::LockOwner;
 use crate::machine::Effect;
 use crate::message::{PeerMessage, Refusal};
-use crate::operation::{Action, ChannelName, CreateChannel, Message, Post, ScopedKey, Star};
+use crate::operation::ScopedKey;
 use crate::status::{NodeStatus, Role};
 use crate::testing::{all_sent, at, entry, node, notes, observed, post, requests, sent_to, setup, view};
+use lockstep_chat::{Action, ChannelName, CreateChannel, Message, Post, Star};
 
 /// Node 3 as the primary of `view`.
 struct Primary {
@@ -733,7 +734,7 @@ fn r4_a_small_prepare_and_every_commit_are_repeated_without_back_off() {
 fn large_post() -> Operation {
     let mut operation = post("a");
     let Action::Post(Post { text, .. }) = &mut operation.action else { panic!("a post") };
-    *text = crate::operation::Text::new(&"a".repeat(5_000)).expect("a text");
+    *text = lockstep_chat::Text::new(&"a".repeat(5_000)).expect("a text");
     operation
 }
 

@@ -1,9 +1,8 @@
 //! Says whom a page of events is for, so that the data node can leave out the rest. The gateway still checks all rights.
 
-use crate::operation::{ChannelName, UserName};
-use lockstep_chat::Event;
 use lockstep_chat::events::{concerned, is_member};
 use lockstep_chat::table::kv::{ReadKv, Result};
+use lockstep_chat::{ChannelName, Event, UserName};
 use serde::{Deserialize, Serialize};
 
 /// Sent between processes: add new variants at the end.

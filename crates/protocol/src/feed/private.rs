@@ -5,7 +5,7 @@
 
 use super::Change;
 use crate::ids::Index;
-use crate::operation::{ChannelName, UserName};
+use lockstep_chat::{ChannelName, UserName};
 use std::collections::BTreeSet;
 
 /// The private conversations of one client.

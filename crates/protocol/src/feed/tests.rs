@@ -6,12 +6,13 @@ use super::{
 };
 use crate::ids::{Index, Millis, Timestamp, ViewNumber};
 use crate::log::Batch;
-use crate::operation::{Action, CreateChannel, MarkRead, Operation, Star, Unstar};
+use crate::operation::Operation;
 use crate::sim::disk::SimDisk;
 use crate::storage::kv::Kv;
 use crate::storage::tests::{History, channel, owner, posting};
 use crate::store::{Hints, apply, state};
 use crate::testing::view;
+use lockstep_chat::{Action, CreateChannel, MarkRead, Star, Unstar};
 
 const MANY: usize = 1 << 20;
 

@@ -4,9 +4,9 @@ use super::*;
 use crate::change::Cause;
 use crate::ids::{Address, Ballot, ClusterId, Incarnation, NodeId, Timestamp, WitnessName};
 use crate::machine::{Effect, Limits, Timing};
-use crate::operation::{Page, ReadChannel, ReadChannels, ReadHistory, ReadMessage};
 use crate::testing::observed;
 use crate::view::Seat;
+use lockstep_chat::{Page, ReadChannel, ReadChannels, ReadHistory, ReadMessage};
 
 fn peer(id: u32) -> Peer {
     Peer {

@@ -5,13 +5,13 @@
 //! while they read, write and retry.
 
 use crate::ids::Index;
-use crate::operation::{
+use fastrand::Rng;
+use lockstep_chat::{
     AccountAttribute, AccountAttributes, AccountKind, Action, AddMember, AddMemberAsOperator, AddUser, Caller,
     ChangeChannel, ChangeUser, Channel, ChannelAttribute, ChannelAttributes, ChannelChange, ChannelName, CloseCluster,
     DescribedChannel, Details, Label, OpenConversation, Opening, Post, Proof, Purpose, Refusal, RemoveMember,
     SetAccountAttribute, SetChannelAttribute, SetClosed, Text, TokenHash, UserChange, UserName,
 };
-use fastrand::Rng;
 use std::collections::BTreeMap;
 
 /// The indexes at which a membership began (true) or ended (false).

@@ -21,13 +21,13 @@ use crate::invariant::{
 };
 use crate::log::{Batch, Entry};
 use crate::machine::Timing;
-use crate::operation::{
-    Action, Answer, Caller, ChannelName, Found, LoggedOperation, Message, Operation, OperationError, Outcome, Proof,
-    Query, ReadMessage, ReadReplies, Receipt, Refusal, STARS_MAX, ScopedKey, UserName,
-};
+use crate::operation::{Answer, LoggedOperation, Operation, OperationError, Receipt, ScopedKey};
 use crate::operator::{OperatorAnswer, OperatorCall};
 use crate::view::View;
-use lockstep_chat::Feature;
+use lockstep_chat::{
+    Action, Caller, ChannelName, Feature, Found, Message, Outcome, Proof, Query, ReadMessage, ReadReplies, Refusal,
+    STARS_MAX, UserName,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

@@ -18,18 +18,18 @@ use crate::feed::Position;
 use crate::ids::{RequestId, Timestamp, ViewNumber, Voter};
 use crate::invariant::Checked;
 use crate::machine::Limits;
-use crate::operation::{
-    Action, AddMember, Answer, Caller, ChannelName, Operation, OperationError, PAGE_MAX, Page, Post, Proof, Query,
-    ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage,
-    ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, ScopedKey, Term,
-    Text, UserName,
-};
+use crate::operation::{Answer, Operation, OperationError, ScopedKey};
 use crate::operator::OperatorCall;
 use crate::route::{self, Delivery};
 use crate::version::FIRST;
 use fastrand::Rng;
 use lockstep_chat::ops::draw::Targets;
 use lockstep_chat::request::right::Right;
+use lockstep_chat::{
+    Action, AddMember, Caller, ChannelName, PAGE_MAX, Page, Post, Proof, Query, ReadChannel, ReadChannels, ReadFile,
+    ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage, ReadReplies, ReadSearch, ReadStars,
+    ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, Term, Text, UserName,
+};
 
 #[derive(Clone, Debug, PartialEq)]
 enum CallKind {

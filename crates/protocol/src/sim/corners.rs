@@ -10,9 +10,10 @@ use crate::ids::{ViewNumber, Voter};
 use crate::log::Batch;
 use crate::machine::Note;
 use crate::message::{BallotAnswer, PeerMessage, SyncFrom};
-use crate::operation::{Action, Answer, LoggedOperation, OperationError};
+use crate::operation::{Answer, LoggedOperation, OperationError};
 use crate::storage::Recovered;
 use crate::view::View;
+use lockstep_chat::Action;
 
 impl World {
     pub(super) fn count_packet(&mut self, (from, to): (usize, usize), message: &PeerMessage) {

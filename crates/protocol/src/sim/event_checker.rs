@@ -7,9 +7,8 @@ use super::followers::EventKey;
 use crate::feed::{ACCOUNTS, Change, Event, FeedEvent, Page, Position, Subject};
 use crate::ids::{Index, Timestamp, ViewNumber};
 use crate::invariant::{Checked, Invariant, Violation, require};
-use crate::operation::{
-    Channel, ChannelName, Found, Note, NotedMessage, OperationError, Query, ReadMessage, Text, UserName,
-};
+use crate::operation::OperationError;
+use lockstep_chat::{Channel, ChannelName, Found, Note, NotedMessage, Query, ReadMessage, Text, UserName};
 use std::collections::BTreeMap;
 
 /// The events of a run, and which view each entry belongs to.

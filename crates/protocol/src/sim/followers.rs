@@ -15,8 +15,8 @@ use super::world::{Event, World};
 use crate::feed::{Buffer, BufferLimits, Change, Feed, FeedEvent, Follower, Memberships, Position, Step};
 use crate::ids::{Index, Millis, ViewNumber};
 use crate::invariant::{Checked, Invariant, Violation, require};
-use crate::operation::UserName;
 use fastrand::Rng;
+use lockstep_chat::UserName;
 use std::rc::Rc;
 
 const GATEWAYS: usize = 2;

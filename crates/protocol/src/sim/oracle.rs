@@ -13,14 +13,14 @@ use super::access::{Access, holds, value_at};
 use super::uploads::Uploads;
 use crate::feed::Change;
 use crate::ids::{Index, Timestamp};
-use crate::operation::{
+use crate::operation::{LoggedOperation, Operation};
+use lockstep_chat::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
     ChannelAttribute, ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt,
-    Extras, ExtrasEdit, File, KnownEdit, LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation,
-    Outcome, Post, PostPart, React, Reaction, Refusal, RemoveChannel, RemoveMember, RichEdit, RichPost,
-    SetAccountAttribute, SetChannelAttribute, SetClosed, Star, Text, Unstar, UserName,
+    Extras, ExtrasEdit, Feature, File, KnownEdit, MarkRead, Message, Note, OpenConversation, Outcome, Post, PostPart,
+    React, Reaction, Refusal, RemoveChannel, RemoveMember, RichEdit, RichPost, SetAccountAttribute,
+    SetChannelAttribute, SetClosed, Star, Text, Unstar, UserName,
 };
-use lockstep_chat::Feature;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A message and its history.

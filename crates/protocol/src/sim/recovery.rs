@@ -13,13 +13,13 @@ use super::trace::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Hash, RequestId, Voter};
 use crate::invariant::{Checked, Invariant, Violation, require};
-use crate::operation::{
-    Caller, Found, PAGE_MAX, Page, Proof, Query, ReadChannels, ReadHistory, ReadSearch, ReadStars, ReadStarsOf,
-    ReadSummary, ReadWithoutHiddenReplies, Term,
-};
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::store::VIEWS_MAX;
 use crate::view::View;
+use lockstep_chat::{
+    Caller, Found, PAGE_MAX, Page, Proof, Query, ReadChannels, ReadHistory, ReadSearch, ReadStars, ReadStarsOf,
+    ReadSummary, ReadWithoutHiddenReplies, Term,
+};
 use std::collections::BTreeSet;
 
 /// How long a write may take after the faults stop.

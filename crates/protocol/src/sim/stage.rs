@@ -15,12 +15,13 @@ use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effect, Limits, Note, Setup, Timing};
 use crate::message::{Envelope, PeerMessage};
-use crate::operation::{Answer, ChannelName, Operation, Query};
+use crate::operation::{Answer, Operation};
 use crate::operator::OperatorCall;
 use crate::route::{self, MachineName};
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::version::KnownVersions;
 use crate::view::View;
+use lockstep_chat::{ChannelName, Query};
 use std::fmt;
 use std::sync::Arc;
 

@@ -10,13 +10,11 @@ use crate::ids::{Address, Attempt, ClusterId, Hash, Incarnation, Index, NodeId, 
 use crate::invariant::{Checked, Invariant};
 use crate::log::{Batch, Entry};
 use crate::machine::Timing;
-use crate::operation::{
-    Action, Answer, ChannelName, Found, LoggedOperation, Message, Operation, OperationError, Outcome, Page, Post,
-    Query, ReadHistory, Receipt, ScopedKey, Text, UserName,
-};
+use crate::operation::{Answer, LoggedOperation, Operation, OperationError, Receipt, ScopedKey};
 use crate::page::Messages;
 use crate::storage::PaxosState;
 use crate::view::{Seat, View};
+use lockstep_chat::{Action, ChannelName, Found, Message, Outcome, Page, Post, Query, ReadHistory, Text, UserName};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;

@@ -2,12 +2,10 @@
 
 use super::access::Access;
 use crate::ids::{Index, Timestamp};
-use crate::operation::{
-    AddPart, BeginFile, ChannelName, File, FileInfo, Found, Query, ReadFilePart, Refusal, UserName,
-};
 use fastrand::Rng;
 use lockstep_chat::ops::draw::DrawnFile;
 use lockstep_chat::types::packed::Packed;
+use lockstep_chat::{AddPart, BeginFile, ChannelName, File, FileInfo, Found, Query, ReadFilePart, Refusal, UserName};
 use std::collections::BTreeMap;
 
 const INCOMPLETE_US: u64 = 30 * 60 * 1_000_000;
@@ -216,7 +214,7 @@ impl Uploads {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::operation::ReadFile;
+    use lockstep_chat::ReadFile;
     use lockstep_chat::types::names::{FileName, MimeType};
 
     #[test]

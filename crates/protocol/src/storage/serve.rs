@@ -11,14 +11,13 @@ use crate::feed::{self, Feed, Position};
 use crate::ids::{Hash, Index, SessionId, WriteId};
 use crate::log::{Batch, Entry, LogRecord, seal};
 use crate::machine::Limits;
-use crate::operation::Outcome;
 use crate::storage::recover::{VOTE, write_meta};
 use crate::storage::slots::{self, LogTable};
 use crate::storage::{StorageEvent, StorageRequest, Writer};
 use crate::store::{self, Hints, State};
-use lockstep_chat::Feature;
 use lockstep_chat::search::revisions;
 use lockstep_chat::table::kv::{Kv, TableError, WriteBatch};
+use lockstep_chat::{Feature, Outcome};
 use std::sync::Arc;
 
 /// The answer to a request. `Unpin`, `DropTail`, `InstallBegin` and ignored stale requests have none.

@@ -10,13 +10,14 @@ use crate::ids::{
 use crate::log::{Batch, Entry, LogRecord};
 use crate::machine::Limits;
 use crate::member::Members;
-use crate::operation::{Action, ChannelName, CreateChannel, LoggedOperation, Operation, Post, ScopedKey, Text};
+use crate::operation::{LoggedOperation, Operation, ScopedKey};
 use crate::sim::disk::{Fault, SimDisk};
 use crate::storage::StorageError;
 use crate::storage::scan::scan;
 use crate::storage::{LAYOUTS, PaxosState, Recovered, Storage, StorageEvent, StorageRequest, Writer};
 use crate::view::{Seat, View};
 use lockstep_chat::table::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
+use lockstep_chat::{Action, ChannelName, CreateChannel, Post, Text};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 

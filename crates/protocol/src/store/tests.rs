@@ -2,11 +2,7 @@
 
 use crate::ids::{Index, Timestamp};
 use crate::log::Batch;
-use crate::operation::{
-    Action, Channel, ChannelName, CreateChannel, Found, LoggedOperation, Message, Note, Operation, OperationError,
-    Outcome, Page, Post, PostPart, Query, ReadChannel, ReadChannels, ReadHistory, ReadMessage, ReadStars, ReadStarsOf,
-    Refusal, RemoveChannel, RichPost, Star, Text, Unstar, UserName,
-};
+use crate::operation::{LoggedOperation, Operation, OperationError};
 use crate::sim::disk::SimDisk;
 use crate::storage::Verdict;
 use crate::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, WriteBatch};
@@ -15,6 +11,11 @@ use crate::store::{Hints, State, apply, digest, locate, query, state, validate};
 use lockstep_chat::table::keys::compose;
 use lockstep_chat::table::kv::TableError;
 use lockstep_chat::table::overlay::encode;
+use lockstep_chat::{
+    Action, Channel, ChannelName, CreateChannel, Found, Message, Note, Outcome, Page, Post, PostPart, Query,
+    ReadChannel, ReadChannels, ReadHistory, ReadMessage, ReadStars, ReadStarsOf, Refusal, RemoveChannel, RichPost,
+    Star, Text, Unstar, UserName,
+};
 
 mod repeats;
 

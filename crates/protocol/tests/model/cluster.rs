@@ -11,13 +11,12 @@
 //!
 //! Not here: the invariants (the simulator's checker and `invariant.rs`), and the list of models (`model.rs`).
 
+use lockstep_chat::{ChannelName, Outcome, Page, Post, Query, ReadHistory, Text};
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Voter, WitnessName};
 use lockstep_protocol::invariant::{Invariant, Violation};
 use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::message::Lane;
-use lockstep_protocol::operation::{
-    Answer, ChannelName, Operation, Outcome, Page, Post, Query, ReadHistory, ScopedKey, Text,
-};
+use lockstep_protocol::operation::{Answer, Operation, ScopedKey};
 use lockstep_protocol::route::MachineName;
 use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
 use stateright::{Model, Property};

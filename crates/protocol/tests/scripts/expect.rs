@@ -14,8 +14,8 @@
 
 use super::play::{Play, Told, split};
 use super::words;
+use lockstep_chat::{ChannelName, Found, Page, Query, ReadHistory};
 use lockstep_protocol::ids::RequestId;
-use lockstep_protocol::operation::{ChannelName, Found, Page, Query, ReadHistory};
 use lockstep_protocol::storage::{StorageEvent, StorageRequest};
 
 fn demand(holds: bool, what: impl FnOnce() -> String) -> Told {

@@ -29,14 +29,13 @@
 //! Not here: `expect ...` (`expect.rs`), and the wording of the transcript (`words.rs`).
 
 use super::words;
+use lockstep_chat::{Action, ChannelName, Outcome, Page, Post, Query, ReadHistory, Star, Text};
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, RequestId, Timestamp, Voter, WitnessName};
 use lockstep_protocol::invariant::Violation;
 use lockstep_protocol::log::Entry;
 use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::message::PeerMessage;
-use lockstep_protocol::operation::{
-    Action, Answer, ChannelName, Operation, Outcome, Page, Post, Query, ReadHistory, ScopedKey, Star, Text,
-};
+use lockstep_protocol::operation::{Answer, Operation, ScopedKey};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
 use lockstep_protocol::version;

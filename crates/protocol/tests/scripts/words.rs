@@ -5,10 +5,11 @@
 //!
 //! Not here: which lines appear (`play.rs`).
 
+use lockstep_chat::{Action, CreateChannel, Found, Outcome, Post};
 use lockstep_protocol::ids::{Peer, Voter};
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::message::{BallotAnswer, PeerMessage as P, Refusal, SyncFrom, SyncRefusal};
-use lockstep_protocol::operation::{Action, Answer, CreateChannel, Found, OperationError, Outcome, Post};
+use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::operator::{OperatorAnswer, OperatorRefusal};
 use lockstep_protocol::storage::StorageRequest;
 use lockstep_protocol::view::View;

@@ -2,8 +2,8 @@
 
 use super::code::Secret;
 use lockstep_api::service::vault::Vaulted;
+use lockstep_chat::VaultName;
 use lockstep_protocol::ids::ClusterId;
-use lockstep_protocol::operation::VaultName;
 use serde::{Deserialize, Serialize};
 
 const LIFETIME_S: u64 = 3_600;

@@ -8,7 +8,7 @@ use lockstep_api::auth::secrets;
 use lockstep_api::error::{ApiError, Code, Failure};
 use lockstep_api::signals::{Serial, SocketReply, SocketRequest, Step};
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::operation::{AppRecord, AppSecrets, By, Concealed, ReadApps, Refusal, TypedRead, UserName};
+use lockstep_chat::{AppRecord, AppSecrets, By, Concealed, ReadApps, Refusal, TypedRead, UserName};
 use serde::Serialize;
 use serde_json::Value;
 use std::time::Duration;

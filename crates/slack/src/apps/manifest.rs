@@ -1,7 +1,7 @@
 //! Reads Slack's app manifest, in JSON or YAML.
 
 use super::settings::{BYTES_MAX, Command, Settings, Shortcut};
-use lockstep_protocol::operation::{Invalid, UserName};
+use lockstep_chat::{Invalid, UserName};
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::Value;

@@ -1,6 +1,6 @@
 //! The settings of an app, and their limits.
 
-use lockstep_protocol::operation::{AppSettings, Invalid, Label, UserName};
+use lockstep_chat::{AppSettings, Invalid, Label, UserName};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use url::Url;

@@ -4,7 +4,7 @@ use super::markup::without_tokens;
 use super::people::label;
 use super::walk::Walk;
 use super::{OURS, strings, text};
-use lockstep_protocol::operation::{DIRECT_MEMBERS_MAX, Details, Origin, TOPIC_CHARS_MAX, Topic, UserName};
+use lockstep_chat::{DIRECT_MEMBERS_MAX, Details, Origin, TOPIC_CHARS_MAX, Topic, UserName};
 use serde_json::Value;
 use std::collections::BTreeMap;
 

@@ -1,6 +1,6 @@
 //! Slack's markup in texts. Lockstep uses the same markup, so an import translates only the ids in it.
 
-use lockstep_protocol::operation::{ChannelName, UserName, slack};
+use lockstep_chat::{ChannelName, UserName, slack};
 use serde_json::Value;
 use std::borrow::Cow;
 use std::collections::HashMap;

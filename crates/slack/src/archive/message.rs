@@ -9,11 +9,11 @@ use crate::methods::content::Content;
 use crate::methods::parameters::Parameters;
 use lockstep_api::parse::json_guard::has_reserved_key;
 use lockstep_api::parse::post_options;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     Emoji, Extras, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile, TEXT_CHARS_MAX,
     Text, UserName, slack,
 };
+use lockstep_protocol::ids::Timestamp;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
 use std::collections::HashSet;

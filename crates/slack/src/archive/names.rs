@@ -1,6 +1,6 @@
 //! Turns Slack's names into valid channel names and handles. One `Names` never returns the same name twice.
 
-use lockstep_protocol::operation::{CHANNEL_BYTES_MAX, ChannelName, HANDLE_BYTES_MAX, Invalid, UserName};
+use lockstep_chat::{CHANNEL_BYTES_MAX, ChannelName, HANDLE_BYTES_MAX, Invalid, UserName};
 use lockstep_text::without_accents;
 use std::collections::BTreeSet;
 

@@ -6,7 +6,7 @@ use super::names::Names;
 use super::walk::Walk;
 use super::{OURS, text};
 use crate::methods::TEAM;
-use lockstep_protocol::operation::{Account, EmailAddress, ImportedPerson, LABEL_CHARS_MAX, Label, UserName};
+use lockstep_chat::{Account, EmailAddress, ImportedPerson, LABEL_CHARS_MAX, Label, UserName};
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
 

@@ -1,8 +1,8 @@
 //! The report of an import: the counts, and every loss with its reason.
 
 use lockstep_api::json::instant;
+use lockstep_chat::{Difference, ImportedDetail, ImportedMessage};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Difference, ImportedDetail, ImportedMessage};
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 

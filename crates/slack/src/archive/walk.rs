@@ -7,10 +7,10 @@ use super::message::{Reader, Upload};
 use super::people::People;
 use super::report::Report;
 use super::survey::{days_by_folder, is_day};
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     ChannelName, FILE_BYTES_DEFAULT, IMPORT_ITEMS_MAX, Import, ImportedMessage, ImportedPerson, UserName,
 };
+use lockstep_protocol::ids::Timestamp;
 use lockstep_text::without_accents;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -202,7 +202,7 @@ impl Batch {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_protocol::operation::{Extras, ImportedDetail, Text};
+    use lockstep_chat::{Extras, ImportedDetail, Text};
 
     #[test]
     fn extras_count_in_the_size_of_a_write() {

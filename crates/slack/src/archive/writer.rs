@@ -9,12 +9,12 @@ use super::{OURS, UPLOADS};
 use crate::methods::content::current;
 use crate::methods::json::{Renderer, user};
 use crate::methods::view::{View, referred};
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::export::{self, ExportedConversation};
-use lockstep_protocol::operation::{
+use lockstep_chat::export::{self, ExportedConversation};
+use lockstep_chat::{
     ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadFilePart, ReadHistory, ReadReferences, ReadReplies,
     Referred, TypedRead, UserName, slack,
 };
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use lockstep_protocol::storage::kv::{ReadKv, TableError};
 use lockstep_text::{fold, people_in_angles, without_accents};

@@ -9,11 +9,11 @@ use super::request::{SlackRequest, addressee, key_of};
 use super::table::Answer;
 use super::view;
 use lockstep_api::v1::messages::may_edit;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     Action, ChannelName, DeleteMessage, EditMessage, ExtrasEdit, KnownEdit, Message, Note, NotedMessage, Outcome, Post,
     PostPart, RichPost, TypedWrite, WrittenMessage, slack, thread_of,
 };
+use lockstep_protocol::ids::Timestamp;
 use serde_json::{Map, Value, json};
 
 /// How often an edit is tried while the message is edited by others.

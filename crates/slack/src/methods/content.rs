@@ -10,7 +10,7 @@ use super::plain::{labels, shown, with_strings};
 use super::refused::SlackError;
 use lockstep_api::parse::json_guard;
 use lockstep_api::parse::post_options;
-use lockstep_protocol::operation::{Called, Extras, TEXT_CHARS_MAX, Text};
+use lockstep_chat::{Called, Extras, TEXT_CHARS_MAX, Text};
 use serde_json::{Map, Value, json};
 use std::borrow::Cow;
 

@@ -7,7 +7,7 @@ use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_api::parse::names;
 use lockstep_api::v1::conversations::{direct_name, open_operation};
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     AddMember, CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelAttribute, ChannelAttributes, ChannelChange,
     ChannelName, CreateChannel, DIRECT_MEMBERS_MAX, DescribedChannel, JoinedFilter, Label, ListedConversation, Opening,
     PAGE_MAX, Purpose, ReadChannel, ReadChannels, ReadJoinedPage, ReadMembers, SetChannelAttribute, Topic, UserName,

@@ -6,11 +6,11 @@
 
 use super::refused::SlackError;
 use super::request::{SlackRequest, channel};
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     BindName, By, Caller, Channel, ChannelName, JoinedFilter, Page, Proof, ReadBinding, ReadChannel, ReadJoinedPage,
     ReadSearch, Term, TypedName, slack,
 };
+use lockstep_protocol::ids::Timestamp;
 
 /// How many channels of one title are searched for a message of the caller. Other users control their number.
 const SEARCHED_MAX: usize = 4;

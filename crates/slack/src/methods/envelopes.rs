@@ -1,8 +1,8 @@
 //! The wrappers of an event: its id, its `event_callback`, and its envelope in Socket Mode.
 
 use super::TEAM;
+use lockstep_chat::{UserName, slack};
 use lockstep_protocol::feed::FeedEvent;
-use lockstep_protocol::operation::{UserName, slack};
 use serde_json::{Value, json};
 
 /// Gives each event of one change an id, which is the same at every gateway and in every repeat.

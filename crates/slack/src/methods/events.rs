@@ -5,12 +5,12 @@ use super::json::{unname_direct, user};
 use super::refused::SlackError;
 use super::view::{View, referred};
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::feed::{Change, Event, FeedEvent, Subject};
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     AccountChange, By, ChannelEdit, DescribedChannel, Message, Note, NotedMessage, ReadChannel, ReadMembers,
     ReadMessage, Referred, TypedRead, UserName, mentioned, slack, thread_of,
 };
+use lockstep_protocol::feed::{Change, Event, FeedEvent, Subject};
+use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 
 const SECOND_US: u64 = 1_000_000;

@@ -11,11 +11,11 @@ use super::upload;
 use lockstep_actors::wall_clock::now;
 use lockstep_api::parse::file_type::{BYTES, kind_of, or_by_name};
 use lockstep_api::parse::media_type::MediaType;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     BeginFile, Called, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, MimeType, PlaceFile, Proof,
     ReadFilePart, ReadFilePlace, slack,
 };
+use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 
 /// These clients declare no type. The content tells an image, and `or_by_name` knows audio and video.

@@ -7,11 +7,11 @@ use super::request::SlackRequest;
 use super::table::Answer;
 use super::view;
 use lockstep_api::parse::json_guard;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     MessagePage, Note, NotedMessage, PAGE_MAX, Page, ReadMessage, ReadReplies, ReadWithoutHiddenReplies, TypedRead,
     thread_of,
 };
+use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 
 const SECOND_US: u64 = 1_000_000;

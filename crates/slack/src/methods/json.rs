@@ -4,7 +4,7 @@
 use super::TEAM;
 use super::content::current;
 use super::links::compact;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Label, Note, Profile,
     Purpose, Reaction, Setter, Topic, UserName, slack,
 };

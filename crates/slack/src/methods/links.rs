@@ -3,8 +3,8 @@
 use actix_web::http::header::LOCATION;
 use actix_web::{HttpResponse, ResponseError};
 use lockstep_api::error::ApiError;
+use lockstep_chat::{ChannelName, slack};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, slack};
 
 /// An id without its point, behind a letter.
 pub fn compact(letter: char, id: Timestamp) -> String {

@@ -8,10 +8,8 @@ use super::refused::SlackError;
 use super::request::{SlackRequest, channel};
 use super::table::Answer;
 use super::view;
+use lockstep_chat::{ChangeStar, ChannelName, Emoji, Message, PAGE_MAX, Page, React, ReadStars, ReadStarsOf, slack};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    ChangeStar, ChannelName, Emoji, Message, PAGE_MAX, Page, React, ReadStars, ReadStarsOf, slack,
-};
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Value, json};
 

@@ -8,7 +8,7 @@ use super::history::paged;
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     AddMember, By, ChannelName, DescribedChannel, FindUsers, FoundUser, LOOKUP_NAMES_MAX, PAGE_MAX, ReadAccess,
     ReadAccounts, ReadMembers, ReadMemberships, RemoveMember, UserFilter, UserName, Window, slack,
 };

@@ -42,6 +42,6 @@ pub mod view;
 pub mod webhook;
 
 /// The id of the only team.
-pub const TEAM: &str = lockstep_protocol::operation::slack::TEAM;
+pub const TEAM: &str = lockstep_chat::slack::TEAM;
 /// For a team that has chosen no name.
 const TEAM_NAME: &str = "Lockstep";

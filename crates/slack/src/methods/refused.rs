@@ -3,7 +3,8 @@
 use actix_web::HttpResponse;
 use actix_web::http::header::RETRY_AFTER;
 use lockstep_api::error::{ApiError, Failure, brief};
-use lockstep_protocol::operation::{Invalid, OperationError, Refusal};
+use lockstep_chat::{Invalid, Refusal};
+use lockstep_protocol::operation::OperationError;
 use serde_json::json;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -13,11 +13,12 @@ use lockstep_api::parse::names::{self, KEY_HEADER, fresh_key, single};
 use lockstep_api::service::Caller;
 use lockstep_api::service::ClientService;
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    By, Caller as QueryCaller, ChannelName, IdempotencyKey, MessagePage, Note, NotedMessage, OperationError, Proof,
-    ReadChannel, ReadMessage, Referred, Refusal, ScopedKey, TypedRead, TypedWrite, UserName, slack,
+use lockstep_chat::{
+    By, Caller as QueryCaller, ChannelName, MessagePage, Note, NotedMessage, Proof, ReadChannel, ReadMessage, Referred,
+    Refusal, TypedRead, TypedWrite, UserName, slack,
 };
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{IdempotencyKey, OperationError, ScopedKey};
 use std::borrow::Cow;
 
 /// Limits the tries of an aborted write. Aborts follow a failed vote or a conflict with an earlier write.

@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use lockstep_api::limits::memory::Claim;
 use lockstep_api::parse::search_terms::{Searcher, terms};
 use lockstep_api::v1::conversations::direct_name;
-use lockstep_protocol::operation::{FindMessages, Hits, MessagePage, PAGE_MAX, Period};
+use lockstep_chat::{FindMessages, Hits, MessagePage, PAGE_MAX, Period};
 use serde_json::json;
 use std::collections::BTreeMap;
 

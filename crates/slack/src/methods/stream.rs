@@ -10,7 +10,7 @@ use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_api::v1::messages::may_edit;
-use lockstep_protocol::operation::TEXT_CHARS_MAX;
+use lockstep_chat::TEXT_CHARS_MAX;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use std::slice::from_ref;

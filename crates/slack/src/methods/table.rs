@@ -10,7 +10,7 @@ use lockstep_api::error::ApiError;
 use lockstep_api::http::caller;
 use lockstep_api::parse::json_guard;
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::operation::{Caller, ReadAccess, ReadTeamName, slack};
+use lockstep_chat::{Caller, ReadAccess, ReadTeamName, slack};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 

@@ -14,8 +14,8 @@ use lockstep_api::http::body::{Parts, media_type};
 use lockstep_api::http::caller::admit;
 use lockstep_api::service::Caller as Sender;
 use lockstep_api::state::ClientApi;
+use lockstep_chat::{AddPart, By, Caller, PART_BYTES_MAX, Packed, ReadFile, ReadFilePart};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{AddPart, By, Caller, PART_BYTES_MAX, Packed, ReadFile, ReadFilePart};
 
 const PURPOSE: &str = "upload address";
 /// The store removes an incomplete file after the same time.

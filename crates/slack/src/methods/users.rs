@@ -7,9 +7,7 @@ use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_api::parse::json_guard;
 use lockstep_api::parse::names::page_of_account;
-use lockstep_protocol::operation::{
-    EmailAddress, PAGE_MAX, Profile, ReadAccess, ReadAccounts, Referred, UserName, slack,
-};
+use lockstep_chat::{EmailAddress, PAGE_MAX, Profile, ReadAccess, ReadAccounts, Referred, UserName, slack};
 use serde_json::{Value, json};
 
 impl SlackRequest<'_> {

@@ -8,10 +8,11 @@ use super::links::permalink;
 use super::refused::SlackError;
 use lockstep_api::error::Failure;
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::operation::{
-    By, ChannelName, Note, NotedMessage, OperationError, REFERENCES_MAX, ReadReferences, References, Referred,
-    UserName, slack, thread_of,
+use lockstep_chat::{
+    By, ChannelName, Note, NotedMessage, REFERENCES_MAX, ReadReferences, References, Referred, UserName, slack,
+    thread_of,
 };
+use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::page::MessageRef;
 use lockstep_text::{MENTIONED_MAX, Span, SpanKind, parse, strict};
 use serde_json::{Value, json};

@@ -24,7 +24,7 @@ use lockstep_api::parse::names::{KEY_HEADER, single};
 use lockstep_api::service::Caller;
 use lockstep_api::state::ClientApi;
 use lockstep_api::v1::conversations::open_operation;
-use lockstep_protocol::operation::{ChannelName, Opening, Proof, TokenKind, UserName};
+use lockstep_chat::{ChannelName, Opening, Proof, TokenKind, UserName};
 
 const PLAIN: &str = "text/plain; charset=utf-8";
 /// The header with the cause of a refusal. The body cannot hold it, because senders compare the whole body.

@@ -6,13 +6,13 @@ use crate::cli::common::operator::Operator;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::gateway::ClientCall;
 use lockstep_api::service::operator as as_operator;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    Account, Act, Action, Answer, ChannelName, EMPTIED, FILE_BYTES_DEFAULT, File, IMPORT_ITEMS_MAX, ImportAnswer,
-    ImportLink, ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile,
-    OperationError, Outcome, PAGE_MAX, ReadAccess, ReadAccounts, ReadChannelKey, ReadImports, Refusal, TypedRead,
-    UserName,
+use lockstep_chat::{
+    Account, Act, Action, ChannelName, EMPTIED, FILE_BYTES_DEFAULT, File, IMPORT_ITEMS_MAX, ImportAnswer, ImportLink,
+    ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, Outcome, PAGE_MAX,
+    ReadAccess, ReadAccounts, ReadChannelKey, ReadImports, Refusal, TypedRead, UserName,
 };
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{Answer, OperationError};
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::path::Path;

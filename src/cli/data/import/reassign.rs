@@ -6,7 +6,7 @@
 use super::cluster::Cluster;
 use super::progress::Phase;
 use crate::cli::common::Failure;
-use lockstep_protocol::operation::{ImportLink, ImportedDetail, ImportedMessage, UserName, slack};
+use lockstep_chat::{ImportLink, ImportedDetail, ImportedMessage, UserName, slack};
 use lockstep_slack::archive::channels::Source;
 use lockstep_slack::archive::walk::Walk;
 

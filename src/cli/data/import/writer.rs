@@ -7,13 +7,13 @@ use super::undo;
 use crate::cli::common::Failure;
 use lockstep_api::parse::file_type::kind_of;
 use lockstep_api::parse::media_type::MediaType;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     ChangeChannel, ChannelChange, ChannelName, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import, ImportAnswer,
     ImportConversation, ImportFile, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage,
     ImportedPart, ImportedPerson, ListedFile, MarkImportRead, Origin, Outcome, PART_BYTES_MAX, Refusal, ReleaseImport,
     SourceChange, Text, UpdateImported, UserName,
 };
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
 use lockstep_slack::archive::message::Upload;
 use lockstep_slack::archive::report::Report;

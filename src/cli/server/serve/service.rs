@@ -8,9 +8,9 @@ use crate::cli::server::install::{add_user, execute, install_folders, program, r
 use crate::cli::server::unit::{self, Paths, USER};
 use crate::settings::Settings;
 use clap::{Args, Subcommand};
+use lockstep_chat::UserName;
 use lockstep_console::output::{complain, say};
 use lockstep_console::typed_path;
-use lockstep_protocol::operation::UserName;
 use lockstep_setup::folder::Folder;
 use lockstep_setup::plan::{Plan, check_new_ports, check_ports, ports};
 use lockstep_setup::service::{UNIT_FILE, refuse_lost_folder, refuse_other_folder};

@@ -10,8 +10,8 @@ use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodePort};
 use lockstep_actors::wall_clock::now_s;
 use lockstep_api::jobs::certificate::Certificates;
+use lockstep_chat::{AddUser, CreatePasswordLink, UserName};
 use lockstep_console::output::{complain, say};
-use lockstep_protocol::operation::{AddUser, CreatePasswordLink, UserName};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
 

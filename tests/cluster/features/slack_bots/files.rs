@@ -6,8 +6,8 @@ use crate::support::bots::{BOT, Team};
 use crate::support::http::Request;
 use crate::support::slack::{Socket, call, history};
 use lockstep_api::auth::mail_keys::MailKeys;
+use lockstep_chat::Caller;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::Caller;
 use serde_json::{Value, json};
 
 const COMPLETE: &str = "files.completeUploadExternal";

@@ -9,8 +9,8 @@
 //! people may change.
 
 use crate::support::gate::WIDE;
+use lockstep_chat::ChannelName;
 use lockstep_protocol::feed::Position;
-use lockstep_protocol::operation::ChannelName;
 use ring::hmac;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;

@@ -7,9 +7,10 @@
 use actix_web::web::{Bytes, Data, Query as Arguments, get, post};
 use actix_web::{App, HttpResponse, HttpServer};
 use lockstep_actors::gateway::{CallReplies, CallRequest, ClientCall, Leading, NodeReport};
+use lockstep_chat::{Action, Found, Post};
 use lockstep_protocol::ids::{Address, Index, Timestamp, ViewNumber};
 use lockstep_protocol::member::Members;
-use lockstep_protocol::operation::{Action, Answer, Found, OperationError, Post, Receipt};
+use lockstep_protocol::operation::{Answer, OperationError, Receipt};
 use lockstep_protocol::status::Role;
 use lockstep_protocol::view::View;
 use serde::{Deserialize, Serialize};

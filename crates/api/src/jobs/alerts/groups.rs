@@ -3,9 +3,9 @@
 //! All messages for one group share a pass through it. So a flood in a large channel costs one pass at a time.
 
 use super::span::Span;
+use lockstep_chat::{GROUPS_MAX, Note, RecipientGroup, UserName};
 use lockstep_protocol::feed::{Change, FeedEvent, Page, Position, Subject};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{GROUPS_MAX, Note, RecipientGroup, UserName};
 use std::collections::{BTreeMap, VecDeque};
 
 /// A place in the events.

@@ -12,11 +12,11 @@ use super::retries::RETRIED_FOR;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use groups::{Cursor, RecipientGroups};
-use lockstep_protocol::feed::{Consumer, Feed};
-use lockstep_protocol::ids::{Index, Timestamp};
-use lockstep_protocol::operation::{
+use lockstep_chat::{
     Label, Progress, RECEIVERS_MAX, ReadAudience, ReadWaiting, Receiver, RecipientGroup, Saved, Waiting,
 };
+use lockstep_protocol::feed::{Consumer, Feed};
+use lockstep_protocol::ids::{Index, Timestamp};
 use receiver::{Backlog, Reads};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;

@@ -1,8 +1,8 @@
 //! A span: the ids and the conversations in which something may have arrived for a receiver.
 
 use lockstep_actors::wall_clock::now;
+use lockstep_chat::ChannelName;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::ChannelName;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::Instant;

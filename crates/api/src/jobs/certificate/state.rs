@@ -3,8 +3,8 @@
 //! An order is recorded before it begins. So neither crashes nor restarts nor several gateways exceed the limits.
 
 use crate::service::vault::Vaulted;
+use lockstep_chat::VaultName;
 use lockstep_outgoing::acme::{RETRY_AFTER_MAX_S, Wanted};
-use lockstep_protocol::operation::VaultName;
 use serde::{Deserialize, Serialize};
 
 const HOUR_S: u64 = 3_600;

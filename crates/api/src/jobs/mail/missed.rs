@@ -6,10 +6,10 @@ use crate::jobs::alerts::{Delivered, Medium, ReceiverTask, Span};
 use crate::jobs::quiet::is_quiet;
 use crate::state::ClientApi;
 use lockstep_actors::wall_clock::now;
+use lockstep_chat::{Missed, News, Receiver};
 use lockstep_outgoing::Fault;
 use lockstep_outgoing::mail::Mail;
 use lockstep_outgoing::options::MailOptions;
-use lockstep_protocol::operation::{Missed, News, Receiver};
 use std::time::Duration;
 use tokio::sync::Semaphore;
 

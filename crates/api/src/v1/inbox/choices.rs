@@ -3,7 +3,7 @@
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::Code;
 use actix_web::http::Method;
-use lockstep_protocol::operation::{ChannelName, Level, SetLevel};
+use lockstep_chat::{ChannelName, Level, SetLevel};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

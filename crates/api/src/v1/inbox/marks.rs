@@ -4,8 +4,8 @@ use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parame
 use crate::error::{ApiError, Code};
 use crate::parse::names;
 use actix_web::http::Method;
+use lockstep_chat::{Invalid, MARKED_MAX, Mark, MarkItems};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Invalid, MARKED_MAX, Mark, MarkItems};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -12,8 +12,8 @@ use crate::call::{Answered, Call, Context, Reply, Rights, Route, Spec, parameter
 use crate::error::ApiError;
 use crate::json::messages::MessageJson;
 use actix_web::http::Method;
+use lockstep_chat::{Annotated, Invalid, Mark, MessagePage, ReadInbox, ReadMarked, Reason};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Annotated, Invalid, Mark, MessagePage, ReadInbox, ReadMarked, Reason};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;

@@ -5,7 +5,7 @@ use super::reason_name;
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::json::Id;
 use actix_web::http::Method;
-use lockstep_protocol::operation::{Item, ReadSummary};
+use lockstep_chat::{Item, ReadSummary};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::ops::Not;

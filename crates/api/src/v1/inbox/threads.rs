@@ -7,8 +7,8 @@ use crate::error::Code;
 use crate::json::Id;
 use crate::json::messages::MessageJson;
 use actix_web::http::Method;
+use lockstep_chat::{Annotated, FollowThread, MarkThreadRead, ReadThreadState, ReadThreads};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Annotated, FollowThread, MarkThreadRead, ReadThreadState, ReadThreads};
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -10,7 +10,7 @@ use crate::parse::post_options::{OF_EDIT, OF_POST};
 use crate::parse::posted::{self, Posted};
 use actix_web::HttpRequest;
 use actix_web::http::header::{CONTENT_ENCODING, HeaderMap};
-use lockstep_protocol::operation::{ExtrasEdit, KnownEdit, PostPart, Text};
+use lockstep_chat::{ExtrasEdit, KnownEdit, PostPart, Text};
 use utoipa::ToSchema;
 use utoipa::openapi::Required;
 use utoipa::openapi::request_body::RequestBody;

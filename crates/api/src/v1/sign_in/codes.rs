@@ -3,7 +3,7 @@
 use crate::auth::secrets;
 use crate::error::ApiError;
 use data_encoding::BASE32_NOPAD;
-use lockstep_protocol::operation::{Concealed, FactorSecret, Invalid, TokenHash};
+use lockstep_chat::{Concealed, FactorSecret, Invalid, TokenHash};
 
 const RECOVERY_CODES: usize = 10;
 /// 80 bits, so that neither guesses nor a stolen hash reveal a code.

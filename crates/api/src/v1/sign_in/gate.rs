@@ -6,11 +6,12 @@ use super::{codes, state};
 use crate::call::Context;
 use crate::error::ApiError;
 use lockstep_actors::wall_clock::now_s;
-use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    ChangeFactor, Factor, FactorChange, FactorSecret, OperationError, PasswordUse, Proof, ReadSignIn, SignInRefusal,
-    SignInState, UserName,
+use lockstep_chat::{
+    ChangeFactor, Factor, FactorChange, FactorSecret, PasswordUse, Proof, ReadSignIn, SignInRefusal, SignInState,
+    UserName,
 };
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::OperationError;
 
 /// A try that loses against a parallel one is aborted. Its repetition gets the reason.
 pub(super) async fn write(context: &Context<'_>, user: &UserName, change: FactorChange) -> Result<(), ApiError> {

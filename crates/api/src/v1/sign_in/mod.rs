@@ -12,7 +12,7 @@ mod visitors;
 use crate::call::{Context, Route};
 use crate::error::ApiError;
 use crate::service::operator;
-use lockstep_protocol::operation::{By, ReadSignIn, SignInState};
+use lockstep_chat::{By, ReadSignIn, SignInState};
 
 /// Reads with the gateway's own rights. Cluster version 9 has only passwords.
 pub(super) async fn state(context: &Context<'_>, read: ReadSignIn) -> Result<SignInState, ApiError> {

@@ -7,7 +7,7 @@ use crate::error::{ApiError, Code};
 use crate::parse::names;
 use crate::v1::passwords::{check, confirm_admin, user_of_link};
 use actix_web::http::Method;
-use lockstep_protocol::operation::{ChangeFactor, FactorChange, Proof, UserName};
+use lockstep_chat::{ChangeFactor, FactorChange, Proof, UserName};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use qrcode::{Color, QrCode};
 use serde::{Deserialize, Serialize};

@@ -6,7 +6,7 @@ use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parame
 use crate::error::Code;
 use crate::v1::passwords::confirm_admin;
 use actix_web::http::Method;
-use lockstep_protocol::operation::{ChangeSignIn, Invalid, PasswordUse, ReadSignIn, SignInRules};
+use lockstep_chat::{ChangeSignIn, Invalid, PasswordUse, ReadSignIn, SignInRules};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

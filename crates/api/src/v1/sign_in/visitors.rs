@@ -1,10 +1,8 @@
 //! Reads a person out of the provider's claims, and applies the allowed domains and groups.
 
 use crate::parse::names;
+use lockstep_chat::{Invalid, LABEL_CHARS_MAX, Label, Provider, SubjectHash, TokenHash, UserName, Visitor};
 use lockstep_outgoing::openid::Claims;
-use lockstep_protocol::operation::{
-    Invalid, LABEL_CHARS_MAX, Label, Provider, SubjectHash, TokenHash, UserName, Visitor,
-};
 
 /// A private Google account can have a company's address, and keeps it for ever. Only managed accounts have `hd`.
 const GOOGLE: &str = "https://accounts.google.com";
@@ -50,7 +48,7 @@ pub(super) fn of(provider: &Provider, claims: &Claims, voucher: Option<TokenHash
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_protocol::operation::Concealed;
+    use lockstep_chat::Concealed;
     use serde_json::json;
 
     #[test]

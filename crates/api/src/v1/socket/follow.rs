@@ -4,7 +4,7 @@ use crate::error::ApiError;
 use crate::events::Subscription;
 use crate::parse::names;
 use crate::v1::events::require_few;
-use lockstep_protocol::operation::Invalid;
+use lockstep_chat::Invalid;
 use serde::Deserialize;
 
 /// Room for more than the allowed number of keys.

@@ -2,11 +2,10 @@
 
 use super::*;
 use crate::member::{Member, Members};
-use crate::operation::Action;
-use crate::operation::PostPart;
 use crate::operator::{OperatorAnswer, OperatorRefusal};
 use crate::testing::witness;
 use crate::version::{FIRST, KnownVersions, NEWEST};
+use lockstep_chat::{Action, PostPart};
 
 /// Nodes 1 to 3 and witness 1 are members; node 4 was removed.
 fn primary() -> Primary {

@@ -5,11 +5,11 @@
 use super::{Oracle, Posted};
 use crate::feed::Change;
 use crate::ids::{Index, Timestamp};
-use crate::operation::{
+use crate::sim::access::value_at;
+use lockstep_chat::{
     Action, Called, ChannelName, FollowThread, Item, Level, MarkItems, MarkThreadRead, Reason, SetLevel, Summary,
     UserName,
 };
-use crate::sim::access::value_at;
 use std::collections::BTreeMap;
 
 /// The values that each key has had.

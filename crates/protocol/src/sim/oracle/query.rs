@@ -2,14 +2,14 @@
 
 use super::{Oracle, Posted};
 use crate::ids::Index;
-use crate::operation::{
-    Channel, ChannelName, ChannelPage, Conversation, Found, ListedConversation, Message, Notes, OperationError, Page,
-    Proof, Query, ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers,
-    ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Refusal, Term,
-    UserName,
-};
+use crate::operation::OperationError;
 use crate::page::Messages;
 use crate::sim::access::value_at;
+use lockstep_chat::{
+    Channel, ChannelName, ChannelPage, Conversation, Found, ListedConversation, Message, Notes, Page, Proof, Query,
+    ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage,
+    ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Refusal, Term, UserName,
+};
 
 /// Whether the caller of a query may see a channel.
 type Sees<'a> = &'a dyn Fn(&ChannelName) -> bool;

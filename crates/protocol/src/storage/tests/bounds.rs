@@ -3,7 +3,7 @@
 use super::*;
 use crate::ids::{RequestId, SessionId};
 use crate::log::seal;
-use crate::operation::{Query, ReadChannel};
+use lockstep_chat::{Query, ReadChannel};
 
 #[test]
 fn section_4_needs_flush_matches_the_actual_flushes() {

@@ -3,12 +3,13 @@
 use super::{Bench, user};
 use crate::feed::{self, Feed};
 use crate::log::Batch;
-use crate::operation::{
-    Action, AddUser, ChangeChannel, ChannelChange, CloseCluster, Expire, Operation, Outcome, Password, Proof, Refusal,
-    TokenHash, UsePasswordLink,
-};
+use crate::operation::Operation;
 use crate::storage::Verdict;
 use crate::storage::tests::{channel, owner, posting};
+use lockstep_chat::{
+    Action, AddUser, ChangeChannel, ChannelChange, CloseCluster, Expire, Outcome, Password, Proof, Refusal, TokenHash,
+    UsePasswordLink,
+};
 
 const LINK: TokenHash = TokenHash([1; 32]);
 

@@ -9,9 +9,9 @@ use crate::apps::app::App;
 use crate::methods::refused::SlackError;
 use lockstep_actors::wall_clock::now;
 use lockstep_api::state::ClientApi;
+use lockstep_chat::AppProgress;
 use lockstep_protocol::feed::{Consumer, Feed, Page, Position};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::AppProgress;
 use std::cell::RefCell;
 use std::time::Duration;
 

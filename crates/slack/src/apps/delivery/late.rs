@@ -6,9 +6,9 @@ use super::INTERVAL;
 use super::queue::Queue;
 use super::worker::{AppWorker, POLL};
 use lockstep_api::error::ApiError;
+use lockstep_chat::{LateChanges, LateEvent, ReadLateEvents, SaveLateEvents};
 use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{LateChanges, LateEvent, ReadLateEvents, SaveLateEvents};
 use std::time::Instant;
 use tokio::time::sleep;
 

@@ -3,9 +3,9 @@
 //! Not here: the pauses (`retries.rs`), and whether the app can take a try now (`breaker.rs`, `../unacknowledged.rs`).
 
 use super::retries::{Reason, RetryState, Stage};
+use lockstep_chat::ChannelName;
 use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::ChannelName;
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::rc::Rc;
 use std::time::{Duration, Instant};

@@ -1,9 +1,9 @@
 //! The changes that were read, from the oldest unfinished one on. It moves the app's position over the finished ones.
 
 use super::queue::EVENTS_MAX;
+use lockstep_chat::AppProgress;
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::AppProgress;
 use std::collections::VecDeque;
 
 /// At this length, the finished changes behind an unfinished one are forgotten. After a crash, they come again.

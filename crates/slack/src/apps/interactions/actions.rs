@@ -12,7 +12,8 @@ use lockstep_actors::wall_clock::now;
 use lockstep_api::error::{ApiError, Code, Failure};
 use lockstep_api::parse::{json_guard, names};
 use lockstep_api::signals::{Serial, Step, Verdict};
-use lockstep_protocol::operation::{Invalid, Note, OperationError, ReadMessage};
+use lockstep_chat::{Invalid, Note, ReadMessage};
+use lockstep_protocol::operation::OperationError;
 use serde_json::{Value, json};
 use std::time::Duration;
 

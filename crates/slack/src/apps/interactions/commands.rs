@@ -9,9 +9,7 @@ use crate::methods::refused::SlackError;
 use crate::methods::view::View;
 use lockstep_api::error::{ApiError, Code};
 use lockstep_api::parse::names;
-use lockstep_protocol::operation::{
-    ChannelName, Invalid, Label, ReadApps, ReadMessage, Referred, Text, UserName, slack,
-};
+use lockstep_chat::{ChannelName, Invalid, Label, ReadApps, ReadMessage, Referred, Text, UserName, slack};
 use lockstep_text::{MENTIONED_MAX, SpanKind, parse};
 use serde_json::json;
 

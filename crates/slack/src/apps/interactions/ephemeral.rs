@@ -12,8 +12,8 @@ use lockstep_api::error::ApiError;
 use lockstep_api::json::Id;
 use lockstep_api::signals::{Serial, Shown, Step, Surface, Verdict};
 use lockstep_api::state::ClientApi;
+use lockstep_chat::{ChannelName, CheckWriter, Proof, Scope, TokenKind, UserName, slack};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, CheckWriter, Proof, Scope, TokenKind, UserName, slack};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

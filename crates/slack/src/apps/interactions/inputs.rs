@@ -6,7 +6,7 @@ use crate::methods::blocks;
 use lockstep_api::auth::seals::Sealed;
 use lockstep_api::error::ApiError;
 use lockstep_api::parse::{json_guard, names};
-use lockstep_protocol::operation::slack;
+use lockstep_chat::slack;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 

@@ -21,7 +21,7 @@ use lockstep_api::error::{ApiError, Code};
 use lockstep_api::parse::json_guard;
 use lockstep_api::signals::{ClientId, Serial};
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::operation::{Invalid, ReadAccess, ReadApps, UserName, slack};
+use lockstep_chat::{Invalid, ReadAccess, ReadApps, UserName, slack};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};

@@ -19,10 +19,9 @@ use lockstep_api::limits::key::ClientKey;
 use lockstep_api::service::Caller;
 use lockstep_api::signals::{Serial, Step, Verdict};
 use lockstep_api::state::ClientApi;
+use lockstep_chat::{ChannelName, CheckWriter, Proof, ReadChannel, Refusal, Text, UserName, slack};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{
-    ChannelName, CheckWriter, OperationError, Proof, ReadChannel, Refusal, Text, UserName, slack,
-};
+use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::time::Duration;

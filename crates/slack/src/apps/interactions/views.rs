@@ -11,7 +11,7 @@ use crate::methods::{TEAM, blocks};
 use lockstep_api::auth::seals::Sealed;
 use lockstep_api::signals::{ClientId, Serial, Shown, Step, Surface, Verdict};
 use lockstep_api::state::ClientApi;
-use lockstep_protocol::operation::{ChannelName, CheckWriter, UserName, slack};
+use lockstep_chat::{ChannelName, CheckWriter, UserName, slack};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::HashSet;

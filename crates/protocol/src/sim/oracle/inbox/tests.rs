@@ -1,17 +1,17 @@
 //! Compares the store with the model after every entry of long histories. A run with faults has only a dozen writes.
 
 use crate::ids::{Index, Timestamp};
-use crate::operation::{
-    Action, AddMember, ChannelName, LoggedOperation, Operation, Outcome, Proof, Query, ReadInbox, ReadJoined,
-    ReadSummary, ScopedKey, UserName, export,
-};
+use crate::operation::{LoggedOperation, Operation, ScopedKey};
 use crate::sim::access;
 use crate::sim::oracle::Oracle;
 use fastrand::Rng;
 use lockstep_chat::ops::draw::Targets;
 use lockstep_chat::request::right::Right;
 use lockstep_chat::table::kv::{Direction, KeyRange, Table, Visit};
-use lockstep_chat::{Applier, Authorizer, Feature, Hints, Overlay, ReadKv, Result, Segment};
+use lockstep_chat::{
+    Action, AddMember, Applier, Authorizer, ChannelName, Feature, Hints, Outcome, Overlay, Proof, Query, ReadInbox,
+    ReadJoined, ReadKv, ReadSummary, Result, Segment, UserName, export,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]

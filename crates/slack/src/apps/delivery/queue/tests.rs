@@ -1,8 +1,8 @@
 //! Tests of the queue's order and limits. All events happen at the time 0.
 
 use super::*;
+use lockstep_chat::UserName;
 use lockstep_protocol::feed::{Change, Event as StoredEvent, Subject};
-use lockstep_protocol::operation::UserName;
 
 const MINUTE: Duration = Duration::from_secs(60);
 
