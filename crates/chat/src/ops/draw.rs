@@ -43,15 +43,16 @@ pub struct DrawnFile {
 
 type Draw = fn(&mut Rng, &Targets<'_>) -> Option<Action>;
 
-/// Defines `DRAWS`. An operation that neither list names does not compile.
+/// Defines `DRAWS`. An operation must be in one of the two lists, or have the mark `unsimulated`.
 macro_rules! draws {
-    (drawn { $($operation:ident: $frequency:literal => $draw:expr,)* } not_drawn { $($other:ident),* $(,)? }) => {
+    (drawn { $($operation:ident: $frequency:literal => $draw:expr,)* } drawn_elsewhere { $($other:ident),* $(,)? }) => {
         /// The relative frequency, the first cluster version and the generator of each operation.
         const DRAWS: &[(u8, u16, Draw)] = &[$(($frequency, $operation::SINCE, $draw)),*];
 
         const _: fn(&Action) = |action| match action {
             $(Action::$operation(_) => {})*
             $(Action::$other(_) => {})*
+            unsimulated_operations!() => {}
         };
     };
 }
@@ -97,26 +98,12 @@ draws! {
             Some(MarkItems { ids, mark: Mark::Done, is_on: rng.u8(0..3) > 0 }.into())
         },
     }
-    not_drawn {
+    drawn_elsewhere {
         // These need accounts, so `crates/protocol/src/sim/access.rs` draws them.
         CloseCluster, AddUser, ChangeUser, SetAccountAttribute, OpenConversation, AddMember, AddMemberAsOperator,
         RemoveMember, SetClosed,
         // The primary makes it from an `EditMessage`.
         RichEdit,
-        // Each replaces a few records, and changes no conversation. The tests of their folders cover them.
-        SetPicture, ChangeTeam, SetJoinLink, BindName,
-        // The simulator has no passwords and no tokens.
-        CreatePasswordLink, UsePasswordLink, SetPassword, DisableUser, CreateToken, RevokeToken, RecordTokenUse,
-        UseJoinLink, ChangeSignIn, ChangeFactor, SignOn,
-        // The simulator has no gateway that sends pushes and mails. They change no conversation.
-        TakeLease, SaveProgress, AddDevice, RemoveDevice, ProposePushKey, ChangeEmail, MailInvitation, RequestReset,
-        FinishLinkMail, WriteVault, ChangeApp, SaveAppProgress, SaveLateEvents,
-        // The simulator has no images.
-        AddThumbnail,
-        PlaceFile,
-        // Only operators' commands send these.
-        RecordAct, BeginImport, Import, ImportFile, RecordImport, ImportPeople, ImportConversation, UpdateImported,
-        MarkImportRead, UndoImport, ReleaseImport,
     }
 }
 

@@ -4,8 +4,6 @@
 //! the end, and never move or remove one.
 
 pub(crate) mod apply;
-#[cfg(feature = "sim")]
-pub mod draw;
 pub(crate) mod outcome;
 
 pub use crate::access::ops::*;
@@ -60,8 +58,23 @@ pub trait TypedWrite: Into<Action> {
     fn decode(outcome: Outcome) -> Option<Self::Answer>;
 }
 
+/// The pattern for a variant with the mark `unsimulated`. Any other mark does not compile.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! marked_variant {
+    (unsimulated $list:ident $variant:ident) => {
+        $crate::$list::$variant(_)
+    };
+}
+
 macro_rules! operations {
-    ($($operation:ident since $version:literal,)*) => {
+    ($($operation:ident since $version:literal $($mark:ident)?,)*) => {
+        /// A pattern for the operations that no simulated client sends.
+        #[macro_export]
+        macro_rules! unsimulated_operations {
+            () => { $($(| $crate::marked_variant!($mark Action $operation))?)* };
+        }
+
         /// A write of any kind: one variant for each type that implements [`Operation`].
         #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
         pub enum Action {
@@ -147,6 +160,8 @@ macro_rules! operations {
     };
 }
 
+// The simulator has no passwords, tokens, images, jobs, apps or imports. It also leaves out operations that replace a few
+// records, and change no conversation. The tests of their folders cover them.
 operations! {
     Post since 8,
     Star since 8,
@@ -156,17 +171,17 @@ operations! {
     RichPost since 9,
     CloseCluster since 9,
     AddUser since 9,
-    CreatePasswordLink since 9,
-    DisableUser since 9,
-    SetPassword since 9,
-    CreateToken since 9,
-    RevokeToken since 9,
+    CreatePasswordLink since 9 unsimulated,
+    DisableUser since 9 unsimulated,
+    SetPassword since 9 unsimulated,
+    CreateToken since 9 unsimulated,
+    RevokeToken since 9 unsimulated,
     OpenConversation since 9,
     AddMember since 9,
     RemoveMember since 9,
     ChangeChannel since 9,
     ChangeUser since 9,
-    RecordTokenUse since 9,
+    RecordTokenUse since 9 unsimulated,
     AddMemberAsOperator since 9,
     EditMessage since 9,
     DeleteMessage since 9,
@@ -176,51 +191,54 @@ operations! {
     AddPart since 9,
     Expire since 9,
     ChangeStar since 9,
-    BeginImport since 9,
-    Import since 9,
-    ImportFile since 9,
-    UsePasswordLink since 9,
+    BeginImport since 9 unsimulated,
+    Import since 9 unsimulated,
+    ImportFile since 9 unsimulated,
+    UsePasswordLink since 9 unsimulated,
     ExpireAt since 10,
-    RecordAct since 10,
-    RecordImport since 10,
-    ImportPeople since 10,
-    ImportConversation since 10,
-    UpdateImported since 10,
-    MarkImportRead since 10,
-    UndoImport since 10,
-    ReleaseImport since 10,
+    RecordAct since 10 unsimulated,
+    RecordImport since 10 unsimulated,
+    ImportPeople since 10 unsimulated,
+    ImportConversation since 10 unsimulated,
+    UpdateImported since 10 unsimulated,
+    MarkImportRead since 10 unsimulated,
+    UndoImport since 10 unsimulated,
+    ReleaseImport since 10 unsimulated,
     SetAccountAttribute since 10,
     SetChannelAttribute since 10,
-    SetPicture since 10,
+    SetPicture since 10 unsimulated,
     SetClosed since 10,
-    ChangeTeam since 10,
-    AddThumbnail since 10,
+    ChangeTeam since 10 unsimulated,
+    AddThumbnail since 10 unsimulated,
     RichEdit since 10,
     MarkThreadRead since 10,
     FollowThread since 10,
     SetLevel since 10,
     MarkItems since 10,
-    TakeLease since 10,
-    SaveProgress since 10,
-    AddDevice since 10,
-    RemoveDevice since 10,
-    ProposePushKey since 10,
-    ChangeEmail since 10,
-    MailInvitation since 10,
-    RequestReset since 10,
-    FinishLinkMail since 10,
-    SetJoinLink since 10,
-    UseJoinLink since 10,
-    WriteVault since 10,
-    ChangeSignIn since 10,
-    ChangeFactor since 10,
-    SignOn since 10,
-    PlaceFile since 10,
-    ChangeApp since 10,
-    SaveAppProgress since 10,
-    BindName since 11,
-    SaveLateEvents since 11,
+    TakeLease since 10 unsimulated,
+    SaveProgress since 10 unsimulated,
+    AddDevice since 10 unsimulated,
+    RemoveDevice since 10 unsimulated,
+    ProposePushKey since 10 unsimulated,
+    ChangeEmail since 10 unsimulated,
+    MailInvitation since 10 unsimulated,
+    RequestReset since 10 unsimulated,
+    FinishLinkMail since 10 unsimulated,
+    SetJoinLink since 10 unsimulated,
+    UseJoinLink since 10 unsimulated,
+    WriteVault since 10 unsimulated,
+    ChangeSignIn since 10 unsimulated,
+    ChangeFactor since 10 unsimulated,
+    SignOn since 10 unsimulated,
+    PlaceFile since 10 unsimulated,
+    ChangeApp since 10 unsimulated,
+    SaveAppProgress since 10 unsimulated,
+    BindName since 11 unsimulated,
+    SaveLateEvents since 11 unsimulated,
 }
+
+#[cfg(feature = "sim")]
+pub mod draw; // It follows the list, whose macro it uses.
 
 impl Action {
     /// The channel that a client has named. A gateway replaces it after `Refusal::OtherName`.

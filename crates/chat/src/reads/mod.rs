@@ -80,11 +80,11 @@ fn wrapped<'de, D: serde::Deserializer<'de>>(deserializer: D) -> std::result::Re
 /// The two wrappers stand between the reads, because their positions are their numbers.
 macro_rules! reads {
     (
-        $($first:ident($first_read:ident) since $first_version:literal,)*
+        $($first:ident($first_read:ident) since $first_version:literal $($first_mark:ident)?,)*
         [By]
-        $($second:ident($second_read:ident) since $second_version:literal,)*
+        $($second:ident($second_read:ident) since $second_version:literal $($second_mark:ident)?,)*
         [During]
-        $($third:ident($third_read:ident) since $third_version:literal,)*
+        $($third:ident($third_read:ident) since $third_version:literal $($third_mark:ident)?,)*
     ) => {
         /// A read of any kind. Each `limit` is 1 to `PAGE_MAX`. The bounds `before` and `after` are exclusive.
         #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -99,15 +99,21 @@ macro_rules! reads {
         }
 
         dispatch! {
-            $($first($first_read) since $first_version,)*
-            $($second($second_read) since $second_version,)*
-            $($third($third_read) since $third_version,)*
+            $($first($first_read) since $first_version $($first_mark)?,)*
+            $($second($second_read) since $second_version $($second_mark)?,)*
+            $($third($third_read) since $third_version $($third_mark)?,)*
         }
     };
 }
 
 macro_rules! dispatch {
-    ($($variant:ident($read:ident) since $version:literal,)*) => {
+    ($($variant:ident($read:ident) since $version:literal $($mark:ident)?,)*) => {
+        /// A pattern for the reads that no simulated client sends.
+        #[macro_export]
+        macro_rules! unsimulated_reads {
+            () => { $crate::Query::During(..) $($(| $crate::marked_variant!($mark Query $variant))?)* };
+        }
+
         impl Query {
             /// The lowest cluster version that knows this query and the channel in it.
             pub fn since(&self) -> u16 {
@@ -183,59 +189,59 @@ reads! {
     Channel(ReadChannel) since 8,
     StarsOf(ReadStarsOf) since 9,
     [By]
-    Access(ReadAccess) since 9,
-    Token(ReadToken) since 9,
-    Password(ReadPassword) since 9,
-    Accounts(ReadAccounts) since 9,
+    Access(ReadAccess) since 9 unsimulated,
+    Token(ReadToken) since 9 unsimulated,
+    Password(ReadPassword) since 9 unsimulated,
+    Accounts(ReadAccounts) since 9 unsimulated,
     Joined(ReadJoined) since 9,
     Members(ReadMembers) since 9,
-    Tokens(ReadTokens) since 9,
-    Audit(ReadAudit) since 9,
+    Tokens(ReadTokens) since 9 unsimulated,
+    Audit(ReadAudit) since 9 unsimulated,
     WithoutHiddenReplies(ReadWithoutHiddenReplies) since 9,
     Replies(ReadReplies) since 9,
     Search(ReadSearch) since 9,
     File(ReadFile) since 9,
     FilePart(ReadFilePart) since 9,
-    Expired(ReadExpired) since 9,
-    Due(ReadDue) since 10,
+    Expired(ReadExpired) since 9 unsimulated,
+    Due(ReadDue) since 10 unsimulated,
     [During]
-    PrivateChannels(ReadPrivateChannels) since 10,
-    Imports(ReadImports) since 10,
-    FindUsers(FindUsers) since 10,
-    FindChannels(FindChannels) since 10,
-    ChannelKey(ReadChannelKey) since 10,
-    Closings(ReadClosings) since 10,
-    Picture(ReadPicture) since 10,
-    Team(ReadTeam) since 10,
-    TeamName(ReadTeamName) since 10,
-    Webhooks(ReadWebhooks) since 10,
-    Thumbnail(ReadThumbnail) since 10,
+    PrivateChannels(ReadPrivateChannels) since 10 unsimulated,
+    Imports(ReadImports) since 10 unsimulated,
+    FindUsers(FindUsers) since 10 unsimulated,
+    FindChannels(FindChannels) since 10 unsimulated,
+    ChannelKey(ReadChannelKey) since 10 unsimulated,
+    Closings(ReadClosings) since 10 unsimulated,
+    Picture(ReadPicture) since 10 unsimulated,
+    Team(ReadTeam) since 10 unsimulated,
+    TeamName(ReadTeamName) since 10 unsimulated,
+    Webhooks(ReadWebhooks) since 10 unsimulated,
+    Thumbnail(ReadThumbnail) since 10 unsimulated,
     Summary(ReadSummary) since 10,
     Inbox(ReadInbox) since 10,
-    Marked(ReadMarked) since 10,
-    Threads(ReadThreads) since 10,
-    ThreadState(ReadThreadState) since 10,
-    Jobs(ReadJobs) since 10,
-    Waiting(ReadWaiting) since 10,
-    Devices(ReadDevices) since 10,
-    PushKey(ReadPushKey) since 10,
-    LinkMails(ReadLinkMails) since 10,
-    Audience(ReadAudience) since 10,
-    News(ReadNews) since 10,
-    Writer(CheckWriter) since 10,
-    FindMessages(FindMessages) since 10,
-    Memberships(ReadMemberships) since 10,
-    JoinedPage(ReadJoinedPage) since 10,
-    JoinLink(ReadJoinLink) since 10,
-    Invitee(ReadInvitee) since 10,
-    Vault(ReadVault) since 10,
-    SignIn(ReadSignIn) since 10,
-    FilePlace(ReadFilePlace) since 10,
-    References(ReadReferences) since 10,
-    Apps(ReadApps) since 10,
-    JoinTimes(ReadJoinTimes) since 10,
-    Binding(ReadBinding) since 11,
-    LateEvents(ReadLateEvents) since 11,
+    Marked(ReadMarked) since 10 unsimulated,
+    Threads(ReadThreads) since 10 unsimulated,
+    ThreadState(ReadThreadState) since 10 unsimulated,
+    Jobs(ReadJobs) since 10 unsimulated,
+    Waiting(ReadWaiting) since 10 unsimulated,
+    Devices(ReadDevices) since 10 unsimulated,
+    PushKey(ReadPushKey) since 10 unsimulated,
+    LinkMails(ReadLinkMails) since 10 unsimulated,
+    Audience(ReadAudience) since 10 unsimulated,
+    News(ReadNews) since 10 unsimulated,
+    Writer(CheckWriter) since 10 unsimulated,
+    FindMessages(FindMessages) since 10 unsimulated,
+    Memberships(ReadMemberships) since 10 unsimulated,
+    JoinedPage(ReadJoinedPage) since 10 unsimulated,
+    JoinLink(ReadJoinLink) since 10 unsimulated,
+    Invitee(ReadInvitee) since 10 unsimulated,
+    Vault(ReadVault) since 10 unsimulated,
+    SignIn(ReadSignIn) since 10 unsimulated,
+    FilePlace(ReadFilePlace) since 10 unsimulated,
+    References(ReadReferences) since 10 unsimulated,
+    Apps(ReadApps) since 10 unsimulated,
+    JoinTimes(ReadJoinTimes) since 10 unsimulated,
+    Binding(ReadBinding) since 11 unsimulated,
+    LateEvents(ReadLateEvents) since 11 unsimulated,
 }
 
 impl Query {

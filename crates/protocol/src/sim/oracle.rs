@@ -7,7 +7,6 @@
 
 mod inbox;
 mod query;
-mod undrawn;
 
 use super::access::{Access, holds, value_at};
 use super::uploads::Uploads;
@@ -232,7 +231,7 @@ impl Oracle {
             Action::SetChannelAttribute(set) => done_if(self.set_channel_attribute(index, logged.at, user, set)),
             Action::SetAccountAttribute(set) => done_if(self.set_account_attribute(index, set)),
             Action::SetClosed(set) => done_if(self.set_closed(index, user, set)),
-            undrawn::operations!() => None,
+            lockstep_chat::unsimulated_operations!() => None,
             Action::ChangeUser(ChangeUser { user, .. }) => done_if(self.change_user(index, user)),
             Action::AddMemberAsOperator(AddMemberAsOperator { channel, member }) => {
                 let may = self.access.has_account(member, index) && self.has_channel(channel, index);

@@ -101,7 +101,7 @@ impl Oracle {
             Query::Joined(ReadJoined { user }) => Ok(self.joined(user, at)),
             Query::Summary(ReadSummary { user }) => Ok(self.summary(user, at).into()),
             Query::Inbox(read) => Ok(self.inbox(read, at)),
-            super::undrawn::reads!() => Err(OperationError::UpgradeUnfinished),
+            lockstep_chat::unsimulated_reads!() => Err(OperationError::UpgradeUnfinished),
         }
     }
 
