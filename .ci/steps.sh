@@ -55,14 +55,6 @@ finish() {
   return "$code"
 }
 
-# Fails early if a job has failed.
-finish_ended_jobs() {
-  local name
-  for name in "${!jobs[@]}"; do
-    kill -0 "${jobs[$name]}" 2>/dev/null || finish "$name"
-  done
-}
-
 # packages NAME...: installs those of Debian's packages that are missing. That needs root.
 packages() (
   flock 9 # Two jobs may need apt at once.
@@ -158,10 +150,8 @@ lint_scripts() {
   step lint_javascript
 }
 
-# The checks begin with a copy, so that macros and C libraries are compiled once.
 build() {
   cargo test --workspace --locked --no-run
-  [[ -d target/checks ]] || tests/copy-dependencies.sh target/checks
 }
 
 # ignored_tests ARGUMENT...: runs ignored tests of tests/cluster, by their folders. It fails if there is none.
@@ -171,8 +161,7 @@ ignored_tests() {
   "${command[@]}" 2>&1 | results
 }
 
-# Cargo locks its directory during a build, so clippy has its own.
-lint_rust() {
-  export CARGO_TARGET_DIR="$PWD/target/checks"
-  step cargo clippy --workspace --all-targets --locked -- -D warnings
+# From now on, each build of our crates fails at a warning of clippy.
+lint_while_building() {
+  export RUSTC_WORKSPACE_WRAPPER="$PWD/.ci/clippy.sh"
 }
