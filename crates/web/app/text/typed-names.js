@@ -13,6 +13,8 @@ const BETWEEN_NAMES = /(@[\p{L}\p{M}]+(?: [\p{L}\p{M}]+){1,2})\/(?=@)/gu;
 const GROUP = /^(?:here|channel|everyone)$/i;
 /** Behind a username, this would become a part of it, or make it a path. */
 const GOES_ON = /^(?:[._-]+|[/@])[a-z0-9]/i;
+/** Many Chinese names begin with the same character, so it names nobody if another one follows. */
+const HAN = /^\p{Script=Han}{2}/u;
 const MENTIONABLE = /^[\w.-]*\w$/;
 /** A full name has at most 80 characters, and each may be typed as a letter and an accent. */
 const NAME_LENGTH_MAX = 160;
@@ -45,7 +47,7 @@ function endsIn(line, word) {
   /** @type {Map<string, number>} */
   const ends = new Map();
   for (let end = isOfWord(letterAt(word, 0)) ? word.length : 1; end <= line.length; end++) {
-    const isEnd = !isOfWord(letterAt(line, end)) && !GOES_ON.test(line.slice(end));
+    const isEnd = !isOfWord(letterAt(line, end)) && !GOES_ON.test(line.slice(end)) && !(end === 1 && HAN.test(line));
     const name = isEnd && fold(line.slice(0, end));
     if (name && !ends.has(name)) ends.set(name, end);
   }
@@ -64,13 +66,16 @@ function namesOf({ handle, display_name }) {
  */
 function longestMatch(line, word, known) {
   const ends = endsIn(line, word);
-  const lengths = known.map(({ person, names }) =>
-    person.disabled ? 0 : Math.max(...names.map((name) => ends.get(name) ?? 0))
-  );
+  const lengths = known.map(({ names }) => Math.max(...names.map((name) => ends.get(name) ?? 0)));
   const length = lengths.reduce((most, one) => Math.max(most, one), 0);
-  const owner = length <= word.length && known.find(({ person }) => person.handle === word);
-  if (owner) return { length: word.length, found: [owner.person] };
-  return { length, found: known.filter((_, place) => length && lengths[place] === length).map(({ person }) => person) };
+  const longest = known.filter((_, place) => length && lengths[place] === length).map(({ person }) => person);
+  // The name of a removed person must not fall back to somebody with the same first name.
+  const found = longest.filter(({ disabled }) => !disabled);
+  const owner = known.find(({ person }) => person.handle === word)?.person;
+  if (!owner || (length > word.length && found.includes(owner))) return { length, found };
+  if (length <= word.length || !found.length) return { length: word.length, found: [owner] };
+  // Anybody can choose the name "ada please", and must not get the mentions of ada.
+  return { length, found: [owner, ...found] };
 }
 
 /**
@@ -95,7 +100,7 @@ export function withUsernames(text, people) {
     const handles = found.map(({ handle }) => handle).sort();
     if (handles.length > 1) result.ambiguous.push({ name: line.slice(0, length), handles });
     // `@5pm` is a time.
-    else if (!handles.length && !/^\d/.test(word)) result.unknown.push(word);
+    else if (!handles.length && !/^\d/.test(word)) result.unknown.push(length ? line.slice(0, length) : word);
     if (handles.length !== 1) continue;
     result.text += text.slice(done, at + 1) + handles[0];
     done = at + 1 + length;

@@ -27,7 +27,7 @@ function assertSent(cases) {
 test("the longest name becomes its username, whatever its case and accents", () =>
   assertSent([
     ["@Priya Shah can you take it?", "@pshah can you take it?"],
-    ["@priya shah, @Priya Raman.", "@pshah, @priya."],
+    ["@Priya shah, @priya raman.", "@pshah, @priya."],
     ["@Inês Carvalho and @ines carvalho and @Ine\u0302s ping", "@ines and @ines and @ines ping"],
     ["@Jonas Weidel fyi", "@jonas fyi"],
     ["*@Bacese Mirafe*'s, _@Inês Carvalho_ (@Kate O’Brien)", "*@cexole*'s, _@ines_ (@kob)"],
@@ -52,5 +52,27 @@ test("a name of nobody or of several people is reported, and stays", () => {
     text,
     unknown: ["backend", "Zoë", "jonas.w"],
     ambiguous: [{ name: "Alex Kim", handles: ["akim", "alex"] }, { name: "Priya", handles: ["priya", "pshah"] }],
+  });
+});
+
+test("a display name takes no mention from a username", () => {
+  const text = "@ada please review";
+  assert.deepEqual(withUsernames(text, [...people, { handle: "mallory", display_name: "ada please" }]), {
+    text,
+    unknown: [],
+    ambiguous: [{ name: "ada please", handles: ["ada", "mallory"] }],
+  });
+});
+
+test("the name of a removed or unknown person mentions nobody else", () => {
+  const team = [
+    { handle: "jweidel", display_name: "Jonas Weidel", disabled: true },
+    { handle: "jberg", display_name: "Jonas Berg" },
+    { handle: "wei", display_name: "王 伟" },
+  ];
+  assert.deepEqual(withUsernames("@Jonas Weidel, @王芳, @Jonas, @王伟", team), {
+    text: "@Jonas Weidel, @王芳, @jberg, @wei",
+    unknown: ["Jonas Weidel", "王芳"],
+    ambiguous: [],
   });
 });
