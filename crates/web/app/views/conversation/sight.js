@@ -31,10 +31,15 @@ export class Sight {
 export const textOf = (row) =>
   (row.querySelector(".text, .cards") ?? row.querySelector(".body") ?? row).getBoundingClientRect();
 
-/** The list without its sticky date, and without the button that floats over its end. @param {Element} scroller @returns {Extent} */
+/**
+ * The list without its sticky date, and without the bar and the button that float over it.
+ * @param {Element} scroller @returns {Extent}
+ */
 export function screenOf(scroller) {
   const { top, bottom } = scroller.getBoundingClientRect();
   const date = scroller.querySelector(".day")?.getBoundingClientRect();
   const jump = scroller.parentElement?.querySelector(".over-end > :not([hidden])")?.getBoundingClientRect();
-  return { top: date && date.top <= top + 1 ? date.bottom : top, bottom: jump?.top ?? bottom };
+  const bar = scroller.parentElement?.querySelector(".unread-above")?.getBoundingClientRect();
+  const belowDate = date && date.top <= top + 1 ? date.bottom : top;
+  return { top: Math.max(belowDate, bar?.bottom ?? top), bottom: jump?.top ?? bottom };
 }

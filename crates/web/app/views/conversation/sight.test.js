@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Sight } from "./sight.js";
+import { screenOf, Sight } from "./sight.js";
 
 const screen = { top: 100, bottom: 900 };
 
@@ -24,4 +24,10 @@ test("a long text counts when it fills the screen", () => {
 test("the end of a text counts only for a reader who has seen its start", () => {
   assert.deepEqual(scrolled(550, -50), [false]);
   assert.deepEqual(scrolled(550, 600, -50), [false, true]);
+});
+
+test("the screen begins below the bar of unread messages", () => {
+  const box = (top, bottom) => ({ getBoundingClientRect: () => ({ top, bottom }) });
+  const parentElement = { querySelector: (wanted) => wanted === ".unread-above" ? box(58, 102) : null };
+  assert.deepEqual(screenOf({ ...box(50, 700), querySelector: () => null, parentElement }), { top: 102, bottom: 700 });
 });
