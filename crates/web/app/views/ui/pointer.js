@@ -23,12 +23,6 @@ export class Focus {
     this.#current = element;
   }
 
-  /** @param {string} key pressed outside of dialogs */
-  key(key) {
-    this.release();
-    if (/^(Tab|Arrow|Home|End)/.test(key)) this.#isClicked = false;
-  }
-
   get isClicked() {
     return this.#isClicked;
   }
@@ -41,13 +35,14 @@ export function watchFocus() {
   addEventListener("mousedown", () => focus.press(), true);
   addEventListener("mouseup", () => focus.release(), true);
   addEventListener("focusin", (event) => isInDialog(event) || focus.move(event.target), true);
-  addEventListener("keydown", (event) => isInDialog(event) || focus.key(event.key), true);
+  addEventListener("keydown", (event) => isInDialog(event) || focus.release(), true);
 }
 
 /** Whether a key begins a text: a character, an accent, an input method, or a paste. @param {KeyboardEvent} event */
-export function isTyping({ key = "", ctrlKey, metaKey, altKey }) {
+export function isTyping({ key = "", code, ctrlKey, metaKey, altKey, shiftKey }) {
   // Windows reports AltGr as Ctrl and Alt.
-  if (metaKey || (ctrlKey && !altKey)) return key.toLowerCase() === "v";
+  if (metaKey || (ctrlKey && !altKey)) return key.toLowerCase() === "v" || (code === "KeyV" && !/[a-z]/i.test(key));
+  if (key === "Insert") return Boolean(shiftKey);
   return [...key].length === 1 || key === "Dead" || key === "Process";
 }
 

@@ -10,19 +10,14 @@ function clickedOn(element) {
   return focus;
 }
 
-test("a clicked element stays so through letters, and when a dialog gives the focus back", () => {
+test("a clicked element stays so through keys that move nothing, and when a dialog gives the focus back", () => {
   const focus = clickedOn("message");
-  for (const key of ["s", "Enter", "Escape", "Shift"]) focus.key(key);
+  focus.release();
   focus.move("message");
   assert.ok(focus.isClicked);
 });
 
-test("the keys that move the focus end that, and so does a move by the page", () => {
-  for (const key of ["Tab", "ArrowUp", "End"]) {
-    const focus = clickedOn("message");
-    focus.key(key);
-    assert.ok(!focus.isClicked, key);
-  }
+test("a move by a key or by the page ends that", () => {
   const focus = clickedOn("composer");
   focus.move("card");
   assert.ok(!focus.isClicked);
@@ -38,5 +33,6 @@ test("a click on the element that the keyboard has reached counts", () => {
 test("characters and a paste are typing, and shortcuts are not", () => {
   const typing = [{ key: "s" }, { key: " " }, { key: "😀" }, { key: "Dead" }, { key: "v", metaKey: true }];
   assert.ok([...typing, { key: "@", ctrlKey: true, altKey: true }].every(isTyping));
+  assert.ok([{ key: "Insert", shiftKey: true }, { key: "м", code: "KeyV", ctrlKey: true }].every(isTyping));
   assert.ok(![{ key: "c", ctrlKey: true }, { key: "k", metaKey: true }, { key: "Delete" }, {}].some(isTyping));
 });
