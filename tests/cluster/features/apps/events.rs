@@ -268,6 +268,17 @@ async fn an_app_that_opens_its_sockets_at_once_gets_ten() {
 }
 
 #[test]
+fn an_event_that_closes_each_socket_lets_later_ones_pass() {
+    let (cluster, tokens) = closed(SMALL_WITH_EDITS);
+    let ada = Person(&cluster, &tokens["admin"]);
+    let app = Program::add(&cluster, "bot", &[]).connect(&cluster.client_ports);
+    for said in ["kills", "after"] {
+        say(&ada, "general", said);
+    }
+    assert_eq!(app.texts_through("after"), ["after"]);
+}
+
+#[test]
 fn a_waiting_private_mention_keeps_its_text_after_an_edit_and_needs_an_earlier_invitation() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
     let ada = Person(&cluster, &tokens["admin"]);

@@ -137,6 +137,9 @@ impl Program {
             } else if let Frame::Text(json) = frame {
                 let mut envelope: Value = serde_json::from_slice(&json).ok()?;
                 self.state().hellos += usize::from(envelope["type"] == "hello");
+                if envelope["payload"]["event"]["text"] == "kills" {
+                    return None;
+                }
                 if let Some(answer) = envelope.get_mut("payload").and_then(|payload| self.hear(payload.take())) {
                     let answer = json!({ "envelope_id": envelope["envelope_id"], "payload": answer });
                     socket.send(Message::Text(answer.to_string().into())).await.ok()?;

@@ -93,6 +93,12 @@ impl Queue {
         self.events.values().next().map(|event| event.id)
     }
 
+    /// The oldest event with a try under way. Late events come last.
+    pub(super) fn oldest_under_way(&self) -> Option<u64> {
+        let under_way = self.events.values().filter(|event| event.due.is_none());
+        under_way.min_by_key(|event| event.retries.stage() == Stage::Late).map(|event| event.id)
+    }
+
     pub(super) fn next_due(&self, stage: Stage) -> Option<Instant> {
         self.due[stage as usize].first().map(|(at, _)| *at)
     }

@@ -124,6 +124,11 @@ impl<'a> SocketDelivery<'a> {
         for id in due.iter().map(|repeat| repeat.id).chain(given_up) {
             self.fail(id);
         }
+        // An event that kills the app must become late, or it would come first for ever.
+        let unanswered = worker.queue.borrow().oldest_under_way();
+        if let Some(id) = unanswered.filter(|_| !is_open) {
+            self.fail(id);
+        }
         if !is_open || (is_stalled && worker.app.socket(&worker.api).is_some_and(|new| Some(new) != self.socket)) {
             self.leave_socket();
         }
