@@ -77,26 +77,30 @@ fn is_table(path: &Path) -> bool {
 /// the same.
 fn flip_everywhere(directory: &Path, places: u64, wanted: impl Fn(&Path) -> bool) -> (u32, u32) {
     let sound = contents(directory).expect("it is sound");
-    let (mut refused, mut unchanged) = (0, 0);
-    for path in files(directory).iter().filter(|path| wanted(path)) {
+    let mut flips = Vec::new();
+    for path in files(directory).into_iter().filter(|path| wanted(path)) {
         let length = path.metadata().expect("it is there").len();
-        for place in 0..places.min(length) {
-            let offset = place * length / places.min(length);
-            let left = TempDir::new().expect("a directory");
-            copy_directory(directory, left.path());
-            let file = left.path().join(path.strip_prefix(directory).expect("it is below"));
-            flip(&file, offset, place % 8);
-            // A panic of the engine counts as a refusal.
-            match std::panic::catch_unwind(|| contents(left.path())) {
-                Err(_) | Ok(Err(_)) => refused += 1,
-                Ok(Ok(found)) => {
-                    assert_eq!(found, sound, "{} was flipped at {offset} of {length}", path.display());
-                    unchanged += 1;
-                }
-            }
-        }
+        flips.extend(
+            (0..places.min(length)).map(|place| (path.clone(), place * length / places.min(length), place % 8)),
+        );
     }
-    (refused, unchanged)
+    let is_refused = |(path, offset, bit): &(PathBuf, u64, u64)| {
+        let left = TempDir::new().expect("a directory");
+        copy_directory(directory, left.path());
+        flip(&left.path().join(path.strip_prefix(directory).expect("it is below")), *offset, *bit);
+        // A panic of the engine counts as a refusal.
+        let Ok(Ok(found)) = std::panic::catch_unwind(|| contents(left.path())) else { return true };
+        assert_eq!(found, sound, "{} was flipped at {offset}", path.display());
+        false
+    };
+    // An unchanged copy is read to its end, which takes most of the time. So all cores share the flips.
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let share = |first| flips.iter().skip(first).step_by(threads).filter(|one| is_refused(one)).count() as u32;
+    let refused = std::thread::scope(|scope| {
+        let all = Vec::from_iter((0..threads).map(|first| scope.spawn(move || share(first))));
+        all.into_iter().map(|thread| thread.join().expect("no copy reads differently")).sum()
+    });
+    (refused, flips.len() as u32 - refused)
 }
 
 fn flip(path: &Path, offset: u64, bit: u64) {
