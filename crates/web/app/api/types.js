@@ -599,6 +599,7 @@
 /**
  * @typedef {{
  *   jobs: Array<Job>,
+ *   warnings: Array<string>,
  * }} JobList
  */
 
