@@ -33,6 +33,8 @@ build() {
     # An example turns on the features that the tests need of the dependencies, so that the copies fit.
     options=(--workspace --example seeds --config profile.dev.package.lockstep-protocol.opt-level=0)
   fi
+  # Today's lints do not apply to an old release.
+  unset RUSTC_WORKSPACE_WRAPPER
   CARGO_INCREMENTAL=0 cargo build --locked --manifest-path "$folder/Cargo.toml" --target-dir "$folder/target" \
     --bin lockstep --config profile.dev.debug=false "${options[@]}" >&2
 }
