@@ -6,7 +6,7 @@ use super::program::Program;
 use super::{NONE, private_channel, text};
 use crate::support::accounts::{Person, closed, job, operator};
 use crate::support::gate::{WIDE, eventually};
-use crate::support::harness::{Cluster, DEMO, Plan, SMALL_WITH_EDITS, gateway_name};
+use crate::support::harness::{Cluster, DEMO, Plan, SMALL, SMALL_WITH_EDITS, gateway_name};
 use crate::support::http::Request;
 use crate::support::process::{Process, Release};
 use crate::support::slack::{Socket, call};
@@ -433,6 +433,37 @@ fn an_event_that_occupies_the_only_worker_does_not_stop_later_ones() {
     }
     web.texts_through("after");
     web.texts_through("3");
+}
+
+#[test]
+#[ignore = "delivers 20,000 events, one after the other"]
+fn a_conversation_that_fills_the_queue_waits_alone_and_loses_nothing() {
+    const COUNT: usize = 20_300;
+    let (cluster, tokens) = closed(SMALL);
+    let ada = Person(&cluster, &tokens["admin"]);
+    let web = Program::over_http(&cluster, "web");
+    web.state().is_silent = true;
+    std::thread::scope(|scope| {
+        for _ in 0..50 {
+            scope.spawn(|| (0..COUNT / 50).for_each(|_| drop(say(&ada, "one", "one"))));
+        }
+    });
+    say(&ada, "two", "two");
+    web.texts_through("two");
+    let failed = arrivals(&web, "one").len();
+    assert!(failed < 200, "{failed} events have made room");
+
+    web.state().is_silent = false;
+    let mut arrived = BTreeSet::new();
+    while arrived.len() < COUNT {
+        let goal = arrived.len() + 1;
+        eventually("a further event", || {
+            let heard = std::mem::take(&mut web.state().heard);
+            let ours = heard.iter().filter(|one| one["event"]["text"] == "one");
+            arrived.extend(ours.map(|one| text(&one["event"]["ts"]).to_owned()));
+            (arrived.len() >= goal).then_some(())
+        });
+    }
 }
 
 #[test]

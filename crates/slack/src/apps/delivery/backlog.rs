@@ -2,16 +2,15 @@
 //!
 //! Waiting events stay in the store. They are read shortly before they are sent, with the rights and texts of that time.
 
+use super::cursors::Cursors;
 use super::listener::{Listener, cannot_read};
 use super::queue::Event;
-use super::window::Window;
 use crate::apps::app::App;
 use crate::methods::refused::SlackError;
 use lockstep_actors::wall_clock::now;
 use lockstep_api::state::ClientApi;
-use lockstep_chat::AppProgress;
-use lockstep_protocol::feed::{Consumer, Feed, Page, Position};
-use lockstep_protocol::ids::Timestamp;
+use lockstep_chat::{AppProgress, ChannelName};
+use lockstep_protocol::feed::{Consumer, Feed, Page};
 use std::cell::RefCell;
 use std::time::Duration;
 
@@ -26,86 +25,96 @@ pub(super) struct Backlog<'a> {
     app: &'a App,
     listener: Listener<'a>,
     progress: &'a RefCell<AppProgress>,
-    /// `None` begins with the oldest event that the cluster keeps.
-    after: Option<Position>,
-    /// The time of the last change that was read.
-    through: Timestamp,
-    /// Changes up to this time are left out.
-    skips_through: Timestamp,
-    window: Window,
+    cursors: Cursors,
+    /// The main cursor and those of parked conversations take turns.
+    is_main_next: bool,
+    /// Whether the main cursor's last page had changes.
     is_behind: bool,
 }
 
 impl<'a> Backlog<'a> {
     pub(super) fn new(api: &'a ClientApi, app: &'a App, progress: &'a RefCell<AppProgress>) -> Self {
-        let AppProgress { ref position, through, is_waiting, .. } = *progress.borrow();
-        // One operation can make several changes, which have the same time.
-        let skips_through = app.record.created_at.max(Timestamp(through.0.saturating_sub(1)));
-        let after = position.parse().ok();
-        let listener = Listener::new(api, app);
-        Self {
-            api,
-            app,
-            listener,
-            progress,
-            after,
-            through,
-            skips_through,
-            window: Window::default(),
-            is_behind: is_waiting,
-        }
+        let cursors = Cursors::new(&progress.borrow(), app.record.created_at);
+        let is_behind = progress.borrow().is_waiting;
+        Self { api, app, listener: Listener::new(api, app), progress, cursors, is_main_next: true, is_behind }
     }
 
-    /// Waits up to `wait` for events. The caller adds the id of each to `AppProgress::finished` once it has ended or is stored.
-    pub(super) async fn next(&mut self, wait: Duration) -> Result<Vec<Event>, String> {
+    /// Waits up to `wait` for events of conversations that have room.
+    ///
+    /// The caller adds the id of each to `AppProgress::finished` once it has ended or is stored.
+    pub(super) async fn next(
+        &mut self,
+        wait: Duration,
+        has_room: impl Fn(&ChannelName) -> bool,
+    ) -> Result<Vec<Event>, String> {
         self.advance();
         tokio::time::sleep(PAUSE).await;
-        match self.api.gateway.feed(Consumer::App, self.after, wait).await {
-            Some(Feed::Page(page)) => {
-                let mut batch = Vec::new();
-                return match self.take(page, &mut batch).await {
-                    Err(error) if batch.is_empty() => Err(cannot_read(error)),
-                    // The position has passed these events, so no later call would read them.
-                    Ok(()) | Err(_) => Ok(batch),
-                };
-            }
-            Some(Feed::Reset) => self.begin_with_oldest(),
+        let ready = self.cursors.next_parked(&has_room);
+        let wait = if ready.is_some() { Duration::ZERO } else { wait };
+        let parked = ready.filter(|_| !self.is_main_next);
+        self.is_main_next = parked.is_some();
+        match self.api.gateway.feed(Consumer::App, self.cursors.of(parked.as_ref()).after, wait).await {
+            Some(Feed::Page(page)) => return self.read(page, parked.as_ref(), has_room).await,
+            Some(Feed::Reset) => self.begin_with_oldest(parked.as_ref()),
             Some(Feed::Behind | Feed::NoEvents) | None => tokio::time::sleep(4 * PAUSE).await,
         }
         Ok(Vec::new())
     }
 
-    /// Whether the last page had changes.
+    /// Whether changes may be unread.
     pub(super) fn is_behind(&self) -> bool {
-        self.is_behind
+        self.is_behind || self.cursors.has_parked()
     }
 
     /// The position has expired, or is from before a restore. An app that was up to date has missed nothing.
-    fn begin_with_oldest(&mut self) {
-        if std::mem::take(&mut self.is_behind) {
+    fn begin_with_oldest(&mut self, parked: Option<&ChannelName>) {
+        if parked.is_some() || std::mem::take(&mut self.is_behind) {
             log::warn!("apps: {} has missed events that the cluster no longer keeps", self.app.name());
             self.progress.borrow_mut().gap_at = Some(now());
         }
-        self.after = None;
-        self.skips_through = self.through;
+        self.cursors.of(parked).begin_with_oldest();
     }
 
     /// Moves the app's position over the finished events.
     pub(super) fn advance(&mut self) {
-        self.window.advance(&mut self.progress.borrow_mut());
+        self.cursors.advance(&mut self.progress.borrow_mut());
     }
 
-    fn pass(&mut self, position: Position, events: &[Event]) {
-        self.after = Some(position);
-        self.window.push(events.iter().map(|event| event.id).collect(), (position, self.through));
-    }
-
-    async fn take(&mut self, page: Page, batch: &mut Vec<Event>) -> Result<(), SlackError> {
-        self.is_behind = !page.events.is_empty();
-        if !self.is_behind && self.window.is_empty() {
+    async fn read(
+        &mut self,
+        mut page: Page,
+        parked: Option<&ChannelName>,
+        has_room: impl Fn(&ChannelName) -> bool,
+    ) -> Result<Vec<Event>, String> {
+        if let Some(name) = parked {
+            self.cursors.trim_for_parked(&mut page, name);
+        } else {
+            self.is_behind = !page.events.is_empty();
+            self.cursors.trim_for_main(&mut page, has_room);
+        }
+        if !self.is_behind && self.cursors.is_settled() {
             // The remaining ids are of messages that were deleted meanwhile.
             self.progress.borrow_mut().finished.clear();
         }
+        let mut batch = Vec::new();
+        let result = self.take(&page, parked, &mut batch).await;
+        if let Some(name) = parked {
+            self.cursors.unpark_if_current(name);
+        }
+        match result {
+            Err(error) if batch.is_empty() => Err(cannot_read(error)),
+            // The cursor has passed these events, so no later call would read them.
+            Ok(()) | Err(_) => Ok(batch),
+        }
+    }
+
+    async fn take(
+        &mut self,
+        page: &Page,
+        parked: Option<&ChannelName>,
+        batch: &mut Vec<Event>,
+    ) -> Result<(), SlackError> {
+        let cursor = self.cursors.of(parked);
         let joined = self.listener.join_times(&page.events).await?;
         for change in &page.events {
             if batch.len() >= BATCH_EVENTS
@@ -113,16 +122,15 @@ impl<'a> Backlog<'a> {
             {
                 return Ok(());
             }
-            let is_new = change.event.at > self.skips_through;
+            let is_new = change.event.at > cursor.skips_through;
             let events = if is_new { self.listener.events(change, &joined).await? } else { Vec::new() };
             if batch.is_empty() && !events.is_empty() {
                 self.listener.confirm_app().await?;
             }
-            self.through = self.through.max(change.event.at);
-            self.pass(change.id, &events);
+            cursor.pass_change(change.id, change.event.at, events.iter().map(|event| event.id).collect());
             batch.extend(events.into_iter().filter(|event| !self.progress.borrow().finished.contains(&event.id)));
         }
-        self.pass(page.through, &[]);
+        cursor.pass_page(page);
         Ok(())
     }
 }

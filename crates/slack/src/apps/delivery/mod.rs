@@ -1,10 +1,11 @@
 //! The job that delivers events. The holder of its lease runs one `worker` for each app, and stores their progress.
 //!
-//! Reading order: `retries` and `queue` (when an event comes), `backlog`, `window` and `listener` (where it comes from),
-//! `late` (where it waits), `breaker`, `dispatcher` and `http` (to an address), `socket` (to a socket).
+//! Reading order: `retries` and `queue` (when an event comes), `backlog`, `cursors`, `window` and `listener` (where it
+//! comes from), `late` (where it waits), `breaker`, `dispatcher` and `http` (to an address), `socket` (to a socket).
 
 mod backlog;
 mod breaker;
+mod cursors;
 mod dispatcher;
 mod http;
 mod late;

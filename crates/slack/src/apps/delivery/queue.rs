@@ -11,8 +11,11 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 /// Reading stops at this many unfinished events, or at this many conversations with a waiting one.
-pub(crate) const EVENTS_MAX: usize = 20_000;
+pub(crate) const EVENTS_MAX: usize = 25_000;
 const CONVERSATIONS_MAX: usize = 100;
+/// From this many unfinished events on, each conversation has only its share. So a failing one cannot fill the queue.
+const CROWDED: usize = 20_000;
+const SHARE: usize = (EVENTS_MAX - CROWDED) / CONVERSATIONS_MAX;
 /// Beyond this many late events, the oldest are given up. Bolt never acknowledges an event without a listener.
 const LATE_MAX: usize = 10_000;
 /// Even then an event stays late for this time, so that a short fault of a busy app loses nothing.
@@ -54,6 +57,8 @@ pub(crate) struct Queue {
     events: BTreeMap<u64, Pending>,
     numbers: HashMap<u64, u64>,
     added: u64,
+    /// How many events each conversation has, late ones included.
+    counts: HashMap<ChannelName, usize>,
     /// For each stage: the times of the next tries, with the events' numbers.
     due: [BTreeSet<(Instant, u64)>; 3],
     /// The events that are not late. None if no event waits for an earlier one, because a socket keeps their order.
@@ -78,6 +83,10 @@ impl Queue {
 
     pub(super) fn is_full(&self) -> bool {
         self.count() >= EVENTS_MAX || self.conversations.as_ref().is_some_and(|all| all.len() >= CONVERSATIONS_MAX)
+    }
+
+    pub(super) fn has_room(&self, conversation: &ChannelName) -> bool {
+        self.count() < CROWDED || self.counts.get(conversation).is_none_or(|count| *count < SHARE)
     }
 
     /// Whether each event has a time for its next try, so that no try is under way.
@@ -109,6 +118,7 @@ impl Queue {
             return None;
         }
         self.added += 1;
+        *self.counts.entry(event.change.event.change.channel().clone()).or_default() += 1;
         self.numbers.insert(event.id, self.added);
         self.events.insert(self.added, event);
         Some(self.added)
@@ -200,10 +210,19 @@ impl Queue {
         let Some(number) = self.numbers.remove(&id) else { return };
         self.schedule(number, None);
         self.leave_conversation(number, now);
-        self.events.remove(&number);
+        if let Some(event) = self.events.remove(&number) {
+            self.count_out(event.change.event.change.channel());
+        }
         self.unsaved.remove(&number);
         if self.late.remove(&number).is_some() {
             self.obsolete.insert(id);
+        }
+    }
+
+    fn count_out(&mut self, conversation: &ChannelName) {
+        match self.counts.get_mut(conversation) {
+            Some(count) if *count > 1 => *count -= 1,
+            Some(_) | None => drop(self.counts.remove(conversation)),
         }
     }
 

@@ -60,7 +60,7 @@ impl AppWorker {
             sleep(POLL).await;
             return Ok(());
         }
-        let batch = backlog.next(wait).await?;
+        let batch = backlog.next(wait, |conversation| self.queue.borrow().has_room(conversation)).await?;
         let mut queue = self.queue.borrow_mut();
         let progress = &mut *self.progress.borrow_mut();
         for event in batch {

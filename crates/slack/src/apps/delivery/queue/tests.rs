@@ -66,6 +66,20 @@ fn only_events_that_are_late_for_ten_minutes_make_room() {
 }
 
 #[test]
+fn a_crowded_queue_has_room_only_for_conversations_below_their_share() {
+    let mut queue = Queue::by_conversation();
+    let now = Instant::now();
+    let room = |queue: &Queue| [0, 1, 2].map(|n| queue.has_room(change(n).event.change.channel()));
+    (0..SHARE as u64).for_each(|id| queue.add(event(id, 1), now));
+    (SHARE..CROWDED - 1).for_each(|id| queue.add(event(id as u64, 0), now));
+    assert_eq!(room(&queue), [true; 3]);
+    (CROWDED..CROWDED + 2).for_each(|id| queue.add(event(id as u64, 0), now));
+    assert_eq!((room(&queue), queue.is_full()), ([false, false, true], false));
+    queue.remove(0, now);
+    assert_eq!(room(&queue), [false, true, true]);
+}
+
+#[test]
 fn another_socket_gets_the_events_in_their_order_and_a_stale_failure_does_not_count() {
     let mut queue = Queue::default();
     let now = Instant::now();
