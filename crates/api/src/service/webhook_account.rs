@@ -3,7 +3,7 @@
 //! People cannot choose its handle, and no password link opens it. Earlier releases allowed both, so each new webhook
 //! checks the account first.
 
-use super::ClientService;
+use super::{ClientService, operator};
 use crate::auth::secrets;
 use crate::error::{ApiError, Failure};
 use crate::parse::names::scoped_key;
@@ -50,9 +50,10 @@ impl ClientService {
         let caller = Caller { user: user.clone(), proof: Proof::Operator };
         let profile = self.read(By { caller, read: ReadAccess }).await?.profile;
         let Some(profile) = profile.filter(|profile| !profile.account.is_disabled) else { return Ok(None) };
-        let has_identity = match self.read_as_operator(ReadSignIn::User(user.clone())).await {
-            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => false,
-            state => state?.is_connected,
+        let sign_in = By { caller: operator::caller(), read: ReadSignIn::User(user.clone()) };
+        let has_identity = match self.fetch_if_supported(sign_in).await? {
+            Some(reading) => reading.answer()?.is_connected,
+            None => false,
         };
         Ok(Some(State { profile, has_identity, tokens: self.read_as_operator(ReadTokens { user }).await? }))
     }
