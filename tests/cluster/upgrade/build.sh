@@ -22,6 +22,17 @@ fi
 folder="$PWD/target/release-$release"
 binary="$folder/lockstep"
 
+# Starts a new target directory with a copy of our compiled dependencies. Cargo then compiles only those that differ.
+copy_dependencies() {
+  local ours="${CARGO_TARGET_DIR:-target}"
+  [[ -d "$ours/debug/deps" ]] || return 0
+  mkdir "$1"
+  # The format posix keeps the fractions of times, which cargo compares.
+  (cd "$ours" && find debug/{.fingerprint,build,deps} -mindepth 1 -maxdepth 1 ! -name '*lockstep*' \
+    \( -type d -o -name '*.rlib' -o -name '*.rmeta' -o -name '*.so' \) | tar --create --format=posix --files-from=-) |
+    tar --extract --directory "$1"
+}
+
 build() {
   local options
   if ((release == 1)); then
@@ -29,7 +40,7 @@ build() {
     options=(--config 'profile.dev.package."*".opt-level=0')
   else
     # Later releases have nearly our dependencies. A shared directory would be unsafe: the old crates have our names.
-    tests/copy-dependencies.sh "$folder/target"
+    copy_dependencies "$folder/target"
     # An example turns on the features that the tests need of the dependencies, so that the copies fit.
     options=(--workspace --example seeds --config profile.dev.package.lockstep-protocol.opt-level=0)
   fi
