@@ -151,7 +151,7 @@ families! {
         ];
     }
 
-    "Gateways", "If several clients request the same page at once, `lockstep_answers_total` and the four metrics of calls count one read." {
+    "Gateways", "If several clients request the same page at once, `lockstep_answers_total` and the four metrics of calls count one read. They also count the calls of the gateway's own jobs." {
         RETENTION_FAILURES = COUNTER("lockstep_retention_failures_total", "Checks for expired messages that failed at this gateway");
         DELIVERIES = COUNTER("lockstep_deliveries_total", "Tries of this gateway to send a push, a mail or an app's event") by [
             label("medium", "the kind of delivery", JOBS),

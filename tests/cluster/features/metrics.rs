@@ -93,6 +93,7 @@ fn the_figures_are_what_happened() {
 
     let (after, asked) = (nodes(&cluster), gateway(&cluster));
     the_gateway_counted(&asked_before, &asked);
+    eventually("no call under way", || (gateway(&cluster).at("lockstep_calls_under_way") == 0.0).then_some(()));
     for (id, (before, after)) in (1..).zip(before.iter().zip(&after)) {
         the_node_counted(before, after, id == primary);
         the_node_is(after, id == primary);
@@ -133,14 +134,16 @@ fn the_gateway_counted(before: &Page, after: &Page) {
         ("lockstep_request_seconds_count{call=\"history\",class=\"2xx\"}", 5.0),
         ("lockstep_request_seconds_count{call=\"history\",class=\"4xx\"}", 3.0),
         ("lockstep_answers_total{kind=\"write\",answer=\"done\"}", 20.0),
-        ("lockstep_answers_total{kind=\"read\",answer=\"done\"}", 5.0),
         ("lockstep_answers_total{kind=\"read\",answer=\"channel_not_found\"}", 3.0),
-        ("lockstep_answers_total", 28.0),
     ] {
         assert_eq!(grown(before, after, sample), count, "{sample}");
     }
+    // The gateway's jobs read now and then, too.
+    let reads = grown(before, after, "lockstep_answers_total{kind=\"read\",answer=\"done\"}");
+    assert!(reads >= 5.0, "{reads} reads");
+    assert_eq!(grown(before, after, "lockstep_answers_total"), 23.0 + reads);
     assert_eq!((after.at("lockstep_ready"), after.at("lockstep_role{role=\"witness\"}")), (1.0, 1.0));
-    assert_eq!((after.at("lockstep_calls_under_way"), after.at("lockstep_calls_on_hold")), (0.0, 0.0));
+    assert_eq!(after.at("lockstep_calls_on_hold"), 0.0);
 }
 
 /// 20 posts, one after the other: a batch, an attempt and three votes each at the primary, and one flush at every replica.
