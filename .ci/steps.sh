@@ -30,11 +30,13 @@ step() {
   printf '%5d s  %s%s\n' $((SECONDS - begin)) "${job:+beside ($job): }" "$*" | tee --append "$scratch/times"
 }
 
-# Passes the output of tests on, and notes their results for the summary.
+# Passes the output of tests on, and notes their results and failures for the summary.
 results() {
   local log="$scratch/output"
   tee "$log"
   grep -E '^(!!!|the image adds| +Running|test result:|   Doc-tests)' "$log" >>"$scratch/results" || true
+  # A runner may keep only the end of the output.
+  grep -E --after-context 3 "^thread '.*' .*panicked at" "$log" | cut -c -300 >>"$scratch/results" || true
 }
 
 # start FUNCTION: runs it in the background. `finish` prints its output.
