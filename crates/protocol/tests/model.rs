@@ -110,17 +110,26 @@ fn one_silence_and_the_view_that_follows_in_every_order_keep_every_promise() {
     }
 }
 
+/// One write, its retry and one crash.
+const RETRY_AND_CRASH: Budget = Budget { writes: 2, crashes: 1, ..ONE_WRITE };
+
 #[test]
-fn a_write_a_retry_and_one_crash_keep_every_promise() {
-    let crash = Budget { crashes: 1, ..ONE_WRITE };
-    let retry = Budget { writes: 2, ..crash };
-    for (shape, budget, depth_max) in [((2, 1), retry, DEPTH_MAX), ((2, 0), retry, DEPTH_MAX), ((3, 0), crash, 12)] {
-        let found = check(shape, budget, Order::NearestFirst, depth_max, Duration::MAX);
-        assert!(found.states > 100, "{} states", found.states);
-        assert!(found.is_exhaustive || depth_max < DEPTH_MAX, "{} states, and that was not all", found.states);
-        let has_next_view = found.reached.contains(&"another view is in force");
-        assert!(has_next_view || shape != (2, 1), "{:?}", found.reached);
-    }
+fn a_write_a_retry_and_one_crash_keep_every_promise_with_a_witness() {
+    let found = check((2, 1), RETRY_AND_CRASH, Order::NearestFirst, DEPTH_MAX, Duration::MAX);
+    assert!(found.is_exhaustive && found.states > 100, "{} states", found.states);
+    assert!(found.reached.contains(&"another view is in force"), "{:?}", found.reached);
+}
+
+#[test]
+fn a_write_a_retry_and_one_crash_keep_every_promise_without_a_witness() {
+    let found = check((2, 0), RETRY_AND_CRASH, Order::NearestFirst, DEPTH_MAX, Duration::MAX);
+    assert!(found.is_exhaustive && found.states > 100, "{} states", found.states);
+}
+
+#[test]
+fn a_write_and_one_crash_of_three_data_nodes_keep_every_promise() {
+    let found = check((3, 0), Budget { crashes: 1, ..ONE_WRITE }, Order::NearestFirst, 12, Duration::MAX);
+    assert!(found.states > 100, "{} states", found.states);
 }
 
 #[test]
