@@ -79,16 +79,16 @@ pub fn name_in(typed: &str) -> Option<ChannelName> {
 }
 
 /// Chooses between the existing channel that is `named` so, and the private channels with the typed title. A name
-/// wins over a title. Refuses if several titles fit.
+/// wins over a title, and a text with `#` is never a title. Refuses if several titles fit.
 pub fn choose<'a>(
     typed: &str,
     named: Option<ChannelName>,
     known: impl Iterator<Item = Candidate<'a>>,
 ) -> Result<Option<ChannelName>, Failure> {
-    if named.as_ref().is_some_and(|name| name.is_private() || typed.trim().starts_with('#')) {
+    if typed.trim().starts_with('#') || named.as_ref().is_some_and(ChannelName::is_private) {
         return Ok(named);
     }
-    let wanted = typed.trim().trim_start_matches('#').to_lowercase();
+    let wanted = typed.trim().to_lowercase();
     let has_title =
         |one: &Candidate<'_>| one.details.title.as_ref().is_some_and(|title| title.as_str().to_lowercase() == wanted);
     let titled: Vec<_> = known.filter(|one| one.name.is_private() && has_title(one)).collect();

@@ -82,7 +82,7 @@ async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName,
         if known.is_private() && !typed.contains(known.as_str()) && !is_made_by_admin(operator, &known).await? {
             return Err(Failure::new(format!(
                 "{known} is a private channel with this title, and no admin created it. Check its members with \
-                 `lockstep user channels`, and name it as {known}. Or create the public channel first, and write its name with #"
+                 `lockstep user channels`, and name it as {known}. For a public channel, write its name with #"
             )));
         }
         return Ok(known);

@@ -131,10 +131,13 @@ fn a_bare_name_means_the_public_channel_and_a_title_of_several_is_refused() {
     assert_eq!(export("a", "board").is(1, &["several private channels"]).matches("  board  @ada").count(), 2);
 
     site.operate(&["retain", "#plans", "30"]).is(0, &["plans keeps"]);
+    site.operate(&["retain", "#board", "30"]).is(1, &["there is no channel #board"]);
+    site.operate(&["retain", "#our trip", "30"]).is(1, &["there is no channel"]);
     site.operate(&["retain", private, "30"]).is(0, &[private]);
     export("b", "#plans").is(0, &["1 messages of 1 channels"]);
     export("c", "our trip").is(0, &["0 messages of 1 channels", "this means the private one", "Our trip"]);
     site.operate(&["export", "jsonl", "d", "--channel", "plans"]).is(0, &["1 messages of 1 channels"]);
+    site.operate(&["webhook", "create", "#board"]).is(0, &["created as a public one"]);
 }
 
 /// The signal can arrive at any step, so the test tries many moments.
