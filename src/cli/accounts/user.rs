@@ -10,6 +10,7 @@ use crate::cli::common::terminal::{field, moment, print};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
 use lockstep_api::parse::names;
+use lockstep_api::service::webhook_account::refuse_handle;
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
     AccountPage, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, DisableUser, FactorChange, Label,
@@ -129,6 +130,10 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
                 } else {
                     active(operator, handle).await?
                 };
+                if address.is_some() {
+                    // The owner of an address can sign in through the provider.
+                    refuse_handle(&user)?;
+                }
                 let change = admin.map_or(UserChange::DisplayName(name), UserChange::Admin).into();
                 match email {
                     Some(_) => operator.write(set_email(&user, address)).await?,

@@ -36,6 +36,8 @@ fn no_way_in_gives_a_person_the_handle_webhook() {
     assert!(users["users"].as_array().expect("users").iter().all(|user| user["handle"] != "webhook"), "{users}");
 
     operator(&cluster, &["webhook", "create", "alerts"]);
+    let (is_done, said) = command(&cluster, None, &["user", "change", "webhook", "--email", "w@example.org"]);
+    assert!(!is_done && said.contains("incoming webhooks"), "{said}");
     assert_eq!(use_link(&cluster, &operator(&cluster, &["user", "reset", "bob"])), 200);
     assert_eq!(use_link(&cluster, &operator(&cluster, &["user", "reset", "webhook"])), 422);
     assert_eq!(client_port::get(&cluster, "/v1/me", &[("Lockstep-User", "ada")]).status, 200);
@@ -50,8 +52,7 @@ fn an_account_that_a_person_has_gets_no_webhook_and_status_names_the_remedy() {
     operator(&cluster, &["user", "add", "webhook", "--bot"]);
     let warns = || command(&cluster, None, &["status"]).1.contains("WARNING: a person has the account `webhook`");
     assert!(!warns());
-    // The owner of an address can sign in through the provider.
-    operator(&cluster, &["user", "change", "webhook", "--email", "newcomer@example.org"]);
+    operator(&cluster, &["user", "change", "webhook", "--admin", "true"]);
 
     assert_eq!(ada.asks("POST", "/v1/webhooks", &json!({ "channel": hush })).code(), "webhook_account_taken");
     let members = ada.does("GET", &format!("/v1/channels/{}/members", hush.as_str().expect("a name")), &Value::Null);
@@ -61,6 +62,7 @@ fn an_account_that_a_person_has_gets_no_webhook_and_status_names_the_remedy() {
     assert!(warns());
 
     operator(&cluster, &["user", "disable", "webhook"]);
+    operator(&cluster, &["user", "change", "webhook", "--admin", "false"]);
     operator(&cluster, &["user", "reset", "webhook"]);
     ada.does("POST", "/v1/webhooks", &json!({ "channel": hush }));
     assert!(!warns());
