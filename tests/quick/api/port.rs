@@ -238,13 +238,19 @@ async fn clients_beyond_the_connection_limit_wait() {
 
 #[actix_rt::test]
 async fn a_full_port_closes_its_oldest_idle_connection() {
+    for connections_max in [40, 100] {
+        closes_the_oldest_beyond(connections_max).await;
+    }
+}
+
+async fn closes_the_oldest_beyond(connections_max: usize) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = listener.local_addr().expect("bound");
     let mut api = api();
     let mut held = Vec::new();
-    api.limits.connections_max = 100;
+    api.limits.connections_max = connections_max;
     let server = serve(listener, mount(api), None, || {}).expect("serves");
-    for _ in 0..150 {
+    for _ in 0..connections_max + 50 {
         let mut client = TcpStream::connect(address).await.expect("taken");
         assert!(ask(&mut client, "/healthz").await.starts_with("http/1.1 200"));
         held.push(client);

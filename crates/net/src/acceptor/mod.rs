@@ -49,6 +49,8 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(500);
 
 /// After this many new connections, the open ones get their turn.
 const ACCEPTS_PER_TURN: usize = 16;
+/// A full port closes 1 % of its connections. With a lower limit than this, it would close those that it has just accepted.
+const SHEDS_FROM: usize = 10;
 
 const FULL_LOG_INTERVAL: Duration = Duration::from_secs(60);
 
@@ -215,12 +217,13 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
 
     async fn accept_all(&self, listener: &TcpListener) -> Infallible {
         let connections_max = self.limits.connections_max;
+        let shed_count = if connections_max < SHEDS_FROM { 0 } else { connections_max.div_ceil(100) };
         let mut logged_at = None::<Instant>;
         let mut accepted = 0;
         loop {
             if self.open.count.get() >= connections_max {
                 // Otherwise one client could keep all others out.
-                if let Some(address) = self.open.shed(connections_max / 100)
+                if let Some(address) = self.open.shed(shed_count)
                     && logged_at.is_none_or(|at| at.elapsed() > FULL_LOG_INTERVAL)
                 {
                     log::warn!("a port has its limit of {connections_max} connections; closing some of {address}");
