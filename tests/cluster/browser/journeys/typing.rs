@@ -2,6 +2,7 @@
 
 use crate::support::browser::{ARROW_UP, ENTER, ESCAPE};
 use crate::support::element::{Element, css};
+use crate::support::gate::eventually;
 use crate::support::team::Team;
 use serde_json::{Value, json};
 
@@ -15,6 +16,7 @@ fn typing_after_a_click_writes_a_message() {
     the_keyboard_still_gives_commands(&mut team, &first);
     each_pane_and_the_editor_get_their_own_text(&mut team, &first);
     a_click_on_a_card_of_the_inbox(&mut team);
+    a_click_that_opens_the_inbox(&mut team);
 }
 
 fn part(id: &str, selector: &str) -> Element {
@@ -86,4 +88,21 @@ fn a_click_on_a_card_of_the_inbox(team: &mut Team) {
     assert_eq!(answer["thread"], question);
     team.ada.wait_for(css("[data-testid=item]").showing("sure, except the docs"));
     assert_eq!(team.inbox(), [question]);
+}
+
+fn a_click_that_opens_the_inbox(team: &mut Team) {
+    let waiting = team.inbox();
+    let open_inbox = |team: &mut Team| {
+        team.go("/stars");
+        team.ada.click_with_mouse("[data-testid=sidebar] a[href='/inbox']");
+        team.ada.wait_for("[data-testid=item]:focus");
+    };
+    open_inbox(team);
+    team.ada.type_keys(&format!("yes please{ENTER}"));
+    team.wait_until_stored("general", "yes please");
+    assert_eq!(team.inbox(), waiting);
+
+    open_inbox(team);
+    team.ada.type_keys(&format!("{ARROW_UP}e"));
+    eventually("an empty inbox", || team.inbox().is_empty().then_some(()));
 }

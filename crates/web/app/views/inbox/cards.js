@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { isPhone } from "../ui/layer.js";
+import { focus } from "../ui/pointer.js";
 /** @import { Child } from "../../lib/dom.js" */
 
 /** @type {Record<string, number>} */
@@ -32,7 +33,8 @@ export function Cards({ hints, children }) {
     const place = cards().findIndex((card) => card === event.target);
     if (place < 0 || !STEPS[event.key] || event.altKey || event.ctrlKey || event.metaKey) return;
     event.preventDefault();
-    cards()[place + STEPS[event.key]]?.focus();
+    if (focus.isClicked) focus.select();
+    else cards()[place + STEPS[event.key]]?.focus();
   };
   const keys = [["↑ ↓", "Move"], ["R", "Reply"], ...hints, ["Enter", "Open"]];
   return h(

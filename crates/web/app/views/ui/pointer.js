@@ -1,25 +1,31 @@
 // Tells a focus that the mouse has placed from one that the keyboard has placed. Only the second takes letters as commands.
 //
+// A focus that the page places belongs to the last input: a click, or a key that types nothing.
 // `:focus-visible` cannot tell that: browsers switch it on at the first key.
 
 export class Focus {
   /** The last element with the focus, outside of dialogs. A dialog gives the focus back to it. @type {unknown} */
   #current = null;
   #isClicked = false;
-  #isPressed = false;
+  #followsClick = false;
 
   /** A press on the element with the focus, or in a dialog, moves no focus. It counts nevertheless. */
   press() {
-    this.#isPressed = this.#isClicked = true;
+    this.#followsClick = this.#isClicked = true;
   }
 
-  release() {
-    this.#isPressed = false;
+  key() {
+    this.#followsClick = false;
+  }
+
+  /** The keyboard takes the focus over where it is. */
+  select() {
+    this.#followsClick = this.#isClicked = false;
   }
 
   /** @param {unknown} element */
   move(element) {
-    if (element !== this.#current) this.#isClicked = this.#isPressed;
+    if (element !== this.#current) this.#isClicked = this.#followsClick;
     this.#current = element;
   }
 
@@ -33,9 +39,8 @@ export const focus = new Focus();
 export function watchFocus() {
   const isInDialog = (/** @type {Event} */ { target }) => target instanceof Element && target.closest("dialog");
   addEventListener("mousedown", () => focus.press(), true);
-  addEventListener("mouseup", () => focus.release(), true);
   addEventListener("focusin", (event) => isInDialog(event) || focus.move(event.target), true);
-  addEventListener("keydown", (event) => isInDialog(event) || focus.release(), true);
+  addEventListener("keydown", (event) => isInDialog(event) || isTyping(event) || focus.key(), true);
 }
 
 /** Whether a key begins a text: a character, an accent, an input method, or a paste. @param {KeyboardEvent} event */

@@ -6,20 +6,22 @@ function clickedOn(element) {
   const focus = new Focus();
   focus.press();
   focus.move(element);
-  focus.release();
   return focus;
 }
 
 test("a clicked element stays so through keys that move nothing, and when a dialog gives the focus back", () => {
   const focus = clickedOn("message");
-  focus.release();
+  focus.key();
   focus.move("message");
   assert.ok(focus.isClicked);
 });
 
-test("a move by a key or by the page ends that", () => {
-  const focus = clickedOn("composer");
+test("a move by the page after a click keeps that, and a move by a key ends it", () => {
+  const focus = clickedOn("link");
   focus.move("card");
+  assert.ok(focus.isClicked);
+  focus.key();
+  focus.move("next card");
   assert.ok(!focus.isClicked);
 });
 
