@@ -93,7 +93,7 @@ pub fn markdown(limits: &ClientLimits, file_bytes_max: u32) -> String {
 | time with pages under way | signed-in user | 1/{READ_DEBT_PER_TIME}, after about {read_burst} of reading | the read waits | a `gateway.requests_per_second_max` above {REQUESTS_PER_SECOND} lifts this limit |
 | pages under way | signed-in user | {PAGES_MAX}; a search counts as {PAGES_PER_LONG_QUERY} | the read waits | |
 | changes of messages, and posts from {large} | signed-in user | {LARGE_WRITES_MAX} under way, and about {large_mb} MB a second | the write waits | |
-| memory | token or webhook | {token} | 429 `too_many_requests` | |
+| memory | token or webhook | {token} | 429 `too_many_requests`; 503 for a webhook | |
 | memory | user, with all tokens | {user} | 429 `too_many_requests` | |
 | memory | address | {stranger}; in an open cluster {token} | 429 `too_many_requests` | |
 | memory | all addresses together | {ADDRESSES_MAX} times that of one; a body up to {free} always passes | 429 `too_many_requests` | |
