@@ -449,9 +449,12 @@ fn a_conversation_that_fills_the_queue_waits_alone_and_loses_nothing() {
         }
     });
     say(&ada, "two", "two");
-    web.texts_through("two");
-    let failed = arrivals(&web, "one").len();
-    assert!(failed < 200, "{failed} events have made room");
+    // The reading of so many events takes long. One of them becomes late every 6 s, and 300 would have to.
+    while heard_post(&web, "two").is_none() {
+        let tried = arrivals(&web, "one").len();
+        assert!(tried < 100, "the other conversation still waits after {tried} events");
+        eventually("a further event", || (arrivals(&web, "one").len() > tried).then_some(()));
+    }
 
     web.state().is_silent = false;
     let mut arrived = BTreeSet::new();
