@@ -12,10 +12,10 @@ cd "$(dirname "$0")/.."
 profile="${1:-release}"
 shift || true
 base=debian:bookworm-slim
-# Even without its symbols, a debug build has 1.5 times the size of a release. Its limit has the same factor.
+# Even without its symbols, a debug build has over 1.6 times the size of a release. Its limit has about that factor.
 case "$profile" in
   release) flags=(--release) folder=target/release strip=--strip-debug image_mebibytes_max=60 ;;
-  dev) flags=() folder=target/debug strip=--strip-all image_mebibytes_max=90 ;;
+  dev) flags=() folder=target/debug strip=--strip-all image_mebibytes_max=100 ;;
   *) echo "usage: docker/test.sh [release|dev] [NAME...]" >&2 && exit 2 ;;
 esac
 
