@@ -5,7 +5,7 @@
 use super::program::Program;
 use super::{NONE, private_channel, text};
 use crate::support::accounts::{Person, closed, job, operator};
-use crate::support::gate::{WIDE, eventually};
+use crate::support::gate::{WIDE, enter_alone, eventually};
 use crate::support::harness::{Cluster, DEMO, Plan, SMALL, SMALL_WITH_EDITS, gateway_name};
 use crate::support::http::Request;
 use crate::support::process::{Process, Release};
@@ -439,6 +439,7 @@ fn an_event_that_occupies_the_only_worker_does_not_stop_later_ones() {
 #[ignore = "delivers 20,000 events, one after the other"]
 fn a_conversation_that_fills_the_queue_waits_alone_and_loses_nothing() {
     const COUNT: usize = 20_300;
+    let _alone = enter_alone(); // It uses all cores.
     let (cluster, tokens) = closed(SMALL);
     let ada = Person(&cluster, &tokens["admin"]);
     let web = Program::over_http(&cluster, "web");
