@@ -417,6 +417,7 @@ fn section_4_a_million_messages_stay_small_and_quick() {
         let entry = post(index, prev_hash, 500);
         prev_hash = entry.hash;
         storage.perform(vec![write_log(&entry), apply(&entry)]).expect("performs");
+        storage.kv_mut().tidy().expect("tidies"); // As the storage thread does.
     }
     eprintln!("written in {:?}, {} MiB resident", begun.elapsed(), resident_mib());
     let newest = |storage: &mut Storage<Engine>| {
