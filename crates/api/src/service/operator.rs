@@ -4,7 +4,7 @@
 use super::{BROKEN_PEER, ClientService};
 use crate::error::Failure;
 use crate::parse::names::fresh_key;
-use lockstep_chat::{Action, By, Caller, Proof, TypedRead, TypedWrite, UserName};
+use lockstep_chat::{Action, By, Caller, Proof, ReadSignIn, SignInState, TypedRead, TypedWrite, UserName};
 use lockstep_protocol::operation::{IdempotencyKey, Operation, Receipt, ScopedKey};
 
 /// The caller of the operator's reads.
@@ -26,6 +26,14 @@ impl ClientService {
 
     pub async fn read_as_operator<R: TypedRead>(&self, read: R) -> Result<R::Answer, Failure> {
         Ok(self.fetch_as_operator(read).await?.0)
+    }
+
+    /// Cluster version 9 has only passwords.
+    pub(crate) async fn sign_in_state(&self, read: ReadSignIn) -> Result<SignInState, Failure> {
+        match self.fetch_if_supported(By { caller: caller(), read }).await? {
+            Some(reading) => Ok(*reading.answer()?),
+            None => Ok(SignInState::default()),
+        }
     }
 
     pub async fn fetch_as_operator<R: TypedRead>(&self, read: R) -> Result<(R::Answer, Receipt), Failure> {

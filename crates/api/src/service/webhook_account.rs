@@ -3,7 +3,7 @@
 //! People cannot choose its handle, and no password link opens it. Earlier releases allowed both, so each new webhook
 //! checks the account first.
 
-use super::{ClientService, operator};
+use super::ClientService;
 use crate::auth::secrets;
 use crate::error::{ApiError, Failure};
 use crate::parse::names::scoped_key;
@@ -50,11 +50,7 @@ impl ClientService {
         let caller = Caller { user: user.clone(), proof: Proof::Operator };
         let profile = self.read(By { caller, read: ReadAccess }).await?.profile;
         let Some(profile) = profile.filter(|profile| !profile.account.is_disabled) else { return Ok(None) };
-        let sign_in = By { caller: operator::caller(), read: ReadSignIn::User(user.clone()) };
-        let has_identity = match self.fetch_if_supported(sign_in).await? {
-            Some(reading) => reading.answer()?.is_connected,
-            None => false,
-        };
+        let has_identity = self.sign_in_state(ReadSignIn::User(user.clone())).await?.is_connected;
         Ok(Some(State { profile, has_identity, tokens: self.read_as_operator(ReadTokens { user }).await? }))
     }
 

@@ -11,15 +11,11 @@ mod visitors;
 
 use crate::call::{Context, Route};
 use crate::error::ApiError;
-use crate::service::operator;
-use lockstep_chat::{By, ReadSignIn, SignInState};
+use lockstep_chat::{ReadSignIn, SignInState};
 
-/// Reads with the gateway's own rights. Cluster version 9 has only passwords.
+/// Reads with the gateway's own rights.
 pub(super) async fn state(context: &Context<'_>, read: ReadSignIn) -> Result<SignInState, ApiError> {
-    match context.api.service.fetch_if_supported(By { caller: operator::caller(), read }).await? {
-        Some(reading) => Ok(*reading.answer()?),
-        None => Ok(SignInState::default()),
-    }
+    Ok(context.api.service.sign_in_state(read).await?)
 }
 
 /// Fails unless the caller has a valid session, or a token with all rights.
