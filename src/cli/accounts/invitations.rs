@@ -64,9 +64,6 @@ pub async fn add_bot(
     (user, is_admin): (UserName, bool),
     name: Option<Label>,
 ) -> Result<Output, Failure> {
-    if is_admin {
-        refuse_handle(&user)?;
-    }
     // Fails during an upgrade, before an account without its kind exists.
     operator.read(ReadJobs).await?;
     // Nobody learns this link.

@@ -10,11 +10,10 @@ use crate::cli::common::terminal::{field, moment, print};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
 use lockstep_api::parse::names;
-use lockstep_api::service::webhook_account::refuse_handle;
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
-    AccountPage, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, DisableUser, EmailAddress,
-    FactorChange, Label, UserChange, UserName,
+    AccountPage, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, DisableUser, FactorChange, Label,
+    UserChange, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 use serde_json::{Value, json};
@@ -132,7 +131,7 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
                 };
                 let change = admin.map_or(UserChange::DisplayName(name), UserChange::Admin).into();
                 match email {
-                    Some(_) => change_address(operator, &user, address).await?,
+                    Some(_) => operator.write(set_email(&user, address)).await.map(drop)?,
                     None => operator.write(ChangeUser { user: user.clone(), change }).await.map(drop)?,
                 }
                 let links = email.as_ref().map_or(
@@ -168,14 +167,6 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
 
 fn label(name: Option<&str>) -> Result<Option<Label>, Failure> {
     Ok(name.map(str::trim).filter(|name| !name.is_empty()).map(Label::new).transpose()?)
-}
-
-async fn change_address(operator: &Operator, user: &UserName, address: Option<EmailAddress>) -> Result<(), Failure> {
-    if address.is_some() {
-        // The owner of an address can sign in through the provider.
-        refuse_handle(user)?;
-    }
-    operator.write(set_email(user, address)).await.map(drop)
 }
 
 async fn reset_factor(operator: &Operator, user: UserName) -> Result<Output, Failure> {

@@ -24,7 +24,7 @@ pub const PROBLEM_JSON: &str = "application/problem+json";
 const RETRY_AFTER_S: u64 = 1;
 
 /// The warning of `lockstep status`, and the reason why no webhook can be created.
-pub const WEBHOOK_ACCOUNT_TAKEN: &str = "a person has the account `webhook`, and reads every private channel that has a webhook. Run \
+pub const WEBHOOK_ACCOUNT_TAKEN: &str = "a person has the account `webhook`, and may read every private channel that has a webhook. Run \
                          `lockstep user disable webhook` and `lockstep user reset webhook`. Then create the webhooks again";
 
 /// Why a read or a write has no result.

@@ -1,7 +1,7 @@
 //! The account under which webhooks post. It joins private channels, so no person may be able to sign in to it.
 //!
-//! People cannot choose its handle, and no password link opens it. Earlier releases allowed both, so each new webhook
-//! checks the account first.
+//! The store gives it no session (`chat/src/access`), and people cannot choose its handle. A person may have it from an
+//! earlier release, and still get its mails or use its tokens. So each new webhook checks the account first.
 
 use super::ClientService;
 use crate::auth::secrets;
@@ -30,7 +30,7 @@ impl State {
         self.profile.attributes.kind == Some(AccountKind::Bot)
     }
 
-    /// An address counts, because single sign-on and a forgotten password open the account through it.
+    /// An address counts, because it gets mails about the account's channels.
     fn is_of_person(&self) -> bool {
         let Account { has_password, is_admin, .. } = self.profile.account;
         let is_personal = |token: &Token| match token.kind {

@@ -143,8 +143,7 @@ pub(super) async fn user_of_link(context: &Context<'_>, secret: &str) -> Result<
             error => error,
         })?;
     token.id = secrets::link_created_at(secret).unwrap_or(token.id);
-    // The account of webhooks is in private channels, so no link opens it.
-    let is_usable = token.kind == TokenKind::Link && !token.is_expired(now()) && token.user != UserName::webhook();
+    let is_usable = token.kind == TokenKind::Link && !token.is_expired(now());
     if is_usable { Ok(token.user) } else { Err(ApiError::DeadLink) }
 }
 

@@ -2,6 +2,9 @@
 //!
 //! A cluster is open until its operator closes it. An open cluster accepts every name without a proof. But changes to
 //! tokens, passwords and accounts always need a proof, because they stay valid after the cluster is closed.
+//!
+//! The account `webhook` is in private channels, so no person may enter it. It gets no session, and its sessions and
+//! password links from earlier releases do not count. This check is not part of `apply`, so it needs no cluster version.
 
 pub mod ops;
 pub mod reads;
@@ -36,7 +39,7 @@ impl<'s> Authorizer<'s> {
     fn token(&mut self, hash: TokenHash) -> Result<Option<Token>> {
         Ok(match self.tokens.entry(hash) {
             Entry::Occupied(known) => known.get().clone(),
-            Entry::Vacant(new) => new.insert(accounts::token(self.store, &hash)?).clone(),
+            Entry::Vacant(new) => new.insert(usable_token(self.store, &hash)?).clone(),
         })
     }
 
@@ -61,7 +64,7 @@ impl<'s> Authorizer<'s> {
             (Right::Operator, _) => return Err(Refusal::AdminNeeded.into()),
             (Right::Token(token), _) => proof == Proof::Token(*token),
             (Right::Link(_), _) => false,
-            (Right::Gateway, _) => proof == Proof::Gateway,
+            (Right::Gateway, _) => proof == Proof::Gateway && admits_people(user),
             (Right::Read, TokenKind::Program { scope, .. }) => *scope != Scope::Post,
             (Right::Post(channel), TokenKind::Webhook { channel: own }) => {
                 channel == own || !(channel.is_private() || own.is_private())
@@ -76,6 +79,19 @@ impl<'s> Authorizer<'s> {
         };
         require(allowed, Refusal::TokenTooWeak)
     }
+}
+
+fn admits_people(user: &UserName) -> bool {
+    *user != UserName::webhook()
+}
+
+/// The token with this hash, if a caller may use it.
+fn usable_token(store: &Overlay<'_>, hash: &TokenHash) -> Result<Option<Token>> {
+    let is_usable = |token: &Token| match token.kind {
+        TokenKind::Browser | TokenKind::Link => admits_people(&token.user),
+        TokenKind::Program { .. } | TokenKind::Webhook { .. } => true,
+    };
+    Ok(accounts::token(store, hash)?.filter(is_usable))
 }
 
 /// Checks the admin role again when an operation is applied, because an earlier operation may have ended that role.

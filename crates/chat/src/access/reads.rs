@@ -100,7 +100,7 @@ impl Read for ReadToken {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Token, Failure> {
-        Ok(accounts::token(store, &self.hash)?.ok_or(Refusal::Unauthenticated)?)
+        Ok(super::usable_token(store, &self.hash)?.ok_or(Refusal::Unauthenticated)?)
     }
 }
 

@@ -127,3 +127,22 @@ fn s3_a_token_of_another_scope_is_another_request() {
     assert!(create(1, Scope::All).is_same_request(&create(2, Scope::All)), "each retry draws a new secret");
     assert!(!create(1, Scope::All).is_same_request(&create(1, Scope::Read)));
 }
+
+#[test]
+fn rights_no_link_and_no_session_opens_the_account_of_webhooks() {
+    let mut cluster = Cluster::open();
+    let create =
+        |number, kind: TokenKind| CreateToken { user: user("webhook"), token: token(number).into(), kind: kind.into() };
+    cluster.add("webhook", false, 101);
+    assert_eq!(cluster.try_it("webhook", Proof::Token(token(101)), use_link(101)), refused(Refusal::Unauthenticated));
+    assert_eq!(
+        cluster.try_it("webhook", Proof::Gateway, create(1, TokenKind::Browser)),
+        refused(Refusal::TokenTooWeak)
+    );
+
+    // An earlier release could create a session.
+    cluster.done("operator", Proof::Operator, create(1, TokenKind::Browser));
+    assert!(!cluster.reads("webhook", Proof::Token(token(1))));
+    cluster.done("operator", Proof::Operator, create(2, program(Scope::All)));
+    assert!(cluster.reads("webhook", Proof::Token(token(2))));
+}

@@ -23,10 +23,8 @@ fn no_way_in_gives_a_person_the_handle_webhook() {
     assert_eq!(client_port::send(&cluster, ("POST", "/v1/team/join"), &newcomer, &[]).code(), "invalid_argument");
     assert_eq!(ada.asks("POST", "/v1/users", &json!({ "handle": "webhook" })).code(), "invalid_argument");
     ada.does("POST", "/v1/invitations", &json!({ "list": "@webhook" }));
-    for flags in [&[][..], &["--bot", "--admin"]] {
-        let (is_done, said) = command(&cluster, None, &[&["user", "add", "webhook"], flags].concat());
-        assert!(!is_done && said.contains("incoming webhooks"), "{said}");
-    }
+    let (is_done, said) = command(&cluster, None, &["user", "add", "webhook"]);
+    assert!(!is_done && said.contains("incoming webhooks"), "{said}");
     let people = json!([{ "id": "U1", "team_id": "T1", "name": "webhook", "profile": { "email": "w@example.org" } }]);
     let export = archive(&cluster.path("export"), &[("users.json", people), ("channels.json", json!([]))]);
     let (is_done, said) = command(&cluster, None, &["import", "slack", &export, "--user", "U1=webhook"]);
@@ -36,8 +34,6 @@ fn no_way_in_gives_a_person_the_handle_webhook() {
     assert!(users["users"].as_array().expect("users").iter().all(|user| user["handle"] != "webhook"), "{users}");
 
     operator(&cluster, &["webhook", "create", "alerts"]);
-    let (is_done, said) = command(&cluster, None, &["user", "change", "webhook", "--email", "w@example.org"]);
-    assert!(!is_done && said.contains("incoming webhooks"), "{said}");
     assert_eq!(use_link(&cluster, &operator(&cluster, &["user", "reset", "bob"])), 200);
     assert_eq!(use_link(&cluster, &operator(&cluster, &["user", "reset", "webhook"])), 422);
     assert_eq!(client_port::get(&cluster, "/v1/me", &[("Lockstep-User", "ada")]).status, 200);
@@ -51,6 +47,10 @@ fn an_account_that_a_person_has_gets_no_webhook_and_status_names_the_remedy() {
     let hush = ada.does("POST", "/v1/conversations", &json!({ "title": "hush" }))["channel"]["name"].take();
     operator(&cluster, &["user", "add", "webhook", "--bot"]);
     let warns = || command(&cluster, None, &["status"]).1.contains("WARNING: a person has the account `webhook`");
+    assert!(!warns());
+    operator(&cluster, &["user", "change", "webhook", "--email", "w@example.org"]);
+    assert!(warns());
+    operator(&cluster, &["user", "change", "webhook", "--email", ""]);
     assert!(!warns());
     operator(&cluster, &["user", "change", "webhook", "--admin", "true"]);
 
