@@ -198,10 +198,11 @@ impl Browser {
         self.ask("POST", "/actions", &actions);
     }
 
-    /// The console entries since the last call.
+    /// The console entries since the last call, except those of the browser's own pages, such as its new tab.
     pub fn console(&mut self) -> Vec<String> {
         let entries = self.ask("POST", "/se/log", &json!({ "type": "browser" }));
-        let entries = entries.as_array().expect("a list").iter();
+        let is_ours = |entry: &&Value| !entry["message"].as_str().is_some_and(|text| text.starts_with("chrome://"));
+        let entries = entries.as_array().expect("a list").iter().filter(is_ours);
         entries.map(|entry| format!("{}: {}", entry["level"], entry["message"])).collect()
     }
 

@@ -115,13 +115,35 @@ export async function askOverHttp(method, path, { key, body, signal } = {}) {
   };
 }
 
+let repeat = new AbortController();
+
+/** Sends the waiting requests again, where that is safe. Their connections may lead to a machine that fell silent. */
+export function repeatRequests() {
+  const waiting = repeat;
+  repeat = new AbortController();
+  waiting.abort();
+}
+
+/** @param {string} method @param {string} path @param {Options} options @returns {Promise<Answer>} */
+function dispatch(method, path, options) {
+  const carried = link.carrier?.(method, path, options);
+  if (carried) return carried;
+  if ((method !== "GET" && !options.key) || options.body instanceof Blob) return askOverHttp(method, path, options);
+  const { signal: again } = repeat;
+  const signal = options.signal ? AbortSignal.any([options.signal, again]) : again;
+  return askOverHttp(method, path, { ...options, signal }).catch((error) => {
+    if (again.aborted && !options.signal?.aborted) return dispatch(method, path, options);
+    throw error;
+  });
+}
+
 /**
  * Sends a request once, and gives any answer. It rejects if there is none: a write may then have taken effect.
  * @param {string} method @param {string} path @param {Options} options
  */
 export async function ask(method, path, options = {}) {
   if (link.gate) await link.gate;
-  const answer = await (link.carrier?.(method, path, options) ?? askOverHttp(method, path, options));
+  const answer = await dispatch(method, path, options);
   if (answer.status === 401 && link.user) link.onUnauthorized();
   return answer;
 }

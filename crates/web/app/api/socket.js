@@ -1,11 +1,12 @@
 // The connection to the gateway: one web socket for events and requests. After a break, it goes on from the last
 // position. Some proxies do not pass on web sockets: then the events come as a stream, and requests go over HTTP.
 
-import { ANSWER_MS, askOverHttp, endPauses, withQuery } from "./client.js";
+import { ANSWER_MS, askOverHttp, endPauses, repeatRequests, withQuery } from "./client.js";
+import { Silence } from "./silence.js";
 /** @import { Answer, Options } from "./client.js" */
 /** @import { Cluster, Event } from "./types.js" */
 
-const SILENCE_MS = 12_000;
+const CHECK_EVERY_MS = 250;
 const TROUBLE_AFTER_MS = 2_000;
 const PAUSE_FIRST_MS = 100;
 const PAUSE_MIN_MS = 500;
@@ -42,7 +43,8 @@ export class Socket {
   #position = "";
   #lastRequest = 0;
   #failures = 0;
-  #heardAt = 0;
+  #silence = new Silence();
+  #wasSilent = false;
   #polledAt = 0;
   #lostAt = Date.now();
   #isLive = false;
@@ -62,7 +64,7 @@ export class Socket {
     this.#channels = channels;
     this.#client = client;
     this.#on = on;
-    setInterval(() => this.#check(), 1_000);
+    setInterval(() => this.#check(), CHECK_EVERY_MS);
     addEventListener("online", () => this.connectNow());
     this.#connect();
   }
@@ -119,7 +121,7 @@ export class Socket {
     const line = this.#wantsStream ? new EventSource(`/v1/events${query}`) : new WebSocket(address);
     const hear = (/** @type {unknown} */ news) => this.#line === line && this.#hear(news);
     this.#line = line;
-    this.#heardAt = Date.now();
+    this.#silence.hear(Date.now());
     line.onmessage = (/** @type {MessageEvent} */ { data }) => hear(JSON.parse(data));
     if (this.#wantsStream) line.onopen = () => hear({ type: "hello" });
     // A stream would connect again by itself, and not say so.
@@ -154,15 +156,28 @@ export class Socket {
     this.#wantsStream = this.#hasEvents && !this.#hadSocket;
   }
 
-  /** Once a second: is the line silent, does the user have to know, and is it time to poll? */
-  #check() {
-    const [line, now] = [this.#line, Date.now()];
-    if (line && now - this.#heardAt > SILENCE_MS) {
-      this.#heardAt = now;
-      // Scripts cannot see the keep-alives of a stream.
-      if (line instanceof WebSocket) this.#end(line);
-      else askOverHttp("GET", "/healthz").catch(() => this.#end(line));
+  /** @param {WebSocket | EventSource} line @param {number} now */
+  #checkSilence(line, now) {
+    const mayProbe = this.#isLive && line instanceof WebSocket && (!document.hidden || this.#asked.size > 0);
+    const next = this.#silence.check(now, mayProbe);
+    // Its answer needs no handler, because any message is a sign of life.
+    if (next === "probe" && line instanceof WebSocket) {
+      line.send(JSON.stringify({ n: ++this.#lastRequest, path: "/healthz" }));
     }
+    if (next !== "end") return;
+    const end = () => {
+      this.#wasSilent = true;
+      this.#end(line);
+    };
+    // Scripts cannot see the keep-alives of a stream.
+    if (line instanceof WebSocket) end();
+    else askOverHttp("GET", "/healthz").catch(end);
+  }
+
+  /** Is the line silent, does the user have to know, and is it time to poll? */
+  #check() {
+    const now = Date.now();
+    if (this.#line) this.#checkSilence(this.#line, now);
     if (this.#isLive || now - this.#lostAt < TROUBLE_AFTER_MS) return;
     this.#on.status({
       state: this.#isReachable ? "connecting" : "offline",
@@ -188,12 +203,14 @@ export class Socket {
     this.#on.status({ state: "live", isTroubled: false, hasEvents: true, isJoined: Boolean(this.#told) });
     // Events begin only now, so data that was read before may be stale.
     if (isNew) this.#on.reset();
+    if (this.#wasSilent) repeatRequests();
+    this.#wasSilent = false;
     endPauses();
   }
 
   /** @param {any} news */
   #hear(news) {
-    this.#heardAt = Date.now();
+    this.#silence.hear(Date.now());
     if (news.type === "answer") this.#asked.get(news.n)?.({ body: {}, ...news, retryAfter: news.retry_after });
     else if (news.type === "hello") this.#greet(news);
     else if (news.type === "signed_out") this.#on.signedOut();
