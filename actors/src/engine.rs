@@ -70,7 +70,7 @@ const FLUSHES: &[u8] = b"flushes";
 /// Faults that tests inject into real processes. The default has none.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FaultPlan {
-    /// While this file exists, every flush fails.
+    /// While this file exists, every flush fails. If it holds a number, each flush takes that many milliseconds instead.
     pub fail_flush_file: Option<PathBuf>,
 }
 
@@ -442,10 +442,14 @@ impl Kv for Engine {
     }
 
     fn flush(&mut self) -> Result<(), TableError> {
-        if self.faults.fail_flush_file.as_ref().is_some_and(|file| file.exists()) {
-            return Err(TableError::Engine("a flush failed because of an injected fault".into()));
-        }
         let begun = Instant::now();
+        if let Some(fault) = self.faults.fail_flush_file.as_ref().and_then(|file| std::fs::read_to_string(file).ok()) {
+            let ms = fault
+                .trim()
+                .parse()
+                .map_err(|_| TableError::Engine("a flush failed because of an injected fault".into()))?;
+            std::thread::sleep(Duration::from_millis(ms));
+        }
         let flushes = self.flushes + 1;
         self.tables.meta.insert(FLUSHES, flushes.to_be_bytes()).map_err(engine_error)?;
         self.database.persist(PersistMode::SyncData).map_err(engine_error)?;

@@ -42,6 +42,8 @@ use tokio::sync::watch;
 const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
 
 const REPORT_TIMEOUT: Duration = Duration::from_millis(1_000);
+/// A voter of the view gets a second request with this timeout. One lost packet of a new connection costs a second.
+const REPORT_AGAIN_TIMEOUT: Duration = Duration::from_millis(2_500);
 
 /// A request for events times out after its own `wait` plus this time.
 const FEED_TIMEOUT: Duration = Duration::from_secs(2);
@@ -317,16 +319,30 @@ impl Shared {
             let mut new = self.follow.borrow().all_peers();
             new.retain(|(address, _)| nodes.iter().all(|node| node.address != *address));
             if new.is_empty() {
-                let (view, certificates) = (self.follow.borrow().view().cloned(), self.port.certificates());
-                return ClusterReport { view, nodes, certificates };
+                break;
             }
-            nodes.extend(self.reports(new).await);
+            nodes.extend(self.reports(new, REPORT_TIMEOUT).await);
         }
+        self.ask_silent_voters_again(&mut nodes).await;
+        let (view, certificates) = (self.follow.borrow().view().cloned(), self.port.certificates());
+        ClusterReport { view, nodes, certificates }
     }
 
-    async fn reports(self: &Rc<Self>, of: Vec<(Address, Option<Voter>)>) -> Vec<NodeAnswer> {
+    /// Otherwise one lost packet would show a serving cluster without its primary. A dead voter soon leaves the view,
+    /// and then costs no second wait.
+    async fn ask_silent_voters_again(self: &Rc<Self>, nodes: &mut [NodeAnswer]) {
+        let Some(view) = self.follow.borrow().view().cloned() else { return };
+        let lost = Err(CallFailed::Lost.to_string());
+        let is_silent = |node: &&mut NodeAnswer| node.report == lost && view.voter_at(&node.address).is_some();
+        let silent: Vec<_> = nodes.iter_mut().filter(is_silent).collect();
+        let asked = silent.iter().map(|node| (node.address.clone(), node.voter.clone())).collect();
+        let answers = self.reports(asked, REPORT_AGAIN_TIMEOUT).await;
+        silent.into_iter().zip(answers).for_each(|(node, answer)| *node = answer);
+    }
+
+    async fn reports(self: &Rc<Self>, of: Vec<(Address, Option<Voter>)>, patience: Duration) -> Vec<NodeAnswer> {
         let ask = |(address, voter)| async move {
-            let report = timeout(REPORT_TIMEOUT, self.port.report(&address)).await.unwrap_or(Err(CallFailed::Lost));
+            let report = timeout(patience, self.port.report(&address)).await.unwrap_or(Err(CallFailed::Lost));
             let voter = report.as_ref().ok().map(|report| report.me.voter.clone()).or(voter);
             NodeAnswer { address, voter, report: report.map_err(|failed| failed.to_string()) }
         };

@@ -120,9 +120,8 @@ impl StorageMetrics {
     pub fn served(&self, requests: usize, flushes: impl IntoIterator<Item = Duration>) {
         let requests = requests as u64;
         self.group_requests.add(requests);
-        if let Some(group) = self.flush_us.get(Histogram::bucket(GROUP_BOUNDS, requests)) {
-            flushes.into_iter().for_each(|took| group.add_duration(took));
-        }
+        let group = self.flush_us.get(Histogram::bucket(GROUP_BOUNDS, requests));
+        flushes.into_iter().for_each(|took| group.iter().for_each(|group| group.add_duration(took)));
     }
 }
 

@@ -143,7 +143,7 @@ pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
     };
     let (storage, recovered) = storage::start_opened_by(
         &config.data_dir,
-        Box::new(on_events),
+        (Box::new(on_events), Duration::from_millis(config.timing.slow_replica_limit_ms)),
         Box::new(on_failure),
         config.faults.clone(),
         open,
@@ -531,6 +531,8 @@ impl Node {
                 log::warn!("no replica took over within {} ms", patience.as_millis());
             }
             self.executor.stop_sending();
+        } else {
+            self.executor.tell(Note::HandOver { to: None }); // a backup tells the primary that this is no crash.
         }
         let _ = timeout(patience, self.drained()).await;
     }

@@ -57,7 +57,8 @@ const fn label(name: &'static str, meaning: &'static str, values: &'static [&'st
 const JOBS: &[&str] = &["push", "mail", "apps"];
 const PORTS: &[&str] = &["clients", "peers"];
 pub(super) const ROLES: [&str; 6] = ["waiting", "primary", "replica", "syncing", "drained", "witness"];
-pub(super) const SYNC_PHASES: [&str; 4] = ["beginning", "snapshot", "entries", "ending"];
+pub(super) const SYNC_PHASES: [&str; 5] = ["beginning", "snapshot", "entries", "learning", "ending"];
+pub(super) const ACCOUNTS: [&str; 4] = ["disk", "pauses", "link", "writes"];
 
 /// Defines a constant for each family, and the lists of all of them.
 macro_rules! families {
@@ -114,6 +115,16 @@ families! {
         LAG = GAUGE("lockstep_replica_lag_entries", "Reported by the primary: committed entries that a replica lacked at its last heartbeat") by [
             label("node", "the replica's id", &[]),
         ];
+        DELAY = GAUGE("lockstep_replica_delay_seconds", "Reported by the primary: the delay of a data node in about the last minute") by [
+            label("node", "the data node's id", &[]),
+            label("account", "late flushes, late timers, late pings, or writes that waited for this node alone", &ACCOUNTS),
+        ];
+        SLOW = GAUGE("lockstep_replica_slow", "Reported by the primary: 1 while a data node is slow, also while it is set aside") by [
+            label("node", "the data node's id", &[]),
+        ];
+        ROUND_TRIP = GAUGE("lockstep_replica_round_trip_seconds", "Reported by the primary: the usual round trip to a data node") by [
+            label("node", "the data node's id", &[]),
+        ];
         SILENCE = GAUGE("lockstep_replica_silence_seconds", "Reported by the primary: time since the last heartbeat of a replica") by [
             label("node", "the replica's id", &[]),
         ];
@@ -134,6 +145,7 @@ families! {
         BATCH_BYTES = HISTOGRAM("lockstep_batch_bytes", "Bytes of text in each batch that the primary has committed");
         ENTRY_SECONDS = HISTOGRAM("lockstep_entry_seconds", "At the primary: time from an entry's first sending until all replicas acknowledged its commit, to the millisecond");
         ATTEMPTS = COUNTER("lockstep_voting_attempts_total", "Times that the primary sent an entry for votes under a new attempt");
+        STALLS = COUNTER("lockstep_stalls_total", "Batches that took more than a second at the primary");
         VOTES = COUNTER("lockstep_votes_total", "Votes that the primary has counted") by [
             label("vote", "yes, or the reason for a no", &tally::VOTES),
         ];

@@ -6,7 +6,7 @@
 //!
 //! Not here: the names (`families.rs`), the format (`page.rs`), and the ports (`server.rs`, and the client port).
 
-use crate::metrics::families::{self as names, ROLES, SYNC_PHASES};
+use crate::metrics::families::{self as names, ACCOUNTS, ROLES, SYNC_PHASES};
 use crate::metrics::page::Page;
 use crate::system::{self, ProcessUsage};
 use lockstep_actors::Node;
@@ -23,6 +23,7 @@ use lockstep_peer::disk::{DiskUsage, disk_usage};
 use lockstep_peer::lanes::{LANES, LaneMetrics};
 use lockstep_peer::upkeep::UpkeepRecord;
 use lockstep_protocol::change::KINDS;
+use lockstep_protocol::delay::NodeDelays;
 use lockstep_protocol::ids::{Millis, Voter};
 use lockstep_protocol::message::PROTOCOL_VERSION;
 use lockstep_protocol::status::{NodeStatus, Role};
@@ -148,6 +149,7 @@ fn add_status(page: &mut Page, status: &NodeStatus, now: Millis) {
     page.one(names::LOCKS_HELD, status.locks_held as f64);
     page.one(names::LOCKS_WAITING, status.locks_waiting as f64);
     add_replicas(page, status, now);
+    add_delays(page, &status.delays);
     let sync = status.sync.as_ref();
     page.each(names::SYNC_PHASE, one_of("phase", &SYNC_PHASES, sync.map_or("", |sync| sync.phase.as_str())));
     page.one(names::SYNC_BYTES, sync.map_or(0, |sync| sync.bytes) as f64);
@@ -168,6 +170,19 @@ fn add_replicas(page: &mut Page, status: &NodeStatus, now: Millis) {
     page.each(names::SILENCE, replicas.iter().map(|(id, peer)| (vec![("node", id.as_str())], silence(peer))));
 }
 
+fn add_delays(page: &mut Page, delays: &[NodeDelays]) {
+    let nodes: Vec<_> = delays.iter().map(|node| (node.node.to_string(), node)).collect();
+    let accounts = nodes.iter().flat_map(|(id, node)| {
+        let accounts = ACCOUNTS.into_iter().zip([node.disk_ms, node.pauses_ms, node.link_ms, node.writes_ms]);
+        accounts.map(|(account, ms)| (vec![("node", id.as_str()), ("account", account)], ms as f64 / 1e3))
+    });
+    page.each(names::DELAY, accounts);
+    page.each(names::SLOW, nodes.iter().map(|(id, node)| (vec![("node", id.as_str())], flag(node.slowness.is_some()))));
+    let round_trips =
+        nodes.iter().filter_map(|(id, node)| Some((vec![("node", id.as_str())], node.round_trip_ms? as f64 / 1e3)));
+    page.each(names::ROUND_TRIP, round_trips);
+}
+
 fn add_tally(page: &mut Page, tally: &Tally) {
     let batches = [("committed", tally.committed), ("aborted", tally.aborted)];
     page.each(names::BATCHES, batches.map(|(outcome, count)| (vec![("outcome", outcome)], count as f64)));
@@ -175,6 +190,7 @@ fn add_tally(page: &mut Page, tally: &Tally) {
     page.distributions(names::BATCH_BYTES, 1.0, [(vec![], tally.bytes.clone())]);
     page.distributions(names::ENTRY_SECONDS, 1e3, [(vec![], tally.entry_ms.clone())]);
     page.one(names::ATTEMPTS, tally.attempts as f64);
+    page.one(names::STALLS, tally.stalls as f64);
     let votes = VOTES.into_iter().zip(tally.votes);
     page.each(names::VOTES, votes.map(|(vote, count)| (vec![("vote", vote)], count as f64)));
 }

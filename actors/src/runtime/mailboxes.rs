@@ -203,7 +203,7 @@ pub(crate) mod tests {
 
     #[test]
     fn order_within_an_actor_is_kept() {
-        let owner = lock::LockOwner::Read(lockstep_protocol::ids::RequestId(7));
+        let owner = lock::LockOwner::Ticket(7);
         let serving = |n| MachineName::Reads.gets(Input::Note(Note::Serving { view: ViewNumber(n) }));
         let deliveries = vec![serving(1), MachineName::Locks.gets(Input::Note(Note::Release { owner })), serving(2)];
         let groups = by_actor(deliveries);

@@ -26,6 +26,7 @@ use std::path::Path;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
+use std::time::Duration;
 use tokio::sync::{oneshot, watch};
 
 /// Receives the results, on the storage's threads. Must not block.
@@ -234,15 +235,16 @@ pub fn start_with_faults(
     on_failure: OnFailure,
     faults: FaultPlan,
 ) -> Result<(StorageHandle, Recovered), StorageError> {
-    start_opened_by(directory, on_events, on_failure, faults, |engine| {
+    start_opened_by(directory, (on_events, Duration::MAX), on_failure, faults, |engine| {
         Storage::open(engine, voter, new_incarnation, limits)
     })
 }
 
-/// Like [`start_with_faults`]. `open` may write before the thread starts.
+/// Like [`start_with_faults`]. `open` may write before the thread starts. `on_events` also learns of each flush that takes
+/// longer than `flush_limit`.
 pub(crate) fn start_opened_by(
     directory: &Path,
-    on_events: OnEvents,
+    (on_events, flush_limit): (OnEvents, Duration),
     on_failure: OnFailure,
     faults: FaultPlan,
     open: impl FnOnce(Engine) -> Result<(Storage<Engine>, Recovered), StorageError>,
@@ -264,8 +266,16 @@ pub(crate) fn start_opened_by(
     let _indexer =
         recovered.identity.voter.node().map(|_| indexer::start(updater, storage.kv_mut().freezer())).transpose()?;
     let (freezes, memo) = (Freezes::default(), Arc::new(Memo::new(storage.kv_mut().stamps.clone()).into()));
-    let mut state =
-        StorageThread { walks, _indexer, storage, freezes, metrics: metrics.clone(), on_events, applied: report };
+    let mut state = StorageThread {
+        walks,
+        _indexer,
+        storage,
+        freezes,
+        metrics: metrics.clone(),
+        on_events,
+        flush_limit,
+        applied: report,
+    };
     let thread = threads::spawn("storage", move || {
         if let Err(error) = state.serve_all(&waiting) {
             failure.report(state.storage.kv_mut().cause(error));
@@ -286,6 +296,7 @@ struct StorageThread {
     freezes: Freezes,
     metrics: Arc<StorageMetrics>,
     on_events: Arc<OnEvents>,
+    flush_limit: Duration,
     applied: watch::Sender<Index>,
 }
 
@@ -318,8 +329,12 @@ impl StorageThread {
 
     fn serve(&mut self, requests: Vec<StorageRequest>) -> Result<(), TableError> {
         let count = requests.len();
-        let events = self.storage.perform_watched(requests, &mut |engine, at| self.freezes.reached(engine, at))?;
-        self.metrics.served(count, self.storage.kv_mut().take_flush_times());
+        let mut events = self.storage.perform_watched(requests, &mut |engine, at| self.freezes.reached(engine, at))?;
+        let report = |took: &Duration| {
+            let ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
+            events.extend((*took > self.flush_limit).then_some(StorageEvent::Flushed { ms }));
+        };
+        self.metrics.served(count, self.storage.kv_mut().take_flush_times().inspect(report));
         if !events.is_empty() {
             (self.on_events)(events);
         }

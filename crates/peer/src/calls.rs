@@ -1,8 +1,8 @@
 //! Sends the calls of clients from a gateway to data nodes: the [`NodePort`] of the gateway's actor. The commands of
 //! operators use the same client.
 //!
-//! Calls to one node are batched. A single call goes at once. While `IN_FLIGHT_MAX` requests are in flight, new calls
-//! queue for the next request. Reads and writes use separate requests, because a read must not wait for a disk.
+//! Calls to one node are batched. A single call goes at once. While `IN_FLIGHT_MAX` young requests are in flight, new calls
+//! queue for the next request. So a slow call, or a distant node, holds up no later call. Reads and writes use separate requests, because a read must not wait for a disk.
 //!
 //! A call that needs a newer cluster version fails without being sent, because an older node could not decode the
 //! whole batch that contains it.
@@ -13,6 +13,7 @@ use crate::certificates::{CERTIFICATES_HEADER, Certificates};
 use crate::http::{self as peer_http, Refusals, RequestFailed};
 use crate::key::PeerKey;
 use crate::upkeep::{Notice, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
+use actix_rt::time::timeout;
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
 use futures_util::FutureExt;
@@ -38,8 +39,11 @@ use std::rc::Rc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// The most requests in flight in one lane to one node.
+/// The most young requests in flight in one lane to one node.
 const IN_FLIGHT_MAX: usize = 4;
+/// An older request no longer counts for `IN_FLIGHT_MAX`, but for `OLD_MAX`.
+const YOUNG: Duration = Duration::from_millis(50);
+const OLD_MAX: usize = 28;
 
 /// A request is full when it reaches one of these limits on calls, text and pages. The limits keep the request and its
 /// answer below `BODY_BYTES_MAX`.
@@ -115,6 +119,9 @@ struct CallQueue {
     to: Address,
     waiting: RefCell<VecDeque<Waiting>>,
     in_flight: Cell<usize>,
+    old: Cell<usize>,
+    /// 0 for calls that cost much work. More of them at once would only make the node slower for everybody.
+    old_max: usize,
 }
 
 struct Shared {
@@ -163,7 +170,15 @@ impl CallClient {
     fn queue(&self, to: &Address, lane: Lane) -> Rc<CallQueue> {
         let make = || {
             let (shared, to) = (self.shared.clone(), to.clone());
-            Rc::new(CallQueue { shared, to, waiting: RefCell::default(), in_flight: Cell::new(0) })
+            let old_max = if matches!(lane, Lane::Writes | Lane::Reads) { OLD_MAX } else { 0 };
+            Rc::new(CallQueue {
+                shared,
+                to,
+                waiting: RefCell::default(),
+                in_flight: Cell::new(0),
+                old: Cell::new(0),
+                old_max,
+            })
         };
         self.queues.borrow_mut().entry((to.clone(), lane)).or_insert_with(make).clone()
     }
@@ -372,7 +387,15 @@ impl CallQueue {
     /// Sends batches until the queue is empty.
     async fn send_batches(self: Rc<Self>) {
         while let Some((request, replies)) = self.next_batch() {
-            self.send_batch(request, replies).await;
+            let queue = self.clone();
+            let mut sending = Box::pin(async move { queue.send_batch(request, replies).await });
+            if self.old.get() >= self.old_max {
+                sending.await;
+            } else if timeout(YOUNG, &mut sending).await.is_err() {
+                let queue = self.clone();
+                queue.old.set(queue.old.get() + 1);
+                actix_rt::spawn(sending.map(move |()| queue.old.set(queue.old.get() - 1)));
+            }
         }
         self.in_flight.set(self.in_flight.get().saturating_sub(1));
     }

@@ -7,6 +7,7 @@
 
 pub mod calls;
 pub mod certificates;
+mod copies;
 pub mod disk;
 pub mod http;
 pub mod key;

@@ -10,9 +10,11 @@
 //! - If a stream ends soon after a send, the task probes the peer at once.
 //! - A bundle that times out is lost without a report. TCP needs about 15 minutes to notice that all packets are lost.
 //!   So the task pings the stream, and drops it if no pong comes.
+//! - A stream carries no second copy of a large entry that may still be on its way (`copies.rs`).
 //!
 //! Not here: recovery from losses. The machines resend the messages that matter.
 
+use crate::copies::Copies;
 use crate::http::{self as peer_http, Refusals, RequestFailed};
 use crate::key::PeerKey;
 use crate::lanes::LaneMetrics;
@@ -225,7 +227,7 @@ async fn run_lane(context: Arc<LaneContext>, to: Address, lane: Lane, envelopes:
     let retry_client = peer_http::reconnecting_client(&context.key, &context.own_name);
     let mut task = LaneTask { context, to, lane, client, retry_client, envelopes };
     while let Some(first) = task.envelopes.recv().await {
-        let bundle = task.bundle(&first);
+        let bundle = task.bundle(&first, &mut Copies::default());
         if !task.request(bundle).await {
             continue;
         }
@@ -239,13 +241,17 @@ async fn run_lane(context: Arc<LaneContext>, to: Address, lane: Lane, envelopes:
 
 impl LaneTask {
     /// Bundles `first` with the messages that are queued behind it.
-    fn bundle(&mut self, first: &Envelope) -> Bundle {
+    fn bundle(&mut self, first: &Envelope, copies: &mut Copies) -> Bundle {
         let mut bundle = Bundle::default();
-        bundle.push(first);
+        if copies.admits(&first.message) {
+            bundle.push(first);
+        }
         while bundle.encoded.len() < REQUEST_BYTES
             && let Ok(next) = self.envelopes.try_recv()
         {
-            bundle.push(&next);
+            if copies.admits(&next.message) {
+                bundle.push(&next);
+            }
         }
         bundle
     }
@@ -291,13 +297,15 @@ impl LaneTask {
     /// Sends messages until the stream ends. Returns whether to probe the peer, because recent messages may be lost.
     async fn stream(&mut self, mut stream: Stream) -> bool {
         let mut sent_at: Option<Instant> = None;
+        let mut copies = Copies::default();
         let (mut beat, mut asked_at) = (interval(STREAM_BEAT), None);
         beat.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             let next = tokio::select! {
                 biased;
                 said = stream.next() => match said {
-                    Some(Ok(ws::Frame::Pong(_))) => {
+                    Some(Ok(ws::Frame::Pong(payload))) => {
+                        copies.on_pong(&payload);
                         asked_at = None;
                         continue;
                     }
@@ -320,10 +328,18 @@ impl LaneTask {
             let Some(first) = next else { return false };
             // Yield, so that messages from the same event share a bundle, such as a commit and the next entry.
             queue_again().await;
-            let bundle = self.bundle(&first);
+            let bundle = self.bundle(&first, &mut copies);
             let count = bundle.count as u64;
+            if count == 0 {
+                continue;
+            }
             sent_at = Some(Instant::now());
-            let sent = timeout(self.patience(), stream.send(ws::Message::Binary(bundle.body()))).await;
+            let send = async {
+                stream.send(ws::Message::Binary(bundle.body())).await?;
+                let Some(payload) = copies.take_ping() else { return Ok(()) };
+                stream.send(ws::Message::Ping(payload)).await
+            };
+            let sent = timeout(self.patience(), send).await;
             let is_sent = matches!(sent, Ok(Ok(())));
             self.context.envelopes.add(self.lane, is_sent, count);
             if !is_sent {

@@ -6,7 +6,8 @@
 //! The candidate makes its own promise and acceptance durable before it asks others. So it never uses a ballot twice,
 //! and no entry commits in the old view once it has accepted the next one.
 //!
-//! `goals.rs` builds the proposal, `answers.rs` handles answers, and `stats.rs` collects facts for the view's record.
+//! `goals.rs` builds the proposal, and `floor.rs` keeps slow voters in it. `answers.rs` handles answers, and `stats.rs`
+//! collects facts for the view's record.
 //!
 //! Not here: when to campaign (`election.rs`), which voter to set offline (`coordinator.rs`), and the votes, including
 //! this node's own (`replica.rs`).
@@ -14,6 +15,7 @@
 //! Source: Lamport, "Paxos Made Simple", 2001.
 
 mod answers;
+mod floor;
 mod goals;
 mod stats;
 #[cfg(test)]
@@ -22,7 +24,9 @@ mod tests;
 use crate::ids::{Ballot, Millis, Now, Peer, ViewNumber, Voter};
 use crate::machine::{Effects, Input, Machine, Note, Setup, Timing, misrouted};
 use crate::message::PeerMessage;
+use crate::probation;
 use crate::status::NodeStatus;
+use crate::version::{DELAYS_SINCE, FIRST};
 use crate::view::View;
 use goals::Goals;
 use stats::{DecidedStats, Stats};
@@ -61,6 +65,8 @@ struct Run {
     /// In a trial, the voters that answered yes or no. A voter that says no still counts as reachable. Later stages
     /// record the answers of other voters only in `yes`.
     answered: BTreeSet<Voter>,
+    /// The voters that are known to run: they answered the trial, or the primary gets their heartbeats.
+    alive: BTreeSet<Voter>,
     /// The accepted view of the highest ballot that was reported.
     accepted: Option<(Ballot, View)>,
     proposal: Option<View>,
@@ -75,6 +81,8 @@ struct Run {
 pub struct Campaign {
     me: Peer,
     timing: Timing,
+    copies_floor: usize,
+    version: u16,
     rng: fastrand::Rng,
     view: Option<Arc<View>>,
     goals: Goals,
@@ -83,6 +91,8 @@ pub struct Campaign {
     /// The highest ballot round heard of for the view after the one in force.
     round: u64,
     outbid_tries: u32,
+    /// How long the trial of an election may take. It doubles while voters do not answer in time, for distant ones.
+    trial_ms: u64,
     /// The facts of a view that this node has decided. No campaign begins until that view or a later one is in force.
     decided: Option<DecidedStats>,
     retry_at: Option<Millis>,
@@ -93,6 +103,8 @@ impl Campaign {
         Self {
             me: setup.me.clone(),
             timing: setup.timing.clone(),
+            copies_floor: setup.limits.copies_floor(),
+            version: FIRST,
             rng: fastrand::Rng::with_seed(setup.seed ^ 0x00ca_33a1),
             view: None,
             goals: Goals::default(),
@@ -100,6 +112,7 @@ impl Campaign {
             campaigns: 0,
             round: 0,
             outbid_tries: 0,
+            trial_ms: setup.timing.gather_timeout_ms,
             decided: None,
             retry_at: None,
         }
@@ -133,6 +146,7 @@ impl Campaign {
             no: BTreeSet::new(),
             is_unfit: false,
             answered: BTreeSet::new(),
+            alive: view.voters().map(|peer| peer.voter).filter(|_| self.goals.as_primary).collect(),
             accepted: None,
             proposal: None,
             resend_at: Millis(0),
@@ -146,7 +160,7 @@ impl Campaign {
     fn enter(&mut self, now: Now, view: &View, stage: Stage, out: &mut Effects) {
         // The trial after an election is cheap to repeat. All other stages get the vote timeout, for slow disks.
         let is_election_trial = stage == Stage::Trial && !self.goals.as_primary;
-        let patience_ms = if is_election_trial { self.timing.gather_timeout_ms } else { self.timing.vote_timeout_ms };
+        let patience_ms = if is_election_trial { self.trial_ms } else { self.timing.vote_timeout_ms };
         let resend_ms = (self.timing.gather_timeout_ms / 3).max(1);
         let Some(run) = &mut self.run else { return };
         let keep_own = matches!(stage, Stage::Promise | Stage::Accept);
@@ -193,11 +207,11 @@ impl Campaign {
         let gathered = run.gather_until <= now.elapsed;
         let own = run.yes.contains(&self.me.voter);
         let heard = |peer: &Peer| !self.is_awaited(run, &peer.voter);
-        let all = view.voters().all(|peer| heard(&peer) || self.goals.offline.contains(&peer.voter));
+        let is_left = |peer: &Peer| self.goals.offline.contains(&peer.voter) || self.is_excused(&view, peer);
+        let all = view.voters().all(|peer| heard(&peer) || is_left(&peer));
         let quorum = view.is_quorum(&run.yes);
-        // a takeover fails without the next primary, and the next request comes much later.
-        let gathered =
-            gathered && self.goals.next_primary_of_takeover().is_none_or(|next| !self.is_awaited(run, &next));
+        // a hand-over fails without the next primary, and the next one comes much later.
+        let gathered = gathered && self.goals.awaited_primary().is_none_or(|next| !self.is_awaited(run, &next));
         match run.stage {
             Stage::Trial if own && (quorum || self.goals.as_primary) => self.ask_own_promise(now, &view, out),
             Stage::PromiseSelf if own => self.enter(now, &view, Stage::Promise, out),
@@ -228,21 +242,44 @@ impl Campaign {
         let Some(run) = &mut self.run else { return };
         assert!(view.is_quorum(&run.yes), "a quorum has promised before a proposal (R-14)");
         assert!(run.proposal.is_none(), "a ballot has one proposal (R-14)");
-        let accepted = run.accepted.clone().map(|(_, view)| view);
-        if accepted.is_none()
-            && self.goals.only_adds_witnesses()
-            && !view.voters().all(|peer| run.yes.contains(&peer.voter))
-        {
-            // The witness asks again.
-            return self.fail(view, false, "a witness is listed only when all voters answer", out);
-        }
         (run.stats.promised, run.stats.gathered_at) = (run.yes.clone(), now.elapsed);
-        let cause = self.goals.cause(view, &self.me, &run.yes, &run.stats.seen);
-        let Some(proposal) = accepted.or_else(|| self.goals.proposal(view, &self.me, &run.yes, cause)) else {
-            return self.fail(view, false, "the intended primary did not answer", out);
-        };
-        run.proposal = Some(proposal);
-        self.enter(now, view, Stage::AcceptSelf, out)
+        let run = run.clone();
+        match run.accepted.clone().map_or_else(|| self.own_proposal(view, &run), |(_, accepted)| Ok(accepted)) {
+            Ok(proposal) => {
+                self.run = Some(Run { proposal: Some(proposal), ..run });
+                self.enter(now, view, Stage::AcceptSelf, out)
+            }
+            Err(why) => self.fail(view, false, why, out),
+        }
+    }
+
+    fn own_proposal(&mut self, view: &View, run: &Run) -> Result<View, &'static str> {
+        if self.goals.only_adds_witnesses() && !view.voters().all(|peer| run.yes.contains(&peer.voter)) {
+            return Err("a witness is listed only when all voters answer"); // The witness asks again.
+        }
+        if self.goals.primary.is_some_and(|next| !run.yes.contains(&Voter::Replica(next))) {
+            return Err("the intended primary did not answer");
+        }
+        let mut staying = run.yes.clone();
+        self.goals.keep_copies((view, &self.me), &mut staying, &run.alive, (self.copies_floor, &self.timing));
+        staying.extend(view.voters().filter(|peer| self.is_excused(view, peer)).map(|peer| peer.voter));
+        if self.goals.reasons.is_empty() && view.voters().all(|peer| staying.contains(&peer.voter)) {
+            return Err("too few copies would remain");
+        }
+        let cause = self.goals.cause(view, &self.me, &staying, &run.stats.seen);
+        let mut next = self.goals.proposal(view, &self.me, &staying, cause).ok_or("the intended primary has failed")?;
+        if self.keeps_records() {
+            probation::add_records(view, &mut next, &self.timing);
+        }
+        Ok(next)
+    }
+
+    fn keeps_records(&self) -> bool {
+        self.version >= DELAYS_SINCE && self.timing.probation_ms > 0
+    }
+
+    fn is_excused(&self, view: &View, peer: &Peer) -> bool {
+        self.keeps_records() && self.goals.excuses(view, peer, &self.timing)
     }
 
     /// A quorum has accepted: the next view is decided, whatever happens to this node.
@@ -264,6 +301,9 @@ impl Campaign {
         let Some(run) = &self.run else { return };
         let reached = &run.answered | &run.yes;
         let cannot_lead = run.is_unfit || !view.is_quorum(&reached) || run.stage == Stage::Accept;
+        if run.stage == Stage::Trial && !view.is_quorum(&reached) {
+            self.trial_ms = self.trial_ms.saturating_mul(2).min(self.timing.vote_timeout_ms).max(self.trial_ms);
+        }
         let silent: Vec<String> =
             view.voters().filter(|p| !reached.contains(&p.voter)).map(|p| p.voter.to_string()).collect();
         let reason = if run.is_unfit {
@@ -318,6 +358,7 @@ impl Campaign {
             out.tell(Note::Decided { view: view.number, decision: closed.when_in_force(now.elapsed) });
         }
         self.round = 0;
+        self.trial_ms = self.timing.gather_timeout_ms;
         self.outbid_tries = 0;
         self.retry_at = None;
         if self.goals.carry_over(now, view, &self.me) {
@@ -341,7 +382,7 @@ impl Machine for Campaign {
                 if self.view_if_replica(view).is_none() {
                     return;
                 }
-                self.goals.set_offline(now, reasons);
+                self.goals.set_offline(now, reasons, &self.timing);
                 self.pursue(now, out)
             }
             Input::Note(Note::AddReplica { view, peer, locked_at }) => {
@@ -367,6 +408,7 @@ impl Machine for Campaign {
             Input::Unreachable { address } => self.on_unreachable(now, &address, out),
             Input::Note(Note::NotServing { view, can_lead }) => self.on_not_serving(view, can_lead, out),
             Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, &view, out),
+            Input::Note(Note::Version { version }) => self.version = version,
             other => misrouted(&other),
         }
     }

@@ -8,7 +8,10 @@
 //! Not here: detecting faults (`heartbeat.rs`, `coordinator.rs`), measuring (`campaign/stats.rs`,
 //! `coordinator/view_stats.rs`), and storing the records (`store/views.rs`).
 
+use crate::delay::Part;
 use crate::ids::{Ballot, Millis, NodeId, Timestamp, ViewNumber, Voter, WitnessName};
+use crate::machine::Timing;
+use crate::probation::Record;
 use crate::view::View;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -40,7 +43,7 @@ pub enum Fault {
     Silent { ms: u64 },
     /// The vote timeout: the voter's yes vote or acknowledgement for an entry was missing for `ms`. It may be alive.
     Slow { ms: u64 },
-    /// The `slow_replica` rule: for a period of `ms`, its votes came more than `limit_ms` after all others.
+    /// `Lagging` before cluster version 11: for `ms`, its votes came more than `limit_ms` after all others.
     Late { limit_ms: u64, ms: u64 },
     /// The voter voted `storage`: its committed history has diverged.
     Storage,
@@ -48,9 +51,22 @@ pub enum Fault {
     Malformed,
     /// Its log has a gap that the recent entries of this view cannot fill.
     Gap,
+    /// it stands out with `ms` of delay. `part` is `None` if no measure shows the cause.
+    Lagging { part: Option<Part>, ms: u64 },
 }
 
-/// Why a healthy voter leaves.
+impl Fault {
+    /// whether the voter is only slow, and does not count as dead.
+    pub fn is_slowness(self, timing: &Timing) -> bool {
+        match self {
+            Self::Late { .. } | Self::Lagging { .. } => true,
+            Self::Slow { ms } => ms < timing.dead_ms(),
+            Self::Reset | Self::Silent { .. } | Self::Storage | Self::Malformed | Self::Gap => false,
+        }
+    }
+}
+
+/// Why a voter leaves of its own accord.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Leave {
     /// its process ends.
@@ -59,15 +75,19 @@ pub enum Leave {
     Removed,
     /// an operator drains it, for a while.
     Drained,
+    /// it is the primary, and stands out as slow.
+    Lags(Option<Part>),
 }
 
 impl fmt::Display for Leave {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Stops => "stops",
-            Self::Removed => "was removed for good",
-            Self::Drained => "is drained",
-        })
+        match self {
+            Self::Stops => f.write_str("stops"),
+            Self::Removed => f.write_str("was removed for good"),
+            Self::Drained => f.write_str("is drained"),
+            Self::Lags(None) => f.write_str("held writes up"),
+            Self::Lags(Some(part)) => write!(f, "held writes up ({part})"),
+        }
     }
 }
 
@@ -97,6 +117,8 @@ pub enum Reason {
     Left { voter: Voter, why: Leave },
     /// `lockstep restore` created view `made` from the backup taken at `backup`.
     Restored { backup: Timestamp, made: ViewNumber },
+    /// no reason for this view, but a record that each view hands on. It follows the reasons.
+    Faulted(Record),
 }
 
 /// The kinds of causes. The first reason gives the kind. A cause without reasons is an `election`.
@@ -123,18 +145,33 @@ impl Reason {
             Self::Founded => "founded",
             Self::Recovered { .. } => "recovered",
             Self::PrimaryLost { .. } => "primary_lost",
-            Self::SetOffline { .. } => "set_offline",
+            Self::SetOffline { .. } | Self::Faulted(_) => "set_offline",
             Self::NodeJoined { .. } => "node_joined",
             Self::WitnessJoined { .. } => "witness_joined",
             Self::HandedOver { leaves: Some(why), .. } | Self::Left { why, .. } => match why {
                 Leave::Stops => "stopped",
                 Leave::Removed => "removed",
                 Leave::Drained => "drained",
+                Leave::Lags(_) => "set_offline",
             },
             Self::HandedOver { leaves: None, .. } => "took_over",
             Self::Unfinished { .. } => "unfinished",
             Self::Restored { .. } => "restored",
         }
+    }
+
+    /// the part for which this reason sets a node aside.
+    pub fn slow_part(&self) -> Option<Part> {
+        let (Self::SetOffline { fault: Fault::Lagging { part, .. }, .. }
+        | Self::HandedOver { leaves: Some(Leave::Lags(part)), .. }) = self
+        else {
+            return None;
+        };
+        *part
+    }
+
+    pub fn record(&self) -> Option<&Record> {
+        if let Self::Faulted(record) = self { Some(record) } else { None }
     }
 }
 
@@ -168,8 +205,8 @@ impl Cause {
         self.reasons.len().max(self.seen.len()).max(self.unheard.len()) <= LIST_MAX
     }
 
-    fn describe(&self, reason: &Reason) -> String {
-        match reason {
+    fn describe(&self, reason: &Reason) -> Option<String> {
+        Some(match reason {
             Reason::Founded => format!("node {} founded the cluster", self.asked_by),
             Reason::Recovered { from, .. } => format!("an operator recovered node {} from view {from}", self.asked_by),
             Reason::Restored { backup, .. } => {
@@ -187,7 +224,8 @@ impl Cause {
             }
             Reason::Left { voter, why } => format!("{voter} {why}"),
             Reason::Unfinished { voter } => format!("{voter} had accepted a next view that nobody had finished"),
-        }
+            Reason::Faulted(_) => return None,
+        })
     }
 
     fn describe_lost(&self, primary: NodeId) -> String {
@@ -243,6 +281,8 @@ impl fmt::Display for Fault {
             Self::Late { limit_ms, ms } => {
                 write!(f, "held writes up (its votes came more than {limit_ms} ms after all others for {ms} ms)")
             }
+            Self::Lagging { part: None, ms } => write!(f, "held writes up (for {ms} ms)"),
+            Self::Lagging { part: Some(part), ms } => write!(f, "held writes up ({part}: {ms} ms of delay)"),
             Self::Slow { ms } => write!(f, "was too slow (no vote or acknowledgement for {ms} ms)"),
             // This text is kept from the first release. Only a diverged history causes the fault.
             Self::Storage => f.write_str("has a failing disk, or another history"),
@@ -270,7 +310,7 @@ fn format_utc_minute(at: Timestamp) -> String {
 
 impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut parts: Vec<String> = self.reasons.iter().map(|reason| self.describe(reason)).collect();
+        let mut parts: Vec<String> = self.reasons.iter().filter_map(|reason| self.describe(reason)).collect();
         if parts.is_empty() {
             parts.push(format!("node {} stood for election", self.asked_by));
         }
@@ -348,12 +388,14 @@ pub struct Change {
 impl Change {
     /// The record at the commit of the view entry.
     pub fn new(view: &View) -> Self {
+        let mut cause = Cause::clone(&view.cause);
+        cause.reasons.retain(|reason| reason.record().is_none());
         Self {
             view: view.number,
             primary: view.primary,
             replicas: view.replicas.keys().copied().collect(),
             witnesses: view.witnesses.keys().cloned().collect(),
-            cause: Cause::clone(&view.cause),
+            cause,
             stats: None,
         }
     }

@@ -16,7 +16,7 @@
 //! - `lead.rs`: the start and the end of a view.
 //! - `leaving.rs`: hand-over, removal and drain.
 //! - `view_stats.rs`: the choice of the next entry, and the statistics of a view change.
-//! - `slow.rs`: a replica that delays all writes.
+//! - `slow.rs`: the replicas that writes wait for.
 //! - `upgrade.rs`: raising the cluster version.
 //!
 //! Not here: this node's own vote, which is cast like any other (`replica.rs`), and deciding the next view
@@ -37,6 +37,7 @@ mod upgrade;
 mod view_stats;
 
 use crate::change::Leave;
+use crate::delay::Stall;
 use crate::ids::{
     Attempt, DECIMAL_TIMESTAMP_MAX, Hash, Index, Millis, NodeId, Now, Peer, RequestId, TIMESTAMP_MAX, Timestamp,
     ViewNumber, Voter,
@@ -54,7 +55,6 @@ use flight::{Flight, Stage};
 use leaving::Leaving;
 use lockstep_chat::{Outcome, Proof, RichPost};
 use queue::{Clients, Pending, Queue};
-use slow::Laggard;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use upgrade::Upgrade;
@@ -111,7 +111,12 @@ pub struct Coordinator {
     /// Until this time, a requested campaign counts as running. A hand-over waits, and a vote `accepted` is ignored.
     /// Requests to leave out a voter are still sent.
     campaign_until: Option<Millis>,
-    laggard: Laggard,
+    /// until then this single replica confirms no write, because a learner may bring the second copy.
+    awaits_learner_until: Option<Millis>,
+    /// The entry that was sent for votes last.
+    last_sent: Option<Arc<Entry>>,
+    /// The newest first.
+    stalls: VecDeque<Stall>,
     pace_ms: u64,
     paced_until: Millis,
     unlogged: UnloggedStats,
@@ -141,7 +146,9 @@ impl Coordinator {
             settled: Vec::new(),
             recently_decided: VecDeque::new(),
             campaign_until: None,
-            laggard: Laggard::default(),
+            awaits_learner_until: None,
+            last_sent: None,
+            stalls: VecDeque::new(),
             pace_ms: 0,
             paced_until: Millis(0),
             unlogged: UnloggedStats::default(),
@@ -171,8 +178,9 @@ impl Coordinator {
             return Some(self.not_primary());
         };
         let replicas = u32::try_from(view.replicas.len()).unwrap_or(u32::MAX);
-        if replicas < self.limits.replicas_min {
-            return Some(OperationError::TooFewReplicas { replicas, needed: self.limits.replicas_min });
+        let needed = self.limits.replicas_min.max(if self.awaits_learner_until.is_some() { 2 } else { 1 });
+        if replicas < needed {
+            return Some(OperationError::TooFewReplicas { replicas, needed });
         }
         (self.queue.len() >= self.limits.queue_ops_max).then_some(OperationError::Overloaded)
     }
@@ -329,6 +337,7 @@ impl Coordinator {
         let outcomes = clients.outcomes.expect("clients are answered after the batch is applied (R-7)");
         for (at, (_, pending)) in clients.operations.iter().enumerate() {
             let outcome = if clients.aborted { Some(Outcome::Aborted) } else { outcomes.get(at).cloned() };
+            let outcome = outcome.filter(|_| self.awaits_learner_until.is_none()); // The gateway asks again.
             out.answer_all(pending.requests.iter().copied(), &self.answer(outcome, index));
         }
     }
@@ -401,6 +410,7 @@ impl Machine for Coordinator {
                 }
             }
             Input::Note(Note::Silent { view, voter, ms }) => self.on_silent(now, view, voter, ms, out),
+            Input::Note(Note::SetAside { view, node, fault }) => self.on_set_aside(now, view, node, fault, out),
             Input::Unreachable { address } => self.on_unreachable(now, &address, out),
             Input::Note(Note::CampaignFailed { view, cannot_lead, reason }) => {
                 if view == self.view_number() && self.is_leading() {
@@ -410,7 +420,9 @@ impl Machine for Coordinator {
             Input::Note(Note::Decided { view, decision }) => self.unlogged.decided(now.elapsed, view, decision),
             Input::Note(Note::Suspected { view, suspicion }) => self.unlogged.suspected(view, Some(suspicion)),
             Input::Note(Note::Trusted { view }) => self.unlogged.suspected(view, None),
-            Input::Note(Note::HandOver { to }) => self.hand_over(now, to, to.is_none().then_some(Leave::Stops), out),
+            Input::Note(Note::HandOver { to: None }) => self.on_stop(now, out),
+            Input::Note(Note::HandOver { to }) => self.hand_over(now, to, None, out),
+            Input::Peer(from, P::Stopping { view }) => self.on_stopping(&from, view),
             Input::Peer(from, P::TakeOver { view }) => self.on_take_over(now, &from, view, out),
             Input::Note(Note::Pace { delay_ms }) => self.pace_ms = delay_ms,
             Input::Operator { request, call } => self.on_operator(now, request, call, out),
@@ -432,12 +444,13 @@ impl Machine for Coordinator {
         let locks = if idle { self.queue.deadline() } else { None };
         let paced = Some(self.paced_until).filter(|_| idle && self.may_send() && self.queue.is_ready());
         let stats_due_at = self.unlogged.deadline().filter(|_| self.may_log_stats());
-        let deadlines = [flight, locks, paced, stats_due_at, self.campaign_until, self.leaving.retry_at];
-        deadlines.into_iter().flatten().filter(|at| at.0 < u64::MAX).min()
+        let waits = [self.campaign_until, self.leaving.retry_at, self.awaits_learner_until];
+        [flight, locks, paced, stats_due_at].into_iter().chain(waits).flatten().filter(|at| at.0 < u64::MAX).min()
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         self.campaign_until.take_if(|until| *until <= now.elapsed);
+        self.awaits_learner_until.take_if(|until| *until <= now.elapsed);
         self.yield_to_batch(now, out);
         self.on_flight_deadlines(now, out);
         if self.is_idle() {
@@ -498,5 +511,6 @@ impl Machine for Coordinator {
         let sent = in_flight.map(|clients| clients.operations.len()).sum::<usize>();
         status.writes_waiting = (self.queue.len() + sent) as u64;
         status.tally.clone_from(&self.tally);
+        status.stalls = self.stalls.iter().copied().collect();
     }
 }

@@ -252,9 +252,12 @@ impl Election {
         }
     }
 
-    /// Waits at least `election_victory_timeout_ms`, and `takeover_backoff_ms` after the join or the last request.
+    /// Waits at least `election_victory_timeout_ms`, and `takeover_backoff_ms` after the join or the last request. After
+    /// a probation, it waits much longer.
     fn plan_take_over(&mut self, now: Now) {
-        let settled = now.elapsed.plus(self.timing.election_victory_timeout_ms);
+        let record = self.view.as_ref().and_then(|view| view.record_of(&self.me));
+        let pause_ms = record.map_or(0, |record| record.takeover_pause_ms(now.wall, &self.timing));
+        let settled = now.elapsed.plus(self.timing.election_victory_timeout_ms.max(pause_ms));
         let backoff_ms = self.timing.takeover_backoff_ms;
         let at = self.last_take_over.map_or(settled, |last| settled.max(last.plus(backoff_ms)));
         self.take_over = Some(TakeOver { at, retry_ms: self.timing.election_victory_timeout_ms, reached: None });

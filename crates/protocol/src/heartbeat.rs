@@ -7,12 +7,15 @@
 //! A voter that suspects the primary asks other nodes for the view. So does an unlisted witness or drained node. The
 //! primary sends its view to unlisted members, which may know no live node.
 //!
+//! This machine also hosts the measure of slow nodes (`delay/`).
+//!
 //! Not here: reacting to a suspicion (`election.rs`) or to a silent voter (`coordinator.rs`).
 
 #[cfg(test)]
 mod tests;
 
 use crate::change::{Suspicion, Symptom};
+use crate::delay::{COPIES_MIN, Meter};
 use crate::ids::{Address, Hash, Index, Millis, Now, Peer, ViewNumber, Voter};
 use crate::machine::{Effect, Effects, Input, Machine, Note, Setup, Timing, misrouted};
 use crate::member::{Members, RoundRobin};
@@ -60,6 +63,7 @@ pub struct Heartbeats {
     serving: Option<ViewNumber>,
     /// This node is drained.
     draining: bool,
+    meter: Meter,
 }
 
 impl Heartbeats {
@@ -86,19 +90,22 @@ impl Heartbeats {
             announce_rotation: RoundRobin::default(),
             serving: None,
             draining: false,
+            meter: Meter::new(setup),
         }
     }
 
     fn on_view_changed(&mut self, now: Now, view: Arc<View>, out: &mut Effects) {
         assert!(self.view.as_ref().is_none_or(|last| last.number <= view.number), "views never go back (section 2)");
+        let heard = if self.leading { std::mem::take(&mut self.heard) } else { BTreeMap::new() };
         self.leading = view.is_primary(&self.me);
         self.suspected = false;
         self.answered_at = now.elapsed;
-        let heard = PeerStatus { heard_at: now.elapsed, ..PeerStatus::default() };
-        self.heard = view.others(&self.me.voter).map(|peer| (peer.voter, heard)).collect();
         let watched = view.primary_peer().filter(|_| !self.leading && view.lists(&self.me));
         out.push(Effect::Watch(watched.map(|peer| peer.address)));
-        self.view = Some(view);
+        self.meter.on_view(now, &view);
+        self.meter.forget_removed(&self.members);
+        self.view = Some(view.clone());
+        self.restart_timeouts(now, &view, heard);
         self.beat(now, out);
     }
 
@@ -281,14 +288,41 @@ impl Heartbeats {
 
     /// The earliest heartbeat timeout.
     fn suspects_at(&self) -> Option<Millis> {
-        let heard_at = if self.leading {
-            self.heard.values().map(|status| status.heard_at).min()
+        let due = if self.leading {
+            self.heard.iter().map(|(voter, status)| status.heard_at.plus(self.timeout_ms(voter))).min()
         } else {
             // An unlisted node suspects no primary, so this deadline would stay due for ever.
             let suspects = !self.suspected && self.view.as_ref().is_some_and(|view| view.lists(&self.me));
-            suspects.then_some(self.answered_at)
+            suspects.then(|| self.answered_at.plus(self.timing.heartbeat_timeout_ms))
         };
-        heard_at.map(|at| at.plus(self.timing.heartbeat_timeout_ms).max(self.grace_until))
+        due.map(|at| at.max(self.grace_until))
+    }
+
+    /// the primary is more patient with a replica that the floor of copies needs, so that a short freeze leaves
+    /// two copies. The quorum needs the witness of a machine that is set aside, and no write waits for that witness.
+    fn timeout_ms(&self, voter: &Voter) -> u64 {
+        let usual_ms = self.timing.heartbeat_timeout_ms;
+        let Some(view) = &self.view else { return usual_ms };
+        match voter {
+            Voter::Replica(_) if view.replicas.len() <= COPIES_MIN => usual_ms.saturating_mul(2),
+            Voter::Witness(name)
+                if view.witnesses.get(name).is_some_and(|seat| view.is_machine_aside(&seat.address)) =>
+            {
+                self.timing.dead_ms()
+            }
+            Voter::Replica(_) | Voter::Witness(_) => usual_ms,
+        }
+    }
+
+    /// A new view gives each voter the usual timeout. A silence from before it uses up any longer one.
+    fn restart_timeouts(&mut self, now: Now, view: &View, mut before: BTreeMap<Voter, PeerStatus>) {
+        let restart = |peer: Peer| {
+            let extra_ms = self.timeout_ms(&peer.voter).saturating_sub(self.timing.heartbeat_timeout_ms);
+            let silent_ms = before.remove(&peer.voter).map_or(0, |status| now.elapsed.since(status.heard_at));
+            let heard_at = Millis(now.elapsed.0 - silent_ms.min(extra_ms));
+            (peer.voter, PeerStatus { heard_at, ..PeerStatus::default() })
+        };
+        self.heard = view.others(&self.me.voter).map(restart).collect();
     }
 
     /// A node that notices a silence late was frozen itself. Messages may be waiting unread, or the others were frozen
@@ -307,19 +341,20 @@ impl Heartbeats {
     /// R-11, on the primary: reports voters that were silent too long.
     fn report_silent(&mut self, now: Now, out: &mut Effects) {
         let Some(view) = self.view.as_ref().filter(|_| self.leading && now.elapsed >= self.grace_until) else { return };
-        let timeout_ms = self.timing.heartbeat_timeout_ms;
-        for (voter, status) in &mut self.heard {
-            if now.elapsed >= status.heard_at.plus(timeout_ms) {
-                let ms = now.elapsed.since(status.heard_at);
-                status.heard_at = now.elapsed; // Report again only after another timeout.
-                out.tell(Note::Silent { view: view.number, voter: voter.clone(), ms });
-            }
+        let is_silent =
+            |(voter, status): &(&Voter, &PeerStatus)| now.elapsed.since(status.heard_at) >= self.timeout_ms(voter);
+        let silent: Vec<Voter> = self.heard.iter().filter(is_silent).map(|(voter, _)| voter.clone()).collect();
+        for (voter, status) in self.heard.iter_mut().filter(|(voter, _)| silent.contains(voter)) {
+            let ms = now.elapsed.since(status.heard_at);
+            status.heard_at = now.elapsed; // Report again only after another timeout.
+            out.tell(Note::Silent { view: view.number, voter: voter.clone(), ms });
         }
     }
 }
 
 impl Machine for Heartbeats {
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
+        self.meter.before_step(now, self.deadline());
         match input {
             Input::Peer(from, P::Heartbeat { view, beat, log_end, commit_index, hash: _, is_answered }) => {
                 let Some(known) = &self.view else { return };
@@ -352,13 +387,24 @@ impl Machine for Heartbeats {
                 }
                 self.leading = false;
                 self.serving = None;
+                self.meter.on_step_down();
                 self.suspect(now, Symptom::Restarted, out)
             }
             Input::Peer(from, P::ListMe { view }) => self.on_list_me(&from, view, out),
             Input::Peer(_, P::Removed { incarnation }) if incarnation == self.me.incarnation => self.retire(out),
             Input::Peer(_, P::Removed { .. }) => {} // Meant for an earlier incarnation.
-            Input::Note(Note::Members { members }) => self.members = members,
+            Input::Note(Note::Members { members }) => {
+                self.meter.forget_removed(&members);
+                self.members = members;
+            }
             Input::Note(Note::Draining { on }) => self.on_draining(now, on, out),
+            Input::Peer(from, P::Ping { sent_at, is_close }) => self.meter.on_ping(now, &from, sent_at, is_close, out),
+            Input::Peer(from, P::Pong { sent_at, own, links_ms }) => {
+                self.meter.on_pong(now, &from, sent_at, own, links_ms)
+            }
+            Input::Note(Note::Waited { view, wait }) => self.meter.on_waited(now, view, wait, out),
+            Input::Note(Note::Flushed { ms }) => self.meter.on_flushed(ms),
+            Input::Note(Note::Version { version }) => self.meter.on_version(version),
             other => misrouted(&other),
         }
     }
@@ -366,10 +412,12 @@ impl Machine for Heartbeats {
     fn deadline(&self) -> Option<Millis> {
         self.view.as_ref()?;
         let beats = !self.leading || !self.unlisted_addresses().is_empty();
-        self.suspects_at().into_iter().chain(Some(self.next_beat).filter(|_| beats)).min()
+        [self.suspects_at(), beats.then_some(self.next_beat), self.meter.deadline()].into_iter().flatten().min()
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut Effects) {
+        self.meter.before_step(now, self.deadline());
+        self.meter.on_deadline(now, out);
         self.extend_grace(now);
         self.report_silent(now, out);
         if !self.leading && self.suspects_at().is_some_and(|at| at <= now.elapsed) {
@@ -397,5 +445,6 @@ impl Machine for Heartbeats {
         if self.leading {
             status.peers.clone_from(&self.heard);
         }
+        status.delays = self.meter.report();
     }
 }

@@ -43,6 +43,8 @@ pub enum Invariant {
     Lacks,
     /// Section 12: the record of a view change is missing or wrong.
     BadRecord,
+    /// slowness has left a single replica.
+    OneCopy,
     /// a removed node is back.
     Returned,
     /// a node voted, promised, accepted or acted on a view before that state was durable.
@@ -72,6 +74,7 @@ impl Invariant {
             Self::TwoContents => "two contents",
             Self::Lacks => "lacks a committed entry",
             Self::BadRecord => "bad view record",
+            Self::OneCopy => "one copy by slowness",
             Self::Returned => "returned",
             Self::NotDurable => "not durable",
             Self::Unasked => "unasked answer",

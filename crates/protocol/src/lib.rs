@@ -23,7 +23,7 @@
 //! - Framework: [`machine`], [`storage`], [`route`], [`node`].
 //! - Writes: [`lock`], [`replica`], [`coordinator`], [`store`].
 //! - Reads and events: [`read`], [`feed`].
-//! - Failures: [`heartbeat`], [`election`], [`campaign`].
+//! - Failures: [`heartbeat`], [`election`], [`campaign`]. Slow machines: [`delay`], [`probation`].
 //! - New nodes: [`bootstrap`], [`sync`]. A new address: [`moving`].
 //! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`], [`backup`].
 //! - The simulator: [`invariant`], `sim`.
@@ -38,6 +38,7 @@ pub mod bootstrap;
 pub mod campaign;
 pub mod change;
 pub mod coordinator;
+pub mod delay;
 pub mod election;
 pub mod feed;
 pub mod heartbeat;
@@ -53,6 +54,7 @@ pub mod node;
 pub mod operation;
 pub mod operator;
 pub mod outlook;
+pub mod probation;
 pub mod read;
 pub mod replica;
 pub mod route;

@@ -6,8 +6,8 @@
 //!
 //! - An owner asks once, and takes its locks one by one, in canonical order. So owners cannot deadlock. `Granted`
 //!   follows when the owner holds all its locks.
-//! - A request waits if it conflicts with a holder or with an earlier waiting request. So no request starves, and a
-//!   reader can pass a waiting join (R-21: writes wait, reads go on).
+//! - A request waits if it conflicts with a holder or with an earlier waiting request. So no request starves.
+//! - Reads take no locks (`read.rs`).
 //!
 //! Locks are never written to disk. After a restart or a view change they are taken again for the entries in doubt.
 //!
@@ -16,7 +16,7 @@
 //! Source: Gray, Lorie, Putzolu, Traiger, "Granularity of Locks and Degrees of Consistency in a Shared Data Base",
 //! 1976.
 
-use crate::ids::{Millis, Now, RequestId};
+use crate::ids::{Millis, Now};
 use crate::machine::{Effects, Input, Machine, Note, misrouted};
 use crate::status::NodeStatus;
 use lockstep_chat::ChannelName;
@@ -66,8 +66,8 @@ pub enum LockOwner {
     /// A replica other than the primary: an entry in doubt. Each acquisition has a new number, so a late grant
     /// cannot count for the next one.
     Slot(u64),
-    /// The primary: a read.
-    Read(RequestId),
+    /// No machine. Tests hold a lock under this owner, to provoke a vote `lock_timeout`.
+    Test(u64),
     /// The primary: the last round of a join. Numbered like `Slot`.
     Join(u64),
 }

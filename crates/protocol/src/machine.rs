@@ -5,7 +5,8 @@
 //!
 //! Not here: the receivers of a [`Note`] (`route.rs`), and carrying out effects (the actors, or the simulator).
 
-use crate::change::{Decision, Leave, Reason, Suspicion};
+use crate::change::{Decision, Fault, Leave, Reason, Suspicion};
+use crate::delay::Wait;
 use crate::ids::{Address, Hash, Index, Millis, NodeId, Now, Peer, RequestId, SessionId, Timestamp, ViewNumber, Voter};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::log::Entry;
@@ -18,6 +19,7 @@ use crate::storage::{StorageEvent, StorageRequest};
 use crate::version::KnownVersions;
 use crate::view::View;
 use lockstep_chat::Query;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A state machine that decides one thing.
@@ -142,7 +144,8 @@ pub enum Note {
     /// Heartbeat to campaign: add this witness to the next view, if there is room.
     AddWitness { view: ViewNumber, peer: Peer },
     /// A stopping process (SIGTERM) to coordinator: hand over to the highest other replica, and leave.
-    /// Only the fuzzer sets `to`. This node then stays in the view. A primary that does not serve ignores the note.
+    /// Only the fuzzer sets `to`. This node then stays in the view. A primary that does not serve ignores the note, and
+    /// a backup only tells the primary.
     HandOver { to: Option<NodeId> },
     /// Coordinator to campaign, when nothing is in flight: make `to` the next primary. With `leaves`, the view
     /// omits this node, so that no vote of it is awaited. Writes are stopped from `since` on.
@@ -187,10 +190,21 @@ pub enum Note {
     /// Replica to coordinator, heartbeat and sync, at the start: the members on disk. The storage reports later
     /// changes.
     Members { members: Members },
-    /// Replica to coordinator, at the start: the cluster version on disk. The storage reports later changes.
+    /// Replica to coordinator, heartbeat and campaign, at the start: the cluster version on disk. The storage reports
+    /// later changes.
     Version { version: u16 },
     /// Coordinator to heartbeat and sync: this node is to leave the view and stay out, or may come back.
     Draining { on: bool },
+    /// Coordinator to heartbeat: an entry has waited for this backup alone, and may still wait.
+    Waited { view: ViewNumber, wait: Wait },
+    /// The storage's thread to heartbeat: a flush took this long. Flushes within the limit need no report.
+    Flushed { ms: u64 },
+    /// Heartbeat to replica: flush something, unless a write is under way.
+    TestDisk,
+    /// Heartbeat to coordinator: this replica stands out as slow. It may be the primary.
+    SetAside { view: ViewNumber, node: NodeId, fault: Fault },
+    /// Heartbeat to sync, once an interval: the learners whose clean period is over.
+    Clean { view: ViewNumber, nodes: BTreeSet<NodeId> },
 }
 
 impl Note {
@@ -280,16 +294,17 @@ pub struct Timing {
     /// How long the primary waits for a vote or a commit's acknowledgement before it sets a replica offline. It
     /// also limits a campaign's stages. The last round of a join may take twice this time.
     pub vote_timeout_ms: u64,
-    /// A replica is late if its vote comes more than this after all others. A joiner is slow if a round takes
-    /// more than twice this time.
+    /// Shorter delays do not count. The allowance, a stall and a slow round of a join are multiples of it.
     pub slow_replica_limit_ms: u64,
-    /// How long a replica may be constantly late before it is set offline.
+    /// The budget of delay of a data node, and the unit of time in which its accounts fade.
     pub slow_replica_window_ms: u64,
+    /// The first clean period of a learner. With 0, the views hold no records of faults.
+    pub probation_ms: u64,
     /// The retry interval for `Prepare`, `Commit`, `Confirm` and the requests of a sync session. The first two back off
     /// from this value. A campaign retries after a third of `gather_timeout_ms` instead. `resend_ms` is also the
     /// delay of a `ViewStats` entry, and the longest back-off of an outbid primary.
     pub resend_ms: u64,
-    /// How long a read, a write or a join waits for its locks (section 6), and a join before it locks again.
+    /// How long a write or a join waits for its locks (section 6), and a join before it locks again.
     pub lock_timeout_ms: u64,
     /// How long a candidate waits for `Alive`.
     pub election_answer_timeout_ms: u64,
@@ -317,6 +332,7 @@ impl Default for Timing {
             vote_timeout_ms: 2_000,
             slow_replica_limit_ms: 50,
             slow_replica_window_ms: 3_000,
+            probation_ms: 30_000,
             resend_ms: 100,
             lock_timeout_ms: 1_000,
             election_answer_timeout_ms: 300,

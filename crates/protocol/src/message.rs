@@ -4,8 +4,9 @@
 //! message may be lost, delayed, repeated or reordered. This module imports types, never machines.
 
 use crate::change::{Decision, Symptom};
+use crate::delay::OwnDelays;
 use crate::ids::{
-    Address, Attempt, Ballot, ClusterId, Hash, Incarnation, Index, Peer, SessionId, Timestamp, ViewNumber,
+    Address, Attempt, Ballot, ClusterId, Hash, Incarnation, Index, Millis, Peer, SessionId, Timestamp, ViewNumber,
 };
 use crate::log::Entry;
 use crate::view::View;
@@ -170,6 +171,14 @@ pub enum PeerMessage {
     Hello { round: u64, seeds: Vec<Address> },
     /// Section 9, the answer, with the answering node's sorted seeds and last decided view.
     HelloAnswer { round: u64, seeds: Vec<Address>, view: Option<View> },
+    /// R-28, between data nodes, from cluster version 11 on. `sent_at` is by the sender's clock. With `is_close`, the
+    /// primary asks a backup to ping the other backups.
+    Ping { sent_at: Millis, is_close: bool },
+    /// R-28, the answer. `links_ms` is the largest account of the sender's links to the other backups, if it has pinged
+    /// them for a window.
+    Pong { sent_at: Millis, own: OwnDelays, links_ms: Option<u64> },
+    /// R-31, backup to primary, from cluster version 11 on: this process was asked to stop, so its end is no crash.
+    Stopping { view: ViewNumber },
 }
 
 impl Envelope {
@@ -200,8 +209,8 @@ impl PeerMessage {
             Self::Election { .. } | Self::Alive { .. } | Self::Victory { .. } | Self::TakeOver { .. } => Lane::Vital,
             Self::Trial { .. } | Self::Promise { .. } | Self::Accept { .. } => Lane::Vital,
             Self::TrialAnswer { .. } | Self::Promised { .. } | Self::Accepted { .. } => Lane::Vital,
-            Self::ListMe { .. } | Self::Removed { .. } | Self::LetMeGo { .. } => Lane::Vital,
-            Self::Hello { .. } | Self::HelloAnswer { .. } => Lane::Vital,
+            Self::ListMe { .. } | Self::Removed { .. } | Self::LetMeGo { .. } | Self::Stopping { .. } => Lane::Vital,
+            Self::Hello { .. } | Self::HelloAnswer { .. } | Self::Ping { .. } | Self::Pong { .. } => Lane::Vital,
             Self::BeginSync { .. } | Self::SyncOk { .. } | Self::SyncRefused { .. } | Self::EndSync { .. } => {
                 Lane::Bulk
             }

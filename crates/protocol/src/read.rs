@@ -1,45 +1,47 @@
-//! Reads: locks, then a confirmation of the view, then the store (section 6).
+//! Reads: a confirmation of the view, then the store (section 6).
 //!
 //! A primary that was deposed without knowing it would answer from a stale store. So a quorum, including this node,
 //! must confirm the view before a read is answered. A voter confirms if the view is still its own and it has accepted
-//! no next view. One round serves every read that held its locks before the round began. If reads wait, the next round
-//! begins at once.
+//! no next view. One round serves every read that arrived before the round began.
 //!
+//! A read takes no lock, so it neither waits for an entry that is out for votes, nor delays one. It still sees every
+//! entry that was decided before it arrived (S6). The coordinator has sent that entry's `Commit` to this node's own
+//! replica, which handles its own node's messages in order. So the store gets the entry before the replica confirms.
+//!
+//! - The next round begins when the last one ends, or after `OVERLAP_MS`. So a distant quorum costs one round trip.
 //! - "No such message" needs a confirmation too. So do answers that the coordinator read from the store.
 //! - The primary asks only the quorum that answered fastest in the last full round. It asks all voters if one of that
 //!   quorum is late or refuses, and once every `heartbeat_interval_ms`.
 //! - An answer counts only for the view and round of its request. `accepted` never turns into a yes in this view. So
 //!   the campaign is asked periodically to finish the half-decided view: the next view that a voter has accepted.
-//! - A read fails with `overloaded` after `lock_timeout_ms` without its locks, and with `not_primary` after
-//!   `heartbeat_timeout_ms` without a confirmation.
+//! - A read fails with `not_primary` after `heartbeat_timeout_ms` without a confirmation.
 //! - A new view or a step-down fails every read with `not_primary`, even if this node leads again. The caller retries.
 //!
 //! Not here: running a query (`store.rs`), and a voter's answer (`replica/voting.rs`).
 
 use crate::change::Reason;
 use crate::ids::{Index, Millis, Now, Peer, RequestId, ViewNumber, Voter};
-use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
 use crate::message::{PeerMessage, PeerMessage as P, Refusal};
 use crate::operation::{Answer, OperationError, Receipt};
 use crate::status::NodeStatus;
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::view::View;
-use lockstep_chat::{ChannelName, Found, Query, Target};
+use lockstep_chat::{Found, Query};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+/// Reads wait this long for a running round. On a fast network they then share the next one.
+const OVERLAP_MS: u64 = 5;
+const ROUNDS_MAX: usize = 16;
+
 #[derive(Clone, Debug)]
 enum Stage {
-    /// The storage looks for the channel of the message.
-    Locating(Query),
-    /// Waits for its locks.
-    Locking(Query),
-    /// Holds its locks, and waits for a confirmation.
+    /// Waits for a confirmation.
     Query(Query),
     /// The answer is known, and waits for a confirmation.
     Answer(Answer),
-    /// The store runs the query. The read still holds its locks.
+    /// The store runs the query.
     Reading,
 }
 
@@ -60,6 +62,7 @@ struct Round {
     answered: BTreeSet<Voter>,
     yes: BTreeSet<Voter>,
     reads: Vec<RequestId>,
+    began_at: Millis,
     resend_at: Millis,
 }
 
@@ -72,7 +75,8 @@ pub struct Reads {
     timers: BTreeSet<(Millis, RequestId)>,
     /// Reads that wait for the next round.
     ready: Vec<RequestId>,
-    round: Option<Round>,
+    /// The oldest first.
+    rounds: Vec<Round>,
     /// The quorum that answered fastest in the last full round, and the time of the next full round.
     quickest: Option<(BTreeSet<Voter>, Millis)>,
     /// Counts rounds over the process's lifetime, so that an answer of an older one never counts.
@@ -90,7 +94,7 @@ impl Reads {
             reads: BTreeMap::new(),
             timers: BTreeSet::new(),
             ready: Vec::new(),
-            round: None,
+            rounds: Vec::new(),
             quickest: None,
             round_count: 0,
             finish_requested: None,
@@ -116,34 +120,7 @@ impl Reads {
         if self.reads.len() >= self.setup.limits.queue_ops_max {
             return out.answer(request, Answer::Failed(OperationError::Overloaded));
         }
-        if let Target::Message(id) = query.target() {
-            self.put(request, Stage::Locating(query), self.lock_deadline(now));
-            out.storage(StorageRequest::Locate { request, id });
-        } else {
-            self.lock(now, request, query, None, out);
-        }
-    }
-
-    fn lock_deadline(&self, now: Now) -> Option<Millis> {
-        Some(now.elapsed.plus(self.setup.timing.lock_timeout_ms))
-    }
-
-    fn lock(&mut self, now: Now, request: RequestId, query: Query, channel: Option<ChannelName>, out: &mut Effects) {
-        let locks = locks(&query, channel);
-        let until = self.reads.get(&request).map_or_else(|| self.lock_deadline(now), |read| read.until);
-        self.put(request, Stage::Locking(query), until);
-        out.tell(Note::Acquire { owner: LockOwner::Read(request), locks });
-    }
-
-    fn on_granted(&mut self, now: Now, owner: LockOwner, out: &mut Effects) {
-        let LockOwner::Read(request) = owner else { return };
-        match self.reads.get(&request) {
-            Some(Read { stage: Stage::Locking(query), .. }) => {
-                self.confirm(now, request, Stage::Query(query.clone()), out)
-            }
-            Some(_) => {}                              // A repeated grant.
-            None => out.tell(Note::Release { owner }), // It was given up meanwhile.
-        }
+        self.confirm(now, request, Stage::Query(query), out);
     }
 
     fn on_answer_when_confirmed(&mut self, now: Now, request: RequestId, answer: Answer, out: &mut Effects) {
@@ -161,21 +138,28 @@ impl Reads {
         self.begin_round(now, out);
     }
 
+    /// When the next round may begin, if a read waits for it.
+    fn next_round_at(&self) -> Option<Millis> {
+        let at = self.rounds.last().map_or(Millis(0), |round| round.began_at.plus(OVERLAP_MS));
+        (!self.ready.is_empty() && self.rounds.len() < ROUNDS_MAX).then_some(at)
+    }
+
     fn begin_round(&mut self, now: Now, out: &mut Effects) {
-        if self.round.is_some() || self.ready.is_empty() {
+        if self.next_round_at().is_none_or(|at| now.elapsed < at) {
             return;
         }
         assert!(self.serving.is_some(), "only a serving primary confirms its view (section 6)");
         self.round_count += 1;
-        self.round = Some(Round {
+        self.rounds.push(Round {
             number: self.round_count,
             asked: self.quorum_to_ask(now),
             answered: BTreeSet::new(),
             yes: BTreeSet::new(),
             reads: std::mem::take(&mut self.ready),
+            began_at: now.elapsed,
             resend_at: now.elapsed,
         });
-        self.ask(now, out);
+        self.ask(now, self.rounds.len() - 1, out);
     }
 
     /// A quorum that is likely to answer soon. None when it is time to ask everybody.
@@ -189,8 +173,8 @@ impl Reads {
 
     /// Asks the voters that have not answered this round. The local replica gets a message too, because only it knows
     /// what it has accepted.
-    fn ask(&mut self, now: Now, out: &mut Effects) {
-        let (Some(view), Some(round)) = (&self.view, &mut self.round) else { return };
+    fn ask(&mut self, now: Now, place: usize, out: &mut Effects) {
+        let (Some(view), Some(round)) = (&self.view, self.rounds.get_mut(place)) else { return };
         round.resend_at = now.elapsed.plus(self.setup.timing.resend_ms);
         let me = &self.setup.me;
         let is_asked = |peer: &Peer| {
@@ -204,10 +188,9 @@ impl Reads {
     }
 
     fn on_confirmed(&mut self, now: Now, from: &Peer, number: u64, no: Option<Refusal>, out: &mut Effects) {
-        let (Some(view), Some(round)) = (self.serving_view().cloned(), &mut self.round) else { return };
-        if number != round.number || !view.lists(from) {
-            return;
-        }
+        let Some(view) = self.serving_view().filter(|view| view.lists(from)).cloned() else { return };
+        let Some(place) = self.rounds.iter().position(|round| round.number == number) else { return };
+        let round = &mut self.rounds[place];
         round.answered.insert(from.voter.clone());
         let are_others_needed = no.is_some() && round.asked.take().is_some();
         // After `StaleView`, the later view arrives in a separate message.
@@ -219,9 +202,9 @@ impl Reads {
             self.on_half_decided(now, view.number, &from.voter, out);
         }
         if is_confirmed {
-            self.finish_round(now, out);
+            self.finish_round(now, &view, place, out);
         } else if are_others_needed {
-            self.ask(now, out);
+            self.ask(now, place, out);
         }
     }
 
@@ -234,11 +217,13 @@ impl Reads {
         out.tell(Note::ChangeView { view, reasons: vec![Reason::Unfinished { voter: voter.clone() }] });
     }
 
-    fn finish_round(&mut self, now: Now, out: &mut Effects) {
-        let Some(round) = self.round.take() else { return };
+    fn finish_round(&mut self, now: Now, view: &View, place: usize, out: &mut Effects) {
+        let round = self.rounds.remove(place);
         assert!(round.yes.contains(&self.setup.me.voter), "the primary has confirmed its own view too (S2)");
-        assert!(self.serving_view().is_some_and(|view| view.is_quorum(&round.yes)), "a quorum confirms a read (S2)");
-        if round.asked.is_none() {
+        assert!(view.is_quorum(&round.yes), "a quorum confirms a read (S2)");
+        // the witness of a machine that is set aside may be quick now, and freeze in the next round.
+        let is_aside = |voter: &Voter| view.seat(voter).is_some_and(|seat| view.is_machine_aside(&seat.address));
+        if round.asked.is_none() && !round.yes.iter().any(is_aside) {
             self.quickest = Some((round.yes, now.elapsed.plus(self.setup.timing.heartbeat_interval_ms)));
         }
         for request in round.reads {
@@ -254,8 +239,7 @@ impl Reads {
                 out.storage(StorageRequest::Query { request, query });
             }
             Some(Stage::Answer(answer)) => out.answer(request, answer),
-            // Given up while the round ran. The other stages are in no round.
-            None | Some(Stage::Locating(_) | Stage::Locking(_) | Stage::Reading) => {}
+            None | Some(Stage::Reading) => {} // Given up while the round ran.
         }
     }
 
@@ -264,7 +248,6 @@ impl Reads {
             return;
         };
         self.take(request);
-        out.tell(Note::Release { owner: LockOwner::Read(request) });
         let receipt = Receipt { view, index: at, copies: 0 };
         out.answer(request, found.map_or_else(Answer::Failed, |found| Answer::Read(found, receipt)));
     }
@@ -279,40 +262,21 @@ impl Reads {
 
     fn fail_all(&mut self, out: &mut Effects) {
         self.serving = None;
-        self.round = None;
+        self.rounds.clear();
         self.quickest = None;
         self.ready.clear();
-        let answer = self.not_primary();
-        for request in self.reads.keys().copied().collect::<Vec<_>>() {
-            self.give_up(request, answer.clone(), out);
-        }
-    }
-
-    fn give_up(&mut self, request: RequestId, answer: Answer, out: &mut Effects) {
-        match self.take(request) {
-            Some(Stage::Locking(_) | Stage::Query(_) | Stage::Reading) => {
-                out.tell(Note::Release { owner: LockOwner::Read(request) })
-            }
-            Some(Stage::Locating(_) | Stage::Answer(_)) => {} // It has asked for no locks.
-            None => return,
-        }
-        out.answer(request, answer);
+        self.timers.clear();
+        out.answer_all(std::mem::take(&mut self.reads).into_keys(), &self.not_primary());
     }
 
     fn give_up_late(&mut self, now: Now, out: &mut Effects) {
         while let Some((_, request)) = self.timers.first().copied().filter(|(until, _)| *until <= now.elapsed) {
-            let answer = match self.reads.get(&request).map(|read| &read.stage) {
-                Some(Stage::Locating(_) | Stage::Locking(_)) => Answer::Failed(OperationError::Overloaded),
-                Some(Stage::Query(_) | Stage::Answer(_) | Stage::Reading) | None => self.not_primary(),
-            };
-            self.give_up(request, answer, out);
+            self.take(request);
+            out.answer(request, self.not_primary());
         }
         let reads = &self.reads;
         self.ready.retain(|request| reads.contains_key(request));
-        if self.round.as_ref().is_some_and(|round| round.reads.iter().all(|request| !reads.contains_key(request))) {
-            self.round = None;
-            self.begin_round(now, out);
-        }
+        self.rounds.retain(|round| round.reads.iter().any(|request| reads.contains_key(request)));
     }
 
     fn put(&mut self, request: RequestId, stage: Stage, until: Option<Millis>) {
@@ -331,38 +295,10 @@ impl Reads {
     }
 }
 
-/// The locks of a query.
-///
-/// The list of channels locks the whole store, because IS would allow a new channel. For the same reason, a missing
-/// channel is locked by its name.
-///
-/// These queries lock no channel. They see the applied state, which includes every confirmed write:
-///
-/// - Searches and a user's stars. They span all channels, and one user's page must not block all writes.
-/// - Queries about accounts, files, a user's conversations, and expired messages.
-/// - Queries for a missing message. Only the store knows whether the caller may learn that it is missing.
-/// - Private conversations. Otherwise the response time would show strangers when somebody writes there.
-fn locks(query: &Query, located: Option<ChannelName>) -> Vec<(Resource, Mode)> {
-    if query.target() == Target::AllChannels {
-        return vec![(Resource::Store, Mode::Shared)];
-    }
-    let channel = query.channel().cloned().or(located);
-    match channel.filter(|channel| !channel.is_private()) {
-        Some(channel) => vec![(Resource::Store, Mode::IntentShared), (Resource::Channel(channel), Mode::Shared)],
-        None => vec![(Resource::Store, Mode::IntentShared)],
-    }
-}
-
 impl Machine for Reads {
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
             Input::Read { request, query } => self.on_read(now, request, query, out),
-            Input::Storage(StorageEvent::Located { request, channel }) => {
-                if let Some(Read { stage: Stage::Locating(query), .. }) = self.reads.get(&request) {
-                    self.lock(now, request, query.clone(), channel, out);
-                }
-            }
-            Input::Note(Note::Granted { owner }) => self.on_granted(now, owner, out),
             Input::Peer(from, P::Confirmed { view, round, refusal }) => {
                 if self.serving == Some(view) {
                     self.on_confirmed(now, &from, round, refusal, out);
@@ -388,15 +324,18 @@ impl Machine for Reads {
 
     fn deadline(&self) -> Option<Millis> {
         let first = self.timers.first().map(|(until, _)| *until);
-        first.into_iter().chain(self.round.as_ref().map(|round| round.resend_at)).min()
+        first.into_iter().chain(self.next_round_at()).chain(self.rounds.iter().map(|round| round.resend_at)).min()
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         self.give_up_late(now, out);
-        if let Some(round) = self.round.as_mut().filter(|round| round.resend_at <= now.elapsed) {
-            round.asked = None; // Some voters are late, so ask all.
-            self.ask(now, out);
+        for place in 0..self.rounds.len() {
+            if self.rounds[place].resend_at <= now.elapsed {
+                self.rounds[place].asked = None; // Some voters are late, so ask all.
+                self.ask(now, place, out);
+            }
         }
+        self.begin_round(now, out);
     }
 
     fn check(&self) {
@@ -404,11 +343,11 @@ impl Machine for Reads {
         assert!(self.serving_view().is_none_or(|view| view.is_primary(&self.setup.me)), "only the primary reads (S2)");
         assert!(self.serving.is_some() || self.reads.is_empty(), "no read outlives its view (S2)");
         assert!(self.serving.is_some() || self.quickest.is_none(), "a quorum counts only in its view");
-        assert!(self.serving.is_some() || self.round.is_none(), "no confirmation outlives its view (S2)");
+        assert!(self.serving.is_some() || self.rounds.is_empty(), "no confirmation outlives its view (S2)");
         assert!(self.timers.len() <= self.reads.len(), "a finished read has no timeout");
-        assert!(self.ready.is_empty() || self.round.is_some(), "a read waits only for a running confirmation");
-        if let Some(round) = &self.round {
-            assert_eq!(round.number, self.round_count, "only the latest confirmation counts (S2)");
+        assert!(self.ready.is_empty() || !self.rounds.is_empty(), "a read waits only for a running confirmation");
+        assert!(self.rounds.len() <= ROUNDS_MAX, "the confirmations are bounded");
+        for round in &self.rounds {
             assert!(!round.reads.is_empty(), "a confirmation serves a read");
             let asks_me = round.asked.as_ref().is_none_or(|asked| asked.contains(&self.setup.me.voter));
             assert!(asks_me, "each confirmation asks the primary's own replica (section 6)");

@@ -43,6 +43,8 @@ enum AfterWrite {
     Reply { to: Address, view: ViewNumber, message: PeerMessage },
     /// A vote is cast, if the slot still holds what was written.
     Vote(Prepare),
+    /// The write only tests the disk.
+    Nothing,
 }
 
 #[derive(Clone, Debug)]
@@ -211,7 +213,14 @@ impl Replica {
             Some(AfterWrite::Adopt(view)) => self.adopt(now, view, out),
             Some(AfterWrite::Reply { to, view, message }) if view == self.view_number() => out.send(&to, message),
             Some(AfterWrite::Vote(prepare)) => self.on_logged(&prepare, out),
-            Some(AfterWrite::Reply { .. }) | None => {}
+            Some(AfterWrite::Reply { .. } | AfterWrite::Nothing) | None => {}
+        }
+    }
+
+    /// writes the vote again. Without other writes under way, the vote in memory is the one on disk.
+    fn test_disk(&mut self, out: &mut Effects) {
+        if let Some(view) = self.view.clone().filter(|_| self.writes.is_empty() && self.adopting.is_none()) {
+            self.write_paxos_state(self.vote_record(&view), AfterWrite::Nothing, out);
         }
     }
 
@@ -284,6 +293,7 @@ impl Machine for Replica {
             Input::Note(Note::Synced { index, hash, last_timestamp }) => {
                 self.on_synced((index, hash), last_timestamp, out)
             }
+            Input::Note(Note::TestDisk) => self.test_disk(out),
             other => misrouted(&other),
         }
     }

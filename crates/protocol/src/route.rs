@@ -203,8 +203,10 @@ fn receiver(message: &P) -> MachineName {
     match message {
         P::Prepare { .. } | P::Commit { .. } | P::Confirm { .. } => Replica,
         P::Vote { .. } | P::Committed { .. } | P::TakeOver { .. } | P::LetMeGo { .. } => Coordinator,
+        P::Stopping { .. } => Coordinator,
         P::Confirmed { .. } => Reads,
         P::Heartbeat { .. } | P::HeartbeatAnswer { .. } | P::ListMe { .. } | P::Removed { .. } => Heartbeat,
+        P::Ping { .. } | P::Pong { .. } => Heartbeat,
         // Before a takeover, the election sends `AskView`. Each `ViewIs` shows that a voter is reachable.
         P::Election { .. } | P::Alive { .. } | P::Victory { .. } | P::ViewIs { .. } => Election,
         P::Trial { .. } | P::Promise { .. } | P::Accept { .. } | P::AskView => Replica,
@@ -229,17 +231,19 @@ pub fn note(note: Note) -> Vec<Delivery> {
         Note::CampaignFailed { .. } => &[Coordinator, Election],
         Note::LogPosition { .. } | Note::Draining { .. } => &[Heartbeat, Sync],
         Note::Lead { .. } | Note::Silent { .. } | Note::HandOver { .. } | Note::Decided { .. } => &[Coordinator],
-        Note::Applying { .. } | Note::Pace { .. } | Note::Version { .. } => &[Coordinator],
+        Note::Applying { .. } | Note::Pace { .. } | Note::SetAside { .. } => &[Coordinator],
+        Note::Version { .. } => &[Campaign, Heartbeat, Coordinator],
+        Note::Waited { .. } | Note::Flushed { .. } => &[Heartbeat],
         Note::Campaign { .. } | Note::ChangeView { .. } | Note::HandOverNow { .. } => &[Campaign],
         Note::AddReplica { .. } | Note::AddWitness { .. } => &[Campaign],
-        Note::Learnt { .. } | Note::CommitSeen { .. } => &[Replica],
+        Note::Learnt { .. } | Note::CommitSeen { .. } | Note::TestDisk => &[Replica],
         Note::AskAccepted { .. } | Note::SyncBegan { .. } | Note::Synced { .. } => &[Replica],
-        Note::AddFailed { .. } | Note::HasAccepted { .. } | Note::Diverged => &[Sync],
+        Note::AddFailed { .. } | Note::HasAccepted { .. } | Note::Diverged | Note::Clean { .. } => &[Sync],
         Note::AnswerWhenConfirmed { .. } => &[Reads],
         Note::Acquire { .. } | Note::Release { .. } => &[Locks],
         Note::Granted { owner: LockOwner::Ticket(_) } => &[Coordinator],
         Note::Granted { owner: LockOwner::Slot(_) } => &[Replica],
-        Note::Granted { owner: LockOwner::Read(_) } => &[Reads],
+        Note::Granted { owner: LockOwner::Test(_) } => &[],
         Note::Granted { owner: LockOwner::Join(_) } => &[Sync],
     };
     to_each(machines, Input::Note(note))
@@ -256,12 +260,13 @@ pub fn storage(event: StorageEvent) -> Vec<Delivery> {
         StorageEvent::Durable { by: Writer::Replica, .. } => Replica,
         StorageEvent::Durable { by: Writer::Sync, .. } | StorageEvent::Mismatch { .. } => Sync,
         StorageEvent::Pinned { .. } | StorageEvent::ChunkRead { .. } | StorageEvent::LogRead { .. } => Sync,
-        StorageEvent::Located { .. } | StorageEvent::Queried { .. } => Reads,
+        StorageEvent::Queried { .. } => Reads,
         StorageEvent::Validated { .. } => Coordinator,
         StorageEvent::Applied { index, .. } => {
             let index_only = StorageEvent::Applied { index, outcomes: Vec::new() }; // Saves a copy of each outcome.
             return vec![Replica.gets(Input::Storage(index_only)), Coordinator.gets(Input::Storage(event))];
         }
+        StorageEvent::Flushed { ms } => return note(Note::Flushed { ms }),
         StorageEvent::Members { members } => return note(Note::Members { members }),
         StorageEvent::Version { version } => return note(Note::Version { version }),
     };

@@ -1,5 +1,6 @@
 //! A node's status for operators: a summary of the machines' state. No machine reads it back.
 
+use crate::delay::{NodeDelays, Stall};
 use crate::ids::{Index, Millis, NodeId, SessionId, ViewNumber, Voter};
 use crate::member::Members;
 use crate::tally::Tally;
@@ -39,7 +40,7 @@ pub struct SyncStatus {
     pub session: SessionId,
     /// The joiner.
     pub node: NodeId,
-    /// `beginning` (only at the source), `snapshot`, `entries` or `ending`.
+    /// `snapshot`, `entries` or `ending`. At the source also `beginning`, or `learning` during a probation.
     pub phase: String,
     /// Bytes of the snapshot that were sent or received. The source counts a repeated chunk again.
     pub bytes: u64,
@@ -79,6 +80,12 @@ pub struct NodeStatus {
     pub members: Members,
     /// This node's setting `replication.min_replicas`.
     pub replicas_min: u32,
+    /// Only on the primary.
+    #[serde(default)]
+    pub delays: Vec<NodeDelays>,
+    /// The last stalls while this process was primary, the newest first.
+    #[serde(default)]
+    pub stalls: Vec<Stall>,
 }
 
 mod as_pairs {

@@ -98,8 +98,6 @@ pub enum StorageRequest {
     WriteLog { write: WriteId, record: LogRecord },
     /// Applies the next committed entry. Not flushed; answered by `Applied`.
     Apply { entry: Arc<Entry> },
-    /// Finds the channel of a message. Answered by `Located`.
-    Locate { request: RequestId, id: Timestamp },
     /// Validates each operation on its own. The operations are in order of arrival. Answered by `Validated`.
     Validate { round: u64, operations: Vec<Operation> },
     /// Answered by `Queried`.
@@ -141,7 +139,6 @@ impl StorageRequest {
             | Self::InstallEnd { .. }
             | Self::WriteCommitted { .. } => true,
             Self::Apply { .. }
-            | Self::Locate { .. }
             | Self::Validate { .. }
             | Self::Query { .. }
             | Self::Pin { .. }
@@ -160,8 +157,6 @@ pub enum StorageEvent {
     /// `outcomes` has one result per operation, in order. It is empty for other kinds of batches, and if a join has
     /// already applied the entry.
     Applied { index: Index, outcomes: Vec<Outcome> },
-    /// `channel` is `None` if the message does not exist, or while a snapshot is being installed.
-    Located { request: RequestId, channel: Option<ChannelName> },
     /// One verdict per operation, in order, and the clock of idempotency keys (section 4). Both are as of the last
     /// applied entry. `verdicts` is empty while a snapshot is being installed.
     Validated { round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp },
@@ -182,6 +177,8 @@ pub enum StorageEvent {
     Version { version: u16 },
     /// the snapshot did not end at the announced entry, or entries do not follow the store.
     Mismatch { write: WriteId },
+    /// a flush took longer than `slow_replica_limit_ms`. The caller of [`Storage`] adds it, because it has a clock.
+    Flushed { ms: u64 },
 }
 
 /// The state machine that waits for a write.

@@ -20,7 +20,7 @@ mod members;
 mod tests;
 mod views;
 
-pub use lockstep_chat::{Hints, Segment, locate};
+pub use lockstep_chat::{Hints, Segment};
 pub use members::all as members;
 pub use views::{VIEWS_MAX, last as view_changes};
 

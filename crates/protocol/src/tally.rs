@@ -96,6 +96,8 @@ pub struct Tally {
     pub entry_ms: Histogram,
     /// Voting attempts. A repeated message is not a new attempt.
     pub attempts: u64,
+    /// Client batches that took more than a second.
+    pub stalls: u64,
     /// Votes for the requested view, attempt and slot, by kind ([`VOTES`]). A repeated yes counts once.
     pub votes: [u64; VOTES.len()],
 }
@@ -109,6 +111,7 @@ impl Default for Tally {
             bytes: Histogram::new(BYTES_BOUNDS),
             entry_ms: Histogram::new(ENTRY_MS_BOUNDS),
             attempts: 0,
+            stalls: 0,
             votes: [0; VOTES.len()],
         }
     }

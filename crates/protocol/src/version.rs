@@ -17,6 +17,9 @@ pub const NEWEST: u16 = 11;
 /// From this version on, the idempotency key `"k"` is the key `k`.
 pub const UNQUOTED_SINCE: u16 = 9;
 
+/// From this version on, data nodes ping each other, and views hold the records of faults (section 14).
+pub const DELAYS_SINCE: u16 = 11;
+
 /// The layout of a data directory in the first release.
 pub const LAYOUT_FIRST: u16 = 4;
 

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// A voter's entry in a view.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Seat {
     pub incarnation: Incarnation,
     pub address: Address,
@@ -37,7 +37,7 @@ pub struct View {
     pub replicas: BTreeMap<NodeId, Seat>,
     /// Voters without data; at most `replicas.len() - 1`.
     pub witnesses: BTreeMap<WitnessName, Seat>,
-    /// Why the view was proposed. No safety rule depends on it. The source of a join reads it to find slow nodes.
+    /// Why the view was proposed. It also holds the records of faults (`probation.rs`). No safety rule depends on it.
     pub cause: Arc<Cause>,
 }
 

@@ -67,10 +67,12 @@ pub struct ReplicationSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SlowReplicaSettings {
-    /// A vote is late if it comes more than this long after all other votes. It also defines a slow joiner.
+    /// Shorter delays do not count.
     pub limit_ms: u64,
-    /// A replica is set offline after this time with only late votes, if enough copies remain.
+    /// The budget of delay of a data node.
     pub window_s: u64,
+    /// The first clean period of a node that was set aside.
+    pub probation_ms: u64,
 }
 
 /// The `[batch]` table. All processes of a cluster must agree on it.

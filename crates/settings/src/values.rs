@@ -15,6 +15,7 @@ impl Settings {
             vote_timeout_ms: self.replication.vote_timeout_ms,
             slow_replica_limit_ms: self.slow_replica.limit_ms,
             slow_replica_window_ms: self.slow_replica.window_s * 1_000,
+            probation_ms: self.slow_replica.probation_ms,
             resend_ms: self.replication.resend_ms,
             lock_timeout_ms: self.lock.timeout_ms,
             election_answer_timeout_ms: self.election.answer_timeout_ms,

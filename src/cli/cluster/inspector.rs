@@ -77,6 +77,14 @@ impl Inspector {
         timeout(JOBS_TIMEOUT, asked).await.ok()?
     }
 
+    /// Only a machine of the cluster knows the team's name.
+    pub async fn dns_problem(&self) -> Option<String> {
+        match self {
+            Self::Gateways(_) => None,
+            Self::PeerPorts(operator) => operator.dns_problem().await,
+        }
+    }
+
     /// As `GET /v1/cluster/changes`.
     pub async fn changes(&self, limit: u32) -> Result<Value, Failure> {
         match self {

@@ -6,6 +6,7 @@ pub mod inspector;
 pub mod mail;
 pub mod members;
 pub mod process;
+pub mod reach;
 pub mod recover;
 pub mod status;
 pub mod verify;

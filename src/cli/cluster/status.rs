@@ -1,5 +1,6 @@
 //! `lockstep status`: the state of the cluster on one screen. Exit code 0 healthy, 1 degraded, 2 not serving.
 
+mod delays;
 mod screen;
 
 use super::inspector::{Inspector, Way};
@@ -130,6 +131,9 @@ async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode
         && let Some((Value::Object(jobs), all)) = inspector.jobs().await.zip(answer.as_object_mut())
     {
         all.extend(jobs);
+    }
+    if let Some((problem, all)) = inspector.dns_problem().await.zip(answer.as_object_mut()) {
+        all.insert("dns_problem".to_owned(), problem.into());
     }
     let health = Health::of(&answer);
     output::write(clear);

@@ -1,4 +1,5 @@
-//! `lockstep why`: why views changed, one sentence each, the newest last. Without a quorum, a last line says so.
+//! `lockstep why`: why views changed and writes stood still, one sentence each, the newest last. Last lines name a slow
+//! node, or a missing quorum.
 
 use super::inspector::{Inspector, Way};
 use crate::cli::common::Failure;
@@ -21,26 +22,32 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let Arguments { limit, way } = arguments;
     let inspector = Inspector::new(&way)?;
     let answer = inspector.changes(limit).await?;
-    print(way.target.json, &answer, lines(&answer));
     // The loss of a quorum is not among the changes, because no view can be decided without one.
-    if !way.target.json
-        && let Ok(cluster) = inspector.cluster().await
-        && cluster["outlook"]["can_serve"] == false
-    {
+    let cluster = if way.target.json { Value::Null } else { inspector.cluster().await.unwrap_or_default() };
+    print(way.target.json, &answer, lines(&answer, &cluster));
+    for node in cluster["delays"].as_array().into_iter().flatten().filter(|node| !node["slow"].is_null()) {
+        say(format_args!("Now: node {} is slow: {}", field(node, "node"), field(&node["slow"], "text")));
+    }
+    if cluster["outlook"]["can_serve"] == false {
         say(format_args!("Now: {}", field(&cluster["outlook"], "text")));
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn lines(answer: &Value) -> Vec<String> {
-    let changes = answer["changes"].as_array();
-    let mut lines: Vec<_> = changes
-        .into_iter()
-        .flatten()
-        .map(|change| format!("{} {}", instant(&field(change, "at")), field(change, "text")))
-        .collect();
-    lines.reverse();
-    lines
+/// The changes, and the stalls since the first of them.
+fn lines(answer: &Value, cluster: &Value) -> Vec<String> {
+    let timed = |list: &Value| -> Vec<(String, String)> {
+        let all = list.as_array().into_iter().flatten().rev();
+        all.map(|one| (instant(&field(one, "at")), field(one, "text"))).collect()
+    };
+    let mut all = timed(&answer["changes"]);
+    for stall in timed(&cluster["stalls"]) {
+        // The changes stay in the order of their views, whatever the clocks said.
+        if let Some(before) = all.iter().rposition(|(at, _)| *at <= stall.0) {
+            all.insert(before + 1, stall);
+        }
+    }
+    all.into_iter().map(|(at, text)| format!("{at} {text}")).collect()
 }
 
 /// `2023-11-14T22:13:20.000123Z` as `2023-11-14 22:13:20.000`.
@@ -61,8 +68,15 @@ mod tests {
             change("2026-11-23T14:00:00.000001Z", "node 3 founded the cluster"),
         ]});
         assert_eq!(
-            lines(&answer),
-            ["2026-11-23 14:00:00.000 node 3 founded the cluster", "2026-11-23 14:03:07.120 node 3 died\\u{1b}[2J"]
+            lines(
+                &answer,
+                &json!({"stalls": [change("2026-11-23T14:01:00.000000Z", "writes stood still"), change("2026-11-22T14:01:00.000000Z", "earlier")]})
+            ),
+            [
+                "2026-11-23 14:00:00.000 node 3 founded the cluster",
+                "2026-11-23 14:01:00.000 writes stood still",
+                "2026-11-23 14:03:07.120 node 3 died\\u{1b}[2J"
+            ]
         );
     }
 }

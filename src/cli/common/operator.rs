@@ -4,6 +4,7 @@
 use super::Failure;
 use super::peer_key::peer_key;
 use super::terminal::safe;
+use crate::cli::cluster::reach::TeamName;
 use crate::settings::Settings;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle};
@@ -39,6 +40,7 @@ pub struct Operator {
     pub file_bytes_max: u32,
     pub mail_keys: MailKeys,
     pub patience: Duration,
+    team_name: Option<TeamName>,
     /// Of many calls that wait together, only one asks for the cause, and prints it.
     has_told_of_wait: Cell<bool>,
 }
@@ -68,8 +70,14 @@ impl Operator {
             file_bytes_max: settings.files.max_file_bytes,
             mail_keys: MailKeys::new(settings.secret()?.as_str()),
             patience,
+            team_name: TeamName::of(&settings),
             has_told_of_wait: Cell::new(false),
         })
+    }
+
+    /// A warning, if the DNS does not lead people to each machine.
+    pub async fn dns_problem(&self) -> Option<String> {
+        self.team_name.as_ref()?.problem(&self.gateway.cluster().await).await
     }
 
     /// For the vault. It serves no session.

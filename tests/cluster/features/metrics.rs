@@ -7,6 +7,7 @@ use lockstep::metrics::families::{ALL, CERTIFICATE_END};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Read, Write};
 use std::net::TcpStream;
+use std::time::{Duration, Instant};
 
 /// Long timeouts, so that only dead processes leave the view, and never slow ones.
 const PATIENT: &str =
@@ -82,6 +83,7 @@ fn the_figures_are_what_happened() {
     settle(&mut cluster);
     let (_, primary) = cluster.primary();
     let nodes = |cluster: &Cluster| (1..=3).map(|id| node(cluster, id)).collect::<Vec<_>>();
+    let begun = Instant::now();
     let (before, asked_before) = (nodes(&cluster), gateway(&cluster));
 
     post(&cluster, 20);
@@ -92,10 +94,12 @@ fn the_figures_are_what_happened() {
     cluster.wait_for_all();
 
     let (after, asked) = (nodes(&cluster), gateway(&cluster));
+    let took = begun.elapsed();
     the_gateway_counted(&asked_before, &asked);
     eventually("no call under way", || (gateway(&cluster).at("lockstep_calls_under_way") == 0.0).then_some(()));
     for (id, (before, after)) in (1..).zip(before.iter().zip(&after)) {
         the_node_counted(before, after, id == primary);
+        each_post_took_one_flush(before, after, took);
         the_node_is(after, id == primary);
         assert_eq!(after.at("lockstep_view_primary_node"), f64::from(primary));
     }
@@ -146,13 +150,12 @@ fn the_gateway_counted(before: &Page, after: &Page) {
     assert_eq!(after.at("lockstep_calls_on_hold"), 0.0);
 }
 
-/// 20 posts, one after the other: a batch, an attempt and three votes each at the primary, and one flush at every replica.
+/// 20 posts, one after the other: a batch, an attempt and three votes each at the primary.
 fn the_node_counted(before: &Page, after: &Page, is_primary: bool) {
     let once = if is_primary { 20.0 } else { 0.0 };
     for (sample, count) in [
         ("lockstep_commit_index", 20.0),
         ("lockstep_applied_index", 20.0),
-        ("lockstep_flush_seconds_count", 20.0),
         ("lockstep_batches_total{outcome=\"committed\"}", once),
         ("lockstep_batches_total", once),
         ("lockstep_batch_operations_sum", once),
@@ -167,6 +170,13 @@ fn the_node_counted(before: &Page, after: &Page, is_primary: bool) {
         assert_eq!(grown(before, after, sample), count, "{sample}, of the primary: {is_primary}");
     }
     assert!(after.sum("lockstep_letters_total") > before.sum("lockstep_letters_total"), "letters were sent");
+}
+
+/// A node also tests its disk, at most once in three quarters of a heartbeat interval.
+fn each_post_took_one_flush(before: &Page, after: &Page, took: Duration) {
+    let tests_max = (took.as_secs_f64() / 0.75).floor() + 2.0;
+    let flushes = grown(before, after, "lockstep_flush_seconds_count");
+    assert!((20.0..=20.0 + tests_max).contains(&flushes), "{flushes} flushes in {took:?}");
 }
 
 fn the_node_is(now: &Page, is_primary: bool) {

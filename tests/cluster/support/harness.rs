@@ -29,7 +29,7 @@ pub struct Plan {
     pub witnesses: usize,
     /// Whether each process is reached through a relay.
     pub relayed: bool,
-    /// More lines of settings, for every process.
+    /// More lines of settings, for every process. Without a table `[slow_replica]`, nodes are patient with each other.
     pub settings: &'static str,
 }
 
@@ -147,6 +147,7 @@ impl Cluster {
         write!(text, "[metrics]\nlisten = \"{}\"\n", place.metrics).expect("a String takes all");
         let config = self.write_config(&node_name(id), &text);
         let mut process = Process::new(&node_name(id), self.folder.path(), &["node", "--config", &config]);
+        process.is_patient = !self.plan.settings.contains("[slow_replica]");
         process.start();
         self.nodes.insert(id, process);
     }

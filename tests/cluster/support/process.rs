@@ -13,6 +13,10 @@ use std::time::{Duration, Instant};
 /// The binary under test.
 pub const BINARY: &str = env!("CARGO_BIN_EXE_lockstep");
 
+/// A busy machine must not get a test's node set aside, and a test that kills a node often must not wait for minutes.
+const PATIENCE: [(&str, &str); 2] =
+    [("LOCKSTEP__SLOW_REPLICA__LIMIT_MS", "2000"), ("LOCKSTEP__SLOW_REPLICA__PROBATION_MS", "100")];
+
 /// Which program a process runs, oldest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Release {
@@ -74,6 +78,8 @@ fn old_binary(number: u8) -> PathBuf {
 pub struct Process {
     /// `node-1`, `gateway-2`.
     pub name: String,
+    /// Whether `PATIENCE` overrides the settings.
+    pub is_patient: bool,
     release: Release,
     args: Vec<String>,
     variables: Vec<(String, String)>,
@@ -86,7 +92,15 @@ impl Process {
     pub fn new(name: &str, folder: &Path, args: &[&str]) -> Self {
         let args = args.iter().map(|arg| (*arg).to_owned()).collect();
         let log = folder.join(format!("{name}.log"));
-        Self { name: name.to_owned(), release: NEXT.get(), args, variables: Vec::new(), log, child: None }
+        Self {
+            name: name.to_owned(),
+            is_patient: true,
+            release: NEXT.get(),
+            args,
+            variables: Vec::new(),
+            log,
+            child: None,
+        }
     }
 
     /// Takes effect at the next start.
@@ -103,6 +117,9 @@ impl Process {
         self.release = release;
         let lines = || OpenOptions::new().create(true).append(true).open(&self.log).expect("a file for its lines");
         let mut command = Command::new(release.binary());
+        if release == Release::Today && self.is_patient {
+            command.envs(PATIENCE);
+        }
         command.args(&self.args).envs(self.variables.iter().cloned()).env_remove("RUST_LOG");
         command.stdin(Stdio::null()).stdout(lines()).stderr(lines());
         self.child = Some(command.spawn().expect("the binary starts"));

@@ -88,8 +88,8 @@ fn a_replica_that_stops_cleanly_is_not_called_dead() {
     let replica = (1..=3).find(|id| *id != primary).expect("another");
     cluster.node(replica).stop();
     cluster.post("why", "one-write-finds-out");
-    let change = after(&cluster, view, "set_offline");
-    assert_eq!(change["cause"]["text"], format!("node {replica} stopped or crashed (connection reset)"));
+    let change = after(&cluster, view, "stopped");
+    assert_eq!(change["cause"]["text"], format!("node {replica} stops"));
 }
 
 #[test]

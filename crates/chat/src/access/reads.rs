@@ -3,7 +3,7 @@
 use crate::accounts::attributes::Profile;
 use crate::accounts::{self, Token};
 use crate::channels::{self, conversations, renames};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -39,10 +39,6 @@ impl Read for ReadAccess {
         caller.map(|_| Right::Read)
     }
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Access, Failure> {
         let profile = if let Reader::User(Some(user)) = reader { Profile::find(store, user)? } else { None };
         Ok(Access { is_closed: accounts::is_closed(store)?, profile })
@@ -63,10 +59,6 @@ impl Read for CheckWriter {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Write)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<ChannelName, Failure> {
@@ -95,10 +87,6 @@ impl Read for ReadToken {
         None
     }
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Token, Failure> {
         Ok(super::usable_token(store, &self.hash)?.ok_or(Refusal::Unauthenticated)?)
     }
@@ -117,10 +105,6 @@ impl Read for ReadPassword {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         None
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Option<Password>, Failure> {
@@ -143,10 +127,6 @@ impl Read for ReadTokens {
         Some(Right::OwnerOrAdmin(&self.user))
     }
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Token>, Failure> {
         Ok(accounts::tokens(store, &self.user)?)
     }
@@ -166,10 +146,6 @@ impl Read for ReadWebhooks {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Admin)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     /// Returns one more than `limit` if there are more.

@@ -5,7 +5,7 @@
 use crate::accounts::{self, Record, audit};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys::JOIN_LINK;
@@ -126,10 +126,6 @@ impl Read for ReadJoinLink {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Admin)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Option<JoinLink>, Failure> {

@@ -5,7 +5,7 @@ use crate::accounts;
 use crate::accounts::attributes::{self, AccountAttribute};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -82,10 +82,6 @@ impl Read for ReadPicture {
     type Output = Picture;
 
     const COST: Cost = Cost::Page;
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Picture, Failure> {
         Ok(store.read(&keys::picture(self.id))?.ok_or(Refusal::PictureNotFound(self.id))?)

@@ -3,7 +3,7 @@
 use crate::accounts;
 use crate::accounts::attributes::Profile;
 use crate::accounts::audit::AuditEntry;
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, Result};
@@ -30,10 +30,6 @@ impl Read for ReadAccounts {
     type Output = AccountPage;
 
     const COST: Cost = Cost::Page;
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<AccountPage, Failure> {
         let (range, page) = (keys::accounts(self.after.as_ref()), (self.limit, Direction::Forward));
@@ -69,10 +65,6 @@ impl Read for ReadAudit {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Admin)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<AuditPage, Failure> {

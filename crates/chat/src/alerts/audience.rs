@@ -4,7 +4,7 @@ use crate::accounts::attributes::{AccountKind, Profile};
 use crate::inbox::{self, mentions};
 use crate::jobs::{JobName, Receiver};
 use crate::push;
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, Result};
@@ -91,10 +91,6 @@ impl Read for ReadAudience {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Audience>, Failure> {

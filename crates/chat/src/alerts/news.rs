@@ -8,7 +8,7 @@ use crate::inbox::rules::{Item, Reason};
 use crate::inbox::sources::{self, Wanted};
 use crate::jobs::Receiver;
 use crate::push::{self, Device};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
@@ -145,10 +145,6 @@ impl Read for ReadNews {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {

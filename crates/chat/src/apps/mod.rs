@@ -8,7 +8,7 @@ pub mod ops;
 use crate::accounts;
 use crate::jobs::{self, JobName, Progress, Trouble};
 use crate::request::context::Context;
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::sign_in::Concealed;
 use crate::table::failure::Failure;
@@ -120,10 +120,6 @@ impl Read for ReadApps {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {

@@ -4,7 +4,7 @@
 use crate::channels::conversations;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys::compose;
@@ -86,10 +86,6 @@ impl Read for ReadBinding {
     type Output = Option<ChannelName>;
 
     const COST: Cost = Cost::Record;
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Option<ChannelName>, Failure> {
         let Reader::User(Some(user)) = reader else { return Ok(None) };

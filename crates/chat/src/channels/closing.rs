@@ -6,7 +6,7 @@ use crate::channels::conversations;
 use crate::channels::memberships::JOINED_MAX;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::table::failure::{Failure, require};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode, encode};
@@ -68,10 +68,6 @@ impl Read for ReadClosings {
     type Output = Closings;
 
     const COST: Cost = Cost::Scan;
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Closings, Failure> {
         let Reader::User(Some(user)) = reader else { return Ok(Closings::default()) };

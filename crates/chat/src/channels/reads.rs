@@ -2,7 +2,7 @@
 
 use crate::channels::attributes::ChannelAttributes;
 use crate::channels::conversations::{self, Conversation, Details};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys;
@@ -46,8 +46,8 @@ impl Read for ReadChannel {
 
     const COST: Cost = Cost::Record;
 
-    fn target(&self) -> Target<'_> {
-        Target::Channel(&self.channel)
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<DescribedChannel, Failure> {
@@ -73,10 +73,6 @@ impl Read for ReadChannels {
     type Output = ChannelPage;
 
     const COST: Cost = Cost::Page;
-
-    fn target(&self) -> Target<'_> {
-        Target::AllChannels
-    }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ChannelPage, Failure> {
         let (channels, has_more) = public_channels(store.kv(), self.limit, self.after.as_ref())?;
@@ -126,8 +122,8 @@ impl Read for ReadMembers {
 
     const COST: Cost = Cost::Page;
 
-    fn target(&self) -> Target<'_> {
-        Target::Channel(&self.channel)
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<MemberPage, Failure> {
@@ -158,10 +154,6 @@ impl Read for ReadPrivateChannels {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {

@@ -4,7 +4,7 @@
 //! - A rename adds a name, and earlier ones stay. So no other channel can catch the posts of a program that uses one.
 //! - The store refuses a further name with `Refusal::OtherName`. The gateway then repeats the request with the key.
 
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -58,10 +58,6 @@ impl Read for ReadChannelKey {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         None
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ChannelKey, Failure> {

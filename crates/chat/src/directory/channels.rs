@@ -3,7 +3,7 @@
 use super::{Best, LOOKUP_NAMES_MAX, Matches, Rank, Window, Words};
 use crate::channels::reads::{DescribedChannel, ReadChannels};
 use crate::channels::{self, conversations, renames};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::memo::{self, Fact};
@@ -98,10 +98,6 @@ impl Read for FindChannels {
 
     fn cost(&self) -> Cost {
         if self.names.is_some() { Cost::Scan } else { Self::COST }
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Matches<FoundChannel>, Failure> {

@@ -2,7 +2,7 @@
 
 use crate::accounts::attributes::{self, AccountKind, Profile};
 use crate::channels::{self, renames};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::blocks;
 use crate::table::failure::Failure;
@@ -105,10 +105,6 @@ impl Read for ReadReferences {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         None
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Box<References>, Failure> {

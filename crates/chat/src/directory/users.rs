@@ -5,7 +5,7 @@ use crate::accounts::attributes::{AccountKind, Profile};
 use crate::accounts::reads::ReadAccounts;
 use crate::accounts::{self, Token};
 use crate::channels::{self, conversations};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
@@ -93,10 +93,6 @@ impl Read for FindUsers {
 
     fn cost(&self) -> Cost {
         if self.names.is_some() { Cost::Scan } else { Self::COST }
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Matches<FoundUser>, Failure> {

@@ -1,6 +1,6 @@
 //! Read the properties, the parts and the thumbnail of a file.
 
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
@@ -31,10 +31,6 @@ impl Read for ReadFile {
 
     const COST: Cost = Cost::Record;
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<FileState, Failure> {
         let FilePlace { file, received, .. } = *ReadFilePlace { id: self.id }.answer(store, reader)?;
         Ok(FileState { file, received })
@@ -60,10 +56,6 @@ impl Read for ReadFilePlace {
 
     const COST: Cost = Cost::Record;
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Box<FilePlace>, Failure> {
         let id = self.id;
         let files::Record { info, channel, user, received, message, .. } =
@@ -88,10 +80,6 @@ impl Read for ReadFilePart {
 
     const COST: Cost = Cost::Page;
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Packed, Failure> {
         let Self { id, offset } = *self;
         ReadFile { id }.answer(store, reader)?;
@@ -109,10 +97,6 @@ impl Read for ReadThumbnail {
     type Output = Packed;
 
     const COST: Cost = Cost::Page;
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Packed, Failure> {
         ReadFile { id: self.id }.answer(store, reader)?;

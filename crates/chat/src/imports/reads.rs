@@ -9,7 +9,7 @@ use crate::imports::ops::{ImportedDetail, ImportedMessage};
 use crate::imports::records::{self, ImportProgress, ImportedArchive, ImportedPerson, range};
 use crate::imports::update::{Difference, difference};
 use crate::messages::history;
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, KeyRange, Result};
@@ -96,10 +96,6 @@ impl Read for ReadImports {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ImportAnswer, Failure> {

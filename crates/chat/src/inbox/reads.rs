@@ -6,7 +6,7 @@ use super::keys::{self, between};
 use super::ops::Mark;
 use super::rules::{Item, Reason};
 use super::sources::{self, Collected, Wanted, readable};
-use crate::request::read::{Annotated, Cost, Read, Reader, Selection, Target};
+use crate::request::read::{Annotated, Cost, Read, Reader, Selection};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys::id_of;
@@ -52,10 +52,6 @@ impl Read for ReadSummary {
         own(caller, &self.user)
     }
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Summary, Failure> {
         let wanted = Wanted::newest(SUMMARY_SOURCE_MAX, SUMMARY_ITEMS_MAX);
         let Collected { items, complete_from, levels } = sources::collect(store, &self.user, wanted)?;
@@ -81,10 +77,6 @@ impl Read for ReadInbox {
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
         own(caller, &self.user)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
@@ -118,10 +110,6 @@ impl Read for ReadMarked {
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
         own(caller, &self.user)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Selection, Failure> {
@@ -172,10 +160,6 @@ impl Read for ReadThreads {
         own(caller, &self.user)
     }
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
         let range = keys::activity(&self.user).range(&between(None, self.before));
         let entry = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode(key, value)?));
@@ -206,10 +190,6 @@ impl Read for ReadThreadState {
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
         own(caller, &self.user)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ThreadState, Failure> {

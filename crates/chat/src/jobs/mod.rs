@@ -4,7 +4,7 @@
 
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys::{compose, under};
@@ -220,10 +220,6 @@ impl Read for ReadJobs {
         Some(Right::Admin)
     }
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
         let mut all = BTreeMap::new();
         for name in JobName::ALL {
@@ -247,10 +243,6 @@ impl Read for ReadWaiting {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {

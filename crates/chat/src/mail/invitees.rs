@@ -2,7 +2,7 @@
 
 use super::addresses;
 use crate::accounts::attributes::{AccountKind, Profile};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::Overlay;
@@ -39,10 +39,6 @@ impl Read for ReadInvitee {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Admin)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Invitee, Failure> {

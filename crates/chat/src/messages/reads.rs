@@ -3,7 +3,7 @@
 use crate::channels;
 use crate::messages::answers::{MessagePage, NotedMessage};
 use crate::messages::{self, history};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
@@ -24,10 +24,6 @@ impl Read for ReadMessage {
 
     const COST: Cost = Cost::Record;
 
-    fn target(&self) -> Target<'_> {
-        Target::Message(self.id)
-    }
-
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<NotedMessage, Failure> {
         Ok(messages::read(store, &reader.require_message(store, self.id)?, self.id, None)?)
     }
@@ -45,8 +41,8 @@ impl Read for ReadHistory {
 
     const COST: Cost = Cost::Page;
 
-    fn target(&self) -> Target<'_> {
-        Target::Channel(&self.channel)
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
     }
 
     fn page_mut(&mut self) -> Option<&mut Page> {
@@ -71,8 +67,8 @@ impl Read for ReadWithoutHiddenReplies {
 
     const COST: Cost = Cost::Page;
 
-    fn target(&self) -> Target<'_> {
-        Target::Channel(&self.channel)
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
     }
 
     fn page_mut(&mut self) -> Option<&mut Page> {

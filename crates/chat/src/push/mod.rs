@@ -6,7 +6,7 @@ use crate::accounts::{self, Token};
 use crate::jobs::{self, JobName};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys::{self, compose};
@@ -144,10 +144,6 @@ impl Read for ReadDevices {
         Some(Right::OwnerOrAdmin(&self.user))
     }
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Device>, Failure> {
         Ok(devices(store, &self.user)?)
     }
@@ -197,10 +193,6 @@ impl Read for ReadPushKey {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Option<PushKey>, Failure> {

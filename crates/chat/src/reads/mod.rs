@@ -28,7 +28,7 @@ pub use crate::mail::links::ReadLinkMails;
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 pub use crate::messages::reads::*;
 pub use crate::push::{ReadDevices, ReadPushKey};
-pub use crate::request::read::{Annotated, Cost, Target};
+pub use crate::request::read::{Annotated, Cost};
 pub use crate::retention::reads::*;
 pub use crate::search::ranked::{Hits, Resume};
 pub use crate::search::reads::*;
@@ -124,10 +124,11 @@ macro_rules! dispatch {
                 }
             }
 
-            pub fn target(&self) -> Target<'_> {
+            /// The one channel that the query reads, if the query names it.
+            pub fn channel(&self) -> Option<&ChannelName> {
                 match self {
-                    $(Self::$variant(read) => read.target(),)*
-                    Self::By(_, query) | Self::During(_, query) => query.target(),
+                    $(Self::$variant(read) => read.channel(),)*
+                    Self::By(_, query) | Self::During(_, query) => query.channel(),
                 }
             }
 
@@ -275,11 +276,6 @@ impl Query {
             Self::By(caller, query) => (Some(caller), query.split().1),
             query => (None, query),
         }
-    }
-
-    /// The one channel that the query reads, if the query names it.
-    pub fn channel(&self) -> Option<&ChannelName> {
-        if let Target::Channel(channel) = self.target() { Some(channel) } else { None }
     }
 
     /// Whether the answer is a list or a part of a file.

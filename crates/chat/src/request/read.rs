@@ -29,7 +29,10 @@ pub trait Read {
         Some(Right::Read)
     }
 
-    fn target(&self) -> Target<'_>;
+    /// The one channel that the read covers, if it names one. Its name may need a later cluster version.
+    fn channel(&self) -> Option<&ChannelName> {
+        None
+    }
 
     /// The bounds of a read for a page of messages. A period can limit such a read.
     fn page_mut(&mut self) -> Option<&mut Page> {
@@ -53,18 +56,6 @@ pub enum Cost {
     Inbox,
     /// A scan whose work grows with the whole team. It must not delay other scans, which people need to open the page.
     Search,
-}
-
-/// The part of the store whose running writes a read waits for. Every read sees all confirmed writes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Target<'a> {
-    Channel(&'a ChannelName),
-    /// The channel of this message.
-    Message(Timestamp),
-    /// The list of channels.
-    AllChannels,
-    /// The read waits for no write. For accounts, files, and reads that span many channels.
-    Unlocked,
 }
 
 /// The messages that a read has chosen, in the order of their page. The caller gets as many as fit on a page.

@@ -1,6 +1,6 @@
 //! Find the channels that need a cleanup. For operators.
 
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::retention::{self, Age};
 use crate::table::failure::Failure;
@@ -28,10 +28,6 @@ impl Read for ReadDue {
         Some(Right::Operator)
     }
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ChannelName>, Failure> {
         Ok(retention::expired(store.kv(), self.now, Age::SincePosted)?)
     }
@@ -50,10 +46,6 @@ impl Read for ReadExpired {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ChannelName>, Failure> {

@@ -1,6 +1,6 @@
 //! The reads that search messages.
 
-use crate::request::read::{Cost, Read, Reader, Selection, Target};
+use crate::request::read::{Cost, Read, Reader, Selection};
 use crate::search::ranked::{self, Hits, Ranked, Resume};
 use crate::search::{self, Term};
 use crate::table::failure::Failure;
@@ -20,10 +20,6 @@ impl Read for ReadSearch {
     type Output = Selection;
 
     const COST: Cost = Cost::Search;
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
 
     fn page_mut(&mut self) -> Option<&mut Page> {
         Some(&mut self.page)
@@ -49,10 +45,6 @@ impl Read for FindMessages {
     type Output = Hits<Ranked>;
 
     const COST: Cost = Cost::Search;
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Hits<Ranked>, Failure> {
         ranked::find(store, reader, self)

@@ -19,7 +19,7 @@ use crate::accounts::{self, Account, attributes, audit};
 use crate::mail::addresses;
 use crate::request::context::Context;
 use crate::request::operation::Done;
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys::compose;
@@ -106,10 +106,6 @@ impl Read for ReadSignIn {
             Self::User(user) => Right::OwnerOrAdmin(user),
             Self::Rules | Self::Subject(_) => Right::Operator,
         })
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {

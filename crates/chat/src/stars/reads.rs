@@ -1,7 +1,7 @@
 //! Read starred messages. These reads do not scan unstarred messages.
 
 use crate::channels;
-use crate::request::read::{Cost, Read, Reader, Selection, Target};
+use crate::request::read::{Cost, Read, Reader, Selection};
 use crate::table::failure::Failure;
 use crate::table::keys;
 use crate::table::kv::{Direction, Result, Table};
@@ -26,8 +26,8 @@ impl Read for ReadStars {
 
     const COST: Cost = Cost::Page;
 
-    fn target(&self) -> Target<'_> {
-        Target::Channel(&self.channel)
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
     }
 
     fn page_mut(&mut self) -> Option<&mut Page> {
@@ -53,10 +53,6 @@ impl Read for ReadStarsOf {
     type Output = Selection;
 
     const COST: Cost = Cost::Search;
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
 
     fn page_mut(&mut self) -> Option<&mut Page> {
         Some(&mut self.page)

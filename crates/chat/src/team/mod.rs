@@ -4,7 +4,7 @@ use crate::channels::ops::admit;
 use crate::channels::{self, conversations, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -119,10 +119,6 @@ impl Read for ReadTeam {
 
     const COST: Cost = Cost::Record;
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Team, Failure> {
         Ok(current(store)?)
     }
@@ -139,10 +135,6 @@ impl Read for ReadTeamName {
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         None
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Option<Label>, Failure> {

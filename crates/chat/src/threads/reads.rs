@@ -1,6 +1,6 @@
 //! Read the replies of a thread.
 
-use crate::request::read::{Cost, Read, Reader, Selection, Target};
+use crate::request::read::{Cost, Read, Reader, Selection};
 use crate::table::failure::Failure;
 use crate::table::keys;
 use crate::table::kv::Result;
@@ -20,10 +20,6 @@ impl Read for ReadReplies {
     type Output = Selection;
 
     const COST: Cost = Cost::Page;
-
-    fn target(&self) -> Target<'_> {
-        Target::Message(self.id)
-    }
 
     fn page_mut(&mut self) -> Option<&mut Page> {
         Some(&mut self.page)

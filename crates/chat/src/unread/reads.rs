@@ -6,7 +6,7 @@ use crate::channels::memberships::{self, JOINED_MAX};
 use crate::channels::reads::ListedConversation;
 use crate::inbox::mentions;
 use crate::inbox::reads::own;
-use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::{KeyRange, Result};
@@ -35,10 +35,6 @@ impl Read for ReadJoined {
         // `Right::OwnerOrAdmin` lets an admin list the private conversations of another user.
         // Only the gateways prevent that: they always send the caller's own name.
         Some(if caller == Some(&self.user) { Right::Read } else { Right::OwnerOrAdmin(&self.user) })
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
@@ -87,10 +83,6 @@ impl Read for ReadMemberships {
         own(caller, &self.user)
     }
 
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
-    }
-
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ChannelName>, Failure> {
         Ok(memberships::listed(store.kv(), &keys::all_joined(&self.user), JOINED_MAX)?)
     }
@@ -110,10 +102,6 @@ impl Read for ReadJoinTimes {
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
         own(caller, &self.user)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
@@ -196,10 +184,6 @@ impl Read for ReadJoinedPage {
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
         own(caller, &self.user)
-    }
-
-    fn target(&self) -> Target<'_> {
-        Target::Unlocked
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {

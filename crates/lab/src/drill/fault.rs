@@ -26,6 +26,10 @@ pub enum Kind {
     CutOneWay,
     /// All traffic to a data node is delayed.
     Delay,
+    /// The traffic to a data node loses packets.
+    Loss,
+    /// Each flush of a data node takes long.
+    SlowDisk,
     /// A data node's disk does not flush any more: its process ends by itself.
     FailedFlush,
     /// A data node's disk is full: its process ends by itself.
@@ -40,7 +44,7 @@ pub enum Kind {
     RollingRestart,
 }
 
-pub const KINDS: [Kind; 14] = [
+pub const KINDS: [Kind; 16] = [
     Kind::Kill,
     Kind::KillSeveral,
     Kind::KillAll,
@@ -49,6 +53,8 @@ pub const KINDS: [Kind; 14] = [
     Kind::Cut,
     Kind::CutOneWay,
     Kind::Delay,
+    Kind::Loss,
+    Kind::SlowDisk,
     Kind::FailedFlush,
     Kind::FullDisk,
     Kind::Join,
@@ -69,6 +75,8 @@ impl Kind {
             Self::Cut => "cut",
             Self::CutOneWay => "cut-one-way",
             Self::Delay => "delay",
+            Self::Loss => "loss",
+            Self::SlowDisk => "slow-disk",
             Self::FailedFlush => "failed-flush",
             Self::FullDisk => "full-disk",
             Self::Join => "join",
@@ -101,7 +109,7 @@ pub struct Fault {
     pub who: Who,
     /// Excludes the time that it takes to inject the fault.
     pub lasts: Duration,
-    /// Selects the direction of a one-way cut, or the first instead of the last gateway.
+    /// Selects the direction of a one-way cut, a hanging instead of a slow disk, or the first instead of the last gateway.
     pub other_way: bool,
 }
 

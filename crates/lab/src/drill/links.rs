@@ -1,5 +1,5 @@
-//! The links between processes. Each data node and witness is behind a relay, which can block either direction or add a
-//! delay.
+//! The links between processes. Each data node and witness is behind a relay, which can block either direction, add a
+//! delay, or stall as TCP does after a lost packet.
 //!
 //! A relay reads the sender's name from the header `Lockstep-From` of a connection's first request. A cut link holds
 //! back all data and the close of a connection, as TCP would. Neither side gets an error, and old peer messages arrive
@@ -19,8 +19,30 @@ const HEADER_BYTES_MAX: usize = 16 * 1_024;
 /// The cut links, as (sender, receiver).
 type Cuts = BTreeSet<(String, String)>;
 
+/// One in this many packets of a lossy link is lost.
+const LOSES_ONE_IN: u8 = 20;
+/// Linux repeats a lost packet after this time at the earliest, and doubles it if the repeat is lost, too.
+const RESEND_AFTER: Duration = Duration::from_millis(200);
+
+#[derive(Clone, Copy)]
+enum Delay {
+    Fixed(Duration),
+    Losses,
+}
+
+impl Delay {
+    fn draw(self, rng: &mut fastrand::Rng) -> Duration {
+        match self {
+            Self::Fixed(delay) => delay,
+            Self::Losses => {
+                (0..8).take_while(|_| rng.u8(..LOSES_ONE_IN) == 0).map(|lost| RESEND_AFTER * (1 << lost)).sum()
+            }
+        }
+    }
+}
+
 /// The delay for each receiver.
-type Delays = BTreeMap<String, Duration>;
+type Delays = BTreeMap<String, Delay>;
 
 /// All links of a cluster.
 #[derive(Clone, Default)]
@@ -53,7 +75,12 @@ impl Links {
 
     /// Delays all traffic to this process. A delay of zero ends that.
     pub fn slow_down(&self, to: &str, by: Duration) {
-        self.delays().insert(to.to_owned(), by);
+        self.delays().insert(to.to_owned(), Delay::Fixed(by));
+    }
+
+    /// Stalls the traffic to this process as lost packets do, until `slow_down` replaces that.
+    pub fn lose_packets(&self, to: &str) {
+        self.delays().insert(to.to_owned(), Delay::Losses);
     }
 
     fn delays(&self) -> MutexGuard<'_, Delays> {
@@ -65,8 +92,8 @@ impl Links {
         let wire = (from.to_owned(), to.to_owned());
         let cuts = self.cuts();
         drop(self.0.1.wait_while(cuts, |cuts| cuts.contains(&wire)));
-        let delay = self.delays().get(to).copied().unwrap_or_default();
-        thread::sleep(delay);
+        let delay = self.delays().get(to).copied();
+        thread::sleep(delay.map_or(Duration::ZERO, |delay| delay.draw(&mut fastrand::Rng::new())));
     }
 
     /// Relays from `address` to the process `name` at `target`, until the calling process ends.
@@ -129,4 +156,18 @@ fn sender(header: &[u8]) -> String {
     let text = String::from_utf8_lossy(header).to_ascii_lowercase();
     let line = text.lines().find_map(|line| line.strip_prefix(SENDER_HEADER).map(|name| name.trim().to_owned()));
     line.unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lossy_link_stalls_one_packet_in_twenty_and_some_of_them_again() {
+        let mut rng = fastrand::Rng::with_seed(1);
+        let delays = Vec::from_iter((0..10_000).map(|_| Delay::Losses.draw(&mut rng)));
+        let count = |at_least| delays.iter().filter(|delay| **delay >= at_least).count();
+        assert!((400..600).contains(&count(RESEND_AFTER)));
+        assert!((10..50).contains(&count(3 * RESEND_AFTER)));
+    }
 }

@@ -11,6 +11,8 @@ use std::time::{Duration, Instant};
 
 /// The delay of a slow link.
 const DELAY: Duration = Duration::from_millis(200);
+/// The duration of each flush of a slow disk. The second one is a disk that hangs.
+const SLOW_FLUSHES_MS: [&str; 2] = ["200", "1500"];
 /// How long a stuttering node stands still, and how long it then runs.
 const STUTTER: (Duration, Duration) = (Duration::from_millis(300), Duration::from_millis(100));
 
@@ -35,6 +37,14 @@ pub async fn strike(cluster: &mut Cluster, fault: &Fault, target: &mut String) -
             names.iter().for_each(|name| cluster.links.slow_down(name, DELAY));
             tokio::time::sleep(fault.lasts).await;
         }
+        Kind::Loss => {
+            names.iter().for_each(|name| cluster.links.lose_packets(name));
+            tokio::time::sleep(fault.lasts).await;
+        }
+        Kind::SlowDisk => {
+            set_flush_fault(cluster, &names, SLOW_FLUSHES_MS[usize::from(fault.other_way)])?;
+            tokio::time::sleep(fault.lasts).await;
+        }
         Kind::FailedFlush => failed_flush(cluster, &names, fault.lasts).await?,
         Kind::FullDisk => full_disk(cluster, &names, fault.lasts).await?,
         Kind::Join => join_and_leave(cluster, fault.lasts).await?,
@@ -57,6 +67,8 @@ async fn names(cluster: &Cluster, fault: &Fault) -> Result<Vec<String>, Failure>
         | Kind::Cut
         | Kind::CutOneWay
         | Kind::Delay
+        | Kind::Loss
+        | Kind::SlowDisk
         | Kind::FailedFlush
         | Kind::Wipe => vec![one],
         // The chosen node survives, which may be the primary.
@@ -112,11 +124,19 @@ async fn cut(cluster: &Cluster, fault: &Fault, names: &[String], target: &mut St
     tokio::time::sleep(fault.lasts).await;
 }
 
-async fn failed_flush(cluster: &mut Cluster, names: &[String], lasts: Duration) -> Result<(), Failure> {
+/// The file appears with its text, because an empty one makes a flush fail.
+fn set_flush_fault(cluster: &Cluster, names: &[String], text: &str) -> Result<(), Failure> {
     for name in names {
         let file = cluster.fail_flush_file(name);
-        std::fs::write(&file, "").map_err(|e| Failure::new(format!("{}: {e}", file.display())))?;
+        let draft = file.with_extension("new");
+        let written = std::fs::write(&draft, text).and_then(|()| std::fs::rename(&draft, &file));
+        written.map_err(|e| Failure::new(format!("{}: {e}", file.display())))?;
     }
+    Ok(())
+}
+
+async fn failed_flush(cluster: &mut Cluster, names: &[String], lasts: Duration) -> Result<(), Failure> {
+    set_flush_fault(cluster, names, "")?;
     ends_by_itself(cluster, names).await?;
     tokio::time::sleep(lasts).await;
     Ok(())

@@ -184,8 +184,10 @@ impl Layout {
         let seed = |n| format!("\"127.0.0.1:{}\"", NODE_PORT + member.port_offset + relayed + n);
         let seeds: Vec<_> = (1..=self.nodes).map(seed).collect();
         let address = member.address_line();
-        let cluster =
-            format!("[cluster]\nseeds = [{}]\nsecret_file = {}\n", seeds.join(", "), toml_text(&self.secret()));
+        // A drill waits for the whole view after each fault. The usual probations would soon take 15 minutes each.
+        let probation = if member.relayed { "\n[slow_replica]\nprobation_ms = 100\n" } else { "" };
+        let (seeds, secret) = (seeds.join(", "), toml_text(&self.secret()));
+        let cluster = format!("[cluster]\nseeds = [{seeds}]\nsecret_file = {secret}\n{probation}");
         match member.kind {
             Kind::Node => format!(
                 "# Data node {number} of the demo. Every other key: default.toml.\n\n\

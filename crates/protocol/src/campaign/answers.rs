@@ -18,6 +18,7 @@ impl Campaign {
         let (view, ballot, answer, stages) = match message {
             PeerMessage::TrialAnswer { view, campaign, willing, promised, sign } => {
                 let Some(run) = self.run_for(&from, view).filter(|run| run.campaign == campaign) else { return };
+                run.alive.insert(from.voter.clone());
                 run.stats.seen.extend(sign.map(|sign| (from.voter.clone(), sign)));
                 if run.stage != Stage::Trial {
                     return;
@@ -61,6 +62,7 @@ impl Campaign {
         let (Some(view), Some(run)) = (&self.view, &mut self.run) else { return };
         let is_awaited = |voter: &Voter| *voter != self.me.voter && !run.yes.contains(voter);
         let Some(voter) = view.voter_at(address).filter(is_awaited) else { return };
+        run.alive.remove(&voter);
         run.no.insert(voter);
         self.advance(now, out)
     }

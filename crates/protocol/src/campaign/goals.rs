@@ -1,7 +1,9 @@
 //! A campaign's goals for the next view, and the resulting proposal.
 
+use super::floor::slow_replica;
 use crate::change::{Cause, LIST_MAX, Leave, Reason, Suspicion, Symptom};
 use crate::ids::{Millis, NodeId, Now, Peer, Timestamp, Voter, WitnessName};
+use crate::machine::Timing;
 use crate::view::{Seat, View};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,10 +16,10 @@ pub(super) struct Goals {
     pub offline: BTreeSet<Voter>,
     pub replica: Option<Peer>,
     witnesses: BTreeMap<WitnessName, Peer>,
-    primary: Option<NodeId>,
+    pub primary: Option<NodeId>,
     /// This node leaves the view with its last act as primary.
-    leaves: bool,
-    reasons: Vec<Reason>,
+    pub leaves: bool,
+    pub reasons: Vec<Reason>,
     /// This node's own observation of the lost primary.
     sign: Option<Symptom>,
     pub since: Option<Since>,
@@ -73,9 +75,13 @@ impl Goals {
     }
 
     /// records the reasons. Only `SetOffline` and `Left` also leave their voter out.
-    pub fn set_offline(&mut self, now: Now, reasons: Vec<Reason>) {
+    pub fn set_offline(&mut self, now: Now, reasons: Vec<Reason>, timing: &Timing) {
         for reason in reasons {
             let voter = left_out(&reason).cloned();
+            // A slow replica that turns out dead must leave, whatever the floor of copies.
+            if voter.is_some() && slow_replica(&reason, timing).is_none() {
+                self.reasons.retain(|known| slow_replica(known, timing) != voter);
+            }
             self.add_primary_reason(now, reason);
             self.offline.extend(voter);
         }
@@ -107,9 +113,11 @@ impl Goals {
         self.reasons.iter().all(|reason| matches!(reason, Reason::WitnessJoined { .. }))
     }
 
-    /// The node that has asked to take over, unless it is to be set offline.
-    pub fn next_primary_of_takeover(&self) -> Option<Voter> {
-        self.primary.map(Voter::Replica).filter(|next| !self.leaves && !self.offline.contains(next))
+    /// The next primary of a hand-over that nothing forces: a takeover, or that of a slow primary.
+    pub fn awaited_primary(&self) -> Option<Voter> {
+        let lags = |reason: &Reason| matches!(reason, Reason::HandedOver { leaves: Some(Leave::Lags(_)), .. });
+        let can_wait = !self.leaves || self.reasons.iter().any(lags);
+        self.primary.map(Voter::Replica).filter(|next| can_wait && !self.offline.contains(next))
     }
 
     /// Only the latest hand-over counts and is recorded.
@@ -126,7 +134,7 @@ impl Goals {
         self.replica.iter().chain(self.witnesses.values()).cloned()
     }
 
-    /// The next view, with the voters that promised and should stay. `None` if the intended primary did not promise.
+    /// The next view, with the voters in `promised` that should stay. `None` if the intended primary is not among them.
     pub fn proposal(&self, view: &View, me: &Peer, promised: &BTreeSet<Voter>, cause: Cause) -> Option<View> {
         let stays = |voter: &Voter| promised.contains(voter) && !self.offline.contains(voter);
         let mut replicas: BTreeMap<NodeId, Seat> = view.replicas.clone();
@@ -204,6 +212,6 @@ fn is_duplicate(known: &Reason, reason: &Reason) -> bool {
     }
 }
 
-fn left_out(reason: &Reason) -> Option<&Voter> {
+pub(super) fn left_out(reason: &Reason) -> Option<&Voter> {
     if let Reason::SetOffline { voter, .. } | Reason::Left { voter, .. } = reason { Some(voter) } else { None }
 }

@@ -141,11 +141,38 @@ fn r13_a_live_voter_is_not_left_out() {
 fn r13_after_gather_timeout_a_quorum_is_enough() {
     let mut campaign = machine();
     let _ = primary_gathers(&mut campaign, 1);
-    let _ = promised(&mut campaign, &witness(1), None);
+    let _ = promised(&mut campaign, &node(2), None);
     let _ = promised(&mut campaign, &witness(2), None);
     let next = proposal(&campaign.tick(at(1 + setup(&node(3)).timing.gather_timeout_ms)));
-    assert_eq!(next.replicas.keys().map(|id| id.0).collect::<Vec<_>>(), [3], "2 was silent");
-    assert!(next.cause.to_string().ends_with("no answer from node 2"), "{}", next.cause);
+    assert_eq!((next.replicas.len(), next.witnesses.len()), (2, 1));
+    assert!(next.cause.to_string().ends_with("no answer from witness w1"), "{}", next.cause);
+}
+
+/// The replicas of the view that node 3 proposes for these faults, when only the witnesses promise.
+fn replicas_after(faults: &[(u32, Fault)], unreachable: Option<u32>) -> Vec<u32> {
+    let mut campaign = machine();
+    let reasons = faults.iter().map(|(id, fault)| Reason::SetOffline { voter: node(*id).voter, fault: *fault });
+    let _ = campaign.step(at(0), Input::Note(Note::ChangeView { view: V1, reasons: reasons.collect() }));
+    let _ = trial_answer(&mut campaign, &node(3), true);
+    let mut effects = Effects::default();
+    for from in [node(3), witness(1), witness(2)] {
+        effects.append(promised(&mut campaign, &from, None));
+    }
+    if let Some(id) = unreachable {
+        effects.append(campaign.step(at(2), Input::Unreachable { address: node(id).address }));
+    }
+    effects.append(campaign.tick(at(1 + setup(&node(3)).timing.gather_timeout_ms)));
+    proposal(&effects).replicas.keys().map(|id| id.0).collect()
+}
+
+#[test]
+fn r30_only_dead_nodes_leave_one_copy() {
+    let (slow, dead) = (Fault::Lagging { part: None, ms: 500 }, Fault::Reset);
+    assert_eq!(replicas_after(&[(1, dead)], None), [2, 3], "node 2 is only late with its promise");
+    assert_eq!(replicas_after(&[(1, dead)], Some(2)), [3]);
+    assert_eq!(replicas_after(&[(1, slow), (2, dead)], None), [1, 3]);
+    assert_eq!(replicas_after(&[(1, slow), (2, slow)], None), [1, 3]);
+    assert_eq!(replicas_after(&[(1, slow), (2, dead), (1, dead)], None), [3], "the slow one has died, too");
 }
 
 /// If the candidate gave up here, a primary that is cut off would never be replaced.
@@ -159,7 +186,7 @@ fn r14_a_quorum_is_enough_when_votes_are_waited_for_no_longer_than_promises() {
     let _ = promised(&mut campaign, &witness(1), None);
     let _ = promised(&mut campaign, &witness(2), None);
     let next = proposal(&campaign.tick(at(1 + setup.timing.vote_timeout_ms)));
-    assert_eq!(next.replicas.len(), 1);
+    assert_eq!(next.number, ViewNumber(2));
 }
 
 #[test]

@@ -43,8 +43,14 @@ pub(super) struct Flight {
     pub lock_held: bool,
     /// Set only for a batch of operations, or its abort, whose clients still wait at this primary.
     pub clients: Option<Clients>,
-    /// When the latest yes vote arrived, or this stage began.
+    /// When this stage began.
+    pub asked_at: Millis,
+    /// When the latest answer arrived, or this stage began.
     pub heard_at: Millis,
+    /// The replica that voted late and last, and for how long the entry waited for it.
+    pub last_vote: Option<(NodeId, u64)>,
+    /// The longest wait for one replica alone, and that replica.
+    pub slowest: Option<(u64, NodeId)>,
     /// When it was first sent for votes.
     pub sent_at: Option<Millis>,
     /// When the requests are repeated. Before the first send: when the entry gives way to a ready batch.
@@ -71,7 +77,10 @@ impl Flight {
             entry_lock: None,
             lock_held: false,
             clients,
+            asked_at: Millis(0),
             heard_at: Millis(0),
+            last_vote: None,
+            slowest: None,
             sent_at: None,
             resend_at: Millis(u64::MAX),
             resend_ms: 0,

@@ -47,6 +47,7 @@ impl Coordinator {
         }
         self.unlogged.led_at = now.elapsed;
         self.phase = Phase::Recovering;
+        self.await_learner(now);
         self.attempt = Attempt(0);
         self.is_view_entry_sent = false;
         self.recently_decided.clear();

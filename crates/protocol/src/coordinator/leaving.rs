@@ -12,7 +12,7 @@
 //! node (`heartbeat.rs`, `sync/joiner.rs`).
 
 use super::{Coordinator, Phase};
-use crate::change::{Leave, Reason};
+use crate::change::{Fault, Leave, Reason};
 use crate::ids::{Millis, NodeId, Now, Peer, RequestId, ViewNumber, Voter};
 use crate::log::Batch;
 use crate::machine::{Effects, Note};
@@ -20,7 +20,7 @@ use crate::member::Members;
 use crate::message::PeerMessage;
 use crate::operation::{Answer, OperationError};
 use crate::operator::{OperatorAnswer, OperatorCall, OperatorRefusal};
-use crate::version::KnownVersions;
+use crate::version::{DELAYS_SINCE, KnownVersions};
 use crate::view::View;
 use std::collections::BTreeSet;
 
@@ -35,6 +35,8 @@ pub(super) struct Leaving {
     waiting: Vec<(RequestId, Voter)>,
     /// Drained replicas that sent `LetMeGo` in the view in force.
     drained: BTreeSet<NodeId>,
+    /// Backups that sent `Stopping` in the view in force.
+    stopping: BTreeSet<NodeId>,
     /// This node itself is drained.
     draining: bool,
     /// When to retry the view change for voters that have not left yet.
@@ -45,7 +47,18 @@ impl Leaving {
     /// Drained replicas must ask again in each view.
     pub fn view_changed(&mut self) {
         self.drained.clear();
+        self.stopping.clear();
         self.retry_at = None;
+    }
+
+    /// a backup that has announced its end has not crashed. It stays listed until it is missed, so a quick
+    /// restart needs no view change.
+    pub fn reason(&self, voter: Voter, fault: Fault) -> Reason {
+        let has_ended = matches!(fault, Fault::Reset | Fault::Silent { .. });
+        match has_ended && voter.node().is_some_and(|id| self.stopping.contains(&id)) {
+            true => Reason::Left { voter, why: Leave::Stops },
+            false => Reason::SetOffline { voter, fault },
+        }
     }
 
     /// Whether a removal is unanswered: it waits to be sent, or is in flight.
@@ -238,6 +251,20 @@ impl Coordinator {
         self.reject_queued(&Answer::Failed(self.not_primary()), out);
         out.log(format!("hands over to node {target}"));
         self.advance(now, out);
+    }
+
+    /// This process was asked to stop.
+    pub(super) fn on_stop(&mut self, now: Now, out: &mut Effects) {
+        let is_backup = |view: &&View| view.lists_replica(&self.me) && !view.is_primary(&self.me);
+        let view = self.view.as_deref().filter(is_backup).filter(|_| self.upgrade.version >= DELAYS_SINCE);
+        if let Some(primary) = view.and_then(View::primary_peer) {
+            out.send(&primary.address, PeerMessage::Stopping { view: self.view_number() });
+        }
+        self.hand_over(now, None, Some(Leave::Stops), out)
+    }
+
+    pub(super) fn on_stopping(&mut self, from: &Peer, view: ViewNumber) {
+        self.leaving.stopping.extend(self.voting_replica(from, view));
     }
 
     pub(super) fn on_take_over(&mut self, now: Now, from: &Peer, view: ViewNumber, out: &mut Effects) {

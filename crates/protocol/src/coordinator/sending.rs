@@ -33,6 +33,7 @@ impl Coordinator {
         }
         self.attempt = self.attempt.next();
         self.tally.attempts += 1;
+        self.last_sent = Some(flight.entry.clone());
         flight.attempt = self.attempt;
         self.enter(now, &mut flight, Stage::Voting, out);
         self.flight = Some(flight);
@@ -43,7 +44,7 @@ impl Coordinator {
         flight.stage = stage;
         flight.sent_at.get_or_insert(now.elapsed);
         flight.heard.clear();
-        flight.heard_at = now.elapsed;
+        (flight.asked_at, flight.heard_at) = (now.elapsed, now.elapsed);
         flight.wait(now, self.timing.resend_ms);
         (flight.deadline, flight.waits_again) = (now.elapsed.plus(self.timing.vote_timeout_ms), false);
         self.send_stage(flight, out)
@@ -92,17 +93,22 @@ impl Coordinator {
     fn on_yes(&mut self, now: Now, from: NodeId, out: &mut Effects) {
         let (Some(view), Some(mut flight)) = (self.view.clone(), self.flight.take()) else { return };
         assert!(view.replicas.contains_key(&from), "only replicas of the view vote (R-9)");
-        let (is_new, before) = (flight.heard.insert(from), flight.heard_at);
-        if is_new {
+        if self.hear(now, &view, &mut flight, from, out) {
             self.tally.vote(None);
-            flight.heard_at = now.elapsed;
         }
-        if !flight.is_complete(&view) {
-            self.flight = Some(flight);
-            return;
+        if flight.is_complete(&view) { self.decide(now, flight, out) } else { self.flight = Some(flight) }
+    }
+
+    /// Records a yes vote or an acknowledgement. Returns false for a repeated one.
+    fn hear(&self, now: Now, view: &View, flight: &mut Flight, from: NodeId, out: &mut Effects) -> bool {
+        if !flight.heard.insert(from) {
+            return false;
         }
-        self.decide(now, flight, out);
-        self.judge_slowness(now, &view, from, before, out);
+        if flight.is_complete(view) {
+            self.report_wait(now, flight, from, out);
+        }
+        flight.heard_at = now.elapsed;
+        true
     }
 
     /// the entry is decided. The decision needs no record of its own.
@@ -154,10 +160,14 @@ impl Coordinator {
     }
 
     pub(super) fn on_committed(&mut self, now: Now, from: NodeId, asked: (Attempt, Index), out: &mut Effects) {
+        let Some(view) = self.view.clone() else { return };
         let of =
             |flight: &&mut Flight| (flight.attempt, flight.entry.index) == asked && flight.stage == Stage::Committing;
-        let Some(flight) = self.committing.iter_mut().find(of) else { return };
-        flight.heard.insert(from);
+        let mut committing = std::mem::take(&mut self.committing);
+        if let Some(flight) = committing.iter_mut().find(of) {
+            self.hear(now, &view, flight, from, out);
+        }
+        self.committing = committing;
         self.finish_complete(now, out)
     }
 
@@ -198,7 +208,9 @@ impl Coordinator {
             return;
         }
         for mut flight in done {
-            self.tally.entry_ms.add(now.elapsed.since(flight.sent_at.unwrap_or(now.elapsed)));
+            let ms = now.elapsed.since(flight.sent_at.unwrap_or(now.elapsed));
+            self.tally.entry_ms.add(ms);
+            self.record_stall(now, &flight, ms, out);
             out.release(flight.locks_to_release());
             self.answer_operator(&flight.entry.batch, out);
             if let Some(clients) = flight.clients {
@@ -222,41 +234,53 @@ impl Coordinator {
         match owner {
             LockOwner::Ticket(number) if self.queue.granted(number) => self.form_batch(now, out),
             // The ticket was given up meanwhile, or belongs to an entry that cannot be sent yet.
-            LockOwner::Ticket(_) | LockOwner::Slot(_) | LockOwner::Read(_) | LockOwner::Join(_) => {}
+            LockOwner::Ticket(_) | LockOwner::Slot(_) | LockOwner::Test(_) | LockOwner::Join(_) => {}
         }
     }
 
-    /// Repeats unanswered requests, and sets silent replicas offline. Only a large entry backs off, because its
-    /// copies make a slow link slower. On a link that loses messages, each longer pause delays all writes.
+    /// Repeats unanswered requests, and sets replicas offline that have not answered in time.
     pub(super) fn on_flight_deadlines(&mut self, now: Now, out: &mut Effects) {
         let Some(view) = self.view.clone() else { return };
-        let (ms, resend_ms) = (self.timing.vote_timeout_ms, self.timing.resend_ms);
-        let resend_ms_max = (ms / RESENDS_MIN).max(resend_ms);
-        let (mut silent, mut due) = (BTreeSet::new(), Vec::new());
-        for flight in self.committing.iter_mut().chain(&mut self.flight) {
-            if flight.deadline <= now.elapsed {
-                // If this node notices the deadline late, it was frozen itself. Votes may be waiting unread.
-                let is_late = now.elapsed >= flight.deadline.plus((ms / FREEZE_DIVISOR).max(1)) && !flight.waits_again;
-                (flight.deadline, flight.waits_again) = (now.elapsed.plus(ms), is_late);
-                if is_late {
-                    flight.wait(now, resend_ms);
-                    due.push(flight.clone());
-                } else {
-                    silent.extend(flight.missing(&view));
-                }
-            } else if flight.resend_at <= now.elapsed {
-                let longer = if flight.is_large() { 2 } else { 1 };
-                flight.wait(now, (longer * flight.resend_ms).min(resend_ms_max));
-                due.push(flight.clone());
+        let (mut silent, mut since) = (BTreeSet::new(), now.elapsed);
+        let mut committing = std::mem::take(&mut self.committing);
+        let mut voting = self.flight.take();
+        for flight in committing.iter_mut().chain(&mut voting) {
+            if self.is_timed_out(now, &view, flight, out) {
+                silent.extend(flight.missing(&view));
+                since = since.min(flight.asked_at);
             }
         }
-        for flight in due {
-            self.send_stage(&flight, out);
+        (self.committing, self.flight) = (committing, voting);
+        if silent.iter().any(|id| Voter::Replica(*id) == self.me.voter) {
+            return self.step_down("this node's own vote failed", out);
         }
-        if !silent.is_empty() {
-            let silent: Vec<NodeId> = silent.into_iter().collect();
-            self.set_offline(now, &silent, Fault::Slow { ms }, out);
+        if let Some(fault) = self.timeout_fault(now, &view, silent.len(), since).filter(|_| !silent.is_empty()) {
+            self.set_offline(now, &Vec::from_iter(silent), fault, out);
         }
+    }
+
+    /// Repeats the requests if that is due. Only a large entry backs off, because its copies make a slow link slower.
+    /// On a link that loses messages, each longer pause delays all writes.
+    fn is_timed_out(&self, now: Now, view: &View, flight: &mut Flight, out: &mut Effects) -> bool {
+        let (ms, resend_ms) = (self.timing.vote_timeout_ms, self.timing.resend_ms);
+        if flight.deadline <= now.elapsed {
+            // If this node notices the deadline late, it was frozen itself. Votes may be waiting unread.
+            let is_late = now.elapsed >= flight.deadline.plus((ms / FREEZE_DIVISOR).max(1)) && !flight.waits_again;
+            (flight.deadline, flight.waits_again) = (now.elapsed.plus(ms), is_late);
+            if is_late {
+                flight.heard_at = now.elapsed;
+                flight.wait(now, resend_ms);
+                self.send_stage(flight, out);
+            }
+            return !is_late;
+        }
+        if flight.resend_at <= now.elapsed {
+            self.report_missing(now, view, flight, out);
+            let longer = if flight.is_large() { 2 } else { 1 };
+            flight.wait(now, (longer * flight.resend_ms).min((ms / RESENDS_MIN).max(resend_ms)));
+            self.send_stage(flight, out);
+        }
+        false
     }
 
     /// A primary whose own vote fails steps down.
@@ -264,7 +288,7 @@ impl Coordinator {
         if replicas.iter().any(|id| Voter::Replica(*id) == self.me.voter) {
             return self.step_down("this node's own vote failed", out);
         }
-        let reason = |id: &NodeId| Reason::SetOffline { voter: Voter::Replica(*id), fault };
+        let reason = |id: &NodeId| self.leaving.reason(Voter::Replica(*id), fault);
         self.ask_next_view(now, replicas.iter().map(reason).collect(), out)
     }
 
@@ -282,7 +306,7 @@ impl Coordinator {
         if !listed || voter == self.me.voter {
             return;
         }
-        self.ask_next_view(now, vec![Reason::SetOffline { voter, fault: Fault::Silent { ms } }], out)
+        self.ask_next_view(now, vec![self.leaving.reason(voter, Fault::Silent { ms })], out)
     }
 
     /// sets an unreachable replica offline if an entry waits for its vote or acknowledgement.

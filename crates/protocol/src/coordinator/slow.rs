@@ -1,105 +1,95 @@
-//! Detects a replica that slows down all writes: for a whole window, it votes long after all others.
+//! The primary's side of slow replicas: reports for whom writes wait, and acts on the verdict.
 //!
-//! - Votes on the same entry are compared. The last vote is late if it comes long after the one before it.
-//! - One vote in time clears the replica, so a disk may stall now and then.
-//! - The rule never applies to the primary. It never leaves fewer than two copies, or fewer than
-//!   `replication.min_replicas`.
-//!
-//! Not here: a replica that does not vote at all (`sending.rs`), and the back-off before it joins again
-//! (`sync/joiner.rs`).
+//! Not here: the accounts and the verdict (`delay/`).
 
-use super::Coordinator;
-use crate::change::Fault;
-use crate::ids::{Millis, NodeId, Now, Voter};
-use crate::machine::{Effects, Timing};
+use super::flight::{Flight, Stage};
+use super::{Coordinator, Phase};
+use crate::change::{Fault, Leave};
+use crate::delay::{Stall, Wait};
+use crate::ids::{Millis, NodeId, Now, ViewNumber, Voter};
+use crate::machine::{Effects, Note};
+use crate::probation::Record;
 use crate::view::View;
 
-/// Fewer late votes prove nothing, however long they took.
-const VOTES_MIN: u32 = 3;
-/// This rule leaves at least this many copies, so that the data still survives the loss of one disk.
-const COPIES_MIN: usize = 2;
-
-/// The replica that voted last, and late, on the latest entries.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Laggard {
-    latest: Option<Late>,
-}
-
-#[derive(Clone, Debug)]
-struct Late {
-    replica: NodeId,
-    since: Millis,
-    last: Millis,
-    votes: u32,
-}
-
-impl Laggard {
-    /// Records that `replica` voted last, `behind_ms` after the previous vote. Returns true if it was late for a whole
-    /// window.
-    fn is_too_slow(&mut self, now: Millis, replica: NodeId, behind_ms: u64, timing: &Timing) -> bool {
-        if behind_ms <= timing.slow_replica_limit_ms {
-            self.latest = None;
-            return false;
-        }
-        // Late votes from before a long pause in writes do not count.
-        let goes_on = |late: &Late| late.replica == replica && now.since(late.last) <= timing.slow_replica_window_ms;
-        let late = self.latest.take().filter(goes_on);
-        let mut late =
-            late.unwrap_or(Late { replica, since: Millis(now.0 - behind_ms.min(now.0)), last: now, votes: 0 });
-        late.last = now;
-        late.votes += 1;
-        let is_too_slow = late.votes >= VOTES_MIN && now.since(late.since) >= timing.slow_replica_window_ms;
-        self.latest = Some(late).filter(|_| !is_too_slow);
-        is_too_slow
-    }
-}
+/// A batch that takes longer is recorded for operators.
+const STALL_MS_MIN: u64 = 1_000;
+const STALLS_MAX: usize = 50;
 
 impl Coordinator {
-    /// Called when all votes are in. Sets the last voter offline if it was too slow for too long.
-    pub(super) fn judge_slowness(&mut self, now: Now, view: &View, last: NodeId, before: Millis, out: &mut Effects) {
-        let behind_ms = now.elapsed.since(before);
-        let copies_min = COPIES_MIN.max(self.copies_min());
-        let is_spared = Voter::Replica(last) == self.me.voter || view.replicas.len() <= copies_min;
-        if !self.laggard.is_too_slow(now.elapsed, last, behind_ms, &self.timing) || is_spared {
+    /// Reports that `node` is, or was, the only replica whose answer this stage lacks. Call it before that answer
+    /// changes `heard_at`.
+    pub(super) fn report_wait(&self, now: Now, flight: &mut Flight, node: NodeId, out: &mut Effects) {
+        let limit_ms = self.timing.slow_replica_limit_ms;
+        // If the timer for the resend has not fired in time, this node was frozen itself.
+        let until = now.elapsed.min(flight.resend_at.plus(limit_ms));
+        if until.since(flight.heard_at) <= limit_ms {
             return;
         }
-        let (limit_ms, ms) = (self.timing.slow_replica_limit_ms, self.timing.slow_replica_window_ms);
-        self.set_offline(now, &[last], Fault::Late { limit_ms, ms }, out)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Judges each vote, given as (last voter, time, delay).
-    fn judged(votes: &[(u32, u64, u64)]) -> Vec<bool> {
-        let (mut laggard, timing) = (Laggard::default(), Timing::default());
-        let mut judge =
-            |(replica, at, behind): (u32, u64, u64)| laggard.is_too_slow(Millis(at), NodeId(replica), behind, &timing);
-        votes.iter().map(|vote| judge(*vote)).collect()
+        flight.slowest = flight.slowest.max(Some((until.since(flight.heard_at), node)));
+        // An acknowledgement queues behind the next entry, so that entry's size counts too.
+        let last_bytes = self.last_sent.as_ref().map_or(0, |last| last.size_hint());
+        let from = flight.heard_at.plus((flight.entry.size_hint().max(last_bytes) >> 10) as u64);
+        let last_vote = flight.last_vote.filter(|(id, _)| *id == node && flight.stage == Stage::Committing);
+        let wait = Wait { node, from, until, earlier_ms: last_vote.map_or(0, |(_, ms)| ms) };
+        if flight.stage == Stage::Voting {
+            flight.last_vote = Some((node, until.since(from)));
+        }
+        if Voter::Replica(node) != self.me.voter {
+            out.tell(Note::Waited { view: self.view_number(), wait });
+        }
     }
 
-    #[test]
-    fn r8_late_for_the_whole_window_is_too_slow() {
-        let late: Vec<_> = (0..8).map(|n| (1, 10_000 + n * 500, 60)).collect();
-        assert_eq!(
-            judged(&late),
-            [false, false, false, false, false, false, true, false],
-            "after 3 s, and from there anew"
-        );
-        let prompt: Vec<_> = (0..20).map(|n| (1, 10_000 + n * 500, 50)).collect();
-        assert!(!judged(&prompt).contains(&true));
+    /// Reports a wait that goes on, at the time of a resend.
+    pub(super) fn report_missing(&self, now: Now, view: &View, flight: &mut Flight, out: &mut Effects) {
+        if now.elapsed > flight.resend_at.plus(self.timing.slow_replica_limit_ms) {
+            flight.heard_at = now.elapsed; // This node was frozen, so the answer may be waiting unread.
+        }
+        if let [node] = flight.missing(view).collect::<Vec<_>>()[..] {
+            self.report_wait(now, flight, node, out);
+        }
     }
 
-    #[test]
-    fn r8_one_vote_in_time_or_another_laggard_or_a_pause_clears_it() {
-        let mut votes: Vec<_> = (0..20).map(|n| (1, 10_000 + n * 500, if n % 5 == 4 { 10 } else { 60 })).collect();
-        assert!(!judged(&votes).contains(&true), "one in five is in time");
-        votes = (0..20).map(|n| (u32::from(n % 5 == 4), 10_000 + n * 500, 60)).collect();
-        assert!(!judged(&votes).contains(&true), "another one was last");
-        votes = (0..20).map(|n| (1, 10_000 + n * 3_100, 60)).collect();
-        assert!(!judged(&votes).contains(&true), "seldom written, seldom late");
-        assert!(!judged(&[(1, 10_000, 60), (1, 13_000, 3_500)]).contains(&true), "two votes prove nothing");
+    /// the fault of replicas that have not answered since `since`, if they may be set offline for it.
+    pub(super) fn timeout_fault(&self, now: Now, view: &View, silent: usize, since: Millis) -> Option<Fault> {
+        let ms = match view.replicas.len().saturating_sub(silent) >= self.limits.copies_floor() {
+            true => self.timing.vote_timeout_ms,
+            false => self.timing.dead_ms(),
+        };
+        (now.elapsed.since(since) >= ms).then_some(Fault::Slow { ms })
+    }
+
+    /// The campaign checks the floor of copies again, because other replicas may fail meanwhile.
+    pub(super) fn on_set_aside(&mut self, now: Now, view: ViewNumber, node: NodeId, fault: Fault, out: &mut Effects) {
+        if view != self.view_number() || !matches!(self.phase, Phase::Serving | Phase::Recovering) {
+            return;
+        }
+        if Voter::Replica(node) != self.me.voter {
+            self.set_offline(now, &[node], fault, out);
+        } else if let Fault::Lagging { part, .. } = fault {
+            self.hand_over(now, None, Some(Leave::Lags(part)), out);
+        }
+    }
+
+    /// called when this node begins to lead. A learner whose fault has caused this very view is not awaited.
+    pub(super) fn await_learner(&mut self, now: Now) {
+        let may_come = |view: &View, learner: &Record| {
+            learner.at != view.cause.at && !self.leaving.members.is_removed(&learner.peer())
+        };
+        let has_learner = |view: &View| view.learners().any(|learner| may_come(view, learner));
+        let is_awaited = self.view.as_deref().is_some_and(|view| view.replicas.len() == 1 && has_learner(view));
+        self.awaits_learner_until = is_awaited.then(|| now.elapsed.plus(self.timing.dead_ms() / 2));
+    }
+
+    /// Records a finished batch for operators, if it took long.
+    pub(super) fn record_stall(&mut self, now: Now, flight: &Flight, ms: u64, out: &mut Effects) {
+        if ms <= STALL_MS_MIN || flight.clients.is_none() {
+            return;
+        }
+        let node = flight.slowest.filter(|(waited_ms, _)| *waited_ms >= ms / 4).map(|(_, node)| node);
+        let stall = Stall { at: now.wall, ms, node };
+        out.log(stall.to_string());
+        self.tally.stalls += 1;
+        self.stalls.truncate(STALLS_MAX - 1);
+        self.stalls.push_front(stall);
     }
 }

@@ -666,11 +666,12 @@ fn r16_decided_and_undecided_entries_both_continue_in_the_next_view() {
 
 #[test]
 fn r8_a_replica_that_votes_but_does_not_acknowledge_is_set_offline() {
-    let mut primary = Primary::new(&[1, 3]);
+    let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
     let _ = primary.vote_all();
     let _ = primary.apply();
     let _ = primary.acknowledge(3);
+    let _ = primary.acknowledge(2);
     let timeout = setup(&node(3)).timing.vote_timeout_ms;
     let effects = primary.machine.tick(at(10 + timeout));
     assert!(notes(&effects).iter().any(|note| sets_offline(note, 1, Fault::Slow { ms: timeout })), "{effects:?}");
@@ -748,9 +749,10 @@ fn copies_until_the_timeout(primary: &mut Primary) -> usize {
 
 #[test]
 fn r8_a_primary_that_was_frozen_waits_once_more_for_votes() {
-    let mut primary = Primary::new(&[1, 3]);
+    let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
     let _ = primary.vote(3, None);
+    let _ = primary.vote(2, None);
     let timeout = setup(&node(3)).timing.vote_timeout_ms;
     let woke = primary.machine.tick(at(10 + 2 * timeout));
     assert!(notes(&woke).is_empty() && prepares(&woke).len() == 1, "{woke:?}");
@@ -868,39 +870,30 @@ fn min_replicas_refuses_writes() {
     assert_eq!(answers(&primary.submit(1, post("a"))), [(RequestId(1), Answer::Failed(error))]);
 }
 
-/// Writes for 4 s, while node `late` votes 60 ms after the others. Returns the reasons to set nodes offline.
-fn set_offline_while_late(mut primary: Primary, others: &[u32], late: u32) -> Vec<Reason> {
-    let mut offline = Vec::new();
-    for n in 0..40 {
-        let _ = primary.submit(n, post(&n.to_string()));
-        let (attempt, entry) = primary.flight();
-        let view = primary.view.number;
-        let ms = 1_000 + n * 100;
-        let vote =
-            |id: u32| Input::Peer(node(id), PeerMessage::Vote { view, attempt, index: entry.index, refusal: None });
-        for id in others {
-            let _ = primary.machine.step(at(ms), vote(*id));
-        }
-        for note in notes(&primary.machine.step(at(ms + 60), vote(late))) {
-            let Note::ChangeView { reasons, .. } = note else { continue };
-            offline.extend(reasons);
-        }
-        let _ = primary.apply();
-        primary.replicas().into_iter().for_each(|id| drop(primary.acknowledge(id)));
+#[test]
+fn r30_the_last_two_copies_get_five_vote_timeouts() {
+    for replicas in [&[1, 3][..], &[1, 2, 3]] {
+        let mut primary = Primary::new(replicas);
+        let _ = primary.submit(1, post("a"));
+        let _ = primary.vote(3, None);
+        let is_offline = |ms: &u64| {
+            notes(&primary.machine.tick(at(10 + ms))).iter().any(|note| matches!(note, Note::ChangeView { .. }))
+        };
+        assert_eq!((0..=12_000).step_by(50).find(is_offline), Some(10_000), "{replicas:?}");
     }
-    offline
 }
 
 #[test]
-fn r8_a_replica_that_holds_every_write_up_is_set_offline_unless_too_few_are_left() {
-    let fault = Fault::Late { limit_ms: 50, ms: 3_000 };
-    let late = Reason::SetOffline { voter: Voter::Replica(NodeId(1)), fault };
-    assert_eq!(set_offline_while_late(Primary::new(&[1, 2, 3]), &[3, 2], 1), [late]);
-    assert_eq!(set_offline_while_late(Primary::new(&[1, 3]), &[3], 1), [], "two copies are better than one");
-    assert_eq!(set_offline_while_late(Primary::new(&[1, 2, 3]), &[1, 2], 3), [], "the primary itself");
-    let mut strict = Primary::new(&[1, 2, 3]);
-    strict.machine.limits.replicas_min = 3;
-    assert_eq!(set_offline_while_late(strict, &[3, 2], 1), [], "replication.min_replicas");
+fn r28_a_primary_that_was_frozen_blames_no_backup_for_that_time() {
+    let mut primary = Primary::new(&[1, 2, 3]);
+    let _ = primary.submit(1, post("a"));
+    let _ = primary.vote(3, None);
+    let _ = primary.vote(2, None);
+    let ((attempt, entry), view) = (primary.flight(), primary.view.number);
+    let vote = PeerMessage::Vote { view, attempt, index: entry.index, refusal: None };
+    let told = notes(&primary.machine.step(at(1_900), Input::Peer(node(1), vote)));
+    let [Note::Waited { wait, .. }] = told[..] else { panic!("{told:?}") };
+    assert_eq!((wait.node, wait.until), (NodeId(1), Millis(160)), "until its own timer was late");
 }
 
 #[test]

@@ -183,7 +183,7 @@ impl Coordinator {
     }
 
     /// Lets a ready batch overtake an entry that has waited `resend_ms` for its lock. That lock may be queued behind a
-    /// reader of the whole store, which waits for the batch's locks.
+    /// join, which waits for the batch's locks.
     pub(super) fn yield_to_batch(&mut self, now: Now, out: &mut Effects) {
         let waits = |flight: &Flight| flight.stage == Stage::Unsent && flight.resend_at <= now.elapsed;
         let Some(flight) = self.flight.as_ref().filter(|flight| waits(flight)) else { return };

@@ -4,7 +4,8 @@
 //! Not here: whether all replicas keep the same records (S5, the store's digest).
 
 use super::{Checked, Invariant, require};
-use crate::change::{Cause, Change, Fault, Reason, Symptom, ViewStats};
+use crate::change::{Cause, Change, Fault, Leave, Reason, Symptom, ViewStats};
+use crate::delay::COPIES_MIN;
 use crate::ids::{NodeId, ViewNumber, Voter};
 use crate::machine::Timing;
 use crate::store::VIEWS_MAX;
@@ -72,6 +73,11 @@ pub fn cause_fits(before: &View, after: &View, timing: &Timing) -> Checked {
         });
         require(joined, Invariant::BadRecord, || wrong("missing the reason why a voter joined"))?;
     }
+    require(
+        after.replicas.len() >= COPIES_MIN || !cause.reasons.iter().any(|reason| is_slowness(reason, timing)),
+        Invariant::OneCopy,
+        || wrong("left with one replica by slowness"),
+    )?;
     let is_true = cause.reasons.iter().all(|reason| can_be(reason, before, after, timing));
     let is_plausible =
         |(_, sign): &(Voter, Symptom)| !matches!(sign, Symptom::Silent { ms } if *ms < timing.heartbeat_timeout_ms);
@@ -79,6 +85,11 @@ pub fn cause_fits(before: &View, after: &View, timing: &Timing) -> Checked {
     require(is_true && observers_are_voters && cause.seen.iter().all(is_plausible), Invariant::BadRecord, || {
         wrong("recorded with an impossible cause")
     })
+}
+
+fn is_slowness(reason: &Reason, timing: &Timing) -> bool {
+    matches!(reason, Reason::HandedOver { leaves: Some(Leave::Lags(_)), .. })
+        || matches!(reason, Reason::SetOffline { fault, .. } if fault.is_slowness(timing))
 }
 
 fn names_left(cause: &Cause, who: &Voter) -> bool {
@@ -94,7 +105,8 @@ fn names_left(cause: &Cause, who: &Voter) -> bool {
             | Reason::Restored { .. }
             | Reason::NodeJoined { .. }
             | Reason::WitnessJoined { .. }
-            | Reason::Unfinished { .. } => false,
+            | Reason::Unfinished { .. }
+            | Reason::Faulted(_) => false,
         })
 }
 
@@ -107,7 +119,9 @@ fn can_be(reason: &Reason, before: &View, after: &View, timing: &Timing) -> bool
             let long_enough = match fault {
                 Fault::Silent { ms } => *ms >= timing.heartbeat_timeout_ms,
                 Fault::Slow { ms } => *ms >= timing.vote_timeout_ms,
-                Fault::Late { ms, .. } => *ms >= timing.slow_replica_window_ms,
+                Fault::Late { ms, .. } | Fault::Lagging { ms, .. } => {
+                    *ms >= timing.stall_ms().min(timing.slow_replica_window_ms / 3)
+                }
                 Fault::Reset | Fault::Storage | Fault::Malformed | Fault::Gap => true,
             };
             long_enough && before.seat(voter).is_some()
@@ -119,6 +133,7 @@ fn can_be(reason: &Reason, before: &View, after: &View, timing: &Timing) -> bool
             *from == before.primary && *to == after.primary && higher
         }
         Reason::Unfinished { voter } | Reason::Left { voter, .. } => before.seat(voter).is_some(),
+        Reason::Faulted(record) => before.lists(&record.peer()) || before.record_of(&record.peer()).is_some(),
     }
 }
 

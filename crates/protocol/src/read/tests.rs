@@ -6,7 +6,7 @@ use crate::ids::{Address, Ballot, ClusterId, Incarnation, NodeId, Timestamp, Wit
 use crate::machine::{Effect, Limits, Timing};
 use crate::testing::observed;
 use crate::view::Seat;
-use lockstep_chat::{Page, ReadChannel, ReadChannels, ReadHistory, ReadMessage};
+use lockstep_chat::{ChannelName, Page, ReadHistory};
 
 fn peer(id: u32) -> Peer {
     Peer {
@@ -64,22 +64,10 @@ fn lines(effects: Effects) -> Vec<String> {
             Effect::Send { to, message: PeerMessage::Confirm { view, round } } => {
                 format!("confirm {to} view {view} round {round}")
             }
-            Effect::Tell(Note::Acquire { owner: LockOwner::Read(request), locks }) => {
-                let locks: Vec<_> = locks
-                    .iter()
-                    .map(|(resource, mode)| match resource {
-                        Resource::Store => format!("store {mode:?}"),
-                        Resource::Channel(channel) => format!("{channel} {mode:?}"),
-                    })
-                    .collect();
-                format!("acquire {request}: {}", locks.join(", "))
-            }
-            Effect::Tell(Note::Release { owner: LockOwner::Read(request) }) => format!("release {request}"),
             Effect::Tell(Note::ChangeView { view, reasons }) if matches!(reasons[..], [Reason::Unfinished { .. }]) => {
                 format!("end view {view}")
             }
             Effect::Storage(StorageRequest::Query { request, .. }) => format!("query {request}"),
-            Effect::Storage(StorageRequest::Locate { request, id }) => format!("locate {request} {}", id.0),
             Effect::Answer { request, answer: Answer::Read(_, receipt) } => {
                 format!("answer {request}: read at {} in view {}, {}", receipt.index, receipt.view, receipt.copies)
             }
@@ -117,10 +105,6 @@ impl Story {
         self.hears(ms, Input::Read { request: RequestId(request), query })
     }
 
-    fn granted(&mut self, ms: u64, request: u64) -> Vec<String> {
-        self.hears(ms, Input::Note(Note::Granted { owner: LockOwner::Read(RequestId(request)) }))
-    }
-
     fn says(&mut self, ms: u64, from: Peer, round: u64, refusal: Option<Refusal>) -> Vec<String> {
         self.hears(ms, Input::Peer(from, PeerMessage::Confirmed { view: ViewNumber(5), round, refusal }))
     }
@@ -140,18 +124,16 @@ impl Story {
 const NONE: [&str; 0] = [];
 
 #[test]
-fn section_6_a_read_locks_confirms_reads_releases_answers() {
+fn section_6_a_read_takes_no_lock_and_is_confirmed_before_it_is_answered() {
     let mut story = Story::serving(&view(5, 3, &[1, 2, 3], &[]));
-    assert_eq!(story.read(10, 1, history("a")), ["acquire 1: store IntentShared, a Shared"]);
-    assert_eq!(story.waiting(), 1);
     assert_eq!(
-        story.granted(11, 1),
+        story.read(10, 1, history("a")),
         ["confirm n1 view 5 round 1", "confirm n2 view 5 round 1", "confirm n3 view 5 round 1"]
     );
     assert_eq!(story.says(12, peer(1), 1, None), NONE);
     assert_eq!(story.says(13, peer(3), 1, None), ["query 1"]);
     assert_eq!(story.says(14, peer(2), 1, None), NONE, "late");
-    assert_eq!(story.queried(15, 1), ["release 1", "answer 1: read at 42 in view 5, 0"]);
+    assert_eq!(story.queried(15, 1), ["answer 1: read at 42 in view 5, 0"]);
     assert_eq!(story.queried(16, 1), NONE, "told twice");
     assert_eq!((story.waiting(), story.0.deadline()), (0, None));
 }
@@ -159,8 +141,7 @@ fn section_6_a_read_locks_confirms_reads_releases_answers() {
 #[test]
 fn section_6_a_quorum_without_the_primary_itself_confirms_nothing() {
     let mut story = Story::serving(&view(5, 3, &[1, 2, 3], &["w"]));
-    story.read(0, 1, history("a"));
-    assert_eq!(story.granted(0, 1).len(), 4);
+    assert_eq!(story.read(0, 1, history("a")).len(), 4);
     assert_eq!(story.says(1, peer(1), 1, None), NONE);
     assert_eq!(story.says(1, peer(2), 1, None), NONE);
     assert_eq!(story.says(1, witness("w"), 1, None), NONE, "three of four, and not the primary");
@@ -170,30 +151,14 @@ fn section_6_a_quorum_without_the_primary_itself_confirms_nothing() {
 #[test]
 fn section_6_alone_its_own_replica_is_the_quorum() {
     let mut story = Story::serving(&view(5, 3, &[3], &[]));
-    story.read(0, 1, history("a"));
-    assert_eq!(story.granted(0, 1), ["confirm n3 view 5 round 1"]);
+    assert_eq!(story.read(0, 1, history("a")), ["confirm n3 view 5 round 1"]);
     assert_eq!(story.says(0, peer(3), 1, None), ["query 1"]);
-}
-
-#[test]
-fn section_6_one_round_serves_all_that_were_granted_before_it_began() {
-    let mut story = Story::serving(&view(5, 3, &[3], &[]));
-    for n in 1..=3 {
-        story.read(0, n, history("a"));
-    }
-    assert_eq!(story.granted(0, 1), ["confirm n3 view 5 round 1"]);
-    assert_eq!(story.granted(0, 2), NONE);
-    assert_eq!(story.granted(0, 3), NONE);
-    assert_eq!(story.says(0, peer(3), 1, None), ["query 1", "confirm n3 view 5 round 2"], "the next begins at once");
-    assert_eq!(story.says(0, peer(3), 1, None), NONE, "a repeated answer is none to the next round");
-    assert_eq!(story.says(0, peer(3), 2, None), ["query 2", "query 3"]);
 }
 
 #[test]
 fn section_11_an_answer_counts_for_its_view_round_and_voter_only() {
     let mut story = Story::serving(&view(5, 3, &[2, 3], &[]));
     story.read(0, 1, history("a"));
-    story.granted(0, 1);
     assert_eq!(story.says(0, peer(3), 2, None), NONE, "a round that never was");
     let other = Input::Peer(peer(3), PeerMessage::Confirmed { view: ViewNumber(4), round: 1, refusal: None });
     assert_eq!(story.hears(0, other), NONE, "another view");
@@ -207,7 +172,6 @@ fn section_11_an_answer_counts_for_its_view_round_and_voter_only() {
 fn section_6_confirm_is_repeated_to_voters_that_have_not_answered() {
     let mut story = Story::serving(&view(5, 3, &[1, 2, 3], &[]));
     story.read(0, 1, history("a"));
-    story.granted(0, 1);
     story.says(1, peer(3), 1, None);
     assert_eq!(story.tick(300), ["confirm n1 view 5 round 1", "confirm n2 view 5 round 1"]);
     assert_eq!(story.says(301, peer(2), 1, Some(Refusal::StaleView)), NONE);
@@ -217,8 +181,7 @@ fn section_6_confirm_is_repeated_to_voters_that_have_not_answered() {
 
 /// Runs a read that the voters in `yes` confirm first. Returns the `Confirm` messages that it sent.
 fn asked(story: &mut Story, ms: u64, request: u64, yes: &[Peer]) -> Vec<String> {
-    story.read(ms, request, history("a"));
-    let asked = story.granted(ms, request);
+    let asked = story.read(ms, request, history("a"));
     for from in yes {
         story.says(ms, from.clone(), request, None);
     }
@@ -257,19 +220,17 @@ fn r5_accepted_has_the_half_decided_view_brought_to_its_end_once() {
     let mut story = Story::serving(&view(5, 3, &[1, 2, 3], &[]));
     let accepted = Some(Refusal::Accepted(Ballot { round: 1, node: NodeId(2) }));
     story.read(0, 1, history("a"));
-    story.granted(0, 1);
     assert_eq!(story.says(0, peer(2), 1, accepted.clone()), ["end view 5"]);
     assert_eq!(story.says(0, peer(1), 1, accepted), NONE, "once a view");
     assert_eq!(story.says(0, peer(3), 1, None), NONE, "no quorum");
     let changed = story.hears(5, Input::Note(Note::ViewChanged { view: view(6, 3, &[1, 2, 3], &[]) }));
-    assert_eq!(changed, ["release 1", "answer 1: not primary of 6, ask nobody"]);
+    assert_eq!(changed, ["answer 1: not primary of 6, ask nobody"]);
 }
 
 #[test]
 fn section_6_accepted_by_a_minority_does_not_hinder_the_others() {
     let mut story = Story::serving(&view(5, 3, &[1, 2, 3], &[]));
     story.read(0, 1, history("a"));
-    story.granted(0, 1);
     story.says(0, peer(2), 1, Some(Refusal::Accepted(Ballot { round: 1, node: NodeId(2) })));
     story.says(0, peer(3), 1, None);
     assert_eq!(story.says(0, peer(1), 1, None), ["query 1"]);
@@ -293,30 +254,6 @@ fn section_6_a_node_that_does_not_serve_names_the_primary() {
 }
 
 #[test]
-fn section_6_a_deposed_primary_answers_nothing_and_lets_go() {
-    let mut story = Story::serving(&view(5, 3, &[2, 3], &[]));
-    for n in 1..=3 {
-        story.read(0, n, history("a"));
-    }
-    story.granted(0, 1);
-    story.says(0, peer(3), 1, None);
-    story.granted(0, 2);
-    let confirmed = Input::Note(Note::AnswerWhenConfirmed {
-        request: RequestId(4),
-        answer: Answer::Failed(OperationError::Aborted),
-    });
-    assert_eq!(story.hears(0, confirmed), NONE, "round 2 runs");
-    let told = story.hears(1, Input::Note(Note::ViewChanged { view: view(6, 2, &[2, 3], &[]) }));
-    let answer = |n: u64| [format!("release {n}"), format!("answer {n}: not primary of 6, ask 2")];
-    let all = [answer(1), answer(2), answer(3)].concat();
-    assert_eq!(told, [all, vec!["answer 4: not primary of 6, ask 2".to_owned()]].concat());
-    assert_eq!(story.queried(2, 1), NONE, "late");
-    assert_eq!(story.granted(2, 3), ["release 3"], "late: its lock is let go");
-    assert_eq!(story.says(2, peer(3), 2, None), NONE, "late");
-    assert_eq!((story.waiting(), story.0.deadline()), (0, None));
-}
-
-#[test]
 fn r10_a_primary_that_stops_serving_answers_not_primary() {
     let mut story = Story::serving(&view(5, 3, &[2, 3], &[]));
     story.read(0, 1, history("a"));
@@ -326,55 +263,24 @@ fn r10_a_primary_that_stops_serving_answers_not_primary() {
         "an older one"
     );
     let told = story.hears(1, Input::Note(Note::NotServing { view: ViewNumber(5), can_lead: false }));
-    assert_eq!(told, ["release 1", "answer 1: not primary of 5, ask nobody"]);
+    assert_eq!(told, ["answer 1: not primary of 5, ask nobody"]);
     assert_eq!(story.read(2, 2, history("a")), ["answer 2: not primary of 5, ask nobody"]);
-}
-
-#[test]
-fn section_6_a_message_is_located_and_its_absence_is_confirmed_too() {
-    let mut story = Story::serving(&view(5, 3, &[3], &[]));
-    let query = Query::Message(ReadMessage { id: Timestamp(77) });
-    assert_eq!(story.read(0, 1, query.clone()), ["locate 1 77"]);
-    let located = Input::Storage(StorageEvent::Located { request: RequestId(1), channel: Some(name("b")) });
-    assert_eq!(story.hears(0, located), ["acquire 1: store IntentShared, b Shared"]);
-    assert_eq!(story.read(0, 2, query), ["locate 2 77"]);
-    let located = Input::Storage(StorageEvent::Located { request: RequestId(2), channel: None });
-    assert_eq!(
-        story.hears(0, located.clone()),
-        ["acquire 2: store IntentShared"],
-        "the store says whether it may be told"
-    );
-    assert_eq!(story.hears(0, located), NONE, "told twice");
-    assert_eq!(story.granted(0, 2), ["confirm n3 view 5 round 1"]);
-    assert_eq!(story.says(0, peer(3), 1, None), ["query 2"]);
-    let others = Input::Storage(StorageEvent::Located { request: RequestId(9), channel: None });
-    assert_eq!(story.hears(0, others), NONE, "the coordinator's");
-}
-
-#[test]
-fn section_6_lists_of_channels_lock_the_store_and_one_channel_its_name() {
-    let mut story = Story::serving(&view(5, 3, &[3], &[]));
-    assert_eq!(story.read(0, 1, Query::Channels(ReadChannels { limit: 9, after: None })), ["acquire 1: store Shared"]);
-    let one = Query::Channel(ReadChannel { channel: name("b") });
-    assert_eq!(story.read(0, 2, one), ["acquire 2: store IntentShared, b Shared"]);
 }
 
 #[test]
 fn section_6_an_error_of_the_store_is_an_answer() {
     let mut story = Story::serving(&view(5, 3, &[3], &[]));
     story.read(0, 1, history("a"));
-    story.granted(0, 1);
     story.says(0, peer(3), 1, None);
     let found = Err(OperationError::ChannelNotFound { channel: name("a") });
     let told = story.hears(0, Input::Storage(StorageEvent::Queried { request: RequestId(1), found, index: Index(1) }));
-    assert_eq!(told, ["release 1", "answer 1: there is no channel a"]);
+    assert_eq!(told, ["answer 1: there is no channel a"]);
 }
 
 #[test]
 fn r2_an_answer_from_the_store_waits_for_a_confirmation_that_begins_later() {
     let mut story = Story::serving(&view(5, 3, &[3], &[]));
     story.read(0, 1, history("a"));
-    story.granted(0, 1);
     let answer = Answer::Failed(OperationError::KeyReused);
     assert_eq!(story.hears(0, Input::Note(Note::AnswerWhenConfirmed { request: RequestId(2), answer })), NONE);
     assert_eq!(story.says(0, peer(3), 1, None), ["query 1", "confirm n3 view 5 round 2"]);
@@ -385,25 +291,7 @@ fn r2_an_answer_from_the_store_waits_for_a_confirmation_that_begins_later() {
 #[test]
 fn section_6_a_primary_that_is_a_quorum_by_itself_asks_no_other_voter() {
     let mut story = Story::serving(&view(5, 3, &[2, 3], &[]));
-    story.read(0, 1, history("a"));
-    assert_eq!(story.granted(1, 1), ["confirm n3 view 5 round 1"]);
-}
-
-#[test]
-fn section_6_too_long_for_locks_is_overloaded_and_for_a_confirmation_not_primary() {
-    let mut story = Story::serving(&view(5, 3, &[1, 2, 3], &[]));
-    story.read(0, 1, history("a"));
-    story.read(500, 2, history("b"));
-    assert_eq!(story.granted(600, 2).len(), 3);
-    assert_eq!(story.tick(950).len(), 3, "asked again");
-    let told = story.tick(1_000);
-    assert_eq!(told, ["release 1", "answer 1: overloaded: too many requests wait"]);
-    assert_eq!(story.granted(1_001, 1), ["release 1"]);
-    let told = story.tick(3_600);
-    assert_eq!(told, ["release 2", "answer 2: not primary of 5, ask nobody"]);
-    assert_eq!(story.0.deadline(), None, "nobody waits for the round");
-    story.read(4_000, 3, history("a"));
-    assert_eq!(story.granted(4_001, 3)[0], "confirm n1 view 5 round 2", "the next reader tries again");
+    assert_eq!(story.read(0, 1, history("a")), ["confirm n3 view 5 round 1"]);
 }
 
 #[test]
@@ -422,7 +310,7 @@ fn section_11_a_late_older_view_changes_nothing() {
     story.read(0, 1, history("a"));
     assert_eq!(story.hears(0, Input::Note(Note::ViewChanged { view: view(4, 2, &[2, 3], &[]) })), NONE);
     assert_eq!(story.hears(0, Input::Note(Note::ViewChanged { view: view(5, 3, &[3], &[]) })), NONE);
-    assert_eq!(story.granted(0, 1), ["confirm n3 view 5 round 1"]);
+    assert_eq!(story.says(0, peer(3), 1, None), ["query 1"]);
 }
 
 #[test]
@@ -431,14 +319,59 @@ fn r5_a_half_decided_view_is_asked_about_again_after_a_while_and_in_a_later_view
     let accepted = || Some(Refusal::Accepted(Ballot { round: 1, node: NodeId(2) }));
     let timeout = Timing::default().heartbeat_timeout_ms;
     story.read(0, 1, history("a"));
-    story.granted(0, 1);
     assert_eq!(story.says(0, peer(2), 1, accepted()), ["end view 5"]);
     assert_eq!(story.says(timeout - 1, peer(2), 1, accepted()), NONE);
     assert_eq!(story.says(timeout, peer(2), 1, accepted()), ["end view 5"], "the campaign may have been outbid");
     story.hears(timeout, Input::Note(Note::ViewChanged { view: view(6, 3, &[1, 2, 3], &[]) }));
     story.hears(timeout, Input::Note(Note::Serving { view: ViewNumber(6) }));
-    story.read(timeout, 2, history("a"));
-    assert_eq!(story.granted(timeout, 2)[0], "confirm n1 view 6 round 2");
+    assert_eq!(story.read(timeout, 2, history("a"))[0], "confirm n1 view 6 round 2");
     let no = Input::Peer(peer(2), PeerMessage::Confirmed { view: ViewNumber(6), round: 2, refusal: accepted() });
     assert_eq!(story.hears(timeout + 1, no), ["end view 6"]);
+}
+
+#[test]
+fn section_6_one_round_serves_all_that_arrived_before_it_began() {
+    let mut story = Story::serving(&view(5, 3, &[3], &[]));
+    assert_eq!(story.read(0, 1, history("a")), ["confirm n3 view 5 round 1"]);
+    assert_eq!(story.read(0, 2, history("a")), NONE);
+    assert_eq!(story.read(0, 3, history("a")), NONE);
+    assert_eq!(story.says(0, peer(3), 1, None), ["query 1", "confirm n3 view 5 round 2"], "the next begins at once");
+    assert_eq!(story.says(0, peer(3), 1, None), NONE, "a repeated answer is none to the next round");
+    assert_eq!(story.says(0, peer(3), 2, None), ["query 2", "query 3"]);
+}
+
+#[test]
+fn section_6_rounds_overlap_and_share_no_answers() {
+    let mut story = Story::serving(&view(5, 3, &[2, 3], &["w"]));
+    story.read(0, 1, history("a"));
+    assert_eq!(story.read(1, 2, history("a")), NONE);
+    assert_eq!(story.tick(OVERLAP_MS).len(), 3);
+    assert_eq!(story.says(6, peer(3), 2, None), NONE);
+    assert_eq!(story.says(80, peer(2), 1, None), NONE, "the primary's own answer is to another round");
+    assert_eq!(story.says(85, peer(2), 2, None), ["query 2"]);
+    assert_eq!(story.says(86, peer(3), 1, None), ["query 1"]);
+}
+
+#[test]
+fn section_6_a_deposed_primary_answers_no_read() {
+    let mut story = Story::serving(&view(5, 3, &[2, 3], &[]));
+    story.read(0, 1, history("a"));
+    story.says(0, peer(3), 1, None);
+    story.read(0, 2, history("a"));
+    let answer = Answer::Failed(OperationError::Aborted);
+    assert_eq!(story.hears(0, Input::Note(Note::AnswerWhenConfirmed { request: RequestId(3), answer })), NONE);
+    let told = story.hears(1, Input::Note(Note::ViewChanged { view: view(6, 2, &[2, 3], &[]) }));
+    assert_eq!(told, [1, 2, 3].map(|n| format!("answer {n}: not primary of 6, ask 2")));
+    assert_eq!(story.queried(2, 1), NONE, "late");
+    assert_eq!(story.says(2, peer(3), 2, None), NONE, "late");
+    assert_eq!((story.waiting(), story.0.deadline()), (0, None));
+}
+
+#[test]
+fn section_6_too_long_for_a_confirmation_is_not_primary() {
+    let mut story = Story::serving(&view(5, 3, &[1, 2, 3], &[]));
+    story.read(600, 1, history("a"));
+    assert_eq!(story.tick(3_600), ["answer 1: not primary of 5, ask nobody"]);
+    assert_eq!(story.0.deadline(), None, "nobody waits for the round");
+    assert_eq!(story.read(4_000, 2, history("a"))[0], "confirm n1 view 5 round 2", "the next reader tries again");
 }

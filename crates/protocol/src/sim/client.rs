@@ -74,6 +74,8 @@ pub(super) struct Clients {
     requests: u64,
     /// The primary, according to the last redirect.
     believed: usize,
+    /// Each confirmed probe write: its start, its duration, and its copies.
+    pub(super) probes: Vec<(u64, u64, u32)>,
 }
 
 const ATTEMPTS_MAX: u32 = 8;
@@ -92,6 +94,7 @@ impl Clients {
             answered: Vec::new(),
             requests: 0,
             believed: 0,
+            probes: Vec::new(),
         }
     }
 
@@ -266,7 +269,7 @@ impl World {
         let wait = 50 + self.rng.u64(0..=self.conditions.delay_us);
         let Some(Gateway { host, .. }) = gateway else { return Some(wait) };
         let (from, to) = if is_answer { (node, host) } else { (host, node) };
-        self.network.is_open(from, to).then(|| wait * self.network.slowness(from, to))
+        self.network.is_open(from, to).then(|| wait * self.network.slowness(from, to) + self.link_us([from, to], 0))
     }
 
     fn draw_target(&mut self) -> usize {
@@ -387,11 +390,12 @@ impl World {
         {
             self.followers.page = Some(Position::after_entry(receipt.view, receipt.index));
         }
-        if let Answer::Written(outcome, _) = answer {
+        if let Answer::Written(outcome, receipt) = answer {
             self.clients.known.extend(outcome.message().map(|message| message.id));
             self.clients.answered.push(call);
             if let Some(began) = self.clients.calls[call].as_ref().and_then(|open| open.probe) {
                 self.recovery.written(began);
+                self.clients.probes.push((began, self.now - began, receipt.copies));
             }
         }
         let Some(open) = self.clients.calls[call].as_mut() else { return };

@@ -5,7 +5,7 @@
 use super::checker::Asked;
 use super::coverage::Case;
 use super::world::World;
-use crate::change::{Fault, Reason};
+use crate::change::{Fault, Leave, Reason};
 use crate::ids::{ViewNumber, Voter};
 use crate::log::Batch;
 use crate::machine::Note;
@@ -68,13 +68,18 @@ impl World {
         let listed = view.voters().filter(|peer| peer.voter.node().is_none() && !before.lists(peer)).count();
         let reasons = &view.cause.reasons;
         let hands_over = reasons.iter().any(|reason| matches!(reason, Reason::HandedOver { .. }));
-        let is_slow = |reason: &Reason| matches!(reason, Reason::SetOffline { fault: Fault::Late { .. }, .. });
+        let is_slow = |reason: &Reason| {
+            matches!(reason, Reason::SetOffline { fault: Fault::Late { .. } | Fault::Lagging { .. }, .. })
+        };
         let is_slow = reasons.iter().any(is_slow);
         self.coverage.add(Case::Views);
         self.coverage.add_if(joined > 0, Case::JoinsFinished);
         self.coverage.add_if(listed > 0, Case::WitnessesListed);
         self.coverage.add_if(hands_over, Case::HandOvers);
         self.coverage.add_if(is_slow, Case::SetOfflineSlow);
+        let lags = |reason: &Reason| matches!(reason, Reason::HandedOver { leaves: Some(Leave::Lags(_)), .. });
+        self.coverage.add_if(reasons.iter().any(lags), Case::SlowPrimaries);
+        self.coverage.add_if(view.learners().next().is_some(), Case::Probations);
     }
 
     pub(super) fn count_recovered(&mut self, found: &Recovered) {

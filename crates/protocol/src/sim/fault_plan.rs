@@ -8,6 +8,7 @@
 //! Source: Groce and others, "Swarm Testing", 2012.
 
 use super::plan::{CrashPoint, Fault, Lasting, MS, MessageKind, Outage, SECOND, pick};
+use super::slowdown::Slowdown;
 use fastrand::Rng;
 
 /// The properties of the run that the faults must fit.
@@ -129,6 +130,21 @@ impl Generator<'_> {
         });
         self.some(2, |draw| Fault::Remove { node: draw.node(), times: draw.rng.u8(1..=3) });
         self.some(2, |draw| Fault::Drain { node: draw.node(), lasts_us: draw.span_us() });
+        self.some(4, |draw| Fault::Slow { node: draw.node(), how: draw.slowdown(), lasts_us: 2 * draw.span_us() });
+    }
+
+    fn slowdown(&mut self) -> Slowdown {
+        let timeout_us = self.bounds.heartbeat_timeout_us;
+        let us = self.rng.u64(timeout_us / 100..=timeout_us / 5);
+        let lasts_us = self.rng.u64(timeout_us / 10..=timeout_us * 3 / 2);
+        match self.rng.u8(0..6) {
+            0 => Slowdown::Far { round_trip_us: us },
+            1 => Slowdown::Loss { ppm: self.rng.u32(10_000..=200_000), timeout_us: timeout_us / 15 },
+            2 => Slowdown::Rate { bytes_per_s: 2_000 * SECOND / us },
+            3 => Slowdown::Flush { us },
+            4 => Slowdown::Hangs { lasts_us, every_us: 2 * timeout_us },
+            _ => Slowdown::Freezes { lasts_us, every_us: 2 * timeout_us },
+        }
     }
 
     /// Draws the faults of one kind. `most` is their highest count in a run where the kind is rare.

@@ -16,9 +16,10 @@ use super::checker::Asked;
 use super::coverage::Case;
 use super::node::{Node, Request};
 use super::plan::{Conditions, CrashPoint, Fault};
+use super::slowdown::Slowdown;
 use super::trace::Verbosity;
 use super::world::{Event, World};
-use crate::ids::{Address, Incarnation, RequestId, ViewNumber, Voter};
+use crate::ids::{Address, Incarnation, ViewNumber, Voter};
 use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::log::Entry;
@@ -85,6 +86,7 @@ impl World {
                 self.network.slowness[node] = HUNDREDFOLD;
                 self.after(lasts_us, Event::RestoreSpeed { node });
             }
+            Fault::Slow { node, how, lasts_us } => self.slow_down(node, how, lasts_us),
             Fault::DiskFull { node, lasts_us } => {
                 self.nodes[node].disk.fill(true);
                 self.after(lasts_us, Event::FreeDisk { node });
@@ -125,8 +127,15 @@ impl World {
         self.cut(links, lasts_us);
     }
 
+    fn slow_down(&mut self, node: usize, how: Slowdown, lasts_us: u64) {
+        self.coverage.add(Case::Slowdowns);
+        self.slowdowns.of[node] = Some((how, self.now));
+        self.after(lasts_us, Event::RestoreSpeed { node });
+    }
+
     /// Restores a node's normal speed.
     pub(super) fn restore_speed(&mut self, node: usize) {
+        self.slowdowns.of[node] = None;
         self.network.slowness[node] = 1;
         let known = &mut self.nodes[node];
         (known.turn_us, known.disk_us) = (None, None);
@@ -216,9 +225,9 @@ impl World {
         }
     }
 
-    /// Holds a channel's lock in the name of a read that does not release it in time.
+    /// Holds a channel's lock from outside the machines.
     fn hold_lock(&mut self, node: usize, channel: u32, lasts_us: u64) {
-        let owner = LockOwner::Read(RequestId(u64::MAX - self.now));
+        let owner = LockOwner::Test(self.now);
         let is_new = !self.held.iter().any(|(.., known)| *known == owner); // An owner asks only once.
         let Some(channel) = self.clients.channel(channel).filter(|_| is_new) else { return };
         self.coverage.add(Case::HeldLocks);

@@ -27,8 +27,8 @@ use crate::view::View;
 use fastrand::Rng;
 use std::collections::BTreeSet;
 
-/// How long a write at a gateway of the core may take.
-pub const SERVED_WITHIN_US: u64 = 10 * SECOND;
+/// How long a write at a gateway of the core may take. It may wait for a slow second copy, and for a learner.
+pub const SERVED_WITHIN_US: u64 = 20 * SECOND;
 /// How long an unreachable voter may stay listed.
 pub const LISTED_WITHIN_US: u64 = 30 * SECOND;
 

@@ -55,8 +55,7 @@ impl Mirror {
                 self.applied = entries.last().map_or(self.applied, |entry| entry.index);
                 return entries.clone();
             }
-            StorageRequest::Locate { .. }
-            | StorageRequest::Validate { .. }
+            StorageRequest::Validate { .. }
             | StorageRequest::Query { .. }
             | StorageRequest::Pin { .. }
             | StorageRequest::ReadChunk { .. }

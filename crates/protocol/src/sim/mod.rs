@@ -6,16 +6,19 @@
 //! # Reading order
 //!
 //! - The inputs of a run: [`plan`], `fault_plan`.
-//! - The simulation: `world`, `schedule`, `node`, `mirror`, [`disk`], `network`, `faults`, `client`.
+//! - The simulation: `world`, `schedule`, `node`, `mirror`, [`disk`], `network`, `faults`, [`slowdown`], `client`.
 //! - Safety: [`checker`], [`oracle`], [`access`] and `uploads` (S1 to S5), `followers` and `event_checker` (S6),
 //!   `observe` (the rules behind them).
-//! - Liveness: [`recovery`] (after the faults), `liveness` (under permanent faults).
+//! - Liveness: [`recovery`] (after the faults), `liveness` (under permanent faults), `bars` (how long posts wait
+//!   beside a slow machine).
 //! - Reports: [`coverage`] and `corners`, [`trace`].
 //! - [`stage`]: the same nodes without randomness, driven by golden scripts and the model checker.
 //!
 //! Not here: threads, clocks and printing. They belong to the caller.
 
 pub mod access;
+#[cfg(test)]
+mod bars;
 pub mod checker;
 mod client;
 mod corners;
@@ -34,6 +37,7 @@ pub mod oracle;
 pub mod plan;
 pub mod recovery;
 mod schedule;
+pub mod slowdown;
 pub mod stage;
 #[cfg(test)]
 mod tests;

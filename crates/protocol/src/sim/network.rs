@@ -58,7 +58,7 @@ impl Network {
         self.cuts[from][to] == 0
     }
 
-    /// Draws the fate of a message that is sent now.
+    /// Draws the fate of a message that enters the link at `now`.
     pub fn fate(&mut self, rng: &mut Rng, conditions: &Conditions, now: u64, way: (usize, usize, Lane)) -> Fate {
         let (from, to, lane) = way;
         if !self.is_open(from, to) || happens(rng, conditions.loss_ppm) {

@@ -115,6 +115,8 @@ pub struct Process {
     /// Pending storage requests.
     pub disk_queue: VecDeque<StorageRequest>,
     pub disk_busy: bool,
+    /// The duration of the disk's running flush.
+    pub flush_ms: u64,
     /// Whether a turn is scheduled.
     pub turn_pending: bool,
     /// The time of the scheduled wake-up, in microseconds.
@@ -147,6 +149,7 @@ impl Process {
             idle_ticks: [(Millis(0), 0); MACHINES],
             disk_queue: VecDeque::new(),
             disk_busy: false,
+            flush_ms: 0,
             turn_pending: false,
             wake_at: None,
             known: LocalView { cluster: None, view: ViewNumber(0) },

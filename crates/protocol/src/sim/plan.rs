@@ -7,6 +7,7 @@
 //! Not here: how faults are drawn (`fault_plan.rs`).
 
 use super::fault_plan::{self, Bounds};
+use super::slowdown::Slowdown;
 use crate::machine::{Limits, Timing};
 use crate::message::PeerMessage;
 use fastrand::Rng;
@@ -100,6 +101,8 @@ pub enum Fault {
     SlowNode { node: usize, turn_us: u64, lasts_us: u64 },
     /// The node's steps, messages and disk take 100 times as long.
     Hundredfold { node: usize, lasts_us: u64 },
+    /// The node is slow in the way of a real machine.
+    Slow { node: usize, how: Slowdown, lasts_us: u64 },
     /// Every write fails, even during a start.
     DiskFull { node: usize, lasts_us: u64 },
     /// A bit flips on the disk while the process is down. `dice` picks the bit. The damage must be detected, and the
@@ -133,6 +136,7 @@ impl Fault {
             | Self::SlowDisk { node, .. }
             | Self::SlowNode { node, .. }
             | Self::Hundredfold { node, .. }
+            | Self::Slow { node, .. }
             | Self::DiskFull { node, .. }
             | Self::FlipBit { node, .. }
             | Self::DiskFails { node, .. }
@@ -163,6 +167,7 @@ impl Fault {
             | Self::SlowDisk { lasts_us, .. }
             | Self::SlowNode { lasts_us, .. }
             | Self::Hundredfold { lasts_us, .. }
+            | Self::Slow { lasts_us, .. }
             | Self::DiskFull { lasts_us, .. }
             | Self::HoldLock { lasts_us, .. }
             | Self::Drain { lasts_us, .. } => Some(lasts_us),
@@ -291,6 +296,10 @@ pub struct Plan {
     pub lasting: Option<Lasting>,
     /// Whether there are accounts and a private channel.
     pub has_accounts: bool,
+    /// Whether the n-th witness has the host of the n-th data node.
+    pub shares_machines: bool,
+    /// When the operator first asks for the newest cluster version.
+    pub upgrade_at_us: u64,
 }
 
 impl Plan {
@@ -341,6 +350,9 @@ impl Plan {
             ending,
             lasting,
             has_accounts: shape.has_accounts,
+            shares_machines: rng.bool(),
+            // Accounts need a newer cluster version, and so do pings and probation.
+            upgrade_at_us: faults_end_us / if shape.has_accounts || rng.bool() { 20 } else { 2 },
         }
     }
 
@@ -357,6 +369,11 @@ impl Plan {
         if let Some(lasting) = &mut self.lasting {
             lasting.outages.truncate(nodes);
         }
+    }
+
+    /// The number of the machine that runs this node.
+    pub fn machine_of(&self, node: usize) -> usize {
+        node.checked_sub(self.data as usize).filter(|_| self.shares_machines).unwrap_or(node)
     }
 
     /// The number of data nodes and witnesses.
@@ -390,6 +407,7 @@ fn timing(rng: &mut Rng) -> Timing {
         vote_timeout_ms: scale(default.vote_timeout_ms),
         slow_replica_limit_ms: scale(default.slow_replica_limit_ms),
         slow_replica_window_ms: scale(default.slow_replica_window_ms),
+        probation_ms: scale(default.probation_ms / 12),
         resend_ms: scale(default.resend_ms),
         lock_timeout_ms: scale(default.lock_timeout_ms),
         election_answer_timeout_ms: scale(default.election_answer_timeout_ms),

@@ -45,6 +45,9 @@ pub(super) enum Event {
     Blink { node: usize, round: u32, cycle: (u64, u64), is_cut: bool },
     /// A call begins.
     Call { call: usize },
+    /// A post begins at the gateway beside this node (`bars.rs`).
+    #[cfg(test)]
+    Probe { host: usize },
     /// A copy of a request reaches a node.
     Ask { call: usize, attempt: u32, node: usize },
     /// An answer reaches its client; none for a connection that broke.

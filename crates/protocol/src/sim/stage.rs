@@ -79,7 +79,7 @@ pub struct Stage {
 }
 
 /// Holds locks that no machine asked for.
-const EXTERNAL_OWNER: LockOwner = LockOwner::Read(RequestId(u64::MAX));
+const EXTERNAL_OWNER: LockOwner = LockOwner::Test(0);
 
 /// No action needs this many turns, unless a node is in an endless loop.
 const TURNS_MAX: u32 = 20_000;
@@ -373,8 +373,6 @@ impl Stage {
         let Node { me, process: Some(process), .. } = &mut self.nodes[node] else { return Ok(()) };
         match effect {
             Effect::Send { to, message } => self.send(node, &to, message)?,
-            // No machine owns this lock, so none needs the grant.
-            Effect::Tell(Note::Granted { owner: EXTERNAL_OWNER }) => {}
             Effect::Tell(note) => self.tell(node, note)?,
             Effect::Storage(request) => process.disk_queue.push_back(request),
             Effect::Answer { request, answer } => {

@@ -45,7 +45,13 @@ impl Trace {
 
     /// Traces a sent peer message.
     pub fn peer_message(&mut self, now_us: u64, from: &Voter, to: &Address, message: &PeerMessage) {
-        let beats = matches!(message, PeerMessage::Heartbeat { .. } | PeerMessage::HeartbeatAnswer { .. });
+        let beats = matches!(
+            message,
+            PeerMessage::Heartbeat { .. }
+                | PeerMessage::HeartbeatAnswer { .. }
+                | PeerMessage::Ping { .. }
+                | PeerMessage::Pong { .. }
+        );
         let verbosity = if beats { Verbosity::Full } else { Verbosity::Packet };
         self.say(now_us, verbosity, || format!("{from} -> {to}: {}", peer_message(message)));
     }

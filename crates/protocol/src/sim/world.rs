@@ -13,8 +13,9 @@ use super::liveness::Liveness;
 use super::network::{Fate, Network, happens};
 use super::node::{Begun, Executor, Node, Piece, Process, bootstrap, when_shows};
 use super::observe::Observer;
-use super::plan::{Conditions, CrashPoint, Plan, ids_go_up};
+use super::plan::{Conditions, CrashPoint, MS, Plan, ids_go_up};
 use super::recovery::Recovery;
+use super::slowdown::Slowdowns;
 use super::trace::{Trace, Verbosity};
 use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, ViewNumber, Voter, WitnessName};
 use crate::invariant::{Checked, Invariant, Violation, require};
@@ -23,6 +24,7 @@ use crate::machine::{Effect, Note, Setup};
 use crate::message::{Envelope, PeerMessage};
 use crate::operator::OperatorCall;
 use crate::route;
+use crate::storage::{StorageEvent, StorageRequest};
 use crate::view::View;
 use fastrand::Rng;
 use std::collections::BTreeMap;
@@ -51,6 +53,7 @@ pub(super) struct World {
     order: u64,
     pub(super) nodes: Vec<Node>,
     pub(super) network: Network,
+    pub(super) slowdowns: Slowdowns,
     pub(super) conditions: Conditions,
     pub(super) checker: Checker,
     pub(super) clients: Clients,
@@ -78,6 +81,9 @@ const EVENTS_MAX: u64 = 2_000_000;
 /// How often the operator asks for the next cluster version before giving up.
 const UPGRADE_TIMES: u8 = 50;
 
+/// The size of a message without its payload.
+const HEADER_BYTES: u64 = 100;
+
 /// No node has this many queued inputs, unless it is in an endless loop.
 const WAITING_MAX: usize = 20_000;
 
@@ -93,6 +99,7 @@ impl World {
             order: 0,
             nodes,
             network: Network::new(),
+            slowdowns: Slowdowns::default(),
             conditions: plan.conditions.clone(),
             checker: Checker::default(),
             followers: Followers::new(&plan, &clients.users),
@@ -133,9 +140,7 @@ impl World {
             self.at(self.plan.calls[call].at_us, Event::Call { call });
         }
         self.at(self.plan.faults_end_us, Event::CheckRecovery);
-        // Accounts need the newer cluster version.
-        let upgrade_at = self.plan.faults_end_us / if self.plan.has_accounts { 20 } else { 2 };
-        self.at(upgrade_at, Event::Upgrade { times: UPGRADE_TIMES });
+        self.at(self.plan.upgrade_at_us, Event::Upgrade { times: UPGRADE_TIMES });
         for gateway in 0..2 {
             self.at(self.plan.faults_end_us / 2, Event::Follow { gateway });
         }
@@ -174,6 +179,9 @@ impl World {
                 if self.recovery.has_begun() => {}
             // A pending stop is cancelled when the healthy core has to serve.
             Event::Die { .. } if self.plan.lasting.is_some() && self.recovery.has_begun() => {}
+            Event::Turn { node, .. } | Event::Disk { node, .. } if self.slowdowns.frozen_us(node, self.now) > 0 => {
+                self.after(self.slowdowns.frozen_us(node, self.now), event);
+            }
             Event::Turn { node, .. } => self.turn(node)?,
             Event::Disk { node, .. } => self.disk(node)?,
             Event::Start { node } => self.start(node)?,
@@ -194,6 +202,8 @@ impl World {
             Event::Blink { node, round, cycle, is_cut } => self.blink(node, round, cycle, is_cut),
             Event::Unlock { node, life, owner } => self.deliver(node, life, route::note(Note::Release { owner })),
             Event::Call { call } => self.call(call),
+            #[cfg(test)]
+            Event::Probe { host } => self.probe(Some(host)),
             Event::Ask { call, attempt, node } => self.ask(call, attempt, node),
             Event::Answered { call, attempt, answer } => self.on_answer(call, attempt, answer.map(|answer| *answer)),
             Event::Retry { call, attempt } => self.retry(call, attempt),
@@ -368,8 +378,6 @@ impl World {
         let Node { me, process: Some(process), .. } = &mut self.nodes[node] else { return Ok(()) };
         match effect {
             Effect::Send { to, message } => self.send((node, executor), &to, message)?,
-            // A fault holds this lock. The machine for this kind of owner would release a lock that it did not request.
-            Effect::Tell(Note::Granted { owner }) if self.held.iter().any(|(_, _, held)| *held == owner) => {}
             Effect::Tell(note) => {
                 self.count_note(&note);
                 self.observer().note(node, &note)?;
@@ -446,11 +454,18 @@ impl World {
     fn post(&mut self, from: usize, to: usize, envelope: Envelope, is_copy: bool) {
         let (life, lane) = (self.nodes[from].life, envelope.message.lane());
         let wait = if is_copy { self.rng.u64(0..=self.conditions.late_us) } else { 0 };
-        match self.network.fate(&mut self.rng, &self.conditions, self.now, (from, to, lane)) {
+        let sent_at = self.now + self.link_us([from, to], envelope.size_hint());
+        match self.network.fate(&mut self.rng, &self.conditions, sent_at, (from, to, lane)) {
             Fate::Lost => {}
             Fate::Reset => self.unreachable(from, life, to),
             Fate::Arrives(at) => self.at(at + wait, Event::Packet { from, life, to, envelope: Box::new(envelope) }),
         }
+    }
+
+    /// The delay that slow machines add to a message with this payload.
+    pub(super) fn link_us(&mut self, ends: [usize; 2], bytes: usize) -> u64 {
+        let is_local = self.plan.machine_of(ends[0]) == self.plan.machine_of(ends[1]);
+        if is_local { 0 } else { self.slowdowns.link_us(&mut self.rng, self.now, ends, bytes as u64 + HEADER_BYTES) }
     }
 
     /// The sender hears that its connection was refused or reset, unless that answer is lost too.
@@ -534,21 +549,27 @@ impl World {
             return;
         }
         process.disk_busy = true;
-        let wait = 20 * slowness + self.rng.u64(0..=most);
+        let flushes = process.disk_queue.iter().any(StorageRequest::needs_flush);
+        let slower_us = if flushes { self.slowdowns.flush_us(node, self.now) } else { 0 };
+        let wait = 20 * slowness + self.rng.u64(0..=most) + slower_us;
+        process.flush_ms = if flushes { wait / MS } else { 0 };
         self.after(wait, Event::Disk { node, life });
     }
 
-    /// Serves a random number of the pending storage requests, with one flush.
+    /// Serves a random number of the pending storage requests, with one flush. A slow flush serves all.
     fn disk(&mut self, node: usize) -> Checked {
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         process.disk_busy = false;
-        let count = self.rng.usize(1..=process.disk_queue.len().max(1)).min(process.disk_queue.len());
+        let is_slow = process.flush_ms > self.plan.timing.slow_replica_limit_ms;
+        let flushed = is_slow.then_some(StorageEvent::Flushed { ms: process.flush_ms });
+        let waiting = process.disk_queue.len();
+        let count = if is_slow { waiting } else { self.rng.usize(1..=waiting.max(1)).min(waiting) };
         let asked: Vec<_> = process.disk_queue.drain(..count).collect();
         let copy = asked.clone();
         match process.storage.perform(asked) {
             Ok(events) => {
                 self.observer().served(node, &copy)?;
-                self.hear(node, Executor::Disk, events.into_iter().flat_map(route::storage).collect());
+                self.hear(node, Executor::Disk, events.into_iter().chain(flushed).flat_map(route::storage).collect());
             }
             Err(error) => self.disk_failed(node, &error)?,
         }
@@ -561,13 +582,16 @@ impl World {
 fn peer(plan: &Plan, index: usize, rng: &mut Rng) -> Peer {
     let incarnation = Incarnation(rng.u64(..));
     let number = u32::try_from(index).unwrap_or(0);
+    let address = |name: &str| match plan.shares_machines {
+        true => Address::new(&format!("machine-{}:{name}", plan.machine_of(index))),
+        false => Address::new(name),
+    };
     if number < plan.data {
         let id = if ids_go_up(plan.seed) { number + 1 } else { plan.data - number };
-        let address = Address::new(&format!("node-{id}"));
-        return Peer { voter: Voter::Replica(NodeId(id)), incarnation, address };
+        return Peer { voter: Voter::Replica(NodeId(id)), incarnation, address: address(&format!("node-{id}")) };
     }
     let name = format!("witness-{}", number - plan.data + 1);
-    Peer { voter: Voter::Witness(WitnessName::new(&name)), incarnation, address: Address::new(&name) }
+    Peer { voter: Voter::Witness(WitnessName::new(&name)), incarnation, address: address(&name) }
 }
 
 /// Checks that a peer message survives encoding and decoding.

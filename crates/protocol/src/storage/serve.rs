@@ -163,10 +163,6 @@ impl<K: Kv> Storage<K> {
             }
             StorageRequest::WriteLog { write, record } => self.write_log(write, &record),
             StorageRequest::Apply { entry } => self.apply(&entry),
-            StorageRequest::Locate { request, id } => {
-                let channel = if self.installing { None } else { store::locate(&self.kv, id)? };
-                Ok(Some(StorageEvent::Located { request, channel }))
-            }
             StorageRequest::Validate { round, operations } => {
                 let verdicts =
                     if self.installing { Vec::new() } else { store::validate(&self.kv, &operations, &self.hints)? };

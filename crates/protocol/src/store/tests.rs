@@ -7,7 +7,7 @@ use crate::sim::disk::SimDisk;
 use crate::storage::Verdict;
 use crate::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, WriteBatch};
 use crate::storage::tests::{History, channel, owner, posting};
-use crate::store::{Hints, State, apply, digest, locate, query, state, validate};
+use crate::store::{Hints, State, apply, digest, query, state, validate};
 use lockstep_chat::table::keys::compose;
 use lockstep_chat::table::kv::TableError;
 use lockstep_chat::table::overlay::encode;
@@ -148,8 +148,8 @@ fn r3_a_post_is_a_message_under_its_instant_and_creates_its_channel() {
             Outcome::Channel { channel: other, created: true },
         ]
     );
-    assert_eq!(locate(&bench.disk, Timestamp(11)), Ok(Some(channel("general"))));
-    assert_eq!(locate(&bench.disk, Timestamp(12)), Ok(None));
+    assert_eq!(lockstep_chat::locate(&bench.disk, Timestamp(11)), Ok(Some(channel("general"))));
+    assert_eq!(lockstep_chat::locate(&bench.disk, Timestamp(12)), Ok(None));
 }
 
 /// Posts 1..=n to `general` at 10, 20, ..., and as many to `other` in between.
@@ -198,7 +198,7 @@ fn api_pages_respect_their_bounds_for_any_block_layout() {
         }
         let last = posted.last().expect("one").0;
         for (id, name) in (0..=last + 1).map(|id| (id, posted.iter().find(|(known, _)| *known == id))) {
-            let found = locate(&bench.disk, Timestamp(id)).expect("reads");
+            let found = lockstep_chat::locate(&bench.disk, Timestamp(id)).expect("reads");
             assert_eq!(found, name.map(|(_, name)| channel(name)), "{id}");
             if name.is_some() {
                 assert_eq!(bench.message(id).id, Timestamp(id));

@@ -11,7 +11,8 @@
 //! Liveness:
 //! - Each request is repeated until it is answered. During a long write, a repeated `BeginSync` is the keep-alive.
 //! - If the source is silent, the joiner asks other nodes for the view. It starts over after `sync_timeout_ms`.
-//! - A node that is set offline soon after it joined waits longer each time.
+//! - A node that is set offline soon after it joined waits longer each time. If the view has a record of its
+//!   faults, the source decides instead.
 
 use super::{SNAPSHOT_REQUEST_HASH, bytes_of, chunk_checksum};
 use crate::ids::{Address, Hash, Index, Millis, Now, Peer, SessionId, Timestamp, ViewNumber, WriteId};
@@ -226,7 +227,7 @@ impl Joiner {
             self.stay_out(out);
         } else if !self.session().is_some_and(|session| view.is_primary(&session.source)) {
             // a session survives only a view change that keeps its source as primary.
-            if let Some(joined_at) = self.joined_at.take() {
+            if let Some(joined_at) = self.joined_at.take().filter(|_| view.record_of(&self.setup.me).is_none()) {
                 self.backoff_until = now.elapsed.plus(self.backoff_ms(now.elapsed.since(joined_at)));
             }
             let reason = format!("not listed in view {}", view.number);

@@ -136,6 +136,7 @@ impl Machine for Sync {
             }
             Input::Note(Note::Serving { view }) => source.on_serving(now, view, out),
             Input::Note(Note::NotServing { view, .. }) => source.on_not_serving(view, out),
+            Input::Note(Note::Clean { view, nodes }) => source.on_clean(view, nodes),
             other => misrouted(&other),
         }
     }

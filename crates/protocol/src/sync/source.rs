@@ -10,21 +10,24 @@
 //!
 //! Keeping the pause in writes short:
 //! - The source requests the lock only if at most one round is left, and the joiner made its previous round durable
-//!   within twice `slow_replica_limit_ms`. A slow joiner also qualifies if it lacks no entry. In a view with one
+//!   within the largest allowance and the limit. A slow joiner also qualifies if it lacks no entry. In a view with one
 //!   replica, it qualifies after more than `sync_rounds_max` slow rounds.
 //! - It waits at most `lock_timeout_ms` for the lock, and releases it if `EndSync` is late. In both cases it retries
 //!   later.
 //! - If rounds bring the joiner no nearer, the primary pauses between batches. The pauses end after more than
 //!   `sync_rounds_max` slow rounds in a row, unless the view has only one replica.
 //!
+//! A node on probation gets entries, but no lock (`learner.rs`).
+//!
 //! The storage answers in order. Only its answer to the latest request counts.
 
 mod begin;
 mod finish;
+mod learner;
 mod transfer;
 
-use crate::change::{Fault, Reason};
-use crate::ids::{Address, Hash, Index, Millis, Now, Peer, SessionId, ViewNumber, Voter};
+use crate::change::Reason;
+use crate::ids::{Address, Hash, Index, Millis, NodeId, Now, Peer, SessionId, ViewNumber};
 use crate::lock::LockOwner;
 use crate::log::Entry;
 use crate::machine::{Effects, Note, Setup};
@@ -43,12 +46,6 @@ const PACE_FIRST_MS: u64 = 5;
 const PACE_MAX_MS: u64 = 50;
 /// After this time without a progress line in the log, the next chunk or round causes one.
 const ANNOUNCE_MS: u64 = 5_000;
-/// A round is *slow* if the joiner needs more than this multiple of `slow_replica_limit_ms` for it. Such a
-/// joiner is still busy with earlier data, or would be too slow as a replica.
-const ROUND_TIME_FACTOR: u64 = 2;
-/// Below this number of copies, a slow replica is better than none. The store is then locked after more than
-/// `sync_rounds_max` slow rounds, and the primary pauses between batches even for a slow joiner.
-const COPIES_MIN: usize = 2;
 /// A chunk or round is sent again only at this repetition of its request, and then at each doubling. The answer may be
 /// on its way, and copies make a slow link slower. Under the store's lock, a round is repeated at once.
 const REPEATS_MIN: u32 = 4;
@@ -124,8 +121,10 @@ struct Session {
     last_chunk: Option<Fetch>,
     /// How often the last chunk or round was requested again.
     repeats: u32,
-    /// Consecutive rounds in which the joiner was slow. It starts at 1 for a node in `Source::slow`.
+    /// Consecutive *slow* rounds. Such a joiner is still busy with earlier data, or would be too slow as a replica.
     slow_rounds: u32,
+    /// The joiner is a learner, and has caught up once.
+    is_following: bool,
     /// the fewest entries that were left after a round. `stalled_rounds` counts the rounds since then.
     backlog_min: Option<u64>,
     stalled_rounds: u32,
@@ -164,8 +163,8 @@ pub(super) struct Source {
     session: Option<Session>,
     acquisitions: u64,
     adding: Option<Adding>,
-    /// Nodes that were left out as too slow (`Fault::Late`). Their first round shows whether they still are.
-    slow: BTreeSet<Voter>,
+    /// The learners of the view in force whose clean period is over.
+    clean: BTreeSet<NodeId>,
     members: Members,
     pace_ms: u64,
 }
@@ -270,7 +269,7 @@ impl Source {
             session: None,
             acquisitions: 0,
             adding: None,
-            slow: BTreeSet::new(),
+            clean: BTreeSet::new(),
             members: Members::default(),
             pace_ms: 0,
         }
@@ -307,6 +306,7 @@ impl Source {
         let phase = match (session.phase, session.lock) {
             (Phase::Open(_), Lock::Held { .. }) => "ending",
             (Phase::Open(SyncFrom::Snapshot { .. }), _) if !session.takes_entries => "snapshot",
+            (Phase::Open(_), _) if session.is_following && self.is_on_probation(&session.peer) => "learning",
             (Phase::Open(_), _) => "entries",
             (Phase::Comparing { .. } | Phase::Pinning | Phase::AskingAccepted(_), _) => "beginning",
         };
@@ -334,11 +334,7 @@ impl Source {
         }
         self.view = Some(view.clone());
         self.serving = None;
-        self.slow.retain(|voter| view.seat(voter).is_none());
-        self.slow.extend(view.cause.reasons.iter().filter_map(|reason| match reason {
-            Reason::SetOffline { voter, fault: Fault::Late { .. } } => Some(voter.clone()),
-            _ => None,
-        }));
+        self.clean.clear();
         let released = self.adding.take().map(|adding| adding.owner);
         out.release(released);
         let Some(session) = &mut self.session else { return };

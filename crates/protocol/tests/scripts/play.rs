@@ -134,7 +134,8 @@ impl Play {
             answers: BTreeMap::new(),
             halted: BTreeSet::new(),
             newcomers: Vec::new(),
-            timing: Timing::default(),
+            // Most stories hold messages back for a second or two, and are not about slow nodes.
+            timing: Timing { slow_replica_limit_ms: 1_000, ..Timing::default() },
             limits: Limits::default(),
             mail: VecDeque::new(),
             held: Vec::new(),
@@ -318,6 +319,8 @@ impl Play {
             "chunk_bytes" => self.limits.chunk_bytes = number as usize,
             "log_retain_entries" => self.limits.log_retain_entries = u64::from(number),
             "idempotency_retention_s" => self.limits.idempotency_retention_us = u64::from(number) * 1_000_000,
+            "slow_replica_limit_ms" => self.timing.slow_replica_limit_ms = u64::from(number),
+            "probation_ms" => self.timing.probation_ms = u64::from(number),
             "takeover_backoff_ms" => self.timing.takeover_backoff_ms = u64::from(number),
             _ => return Err(format!("there is no setting {name}")),
         }

@@ -174,6 +174,9 @@ fn membership(message: &P) -> String {
         P::ListMe { view } => format!("ListMe in view {view}"),
         P::Removed { .. } => "Removed".to_owned(),
         P::LetMeGo { view } => format!("LetMeGo view {view}"),
+        P::Stopping { .. } => "Stopping".to_owned(),
+        P::Ping { .. } => "Ping".to_owned(),
+        P::Pong { .. } => "Pong".to_owned(),
         P::Hello { .. } => "Hello".to_owned(),
         P::HelloAnswer { view: None, .. } => "HelloAnswer, knows no view".to_owned(),
         P::HelloAnswer { view: Some(known), .. } => format!("HelloAnswer {}", view(known)),
@@ -206,7 +209,6 @@ pub fn served(request: &StorageRequest) -> Option<String> {
         StorageRequest::InstallBegin => "drops store and log for a snapshot".to_owned(),
         StorageRequest::InstallEnd { index, .. } => format!("on disk: the snapshot at {index}"),
         StorageRequest::InstallChunk { .. }
-        | StorageRequest::Locate { .. }
         | StorageRequest::Validate { .. }
         | StorageRequest::Query { .. }
         | StorageRequest::Pin { .. }

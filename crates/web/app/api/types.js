@@ -279,11 +279,13 @@
  *   certificates: Array<Certificate>,
  *   changes: Array<ViewChangeSummary>,
  *   cluster_id?: string | null,
+ *   delays: Array<NodeDelays>,
  *   gateways: Array<Gateway>,
  *   last_backup_at?: string | null,
  *   missing_gateways: Array<MissingGateway>,
  *   nodes: Array<Node>,
  *   outlook?: Outlook | null,
+ *   stalls: Array<Stall>,
  *   sync?: Sync | null,
  *   tls_optional: Array<string>,
  *   version?: number | null,
@@ -859,6 +861,19 @@
 
 /**
  * @typedef {{
+ *   disk_ms: number,
+ *   link_ms: number,
+ *   node: number,
+ *   pauses_ms: number,
+ *   probation?: Probation | null,
+ *   round_trip_ms?: number | null,
+ *   slow?: Slowness | null,
+ *   writes_ms: number,
+ * }} NodeDelays
+ */
+
+/**
+ * @typedef {{
  *   channel: Channel,
  * }} OneChannel
  */
@@ -941,6 +956,13 @@
 
 /**
  * @typedef {{
+ *   left_ms: number,
+ *   period_ms: number,
+ * }} Probation
+ */
+
+/**
+ * @typedef {{
  *   code: string,
  *   detail: string,
  *   field?: string | null,
@@ -1014,6 +1036,7 @@
  *   fault?: string | null,
  *   kind: string,
  *   ms?: number | null,
+ *   part?: string | null,
  *   who?: string | null,
  * }} Reason
  */
@@ -1121,6 +1144,24 @@
  *   next: string,
  *   user: string,
  * }} SignedOn
+ */
+
+/**
+ * @typedef {{
+ *   part?: string | null,
+ *   remedy: string,
+ *   since: string,
+ *   text: string,
+ * }} Slowness
+ */
+
+/**
+ * @typedef {{
+ *   at: string,
+ *   ms: number,
+ *   node?: number | null,
+ *   text: string,
+ * }} Stall
  */
 
 /**

@@ -42,7 +42,7 @@ fn wrapped(line: &str, width: usize) -> Vec<String> {
     textwrap::wrap(line.trim_start(), options).into_iter().map(Cow::into_owned).collect()
 }
 
-fn list(value: &Value, name: &str) -> Vec<Value> {
+pub(super) fn list(value: &Value, name: &str) -> Vec<Value> {
     value[name].as_array().cloned().unwrap_or_default()
 }
 
@@ -62,7 +62,14 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     let has_ended = |one: &Value| field(one, "ends_at").parse::<Timestamp>().is_ok_and(|end| end < Timestamp::now());
     // Scripts rely on the exit code, so only the words change.
     let is_marred = health == Health::Healthy && list(cluster, "certificates").iter().any(has_ended);
-    let but = if is_marred { ", but a certificate has expired" } else { "" };
+    let is_slow = health == Health::Healthy && list(cluster, "delays").iter().any(|node| !node["slow"].is_null());
+    let but = if is_slow {
+        ", but slow"
+    } else if is_marred {
+        ", but a certificate has expired"
+    } else {
+        ""
+    };
     let mut lines = vec![
         format!("Cluster {}: {}{but}", or_none(&field(cluster, "cluster_id")), health.word()),
         String::new(),
@@ -70,6 +77,8 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     ];
     lines.extend(next.map(|text| format!("Next: {text}.")));
     lines.extend(cluster["outlook"]["machines"]["text"].as_str().map(|text| format!("Machines: {}.", safe(text))));
+    lines.extend(cluster["dns_problem"].as_str().map(|text| format!("WARNING: {}.", safe(text))));
+    lines.extend(super::delays::lines(cluster));
     lines.extend(version(cluster));
     lines.extend(backup(cluster, Timestamp::now()));
     lines.extend(certificates(cluster, Timestamp::now()));
@@ -155,7 +164,7 @@ fn job(job: &Value) -> String {
 }
 
 /// Formats a time in its largest unit that gives at least 2.
-fn span(seconds: u64) -> String {
+pub(super) fn span(seconds: u64) -> String {
     let units = [(86_400, "days"), (3_600, "hours"), (60, "minutes")];
     let (length, unit) = units.into_iter().find(|(length, _)| seconds >= 2 * length).unwrap_or((1, "s"));
     format!("{} {unit}", seconds / length)
@@ -270,8 +279,9 @@ fn row(cells: &[&str; 7], detail: &str) -> String {
     line.trim_end().to_owned()
 }
 
+/// A learner has its line among the delays.
 fn sync(sync: &Value) -> Vec<String> {
-    if sync.is_null() {
+    if sync.is_null() || sync["phase"] == "learning" {
         return Vec::new();
     }
     let part = |name: &str| field(sync, name);

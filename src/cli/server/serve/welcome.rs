@@ -43,6 +43,9 @@ impl Welcome {
             say(format_args!(
                 "Lockstep serves {place}. Copies of the data: {copies}. `lockstep join-code` adds a machine."
             ));
+            if let Some(problem) = operator.dns_problem().await {
+                complain(format_args!("lockstep: warning: {problem}"));
+            }
         }
         // A new link ends the earlier one, so only the first machine makes it.
         if self.makes_link

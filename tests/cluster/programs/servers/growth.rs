@@ -107,6 +107,46 @@ fn a_browser_writes_while_two_machines_join_and_goes_on_when_its_own_is_killed()
 
 #[test]
 #[ignore = "needs root, and the packages of `.ci/full programs`"]
+fn the_commands_miss_a_record_and_a_page_goes_on_when_its_machine_falls_silent() {
+    isolated_with(gate::enter_alone, || {
+        run("echo 10.0.0.1 chat.example.com >>/etc/hosts").is(0, &[]);
+        let first = Server::start(1, &format!("serve {GIVEN}"));
+        let invitation = first.says("/invite#admin/");
+        let others = [2, 3].map(|machine| Server::ready(machine, &format!("join {}", code(1))));
+        others[1].says("warning: people reach only 10.0.0.1, but 3 machines serve chat.example.com");
+        until("on 2 lockstep status", "WARNING: people reach only 10.0.0.1");
+        run("echo 10.0.0.2 chat.example.com >>/etc/hosts; echo 10.0.0.3 chat.example.com >>/etc/hosts").is(0, &[]);
+        assert!(!run("on 2 lockstep status").text.contains("WARNING: people"));
+        run("cp /etc/hosts hosts && sed -i /chat.example.com/d /etc/hosts").is(0, &[]);
+
+        let mut ada = browser();
+        ada.open(link(&invitation));
+        ada.fill(field("signin", "password"), "correct horse battery");
+        assert_eq!(text(&mut ada, "me"), "admin");
+        let token = run("on 1 lockstep token create admin test 2>/dev/null");
+        let path = format!("/v1/channels/general/messages -k -H 'Authorization: Bearer {}'", token.is(0, &[]).trim());
+        run(&format!("{} -d text=welcome", curl(2, &path).replace("--cacert root.pem", ""))).is(0, &["HTTP/1.1 201"]);
+        ada.open("https://chat.example.com/c/general");
+        ada.until("live events", LIVE);
+        let mut texts = vec!["welcome".to_owned()];
+        until("on 3 lockstep status | grep 'replicas 1, 2, 3, witnesses gateway-., gateway-.'", "View");
+        run("ss -Htn state established dport 443").is(0, &["10.0.0.1:443"]);
+
+        // The address of the cut machine stays known, as behind a router. So no connection to it is refused.
+        run("ip neighbour change 10.0.0.1 dev switch nud permanent && ip link set cable-1 nomaster").is(0, &[]);
+        let cut_at = Instant::now();
+        write(&mut ada, &mut texts);
+        wait_for_all(&mut ada, &texts);
+        ada.until("live events", LIVE);
+        until(&curl(2, &path).replace("--cacert root.pem", ""), &texts[1]);
+        println!("the message was stored {:?} after the machine fell silent", cut_at.elapsed());
+        run("cp hosts /etc/hosts").is(0, &[]);
+        until("on 2 lockstep status", "chat.example.com points to 10.0.0.1, which does not answer");
+    });
+}
+
+#[test]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
     isolated(|| {
         let first = Server::ready(1, &format!("serve {GIVEN}"));

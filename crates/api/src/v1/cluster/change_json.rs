@@ -3,7 +3,8 @@
 //! Not here: the sentence itself (`lockstep_protocol::change`).
 
 use crate::json::instant;
-use lockstep_protocol::change::{Change, Decision, Fault, Reason, Symptom};
+use lockstep_protocol::change::{Change, Decision, Fault, Leave, Reason, Symptom};
+use lockstep_protocol::delay::Part;
 use lockstep_protocol::ids::Voter;
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -101,12 +102,17 @@ struct ReasonJson {
     who: Option<String>,
     fault: Option<&'static str>,
     ms: Option<u64>,
+    /// `disk`, `link` or `machine`, if the node was slow and the cause is known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    part: Option<&'static str>,
 }
 
 impl From<&Reason> for ReasonJson {
     fn from(reason: &Reason) -> Self {
         let (who, fault, ms) = match reason {
-            Reason::Founded | Reason::Recovered { .. } | Reason::Restored { .. } => (None, None, None),
+            Reason::Founded | Reason::Recovered { .. } | Reason::Restored { .. } | Reason::Faulted(_) => {
+                (None, None, None)
+            }
             Reason::PrimaryLost { primary } => (Some(primary.to_string()), None, None),
             Reason::SetOffline { voter, fault } => {
                 let (fault, ms) = fault_json(fault);
@@ -114,11 +120,14 @@ impl From<&Reason> for ReasonJson {
             }
             Reason::NodeJoined { node } => (Some(node.to_string()), None, None),
             Reason::WitnessJoined { name } => (Some(name.to_string()), None, None),
+            Reason::HandedOver { from, leaves: Some(Leave::Lags(_)), .. } => {
+                (Some(from.to_string()), Some("late"), None)
+            }
             Reason::HandedOver { from, leaves: Some(_), .. } => (Some(from.to_string()), None, None),
             Reason::HandedOver { to, leaves: None, .. } => (Some(to.to_string()), None, None),
             Reason::Left { voter, .. } | Reason::Unfinished { voter } => (Some(name(voter)), None, None),
         };
-        Self { kind: reason.kind(), who, fault, ms }
+        Self { kind: reason.kind(), who, fault, ms, part: reason.slow_part().map(Part::name) }
     }
 }
 
@@ -127,7 +136,7 @@ fn fault_json(fault: &Fault) -> (&'static str, Option<u64>) {
         Fault::Reset => ("reset", None),
         Fault::Silent { ms } => ("silent", Some(*ms)),
         Fault::Slow { ms } => ("slow", Some(*ms)),
-        Fault::Late { ms, .. } => ("late", Some(*ms)),
+        Fault::Late { ms, .. } | Fault::Lagging { ms, .. } => ("late", Some(*ms)),
         Fault::Storage => ("storage", None),
         Fault::Malformed => ("malformed", None),
         Fault::Gap => ("gap", None),

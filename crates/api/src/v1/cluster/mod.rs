@@ -1,6 +1,7 @@
 //! Shows the cluster's state, and explains its view changes. Both calls also work without a primary.
 
 pub mod change_json;
+mod delay_json;
 pub mod state_json;
 
 use crate::call::values::Limit;

@@ -1,7 +1,8 @@
 //! The JSON of the cluster's state: the view, its nodes and witnesses, and the failures that it would survive.
 //!
-//! Not here: why views changed, in detail (`change_json.rs`).
+//! Not here: why views changed, in detail (`change_json.rs`), and slow nodes (`delay_json.rs`).
 
+use super::delay_json::{DelayJson, StallJson};
 use crate::json::instant;
 use lockstep_actors::gateway::{
     CertificateSeen, ClusterReport, DiskReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport,
@@ -36,6 +37,10 @@ pub struct ClusterJson<'a> {
     sync: Option<SyncJson<'a>>,
     outlook: Option<OutlookJson>,
     changes: Vec<ChangeJson>,
+    /// The primary's measure of each data node. Empty without a primary.
+    delays: Vec<DelayJson>,
+    /// The last batches that took more than a second, the newest first. A data node forgets its own at a restart.
+    stalls: Vec<StallJson>,
 }
 
 impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
@@ -75,6 +80,8 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
             changes: reporter
                 .map(|reporter| reporter.changes.iter().map(ChangeJson::from).collect())
                 .unwrap_or_default(),
+            delays: primary.iter().flat_map(|primary| &primary.status.delays).map(DelayJson::from).collect(),
+            stalls: StallJson::all(report),
         }
     }
 }

@@ -15,7 +15,6 @@ fn section_4_needs_flush_matches_the_actual_flushes() {
         write_vote(1, None),
         write_log(&e[0], 0),
         apply(&e[0]),
-        StorageRequest::Locate { request, id: Timestamp(10) },
         StorageRequest::Validate { round: 1, operations: vec![posting("ada", "k", "general", "hi")] },
         StorageRequest::Query { request, query },
         StorageRequest::Pin { session },

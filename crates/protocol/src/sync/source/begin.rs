@@ -9,14 +9,15 @@ use crate::storage::StorageRequest;
 use crate::sync::SNAPSHOT_REQUEST_HASH;
 
 impl Source {
-    fn refusal(&self, from: &Peer) -> Option<SyncRefusal> {
+    fn refusal(&self, now: Now, from: &Peer) -> Option<SyncRefusal> {
         let Some(view) = self.view.as_ref().filter(|view| self.serving == Some(view.number)) else {
             return Some(SyncRefusal::NotPrimary);
         };
         if view.seat(&from.voter).is_some() {
             return Some(SyncRefusal::Listed);
         }
-        let others = self.session.as_ref().is_some_and(|session| session.peer.voter != from.voter);
+        let blocks = |session: &Session| session.peer.voter != from.voter && !self.gives_way(now, session, from);
+        let others = self.session.as_ref().is_some_and(blocks);
         // While an `AddReplica` is open, the node may be in the next view, so it must not drop anything.
         (others || self.adding.is_some()).then_some(SyncRefusal::Busy)
     }
@@ -28,14 +29,16 @@ impl Source {
         if self.on_begin_again(now, &from, nonce, out) {
             return;
         }
-        if let Some(reason) = self.refusal(&from) {
+        if let Some(reason) = self.refusal(now, &from) {
             return out.send(&from.address, PeerMessage::SyncRefused { session: None, reason });
         }
         if self.members.is_removed(&from) {
             return out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
         }
+        if self.session.as_ref().is_some_and(|session| session.peer.voter != from.voter) {
+            self.abort_session("it is on probation, and another node asks", Some(SyncRefusal::Busy), out);
+        }
         self.abort_session("it begins again", None, out);
-        let is_slow = self.slow.contains(&from.voter);
         let id = SessionId(self.rng.u64(1..));
         let from_scratch = commit.1 == SNAPSHOT_REQUEST_HASH;
         out.storage(if from_scratch {
@@ -61,7 +64,8 @@ impl Source {
             last_chunk: None,
             sent: None,
             repeats: 0,
-            slow_rounds: u32::from(is_slow),
+            slow_rounds: 0,
+            is_following: false,
             backlog_min: None,
             stalled_rounds: 0,
             counted: None,

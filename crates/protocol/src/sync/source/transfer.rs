@@ -1,6 +1,7 @@
 //! The source sends the snapshot in chunks, and then the entries in rounds.
 
-use super::{COPIES_MIN, Fetch, Lock, LogRange, PACE_FIRST_MS, PACE_MAX_MS, Phase, ROUND_TIME_FACTOR, Session, Source};
+use super::{Fetch, Lock, LogRange, PACE_FIRST_MS, PACE_MAX_MS, Phase, Session, Source};
+use crate::delay::COPIES_MIN;
 use crate::ids::{Index, Now, Peer, SessionId};
 use crate::lock::{Mode, Resource};
 use crate::machine::{Effects, Note};
@@ -57,7 +58,7 @@ impl Source {
     }
 
     pub fn on_give_entries(&mut self, now: Now, from: &Peer, id: SessionId, after: Index, out: &mut Effects) {
-        let prompt_ms = self.setup.timing.slow_replica_limit_ms.saturating_mul(ROUND_TIME_FACTOR);
+        let prompt_ms = self.setup.timing.allowance_ms_max().saturating_add(self.setup.timing.slow_replica_limit_ms);
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
         (session.after, session.takes_entries) = (after, true);
@@ -88,13 +89,21 @@ impl Source {
 
     /// sends a round. Before the last one, requests the lock if the joiner qualifies (`source.rs`).
     pub(super) fn on_round(&mut self, now: Now, read: LogRange, out: &mut Effects) {
+        let is_learner =
+            |session: &Session| matches!(session.lock, Lock::Free { .. }) && self.is_on_probation(&session.peer);
+        let is_learner = self.session.as_ref().is_some_and(is_learner);
         let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) else { return };
         if read.hash.is_none() {
             return self.abort_session("the log does not reach back to it any more", Some(SyncRefusal::NoSession), out);
         }
         let end = read.entries.last().map_or(read.after, |entry| entry.index);
         let left = read.applied.0.saturating_sub(end.0);
+        if is_learner {
+            Self::end_pace(&mut self.pace_ms, out);
+            return session.teach(now, read, left, out);
+        }
         let is_held = session.holds(self.serving);
+        // With a single copy, a slow replica is better than none. Writes then pause and wait even for a slow joiner.
         let has_single_copy = self.view.as_ref().is_some_and(|view| view.replicas.len() < COPIES_MIN);
         let rounds_max = self.setup.limits.sync_rounds_max;
         // One slow round already delays the lock (`is_prompt`). `is_slow` needs more than `rounds_max` in a row.

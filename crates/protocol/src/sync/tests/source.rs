@@ -1,9 +1,11 @@
 //! The source: node 3 is primary of view 5, node 1 joins.
 
 use super::*;
-use crate::change::{Fault, Reason};
+use crate::change::Reason;
 use crate::ids::SessionId;
 use crate::member::Members;
+use crate::probation::Record;
+use crate::view::Seat;
 
 /// Node 3 serves in view 5 with node 2.
 fn serving() -> Machine1 {
@@ -291,25 +293,25 @@ fn r21_the_store_is_not_locked_for_a_joiner_that_is_still_busy_with_the_last_rou
         source.give(0, 20);
         assert_eq!(source.log_read(0, 20, 40, 41), ["n1: entries 20 21..40 false"]);
         assert_eq!(
-            slowly(&mut source, 101, 40),
+            slowly(&mut source, 201, 40),
             ["n1: entries 40 41..41 false"],
-            "nothing is left, but it took 101 ms"
+            "nothing is left, but it took 201 ms"
         );
         source
     };
-    assert_eq!(slowly(&mut busy(), 201, 41), ["acquire"], "prompt");
+    assert_eq!(slowly(&mut busy(), 401, 41), ["acquire"], "prompt");
     let mut source = busy();
     for n in 1..9 {
-        assert_eq!(slowly(&mut source, 101 + n * 101, 40 + n).len(), 1, "two copies are there, and it would be slow");
+        assert_eq!(slowly(&mut source, 201 + n * 201, 40 + n).len(), 1, "two copies are there, and it would be slow");
     }
-    source.give(1_010, 49);
-    assert_eq!(source.log_read(1_010, 49, 49, 49), ["acquire"], "nothing is written");
+    source.give(2_010, 49);
+    assert_eq!(source.log_read(2_010, 49, 49, 49), ["acquire"], "nothing is written");
     let mut source = busy();
-    source.hears(102, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) }));
-    source.hears(102, Input::Note(Note::Serving { view: ViewNumber(6) }));
-    assert_eq!(slowly(&mut source, 203, 41), ["n1: entries 41 42..42 false"]);
+    source.hears(202, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) }));
+    source.hears(202, Input::Note(Note::Serving { view: ViewNumber(6) }));
+    assert_eq!(slowly(&mut source, 403, 41), ["n1: entries 41 42..42 false"]);
     assert_eq!(
-        slowly(&mut source, 304, 42),
+        slowly(&mut source, 604, 42),
         ["acquire"],
         "the only copy, and sync.rounds_max is 2: it is as slow as that"
     );
@@ -553,14 +555,14 @@ fn r20_while_rounds_bring_it_nearer_now_and_then_nothing_is_paced() {
 fn r20_writes_do_not_wait_for_a_joiner_that_is_slow_all_the_same() {
     let mut source = open(0);
     let round = |source: &mut Machine1, n: u64| {
-        source.give(n * 200, n);
-        let mut told = source.log_read(n * 200, n, n + 1, n + 11);
+        source.give(n * 300, n);
+        let mut told = source.log_read(n * 300, n, n + 1, n + 11);
         assert_eq!(told.pop(), Some(format!("n1: entries {n} {0}..{0} false", n + 1)));
         told
     };
     assert_eq!([round(&mut source, 0), round(&mut source, 1)], [NONE, NONE]);
     assert_eq!(round(&mut source, 2), ["pace 5"], "sync.rounds_max is 2");
-    assert_eq!(round(&mut source, 3), ["pace 0"], "three rounds of one entry each took 200 ms");
+    assert_eq!(round(&mut source, 3), ["pace 0"], "three rounds of one entry each took 300 ms");
     assert_eq!(round(&mut source, 4), NONE);
 }
 
@@ -579,13 +581,12 @@ fn r18_a_log_that_was_cut_meanwhile_ends_the_session() {
     assert_eq!(source.hears(1, cut), ["n1: refused session: NoSession"]);
 }
 
-#[test]
-fn r21_a_node_that_was_left_out_as_too_slow_shows_first_that_it_is_not() {
+/// Node 1 is on probation in a view of these replicas, and has asked for the entries after 40.
+fn learning(replicas: &[u32]) -> Machine1 {
     let mut source = serving();
-    let mut without = View::clone(&view(6, 3, &[2, 3]));
-    let fault = Fault::Late { limit_ms: 50, ms: 3_000 };
-    let reasons = vec![Reason::SetOffline { voter: peer(1).voter, fault }];
-    without.cause = Cause::new(Timestamp(0), NodeId(3), reasons).into();
+    let mut without = View::clone(&view(6, 3, replicas));
+    let record = Record { node: NodeId(1), seat: Seat::of(&peer(1)), probations: 1, at: Timestamp(0) };
+    without.cause = Cause::new(Timestamp(0), NodeId(3), vec![Reason::Faulted(record)]).into();
     source.hears(0, Input::Note(Note::ViewChanged { view: Arc::new(without) }));
     source.hears(0, Input::Note(Note::Serving { view: ViewNumber(6) }));
     source.begin(0, peer(1), 1, position(40));
@@ -593,14 +594,28 @@ fn r21_a_node_that_was_left_out_as_too_slow_shows_first_that_it_is_not() {
     let session = source.id();
     source.hears(0, Input::Note(Note::HasAccepted { view: ViewNumber(6), session, accepted: false }));
     source.give(0, 40);
-    assert_eq!(source.log_read(0, 40, 50, 50), ["n1: entries 40 41..50 false"], "any other would lock the store now");
-    for n in 1..9 {
-        source.give(200 * n, 49 + n);
-        let told = source.log_read(200 * n, 49 + n, 50 + n, 60 + n);
-        assert_eq!(told, [format!("n1: entries {} {1}..{1} false", 49 + n, 50 + n)], "writes are not paced for it");
+    source
+}
+
+#[test]
+fn r31_a_learner_gets_entries_but_no_pause_and_no_lock_until_it_is_clean() {
+    let mut source = learning(&[2, 3]);
+    for n in 40..48 {
+        source.give(n, n);
+        assert_eq!(source.log_read(n, n, n + 1, n + 10), [format!("n1: entries {n} {0}..{0} false", n + 1)]);
     }
-    source.give(1_605, 58);
-    assert_eq!(source.log_read(1_605, 58, 59, 59), ["acquire"]);
+    source.give(50, 48);
+    assert_eq!(source.log_read(50, 48, 60, 60), ["unpin", "n1: entries 48 49..60 false"]);
+    source.hears(51, Input::Note(Note::Clean { view: ViewNumber(6), nodes: [NodeId(1)].into() }));
+    source.give(52, 60);
+    assert_eq!(source.log_read(52, 60, 61, 61), ["acquire"]);
+    assert_eq!(learning(&[3]).log_read(0, 40, 50, 50), ["acquire"], "with one copy, every probation ends");
+}
+
+#[test]
+fn r31_a_learner_gives_way_to_another_joiner() {
+    let told = learning(&[2, 3]).begin(1, peer(4), 1, position(40));
+    assert_eq!(told, ["n1: refused session: Busy", "read log 40 1"]);
 }
 
 #[test]

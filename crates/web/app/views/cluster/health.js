@@ -7,11 +7,14 @@
 /** @param {string[]} names */
 export const listed = (names) => new Intl.ListFormat("en").format(names);
 
+/** @param {string[]} names */
+const subject = (names) => `${listed(names).replace(/^node /, "Node ")} ${names.length === 1 ? "is" : "are"}`;
+
 /** @type {(level: Health["level"], words: string, headline: string) => Health} */
 const judged = (level, words, headline) => ({ level, words, headline });
 
 /** `words` fit beside a dot. @param {Cluster} cluster */
-export function health({ outlook, nodes, witnesses, missing_gateways: silent = [] }) {
+export function health({ outlook, nodes, witnesses, missing_gateways: silent = [], delays = [] }) {
   if (!outlook) return judged("bad", "Cluster down", "No data node answers.");
   if (!outlook.can_serve || outlook.too_few_copies) {
     return judged("bad", "Cluster down", "Messages cannot be stored now.");
@@ -27,8 +30,15 @@ export function health({ outlook, nodes, witnesses, missing_gateways: silent = [
     ...silent.map(({ name }) => name),
   ]);
   if (missing.size) {
-    const offline = `${listed([...missing]).replace(/^node /, "Node ")} ${missing.size === 1 ? "is" : "are"} offline`;
-    return judged("warn", "Cluster degraded", `${offline}. New messages are stored on ${copies}.`);
+    return judged(
+      "warn",
+      "Cluster degraded",
+      `${subject([...missing])} offline. New messages are stored on ${copies}.`,
+    );
+  }
+  const aside = delays.filter(({ probation }) => probation).map(({ node }) => `node ${node}`);
+  if (aside.length) {
+    return judged("warn", "Cluster degraded", `${subject(aside)} set aside. New messages are stored on ${copies}.`);
   }
   if (!outlook.at_once) {
     return judged("warn", "No spare data node", `Every message is stored on ${copies}, with no node to spare.`);

@@ -13,6 +13,11 @@ const ALL = ["replica", "replica", "primary"];
 test("only a complete cluster with a spare node is well", () => {
   const cases = [
     [cluster(ALL, {}), "ok", "All is well: every message is stored on 3 copies."],
+    [
+      cluster(["syncing", "replica", "primary"], {}, { delays: [{ node: 1, probation: {} }, { node: 2 }] }),
+      "warn",
+      "Node 1 is set aside. New messages are stored on 2 copies.",
+    ],
     [cluster(["primary"], { at_once: 0 }), "warn", "Every message is stored on only 1 copy, with no node to spare."],
     [
       cluster(["primary", "offline", "offline"], { at_once: 0 }),

@@ -1,0 +1,55 @@
+//! Single properties of the measure. `sim/bars.rs` tests the verdicts on whole clusters.
+
+use super::accounts::{Kind, Measure};
+use super::*;
+use crate::machine::Effects;
+use crate::message::PeerMessage;
+use crate::testing::{all_sent, at, node, setup, view};
+use crate::version::DELAYS_SINCE;
+
+#[test]
+fn r28_overlapping_waits_count_once_beyond_the_allowance_and_fade() {
+    let (mut measure, timing) = (Measure::new(node(1), None), Timing::default());
+    assert!(!measure.add_round_trip(Millis(0), Millis(80), &timing));
+    assert!(!measure.add_wait(Kind::Writes, Millis(100), Millis(230), &timing), "within the limit");
+    for from in [1_000, 1_200] {
+        assert!(measure.add_wait(Kind::Writes, Millis(from), Millis(2_080), &timing));
+    }
+    assert_eq!(measure.ms(Kind::Writes), 1_000);
+    (0..20).for_each(|_| measure.fade());
+    assert!((340..380).contains(&measure.ms(Kind::Writes)), "{}", measure.ms(Kind::Writes));
+}
+
+#[test]
+fn r31_a_restart_adds_no_delay_but_begins_the_clean_period_again() {
+    let mut measure = Measure::new(node(1), Some(30_000));
+    assert!(!measure.add_report(Millis(1), OwnDelays { process: 1, disk_ms: 9_000, pauses_ms: 0 }), "from the past");
+    assert!(measure.add_report(Millis(2), OwnDelays { process: 1, disk_ms: 9_100, pauses_ms: 0 }));
+    assert!(!measure.add_report(Millis(3), OwnDelays { process: 2, disk_ms: u64::MAX, pauses_ms: 0 }));
+    assert_eq!((measure.ms(Kind::Disk), measure.clean_since), (100, Some(Millis(3))));
+}
+
+#[test]
+fn r27_no_ping_is_sent_before_cluster_version_11() {
+    for (version, expected) in [(DELAYS_SINCE - 1, 0), (DELAYS_SINCE, 2)] {
+        let (mut meter, mut out) = (Meter::new(&setup(&node(3))), Effects::default());
+        meter.on_version(version);
+        meter.on_view(at(0), &view(1, 3, &[1, 2, 3], 2).into());
+        meter.on_deadline(at(5_000), &mut out);
+        assert_eq!(
+            all_sent(&out).iter().filter(|(_, sent)| matches!(sent, PeerMessage::Ping { .. })).count(),
+            expected
+        );
+    }
+}
+
+#[test]
+fn r28_a_pause_of_the_primary_is_no_delay_of_a_link() {
+    let (mut meter, mut out) = (Meter::new(&setup(&node(3))), Effects::default());
+    meter.on_version(DELAYS_SINCE);
+    meter.on_view(at(0), &view(1, 3, &[1, 2, 3], 2).into());
+    meter.on_deadline(at(1), &mut out);
+    meter.before_step(at(5_000), meter.deadline());
+    meter.on_pong(at(5_000), &node(1), Millis(1), OwnDelays::default(), None);
+    assert!(meter.report().iter().all(|delays| delays.link_ms == 0));
+}
