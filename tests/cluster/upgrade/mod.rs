@@ -13,8 +13,9 @@ pub mod rolling;
 mod team;
 
 use crate::features::reimport;
+use crate::support::harness::{DEMO, Plan};
 use crate::support::process::Release::{self, First, Second, Third, Today};
-use finish::the_old_release_refuses_a_directory_whose_upgrade_is_finished;
+use finish::{finish_the_upgrade, the_old_release_refuses_a_directory_whose_upgrade_is_finished};
 use rolling::{End, Rolling};
 use team::every_answer_is_given_at_each_step_of_an_upgrade;
 
@@ -79,6 +80,20 @@ fn from_release_2_an_import_is_confirmed_once_and_then_corrected() {
 #[ignore = "needs release 3"]
 fn from_release_3_and_back_a_closed_cluster_fails_no_request() {
     there_and_back(Rolling::start(Third), Third);
+}
+
+#[test]
+#[ignore = "needs release 3"]
+fn from_release_3_while_one_node_is_slow() {
+    let plan = Plan { relayed: true, settings: "[slow_replica]\nlimit_ms = 150\n", ..DEMO };
+    let mut rolling = Rolling::start_with(Third, plan);
+    rolling.slow_down(Some(1));
+    rolling.replace_all(Today, End::Stopped);
+    finish_the_upgrade(&rolling.cluster);
+    rolling.cluster.wait_for_view_of(&[2, 3].into());
+    rolling.slow_down(None);
+    rolling.cluster.wait_for_members();
+    rolling.finish();
 }
 
 #[test]

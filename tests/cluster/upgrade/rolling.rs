@@ -3,12 +3,16 @@
 use super::clients::{CHANNEL, Clients};
 use crate::support::check::all_is_there_once_on_every_replica;
 use crate::support::gate::eventually;
-use crate::support::harness::{Cluster, DEMO};
+use crate::support::harness::{Cluster, DEMO, Plan, node_name};
 use crate::support::http::Request;
 use crate::support::process::{Process, Release};
+use serde_json::Value;
+use std::time::Duration;
 
 /// Texts that are posted between two steps.
 const SOME: u64 = 20;
+/// Far above the limit of a test with a slow node.
+const DELAY: Duration = Duration::from_millis(800);
 
 /// How the old process ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,13 +29,19 @@ pub enum End {
 pub struct Rolling {
     pub cluster: Cluster,
     clients: Clients,
+    /// A node that may be in the view or not.
+    slow: Option<u32>,
 }
 
 impl Rolling {
     /// All processes run this release, and serve. The cluster is closed if the release has accounts.
     pub fn start(release: Release) -> Self {
+        Self::start_with(release, DEMO)
+    }
+
+    pub fn start_with(release: Release, plan: Plan) -> Self {
         release.is_next();
-        let mut cluster = Cluster::ready(DEMO);
+        let mut cluster = Cluster::ready(plan);
         let mut user = "anonymous";
         if release > Release::First {
             cluster.authorization = Some(format!("Bearer {}", close(&cluster, release)));
@@ -39,7 +49,7 @@ impl Rolling {
         }
         let clients = Clients::start(&cluster, user);
         clients.wait_for_more(SOME);
-        Self { cluster, clients }
+        Self { cluster, clients, slow: None }
     }
 
     /// Replaces each process, and waits after each until the cluster serves again. An upgrade begins with the data
@@ -55,6 +65,14 @@ impl Rolling {
                 self.replace_nodes(release, end);
             }
         }
+    }
+
+    /// Delays the link of one node, or of none. Needs relays.
+    pub fn slow_down(&mut self, node: Option<u32>) {
+        for (id, delay) in self.slow.map(|id| (id, Duration::ZERO)).into_iter().chain(node.map(|id| (id, DELAY))) {
+            self.cluster.links.slow_down(&node_name(id), delay);
+        }
+        self.slow = node;
     }
 
     fn replace_nodes(&mut self, release: Release, end: End) {
@@ -78,8 +96,18 @@ impl Rolling {
     }
 
     fn serves_again(&mut self, what: &str) {
-        self.cluster.wait_for_members();
-        self.cluster.wait_for_witnesses(DEMO.witnesses);
+        if let Some(slow) = self.slow {
+            eventually("the other nodes and a witness in the view", || {
+                let status = self.cluster.status()?;
+                let is_in =
+                    |node: &Value| node["id"] == slow || node["state"] == "primary" || node["state"] == "replica";
+                (status["nodes"].as_array()?.iter().all(is_in) && status["view"]["witnesses"][0].is_string())
+                    .then_some(())
+            });
+        } else {
+            self.cluster.wait_for_members();
+            self.cluster.wait_for_witnesses(DEMO.witnesses);
+        }
         self.clients.wait_for_more(SOME);
         println!("{what}");
     }

@@ -60,7 +60,13 @@ impl Source {
     pub fn on_give_entries(&mut self, now: Now, from: &Peer, id: SessionId, after: Index, out: &mut Effects) {
         let prompt_ms = self.setup.timing.allowance_ms_max().saturating_add(self.setup.timing.slow_replica_limit_ms);
         let bytes_max = self.setup.limits.chunk_bytes;
+        let opening_ms_max = self.setup.timing.lock_timeout_ms / 2;
         let Some(session) = self.heard(now, from, id, out) else { return };
+        // the opening of the session is the only measure before the first round.
+        let has_just_opened = !session.takes_entries && session.last_chunk.is_none();
+        if has_just_opened && now.elapsed.since(session.progress.began_at) > opening_ms_max {
+            session.slow_rounds = 1;
+        }
         (session.after, session.takes_entries) = (after, true);
         session.measure_round(now, after, prompt_ms);
         // While writes wait for the join, a round is repeated at once.

@@ -567,6 +567,17 @@ fn r20_writes_do_not_wait_for_a_joiner_that_is_slow_all_the_same() {
 }
 
 #[test]
+fn r21_a_joiner_that_was_slow_to_open_its_session_gets_no_lock_for_its_first_round() {
+    let first_round = |at_ms| {
+        let mut source = open(40);
+        source.give(at_ms, 40);
+        source.log_read(at_ms, 40, 50, 50)
+    };
+    assert_eq!(first_round(800), ["n1: entries 40 41..50 false"]);
+    assert_eq!(first_round(1), ["acquire"]);
+}
+
+#[test]
 fn r18_a_log_that_was_cut_meanwhile_ends_the_session() {
     let mut source = open(40);
     source.give(1, 40);
