@@ -17,10 +17,12 @@ use lockstep_api::limits::request::ClientLimits;
 use lockstep_api::parse::names::fresh_key;
 use lockstep_api::server::listener as client_server;
 use lockstep_api::server::listener::ClientServer;
+use lockstep_api::server::waiting;
 use lockstep_api::service::ClientService;
 use lockstep_api::service::tokens::SessionLimits;
 use lockstep_api::state::{ChannelPolicy, ClientApi, Options};
 use lockstep_chat::Label;
+use lockstep_net::acceptor::Server;
 use lockstep_net::acceptor::tls::{Plain, Tls};
 use lockstep_net::forms::public_name;
 use lockstep_net::tls::TlsFiles;
@@ -30,6 +32,7 @@ use lockstep_peer::calls::CallClient;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::key::PeerKey;
 use lockstep_protocol::ids::ViewNumber;
+use lockstep_setup::folder::Folder;
 use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::time::Duration;
@@ -54,6 +57,9 @@ pub struct GatewayPlan {
     pub hides_metrics: bool,
     /// The certificate to order instead of `tls`, and the port for its challenges.
     pub acme: Option<(Wanted, SocketAddr)>,
+    pub former_hosts: Vec<String>,
+    /// The folder of `lockstep serve`, which keeps a copy of the ordered certificate.
+    pub folder: Option<Folder>,
 }
 
 /// Runs a gateway until a signal arrives or its witness is removed. Needs an actix system. `site` builds the client port
@@ -105,6 +111,15 @@ impl Ports {
     }
 }
 
+/// Tells people that the cluster has no quorum, until the result is stopped.
+pub(crate) fn serve_waiting_page(plan: &GatewayPlan) -> Result<Server, String> {
+    let Ports { tls, listener, .. } = Ports::bind(plan)?;
+    if let Some((tls, kept)) = tls.as_ref().zip(plan.folder.as_ref().and_then(Folder::kept_certificate)) {
+        tls.supply(kept);
+    }
+    waiting::serve(listener, tls).map_err(|error| format!("{}: {error}", plan.listen))
+}
+
 /// Serves the ports, and starts the jobs. `voter` is the witness or the data node of this process.
 pub(crate) fn start(
     plan: GatewayPlan,
@@ -112,7 +127,8 @@ pub(crate) fn start(
     voter: Option<NodeSource>,
     site: impl FnOnce(Arc<dyn GatewayHandle>) -> Site,
 ) -> Result<ClientServer, String> {
-    let GatewayPlan { mut config, name, url, listen, key, metrics, hides_metrics, acme, .. } = plan;
+    let GatewayPlan { mut config, name, url, listen, key, metrics, hides_metrics, acme, former_hosts, folder, .. } =
+        plan;
     // The voter's disk may already know the cluster id. `leading` returns it for any view number.
     config.cluster = voter.as_ref().and_then(|voter| voter.node.leading(ViewNumber(0)).cluster);
     let seed = getrandom::u64().map_err(|error| format!("cannot get random numbers: {error}"))?;
@@ -141,7 +157,13 @@ pub(crate) fn start(
         certificate::port::serve(challenges, api.clone()).map_err(|error| format!("{listen}: {error}"))?;
         let api = api.clone();
         let holder = holder.clone();
-        actix_rt::spawn(async move { certificate::run(&api, holder.as_str(), &wanted, &tls).await });
+        actix_rt::spawn(async move {
+            let keep_copy = &|pem: &str| keep_certificate(folder.as_ref(), pem);
+            let gateway = holder.as_str();
+            certificate::Job { gateway, wanted: &wanted, former_hosts: &former_hosts, tls: &tls, keep_copy }
+                .run(&api)
+                .await
+        });
     } else {
         let service = service.clone();
         let holder = holder.clone();
@@ -157,6 +179,12 @@ pub(crate) fn start(
     actix_rt::spawn(warn_if_open(service, is_exposed));
     log::info!("the client port is {listen}");
     Ok(server)
+}
+
+fn keep_certificate(folder: Option<&Folder>, pem: &str) {
+    if let Some(Err(failure)) = folder.map(|folder| folder.keep_certificate(pem)) {
+        log::warn!("certificate: no copy is kept for a start without a quorum: {failure}");
+    }
 }
 
 /// The routes of our own API, and of Slack's.

@@ -29,7 +29,7 @@ pub const GROUPS: &[Group] = &[
     Group { title: "Manage channels", names: &["channels", "conversations", "retain"] },
     Group { title: "Manage access", names: &["auth", "user", "token", "webhook", "app", "audit"] },
     Group { title: "Watch a cluster", names: &["status", "why", "health", "verify", "mail"] },
-    Group { title: "Change a cluster", names: &["drain", "remove", "upgrade", "recover"] },
+    Group { title: "Change a cluster", names: &["drain", "remove", "prepare-stop", "upgrade", "recover"] },
     Group { title: "Back up and move data", names: &["backup", "restore", "import", "export"] },
     Group { title: "Test and measure", names: &["bench", "drill", "sim"] },
     Group { title: "Set up your shell", names: &["completions", "manual"] },

@@ -24,7 +24,7 @@ mod shell;
 use accounts::{app, audit, auth, retain, token, user, webhook};
 use chat::{channels, conversations, edit, history, inbox, post, react, replies, search, star, stars, tail};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use cluster::{health, init, mail, members, process, recover, status, verify, why};
+use cluster::{health, init, mail, members, process, recover, shutdown, status, verify, why};
 use common::{Failure, block_on};
 use data::{backup, export, import, restore};
 use lab::{company, demo};
@@ -82,6 +82,8 @@ enum Command {
     Remove(members::Remove),
     /// Take a data node out of the view, before maintenance
     Drain(members::Drain),
+    /// Prepare a stop of all machines, so that a majority can start
+    PrepareStop(shutdown::Arguments),
     /// Finish an upgrade, and refuse older programs from then on
     Upgrade(members::Upgrade),
     /// Close the cluster, and set the rules for the sign-in
@@ -171,7 +173,21 @@ pub fn main() -> ExitCode {
     if !matches!(command, Command::Node(_) | Command::Gateway(_) | Command::Serve(_) | Command::Join(_)) {
         crate::panics::abort_on_panic();
     }
-    let done = match command {
+    let code = run(command).unwrap_or_else(|failure| {
+        complain(format_args!("lockstep: {failure}"));
+        ExitCode::from(failure.exit_code)
+    });
+    match output::finish() {
+        Ok(()) => code,
+        Err(error) => {
+            complain(format_args!("lockstep: the output cannot be written: {error}"));
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn run(command: Command) -> Result<ExitCode, Failure> {
+    match command {
         Command::Demo(arguments) => demo::run(&arguments),
         Command::Serve(arguments) => serve::run(&arguments),
         Command::Service(arguments) => serve::service::run(&arguments),
@@ -185,6 +201,7 @@ pub fn main() -> ExitCode {
         Command::Health(arguments) => health::run(&arguments),
         Command::Remove(arguments) => members::remove(&arguments),
         Command::Drain(arguments) => members::drain(&arguments),
+        Command::PrepareStop(arguments) => shutdown::run(&arguments),
         Command::Upgrade(arguments) => members::upgrade(&arguments),
         Command::Auth(arguments) => auth::auth(&arguments),
         Command::User(arguments) => user::user(&arguments),
@@ -222,17 +239,6 @@ pub fn main() -> ExitCode {
         Command::Why(arguments) => block_on(why::run(arguments)),
         Command::Completions(arguments) => Ok(completions::run(&arguments)),
         Command::Manual(arguments) => manual::run(&arguments),
-    };
-    let code = done.unwrap_or_else(|failure| {
-        complain(format_args!("lockstep: {failure}"));
-        ExitCode::from(failure.exit_code)
-    });
-    match output::finish() {
-        Ok(()) => code,
-        Err(error) => {
-            complain(format_args!("lockstep: the output cannot be written: {error}"));
-            ExitCode::FAILURE
-        }
     }
 }
 

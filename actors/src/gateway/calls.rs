@@ -18,6 +18,8 @@ use std::time::Duration;
 
 /// The cluster version that brought proofs.
 const PROOFS_SINCE: u16 = 9;
+/// The cluster version that brought R-32.
+const SHUTDOWN_SINCE: u16 = 11;
 
 /// A request for the primary. An operation already has its idempotency key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,6 +54,7 @@ impl ClientCall {
             Self::Write(operation) => operation.action.since(),
             Self::ProvenWrite(_, operation) => PROOFS_SINCE.max(operation.action.since()),
             Self::Read(query) => query.since(),
+            Self::Operator(OperatorCall::PrepareShutdown { .. }) => SHUTDOWN_SINCE,
             Self::Operator(_) => FIRST,
         }
     }

@@ -24,8 +24,8 @@ use lockstep_chat::UserName;
 use lockstep_net::Connections;
 use lockstep_outgoing::options::OutgoingOptions;
 use std::pin::pin;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 pub struct ClientApi {
@@ -52,6 +52,8 @@ pub struct ClientApi {
     pub seals: Seals,
     /// The URL at which browsers reach this gateway. Links begin with it. With `https`, cookies are `Secure`.
     pub url: Arc<str>,
+    /// The hosts from which browsers are sent to `url`. Set when `url` has a certificate, which proves its DNS.
+    pub former_hosts: OnceLock<Vec<String>>,
     pub signals: Signals,
     pub outgoing: Outgoing,
     /// For adding and testing devices.
@@ -111,6 +113,7 @@ impl ClientApi {
             signal_quotas: Quotas::new(table::APP_SIGNALS),
             proxies: options.proxies,
             url: options.url.trim_end_matches('/').into(),
+            former_hosts: OnceLock::new(),
             gateway,
             files_bytes_max: options.files_bytes_max,
             file_bytes_max: options.file_bytes_max,

@@ -24,6 +24,7 @@ mod tests;
 use crate::ids::{Ballot, Millis, Now, Peer, ViewNumber, Voter};
 use crate::machine::{Effects, Input, Machine, Note, Setup, Timing, misrouted};
 use crate::message::PeerMessage;
+use crate::operator::SHUTDOWN_MS;
 use crate::probation;
 use crate::status::NodeStatus;
 use crate::version::{DELAYS_SINCE, FIRST};
@@ -96,6 +97,8 @@ pub struct Campaign {
     /// The facts of a view that this node has decided. No campaign begins until that view or a later one is in force.
     decided: Option<DecidedStats>,
     retry_at: Option<Millis>,
+    /// Until then, every campaign fails its trial.
+    keeps_view_until: Option<Millis>,
 }
 
 impl Campaign {
@@ -115,6 +118,7 @@ impl Campaign {
             trial_ms: setup.timing.gather_timeout_ms,
             decided: None,
             retry_at: None,
+            keeps_view_until: None,
         }
     }
 
@@ -213,6 +217,11 @@ impl Campaign {
         // a hand-over fails without the next primary, and the next one comes much later.
         let gathered = gathered && self.goals.awaited_primary().is_none_or(|next| !self.is_awaited(run, &next));
         match run.stage {
+            Stage::Trial if own && self.keeps_view_until.is_some() => {
+                // a primary serves on, unless it needs a view without some voter.
+                let cannot_lead = !self.goals.as_primary || !self.goals.offline.is_empty();
+                self.fail(&view, cannot_lead, "this node is prepared for a shutdown", out)
+            }
             Stage::Trial if own && (quorum || self.goals.as_primary) => self.ask_own_promise(now, &view, out),
             Stage::PromiseSelf if own => self.enter(now, &view, Stage::Promise, out),
             Stage::Promise if (all || gathered || timed_out) && quorum => self.propose(now, &view, out),
@@ -358,6 +367,7 @@ impl Campaign {
             out.tell(Note::Decided { view: view.number, decision: closed.when_in_force(now.elapsed) });
         }
         self.round = 0;
+        self.keeps_view_until = None;
         self.trial_ms = self.timing.gather_timeout_ms;
         self.outbid_tries = 0;
         self.retry_at = None;
@@ -409,16 +419,20 @@ impl Machine for Campaign {
             Input::Note(Note::NotServing { view, can_lead }) => self.on_not_serving(view, can_lead, out),
             Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, &view, out),
             Input::Note(Note::Version { version }) => self.version = version,
+            Input::Note(Note::PrepareShutdown { on }) => {
+                self.keeps_view_until = on.then(|| now.elapsed.plus(SHUTDOWN_MS));
+            }
             other => misrouted(&other),
         }
     }
 
     fn deadline(&self) -> Option<Millis> {
         let run = self.run.as_ref().map(|run| run.deadline.min(run.resend_at));
-        run.into_iter().chain(self.retry_at).min()
+        run.into_iter().chain(self.retry_at).chain(self.keeps_view_until).min()
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut Effects) {
+        self.keeps_view_until.take_if(|until| *until <= now.elapsed);
         if self.retry_at.is_some_and(|at| at <= now.elapsed) && self.run.is_none() {
             return self.begin(now, out);
         }
@@ -460,6 +474,9 @@ impl Machine for Campaign {
     }
 
     fn observe(&self, status: &mut NodeStatus) {
+        if self.keeps_view_until.is_some() {
+            "a stop; `lockstep prepare-stop --end` takes that back".clone_into(&mut status.waiting_for);
+        }
         if self.run.is_some() && status.waiting_for.is_empty() {
             "a quorum for the next view".clone_into(&mut status.waiting_for);
         }

@@ -195,6 +195,8 @@ pub enum Note {
     Version { version: u16 },
     /// Coordinator to heartbeat and sync: this node is to leave the view and stay out, or may come back.
     Draining { on: bool },
+    /// Coordinator to campaign: keep the view in force, or campaign again.
+    PrepareShutdown { on: bool },
     /// Coordinator to heartbeat: an entry has waited for this backup alone, and may still wait.
     Waited { view: ViewNumber, wait: Wait },
     /// The storage's thread to heartbeat: a flush took this long. Flushes within the limit need no report.

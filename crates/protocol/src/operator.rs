@@ -1,11 +1,14 @@
-//! An operator's calls and their answers: removal, drain, and raising the cluster version. These
-//! calls need the cluster's secret, and never use the client port.
+//! An operator's calls and their answers: removal, drain, raising the cluster version, and preparing
+//! a shutdown. These calls need the cluster's secret, and never use the client port.
 //!
 //! Not here: carrying them out (`coordinator/leaving.rs`, `coordinator/upgrade.rs`).
 
 use crate::ids::Voter;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+
+/// How long a node stays prepared for a shutdown. A forgotten preparation must not prevent failovers for ever.
+pub const SHUTDOWN_MS: u64 = 15 * 60_000;
 
 /// Every call is idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,6 +19,8 @@ pub enum OperatorCall {
     Drain { on: bool },
     /// R-27, to the primary: raise the cluster version.
     Upgrade,
+    /// R-32, to each replica: begin no view change, or do so again.
+    PrepareShutdown { on: bool },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,6 +35,8 @@ pub enum OperatorAnswer {
     Refused(OperatorRefusal),
     /// The cluster has this version, on every replica.
     Upgraded { version: u16 },
+    /// Whether the node is prepared for a shutdown now.
+    Prepared { on: bool },
 }
 
 fn listed(processes: &BTreeMap<String, Option<u16>>) -> String {

@@ -235,7 +235,7 @@ pub fn note(note: Note) -> Vec<Delivery> {
         Note::Version { .. } => &[Campaign, Heartbeat, Coordinator],
         Note::Waited { .. } | Note::Flushed { .. } => &[Heartbeat],
         Note::Campaign { .. } | Note::ChangeView { .. } | Note::HandOverNow { .. } => &[Campaign],
-        Note::AddReplica { .. } | Note::AddWitness { .. } => &[Campaign],
+        Note::AddReplica { .. } | Note::AddWitness { .. } | Note::PrepareShutdown { .. } => &[Campaign],
         Note::Learnt { .. } | Note::CommitSeen { .. } | Note::TestDisk => &[Replica],
         Note::AskAccepted { .. } | Note::SyncBegan { .. } | Note::Synced { .. } => &[Replica],
         Note::AddFailed { .. } | Note::HasAccepted { .. } | Note::Diverged | Note::Clean { .. } => &[Sync],

@@ -22,7 +22,7 @@ mod scripts {
 }
 use scripts::play::Play;
 
-const RULES: usize = 31;
+const RULES: usize = 32;
 const COUNTEREXAMPLES: usize = 18;
 const STORIES_MIN: usize = 50;
 const FENCE: &str = "\n---\n";

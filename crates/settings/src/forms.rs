@@ -43,6 +43,7 @@ const FORMS: &[(&str, Form)] = &[
     ("cluster.seeds", Form::Addresses),
     ("gateway.data_nodes", Form::Addresses),
     ("gateway.allowed_origins", Form::Origins),
+    ("acme.former_urls", Form::Origins),
     ("gateway.forwarding_proxies", Form::Networks),
     ("gateway.sign_in_proxies", Form::Networks),
     ("gateway.trusted_proxies", Form::Networks),

@@ -17,6 +17,8 @@ pub struct AcmeSettings {
     pub directory: String,
     pub email: String,
     pub http_port: u16,
+    /// Earlier values of `gateway.url`.
+    pub former_urls: Vec<String>,
 }
 
 /// The `[backup]` table: the nightly backups of `lockstep serve`.
@@ -33,9 +35,16 @@ pub struct BackupSettings {
 impl Settings {
     /// The certificate to order, and the port for its challenges.
     pub fn acme(&self) -> Option<(Wanted, SocketAddr)> {
-        let AcmeSettings { enabled, directory, email, http_port } = self.acme.clone();
+        let AcmeSettings { enabled, directory, email, http_port, .. } = self.acme.clone();
         let host = certifiable_host(&self.gateway.url).filter(|_| enabled)?;
         Some((Wanted { host, directory, email }, SocketAddr::new(self.gateway.listen.ip(), http_port)))
+    }
+
+    /// The hosts of `acme.former_urls`, except today's.
+    pub fn former_hosts(&self) -> Vec<String> {
+        let own = certifiable_host(&self.gateway.url);
+        let hosts = self.acme.former_urls.iter().filter_map(|url| certifiable_host(url));
+        hosts.filter(|host| Some(host) != own.as_ref()).collect()
     }
 }
 

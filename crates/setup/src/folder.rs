@@ -2,6 +2,7 @@
 
 use crate::Failure;
 use crate::authority::Signer;
+use lockstep_net::tls::Certified;
 use lockstep_settings::{Changes, Settings};
 use nix::unistd::geteuid;
 use std::fs::{self, DirBuilder, File, TryLockError};
@@ -16,6 +17,8 @@ pub(crate) const AUTHORITY: &str = "authority.pem";
 pub(crate) const AUTHORITY_KEY: &str = "authority-key.pem";
 /// It lies beside the data directory, so that it outlasts the loss of that one.
 const FOUNDED: &str = "founded";
+/// A copy of the ordered certificate and its key. The cluster has the original, but gives it out only with a quorum.
+const ORDERED: &str = "ordered.pem";
 
 const HEAD: &str = "# The settings of this server. Every other key has its default. Restart the server after a change.
 # `lockstep serve` saves its flags here, and keeps cluster.seeds current.";
@@ -44,6 +47,15 @@ impl Folder {
 
     pub fn is_founded(&self) -> bool {
         self.0.join(FOUNDED).exists()
+    }
+
+    pub fn keep_certificate(&self, pem: &str) -> Result<(), Failure> {
+        self.write(ORDERED, pem)
+    }
+
+    pub fn kept_certificate(&self) -> Option<Certified> {
+        let pem = read(&self.0.join(ORDERED)).ok()?;
+        Certified::from_pem(&pem, &pem).ok()
     }
 
     /// Fails if the data are gone, and no other data node can have a copy.

@@ -98,6 +98,10 @@ impl Plan {
         let path = |file: &Option<PathBuf>| file.clone().unwrap_or_default().display().to_string();
         self.changes.set("gateway.url", url);
         self.changes.set("acme.enabled", orders);
+        if orders && old.acme.enabled && old.gateway.url != url {
+            let former = old.acme.former_urls.iter().chain([&old.gateway.url]).filter(|former| *former != url);
+            self.changes.set("acme.former_urls", Vec::from_iter(former.cloned()));
+        }
         self.changes.set("gateway.tls_certificate", path(&flags.certificate));
         self.changes.set("gateway.tls_key", path(&flags.key));
         let mut new = self.settings()?;

@@ -27,7 +27,7 @@ use std::time::{Duration, Instant};
 
 /// The arguments that these commands share.
 #[derive(Debug, Args)]
-struct Target {
+pub(super) struct Target {
     #[command(flatten)]
     config: SettingsFile,
     /// How long to wait for the result
@@ -100,7 +100,7 @@ fn data_node(text: &str) -> Result<NodeId, String> {
 }
 
 impl Operator {
-    fn of(target: &Target) -> Result<Self, Failure> {
+    pub(super) fn of(target: &Target) -> Result<Self, Failure> {
         Self::new(&target.config.find()?, Duration::from_secs(target.patience))
     }
 
@@ -172,10 +172,7 @@ impl Operator {
     pub async fn drain(&self, id: NodeId, on: bool) -> Result<String, Failure> {
         let voter = Voter::Replica(id);
         let address = self.address_of(&voter).await?;
-        let asked = self.port.call(&address, ViewNumber(u64::MAX), ClientCall::Operator(OperatorCall::Drain { on }));
-        let answer = tokio::time::timeout(NODE_TIMEOUT, asked).await;
-        let answer = answer.map_err(|_| Failure::new(format!("{voter} does not answer at {address}")))?;
-        judge(answer.map_err(|failed| Failure::new(format!("{voter} at {address}: {failed}")))?.answer)?;
+        self.tell_node(&voter, &address, OperatorCall::Drain { on }).await?;
         if !on {
             return Ok(format!("{voter} joins again; `lockstep status` says when it is in the view"));
         }
@@ -184,6 +181,14 @@ impl Operator {
             .await?;
         let back = "It comes back when it is restarted, or with --end.";
         Ok(format!("{voter} is out of view {}: {}; stop it when you like. {back}", view.number, copies(&view)))
+    }
+
+    /// Calls one node, once.
+    pub(super) async fn tell_node(&self, voter: &Voter, address: &Address, call: OperatorCall) -> Result<(), Failure> {
+        let asked = self.port.call(address, ViewNumber(u64::MAX), ClientCall::Operator(call));
+        let answer = tokio::time::timeout(NODE_TIMEOUT, asked).await;
+        let answer = answer.map_err(|_| Failure::new(format!("{voter} does not answer at {address}")))?;
+        judge(answer.map_err(|failed| Failure::new(format!("{voter} at {address}: {failed}")))?.answer)
     }
 
     async fn address_of(&self, voter: &Voter) -> Result<Address, Failure> {
@@ -237,7 +242,8 @@ fn judge(answer: Answer) -> Result<(), Failure> {
             OperatorAnswer::Removed
             | OperatorAnswer::Draining
             | OperatorAnswer::DrainEnded
-            | OperatorAnswer::Upgraded { .. },
+            | OperatorAnswer::Upgraded { .. }
+            | OperatorAnswer::Prepared { .. },
         ) => Ok(()),
         Answer::Failed(error) => Err(Failure::new(format!("{error}; it is safe to run the command again"))),
         Answer::Written(..) | Answer::Read(..) => {

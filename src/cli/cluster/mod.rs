@@ -8,6 +8,7 @@ pub mod members;
 pub mod process;
 pub mod reach;
 pub mod recover;
+pub mod shutdown;
 pub mod status;
 pub mod verify;
 pub mod why;

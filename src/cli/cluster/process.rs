@@ -109,6 +109,8 @@ pub fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
         metrics: settings.metrics_listen(),
         hides_metrics: !settings.metrics.at_client_port,
         acme: settings.acme(),
+        former_hosts: settings.former_hosts(),
+        folder: None,
     })
 }
 

@@ -1,6 +1,6 @@
 //! `lockstep status`: the state of the cluster on one screen. Exit code 0 healthy, 1 degraded, 2 not serving.
 
-mod delays;
+pub mod delays;
 mod screen;
 
 use super::inspector::{Inspector, Way};

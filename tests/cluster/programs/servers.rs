@@ -3,7 +3,9 @@
 //! These tests need root: `cargo test --workspace --test cluster -- --ignored servers::`.
 
 mod certificates;
+mod floating_address;
 mod growth;
 mod mistakes;
 mod network;
+mod shutdown;
 mod single;

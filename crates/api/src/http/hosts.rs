@@ -1,4 +1,4 @@
-//! The host names at which an open cluster answers browsers.
+//! The host names at which a gateway answers browsers: former names, and those of an open cluster.
 //!
 //! A website can point its own name at 127.0.0.1 or at an address of the intranet (DNS rebinding). The browser then
 //! takes the gateway for a part of that website. The header `Host` still has the website's name, so the gateway refuses
@@ -7,13 +7,32 @@
 use crate::auth::origins::FETCH_SITE;
 use crate::error::ApiError;
 use crate::state::ClientApi;
-use actix_web::HttpRequest;
-use actix_web::http::header::{HOST, HeaderMap, ORIGIN, USER_AGENT};
+use actix_web::http::header::{ACCEPT, HOST, HeaderMap, LOCATION, ORIGIN, USER_AGENT};
+use actix_web::{HttpRequest, HttpResponse};
 use lockstep_net::forms::public_name;
 
 /// The public name in the header `Host`.
 pub fn asked_name(headers: &HeaderMap) -> Option<String> {
     public_name(&format!("http://{}", headers.get(HOST)?.to_str().ok()?))
+}
+
+/// Whether a browser opens this address, rather than a script or a program.
+pub fn wants_html(headers: &HeaderMap) -> bool {
+    headers.get(ACCEPT).and_then(|kinds| kinds.to_str().ok()).is_some_and(|kinds| kinds.contains("text/html"))
+}
+
+/// The same path at `gateway.url`.
+pub fn own_address(api: &ClientApi, request: &HttpRequest) -> String {
+    let path = request.uri().path_and_query().map_or("", |path| path.as_str());
+    format!("{}/{}", api.url, path.trim_start_matches('/'))
+}
+
+/// Sends a browser that opens the page at a former name to today's. Programs stay, because most would drop their token
+/// at a redirect. It is temporary, because browsers keep a permanent one after the operator has gone back.
+pub fn leave_former_name(api: &ClientApi, request: &HttpRequest) -> Option<HttpResponse> {
+    let is_former = api.former_hosts.get()?.contains(&asked_name(request.headers())?);
+    let redirect = || HttpResponse::TemporaryRedirect().insert_header((LOCATION, own_address(api, request))).finish();
+    (is_former && wants_html(request.headers())).then(redirect)
 }
 
 /// Refuses a browser's request to an open cluster, if the settings do not know its host.

@@ -219,6 +219,6 @@ impl ClientService {
     }
 }
 
-fn no_primary() -> Failure {
+pub(crate) fn no_primary() -> Failure {
     Failure::Operation(OperationError::NotPrimary { view: ViewNumber::default(), primary: None })
 }

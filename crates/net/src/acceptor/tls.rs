@@ -1,6 +1,7 @@
 //! The TLS of a port, and which clients may use plain HTTP there.
 
 use crate::tls::{Certified, Reloadable, TlsFiles};
+use std::collections::BTreeMap;
 use std::io::{self, ErrorKind};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -8,8 +9,9 @@ use std::time::Duration;
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 use tokio::sync::watch;
-use tokio_rustls::TlsAcceptor;
+use tokio_rustls::LazyConfigAcceptor;
 use tokio_rustls::rustls::ServerConfig;
+use tokio_rustls::rustls::server::Acceptor;
 use tokio_rustls::server::TlsStream;
 use tokio_util::either::Either;
 
@@ -41,9 +43,22 @@ struct Loaded {
     end: Option<u64>,
 }
 
+#[derive(Default)]
+struct Supplied {
+    own: Option<Arc<Loaded>>,
+    /// By host, for the clients that ask for it.
+    others: BTreeMap<String, Arc<ServerConfig>>,
+}
+
+impl Supplied {
+    fn config(&self, host: Option<&str>) -> Option<Arc<ServerConfig>> {
+        host.and_then(|host| self.others.get(host)).or(self.own.as_ref().map(|own| &own.config)).cloned()
+    }
+}
+
 enum Source {
     Files(Reloadable<Loaded>),
-    Supplied(watch::Sender<Option<Arc<Loaded>>>),
+    Supplied(watch::Sender<Supplied>),
 }
 
 pub struct Tls {
@@ -59,28 +74,37 @@ impl Tls {
 
     /// A port whose handshakes fail until `supply` is called.
     pub fn supplied(plain: Plain) -> Self {
-        Self { source: Source::Supplied(watch::Sender::new(None)), plain }
+        Self { source: Source::Supplied(watch::Sender::default()), plain }
     }
 
     /// Shows this certificate to new connections. A port with files ignores it.
     pub fn supply(&self, Certified { config, validity }: Certified) {
         if let Source::Supplied(current) = &self.source {
-            current.send_replace(Some(Loaded { config, end: Some(validity.end) }.into()));
+            current.send_modify(|all| all.own = Some(Loaded { config, end: Some(validity.end) }.into()));
+        }
+    }
+
+    /// Shows this certificate to new connections that ask for `host`. A port with files ignores it.
+    pub fn supply_for(&self, host: &str, certified: Certified) {
+        if let Source::Supplied(current) = &self.source {
+            current.send_modify(|all| drop(all.others.insert(host.to_owned(), certified.config)));
         }
     }
 
     fn current(&self) -> Option<Arc<Loaded>> {
         match &self.source {
             Source::Files(files) => Some(files.get()),
-            Source::Supplied(current) => current.borrow().clone(),
+            Source::Supplied(current) => current.borrow().own.clone(),
         }
     }
 
-    async fn config(&self) -> io::Result<Arc<ServerConfig>> {
-        if let Source::Supplied(current) = &self.source {
-            drop(tokio::time::timeout(SUPPLY_WAIT, current.subscribe().wait_for(Option::is_some)).await);
-        }
-        Ok(self.current().ok_or(ErrorKind::NotFound)?.config.clone())
+    async fn config(&self, host: Option<&str>) -> io::Result<Arc<ServerConfig>> {
+        let current = match &self.source {
+            Source::Files(files) => return Ok(files.get().config.clone()),
+            Source::Supplied(current) => current,
+        };
+        drop(tokio::time::timeout(SUPPLY_WAIT, current.subscribe().wait_for(|all| all.config(host).is_some())).await);
+        current.borrow().config(host).ok_or_else(|| ErrorKind::NotFound.into())
     }
 
     /// The earliest expiry of the certificate and its authorities, in seconds since 1970. None if it is unreadable.
@@ -104,7 +128,10 @@ impl Tls {
                 stream.write_all(PLAIN).await?;
                 return Err(ErrorKind::InvalidData.into());
             }
-            Ok(Either::Right(Box::new(TlsAcceptor::from(self.config().await?).accept(stream).await?)))
+            let begun = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
+            let host = begun.client_hello().server_name().map(str::to_ascii_lowercase);
+            let config = self.config(host.as_deref()).await?;
+            Ok(Either::Right(Box::new(begun.into_stream(config).await?)))
         };
         tokio::time::timeout(timeout, agreed).await.unwrap_or_else(|_| Err(ErrorKind::TimedOut.into()))
     }

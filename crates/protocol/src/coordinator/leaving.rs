@@ -124,6 +124,11 @@ impl Coordinator {
         match call {
             OperatorCall::Remove { voter } => self.on_remove(now, request, voter, out),
             OperatorCall::Drain { on } => self.on_drain(now, request, on, out),
+            OperatorCall::PrepareShutdown { on } => {
+                out.log(if on { "prepared for a shutdown" } else { "not prepared for a shutdown any more" });
+                out.tell(Note::PrepareShutdown { on });
+                out.answer(request, Answer::Operator(OperatorAnswer::Prepared { on }))
+            }
             // The actors send `Input::Upgrade` instead, which has the versions of the other processes.
             OperatorCall::Upgrade => self.on_upgrade(now, request, &KnownVersions::new(), out),
         }

@@ -19,7 +19,7 @@
 //!   `prev_hash`)
 //! - `repeat WHICH`: the last such message arrives again
 //! - `write KEY "TEXT" at NODE [without creating]`, `read NAME at NODE`, `star KEY of KEY at NODE`
-//! - `remove NODE at NODE`, `drain NODE`, `end drain NODE`
+//! - `remove NODE at NODE`, `drain NODE`, `end drain NODE`, `prepare NODE`, `end prepare NODE` (for a shutdown)
 //! - `upgrade at NODE [without NODE...]`: raises the cluster version; the nodes after `without` run the first release
 //! - `lock NODE`, `unlock NODE`: takes or releases the channel's lock
 //! - `hold disk NODE`, `release disk NODE`, `break disk NODE`
@@ -275,6 +275,11 @@ impl Play {
             ["drain", name] => {
                 let node = self.place(name)?;
                 self.asks("drain", |stage| stage.operate(node, OperatorCall::Drain { on: true }))
+            }
+            ["prepare", name] | ["end", "prepare", name] => {
+                let node = self.place(name)?;
+                let call = OperatorCall::PrepareShutdown { on: words[0] == "prepare" };
+                self.asks("prepare", |stage| stage.operate(node, call))
             }
             ["end", "drain", name] => {
                 let node = self.place(name)?;

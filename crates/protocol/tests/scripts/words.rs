@@ -230,6 +230,7 @@ pub fn answer(answer: &Answer) -> String {
         Answer::Failed(error) => failed(error),
         Answer::Operator(OperatorAnswer::Removed) => "removed".to_owned(),
         Answer::Operator(OperatorAnswer::Draining) => "draining".to_owned(),
+        Answer::Operator(OperatorAnswer::Prepared { on }) => if *on { "prepared" } else { "not prepared" }.to_owned(),
         Answer::Operator(OperatorAnswer::DrainEnded) => "drain ended".to_owned(),
         Answer::Operator(OperatorAnswer::Refused(refusal)) => match refusal {
             OperatorRefusal::Unknown { .. } => "refused, never a member".to_owned(),

@@ -10,7 +10,7 @@ const FAR_MS_MIN: u64 = 5;
 pub fn lines(cluster: &Value) -> Vec<String> {
     let nodes = list(cluster, "delays");
     let problems = nodes.iter().flat_map(|node| [slow(cluster, node), probation(node)]).flatten();
-    problems.chain(distance(&nodes)).collect()
+    problems.chain(distance(cluster)).collect()
 }
 
 fn slow(cluster: &Value, delays: &Value) -> Option<String> {
@@ -29,7 +29,8 @@ fn probation(delays: &Value) -> Option<String> {
     Some(format!("Node {node} is set aside. It returns by itself after {} without a delay; {} to go.", period?, left?))
 }
 
-fn distance(nodes: &[Value]) -> Option<String> {
+pub fn distance(cluster: &Value) -> Option<String> {
+    let nodes = list(cluster, "delays");
     let replicas = nodes.iter().filter(|node| node["probation"].is_null());
     let (ms, node) = replicas.filter_map(|node| Some((node["round_trip_ms"].as_u64()?, field(node, "node")))).max()?;
     (ms >= FAR_MS_MIN).then(|| {

@@ -1,6 +1,7 @@
 //! Starts and stops the parts of a server: data node, witness and gateway.
 //!
-//! The voters start first, because the cluster may need them. The client port opens only when the cluster is closed.
+//! The voters start first, because the cluster may need them. The client port serves the API only when the cluster
+//! is closed.
 
 use super::welcome::Welcome;
 use super::{TIMEOUT, chores};
@@ -19,14 +20,18 @@ use lockstep_actors::gateway::GatewayHandle;
 use lockstep_api::server::listener::ClientServer;
 use lockstep_chat::CloseCluster;
 use lockstep_console::output::complain;
+use lockstep_net::acceptor::Server;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::quorum::log_missing_voters;
 use lockstep_setup::folder::Folder;
 use std::convert::Infallible;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
 const RETRY: Duration = Duration::from_secs(1);
+/// Until then, the client port refuses connections, so that browsers try the other machines of a cluster that serves.
+const WAITING_PAGE_AFTER: Duration = Duration::from_secs(5);
 
 #[derive(Default)]
 struct Parts {
@@ -66,7 +71,9 @@ fn node_plan(folder: &Folder, settings: &Settings) -> Result<NodePlan, Failure> 
 impl Parts {
     async fn serve(&mut self, folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<(), Failure> {
         process::refuse_unfinished_restore(&settings.node.data_dir)?;
-        let mut plan = (!settings.gateway.name.is_empty()).then(|| process::gateway_plan(settings)).transpose()?;
+        let plan = (!settings.gateway.name.is_empty()).then(|| process::gateway_plan(settings)).transpose()?;
+        // The client port faces the internet, so only the metrics port shows metrics.
+        let mut plan = plan.map(|plan| GatewayPlan { hides_metrics: true, folder: Some(folder.clone()), ..plan });
         let operator = Operator::new(&folder.settings(), TIMEOUT)?;
         wait_until_old_seats_are_gone(&operator, settings).await;
         self.node = start((settings.node.id > 0).then(|| node_plan(folder, settings)).transpose()?).await?;
@@ -77,10 +84,9 @@ impl Parts {
         let certificates = Certificates::new(None, &peer_key(settings)?);
         let sources = Sources { node: self.voter(), gateway: None, certificates, started_at: unix_seconds() };
         let metrics = node::serve_metrics(settings.metrics_listen(), sources).map_err(Failure::new)?;
-        while let Err(failure) = close(&operator).await {
-            log::warn!("waiting for the cluster: {failure}");
-            tokio::time::sleep(RETRY).await;
-        }
+        // A proxy tries the next machine only if this one refuses its connection.
+        let has_waiting_page = folder.is_founded() && settings.gateway.forwarding_proxies.is_empty();
+        wait_for_cluster(&operator, plan.as_ref().filter(|_| has_waiting_page)).await?;
         folder.mark_founded()?;
         if let Some(plan) = plan {
             if let Some(metrics) = metrics {
@@ -101,9 +107,8 @@ impl Parts {
         self.node.as_ref().or(self.witness.as_ref()).map(|running| running.source.clone())
     }
 
-    /// The client port faces the internet, so only the metrics port shows metrics.
     fn open_ports(&mut self, plan: GatewayPlan, settings: &Settings) -> Result<(), Failure> {
-        let (voter, plan) = (self.voter(), GatewayPlan { hides_metrics: true, ..plan });
+        let voter = self.voter();
         let outgoing = settings.outgoing()?;
         let site = |handle| gateway::mount(gateway::client_api(handle, settings, outgoing));
         self.clients =
@@ -143,6 +148,22 @@ async fn wait_until_old_seats_are_gone(operator: &Operator, settings: &Settings)
         log::info!("waiting until the cluster gives up {} at its former address {}", old.voter, old.address);
         tokio::time::sleep(RETRY).await;
     }
+}
+
+/// Returns when the cluster serves, and is closed. The client port of `plan` explains a long wait.
+async fn wait_for_cluster(operator: &Operator, plan: Option<&GatewayPlan>) -> Result<(), Failure> {
+    let mut closed = pin!(async {
+        while let Err(failure) = close(operator).await {
+            log::warn!("waiting for the cluster: {failure}");
+            tokio::time::sleep(RETRY).await;
+        }
+    });
+    if tokio::time::timeout(WAITING_PAGE_AFTER, &mut closed).await.is_err() {
+        let page = plan.map(gateway::serve_waiting_page).transpose().map_err(Failure::new)?;
+        closed.await;
+        OptionFuture::from(page.map(Server::stop_at_once)).await;
+    }
+    Ok(())
 }
 
 async fn close(operator: &Operator) -> Result<(), Failure> {

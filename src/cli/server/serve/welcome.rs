@@ -4,14 +4,17 @@ use super::readiness::{runs_gateway, wait_for_gateway, wait_until_excluded};
 use crate::cli::accounts::invitations::Link;
 use crate::cli::accounts::lookup::all_profiles;
 use crate::cli::cluster::members::served;
+use crate::cli::cluster::status::delays::distance;
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodePort};
 use lockstep_actors::wall_clock::now_s;
 use lockstep_api::jobs::certificate::Certificates;
+use lockstep_api::v1::cluster::state_json::ClusterJson;
 use lockstep_chat::{AddUser, CreatePasswordLink, UserName};
 use lockstep_console::output::{complain, say};
+use serde_json::json;
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
@@ -43,9 +46,7 @@ impl Welcome {
             say(format_args!(
                 "Lockstep serves {place}. Copies of the data: {copies}. `lockstep join-code` adds a machine."
             ));
-            if let Some(problem) = operator.dns_problem().await {
-                complain(format_args!("lockstep: warning: {problem}"));
-            }
+            advise(operator, settings).await;
         }
         // A new link ends the earlier one, so only the first machine makes it.
         if self.makes_link
@@ -76,7 +77,7 @@ impl Welcome {
         };
         Err(Failure::new(format!(
             "{} has no certificate yet: {cause}. The server keeps trying, and `lockstep status` shows the result. \
-             It serves no earlier name; to go back, repeat the command with that name",
+             An earlier name with an ordered certificate still serves; to go back, repeat the command with that name",
             wanted.host
         )))
     }
@@ -100,6 +101,23 @@ impl Welcome {
         }
         let user = self.admin.clone().map_or_else(|| UserName::handle("admin"), Ok)?;
         Link::create(operator, &user, |link| AddUser { user: user.clone(), is_admin: true, link }).await.map(Some)
+    }
+}
+
+/// Says what distance costs, and what the operator must still change elsewhere.
+async fn advise(operator: &Operator, settings: &Settings) {
+    if let Some(line) = distance(&json!(ClusterJson::from(&operator.gateway.cluster().await))) {
+        say(line);
+    }
+    if settings.acme.enabled && !settings.former_hosts().is_empty() {
+        say(format_args!(
+            "Former names send browsers here, where people sign in again. With single sign-on, the provider needs \
+             the redirect address {}/sso.",
+            settings.gateway_url()
+        ));
+    }
+    if let Some(problem) = operator.dns_problem().await {
+        complain(format_args!("lockstep: warning: {problem}"));
     }
 }
 

@@ -73,10 +73,11 @@ fn any_gateway_answers_the_challenge_and_the_certificate_outlasts_a_failed_order
         until("on 2 lockstep status", "Certificate: renewed by");
         run("ls /var/lib/2/data").is(2, &[]);
 
-        // Machine 2 answers the challenge for the new name of machine 1, and keeps its own.
+        // Machine 2 answers the challenge for the new name of machine 1, and serves both names.
         first.stop();
         let first = Server::ready(1, "serve new.example.com");
         until(&curl(1, "/readyz").replace("chat.", "new."), "HTTP/1.1 200");
+        until(&curl(2, "/readyz").replace("chat.", "new."), "HTTP/1.1 200");
         second.stop();
         let second = Server::ready(2, "serve");
         until(&curl(2, "/readyz"), "HTTP/1.1 200");
@@ -88,6 +89,34 @@ fn any_gateway_answers_the_challenge_and_the_certificate_outlasts_a_failed_order
         first.stop();
         let _first = Server::ready(1, "serve");
         assert_eq!((issued().len(), issued()[0]), (2, eventually("the old certificate", || shown(1))));
+    });
+}
+
+#[test]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
+fn the_old_name_outlasts_a_typo_and_then_sends_only_browsers_to_the_new_one() {
+    isolated(|| {
+        let _authority = authority(NINETY_DAYS_S);
+        let page = format!("{} -H 'Accept: text/html'", curl(1, "/c/general?a=1"));
+        Server::ready(1, &format!("serve {ORDERING}")).stop();
+        let mistyped = Server::start(1, "serve blocked.example.com");
+        mistyped.says("has no certificate yet");
+        until(&page, "HTTP/1.1 200");
+        mistyped.stop();
+
+        let renamed = Server::ready(1, "serve new.example.com");
+        renamed.says("redirect address https://new.example.com/sso");
+        assert!(until(&page, "location: https://new.example.com/c/general?a=1").contains("HTTP/1.1 307"));
+        run(&page.replace("chat.", "new.")).is(0, &["HTTP/1.1 200"]);
+        let token = run("on 1 lockstep token create admin test 2>/dev/null");
+        let post = curl(1, "/v1/channels/general/messages -d text=hello");
+        run(&format!("{post} -H 'Authorization: Bearer {}'", token.is(0, &[]).trim())).is(0, &["HTTP/1.1 201"]);
+        renamed.stop();
+
+        let _back = Server::ready(1, "serve chat.example.com");
+        until(&page.replace("chat.", "new."), "location: https://chat.example.com/c/general?a=1");
+        run(&page).is(0, &["HTTP/1.1 200"]);
+        assert_eq!(issued().len(), 2);
     });
 }
 

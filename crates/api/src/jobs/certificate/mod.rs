@@ -1,5 +1,8 @@
 //! The certificates that gateways share in the vault. The first gateway that finds the one for its host due orders it.
 //!
+//! A gateway shows the certificates of all hosts, so machines can change their name one by one. It renews those of its
+//! former names until they expire. Once its own name has a certificate, it sends browsers from the former names there.
+//!
 //! Not here: the talk with the authority (`lockstep_outgoing::acme`).
 
 pub mod port;
@@ -17,6 +20,7 @@ use lockstep_outgoing::acme::{self, Keep, Wanted};
 use lockstep_outgoing::{Fault, Next, Step};
 use lockstep_protocol::ids::Timestamp;
 use state::{Issued, State};
+use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::sleep;
 
@@ -26,33 +30,75 @@ const POLL: Duration = Duration::from_secs(5);
 const RETRY: Duration = Duration::from_millis(500);
 const SECOND_US: u64 = 1_000_000;
 
-/// Keeps the certificate of `tls` current, for as long as the gateway runs. Needs an actix thread.
-pub async fn run(api: &ClientApi, gateway: &str, wanted: &Wanted, tls: &Tls) {
-    let (mut shown, mut reported, mut is_restart) = (None, None, true);
-    loop {
-        let look = |all: &mut Certificates| {
-            let is_begun = all.begin_order(wanted, gateway, now_s(), is_restart);
-            (is_begun, all.issued_for(wanted).cloned(), all.state(wanted).clone())
-        };
-        let (is_begun, issued, State { account, fault, .. }) = store(api, look).await;
-        is_restart = false;
-        if let Some(issued) = issued.filter(|issued| shown.as_ref() != Some(issued)) {
-            match Certified::from_pem(&issued.chain, &issued.key).map(|certified| tls.supply(certified)) {
-                Ok(()) => log::info!("certificate: this gateway shows the current one for {}", wanted.host),
-                Err(reason) => log::warn!("certificate: {reason}"),
+pub struct Job<'a> {
+    pub gateway: &'a str,
+    pub wanted: &'a Wanted,
+    pub former_hosts: &'a [String],
+    pub tls: &'a Tls,
+    /// Gets the chain and the key of each new certificate of `wanted`, in PEM.
+    pub keep_copy: &'a dyn Fn(&str),
+}
+
+impl Job<'_> {
+    /// Keeps the certificates of `tls` current, for as long as the gateway runs. Needs an actix thread.
+    pub async fn run(&self, api: &ClientApi) {
+        let mut shown = BTreeMap::new();
+        let mut reported = None;
+        let mut is_restart = true;
+        loop {
+            let look = |all: &mut Certificates| {
+                let begun =
+                    self.begin_order(all, is_restart).map(|wanted| (all.state(&wanted).account.clone(), wanted));
+                (begun, all.issued_by_host(self.wanted), all.state(self.wanted).fault.clone())
+            };
+            let (begun, issued, fault) = store(api, look).await;
+            is_restart = false;
+            let mut fresh = Vec::from_iter(issued.iter().filter(|(host, issued)| shown.get(*host) != Some(*issued)));
+            // The own one comes last, because each waiting handshake takes it if its host has none.
+            fresh.sort_by_key(|(host, _)| **host == self.wanted.host);
+            for (host, issued) in fresh {
+                self.show(api, host, issued);
             }
-            shown = Some(issued);
+            shown = issued;
+            if let Some((account, wanted)) = begun {
+                log::info!("certificate: ordering one for {} at {}", wanted.host, wanted.directory);
+                let ordered = order(api, &wanted, account.as_deref()).await;
+                if let Some(fault) = ordered.as_ref().err().filter(|_| wanted.host != self.wanted.host) {
+                    log::warn!(
+                        "certificate: the order for the former name {} has failed: {}",
+                        wanted.host,
+                        fault.cause
+                    );
+                }
+                store(api, |all| record(all.state(&wanted), &ordered)).await;
+                continue;
+            }
+            if reported.as_ref() != Some(&fault) && report(api, self.gateway, &self.wanted.host, fault.clone()).await {
+                reported = Some(fault);
+            }
+            sleep(if shown.contains_key(&self.wanted.host) { POLL } else { RETRY }).await;
         }
-        if is_begun {
-            log::info!("certificate: ordering one for {} at {}", wanted.host, wanted.directory);
-            let ordered = order(api, wanted, account.as_deref()).await;
-            store(api, |all| record(all.state(wanted), &ordered)).await;
-            continue;
+    }
+
+    fn begin_order(&self, all: &mut Certificates, is_restart: bool) -> Option<Wanted> {
+        if all.begin_order(self.wanted, self.gateway, now_s(), is_restart) {
+            return Some(self.wanted.clone());
         }
-        if reported.as_ref() != Some(&fault) && report(api, gateway, &wanted.host, fault.clone()).await {
-            reported = Some(fault);
+        let mut former = self.former_hosts.iter().map(|host| Wanted { host: host.clone(), ..self.wanted.clone() });
+        former.find(|wanted| all.begin_renewal(wanted, self.gateway, now_s()))
+    }
+
+    fn show(&self, api: &ClientApi, host: &str, Issued { chain, key, .. }: &Issued) {
+        match Certified::from_pem(chain, key) {
+            Ok(certified) if host == self.wanted.host => {
+                self.tls.supply(certified);
+                (self.keep_copy)(&format!("{chain}\n{key}"));
+                api.former_hosts.get_or_init(|| self.former_hosts.to_vec());
+                log::info!("certificate: this gateway shows the current one for {host}");
+            }
+            Ok(certified) => self.tls.supply_for(host, certified),
+            Err(reason) => log::warn!("certificate: {reason}"),
         }
-        sleep(if shown.is_some() { POLL } else { RETRY }).await;
     }
 }
 

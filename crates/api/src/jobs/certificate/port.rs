@@ -1,6 +1,7 @@
 //! Port 80 of a gateway: answers the authority's challenge from the vault, and sends all other clients to HTTPS.
 
 use super::Certificates;
+use crate::http::hosts::own_address;
 use crate::state::ClientApi;
 use actix_web::http::header::LOCATION;
 use actix_web::{App, HttpRequest, HttpResponse, web};
@@ -30,8 +31,7 @@ pub fn serve(listener: TcpListener, api: web::Data<ClientApi>) -> std::io::Resul
 
 async fn answer(api: web::Data<ClientApi>, request: HttpRequest) -> HttpResponse {
     let Some(token) = request.path().strip_prefix(CHALLENGES) else {
-        let path = request.uri().path_and_query().map_or("", |path| path.as_str()).trim_start_matches('/');
-        return HttpResponse::PermanentRedirect().insert_header((LOCATION, format!("{}/{path}", api.url))).finish();
+        return HttpResponse::PermanentRedirect().insert_header((LOCATION, own_address(&api, &request))).finish();
     };
     match api.service.read_vault::<Certificates>().await.map(|all| all.answer_to(token)) {
         Ok(Some(answer)) => HttpResponse::Ok().content_type("text/plain").body(answer),

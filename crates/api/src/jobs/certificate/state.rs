@@ -6,6 +6,7 @@ use crate::service::vault::Vaulted;
 use lockstep_chat::VaultName;
 use lockstep_outgoing::acme::{RETRY_AFTER_MAX_S, Wanted};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 const HOUR_S: u64 = 3_600;
 const DAY_S: u64 = 24 * HOUR_S;
@@ -85,6 +86,19 @@ impl Certificates {
         let of_host = self.states.iter().filter(|state| state.host == wanted.host);
         let issued = of_host.filter_map(|state| Some((state.is_for(wanted), state.issued.as_ref()?)));
         Some(issued.max_by_key(|(is_wanted, issued)| (*is_wanted, issued.received_at))?.1)
+    }
+
+    /// The certificate of each host. `wanted` names the preferred authority.
+    pub(super) fn issued_by_host(&self, wanted: &Wanted) -> BTreeMap<String, Issued> {
+        let issued = |state: &State| self.issued_for(&Wanted { host: state.host.clone(), ..wanted.clone() }).cloned();
+        self.states.iter().filter_map(|state| Some((state.host.clone(), issued(state)?))).collect()
+    }
+
+    /// Like `begin_order`, but only for a host whose certificate is still valid. So a name that was mistyped, or that
+    /// leads elsewhere now, causes no orders for ever.
+    pub(super) fn begin_renewal(&mut self, wanted: &Wanted, gateway: &str, now: u64) -> bool {
+        let is_valid = |issued: &Issued| now < issued.received_at.saturating_add(issued.lifetime_s);
+        self.issued_for(wanted).is_some_and(is_valid) && self.begin_order(wanted, gateway, now, false)
     }
 
     pub(super) fn answer_to(self, token: &str) -> Option<String> {
@@ -196,6 +210,16 @@ mod tests {
             assert_eq!((all.state(&new).account.is_some(), all.issued_for(&new).is_some()), kept);
             assert!(!all.begin_order(&wanted("h", "d"), "g", 2, true), "the way back needs no order");
         }
+    }
+
+    #[test]
+    fn a_former_name_is_renewed_only_while_its_certificate_is_valid() {
+        let is_begun = |host, day| {
+            let mut all = Certificates { states: vec![state(90)] };
+            all.begin_renewal(&wanted(host, "d"), "g", day * DAY_S)
+        };
+        assert_eq!([10, 60, 89, 91].map(|day| is_begun("h", day)), [false, true, true, false]);
+        assert!(!is_begun("mistyped", 60));
     }
 
     #[test]

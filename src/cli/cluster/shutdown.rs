@@ -1,0 +1,89 @@
+//! `lockstep prepare-stop` keeps the view while all machines stop (R-32). Otherwise the view shrinks with each
+//! machine, and only the last ones to stop can start the cluster again.
+
+use super::members::{Target, served};
+use crate::cli::common::operator::Operator;
+use crate::cli::common::{Failure, block_on};
+use clap::Args;
+use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle, NodeReport};
+use lockstep_console::output::say;
+use lockstep_protocol::ids::Peer;
+use lockstep_protocol::operator::{OperatorCall, SHUTDOWN_MS};
+use lockstep_protocol::outlook::MachineTolerance;
+use lockstep_protocol::view::View;
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// Take the preparation back
+    #[arg(long)]
+    end: bool,
+    #[command(flatten)]
+    target: Target,
+}
+
+pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+    say(block_on(async {
+        let operator = Operator::of(&arguments.target)?;
+        if arguments.end { end(&operator).await } else { prepare(&operator).await }
+    })?);
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn prepare(operator: &Operator) -> Result<String, Failure> {
+    let report = operator.report_when(|report| served(report).is_some()).await;
+    let view = served(&report).ok_or_else(|| Failure::unavailable(&report))?;
+    if !report.primary().is_some_and(knows_the_call) {
+        return Err(Failure::new("this command needs a finished upgrade. Run `lockstep upgrade` first"));
+    }
+    if let Err(failure) = keep(operator, &view).await {
+        drop(end(operator).await); // A node that misses this forgets the preparation by itself.
+        return Err(Failure::new(format!("{failure}. Nothing is prepared; repeat the command")));
+    }
+    Ok(format!(
+        "Stop the machines within {} minutes, in any order. The chat stops with the first one. {}.\n\
+         To take this back, run `lockstep prepare-stop --end`.",
+        SHUTDOWN_MS / 60_000,
+        needed_for_start(&report, &view)
+    ))
+}
+
+async fn keep(operator: &Operator, view: &View) -> Result<(), Failure> {
+    for Peer { voter, address, .. } in view.replica_peers() {
+        operator.tell_node(&voter, &address, OperatorCall::PrepareShutdown { on: true }).await?;
+    }
+    // A new view ends the preparation.
+    let is_kept = served(&operator.gateway.cluster().await).is_some_and(|now| now.number == view.number);
+    is_kept.then_some(()).ok_or_else(|| Failure::new("the view has changed meanwhile"))
+}
+
+async fn end(operator: &Operator) -> Result<String, Failure> {
+    let report = operator.gateway.cluster().await;
+    let mut told = Vec::new();
+    for node in report.reports().filter(|node| node.me.voter.node().is_some()) {
+        if knows_the_call(node) {
+            operator.tell_node(&node.me.voter, &node.me.address, OperatorCall::PrepareShutdown { on: false }).await?;
+        }
+        told.push(node.me.voter.to_string());
+    }
+    if told.is_empty() {
+        return Err(Failure::unavailable(&report));
+    }
+    Ok(format!("The preparation has ended at {}. The cluster goes on without stopped machines.", told.join(", ")))
+}
+
+fn knows_the_call(node: &NodeReport) -> bool {
+    node.cluster_version >= ClientCall::Operator(OperatorCall::PrepareShutdown { on: true }).since()
+}
+
+fn needed_for_start(report: &ClusterReport, view: &View) -> String {
+    let (live, copies_min) = report.live_voters(view);
+    let machines = MachineTolerance::new(view, &live, copies_min);
+    match machines {
+        Some(MachineTolerance { count, at_once, .. }) if at_once > 0 => {
+            format!("Afterwards, any {} of the {count} machines can start the chat", count - at_once)
+        }
+        Some(MachineTolerance { needed, .. }) => format!("Afterwards, the chat needs {}", needed.join(" and ")),
+        None => "Afterwards, start all of them".to_owned(),
+    }
+}
