@@ -114,6 +114,13 @@ fn an_answer_stays_in_its_card_when_the_item_ends_elsewhere() {
     page.type_keys(&format!("your salary{ENTER}"));
     let answers = eventually("the answer", || Some(ada.inbox("")).filter(|all| !all.is_empty()));
     assert_eq!(answers, ["direct your salary"]);
-    page.type_keys(&format!("{ESCAPE}e"));
+
+    // The list changes between two keys.
+    page.type_keys(&ESCAPE.to_string());
+    let passing = ada.posts("design", &json!({ "text": "@bob never mind" }));
+    counts(&mut page, 2);
+    bob.does("POST", "/v1/inbox/done", &json!({ "ids": [passing] }));
+    counts(&mut page, 1);
+    page.type_keys("e");
     has_focus(&mut page, "a public question");
 }

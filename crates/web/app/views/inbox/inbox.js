@@ -50,13 +50,31 @@ const newActions = ({ ids }) => [
   { label: "Done", icon: "check", key: "e", run: () => markDone(ids) },
 ];
 
+/** The card that has the focus and a box for an answer. If it went by itself, the user's next key would hit another card. */
+function answeredKey() {
+  const card = document.activeElement?.closest("[data-group]");
+  return card?.querySelector(".write") && card.getAttribute("data-group");
+}
+
 /** @param {{ items: Listed[] }} props */
 function New({ items }) {
   const [count, setCount] = useState(PAGE);
   const groups = groupsOf(items);
   const shown = useRef(/** @type {Group[]} */ ([]));
-  const answered = document.activeElement?.closest(".write")?.closest("[data-group]")?.getAttribute("data-group");
-  shown.current = answered ? steadied(shown.current, groups.slice(0, count), answered) : groups.slice(0, count);
+  const dismissed = useRef("");
+  if (document.activeElement?.closest(".write")) dismissed.current = "";
+  const answered = answeredKey();
+  const isKept = answered && answered !== dismissed.current;
+  shown.current = isKept ? steadied(shown.current, groups.slice(0, count), answered) : groups.slice(0, count);
+  /** @type {(group: Group) => Action[]} */
+  const actionsOf = (group) =>
+    newActions(group).map((action) => ({
+      ...action,
+      run() {
+        dismissed.current = group.key;
+        return action.run();
+      },
+    }));
   if (!shown.current.length) {
     const text = "Mentions, direct messages and replies in your threads stay here until you have seen them.";
     return h(Empty, { icon: "inbox", title: "You are all caught up", text });
@@ -67,7 +85,7 @@ function New({ items }) {
     "Show older ones",
   );
   return [
-    h(Cards, { hints: [["S", "Later"], ["E", "Done"]] }, byDay(shown.current, newActions)),
+    h(Cards, { hints: [["S", "Later"], ["E", "Done"]] }, byDay(shown.current, actionsOf)),
     groups.length > count && h("div", { class: "more-rows" }, more),
   ];
 }
