@@ -4,7 +4,7 @@
 //! - `meter.rs`: the pings, and the other sources of the measure.
 //! - `verdict.rs`: which node stands out, and which learner is clean.
 //!
-//! The machine `heartbeat` hosts the [`Meter`], because its thread does no bulk work. No safety rule depends on this
+//! The machine `heartbeat` hosts the `Meter`, because its thread does no bulk work. No safety rule depends on this
 //! module.
 //!
 //! Not here: the waits of writes (`coordinator/slow.rs`), the floor of two copies (`campaign/floor.rs`), and the record
