@@ -13,7 +13,7 @@ use crate::cli::common::{Failure, block_on};
 use clap::Args;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle, NodePort};
 use lockstep_api::jobs::chores::Chores;
-use lockstep_console::output::{complain, say};
+use lockstep_console::output::say;
 use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::ids::{Address, NodeId, ViewNumber, Voter, WitnessName};
 use lockstep_protocol::operation::Answer;
@@ -67,9 +67,7 @@ pub fn remove(arguments: &Remove) -> Result<ExitCode, Failure> {
     block_on(async {
         let operator = Operator::of(&arguments.target)?;
         say(operator.remove(arguments.node.clone()).await?);
-        if let Some(problem) = operator.dns_problem().await {
-            complain(format_args!("lockstep: warning: {problem}"));
-        }
+        operator.warn_of_dns().await;
         Ok(ExitCode::SUCCESS)
     })
 }

@@ -80,6 +80,12 @@ impl Operator {
         self.team_name.as_ref()?.problem(&self.gateway.cluster().await).await
     }
 
+    pub async fn warn_of_dns(&self) {
+        if let Some(problem) = self.dns_problem().await {
+            complain(format_args!("lockstep: warning: {problem}"));
+        }
+    }
+
     /// For the vault. It serves no session.
     pub fn service(&self) -> ClientService {
         ClientService::new(Arc::new(self.gateway.clone()), SessionLimits { idle_hours: 0, lifetime_hours: 0 })

@@ -116,9 +116,7 @@ async fn advise(operator: &Operator, settings: &Settings) {
             settings.gateway_url()
         ));
     }
-    if let Some(problem) = operator.dns_problem().await {
-        complain(format_args!("lockstep: warning: {problem}"));
-    }
+    operator.warn_of_dns().await;
 }
 
 /// The number of copies, once this machine has all its votes at its current address. A removed part needs none.
