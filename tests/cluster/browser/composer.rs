@@ -1,7 +1,7 @@
 //! Writing on the web page: the rules of Enter, suggestions, formats, drafts and the emoji picker.
 
 use crate::support::accounts::operator;
-use crate::support::browser::{ARROW_UP, Browser, ENTER, ESCAPE, LAPTOP, TAB};
+use crate::support::browser::{ARROW_UP, Browser, ENTER, ESCAPE, LAPTOP, SHIFT, TAB};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::page::{enter, pictures, say};
@@ -10,7 +10,6 @@ use serde_json::{Value, json};
 const ARROW_DOWN: char = '\u{e015}';
 /// The bits of DevTools for held keys.
 const CONTROL: u8 = 2;
-const SHIFT: u8 = 8;
 
 const TOOLS: &str = r#"const one = (id) => document.querySelector(`[data-testid=${id}]`);
     const field = one("composer");
@@ -29,12 +28,6 @@ impl Writer {
 
     fn holds(&mut self, text: &str) {
         self.until(text, &format!("return field.value === {}", json!(text)));
-    }
-
-    fn key_with(&mut self, modifiers: u8, key: &str, code: u32) {
-        let text = if key == "Enter" { "\r" } else { "" };
-        let event = json!({ "type": "keyDown", "modifiers": modifiers, "key": key, "windowsVirtualKeyCode": code, "text": text });
-        self.browser.devtools("Input.dispatchKeyEvent", &event);
     }
 
     /// Waits until the newest message of a channel has this stored text.
@@ -111,15 +104,15 @@ fn suggestions_are_ranked_and_take_no_enter_unasked(ada: &mut Writer) {
 
 fn enter_and_formats(ada: &mut Writer) {
     ada.browser.type_keys("1. ");
-    ada.key_with(CONTROL, "b", 66);
+    ada.browser.key_with(CONTROL, "b", 66);
     ada.browser.type_keys("one");
-    ada.key_with(CONTROL, "b", 66);
-    ada.key_with(SHIFT, "Enter", 13);
+    ada.browser.key_with(CONTROL, "b", 66);
+    ada.browser.key_with(SHIFT, "Enter", 13);
     ada.holds("1. *one*\n2. ");
-    ada.key_with(SHIFT, "Enter", 13);
+    ada.browser.key_with(SHIFT, "Enter", 13);
     ada.browser.type_keys(&format!("```{ENTER}ls"));
     ada.holds("1. *one*\n```\nls");
-    ada.key_with(CONTROL, "Enter", 13);
+    ada.browser.key_with(CONTROL, "Enter", 13);
     ada.sent("general", "1. *one*\n```\nls");
 
     ada.browser.type_keys("x");

@@ -30,6 +30,9 @@ pub const ENTER: char = '\u{e007}';
 pub const ESCAPE: char = '\u{e00c}';
 pub const ARROW_UP: char = '\u{e013}';
 
+/// A modifier for `key_with`.
+pub const SHIFT: u8 = 8;
+
 /// The size of a window in pixels, and its colour scheme.
 #[derive(Clone, Copy, Debug)]
 pub struct Look {
@@ -196,6 +199,13 @@ impl Browser {
         let keys = text.chars().flat_map(|key| ["keyDown", "keyUp"].map(|kind| json!({ "type": kind, "value": key })));
         let actions = json!({ "actions": [{ "type": "key", "id": "keys", "actions": keys.collect::<Vec<_>>() }] });
         self.ask("POST", "/actions", &actions);
+    }
+
+    /// Presses a key in Chromium, with modifiers such as `SHIFT`.
+    pub fn key_with(&mut self, modifiers: u8, key: &str, code: u32) {
+        let text = if key == "Enter" { "\r" } else { "" };
+        let event = json!({ "type": "keyDown", "modifiers": modifiers, "key": key, "windowsVirtualKeyCode": code, "text": text });
+        self.devtools("Input.dispatchKeyEvent", &event);
     }
 
     /// The console entries since the last call, except those of the browser's own pages, such as its new tab.

@@ -1,6 +1,6 @@
 //! A mention stays in the inbox until its text was on the screen (S7). A row at the edge of the list does not count.
 
-use crate::support::browser::PHONE;
+use crate::support::browser::{LAPTOP, Look, PHONE};
 use crate::support::gate::eventually;
 use crate::support::team::Team;
 use serde_json::json;
@@ -20,6 +20,38 @@ fn a_mention_stays_until_its_text_was_on_the_screen() {
     team.ada.look_like(PHONE);
     team.open(&format!("/c/general?thread={first}"));
     rows_at_the_edges_stay(&mut team, &in_thread);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_mention_at_the_end_of_a_long_text_stays_until_it_was_on_the_screen() {
+    let mut team = Team::start();
+    team.say("general", "hello");
+    team.join("general");
+    team.leave();
+    let ids = [38, 60].map(|lines| {
+        let before = team.say("general", "@ada the log follows");
+        (before, team.say("general", &format!("{}@ada please look", "a line of the log\n".repeat(lines))))
+    });
+    team.ada.look_like(Look { height: 600, ..LAPTOP });
+    team.open("/c/general");
+    for (before, long) in &ids {
+        // The long text fills the screen, so it would have its half second together with its neighbour.
+        scroll(&mut team, long, "row.top - 90 - list.top");
+        assert!(wait_until_seen(&mut team, before).contains(long));
+    }
+    let [(_, unfolded), (_, folded)] = &ids;
+    scroll(&mut team, unfolded, "row.bottom + 60 - list.bottom");
+    assert!(wait_until_seen(&mut team, unfolded).contains(folded));
+    team.ada.wait_for(".hides-you");
+    team.ada.run(r#"document.querySelector(".hides-you").scrollIntoView()"#);
+    team.pictures("mention-in-a-folded-text");
+    team.ada.click(".unfold");
+    team.until(
+        "the mention",
+        &format!(r#"document.querySelector("[data-id='{folded}'] .you").scrollIntoView(); return true"#),
+    );
+    wait_until_seen(&mut team, folded);
 }
 
 /// Posts several screens of mentions. Returns their ids.

@@ -1,6 +1,6 @@
-//! Text that is typed after a click with the mouse goes to a composer. Letters are commands only after the keyboard's moves.
+//! Text that is typed after a click with the mouse goes to a composer. Letters are commands only after Tab has led to a message.
 
-use crate::support::browser::{ARROW_UP, ENTER, ESCAPE};
+use crate::support::browser::{ARROW_UP, ENTER, ESCAPE, SHIFT};
 use crate::support::element::{Element, css};
 use crate::support::gate::eventually;
 use crate::support::team::Team;
@@ -63,7 +63,16 @@ fn a_click_on_a_message_or_its_buttons(team: &mut Team, id: &str) {
 
 fn the_keyboard_still_gives_commands(team: &mut Team, id: &str) {
     team.ada.click_with_mouse(css(&format!("main [data-id='{id}'] + article [data-testid=text]")));
-    team.ada.type_keys(&format!("{ARROW_UP}s"));
+    team.ada.type_keys(&format!("{ARROW_UP}sorry, typo{ENTER}"));
+    team.wait_until_stored("general", "sorry, typo");
+    assert_eq!(marks(team, id), json!([[], ["+1"]]));
+
+    team.ada.wait_for_no("[data-testid=message]:not([data-id])");
+    eventually("the focus on a message", || {
+        team.ada.key_with(SHIFT, "Tab", 9);
+        (team.ada.run(r#"return document.activeElement.matches("article")"#) == true).then_some(())
+    });
+    team.ada.type_keys(&format!("{}s", ARROW_UP.to_string().repeat(10)));
     team.ada.wait_for(part(id, ".stars"));
     team.ada.type_keys("t");
     team.ada.wait_for("[data-testid=thread] [data-testid=composer]:focus");

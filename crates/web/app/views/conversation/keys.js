@@ -1,4 +1,4 @@
-// The keys in a list of messages. Commands act only on a message that the keyboard has reached.
+// The keys in a list of messages. Commands act only after Tab or Shift+Tab has led into the list.
 
 import { canDelete } from "../../store/actions.js";
 import { message as messageOf } from "../../store/messages.js";
@@ -25,6 +25,8 @@ function actionsOf(message, row, reader) {
 function movesOf(row, reader) {
   const rows = () => [...reader.anchor?.articles ?? []];
   const moveTo = (/** @type {HTMLElement | undefined} */ next) => {
+    // After a click, these keys only scroll. The person may have meant the composer, and go on typing.
+    if (focus.isClicked) focus.press();
     next?.focus({ preventScroll: true });
     next?.scrollIntoView({ block: "nearest" });
   };

@@ -7,7 +7,7 @@ import { openTimeline, timelineOf } from "../../store/timelines.js";
 import { NOTHING_READ } from "../../store/unread.js";
 import { Anchor } from "./anchor.js";
 import { Marker } from "./marker.js";
-import { screenOf, Sight, textOf } from "./sight.js";
+import { mentionsIn, screenOf, Sight, textOf } from "./sight.js";
 import { widen } from "./span.js";
 import { TabStop } from "./tab-stop.js";
 import { isInFront, isWatching } from "./watching.js";
@@ -229,7 +229,7 @@ export class Reader {
     const rows = this.anchor.visible();
     this.#tabStop?.offer(rows.at(-1));
     const screen = screenOf(this.anchor.scroller);
-    const readable = rows.filter((row) => this.#sight.shows(row, textOf(row), screen));
+    const readable = rows.filter((row) => this.#sight.shows(row, textOf(row), screen, mentionsIn(row)));
     const isWaiting = this.marker.look(readable.flatMap((row) => row.dataset.id ?? []));
     if (isWaiting || !isWatching()) this.#lookSoon();
   }

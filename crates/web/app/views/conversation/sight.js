@@ -12,16 +12,22 @@ const REST = 0.25;
 export class Sight {
   /** The rows whose start has been on the screen. @type {WeakSet<object>} */
   #begun = new WeakSet();
+  /** The rows in which a mention of the reader has been on the screen. @type {WeakSet<object>} */
+  #mentioned = new WeakSet();
 
   /**
    * A text counts if it is shown whole, if it fills the screen, or if the reader has scrolled from its start to its end.
+   * If it mentions the reader, one such mention must also have been on the screen.
    * @param {object} row @param {Extent} text @param {Extent} screen the part of the list that nothing covers
+   * @param {Extent[]} mentions
    */
-  shows(row, text, screen) {
+  shows(row, text, screen, mentions = []) {
     const isShown = (/** @type {number} */ y) => y >= screen.top - SLACK_PX && y <= screen.bottom + SLACK_PX;
     const shown = Math.min(text.bottom, screen.bottom) - Math.max(text.top, screen.top);
     const room = screen.bottom - screen.top;
     if (isShown(text.top)) this.#begun.add(row);
+    if (mentions.some(({ top, bottom }) => isShown(top) && isShown(bottom))) this.#mentioned.add(row);
+    if (mentions.length && !this.#mentioned.has(row)) return false;
     const isRest = this.#begun.has(row) && shown >= room * REST;
     return shown >= room * SCREENFUL || (isShown(text.bottom) && (isShown(text.top) || isRest));
   }
@@ -30,6 +36,12 @@ export class Sight {
 /** A row without a text has files, or the note that it was deleted. @param {Element} row @returns {Extent} */
 export const textOf = (row) =>
   (row.querySelector(".text, .cards") ?? row.querySelector(".body") ?? row).getBoundingClientRect();
+
+/** The mentions of the reader. One in the folded part of a text is nowhere. @param {Element} row @returns {Extent[]} */
+export const mentionsIn = (row) =>
+  [...row.querySelectorAll(".text .mention.you, .text .hides-you")].map((one) =>
+    one.matches(".hides-you") ? { top: Infinity, bottom: Infinity } : one.getBoundingClientRect()
+  );
 
 /**
  * The list without its sticky date, and without the bar and the button that float over it.

@@ -21,6 +21,14 @@ test("a long text counts when it fills the screen", () => {
   assert.deepEqual(scrolled(2_000, -1_150), [true]);
 });
 
+test("a long text that mentions the reader counts only after the mention was on the screen", () => {
+  const sight = new Sight();
+  const row = {};
+  const shows = (top) =>
+    sight.shows(row, { top, bottom: top + 2_000 }, screen, [{ top: top + 1_500, bottom: top + 1_522 }]);
+  assert.deepEqual([100, -500, -700, 100].map(shows), [false, false, true, true]);
+});
+
 test("the end of a text counts only for a reader who has seen its start", () => {
   assert.deepEqual(scrolled(550, -50), [false]);
   assert.deepEqual(scrolled(550, 600, -50), [false, true]);

@@ -6,6 +6,7 @@
 import { emojiOf } from "../../emoji/emoji.js";
 import { h, memo } from "../../lib/dom.js";
 import { useErrorBoundary, useMemo, useState } from "../../lib/hooks.js";
+import { me } from "../../store/session.js";
 import { partsOf } from "../../text/parse.js";
 import { span } from "../../text/parts.js";
 import { markerOf } from "../../text/plain.js";
@@ -51,6 +52,10 @@ function layout(text) {
   return { blocks, first: portions[0], isLong, lines: blocks.reduce((sum, block) => sum + linesOf(block), 0) };
 }
 
+/** @param {Block[]} blocks */
+const mentionsMe = (blocks) =>
+  blocks.some(({ spans }) => spans.some(({ kind, target }) => kind === "mention" && target === me()));
+
 /**
  * A message's text. A long one is folded. `after` stands at the end of the last line, and is no part of the text.
  * @param {{ text: string, after?: Child, testid?: string | null } & Options} props
@@ -62,7 +67,8 @@ export function Text({ text, after, testid = "text", words, inert }) {
   const portions = useMemo(() => isOpen ? portionsOf(blocks) : [first], [first, isOpen]);
   const shown = portions.slice(0, useGrowing(portions.length));
   const label = isOpen ? "Show less" : lines > LINES_MAX ? `Show all ${lines} lines` : "Show more";
-  const onClick = () => setOpen(!isOpen);
+  const hidesMe = isFolded && !mentionsMe(first) && mentionsMe(blocks);
+  const unfold = { type: "button", class: "link unfold", "aria-expanded": isOpen, onClick: () => setOpen(!isOpen) };
   return h(
     "div",
     { class: isOnlyEmoji(blocks) ? "text large" : "text" },
@@ -79,7 +85,8 @@ export function Text({ text, after, testid = "text", words, inert }) {
       h(
         "div",
         null,
-        inert ? "…" : h("button", { type: "button", class: "link unfold", "aria-expanded": isOpen, onClick }, label),
+        inert ? "…" : h("button", unfold, label),
+        hidesMe && h("span", { class: "meta hides-you" }, " · You are mentioned further down"),
       ),
     after,
   );
