@@ -347,6 +347,11 @@ impl Node {
         self.executor.mailboxes.deliver(route::unreachable(address));
     }
 
+    /// The node at this address has read more bytes of a large entry.
+    pub fn progress(&self, address: &Address) {
+        self.executor.mailboxes.deliver(route::progress(address));
+    }
+
     /// The request kept open at this address ended.
     pub fn watch_ended(&self, address: &Address) {
         self.executor.mailboxes.deliver(route::watch_ended(address));

@@ -13,8 +13,11 @@ const LARGE_BYTES_MIN: usize = 64 << 10;
 /// The state of one stream.
 #[derive(Debug, Default)]
 pub(crate) struct Copies {
-    /// The last large entry, until the peer has read it.
-    unread: Option<(ViewNumber, Attempt)>,
+    /// The last large entry.
+    last: Option<(ViewNumber, Attempt)>,
+    is_unread: bool,
+    /// Whether the peer has read an earlier copy of it.
+    is_repeat: bool,
     /// Numbers the pings.
     pings: u64,
     needs_ping: bool,
@@ -27,10 +30,20 @@ impl Copies {
         if entry.size_hint() < LARGE_BYTES_MIN {
             return true;
         }
-        let is_new = self.unread.replace((*view, *attempt)) != Some((*view, *attempt));
-        self.pings += u64::from(is_new);
-        self.needs_ping |= is_new;
-        is_new
+        let is_known = self.last.replace((*view, *attempt)) == Some((*view, *attempt));
+        if is_known && self.is_unread {
+            return false;
+        }
+        self.is_repeat = is_known;
+        self.is_unread = true;
+        self.needs_ping = true;
+        self.pings += 1;
+        true
+    }
+
+    /// Whether the first copy of a large entry is on its way. Reading a later one is no progress: the peer's disk may hang.
+    pub(crate) fn is_sending_news(&self) -> bool {
+        self.is_unread && !self.is_repeat
     }
 
     /// The payload of the ping that must follow the admitted messages, if any.
@@ -39,18 +52,18 @@ impl Copies {
     }
 
     pub(crate) fn on_pong(&mut self, payload: &[u8]) {
-        self.unread.take_if(|_| payload == self.pings.to_be_bytes());
+        self.is_unread &= payload != self.pings.to_be_bytes();
     }
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
     use lockstep_protocol::ids::{Hash, Index, Timestamp};
     use lockstep_protocol::log::{Batch, Entry};
     use lockstep_protocol::operation::ScopedKey;
 
-    fn prepare(attempt: u64, keys: usize) -> PeerMessage {
+    pub(crate) fn prepare(attempt: u64, keys: usize) -> PeerMessage {
         let keys = vec![(ScopedKey::new("ada", "k").expect("a key"), Timestamp(1)); keys];
         let entry = Entry::new(Index(1), Hash::default(), Batch::Abort { keys, keys_at: Timestamp(1) }).into();
         PeerMessage::Prepare { view: ViewNumber(1), attempt: Attempt(attempt), entry, commit_index: Index(0) }
@@ -68,7 +81,8 @@ mod tests {
             copies.on_pong(other);
             assert!(!copies.admits(&prepare(3, 1_000)) && copies.take_ping().is_none());
         }
+        assert!(copies.is_sending_news());
         copies.on_pong(&ping);
-        assert!(copies.admits(&prepare(3, 1_000)));
+        assert!(copies.admits(&prepare(3, 1_000)) && !copies.is_sending_news());
     }
 }

@@ -9,23 +9,24 @@
 //!   may have closed an idle connection, so the request is first retried on a new one. This can duplicate messages.
 //! - If a stream ends soon after a send, the task probes the peer at once.
 //! - A bundle that times out is lost without a report. TCP needs about 15 minutes to notice that all packets are lost.
-//!   So the task pings the stream, and drops it if no pong comes.
+//!   So the task pings the stream, and drops it if no pong comes. The receiver also sends pongs while it reads a large
+//!   frame, so the timeout counts from its last progress.
 //! - A stream carries no second copy of a large entry that may still be on its way (`copies.rs`).
 //!
 //! Not here: recovery from losses. The machines resend the messages that matter.
 
 use crate::copies::Copies;
+use crate::frames::PROGRESS;
 use crate::http::{self as peer_http, Refusals, RequestFailed};
 use crate::key::PeerKey;
 use crate::lanes::LaneMetrics;
+use crate::line::{Line, LineEvent, Stream};
 use crate::server::STREAM_BEAT;
-use actix_codec::Framed;
 use actix_rt::ArbiterHandle;
 use actix_rt::time::{interval, sleep, timeout};
-use awc::BoxedSocket;
-use awc::ws::{self, Codec};
+use awc::ws;
 use bytes::Bytes;
-use futures_util::{SinkExt, StreamExt};
+use futures_util::StreamExt;
 use lockstep_actors::runtime::executor::Outbox;
 use lockstep_actors::runtime::queue_again;
 use lockstep_actors::{Arbiters, Node};
@@ -34,7 +35,7 @@ use lockstep_protocol::message::{Envelope, Lane};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 use tokio::time::MissedTickBehavior;
 
@@ -44,7 +45,10 @@ const LANE_MESSAGES_MAX: usize = 4_096;
 /// A bundle takes no more messages once it has this size.
 const REQUEST_BYTES: usize = 4 << 20;
 
-/// The timeout for sending a bundle and for a pong, outside the bulk lane. In all lanes, it limits opening a stream. A
+/// A larger bundle waits for a stream, because a request reports no progress.
+const LARGE_BUNDLE_BYTES: usize = 64 << 10;
+
+/// The timeout for a request and for a pong, outside the bulk lane. In all lanes, it limits opening a stream. A
 /// stream that ends within this time after a send causes a probe, which is a request without messages.
 const TIMEOUT: Duration = Duration::from_secs(2);
 /// The timeout in the bulk lane, which carries snapshots.
@@ -65,6 +69,9 @@ pub trait NetworkObserver: Send + Sync {
     /// A connection to this address was refused or reset.
     fn unreachable(&self, address: &Address);
 
+    /// The node at this address has read more bytes of a large entry.
+    fn progress(&self, address: &Address);
+
     /// The request kept open at this address ended.
     fn watch_ended(&self, address: &Address);
 }
@@ -74,6 +81,12 @@ impl NetworkObserver for OnceLock<Node> {
     fn unreachable(&self, address: &Address) {
         if let Some(node) = self.get() {
             node.unreachable(address);
+        }
+    }
+
+    fn progress(&self, address: &Address) {
+        if let Some(node) = self.get() {
+            node.progress(address);
         }
     }
 
@@ -220,19 +233,23 @@ struct LaneTask {
     envelopes: mpsc::Receiver<Envelope>,
 }
 
-type Stream = Framed<BoxedSocket, Codec>;
-
 async fn run_lane(context: Arc<LaneContext>, to: Address, lane: Lane, envelopes: mpsc::Receiver<Envelope>) {
     let client = peer_http::client(&context.key, &context.own_name, 1);
     let retry_client = peer_http::reconnecting_client(&context.key, &context.own_name);
     let mut task = LaneTask { context, to, lane, client, retry_client, envelopes };
     while let Some(first) = task.envelopes.recv().await {
-        let bundle = task.bundle(&first, &mut Copies::default());
-        if !task.request(bundle).await {
+        let mut copies = Copies::default();
+        let mut bundle = task.bundle(&first, &mut copies);
+        let is_large = lane == Lane::Work && bundle.encoded.len() > LARGE_BUNDLE_BYTES;
+        let requested = if is_large { Bundle::default() } else { std::mem::take(&mut bundle) };
+        if !task.request(requested).await {
+            task.context.envelopes.add(lane, false, bundle.count as u64);
             continue;
         }
-        let Some(stream) = task.open().await else { continue };
-        let must_probe = task.stream(stream).await;
+        let must_probe = match task.open().await {
+            Some(stream) => task.stream(stream, bundle, if is_large { copies } else { Copies::default() }).await,
+            None => is_large && !task.request(bundle).await,
+        };
         if must_probe {
             task.request(Bundle::default()).await;
         }
@@ -294,58 +311,50 @@ impl LaneTask {
         }
     }
 
-    /// Sends messages until the stream ends. Returns whether to probe the peer, because recent messages may be lost.
-    async fn stream(&mut self, mut stream: Stream) -> bool {
-        let mut sent_at: Option<Instant> = None;
-        let mut copies = Copies::default();
-        let (mut beat, mut asked_at) = (interval(STREAM_BEAT), None);
+    /// Sends `first`, and then all messages until the stream ends. Returns whether to probe the peer, because recent
+    /// messages may be lost.
+    async fn stream(&mut self, stream: Stream, first: Bundle, copies: Copies) -> bool {
+        let mut line = Line::new(stream, copies);
+        let mut beat = interval(STREAM_BEAT);
         beat.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        loop {
-            let next = tokio::select! {
+        let mut is_open = line.push(first.count, first.body());
+        while is_open {
+            let has_room = line.unwritten == 0;
+            is_open = tokio::select! {
                 biased;
-                said = stream.next() => match said {
-                    Some(Ok(ws::Frame::Pong(payload))) => {
-                        copies.on_pong(&payload);
-                        asked_at = None;
-                        continue;
-                    }
-                    Some(Ok(ws::Frame::Ping(_))) => continue,
-                    // The peer reports every problem by closing the stream.
-                    Some(_) | None => return sent_at.is_some_and(|at| at.elapsed() < TIMEOUT),
-                },
-                _ = beat.tick() => {
-                    let asked: Instant = *asked_at.get_or_insert_with(Instant::now);
-                    let ask = stream.send(ws::Message::Ping(Bytes::new()));
-                    let is_asked = matches!(timeout(self.patience(), ask).await, Ok(Ok(())));
-                    if !is_asked || asked.elapsed() >= self.patience() {
-                        log::debug!("a stream to {} does not answer ({:?})", self.to, self.lane);
-                        return false;
-                    }
-                    continue;
+                event = line.next() => self.on_event(&mut line, event),
+                _ = beat.tick() => line.ping(self.patience()),
+                next = self.envelopes.recv(), if has_room => {
+                    let Some(first) = next else { return false };
+                    // Yield, so that messages from the same event share a bundle, such as a commit and the next entry.
+                    queue_again().await;
+                    let bundle = self.bundle(&first, &mut line.copies);
+                    line.push(bundle.count, bundle.body())
                 }
-                next = self.envelopes.recv() => next,
             };
-            let Some(first) = next else { return false };
-            // Yield, so that messages from the same event share a bundle, such as a commit and the next entry.
-            queue_again().await;
-            let bundle = self.bundle(&first, &mut copies);
-            let count = bundle.count as u64;
-            if count == 0 {
-                continue;
-            }
-            sent_at = Some(Instant::now());
-            let send = async {
-                stream.send(ws::Message::Binary(bundle.body())).await?;
-                let Some(payload) = copies.take_ping() else { return Ok(()) };
-                stream.send(ws::Message::Ping(payload)).await
-            };
-            let sent = timeout(self.patience(), send).await;
-            let is_sent = matches!(sent, Ok(Ok(())));
-            self.context.envelopes.add(self.lane, is_sent, count);
-            if !is_sent {
-                return true;
-            }
         }
+        log::debug!("a stream to {} has ended, or does not answer ({:?})", self.to, self.lane);
+        self.context.envelopes.add(self.lane, false, line.unwritten);
+        let is_silent = line.asked_at.is_some_and(|at| at.elapsed() >= self.patience());
+        line.unwritten > 0 || (!is_silent && line.sent_at.is_some_and(|at| at.elapsed() < TIMEOUT))
+    }
+
+    /// Returns whether the stream is still open.
+    fn on_event(&self, line: &mut Line, event: LineEvent) -> bool {
+        match event {
+            LineEvent::Written => self.context.envelopes.add(self.lane, true, std::mem::take(&mut line.unwritten)),
+            LineEvent::Frame(ws::Frame::Pong(payload)) => {
+                line.asked_at = None;
+                line.copies.on_pong(&payload);
+                if payload == PROGRESS && line.copies.is_sending_news() {
+                    self.context.observer.progress(&self.to);
+                }
+            }
+            LineEvent::Frame(ws::Frame::Ping(_)) => {}
+            // The peer reports every problem by closing the stream.
+            LineEvent::Frame(_) | LineEvent::Ended => return false,
+        }
+        true
     }
 }
 
@@ -422,11 +431,14 @@ async fn falls_silent(context: &LaneContext, client: &awc::Client, address: &Add
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::copies::tests::prepare;
+    use crate::frames::Frames;
     use actix_web::dev::ServerHandle;
     use actix_web::{App, HttpRequest, HttpResponse, HttpServer, web};
     use lockstep_protocol::ids::{Incarnation, NodeId, Peer, ViewNumber, Voter};
     use lockstep_protocol::message::{PROTOCOL_VERSION, PeerMessage};
-    use std::net::TcpListener;
+    use std::io::{Read, Write};
+    use std::net::{TcpListener, TcpStream};
 
     const SECRET: &str = "a secret of the cluster";
 
@@ -443,6 +455,10 @@ mod tests {
     impl NetworkObserver for Heard {
         fn unreachable(&self, address: &Address) {
             self.0.lock().expect("no panic").push(format!("unreachable {address}"));
+        }
+
+        fn progress(&self, address: &Address) {
+            self.0.lock().expect("no panic").push(format!("progress {address}"));
         }
 
         fn watch_ended(&self, address: &Address) {
@@ -497,13 +513,17 @@ mod tests {
     }
 
     fn peer() -> (Address, Got, ServerHandle) {
+        peer_with(|| web::get().to(take_frames))
+    }
+
+    fn peer_with(stream: fn() -> actix_web::Route) -> (Address, Got, ServerHandle) {
         let (listener, got) = (TcpListener::bind("127.0.0.1:0").expect("a port"), Got::default());
         let address = Address::new(&listener.local_addr().expect("bound").to_string());
         let kept = got.clone();
         let server = HttpServer::new(move || {
             let app = App::new().app_data(web::Data::new(kept.clone()));
             app.route("/peer/v1/letters", web::post().to(take))
-                .route("/peer/v1/stream", web::get().to(take_frames))
+                .route("/peer/v1/stream", stream())
                 .route("/peer/v1/watch", web::get().to(watched))
         });
         let server = server.workers(1).disable_signals().listen(listener).expect("listens").run();
@@ -581,6 +601,59 @@ mod tests {
         }
         assert_eq!(requests(), 2, "the peer is asked anew");
         assert_eq!(heard.all(), Vec::<String>::new(), "silence is no sign of a death");
+        server.stop(false).await;
+    }
+
+    /// Like the real peer, it answers pings and reports its progress.
+    async fn read_frames(got: web::Data<Got>, request: HttpRequest, body: web::Payload) -> HttpResponse {
+        let (response, mut session, mut frames) = Frames::accept(&request, body).await.expect("a web socket");
+        actix_rt::spawn(async move {
+            while let Some(frame) = frames.next(&mut session).await {
+                if let actix_ws::Message::Binary(body) = frame {
+                    got.lock().expect("no panic").envelopes.push(postcard::from_bytes(&body).expect("letters"));
+                } else if let actix_ws::Message::Ping(asked) = frame {
+                    let _ = session.pong(&asked).await; // The test may have ended.
+                }
+            }
+        });
+        response
+    }
+
+    /// Passes 20 KiB a second to this address.
+    fn thin_link(to: Address) -> Address {
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+        let address = Address::new(&listener.local_addr().expect("bound").to_string());
+        std::thread::spawn(move || {
+            for mut near in listener.incoming().map_while(Result::ok) {
+                let mut far = TcpStream::connect(to.as_str()).expect("the peer");
+                let mut back = (far.try_clone().expect("a handle"), near.try_clone().expect("a handle"));
+                std::thread::spawn(move || std::io::copy(&mut back.0, &mut back.1));
+                std::thread::spawn(move || {
+                    let mut buffer = [0; 1_024];
+                    while near.read(&mut buffer).is_ok_and(|count| count > 0 && far.write_all(&buffer[..count]).is_ok())
+                    {
+                        std::thread::sleep(Duration::from_millis(50));
+                    }
+                });
+            }
+        });
+        address
+    }
+
+    #[actix_rt::test]
+    async fn r8_an_entry_that_takes_longer_than_the_timeout_arrives_and_its_progress_is_told() {
+        let (to, got, server) = peer_with(|| web::get().to(read_frames));
+        let to = thin_link(to);
+        let heard = Arc::<Heard>::default();
+        let outbox = outbox(&heard);
+        let large = Envelope { message: prepare(1, 12_000), ..peer_message(1) };
+        let has_arrived = || got.lock().expect("no panic").envelopes.concat().contains(&large);
+        // The coordinator repeats its request, too.
+        for _ in (0..12).take_while(|_| !has_arrived()) {
+            outbox.send(&to, large.clone());
+            until(has_arrived).await;
+        }
+        assert!(has_arrived() && heard.all().contains(&format!("progress {to}")), "{:?}", heard.all());
         server.stop(false).await;
     }
 

@@ -30,6 +30,7 @@
 use super::versions;
 use crate::certificates::{Certificates, HeardCertificates};
 use crate::disk::{disk_usage, used_bytes};
+use crate::frames::Frames;
 use crate::http::Refusals;
 use crate::key::PeerKey;
 use crate::signals::Relay;
@@ -41,12 +42,12 @@ use actix_web::http::StatusCode;
 use actix_web::http::header::HeaderMap;
 use actix_web::middleware::{Next, from_fn};
 use actix_web::{App, FromRequest, HttpRequest, HttpResponse, ResponseError, web};
-use actix_ws::{Message as Frame, MessageStream, Session};
+use actix_ws::{Message as Frame, Session};
 use bytes::Bytes;
 use constant_time_eq::constant_time_eq;
 use data_encoding::HEXLOWER_PERMISSIVE;
+use futures_util::Stream;
 use futures_util::stream::unfold;
-use futures_util::{Stream, StreamExt};
 use lockstep_actors::Node;
 use lockstep_actors::gateway::{CallRequest, DiskReport, SignalCursor};
 use lockstep_net::Connections;
@@ -93,9 +94,6 @@ const WATCH_BEAT: Duration = Duration::from_secs(5);
 
 /// How often the sender pings a stream of peer messages.
 pub const STREAM_BEAT: Duration = Duration::from_secs(1);
-
-/// A stream is closed after this time without a message or a ping.
-const STREAM_QUIET: Duration = Duration::from_secs(60);
 
 /// Why a request was refused. After `Envelope`, the valid peer messages of the request are still delivered.
 #[derive(Debug, thiserror::Error)]
@@ -245,16 +243,14 @@ async fn envelopes(
 /// Receives peer messages without acknowledgements, because an answer would cost more than most messages do.
 async fn stream(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
     api.node()?;
-    let (response, session, frames) = actix_ws::handle(&request, body)?;
-    let version = versions::spoken(request.headers());
-    actix_rt::spawn(take_frames(api, version, session, frames.max_frame_size(BODY_BYTES_MAX)));
+    let (response, session, frames) = Frames::accept(&request, body).await?;
+    actix_rt::spawn(take_frames(api, versions::spoken(request.headers()), session, frames));
     Ok(response)
 }
 
-/// Ends when the stream closes or fails, after `STREAM_QUIET`, or when a message is refused. The sender learns the
-/// reason of a refusal from its next request.
-async fn take_frames(api: web::Data<PeerApi>, version: u16, mut session: Session, mut frames: MessageStream) {
-    while let Ok(Some(Ok(frame))) = timeout(STREAM_QUIET, frames.next()).await {
+/// Ends with the frames, or when a message is refused. The sender learns the reason of a refusal from its next request.
+async fn take_frames(api: web::Data<PeerApi>, version: u16, mut session: Session, mut frames: Frames) {
+    while let Some(frame) = frames.next(&mut session).await {
         let taken = match frame {
             Frame::Binary(body) => take_envelopes(&api, &body, version),
             Frame::Ping(asked) => match session.pong(&asked).await {

@@ -412,6 +412,7 @@ impl Machine for Coordinator {
             Input::Note(Note::Silent { view, voter, ms }) => self.on_silent(now, view, voter, ms, out),
             Input::Note(Note::SetAside { view, node, fault }) => self.on_set_aside(now, view, node, fault, out),
             Input::Unreachable { address } => self.on_unreachable(now, &address, out),
+            Input::Progress { address } => self.on_progress(now, &address),
             Input::Note(Note::CampaignFailed { view, cannot_lead, reason }) => {
                 if view == self.view_number() && self.is_leading() {
                     self.on_campaign_failed(now, cannot_lead, &reason, out);

@@ -77,6 +77,8 @@ pub enum Input {
     ViewMismatch { from: Peer, view: ViewNumber },
     /// A connection to this address was refused or reset. A message that only timed out counts as lost instead.
     Unreachable { address: Address },
+    /// the node at this address has just read more bytes of a large entry, and does not have all of it yet.
+    Progress { address: Address },
     /// The request that [`Effect::Watch`] kept open has ended.
     WatchEnded { address: Address },
 }

@@ -297,6 +297,10 @@ pub fn unreachable(address: &Address) -> Vec<Delivery> {
     to_each(&[Heartbeat, Election, Campaign, Coordinator, Sync], Input::Unreachable { address: address.clone() })
 }
 
+pub fn progress(address: &Address) -> Vec<Delivery> {
+    vec![Coordinator.gets(Input::Progress { address: address.clone() })]
+}
+
 pub fn watch_ended(address: &Address) -> Vec<Delivery> {
     vec![Heartbeat.gets(Input::WatchEnded { address: address.clone() })]
 }

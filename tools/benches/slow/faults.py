@@ -1,14 +1,17 @@
 """The faults, and the rows of the table. A fault hits both systems at once."""
 
+import os
 import signal
+import sys
 import threading
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
 from .disk import Disk
 from .network import MACHINES, Network
-from .systems import System
+from .systems import CALL_ERRORS, CLIENT, System
 
 
 @dataclass(frozen=True)
@@ -39,6 +42,30 @@ def far(round_trip_s: float) -> Fault:
         stage.network.round_trip_s[machine] = round_trip_s
         stage.end.wait()
         stage.network.round_trip_s[machine] = 0
+
+    return run
+
+
+def uploads(bits_per_s: float) -> Fault:
+    """Three people upload 10 MiB each, again and again, over links with this rate."""
+
+    def upload(stage: Stage) -> None:
+        while not stage.end.is_set():
+            try:
+                stage.systems[0].call("/v1/channels/busy/files?name=noise", os.urandom(10 << 20))
+            except CALL_ERRORS as error:
+                print(f"upload: {error!r}", file=sys.stderr)
+                stage.end.wait(1)
+
+    def run(stage: Stage, _: int) -> None:
+        for machine in MACHINES:
+            stage.network.bits_per_s[machine] = bits_per_s
+        with ThreadPoolExecutor() as pool:
+            for _ in range(3):
+                pool.submit(upload, stage)
+            stage.end.wait()
+            for machine in MACHINES:
+                stage.network.bits_per_s[machine] = 0
 
     return run
 
@@ -107,5 +134,6 @@ ROWS = [
     *(Row(f"all-{name}", [(SLOW[name], machine) for machine in MACHINES]) for name in ("flush", "loss")),
     *(Row(f"two-{name}", [(SLOW[name], 3)], data_nodes=(2, 3)) for name in ("flush", "loss")),
     *(Row(f"far-{role}", [(far(0.08), machine)]) for role, machine in ROLES.items()),
+    *(Row(f"uploads-{mbit}", [(uploads(mbit * 1e6), CLIENT)]) for mbit in (20, 5)),
     Row("three-sites", [(far(0.08), machine) for machine in MACHINES]),
 ]

@@ -1,4 +1,4 @@
-"""Three network namespaces, joined by a router that delays and drops packets.
+"""Three network namespaces, joined by a router that delays, paces and drops packets.
 
 The router works on single packets, so TCP behaves as on a real line. It needs no netem in the kernel.
 """
@@ -24,6 +24,8 @@ TUNSETIFF = 0x400454CA
 IFF_TUN_WITHOUT_HEADER = 0x1001
 CLONE_NEWNET = 0x40000000
 LAST_BYTE_OF_DESTINATION = 19
+# A link with a rate drops a packet that would wait longer.
+QUEUE_S = 0.1
 
 
 def address(machine: int) -> str:
@@ -36,6 +38,8 @@ class Network:
     # By machine, shared with the router's process. Two far machines are as far from each other as from a third.
     round_trip_s: MutableSequence[float]
     loss: MutableSequence[float]
+    # Of the packets that a machine sends. 0 is no limit.
+    bits_per_s: MutableSequence[float]
 
     def namespace(self, machine: int) -> str:
         return f"{self.name}-{machine}"
@@ -50,6 +54,7 @@ class Network:
 def route(network: Network, devices: dict[int, int]) -> None:
     queue: list[tuple[float, int, bytes]] = []
     senders = {device: machine for machine, device in devices.items()}
+    free_at = dict.fromkeys(devices, 0.0)
     while True:
         wait_s = max(0.0, queue[0][0] - time.monotonic()) if queue else None
         for device in select.select(list(senders), [], [], wait_s)[0]:
@@ -57,8 +62,13 @@ def route(network: Network, devices: dict[int, int]) -> None:
             ends = (senders[device], packet[LAST_BYTE_OF_DESTINATION])
             if packet[0] >> 4 != 4 or ends[1] not in devices or any(random.random() < network.loss[end] for end in ends):
                 continue
+            sent_at = time.monotonic()
+            if rate := network.bits_per_s[ends[0]]:
+                if free_at[ends[0]] > sent_at + QUEUE_S:
+                    continue
+                sent_at = free_at[ends[0]] = max(sent_at, free_at[ends[0]]) + 8 * len(packet) / rate
             delay_s = max(network.round_trip_s[end] for end in ends) / 2
-            heapq.heappush(queue, (time.monotonic() + delay_s, ends[1], packet))
+            heapq.heappush(queue, (sent_at + delay_s, ends[1], packet))
         while queue and queue[0][0] <= time.monotonic():
             _, receiver, packet = heapq.heappop(queue)
             os.write(devices[receiver], packet)
@@ -81,7 +91,7 @@ def add_machine(network: Network, machine: int, stack: ExitStack) -> int:
 @contextmanager
 def three_machines() -> Iterator[Network]:
     """Leaves the calling thread on the last machine."""
-    shared = [cast(MutableSequence[float], multiprocessing.RawArray("d", len(MACHINES) + 1)) for _ in range(2)]
+    shared = [cast(MutableSequence[float], multiprocessing.RawArray("d", len(MACHINES) + 1)) for _ in range(3)]
     network = Network(f"lockstep-slow-{os.getpid()}", *shared)
     with ExitStack() as stack:
         devices = {machine: add_machine(network, machine, stack) for machine in MACHINES}

@@ -94,7 +94,8 @@ class System(ABC):
         if connection is None or time.monotonic() - used_at > 2:
             connection = http.client.HTTPConnection(address(CLIENT), self.port, timeout=CALL_TIMEOUT_S)
         self.connections.last = (None, 0.0)
-        method, text = ("GET", None) if body is None else ("POST", json.dumps(body).encode())
+        method = "GET" if body is None else "POST"
+        text = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
         connection.request(method, path, text, {"Content-Type": "application/json", "Lockstep-User": "ada"})
         response = connection.getresponse()
         answer = response.read()

@@ -8,7 +8,7 @@ use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
 use crate::message::PeerMessage;
 use crate::view::View;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Copies of an entry up to this size need 40 KiB/s at the default `resend_ms`, which even a slow link has.
@@ -45,6 +45,8 @@ pub(super) struct Flight {
     pub clients: Option<Clients>,
     /// When this stage began.
     pub asked_at: Millis,
+    /// When each replica last read a part of a large entry, if it did so during this stage.
+    pub progress_at: BTreeMap<NodeId, Millis>,
     /// When the latest answer arrived, or this stage began.
     pub heard_at: Millis,
     /// The replica that voted late and last, and for how long the entry waited for it.
@@ -78,6 +80,7 @@ impl Flight {
             lock_held: false,
             clients,
             asked_at: Millis(0),
+            progress_at: BTreeMap::new(),
             heard_at: Millis(0),
             last_vote: None,
             slowest: None,
@@ -106,6 +109,11 @@ impl Flight {
 
     pub fn missing<'a>(&'a self, view: &'a View) -> impl Iterator<Item = NodeId> + 'a {
         view.replicas.keys().copied().filter(|id| !self.heard.contains(id))
+    }
+
+    /// the time from which the timeout of this replica counts.
+    pub fn idle_since(&self, replica: NodeId) -> Millis {
+        self.progress_at.get(&replica).copied().unwrap_or(self.asked_at)
     }
 
     /// The peer message of this stage. `None` in `Stage::Unsent`.

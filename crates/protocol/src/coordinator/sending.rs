@@ -9,7 +9,7 @@ use crate::machine::{Effects, Note};
 use crate::message::{PeerMessage, Refusal};
 use crate::view::View;
 use lockstep_chat::Outcome;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 /// The retry interval grows to at most `vote_timeout_ms / RESENDS_MIN`, unless `resend_ms` is longer.
@@ -44,6 +44,7 @@ impl Coordinator {
         flight.stage = stage;
         flight.sent_at.get_or_insert(now.elapsed);
         flight.heard.clear();
+        flight.progress_at.clear();
         (flight.asked_at, flight.heard_at) = (now.elapsed, now.elapsed);
         flight.wait(now, self.timing.resend_ms);
         (flight.deadline, flight.waits_again) = (now.elapsed.plus(self.timing.vote_timeout_ms), false);
@@ -241,21 +242,32 @@ impl Coordinator {
     /// Repeats unanswered requests, and sets replicas offline that have not answered in time.
     pub(super) fn on_flight_deadlines(&mut self, now: Now, out: &mut Effects) {
         let Some(view) = self.view.clone() else { return };
-        let (mut silent, mut since) = (BTreeSet::new(), now.elapsed);
+        let mut idle_since = BTreeMap::new();
         let mut committing = std::mem::take(&mut self.committing);
         let mut voting = self.flight.take();
         for flight in committing.iter_mut().chain(&mut voting) {
             if self.is_timed_out(now, &view, flight, out) {
-                silent.extend(flight.missing(&view));
-                since = since.min(flight.asked_at);
+                for id in flight.missing(&view) {
+                    idle_since.entry(id).or_insert(flight.idle_since(id));
+                }
             }
         }
         (self.committing, self.flight) = (committing, voting);
-        if silent.iter().any(|id| Voter::Replica(*id) == self.me.voter) {
+        idle_since.retain(|_, since| now.elapsed.since(*since) >= self.timing.vote_timeout_ms);
+        if idle_since.keys().any(|id| Voter::Replica(*id) == self.me.voter) {
             return self.step_down("this node's own vote failed", out);
         }
-        if let Some(fault) = self.timeout_fault(now, &view, silent.len(), since).filter(|_| !silent.is_empty()) {
-            self.set_offline(now, &Vec::from_iter(silent), fault, out);
+        let Some(&since) = idle_since.values().max() else { return };
+        if let Some(fault) = self.timeout_fault(now, &view, idle_since.len(), since) {
+            self.set_offline(now, &Vec::from_iter(idle_since.into_keys()), fault, out);
+        }
+    }
+
+    /// a commit may queue behind the large entry, so the progress counts for it, too.
+    pub(super) fn on_progress(&mut self, now: Now, address: &Address) {
+        let Some(id) = self.view.as_ref().and_then(|view| view.voter_at(address)?.node()) else { return };
+        for flight in self.committing.iter_mut().chain(&mut self.flight) {
+            flight.progress_at.insert(id, now.elapsed);
         }
     }
 

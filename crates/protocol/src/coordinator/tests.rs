@@ -884,6 +884,22 @@ fn r30_the_last_two_copies_get_five_vote_timeouts() {
 }
 
 #[test]
+fn r8_the_timeout_counts_from_the_last_progress_of_a_replica() {
+    for (readers, offline_at_ms) in [(&[1, 2][..], 30_000), (&[2], 2_000)] {
+        let mut primary = Primary::new(&[1, 2, 3]);
+        let _ = primary.submit(1, post("a"));
+        let _ = primary.vote(3, None);
+        let is_offline = |ms: &u64| {
+            for id in readers.iter().filter(|_| *ms <= 20_000) {
+                let _ = primary.machine.step(at(10 + ms), Input::Progress { address: node(*id).address });
+            }
+            notes(&primary.machine.tick(at(10 + ms))).iter().any(|note| matches!(note, Note::ChangeView { .. }))
+        };
+        assert_eq!((0..=40_000).step_by(50).find(is_offline), Some(offline_at_ms), "{readers:?}");
+    }
+}
+
+#[test]
 fn r28_a_primary_that_was_frozen_blames_no_backup_for_that_time() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
