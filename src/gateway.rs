@@ -45,6 +45,8 @@ pub struct GatewayPlan {
     pub name: String,
     /// The URL for browsers.
     pub url: String,
+    /// The URL that leads to this machine alone.
+    pub machine_url: Option<String>,
     /// The client port.
     pub listen: SocketAddr,
     pub key: PeerKey,
@@ -127,8 +129,7 @@ pub(crate) fn start(
     voter: Option<NodeSource>,
     site: impl FnOnce(Arc<dyn GatewayHandle>) -> Site,
 ) -> Result<ClientServer, String> {
-    let GatewayPlan { mut config, name, url, listen, key, metrics, hides_metrics, acme, former_hosts, folder, .. } =
-        plan;
+    let GatewayPlan { mut config, name, url, machine_url, listen, key, metrics, hides_metrics, .. } = plan.clone();
     // The voter's disk may already know the cluster id. `leading` returns it for any view number.
     config.cluster = voter.as_ref().and_then(|voter| voter.node.leading(ViewNumber(0)).cluster);
     let seed = getrandom::u64().map_err(|error| format!("cannot get random numbers: {error}"))?;
@@ -141,7 +142,8 @@ pub(crate) fn start(
     let holder = Label::new(&name).map_err(|invalid| invalid.to_string())?;
     let is_exposed = !listen.ip().is_loopback() || public_name(&url).is_some();
     let on_thread = move || {
-        let port = Box::new(CallClient::new(&key, &name, Some(&url)).with_certificates(reported_certificates));
+        let port = CallClient::new(&key, &name, Some(&url));
+        let port = Box::new(port.with_certificates(reported_certificates).with_machine_url(machine_url));
         gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
     };
     let others = Sources { node: voter, gateway: None, certificates, started_at: unix_seconds() };
@@ -153,17 +155,10 @@ pub(crate) fn start(
     site.api.proxies.log();
     let server =
         client_server::serve(listener, site, tls.clone(), on_thread).map_err(|error| format!("{listen}: {error}"))?;
-    if let (Some((wanted, listen)), Some(challenges), Some(tls)) = (acme, challenges, tls) {
+    if let (Some((wanted, listen)), Some(challenges), Some(tls)) = (plan.acme.clone(), challenges, tls) {
         certificate::port::serve(challenges, api.clone()).map_err(|error| format!("{listen}: {error}"))?;
         let api = api.clone();
-        let holder = holder.clone();
-        actix_rt::spawn(async move {
-            let keep_copy = &|pem: &str| keep_certificate(folder.as_ref(), pem);
-            let gateway = holder.as_str();
-            certificate::Job { gateway, wanted: &wanted, former_hosts: &former_hosts, tls: &tls, keep_copy }
-                .run(&api)
-                .await
-        });
+        actix_rt::spawn(async move { order_certificates(&api, &plan, &wanted, &tls).await });
     } else {
         let service = service.clone();
         let holder = holder.clone();
@@ -179,6 +174,18 @@ pub(crate) fn start(
     actix_rt::spawn(warn_if_open(service, is_exposed));
     log::info!("the client port is {listen}");
     Ok(server)
+}
+
+async fn order_certificates(api: &ClientApi, plan: &GatewayPlan, wanted: &Wanted, tls: &Tls) {
+    let job = certificate::Job {
+        gateway: &plan.name,
+        wanted,
+        machine_host: plan.machine_url.as_deref().and_then(public_name),
+        former_hosts: &plan.former_hosts,
+        tls,
+        keep_copy: &|pem| keep_certificate(plan.folder.as_ref(), pem),
+    };
+    job.run(api).await
 }
 
 fn keep_certificate(folder: Option<&Folder>, pem: &str) {
@@ -226,6 +233,7 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing:
         proxies: Proxies::new(&sign_in_proxies, &gateway.forwarding_proxies),
         origins: Origins::new(&gateway.url, &gateway.allowed_origins),
         url: settings.gateway_url(),
+        machine_url: settings.machine_url(),
         files_bytes_max: settings.files.max_bytes,
         file_bytes_max: settings.files.max_file_bytes,
         rules: ChannelPolicy { creates: settings.channels.create_on_post, edits: settings.channels.edit },

@@ -31,7 +31,7 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, ViewNumber, Voter};
 use lockstep_protocol::operation::{Answer, OperationError};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::{Arc, OnceLock};
@@ -67,6 +67,8 @@ pub struct GatewayConfig {
     pub refresh: Duration,
     /// The limit of requests in flight or held. Further requests get `overloaded`.
     pub requests_max: usize,
+    /// The peer address of a voter on the gateway's own machine.
+    pub machine: Option<Address>,
 }
 
 type NodeFuture<T> = LocalBoxFuture<'static, Result<T, CallFailed>>;
@@ -126,6 +128,8 @@ struct Shared {
     port: Box<dyn NodePort>,
     follow: RefCell<Follow>,
     target: watch::Sender<Option<Target>>,
+    /// When the target last answered a probe. A silent target stays, because it may only be slow.
+    target_heard_at: Cell<Instant>,
     probed: RefCell<BTreeSet<Address>>,
     feed_source: RefCell<FeedSource>,
     metrics: Arc<GatewayMetrics>,
@@ -142,6 +146,7 @@ impl GatewayActor {
             port,
             follow,
             target: watch::Sender::new(None),
+            target_heard_at: Cell::new(Instant::now()),
             probed: RefCell::default(),
             feed_source: RefCell::new(FeedSource::new(seed)),
             metrics,
@@ -196,7 +201,7 @@ impl Shared {
             let is_foreign = self.follow.borrow().is_foreign(&node);
             let asked = if is_foreign { self.port.leading_as_stranger(&node) } else { self.port.leading(&node, known) };
             match timeout(PROBE_TIMEOUT, asked).await {
-                Ok(Ok(leading)) => self.update(|follow| follow.on_leading(&node, &leading)),
+                Ok(Ok(leading)) => self.on_leading(&node, &leading),
                 Ok(Err(_)) => self.update(|follow| follow.on_leading(&node, &Leading::default())),
                 Err(_) => {} // A slow node may be alive. Another probe will find a new primary.
             }
@@ -209,6 +214,21 @@ impl Shared {
                 sleep(self.jitter(backoff(rounds))).await;
             }
         }
+    }
+
+    fn on_leading(self: &Rc<Self>, node: &Address, leading: &Leading) {
+        self.update(|follow| follow.on_leading(node, leading));
+        if self.target.borrow().as_ref().is_some_and(|target| target.address == *node) {
+            self.target_heard_at.set(Instant::now());
+        }
+    }
+
+    /// One lost probe does not count.
+    fn is_fit(&self) -> bool {
+        let follow = self.follow.borrow();
+        let is_heard = self.target_heard_at.get().elapsed() < 2 * (self.config.refresh + PROBE_TIMEOUT);
+        let machine = follow.view().zip(self.config.machine.as_ref());
+        follow.target().is_some() && is_heard && !machine.is_some_and(|(view, own)| view.is_machine_aside(own))
     }
 
     /// A random 50 to 100 % of `pause`, so that retries do not coincide. A xorshift is random enough.
@@ -452,6 +472,10 @@ impl GatewayHandle for Gateway {
             .map(|is_ready| is_ready == Some(true))
             .boxed()
     }
+
+    fn fit(&self) -> BoxFuture<'static, bool> {
+        self.ask(|shared| std::future::ready(shared.is_fit())).map(|is_fit| is_fit == Some(true)).boxed()
+    }
 }
 
 #[cfg(test)]
@@ -461,10 +485,13 @@ mod tests {
     use crate::runtime::observe::tests::view;
     use lockstep_chat::ReadChannels;
     use lockstep_chat::{ChannelName, Found};
+    use lockstep_protocol::change::Reason;
     use lockstep_protocol::feed::Page;
-    use lockstep_protocol::ids::ClusterId;
+    use lockstep_protocol::ids::{ClusterId, Incarnation, NodeId, Timestamp};
     use lockstep_protocol::operation::Receipt;
+    use lockstep_protocol::probation::Record;
     use lockstep_protocol::status::NodeStatus;
+    use lockstep_protocol::view::{Seat, View};
     use std::collections::BTreeMap;
     use std::sync::Mutex;
 
@@ -612,6 +639,7 @@ mod tests {
             request_timeout: Duration::from_millis(request_timeout_ms),
             refresh: Duration::from_millis(20),
             requests_max,
+            machine: None,
         };
         let gateway = Gateway::default();
         gateway.start_here(|| GatewayActor::new(config, Box::new(fake.clone()), 7, metrics.clone()));
@@ -629,6 +657,29 @@ mod tests {
             ScopedKey { user: UserName::new("ada").expect("a name"), key: IdempotencyKey::new("k1").expect("a key") };
         let channel = ChannelName::new("general").expect("a name");
         ClientCall::Write(Operation::new(owner, CreateChannel { channel }))
+    }
+
+    #[actix_rt::test]
+    async fn a_gateway_is_unfit_while_its_machine_is_set_aside_or_its_primary_is_silent() {
+        let seat = Seat { incarnation: Incarnation(1), address: Address::new("10.0.0.9:7101") };
+        let record = Record { node: NodeId(9), seat, probations: 1, at: Timestamp(1) };
+        let mut without_9 = View::clone(&view(1, 3));
+        Arc::make_mut(&mut without_9.cause).reasons.push(Reason::Faulted(record));
+        let leading = Leading { cluster: None, serving: Some(ViewNumber(1)), view: Some(without_9.into()) };
+        for (machine, silent_s, is_fit) in [("10.0.0.8", 0, true), ("10.0.0.9", 0, false), ("10.0.0.8", 2, false)] {
+            let config = GatewayConfig {
+                data_nodes: Vec::new(),
+                cluster: None,
+                request_timeout: Duration::ZERO,
+                refresh: Duration::from_millis(500),
+                requests_max: 1,
+                machine: Some(Address::new(&format!("{machine}:7102"))),
+            };
+            let shared = GatewayActor::new(config, Box::new(Fake::default()), 7, Arc::default()).shared;
+            shared.on_leading(&address(3), &leading);
+            shared.target_heard_at.set(Instant::now() - Duration::from_secs(silent_s));
+            assert_eq!(shared.is_fit(), is_fit, "{machine}, {silent_s} s");
+        }
     }
 
     #[actix_rt::test]

@@ -170,6 +170,9 @@ pub struct GatewayContact {
     pub name: String,
     /// Gateways of the first release send no URL.
     pub url: Option<String>,
+    /// The URL that leads to this gateway's machine alone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub machine_url: Option<String>,
     pub silent_ms: u64,
     /// The gateway has missed at least two probes.
     pub is_overdue: bool,
@@ -234,6 +237,11 @@ pub struct ClusterReport {
 }
 
 impl ClusterReport {
+    /// The last probe of each gateway, once for each data node that remembers it.
+    pub fn gateway_contacts(&self) -> impl Iterator<Item = &GatewayContact> {
+        self.reports().flat_map(|report| &report.upkeep).flat_map(|upkeep| &upkeep.gateways)
+    }
+
     /// The report of the primary that serves in the latest view, if one answered.
     pub fn primary(&self) -> Option<&NodeReport> {
         let serving = self.nodes.iter().filter_map(|node| node.report.as_ref().ok());
@@ -319,6 +327,11 @@ pub trait GatewayHandle: Send + Sync {
 
     /// Whether a primary with a confirmed view is known.
     fn ready(&self) -> BoxFuture<'static, bool>;
+
+    /// Like `ready`, but also false while the primary does not answer this gateway, or while its machine is set aside.
+    fn fit(&self) -> BoxFuture<'static, bool> {
+        self.ready()
+    }
 
     /// Passes a packet of signals to all gateways, through the primary. It may be lost.
     fn send_signals(&self, _packet: Vec<u8>) -> BoxFuture<'static, ()> {

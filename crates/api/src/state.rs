@@ -52,6 +52,8 @@ pub struct ClientApi {
     pub seals: Seals,
     /// The URL at which browsers reach this gateway. Links begin with it. With `https`, cookies are `Secure`.
     pub url: Arc<str>,
+    /// The URL that leads to this machine alone.
+    pub machine_url: Option<String>,
     /// The hosts from which browsers are sent to `url`. Set when `url` has a certificate, which proves its DNS.
     pub former_hosts: OnceLock<Vec<String>>,
     pub signals: Signals,
@@ -80,6 +82,7 @@ pub struct Options {
     pub proxies: Proxies,
     pub origins: Origins,
     pub url: String,
+    pub machine_url: Option<String>,
     pub files_bytes_max: u64,
     pub file_bytes_max: u32,
     pub rules: ChannelPolicy,
@@ -113,6 +116,7 @@ impl ClientApi {
             signal_quotas: Quotas::new(table::APP_SIGNALS),
             proxies: options.proxies,
             url: options.url.trim_end_matches('/').into(),
+            machine_url: options.machine_url,
             former_hosts: OnceLock::new(),
             gateway,
             files_bytes_max: options.files_bytes_max,

@@ -12,7 +12,7 @@
 use crate::certificates::{CERTIFICATES_HEADER, Certificates};
 use crate::http::{self as peer_http, Refusals, RequestFailed};
 use crate::key::PeerKey;
-use crate::upkeep::{Notice, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
+use crate::upkeep::{MACHINE_URL_HEADER, Notice, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
 use actix_rt::time::timeout;
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
@@ -140,6 +140,7 @@ pub struct CallClient {
     certificates: Certificates,
     /// The interval of the probes, if this process sends them regularly.
     refresh: Option<Duration>,
+    machine_url: Option<String>,
     is_tls_optional: bool,
     shared: Rc<Shared>,
     queues: RefCell<HashMap<(Address, Lane), Rc<CallQueue>>>,
@@ -158,13 +159,27 @@ impl CallClient {
         };
         let (own_name, certificates) = (own_name.to_owned(), Certificates::default());
         let (refresh, is_tls_optional) = (None, key.is_tls_optional());
-        Self { own_name, certificates, refresh, is_tls_optional, shared: Rc::new(shared), queues: RefCell::default() }
+        Self {
+            own_name,
+            certificates,
+            refresh,
+            machine_url: None,
+            is_tls_optional,
+            shared: Rc::new(shared),
+            queues: RefCell::default(),
+        }
     }
 
     /// Reports the expiry of these certificates to the nodes.
     #[must_use]
     pub fn with_certificates(self, certificates: Certificates) -> Self {
         Self { certificates, ..self }
+    }
+
+    /// Tells the nodes the URL that leads to this gateway's machine alone.
+    #[must_use]
+    pub fn with_machine_url(self, machine_url: Option<String>) -> Self {
+        Self { machine_url, ..self }
     }
 
     fn queue(&self, to: &Address, lane: Lane) -> Rc<CallQueue> {
@@ -300,6 +315,9 @@ impl NodePort for CallClient {
         }
         if let Some(refresh) = self.refresh {
             question = question.insert_header((REFRESH_HEADER, refresh.as_millis().to_string()));
+        }
+        if let Some(url) = &self.machine_url {
+            question = question.insert_header((MACHINE_URL_HEADER, url.as_str()));
         }
         if self.is_tls_optional {
             question = question.insert_header((TLS_OPTIONAL_HEADER, "1"));

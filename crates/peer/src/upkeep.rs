@@ -22,6 +22,9 @@ pub const REFRESH_HEADER: &str = "lockstep-refresh-ms";
 /// In a gateway's probes: present if it has a peer certificate, but not `cluster.tls_required`.
 pub const TLS_OPTIONAL_HEADER: &str = "lockstep-tls-optional";
 
+/// In a gateway's probes: the URL that leads to its machine alone, if it has one.
+pub const MACHINE_URL_HEADER: &str = "lockstep-machine-url";
+
 /// The interval of a gateway that does not announce its own.
 const REFRESH_MS: u32 = 1_000;
 /// A gateway is overdue after two intervals and this time.
@@ -42,6 +45,7 @@ struct Probe {
     at: Instant,
     refresh: Duration,
     url: Option<String>,
+    machine_url: Option<String>,
     is_tls_optional: bool,
 }
 
@@ -79,6 +83,7 @@ impl UpkeepRecord {
             at: Instant::now(),
             refresh: Duration::from_millis(refresh_ms.unwrap_or(REFRESH_MS).into()),
             url: url(headers).map(str::to_owned),
+            machine_url: headers.get(MACHINE_URL_HEADER).and_then(|url| url.to_str().ok()).map(str::to_owned),
             is_tls_optional: headers.contains_key(TLS_OPTIONAL_HEADER),
         };
         let mut probes = self.recent_probes();
@@ -96,6 +101,7 @@ impl UpkeepRecord {
         let contact = |(name, probe): (&String, &Probe)| GatewayContact {
             name: name.clone(),
             url: probe.url.clone(),
+            machine_url: probe.machine_url.clone(),
             silent_ms: u64::try_from(probe.at.elapsed().as_millis()).unwrap_or(u64::MAX),
             is_overdue: probe.at.elapsed() > 2 * probe.refresh + GRACE,
             is_tls_optional: probe.is_tls_optional,

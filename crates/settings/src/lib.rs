@@ -31,7 +31,7 @@ pub use bounds::{BOUNDS, Bound};
 pub use changes::Changes;
 pub use error::SettingsError;
 pub use secret::{SECRET_BYTES_MAX, SECRET_BYTES_MIN, Secret};
-pub use serving::{AcmeSettings, BackupSettings, certifiable_host, is_acme_directory};
+pub use serving::{AcmeSettings, BackupSettings, SUBDOMAIN_RULE, certifiable_host, is_acme_directory, is_subdomain};
 pub use tables::{
     BatchSettings, ChannelSettings, ClusterSettings, ElectionSettings, GatewaySettings, HeartbeatSettings,
     IdempotencySettings, LockSettings, LogSettings, LoggerSettings, MailSettings, MetricsSettings, NodeSettings,

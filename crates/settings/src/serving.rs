@@ -1,4 +1,4 @@
-//! The tables `[acme]` and `[backup]`.
+//! The names of a server, and the tables `[acme]` and `[backup]`.
 
 use super::layers::Layers;
 use super::{Settings, SettingsError};
@@ -40,6 +40,12 @@ impl Settings {
         Some((Wanted { host, directory, email }, SocketAddr::new(self.gateway.listen.ip(), http_port)))
     }
 
+    /// The URL that leads to this machine alone. It lies below the team's name, so browsers count both as one site.
+    pub fn machine_url(&self) -> Option<String> {
+        let subdomain = &self.gateway.subdomain;
+        (!subdomain.is_empty()).then(|| self.gateway.url.replacen("://", &format!("://{subdomain}."), 1))
+    }
+
     /// The hosts of `acme.former_urls`, except today's.
     pub fn former_hosts(&self) -> Vec<String> {
         let own = certifiable_host(&self.gateway.url);
@@ -61,7 +67,29 @@ pub fn is_acme_directory(text: &str) -> bool {
             .is_ok_and(|url| url.host_str().is_some_and(|host| text.starts_with(&format!("https://{host}"))))
 }
 
+/// The rule of `is_subdomain`, for errors.
+pub const SUBDOMAIN_RULE: &str = "only the part before the team's name, such as 2 for 2.chat.example.com: \
+    up to 63 characters of a-z, 0-9 and inner hyphens";
+
+/// An empty text means none.
+pub fn is_subdomain(text: &str) -> bool {
+    let is_plain = text.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-');
+    is_plain && text.len() <= 63 && text.trim_matches('-') == text
+}
+
+fn check_subdomain(layers: &Layers) -> Result<(), SettingsError> {
+    let key = "gateway.subdomain";
+    if !is_subdomain(layers.text(key)) {
+        return Err(layers.refused(key, key, SUBDOMAIN_RULE));
+    }
+    if !layers.is_empty(key) && public_name(layers.text("gateway.url")).is_none() {
+        return Err(layers.refused(key, key, "an empty text, because `gateway.url` has no name in the DNS"));
+    }
+    Ok(())
+}
+
 pub(super) fn check(layers: &Layers) -> Result<(), SettingsError> {
+    check_subdomain(layers)?;
     let rules = [
         ("gateway.url", certifiable_host(layers.text("gateway.url")).is_some(), "https:// and a name in the DNS"),
         ("gateway.tls_certificate", layers.is_empty("gateway.tls_certificate"), "an empty text"),

@@ -178,6 +178,8 @@ pub struct GatewaySettings {
     pub listen: SocketAddr,
     /// The URL for browsers. If it is empty, [`Settings::gateway_url`] uses `listen`.
     pub url: String,
+    /// The first label of the name that leads to this machine alone. May be empty.
+    pub subdomain: String,
     /// The data nodes to ask for the view. If the list is empty, [`Settings::data_nodes`] uses the seeds.
     pub data_nodes: Vec<String>,
     /// How long a request is held and retried.

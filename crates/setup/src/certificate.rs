@@ -24,15 +24,24 @@ pub fn check(settings: &Settings) -> Result<(), Failure> {
     if now_s() > validity.end {
         return Err(wrong("has expired, so browsers refuse it. Renew it"));
     }
+    check_names(settings)
+}
+
+/// Checks that a given certificate has the team's name, and this machine's own.
+pub(crate) fn check_names(settings: &Settings) -> Result<(), Failure> {
     // A proxy may know this server by another name.
-    let Some(host) = host_in(&gateway.url).filter(|_| gateway.forwarding_proxies.is_empty()) else { return Ok(()) };
+    let is_shown = !settings.gateway.name.is_empty() && settings.gateway.forwarding_proxies.is_empty();
+    let Some(files) = settings.gateway_tls().filter(|_| is_shown) else { return Ok(()) };
     let chain = certificates(&files.certificate).map_err(Failure)?;
     let own = chain.first().and_then(|own| ParsedCertificate::try_from(own).ok());
-    if own.zip(server_name(host).ok()).is_some_and(|(own, name)| verify_server_name(&own, &name).is_ok()) {
-        return Ok(());
-    }
-    Err(wrong(&format!(
-        "is not for {host}. Correct the host, or give a certificate that has it as an alternative name"
+    let has = |host: &str| {
+        own.as_ref().zip(server_name(host).ok()).is_some_and(|(own, name)| verify_server_name(own, &name).is_ok())
+    };
+    let urls = Vec::from_iter([settings.gateway.url.clone()].into_iter().chain(settings.machine_url()));
+    let Some(host) = urls.iter().filter_map(|url| host_in(url)).find(|host| !has(host)) else { return Ok(()) };
+    Err(Failure(format!(
+        "the certificate {} is not for {host}. Correct the host, or give a certificate that has it as an alternative name",
+        files.certificate.display()
     )))
 }
 

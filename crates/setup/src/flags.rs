@@ -8,7 +8,7 @@ use lockstep_api::service::webhook_account::refuse_handle;
 use lockstep_chat::{Invalid, UserName};
 use lockstep_console::typed_path;
 use lockstep_net::forms::origin;
-use lockstep_settings::is_acme_directory;
+use lockstep_settings::{SUBDOMAIN_RULE, is_acme_directory, is_subdomain};
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 
@@ -73,6 +73,9 @@ pub struct Machine {
     /// Make a backup in this folder every night
     #[arg(long, value_name = "DIR", value_parser = absolute())]
     pub(crate) backups: Option<PathBuf>,
+    /// Also serve at NAME.HOST, which leads to this machine alone. Pages go on there when their machine fails
+    #[arg(long, value_name = "NAME", value_parser = subdomain)]
+    pub(crate) subdomain: Option<String>,
     /// The port for browsers and programs [default: 443 on all interfaces with HTTPS, else 8080]
     #[arg(long, value_name = "IP:PORT")]
     pub(crate) listen: Option<SocketAddr>,
@@ -110,6 +113,10 @@ fn url(typed: &str) -> Result<String, &'static str> {
     let url = origin(&format!("https://{}", typed.trim().trim_start_matches("https://").trim_end_matches('.')));
     url.filter(|url| is_plain(url, b"-.:/[]"))
         .ok_or("write a host name without http:// and without a path, such as chat.example.com")
+}
+
+fn subdomain(typed: &str) -> Result<String, String> {
+    Some(typed.trim().to_lowercase()).filter(|name| is_subdomain(name)).ok_or(format!("write {SUBDOMAIN_RULE}"))
 }
 
 fn directory(typed: &str) -> Result<String, &'static str> {

@@ -146,6 +146,10 @@ impl Plan {
             self.set_addresses(host, port, &old);
         }
         flags.listen.iter().for_each(|listen| self.changes.set("gateway.listen", listen.to_string()));
+        if let Some(subdomain) = flags.subdomain.as_deref().filter(|new| *new != old.gateway.subdomain) {
+            self.changes.set("gateway.subdomain", subdomain);
+            certificate::check_names(&self.settings()?)?;
+        }
         flags.backups.iter().for_each(|dir| self.changes.set("backup.dir", dir.display().to_string()));
         let files = old.cluster_tls().map(|files| TlsFiles { host: Some(host.to_owned()), ..files });
         if files.is_none_or(|files| files.check().is_err() || files.server().is_err()) {

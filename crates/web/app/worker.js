@@ -49,15 +49,21 @@ async function activate() {
   await scope.clients.claim();
 }
 
+/** The page's policy follows the gateway's settings, so a kept page must not grow old. @param {Response} page */
+async function keepPage(page) {
+  if (page.ok && (await page.clone().text()).includes(ROOT)) await (await caches.open(CACHE)).put("/", page);
+}
+
 /**
  * The gateway comes first, so that a reload shows a new version. A proxy answers 5xx for a dead gateway.
- * @param {Request} request
+ * @param {RequestEvent} event
  */
-async function screen(request) {
-  const asked = fetch(request);
+async function screen(event) {
+  const asked = fetch(event.request);
   /** @type {Promise<null>} */
   const late = new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS, null));
   const answer = await Promise.race([asked.catch(() => null), late]);
+  if (answer) event.waitUntil(keepPage(answer.clone()));
   if (answer && answer.status < 500) return answer;
   return await caches.match("/", { cacheName: CACHE, ignoreVary: true }) ?? asked;
 }
@@ -140,5 +146,5 @@ addEventListener("fetch", (plain) => {
   const { origin, pathname } = new URL(event.request.url);
   if (event.request.method !== "GET" || origin !== location.origin) return;
   if (pathname.startsWith("/page/")) event.respondWith(file(event));
-  else if (event.request.mode === "navigate" && isScreen(pathname)) event.respondWith(screen(event.request));
+  else if (event.request.mode === "navigate" && isScreen(pathname)) event.respondWith(screen(event));
 });

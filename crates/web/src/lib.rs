@@ -29,10 +29,11 @@ pub fn version() -> &'static str {
 }
 
 /// The page or one of its files. None for any other path, and for methods other than `GET` and `HEAD`.
-pub fn answer(request: &HttpRequest) -> Option<HttpResponse> {
+/// With `team_url`, the page may also reach the machines at the subdomains of that URL.
+pub fn answer(request: &HttpRequest, team_url: Option<&str>) -> Option<HttpResponse> {
     let wanted = serve::wanted(request)?;
     match development::FOLDER.as_deref().map_or_else(|| COMPILED.clone(), development::site) {
-        Ok(site) => serve::response(request, &wanted, &site),
+        Ok(site) => serve::response(request, &wanted, &site, team_url),
         Err(error) => Some(HttpResponse::InternalServerError().content_type("text/plain; charset=utf-8").body(error)),
     }
 }

@@ -7,11 +7,18 @@ use actix_web::http::header::{
 };
 use actix_web::{HttpRequest, HttpResponse};
 
-/// The content security policy. Texts of users reach the document only as text, and nothing loads from another origin.
-/// The two Trusted Types policies give the addresses of workers.
-const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; \
-    media-src 'self'; manifest-src 'self'; worker-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'self'; \
-    frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker highlight";
+/// The content security policy. Texts of users reach the document only as text. No code loads from another origin, and
+/// data only from the team's machines. The two Trusted Types policies give the addresses of workers.
+fn policy(team_url: Option<&str>) -> String {
+    let machines = team_url.map_or_else(String::new, |url| format!(" {}", url.replacen("://", "://*.", 1)));
+    let sockets = machines.replacen("http", "ws", 1);
+    format!(
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'{machines}; font-src 'self'; \
+         media-src 'self'{machines}; manifest-src 'self'; worker-src 'self'; connect-src 'self'{machines}{sockets}; \
+         base-uri 'none'; form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; \
+         trusted-types worker highlight"
+    )
+}
 
 /// The file that a request asks for.
 pub struct Wanted<'a> {
@@ -43,7 +50,12 @@ fn covers(screen: &str, path: &str) -> bool {
     }
 }
 
-pub fn response(request: &HttpRequest, wanted: &Wanted<'_>, site: &Site) -> Option<HttpResponse> {
+pub fn response(
+    request: &HttpRequest,
+    wanted: &Wanted<'_>,
+    site: &Site,
+    team_url: Option<&str>,
+) -> Option<HttpResponse> {
     let file = site.file(wanted.name)?;
     let mut response = HttpResponse::Ok();
     response.insert_header((CONTENT_TYPE, file.kind)).insert_header((VARY, "Accept-Encoding"));
@@ -53,7 +65,9 @@ pub fn response(request: &HttpRequest, wanted: &Wanted<'_>, site: &Site) -> Opti
         response.insert_header((CACHE_CONTROL, cached));
     }
     if [HTML, WORKER].contains(&wanted.name) {
-        response.insert_header((CONTENT_SECURITY_POLICY, POLICY)).insert_header((REFERRER_POLICY, "no-referrer"));
+        response
+            .insert_header((CONTENT_SECURITY_POLICY, policy(team_url)))
+            .insert_header((REFERRER_POLICY, "no-referrer"));
     }
     Some(match Some(file).filter(|_| accepts_gzip(request)).and_then(File::gzip) {
         Some(gzip) => response.insert_header((CONTENT_ENCODING, "gzip")).body(gzip.clone()),

@@ -50,13 +50,17 @@ impl Inspector {
         Ok(Self::PeerPorts(Operator::new(&config, patience)?.into()))
     }
 
-    /// As `GET /v1/cluster`.
-    pub async fn cluster(&self) -> Result<Value, Failure> {
+    /// As `GET /v1/cluster`. `checks_dns` may add `dns_problem`, but only a machine of the cluster knows the team's name.
+    pub async fn cluster(&self, checks_dns: bool) -> Result<Value, Failure> {
         match self {
             Self::Gateways(client) => client.ask(&call::cluster().as_json()).await.map_err(with_other_way),
             Self::PeerPorts(operator) => {
                 let report = operator.report_when(|report| report.view.is_some()).await;
-                Ok(json!(ClusterJson::from(&report)))
+                let mut cluster = json!(ClusterJson::from(&report));
+                if checks_dns && let Some(problem) = operator.dns_problem(&report).await {
+                    cluster["dns_problem"] = problem.into();
+                }
+                Ok(cluster)
             }
         }
     }
@@ -75,14 +79,6 @@ impl Inspector {
             }
         };
         timeout(JOBS_TIMEOUT, asked).await.ok()?
-    }
-
-    /// Only a machine of the cluster knows the team's name.
-    pub async fn dns_problem(&self) -> Option<String> {
-        match self {
-            Self::Gateways(_) => None,
-            Self::PeerPorts(operator) => operator.dns_problem().await,
-        }
     }
 
     /// As `GET /v1/cluster/changes`.

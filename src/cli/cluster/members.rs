@@ -67,7 +67,7 @@ pub fn remove(arguments: &Remove) -> Result<ExitCode, Failure> {
     block_on(async {
         let operator = Operator::of(&arguments.target)?;
         say(operator.remove(arguments.node.clone()).await?);
-        operator.warn_of_dns().await;
+        operator.warn_of_dns(&operator.gateway.cluster().await).await;
         Ok(ExitCode::SUCCESS)
     })
 }

@@ -83,7 +83,8 @@ pub fn node_plan(settings: &Settings) -> Result<NodePlan, Failure> {
 }
 
 pub fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
-    let key = peer_key_at(settings, settings.witness_voter().map(|_| settings.witness_address()))?;
+    let witness_address = settings.witness_voter().map(|_| settings.witness_address());
+    let key = peer_key_at(settings, witness_address.clone())?;
     let witness = settings.witness_voter().map(|voter| NodePlan {
         config: voter_config(settings, voter, settings.witness_address(), &settings.witness.data_dir),
         listen: settings.witness.listen,
@@ -95,6 +96,7 @@ pub fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
         request_timeout: Duration::from_millis(settings.gateway.request_timeout_ms),
         refresh: Duration::from_millis(settings.gateway.refresh_ms),
         requests_max: settings.queue.max_ops,
+        machine: witness_address.or((settings.node.id > 0).then(|| settings.node_address())),
     };
     let (name, listen) = (settings.gateway.name.clone(), settings.gateway.listen);
     let url = settings.gateway_url();
@@ -102,6 +104,7 @@ pub fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
         config,
         name,
         url,
+        machine_url: settings.machine_url(),
         listen,
         key,
         witness,

@@ -5,10 +5,10 @@
 //! address of the name.
 
 use crate::settings::Settings;
-use futures_util::future::join_all;
-use lockstep_actors::gateway::ClusterReport;
+use futures_util::future::{OptionFuture, join_all};
+use lockstep_actors::gateway::{ClusterReport, GatewayContact};
 use lockstep_net::forms::public_name;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::time::Duration;
 use tokio::net::TcpStream;
@@ -36,28 +36,64 @@ impl TeamName {
 
     /// A sentence for operators, if something is missing. A server that has always been alone is not checked.
     pub async fn problem(&self, report: &ClusterReport) -> Option<String> {
-        let contacts = report.reports().flat_map(|report| &report.upkeep).flat_map(|upkeep| &upkeep.gateways);
-        let contacts = contacts.filter(|gateway| gateway.url.as_ref() == Some(&self.url));
-        let names =
-            |all: bool| BTreeSet::from_iter(contacts.clone().filter(|it| all || !it.is_overdue).map(|it| &it.name));
-        if names(true).len() < 2 {
+        let contacts = Vec::from_iter(report.gateway_contacts().filter(|it| it.url.as_ref() == Some(&self.url)));
+        if BTreeSet::from_iter(contacts.iter().map(|gateway| &gateway.name)).len() < 2 {
             return None;
         }
-        let tries = self.look_up().await.into_iter().map(|address| async move {
-            (address.ip(), matches!(timeout(TIMEOUT, TcpStream::connect(address)).await, Ok(Ok(_))))
-        });
-        judge(&self.host, &join_all(tries).await, names(false).len())
+        let live = contacts.iter().filter(|gateway| !gateway.is_overdue);
+        let machine_host = |gateway: &GatewayContact| gateway.machine_url.as_deref().and_then(public_name);
+        let hosts = BTreeMap::from_iter(live.map(|gateway| (gateway.name.as_str(), machine_host(gateway))));
+        let machines = join_all(hosts.iter().map(|(gateway, host)| async move {
+            let tries = OptionFuture::from(host.as_deref().map(|host| self.try_addresses(host))).await;
+            Machine { gateway, host: host.as_deref(), tries: tries.unwrap_or_default() }
+        }));
+        let (tries, machines) = tokio::join!(self.try_addresses(&self.host), machines);
+        judge_machines(&machines).or_else(|| judge(&self.host, &tries, hosts.len()))
     }
 
-    /// Only the addresses of IPv4 if there are any, because a machine may have one of each kind.
-    async fn look_up(&self) -> BTreeSet<SocketAddr> {
-        let ((found, finding), name) = (oneshot::channel(), (self.host.clone(), self.port));
-        // A thread of the runtime would keep the command from ending while the resolver hangs.
-        std::thread::spawn(move || found.send(name.to_socket_addrs().map(BTreeSet::from_iter)));
-        let all = timeout(TIMEOUT, finding).await.ok().and_then(|found| found.ok()?.ok()).unwrap_or_default();
-        let has_ipv4 = all.iter().any(SocketAddr::is_ipv4);
-        all.into_iter().filter(|address| address.is_ipv4() || !has_ipv4).collect()
+    async fn try_addresses(&self, host: &str) -> Vec<(IpAddr, bool)> {
+        let tries = look_up(host, self.port).await.into_iter().map(|address| async move {
+            (address.ip(), matches!(timeout(TIMEOUT, TcpStream::connect(address)).await, Ok(Ok(_))))
+        });
+        join_all(tries).await
     }
+}
+
+/// Only the addresses of IPv4 if there are any, because a machine may have one of each kind.
+async fn look_up(host: &str, port: u16) -> BTreeSet<SocketAddr> {
+    let (found, finding) = oneshot::channel();
+    let name = (host.to_owned(), port);
+    // A thread of the runtime would keep the command from ending while the resolver hangs.
+    std::thread::spawn(move || found.send(name.to_socket_addrs().map(BTreeSet::from_iter)));
+    let all = timeout(TIMEOUT, finding).await.ok().and_then(|found| found.ok()?.ok()).unwrap_or_default();
+    let has_ipv4 = all.iter().any(SocketAddr::is_ipv4);
+    all.into_iter().filter(|address| address.is_ipv4() || !has_ipv4).collect()
+}
+
+/// A running gateway, and the name of its machine.
+struct Machine<'a> {
+    gateway: &'a str,
+    host: Option<&'a str>,
+    tries: Vec<(IpAddr, bool)>,
+}
+
+/// If one machine has a name, each needs one with an address of its own.
+fn judge_machines(machines: &[Machine<'_>]) -> Option<String> {
+    machines.iter().find_map(|machine| machine.host)?;
+    machines.iter().find_map(|Machine { gateway, host, tries }| {
+        let Some(host) = host else {
+            return Some(format!(
+                "{gateway} has no name of its own, so its pages cannot go on elsewhere. \
+                 Run `sudo lockstep service install --subdomain NAME` there"
+            ));
+        };
+        let is_shared = machines.iter().filter(|other| other.tries == *tries).count() > 1;
+        (!matches!(tries[..], [(_, true)]) || is_shared).then(|| {
+            format!(
+                "{host} does not lead to {gateway} alone. Give the name one A record, and no other machine that name"
+            )
+        })
+    })
 }
 
 /// `tries` has each address of the name, and whether it answered.
@@ -95,5 +131,20 @@ mod tests {
         assert!(said(&[true], 3).starts_with("people reach only 10.0.0.1, but 3 machines"));
         assert!(said(&[true, false, true], 2).contains("points to 10.0.0.2, which does not answer"));
         assert!(said(&[], 2).contains("finds no address"));
+    }
+
+    #[test]
+    fn each_machine_needs_a_name_with_an_address_of_its_own_once_one_has_a_name() {
+        let machine = |host, lasts: &[u8]| {
+            let tries = Vec::from_iter(lasts.iter().map(|last| (IpAddr::from([10, 0, 0, *last]), *last < 9)));
+            Machine { gateway: "g", host, tries }
+        };
+        let beside_a_good_one = |other| judge_machines(&[other, machine(Some("1.chat"), &[1])]).unwrap_or_default();
+        assert_eq!(judge_machines(&[machine(None, &[]), machine(None, &[])]), None);
+        assert_eq!(beside_a_good_one(machine(Some("2.chat"), &[2])), "");
+        assert!(beside_a_good_one(machine(None, &[])).contains("has no name of its own"));
+        for lasts in [&[][..], &[1], &[9], &[2, 3]] {
+            assert!(beside_a_good_one(machine(Some("2.chat"), lasts)).starts_with("2.chat does not lead"), "{lasts:?}");
+        }
     }
 }

@@ -120,7 +120,7 @@ fn not_serving(failure: &Failure) -> ExitCode {
 
 /// One screen, and its exit code.
 async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode, Failure> {
-    let mut answer = match inspector.cluster().await {
+    let mut answer = match inspector.cluster(true).await {
         Ok(answer) => answer,
         Err(failure) => {
             output::write(clear);
@@ -131,9 +131,6 @@ async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode
         && let Some((Value::Object(jobs), all)) = inspector.jobs().await.zip(answer.as_object_mut())
     {
         all.extend(jobs);
-    }
-    if let Some((problem, all)) = inspector.dns_problem().await.zip(answer.as_object_mut()) {
-        all.insert("dns_problem".to_owned(), problem.into());
     }
     let health = Health::of(&answer);
     output::write(clear);

@@ -56,6 +56,7 @@ impl Operator {
             request_timeout: patience,
             refresh: Duration::from_secs(1),
             requests_max: 1_024,
+            machine: None,
         };
         let seed = u64::from_le_bytes(lockstep_setup::random()?);
         let gateway = Gateway::default();
@@ -76,12 +77,12 @@ impl Operator {
     }
 
     /// A warning, if the DNS does not lead people to each machine.
-    pub async fn dns_problem(&self) -> Option<String> {
-        self.team_name.as_ref()?.problem(&self.gateway.cluster().await).await
+    pub async fn dns_problem(&self, report: &ClusterReport) -> Option<String> {
+        self.team_name.as_ref()?.problem(report).await
     }
 
-    pub async fn warn_of_dns(&self) {
-        if let Some(problem) = self.dns_problem().await {
+    pub async fn warn_of_dns(&self, report: &ClusterReport) {
+        if let Some(problem) = self.dns_problem(report).await {
             complain(format_args!("lockstep: warning: {problem}"));
         }
     }

@@ -5,6 +5,7 @@
 mod certificates;
 mod floating_address;
 mod growth;
+mod machine_names;
 mod mistakes;
 mod network;
 mod shutdown;

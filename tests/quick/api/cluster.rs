@@ -79,7 +79,7 @@ fn certificate(process: &str, port: &str, ends_at: u64) -> CertificateSeen {
     CertificateSeen { process: process.to_owned(), port: port.to_owned(), ends_at }
 }
 
-fn report(me: Peer, role: NodeRole, view: &Arc<View>, applied: u64) -> NodeAnswer {
+pub fn report(me: Peer, role: NodeRole, view: &Arc<View>, applied: u64) -> NodeAnswer {
     let serving = (role == NodeRole::Primary).then_some(view.number);
     let (log_end, applied) = (Index(applied), Index(applied));
     let status = NodeStatus { role, view: Some(view.clone()), serving, log_end, applied, ..NodeStatus::default() };
@@ -102,7 +102,7 @@ fn report(me: Peer, role: NodeRole, view: &Arc<View>, applied: u64) -> NodeAnswe
 }
 
 /// View 7: data nodes 1 and 3, which leads, and perhaps a witness.
-fn view_7(one: &Peer, three: &Peer, witness: Option<&Peer>) -> Arc<View> {
+pub fn view_7(one: &Peer, three: &Peer, witness: Option<&Peer>) -> Arc<View> {
     let seat = |peer: &Peer| Seat { incarnation: peer.incarnation, address: peer.address.clone() };
     Arc::new(View {
         cluster: ClusterId(0xabc),

@@ -63,6 +63,8 @@ fn only_calls_with_bytes_a_stream_or_cookies_need_http() {
             "socket",
             "sign_in",
             "sign_out",
+            "create_session_tickets",
+            "use_session_ticket",
             "set_password",
             "picture",
             "set_picture",

@@ -12,9 +12,9 @@ use crate::parse::media_type::MediaType;
 use crate::parse::names::{KEY_HEADER, USER_HEADER};
 use actix_web::HttpResponse;
 use actix_web::http::header::{
-    ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN,
-    ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE, ALLOW, HOST, HeaderMap, HeaderName, HeaderValue, ORIGIN,
-    VARY,
+    ACCESS_CONTROL_ALLOW_CREDENTIALS, ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS,
+    ACCESS_CONTROL_ALLOW_ORIGIN, ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE, ALLOW, HOST, HeaderMap,
+    HeaderName, HeaderValue, ORIGIN, VARY,
 };
 use lockstep_net::forms::{origin, public_name};
 use std::sync::Arc;
@@ -54,8 +54,11 @@ impl Origins {
 
     /// Whether a page of `gateway.allowed_origins` sent the request, and not the gateway's own page.
     pub fn is_listed_website(&self, headers: &HeaderMap) -> bool {
-        let is_own = |origin: &HeaderValue| self.own.as_deref().is_some_and(|own| origin == own);
-        self.allowed(headers).is_some_and(|origin| !is_own(origin) && is_from_another_site(headers))
+        self.allowed(headers).is_some_and(|origin| !self.is_own(origin) && is_from_another_site(headers))
+    }
+
+    fn is_own(&self, origin: &HeaderValue) -> bool {
+        self.own.as_deref().is_some_and(|own| origin == own)
     }
 
     /// The request's origin, if its pages may use the API.
@@ -90,6 +93,10 @@ impl Origins {
         if let Some(origin) = self.allowed(asked) {
             answer.insert(ACCESS_CONTROL_ALLOW_ORIGIN, origin.clone());
             answer.insert(ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static(EXPOSED));
+            // The team's page may go on at the name of a machine, with that name's cookie.
+            if self.is_own(origin) {
+                answer.insert(ACCESS_CONTROL_ALLOW_CREDENTIALS, HeaderValue::from_static("true"));
+            }
         }
     }
 

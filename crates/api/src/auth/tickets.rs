@@ -10,6 +10,7 @@ use lockstep_chat::Caller;
 use lockstep_protocol::ids::Timestamp;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
 
 const LIFE_US: u64 = 30_000_000;
@@ -22,12 +23,14 @@ struct Ticket<K> {
     ends_at: Timestamp,
 }
 
+/// The expiry and the hash of a used ticket.
+type Taken = (Timestamp, [u8; OUT_LEN]);
+
 /// The tickets of one gateway. Clones share the state.
 #[derive(Clone)]
 pub struct Tickets {
     key: [u8; 32],
-    /// The signature and expiry of each used ticket.
-    taken: Arc<Mutex<Vec<(Hash, Timestamp)>>>,
+    taken: Arc<Mutex<BTreeSet<Taken>>>,
 }
 
 impl Tickets {
@@ -50,13 +53,16 @@ impl Tickets {
             return None;
         }
         let Ticket { caller, kind, ends_at } = postcard::from_bytes(ticket).ok()?;
+        self.use_once(signature, ends_at, now).then_some((caller, kind))
+    }
+
+    /// Whether a ticket of any kind is unexpired, and new to this gateway. It is used up afterwards.
+    pub fn use_once(&self, hash: Hash, ends_at: Timestamp, now: Timestamp) -> bool {
         let mut taken = self.taken.lock().unwrap_or_else(PoisonError::into_inner);
-        taken.retain(|(_, ends_at)| *ends_at > now);
-        if ends_at <= now || taken.iter().any(|(known, _)| *known == signature) {
-            return None;
+        while taken.first().is_some_and(|(ends_at, _)| *ends_at <= now) {
+            taken.pop_first();
         }
-        taken.push((signature, ends_at));
-        Some((caller, kind))
+        ends_at > now && taken.insert((ends_at, hash.into()))
     }
 }
 

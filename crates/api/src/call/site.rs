@@ -22,7 +22,8 @@ pub struct Site {
 #[derive(Clone, Copy)]
 pub struct Page {
     pub version: &'static str,
-    pub answer: fn(&HttpRequest) -> Option<HttpResponse>,
+    /// Also gets the team's URL, if the machines have names below it.
+    pub answer: fn(&HttpRequest, Option<&str>) -> Option<HttpResponse>,
 }
 
 pub type MetricsPage = Box<dyn Fn() -> LocalBoxFuture<'static, HttpResponse> + Send + Sync>;

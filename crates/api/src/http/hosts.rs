@@ -41,7 +41,8 @@ pub async fn check(api: &ClientApi, request: &HttpRequest, is_socket: bool) -> R
     if api.service.is_closed() || !is_from_browser(headers, is_socket) {
         return Ok(());
     }
-    let is_foreign = asked_name(headers).is_some_and(|name| !api.origins.has_host(&name));
+    let is_machine = |name: &str| api.machine_url.as_deref().and_then(public_name).is_some_and(|own| own == name);
+    let is_foreign = asked_name(headers).is_some_and(|name| !api.origins.has_host(&name) && !is_machine(&name));
     if is_foreign && !Box::pin(api.service.learn_closed()).await { Err(ApiError::ForeignHost) } else { Ok(()) }
 }
 

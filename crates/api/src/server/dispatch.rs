@@ -146,7 +146,7 @@ fn add_headers(api: &ClientApi, request: &HttpRequest, response: &mut HttpRespon
 }
 
 fn no_route(site: &Site, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
-    if let Some(page) = (site.page.answer)(request) {
+    if let Some(page) = (site.page.answer)(request, site.api.machine_url.as_ref().map(|_| &*site.api.url)) {
         return Ok(hosts::leave_former_name(&site.api, request).unwrap_or(page));
     }
     let allow = site.routes.allowed(request.path()).ok_or(ApiError::NotFound)?;

@@ -18,7 +18,7 @@ use std::time::Duration;
 const PAGE: &str = include_str!("waiting.html");
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
 
-/// All clients of a proxy have one address.
+/// A whole office may come from one address.
 const LIMITS: PortLimits = PortLimits {
     header_timeout: Duration::from_secs(5),
     idle_timeout: Duration::from_secs(5),

@@ -34,7 +34,10 @@ impl Call for Healthz {
 
 parameters! {
     /// Shows that the gateway can serve requests. It answers 503 without a primary, and while it stops.
-    pub(super) struct Readyz {}
+    pub(super) struct Readyz {
+        /// `true` also gives 503 while this machine is set aside for being slow, or has not heard the primary for 3 s.
+        strict: Option<bool>,
+    }
 }
 
 impl Call for Readyz {
@@ -44,7 +47,12 @@ impl Call for Readyz {
     type Answer<'a> = Health;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        context.api.service.ready().await?;
+        let service = &context.api.service;
+        if self.strict == Some(true) {
+            service.fit().await?
+        } else {
+            service.ready().await?
+        }
         Reply::of(&Health { status: "ready" })
     }
 }

@@ -17,6 +17,7 @@ mod invitations;
 pub mod jobs;
 mod join_link;
 mod limits;
+mod machine_names;
 mod members;
 pub mod messages;
 mod openapi;
@@ -74,6 +75,8 @@ pub fn routes() -> Vec<Route> {
         Route::of::<session::GetSession>(),
         Route::of::<session::SignIn>(),
         Route::of::<session::SignOut>(),
+        Route::of::<machine_names::CreateTickets>(),
+        Route::of::<machine_names::UseTicket>(),
         Route::of::<passwords::ChangePassword>(),
         Route::of::<users::ListUsers>(),
         Route::of::<users::Add>(),
@@ -103,16 +106,22 @@ pub fn routes() -> Vec<Route> {
         Route::of::<webhooks::ListWebhooks>(),
         Route::of::<webhooks::Create>(),
         Route::of::<webhooks::Revoke>(),
+    ];
+    all.extend(operation_routes());
+    all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
+    all.extend(notification_routes().into_iter().chain(invitation_routes()));
+    all
+}
+
+fn operation_routes() -> Vec<Route> {
+    vec![
         Route::of::<cluster::GetCluster>(),
         Route::of::<cluster::ListChanges>(),
         Route::of::<health::Healthz>(),
         Route::of::<health::Readyz>(),
         Route::of::<health::Metrics>(),
         Route::of::<openapi::GetDocument>(),
-    ];
-    all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
-    all.extend(notification_routes().into_iter().chain(invitation_routes()));
-    all
+    ]
 }
 
 fn invitation_routes() -> Vec<Route> {

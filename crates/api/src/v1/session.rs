@@ -68,6 +68,9 @@ pub(super) struct Session<'a> {
     /// Whether this gateway sends mail.
     #[serde(skip_serializing_if = "Not::not")]
     mail: bool,
+    /// Whether the machines have names of their own. `POST /v1/session/tickets` lists them.
+    #[serde(skip_serializing_if = "Not::not")]
+    machine_names: bool,
     /// Left out if the team has only passwords, and requires no second factor.
     #[serde(skip_serializing_if = "Option::is_none")]
     sign_in: Option<RulesJson>,
@@ -96,6 +99,7 @@ impl<'a> Session<'a> {
             cluster: if is_closed { "closed" } else { "open" },
             team: None,
             sign_in: None,
+            machine_names: context.api.machine_url.is_some(),
             mail: context.api.outgoing.mail.is_some(),
             attributes,
         }

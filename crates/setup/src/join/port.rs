@@ -28,7 +28,7 @@ const LIMITS: PortLimits = PortLimits {
 };
 
 /// The beginnings of the keys that each machine sets for itself.
-const OWN: [&str; 8] = [
+const OWN: [&str; 9] = [
     "node.",
     "witness.",
     "metrics.",
@@ -36,6 +36,7 @@ const OWN: [&str; 8] = [
     "cluster.secret_file",
     "cluster.tls_",
     "gateway.name",
+    "gateway.subdomain",
     "gateway.data_nodes",
 ];
 

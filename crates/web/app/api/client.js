@@ -1,5 +1,7 @@
 // Requests to the gateway. They go over the socket if it is open and takes them, else over HTTP.
 
+import { signal as state } from "../lib/signal.js";
+
 /**
  * @template [T=any]
  * @typedef {{ status: number, body: T, copies?: number, retryAfter?: number }} Answer
@@ -21,6 +23,15 @@ export const link = {
   gate: null,
   onUnauthorized() {},
 };
+
+/** The origin of the machine at which the page goes on, or "" while it uses its own address. */
+export const machine = state("");
+
+/** The address of a path for an element. Its view is drawn again when the page changes the machine. @param {string} path */
+export const urlOf = (path) => machine.value + path;
+
+/** `fetch` at the present machine, with that machine's cookie. @param {string} path @param {RequestInit} options */
+export const fetchHere = (path, options) => fetch(machine.peek() + path, { credentials: "include", ...options });
 
 /** A refusal, or status 0 for no answer. The message is a sentence for the user. */
 export class ApiError extends Error {
@@ -100,7 +111,7 @@ export async function askOverHttp(method, path, { key, body, signal } = {}) {
   const isJson = body !== undefined && !(body instanceof Blob);
   if (isJson) headers["Content-Type"] = "application/json";
   const late = AbortSignal.timeout(ANSWER_MS);
-  const answer = await fetch(path, {
+  const answer = await fetchHere(path, {
     method,
     headers,
     signal: signal ? AbortSignal.any([signal, late]) : late,
@@ -116,6 +127,9 @@ export async function askOverHttp(method, path, { key, body, signal } = {}) {
 }
 
 let repeat = new AbortController();
+
+/** Ends a request that is safe to repeat: after `ANSWER_MS`, or at `repeatRequests`. */
+export const untilRepeat = () => AbortSignal.any([repeat.signal, AbortSignal.timeout(ANSWER_MS)]);
 
 /** Sends the waiting requests again, where that is safe. Their connections may lead to a machine that fell silent. */
 export function repeatRequests() {

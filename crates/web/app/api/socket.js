@@ -1,12 +1,14 @@
 // The connection to the gateway: one web socket for events and requests. After a break, it goes on from the last
 // position. Some proxies do not pass on web sockets: then the events come as a stream, and requests go over HTTP.
 
-import { ANSWER_MS, askOverHttp, endPauses, repeatRequests, withQuery } from "./client.js";
+import { ANSWER_MS, askOverHttp, endPauses, machine, repeatRequests, withQuery } from "./client.js";
 import { Silence } from "./silence.js";
 /** @import { Answer, Options } from "./client.js" */
 /** @import { Cluster, Event } from "./types.js" */
 
 const CHECK_EVERY_MS = 250;
+/** A line that has not opened after this time counts as lost. */
+const OPEN_MS = 1_000;
 const TROUBLE_AFTER_MS = 2_000;
 const PAUSE_FIRST_MS = 100;
 const PAUSE_MIN_MS = 500;
@@ -32,6 +34,8 @@ const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\
  */
 
 export class Socket {
+  /** Only if the machines have names. @type {import("./failover.js").Failover | null} */
+  failover = null;
   /** @type {WebSocket | EventSource | null} */
   #line = null;
   /** @type {Map<number, (answer: Answer | null) => void>} */
@@ -117,8 +121,10 @@ export class Socket {
     this.#told = this.#knowsSignals ? this.#channels : null;
     const query = withQuery("", { after: this.#position, signals: this.#knowsSignals ? this.#client : "" }) +
       (this.#told ? ["&joined=true", ...this.#told].join("&channel=") : "");
-    const address = `${location.origin.replace("http", "ws")}/v1/socket${query}`;
-    const line = this.#wantsStream ? new EventSource(`/v1/events${query}`) : new WebSocket(address);
+    const origin = machine.peek() || location.origin;
+    const line = this.#wantsStream
+      ? new EventSource(`${origin}/v1/events${query}`, { withCredentials: true })
+      : new WebSocket(`${origin.replace("http", "ws")}/v1/socket${query}`);
     const hear = (/** @type {unknown} */ news) => this.#line === line && this.#hear(news);
     this.#line = line;
     this.#silence.hear(Date.now());
@@ -133,6 +139,7 @@ export class Socket {
     if (!line || this.#line !== line) return;
     this.#line = null;
     line.close();
+    machine.value = "";
     if (this.#isLive) this.#lostAt = Date.now();
     this.#isLive = this.#wantsStream = false;
     for (const answer of [...this.#asked.values()]) answer(null);
@@ -141,6 +148,17 @@ export class Socket {
     const pause = isFirst ? PAUSE_FIRST_MS : Math.min(PAUSE_MAX_MS, PAUSE_MIN_MS * 2 ** (this.#failures - 2));
     this.#timer = setTimeout(() => this.#connect(), pause * (0.5 + Math.random() / 2));
     if (!isFirst) this.#findOut();
+  }
+
+  /** Goes on at another machine, until that line ends. @param {string} origin */
+  move(origin) {
+    const wantsStream = this.#line instanceof EventSource;
+    this.#failures = 0;
+    this.#end(this.#line);
+    machine.value = origin;
+    this.#wantsStream = wantsStream;
+    this.#wasSilent = true;
+    this.#connect();
   }
 
   /** A browser does not say why a socket was refused. */
@@ -178,6 +196,8 @@ export class Socket {
   #check() {
     const now = Date.now();
     if (this.#line) this.#checkSilence(this.#line, now);
+    const isLost = this.#wasSilent || now - this.#lostAt > OPEN_MS;
+    this.failover?.check(now, this.#isLive ? "live" : isLost ? "lost" : "opening");
     if (this.#isLive || now - this.#lostAt < TROUBLE_AFTER_MS) return;
     this.#on.status({
       state: this.#isReachable ? "connecting" : "offline",

@@ -657,6 +657,19 @@
 
 /**
  * @typedef {{
+ *   ticket: string,
+ *   url: string,
+ * }} MachineTicket
+ */
+
+/**
+ * @typedef {{
+ *   machines: Array<MachineTicket>,
+ * }} MachineTickets
+ */
+
+/**
+ * @typedef {{
  *   at_once: number,
  *   count: number,
  *   needed: Array<string>,
@@ -874,6 +887,12 @@
 
 /**
  * @typedef {{
+ *   ticket: string,
+ * }} OfferedTicket
+ */
+
+/**
+ * @typedef {{
  *   channel: Channel,
  * }} OneChannel
  */
@@ -1087,6 +1106,7 @@
  *   cluster: string,
  *   display_name?: string | null,
  *   edits: boolean,
+ *   machine_names?: boolean,
  *   mail?: boolean,
  *   sign_in?: SignInRules | null,
  *   team?: string | null,
@@ -1260,6 +1280,12 @@
  * @typedef {{
  *   expires_at: Instant,
  * }} UsableJoinLink
+ */
+
+/**
+ * @typedef {{
+ *   url: string,
+ * }} UsedTicket
  */
 
 /**

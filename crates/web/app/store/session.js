@@ -1,6 +1,6 @@
 // The user of this page, and the team.
 
-import { askOverHttp, getOrNull, link, pause, pauseAfter } from "../api/client.js";
+import { askOverHttp, fetchHere, getOrNull, link, pause, pauseAfter, untilRepeat } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 import { forgetAll, onOtherTab, read, seal, SNAPSHOT, write } from "./keep.js";
 /** @import { Session as Plain } from "../api/types.js" */
@@ -48,7 +48,7 @@ export function setSession(next) {
 /** Asks who is signed in, until there is an answer. It names no user, so that the cookie decides. */
 export async function loadSession() {
   for (let failures = 1;; failures += 1) {
-    const answer = await fetch("/v1/session").catch(() => null);
+    const answer = await fetchHere("/v1/session", { signal: untilRepeat() }).catch(() => null);
     /** @type {Session | null} */
     const next = answer?.ok ? await answer.json().catch(() => null) : null;
     const receipt = ["Lockstep-View", "Lockstep-Index"].map((name) => answer?.headers.get(name));

@@ -13,7 +13,7 @@ import { named } from "./named.js";
 import { resumeOutbox } from "./outbox.js";
 import { learnPerson } from "./people.js";
 import { openChannel } from "./router.js";
-import { firstTry, isShared, loadSession, me, restart, session, sessionPosition } from "./session.js";
+import { confirmed, firstTry, isShared, loadSession, me, restart, session, sessionPosition } from "./session.js";
 import { CLIENT, hearSignal, reportSoon, startSignals } from "./signals.js";
 import { restoreSnapshot, saveSnapshot } from "./snapshot.js";
 import { resetTimelines } from "./timelines.js";
@@ -67,6 +67,9 @@ function connect(version) {
     for (const key of named.peek()) if (!followed.includes(key) && !joined.peek().has(key)) refreshChannel(key);
     followed = named.peek();
   });
+  const useMachines = () => session.peek()?.machine_names && import("./machines.js").then(({ start }) => start(line));
+  // After a reload, only the snapshot may know of the names, because the team's address is silent.
+  if (!useMachines()) confirmed.then(() => void useMachines());
   link.carrier = (method, path, options) => line.carry(method, path, options);
 }
 

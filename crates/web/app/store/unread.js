@@ -1,7 +1,7 @@
 // Unread messages: how far each conversation is read, its newest message, and how many later ones mention the user.
 // A closed cluster stores the positions with a delay, so the browser keeps them, too.
 
-import { ask, channelApi, getOrNull, isPassing, pauseAfter, userHeaders } from "../api/client.js";
+import { ask, channelApi, fetchHere, getOrNull, isPassing, pauseAfter, userHeaders } from "../api/client.js";
 import { Table } from "../lib/signal.js";
 import { onOtherTab, read, write } from "./keep.js";
 import { readPage } from "./messages.js";
@@ -184,6 +184,6 @@ export function loadPositions() {
 onOtherTab((name) => name === keptName() && loadPositions());
 addEventListener("pagehide", () => {
   for (const key of untold) {
-    fetch(address(key), { method: "PUT", headers: userHeaders(), keepalive: true }).catch(() => null);
+    fetchHere(address(key), { method: "PUT", headers: userHeaders(), keepalive: true }).catch(() => null);
   }
 });

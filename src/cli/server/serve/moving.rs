@@ -66,7 +66,7 @@ fn serves_without(report: &ClusterReport, old: &Settings) -> bool {
 
 /// No second data node could tell them the new address.
 fn refuse_other_gateways(report: &ClusterReport, old: &Settings) -> Result<(), Failure> {
-    let mut all = report.reports().flat_map(|own| &own.upkeep).flat_map(|upkeep| &upkeep.gateways);
+    let mut all = report.gateway_contacts();
     all.find(|one| one.name != old.gateway.name && !one.is_overdue).map_or(Ok(()), |other| {
         let next = "Add a second data node first, or stop that machine and let it join again afterwards";
         Err(Failure::new(format!("{} would lose its only data node. {next}", other.name)))

@@ -14,6 +14,8 @@ use lockstep_api::jobs::certificate::Certificates;
 use lockstep_api::v1::cluster::state_json::ClusterJson;
 use lockstep_chat::{AddUser, CreatePasswordLink, UserName};
 use lockstep_console::output::{complain, say};
+use lockstep_net::forms::public_name;
+use lockstep_outgoing::acme::Wanted;
 use serde_json::json;
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
@@ -66,20 +68,35 @@ impl Welcome {
     async fn wait_for_certificate(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
         lockstep_setup::certificate::check(settings)?;
         let Some((wanted, _)) = settings.acme() else { return Ok(()) };
-        let (service, begun) = (operator.service(), Instant::now());
+        self.wait_for_order(operator, &wanted).await.map_err(|cause| {
+            Failure::new(format!(
+                "{cause}. An earlier name with an ordered certificate still serves; to go back, repeat the command with that name"
+            ))
+        })?;
+        // The team's name serves without it.
+        if let Some(host) = settings.machine_url().as_deref().and_then(public_name)
+            && let Err(cause) = self.wait_for_order(operator, &Wanted { host, ..wanted }).await
+        {
+            complain(format_args!("lockstep: warning: {cause}"));
+        }
+        Ok(())
+    }
+
+    async fn wait_for_order(&self, operator: &Operator, wanted: &Wanted) -> Result<(), String> {
+        let service = operator.service();
+        let begun = Instant::now();
         let cause = loop {
-            match service.read_vault::<Certificates>().await.unwrap_or_default().verdict(&wanted, self.started_at_s) {
+            match service.read_vault::<Certificates>().await.unwrap_or_default().verdict(wanted, self.started_at_s) {
                 Some(Ok(())) => return Ok(()),
                 Some(Err(cause)) => break cause,
                 None if begun.elapsed() > CERTIFICATE_WAIT => break "the order is not finished".to_owned(),
                 None => tokio::time::sleep(POLL).await,
             }
         };
-        Err(Failure::new(format!(
-            "{} has no certificate yet: {cause}. The server keeps trying, and `lockstep status` shows the result. \
-             An earlier name with an ordered certificate still serves; to go back, repeat the command with that name",
-            wanted.host
-        )))
+        let host = &wanted.host;
+        Err(format!(
+            "{host} has no certificate yet: {cause}. The server keeps trying, and `lockstep status` shows the result"
+        ))
     }
 
     /// `None` once anybody has signed in.
@@ -106,7 +123,8 @@ impl Welcome {
 
 /// Says what distance costs, and what the operator must still change elsewhere.
 async fn advise(operator: &Operator, settings: &Settings) {
-    if let Some(line) = distance(&json!(ClusterJson::from(&operator.gateway.cluster().await))) {
+    let report = operator.gateway.cluster().await;
+    if let Some(line) = distance(&json!(ClusterJson::from(&report))) {
         say(line);
     }
     if settings.acme.enabled && !settings.former_hosts().is_empty() {
@@ -116,7 +134,7 @@ async fn advise(operator: &Operator, settings: &Settings) {
             settings.gateway_url()
         ));
     }
-    operator.warn_of_dns().await;
+    operator.warn_of_dns(&report).await;
 }
 
 /// The number of copies, once this machine has all its votes at its current address. A removed part needs none.
@@ -138,7 +156,7 @@ fn copies_if_seated(report: &ClusterReport, settings: &Settings) -> Option<usize
 async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usize, Failure> {
     let (name, me) = (&settings.gateway.name, settings.node_voter());
     let has_gateway = |report: &ClusterReport| {
-        let mut all = report.reports().flat_map(|own| &own.upkeep).flat_map(|upkeep| &upkeep.gateways);
+        let mut all = report.gateway_contacts();
         !runs_gateway(report, settings) || all.any(|gateway| gateway.name == *name && !gateway.is_overdue)
     };
     // The cluster remembers the former process for some seconds, so only the port shows that the new one runs.

@@ -51,4 +51,5 @@ cd /run/test
 openssl req -x509 -days 90 -subj /CN=test -addext subjectAltName=IP:10.0.0.100,DNS:chat.example.com \
   -addext basicConstraints=critical,CA:FALSE -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc \
   -keyout key.pem -out certificate.pem 2>/dev/null
-env -i PATH="/run/bin:$PATH" HOME=/run/test LOCKSTEP_TEST_INSIDE=1 "${@:2}" || { tail -n 40 /var/log/* && exit 1; }
+env -i PATH="/run/bin:$PATH" HOME=/run/test LOCKSTEP_TEST_INSIDE=1 LOCKSTEP_TEST_FIREFOX="${LOCKSTEP_TEST_FIREFOX:-}" \
+  "${@:2}" || { tail -n 40 /var/log/* && exit 1; }

@@ -2,6 +2,7 @@
 //!
 //! A gateway shows the certificates of all hosts, so machines can change their name one by one. It renews those of its
 //! former names until they expire. Once its own name has a certificate, it sends browsers from the former names there.
+//! The name of its machine has a certificate of its own, so a missing record for it does not harm the team's name.
 //!
 //! Not here: the talk with the authority (`lockstep_outgoing::acme`).
 
@@ -20,7 +21,7 @@ use lockstep_outgoing::acme::{self, Keep, Wanted};
 use lockstep_outgoing::{Fault, Next, Step};
 use lockstep_protocol::ids::Timestamp;
 use state::{Issued, State};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tokio::time::sleep;
 
@@ -33,6 +34,8 @@ const SECOND_US: u64 = 1_000_000;
 pub struct Job<'a> {
     pub gateway: &'a str,
     pub wanted: &'a Wanted,
+    /// The name that leads to this machine alone.
+    pub machine_host: Option<String>,
     pub former_hosts: &'a [String],
     pub tls: &'a Tls,
     /// Gets the chain and the key of each new certificate of `wanted`, in PEM.
@@ -44,15 +47,17 @@ impl Job<'_> {
     pub async fn run(&self, api: &ClientApi) {
         let mut shown = BTreeMap::new();
         let mut reported = None;
-        let mut is_restart = true;
+        // The hosts whose first order since the start skips the back-off.
+        let mut restarted = BTreeSet::from_iter(self.own().map(|wanted| wanted.host));
         loop {
             let look = |all: &mut Certificates| {
                 let begun =
-                    self.begin_order(all, is_restart).map(|wanted| (all.state(&wanted).account.clone(), wanted));
-                (begun, all.issued_by_host(self.wanted), all.state(self.wanted).fault.clone())
+                    self.begin_order(all, &restarted).map(|wanted| (all.state(&wanted).account.clone(), wanted));
+                let fault = self.own().find_map(|wanted| all.fault_of(&wanted).map(|it| (wanted.host, it)));
+                (begun, all.issued_by_host(self.wanted), fault)
             };
             let (begun, issued, fault) = store(api, look).await;
-            is_restart = false;
+            restarted.retain(|host| begun.as_ref().is_some_and(|(_, wanted)| wanted.host != *host));
             let mut fresh = Vec::from_iter(issued.iter().filter(|(host, issued)| shown.get(*host) != Some(*issued)));
             // The own one comes last, because each waiting handshake takes it if its host has none.
             fresh.sort_by_key(|(host, _)| **host == self.wanted.host);
@@ -63,7 +68,7 @@ impl Job<'_> {
             if let Some((account, wanted)) = begun {
                 log::info!("certificate: ordering one for {} at {}", wanted.host, wanted.directory);
                 let ordered = order(api, &wanted, account.as_deref()).await;
-                if let Some(fault) = ordered.as_ref().err().filter(|_| wanted.host != self.wanted.host) {
+                if let Some(fault) = ordered.as_ref().err().filter(|_| self.former_hosts.contains(&wanted.host)) {
                     log::warn!(
                         "certificate: the order for the former name {} has failed: {}",
                         wanted.host,
@@ -73,18 +78,28 @@ impl Job<'_> {
                 store(api, |all| record(all.state(&wanted), &ordered)).await;
                 continue;
             }
-            if reported.as_ref() != Some(&fault) && report(api, self.gateway, &self.wanted.host, fault.clone()).await {
+            if reported.as_ref() != Some(&fault) && report(api, self.gateway, fault.clone()).await {
                 reported = Some(fault);
             }
             sleep(if shown.contains_key(&self.wanted.host) { POLL } else { RETRY }).await;
         }
     }
 
-    fn begin_order(&self, all: &mut Certificates, is_restart: bool) -> Option<Wanted> {
-        if all.begin_order(self.wanted, self.gateway, now_s(), is_restart) {
-            return Some(self.wanted.clone());
+    fn for_host(&self, host: &str) -> Wanted {
+        Wanted { host: host.to_owned(), ..self.wanted.clone() }
+    }
+
+    /// The team's name, and then the machine's.
+    fn own(&self) -> impl Iterator<Item = Wanted> {
+        [&self.wanted.host].into_iter().chain(&self.machine_host).map(|host| self.for_host(host))
+    }
+
+    fn begin_order(&self, all: &mut Certificates, restarted: &BTreeSet<String>) -> Option<Wanted> {
+        let begins = |wanted: &Wanted| all.begin_order(wanted, self.gateway, now_s(), restarted.contains(&wanted.host));
+        if let Some(wanted) = self.own().find(begins) {
+            return Some(wanted);
         }
-        let mut former = self.former_hosts.iter().map(|host| Wanted { host: host.clone(), ..self.wanted.clone() });
+        let mut former = self.former_hosts.iter().map(|host| self.for_host(host));
         former.find(|wanted| all.begin_renewal(wanted, self.gateway, now_s()))
     }
 
@@ -103,10 +118,10 @@ impl Job<'_> {
 }
 
 /// Returns whether the cluster has stored the result.
-async fn report(api: &ClientApi, gateway: &str, host: &str, fault: Option<(String, u64)>) -> bool {
-    let result = fault.map_or(Ok(()), |(cause, at_s)| {
+async fn report(api: &ClientApi, gateway: &str, fault: Option<(String, (String, u64))>) -> bool {
+    let result = fault.map_or(Ok(()), |(host, (cause, at_s))| {
         log::warn!("certificate: the order for {host} has failed: {cause}");
-        Err(Trouble { at: Timestamp(at_s.saturating_mul(SECOND_US)), host: host.to_owned(), cause })
+        Err(Trouble { at: Timestamp(at_s.saturating_mul(SECOND_US)), host, cause })
     });
     chores::report(&api.service, CERTIFICATE, gateway, Some(result)).await.is_ok()
 }

@@ -81,6 +81,11 @@ impl Certificates {
         &mut self.states[place]
     }
 
+    /// Why the last order failed, and when.
+    pub(super) fn fault_of(&self, wanted: &Wanted) -> Option<(String, u64)> {
+        self.states.iter().find(|state| state.is_for(wanted))?.fault.clone()
+    }
+
     /// The certificate of another authority serves until the wanted one has issued its own.
     pub(super) fn issued_for(&self, wanted: &Wanted) -> Option<&Issued> {
         let of_host = self.states.iter().filter(|state| state.host == wanted.host);

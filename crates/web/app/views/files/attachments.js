@@ -1,5 +1,6 @@
 // The files of a message. Each has its final size before it loads, so nothing moves under a reader.
 
+import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -10,7 +11,7 @@ import { BOX, contentPath, fit, kindOf, showFacts, thumbnailPath } from "./descr
 const Card = ({ file, note }) =>
   h(
     "a",
-    { class: "file", href: contentPath(file.id), download: file.name, title: file.name },
+    { class: "file", href: urlOf(contentPath(file.id)), download: file.name, title: file.name },
     h("span", { class: "tile" }, icon("file")),
     h(
       "span",
@@ -25,7 +26,7 @@ const Card = ({ file, note }) =>
 function Picture({ file, all }) {
   const [hasFailed, setFailed] = useState(false);
   const { width, height } = fit(file, BOX);
-  const href = contentPath(file.id);
+  const href = urlOf(contentPath(file.id));
   /** @param {MouseEvent} event */
   const open = (event) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
@@ -34,7 +35,7 @@ function Picture({ file, all }) {
     import("./viewer.js").then(({ openViewer }) => openViewer(images, file), () => window.open(href));
   };
   if (hasFailed) return h(Card, { file });
-  const [src, onError] = [thumbnailPath(file.id), () => setFailed(true)];
+  const [src, onError] = [urlOf(thumbnailPath(file.id)), () => setFailed(true)];
   // The box stays even if the image has another shape: release 0.2.0 stored the size of a photo without its rotation.
   const style = { aspectRatio: `${width} / ${height}` };
   return h(
@@ -57,7 +58,7 @@ function Player({ file }) {
     { class: "player" },
     h(kindOf(file), {
       preload: "metadata",
-      src: contentPath(file.id),
+      src: urlOf(contentPath(file.id)),
       controls: true,
       playsinline: true,
       "aria-label": file.name,

@@ -1,5 +1,6 @@
 // The files of a draft in the composer, and the button that adds some.
 
+import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -18,7 +19,7 @@ function Preview({ canvas }) {
 /** @param {Row} row */
 function tile({ id, isImage, reason, transfer }) {
   if (transfer?.preview) return h(Preview, { canvas: transfer.preview });
-  const image = id && isImage && h("img", { src: thumbnailPath(id), alt: "" });
+  const image = id && isImage && h("img", { src: urlOf(thumbnailPath(id)), alt: "" });
   return h("span", { class: "tile" }, image || icon(reason ? "alert" : "file"));
 }
 

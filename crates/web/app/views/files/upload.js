@@ -1,11 +1,13 @@
 // Sends a file to the gateway. All tries have one idempotency key, so a retry resumes the upload.
 
 import {
+  ANSWER_MS,
   ApiError,
   askOverHttp,
   bodyOf,
   get,
   isPassing,
+  machine,
   newKey,
   pause,
   pauseAfter,
@@ -18,20 +20,34 @@ import { thumbnailPath } from "./describe.js";
 /** @typedef {{ signal: AbortSignal, onProgress: (share: number) => void }} Watch */
 
 /**
- * One try. The status is 0 without an answer. `fetch` would tell no progress.
- * @param {string} path @param {File} file @param {string} key @param {Watch} watch
+ * One try. The status is 0 without an answer. It ends after `patienceMs` without progress, or when the page changes the
+ * machine. `fetch` would tell no progress.
+ * @param {string} path @param {File} file @param {string} key @param {Watch & { patienceMs: number }} watch
  * @returns {Promise<Answer>}
  */
-function send(path, file, key, { signal, onProgress }) {
+function send(path, file, key, { signal, onProgress, patienceMs }) {
   const request = new XMLHttpRequest();
-  request.open("POST", path);
+  const origin = machine.peek();
+  let movedAt = Date.now();
+  const timer = setInterval(
+    () => (machine.peek() !== origin || Date.now() - movedAt > patienceMs) && request.abort(),
+    500,
+  );
+  request.open("POST", origin + path);
+  request.withCredentials = true;
   const headers = { ...userHeaders(), "Idempotency-Key": key, "Content-Type": file.type || "application/octet-stream" };
   for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value);
-  request.upload.onprogress = ({ loaded, total }) => onProgress(loaded / total);
+  request.upload.onprogress = ({ loaded, total }) => {
+    movedAt = Date.now();
+    onProgress(loaded / total);
+  };
   signal.addEventListener("abort", () => request.abort());
   request.send(file);
   return new Promise((resolve) => {
-    request.onloadend = () => resolve({ status: request.status, body: bodyOf(request.status, request.responseText) });
+    request.onloadend = () => {
+      clearInterval(timer);
+      resolve({ status: request.status, body: bodyOf(request.status, request.responseText) });
+    };
   });
 }
 
@@ -61,7 +77,8 @@ export async function upload(channel, file, watch) {
   for (let failures = 1, key = newKey();; failures += 1) {
     await checkReadable(file);
     watch.signal.throwIfAborted();
-    const answer = await send(path, file, key, watch);
+    // A proxy may take the whole file before it passes it on, so each try waits longer.
+    const answer = await send(path, file, key, { ...watch, patienceMs: 3 * ANSWER_MS * failures });
     if (answer.status === 201) return answer.body.file;
     if (answer.body.code === "aborted") key = newKey();
     else if (answer.status && !isPassing(answer)) throw new ApiError(answer.status, answer.body);

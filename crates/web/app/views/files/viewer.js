@@ -1,5 +1,6 @@
 // Shows the images of a message over the whole window.
 
+import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -17,14 +18,14 @@ function Shown({ file, onClick }) {
   const [state, setState] = useState("loading");
   if (state === "failed") return h("p", { role: "alert" }, "This image cannot be loaded. It may have been deleted.");
   return h("img", {
-    src: contentPath(file.id),
+    src: urlOf(contentPath(file.id)),
     alt: file.name,
     width: file.width,
     height: file.height,
     style: {
       "--shape": `${file.width} / ${file.height}`,
       "--width": `${file.width}px`,
-      backgroundImage: state === "loading" ? `url("${thumbnailPath(file.id)}")` : "",
+      backgroundImage: state === "loading" ? `url("${urlOf(thumbnailPath(file.id))}")` : "",
     },
     onLoad: () => setState("loaded"),
     onError: () => setState("failed"),
@@ -51,7 +52,14 @@ function Viewer({ images, first, close }) {
   };
   const place = images.length > 1 ? `${index + 1} of ${images.length} · ` : "";
   const facts = `${place}${file.width} × ${file.height} · ${showSize(file.size)}`;
-  const download = { href: contentPath(file.id), download: file.name, "aria-label": "Download", title: "Download" };
+  // At another machine, a browser ignores `download` for an image. It must not replace the page.
+  const target = urlOf("") ? "_blank" : null;
+  const download = {
+    href: urlOf(contentPath(file.id)),
+    download: file.name,
+    "aria-label": "Download",
+    title: "Download",
+  };
   return h(
     "div",
     { class: "viewer-frame", onKeyDown },
@@ -65,7 +73,7 @@ function Viewer({ images, first, close }) {
         h("p", { class: "meta cut" }, facts),
       ),
       tool("search", "Actual size", zoom, { "aria-pressed": isZoomed }),
-      h("a", { class: "tool", ...download }, icon("download")),
+      h("a", { class: "tool", ...download, target }, icon("download")),
       tool("close", "Close", close),
     ),
     h("div", {

@@ -1,5 +1,6 @@
 // The picture or the initials of a person, and the grey square of an app.
 
+import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -16,7 +17,8 @@ export function Avatar({ handle, size, app, name, children }) {
   const [broken, setBroken] = useState("");
   const isApp = app || kind === "bot";
   const classes = `avatar ${isApp ? "app-icon" : `hue-${hue(handle)}`}${size ? ` ${size}` : ""}`;
-  const image = picture && picture !== broken && h("img", { src: picture, alt: "", onError: () => setBroken(picture) });
+  const image = picture && picture !== broken &&
+    h("img", { src: urlOf(picture), alt: "", onError: () => setBroken(picture) });
   // The letters come from the style sheet, so they are no part of a copied or searched text.
   const letters = isApp ? null : initials(name || display_name || handle);
   return h(

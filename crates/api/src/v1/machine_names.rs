@@ -1,0 +1,138 @@
+//! Copies a browser's session to the names of single machines, so that its page can go on there when its gateway fails.
+//!
+//! A cookie belongs to one name, and scripts cannot read it. So the page gets a ticket for each machine, and that machine
+//! exchanges it for its own cookie. A ticket is the sealed token of the session, and works once, for a minute, at one name.
+//! All these cookies have the same token, so they end with the session.
+
+use crate::auth::seals::Sealed;
+use crate::auth::secrets;
+use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::ApiError;
+use crate::http::cookies::{self, Identity};
+use crate::http::hosts::asked_name;
+use crate::service::no_primary;
+use crate::state::ClientApi;
+use actix_web::http::Method;
+use actix_web::http::header::HeaderMap;
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{Invalid, TokenKind};
+use lockstep_net::forms::public_name;
+use lockstep_protocol::ids::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use utoipa::ToSchema;
+
+const LIFE_US: u64 = 60_000_000;
+
+#[derive(Serialize, Deserialize)]
+struct Ticket {
+    token: String,
+    url: String,
+    ends_at: Timestamp,
+}
+
+impl Sealed for Ticket {
+    const PURPOSE: &str = "ticket for a machine";
+}
+
+parameters! {
+    /// Gives the web page a ticket for each machine with a name of its own. The list is empty without a session's cookie.
+    pub(super) struct CreateTickets {}
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct MachineTickets {
+    machines: Vec<MachineTicket>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct MachineTicket {
+    /// Such as `https://2.chat.example.com`.
+    url: String,
+    /// For `PUT /v1/session/ticket` at this URL. It works once, and for a minute.
+    ticket: String,
+}
+
+impl Call for CreateTickets {
+    const SPEC: Spec = Spec::new("create_session_tickets", Method::POST, "/v1/session/tickets", Rights::Everybody);
+    type Body = Http<()>;
+    type Answer<'a> = MachineTickets;
+
+    async fn handle(self, context: &Context<'_>, Http { request, .. }: Self::Body) -> Answered<Self> {
+        let machines = match session_token(context.api, request.headers()).await? {
+            Some(token) => tickets(context.api, &token).await?,
+            None => Vec::new(),
+        };
+        Reply::of(&MachineTickets { machines })
+    }
+}
+
+/// The token in the cookie, if it is that of a session.
+async fn session_token(api: &ClientApi, headers: &HeaderMap) -> Result<Option<String>, ApiError> {
+    let Some(token) = cookies::token(headers).filter(|_| !api.origins.is_listed_website(headers)) else {
+        return Ok(None);
+    };
+    match api.service.token(secrets::hash(&token)).await {
+        Ok(stored) => Ok((stored.kind == TokenKind::Browser).then_some(token)),
+        Err(failure) if failure.is_unauthenticated() => Ok(None),
+        Err(failure) => Err(failure.into()),
+    }
+}
+
+/// A machine that is down gets a ticket, too. The page forgets each name that is not listed.
+async fn tickets(api: &ClientApi, token: &str) -> Result<Vec<MachineTicket>, ApiError> {
+    let report = api.service.recent_cluster().await;
+    report.gateway_contacts().next().ok_or_else(no_primary)?;
+    let of_team = report.gateway_contacts().filter(|gateway| gateway.url.as_deref() == Some(&api.url));
+    let urls = BTreeSet::from_iter(of_team.filter_map(|gateway| gateway.machine_url.clone()));
+    let issue = |url: String| {
+        let ticket = Ticket { token: token.to_owned(), url: url.clone(), ends_at: Timestamp(now().0 + LIFE_US) };
+        Ok(MachineTicket { url, ticket: api.seals.seal(&ticket)? })
+    };
+    urls.into_iter().map(issue).collect()
+}
+
+parameters! {
+    /// Exchanges a ticket for the session's cookie at this machine's own name.
+    pub(super) struct UseTicket {}
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct OfferedTicket {
+    ticket: String,
+}
+
+impl JsonBody for OfferedTicket {
+    const EXAMPLE: &str = r#"{"ticket": "Xq3fT0"}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct UsedTicket {
+    /// The URL at which the browser is now signed in.
+    url: String,
+}
+
+impl Call for UseTicket {
+    const SPEC: Spec = Spec::new("use_session_ticket", Method::PUT, "/v1/session/ticket", Rights::Everybody);
+    type Body = Http<OfferedTicket>;
+    type Answer<'a> = UsedTicket;
+
+    async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
+        let rule =
+            "is used, older than a minute, or for another machine. Get a new one, and compare the machines' clocks";
+        let Ticket { token, url, .. } =
+            redeem(context.api, request.headers(), &body.ticket).ok_or_else(|| Invalid::new("ticket", rule))?;
+        Ok(Reply::of(&UsedTicket { url })?.with_cookies(cookies::set(context.api, Identity::Token(&token))))
+    }
+}
+
+/// Only the gateway of the ticket's name takes it, so its own record of used tickets is enough. A listed website must
+/// not sign the browser in as somebody else.
+fn redeem(api: &ClientApi, headers: &HeaderMap, sealed: &str) -> Option<Ticket> {
+    let ticket: Ticket = api.seals.open(sealed)?;
+    let is_here = api.machine_url.as_ref() == Some(&ticket.url) && asked_name(headers) == public_name(&ticket.url);
+    let is_valid = is_here
+        && !api.origins.is_listed_website(headers)
+        && api.tickets.use_once(blake3::hash(sealed.as_bytes()), ticket.ends_at, now());
+    is_valid.then_some(ticket)
+}
