@@ -65,6 +65,29 @@ fn missed_messages_wait_for_the_server_and_end_with_one_click() {
 
 #[test]
 #[ignore = "needs Mailpit"]
+fn the_account_of_webhooks_gets_no_mail_about_its_private_channels() {
+    let (mailpit, cluster, [ada, bob]) = with_mail("starttls");
+    let ada = Person(&cluster, &ada);
+    let private = ada.does("POST", "/v1/conversations", &json!({ "title": "hush", "members": ["bob"] }));
+    let private = private["channel"]["name"].as_str().expect("a name");
+    ada.does("POST", "/v1/webhooks", &json!({ "channel": private }));
+    ada.does("PATCH", "/v1/users/webhook", &json!({ "kind": "person" }));
+    let token = operator(&cluster, &["token", "create", "webhook", "test"]);
+    let token = format!("Bearer {}", token["token"].as_str().expect("a token"));
+    for (user, bearer) in [("webhook", &token), ("bob", &bob)] {
+        Person(&cluster, bearer).does("PATCH", "/v1/me/notifications", &json!({ "missed_mail": true }));
+        operator(&cluster, &["user", "change", user, "--email", &format!("{user}@example.org")]);
+    }
+    ada.posts(private, &json!({ "text": "@channel a secret" }));
+    mailpit.wait_for("bob@example.org", "New message in #hush");
+    // A mail to the other account would be due with the first one.
+    ada.posts("general", &json!({ "text": "@bob later" }));
+    mailpit.wait_for("bob@example.org", "New message in #general");
+    assert_eq!(mailpit.count(), 2);
+}
+
+#[test]
+#[ignore = "needs Mailpit"]
 fn an_invitation_and_a_lost_password_need_no_admin_to_pass_a_link_on() {
     let (mailpit, cluster, [ada, _]) = with_mail("tls");
     let set_password = |mail: &Value| {

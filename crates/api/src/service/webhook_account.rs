@@ -1,15 +1,16 @@
 //! The account under which webhooks post. It joins private channels, so no person may be able to sign in to it.
 //!
-//! The store gives it no session (`chat/src/access`), and people cannot choose its handle. A person may have it from an
-//! earlier release, and still get its mails or use its tokens. So each new webhook checks the account first.
+//! The store gives it no session (`chat/src/access`), it gets no mails about messages, and people cannot choose its handle.
+//! So its address and its role do not matter. A person may have it from an earlier release, and still use its tokens. So
+//! each new webhook checks the account for ways in.
 
 use super::ClientService;
 use crate::auth::secrets;
 use crate::error::{ApiError, Failure};
 use crate::parse::names::scoped_key;
 use lockstep_chat::{
-    Account, AccountAttribute, AccountKind, AddUser, By, Caller, Invalid, Profile, Proof, ReadAccess, ReadSignIn,
-    ReadTokens, Refusal, SetAccountAttribute, Token, TokenKind, TypedWrite, UserName,
+    AccountAttribute, AccountKind, AddUser, By, Caller, Invalid, Profile, Proof, ReadAccess, ReadSignIn, ReadTokens,
+    Refusal, SetAccountAttribute, Token, TokenKind, TypedWrite, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 
@@ -30,16 +31,13 @@ impl State {
         self.profile.attributes.kind == Some(AccountKind::Bot)
     }
 
-    /// An address counts, because it gets mails about the account's channels.
     fn is_of_person(&self) -> bool {
-        let Account { has_password, is_admin, .. } = self.profile.account;
         let is_personal = |token: &Token| match token.kind {
             TokenKind::Browser => true,
             TokenKind::Program { .. } => !self.is_bot(),
             TokenKind::Link | TokenKind::Webhook { .. } => false,
         };
-        let has_address = self.profile.attributes.email.is_some();
-        has_password || is_admin || has_address || self.has_identity || self.tokens.iter().any(is_personal)
+        self.profile.account.has_password || self.has_identity || self.tokens.iter().any(is_personal)
     }
 }
 

@@ -11,6 +11,7 @@ use lockstep_chat::{
     ReadSearch, Term, TypedName, slack,
 };
 use lockstep_protocol::ids::Timestamp;
+use std::collections::BTreeSet;
 
 /// How many channels of one title are searched for a message of the caller. Other users control their number.
 const SEARCHED_MAX: usize = 4;
@@ -27,14 +28,18 @@ fn ambiguous() -> SlackError {
 }
 
 impl SlackRequest<'_> {
-    /// The caller's private channels with this title, in upper or lower case, oldest first.
+    /// The caller's private channels with this title, in upper or lower case, oldest first. A title may begin with `#`.
     pub async fn titled(&self, proof: Proof, title: &str) -> Result<Vec<Named>, SlackError> {
         if proof == Proof::Claimed {
             return Ok(Vec::new());
         }
-        let (user, filter) = (self.me.clone(), JoinedFilter::Titled(title.to_lowercase().into()));
-        let read = ReadJoinedPage { user: user.clone(), filter, after: None, limit: u32::MAX };
-        let (titled, _) = self.api.service.joined_page(By { caller: Caller { user, proof }, read }).await?;
+        let mut titled = Vec::new();
+        for title in [title.to_lowercase(), format!("#{}", title.to_lowercase())] {
+            let user = self.me.clone();
+            let filter = JoinedFilter::Titled(title.into());
+            let read = ReadJoinedPage { user: user.clone(), filter, after: None, limit: u32::MAX };
+            titled.extend(self.api.service.joined_page(By { caller: Caller { user, proof }, read }).await?.0);
+        }
         let named = titled.into_iter().map(|one| {
             let channel = one.conversation.channel;
             Named { since: one.attributes.named_at.unwrap_or(channel.created_at), channel }
@@ -108,32 +113,31 @@ impl SlackRequest<'_> {
         Ok(Some(Named { since, channel: found.channel }))
     }
 
-    /// Chooses among channels of one name. A private channel wins if it has had the name longer than the public one,
-    /// and if the caller has created it or has written in it.
+    /// Chooses among channels of one name. A private channel counts only if it has had the name longer than the public
+    /// one. The caller's own one wins. Otherwise all must have one creator, because anybody can make a bot write in
+    /// theirs. The post then goes where the caller has written before, or else to the public channel.
     async fn choose<'c>(&self, titled: &'c [Named], public: Option<&'c Named>) -> Result<&'c Channel, SlackError> {
-        let is_older = |private: &Named| public.is_none_or(|public| private.since < public.since);
+        let is_older = |private: &&Named| public.is_none_or(|public| private.since < public.since);
         let own: Vec<_> = titled.iter().filter(|private| private.channel.created_by == self.me).collect();
         match (titled, &own[..]) {
             ([only], _) if public.is_none() => return Ok(&only.channel),
-            (_, &[own]) if is_older(own) => return Ok(&own.channel),
+            (_, [own]) if is_older(own) => return Ok(&own.channel),
             (_, [_, ..]) => return Err(ambiguous()),
             (_, []) => {}
         }
-        for (searched, private) in titled.iter().filter(|private| is_older(private)).enumerate() {
-            if searched == SEARCHED_MAX {
-                return Err(ambiguous());
-            }
-            if self.has_written_in(&private.channel.name).await? {
-                return Ok(&private.channel);
+        let older = Vec::from_iter(titled.iter().filter(is_older).map(|private| &private.channel));
+        // Anybody can restore a public channel, and it then names its first creator.
+        let of_public = public.map(|it| (it.since == it.channel.created_at).then_some(&it.channel.created_by));
+        let creators = BTreeSet::from_iter(older.iter().map(|private| Some(&private.created_by)).chain(of_public));
+        if creators.len() > 1 || older.len() > SEARCHED_MAX {
+            return Err(ambiguous());
+        }
+        for private in older {
+            if self.has_written_in(&private.name).await? {
+                return Ok(private);
             }
         }
-        // A stranger's public channel must not get the posts that are meant for an older private one. Anybody can
-        // restore a channel, and it then names its first creator.
-        let is_safe = |Named { channel, since }: &&Named| {
-            let creator = (*since == channel.created_at).then_some(&channel.created_by);
-            titled.iter().all(|private| !is_older(private) || Some(&private.channel.created_by) == creator)
-        };
-        public.filter(is_safe).map(|public| &public.channel).ok_or_else(ambiguous)
+        public.map(|public| &public.channel).ok_or_else(ambiguous)
     }
 
     /// Fails if one page of the search does not tell.

@@ -53,6 +53,16 @@ fn a_channel_of_another_user_neither_silences_a_bot_nor_takes_over_its_posts() {
     public(&cluster, &eve, "payroll");
     assert_eq!(post_to(&cluster, bot, "#payroll"), "invalid_arguments", "the bot has not written there yet");
 
+    private(&cluster, ada, "rollout", &["bob"]);
+    let trap = private(&cluster, &eve, "rollout", &["bob"]);
+    assert_eq!(post_to(&cluster, bot, trap.as_str().expect("an id")), trap);
+    assert_eq!(post_to(&cluster, bot, "rollout"), "invalid_arguments", "a command can make a bot write");
+    private(&cluster, ada, "#legal", &["bob"]);
+    public(&cluster, &eve, "legal");
+    assert_eq!(post_to(&cluster, bot, "#legal"), "invalid_arguments");
+    let customers = private(&cluster, ada, "CUSTOMERS", &["bob"]);
+    assert_eq!(post_to(&cluster, bot, "#CUSTOMERS"), customers);
+
     for _ in 0..2 {
         private(&cluster, ada, "twins", &["bob"]);
     }

@@ -49,10 +49,11 @@ fn an_account_that_a_person_has_gets_no_webhook_and_status_names_the_remedy() {
     let warns = || command(&cluster, None, &["status"]).1.contains("WARNING: a person has the account `webhook`");
     assert!(!warns());
     operator(&cluster, &["user", "change", "webhook", "--email", "w@example.org"]);
-    assert!(warns());
-    operator(&cluster, &["user", "change", "webhook", "--email", ""]);
-    assert!(!warns());
-    operator(&cluster, &["user", "change", "webhook", "--admin", "true"]);
+    for change in [json!({ "admin": true }), json!({ "kind": "person" })] {
+        ada.does("PATCH", "/v1/users/webhook", &change);
+    }
+    assert!(!warns(), "neither is a way in");
+    operator(&cluster, &["token", "create", "webhook", "a person's"]);
 
     assert_eq!(ada.asks("POST", "/v1/webhooks", &json!({ "channel": hush })).code(), "webhook_account_taken");
     let members = ada.does("GET", &format!("/v1/channels/{}/members", hush.as_str().expect("a name")), &Value::Null);
@@ -62,7 +63,6 @@ fn an_account_that_a_person_has_gets_no_webhook_and_status_names_the_remedy() {
     assert!(warns());
 
     operator(&cluster, &["user", "disable", "webhook"]);
-    operator(&cluster, &["user", "change", "webhook", "--admin", "false"]);
     operator(&cluster, &["user", "reset", "webhook"]);
     ada.does("POST", "/v1/webhooks", &json!({ "channel": hush }));
     assert!(!warns());
