@@ -662,7 +662,7 @@ mod tests {
     #[actix_rt::test]
     async fn a_gateway_is_unfit_while_its_machine_is_set_aside_or_its_primary_is_silent() {
         let seat = Seat { incarnation: Incarnation(1), address: Address::new("10.0.0.9:7101") };
-        let record = Record { node: NodeId(9), seat, probations: 1, at: Timestamp(1) };
+        let record = Record { node: NodeId(9), seat, probations: 1, has_returned: false, at: Timestamp(1) };
         let mut without_9 = View::clone(&view(1, 3));
         Arc::make_mut(&mut without_9.cause).reasons.push(Reason::Faulted(record));
         let leading = Leading { cluster: None, serving: Some(ViewNumber(1)), view: Some(without_9.into()) };

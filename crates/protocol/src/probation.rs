@@ -25,6 +25,8 @@ pub struct Record {
     pub seat: Seat,
     /// 0 after a first crash, which costs no probation. Each further fault adds 1.
     pub probations: u8,
+    /// Whether the node has returned since its last fault. A clean stop then does not repeat the probation.
+    pub has_returned: bool,
     /// The last fault, or the return after it. By the wall clock of the candidate, so a wrong clock only costs time.
     pub at: Timestamp,
 }
@@ -33,6 +35,10 @@ impl Record {
     pub fn peer(&self) -> Peer {
         let Seat { incarnation, address } = self.seat.clone();
         Peer { voter: Voter::Replica(self.node), incarnation, address }
+    }
+
+    pub fn is_on_probation(&self) -> bool {
+        self.probations > 0 && !self.has_returned
     }
 
     /// For how long the node must show no delay before it returns.
@@ -67,7 +73,7 @@ impl View {
 
     /// The nodes on probation.
     pub fn learners(&self) -> impl Iterator<Item = &Record> {
-        self.records().filter(|record| record.probations > 0 && !self.replicas.contains_key(&record.node))
+        self.records().filter(|record| record.is_on_probation() && !self.replicas.contains_key(&record.node))
     }
 
     /// whether the machine at this address has a learner, and no replica.
@@ -88,20 +94,21 @@ enum Failure {
 pub(crate) fn add_records(before: &View, next: &mut View, timing: &Timing) {
     let at = next.cause.at;
     let is_remembered = |record: &&Record| {
-        let periods = if before.lists(&record.peer()) { PERIODS_MAX } else { ABSENT_PERIODS_MAX };
+        let periods = if record.has_returned { PERIODS_MAX } else { ABSENT_PERIODS_MAX };
         let is_replaced = next.replicas.contains_key(&record.node) && !next.lists(&record.peer());
         record.age_ms(at) < timing.probation_ms.saturating_mul(periods) && !is_replaced
     };
     let mut records: BTreeMap<NodeId, Record> =
         before.records().filter(is_remembered).map(|record| (record.node, record.clone())).collect();
-    for record in records.values_mut().filter(|record| !before.lists(&record.peer()) && next.lists(&record.peer())) {
+    for record in records.values_mut().filter(|record| !record.has_returned && next.lists(&record.peer())) {
+        record.has_returned = true;
         record.at = at;
     }
     for (&node, seat) in &before.replicas {
         let Some(failure) = failure_of(node, next) else { continue };
         let first = u8::from(failure == Failure::Stall);
         let probations = records.get(&node).map_or(first, |record| record.probations.saturating_add(1));
-        records.insert(node, Record { node, seat: seat.clone(), probations, at });
+        records.insert(node, Record { node, seat: seat.clone(), probations, has_returned: false, at });
     }
     let reasons = &mut Arc::make_mut(&mut next.cause).reasons;
     let room = LIST_MAX.saturating_sub(reasons.len());
@@ -189,6 +196,14 @@ mod tests {
         let record = back.record_of(&node(1)).expect("a record");
         let pause_ms = |minute| record.takeover_pause_ms(Timestamp(minute * MINUTE_US), &Timing::default());
         assert_eq!([pause_ms(0), pause_ms(74), pause_ms(75)], [900_000, 60_000, 0], "also with a clock that went back");
+    }
+
+    #[test]
+    fn r31_a_clean_stop_does_not_repeat_a_probation() {
+        let back = returns(&fails(&view(1, 3, &[1, 2, 3], 0), 0, STALL), 1);
+        let stopped = follow(&back, 2, &[2, 3], Reason::Left { voter: node(1).voter, why: Leave::Stops });
+        assert_eq!(stopped.learners().count(), 0);
+        assert_eq!(period_s(&fails(&returns(&stopped, 3), 4, STALL)), 60, "the fault is remembered");
     }
 
     #[test]

@@ -138,9 +138,14 @@ impl Measure {
         }
     }
 
+    pub fn forget_delays(&mut self) {
+        self.accounts.iter_mut().for_each(|account| account.ms = 0);
+        self.links_ms = None;
+    }
+
     /// Forgets the delays so far. A learner's clean period begins again.
     pub fn clear(&mut self, now: Millis) {
-        self.accounts.iter_mut().for_each(|account| account.ms = 0);
+        self.forget_delays();
         self.clean_since = self.clean_since.map(|_| now);
     }
 

@@ -71,10 +71,13 @@ impl Meter {
         self.version = version;
     }
 
-    /// The measures survive a view change that keeps the primary. A node that leaves starts afresh. One that
-    /// returns keeps its accounts. Otherwise an equally slow replica would stand out beside it.
+    /// The measures survive a view change that keeps the primary. A node that leaves starts afresh. When one enters, all
+    /// accounts do, because accounts of different ages cannot be compared.
     pub fn on_view(&mut self, now: Now, view: &Arc<View>) {
         let mut known = std::mem::take(&mut self.nodes);
+        if self.view.as_ref().is_some_and(|last| view.replica_peers().any(|peer| !last.lists(&peer))) {
+            known.values_mut().for_each(Measure::forget_delays);
+        }
         if self.view.as_ref().is_none_or(|last| last.primary != view.primary) {
             known.clear();
             self.close = None;
@@ -89,10 +92,9 @@ impl Meter {
             let Some(id) = peer.voter.node() else { continue };
             let kept = known.remove(&id).filter(|measure| measure.peer == peer);
             let mut measure = kept.unwrap_or_else(|| Measure::new(peer, period_ms));
-            match (std::mem::replace(&mut measure.period_ms, period_ms) != period_ms, period_ms) {
-                (true, Some(_)) => measure.clear(now.elapsed),
-                (true, None) => measure.slowness = None,
-                (false, _) => {}
+            if std::mem::replace(&mut measure.period_ms, period_ms) != period_ms {
+                measure.clear(now.elapsed);
+                measure.slowness.take_if(|_| period_ms.is_none());
             }
             self.nodes.insert(id, measure);
         }

@@ -2,9 +2,9 @@
 
 use super::accounts::{Kind, Measure};
 use super::*;
-use crate::machine::Effects;
+use crate::machine::{Effects, Note};
 use crate::message::PeerMessage;
-use crate::testing::{all_sent, at, node, setup, view};
+use crate::testing::{all_sent, at, node, notes, setup, view};
 use crate::version::DELAYS_SINCE;
 
 #[test]
@@ -52,4 +52,19 @@ fn r28_a_pause_of_the_primary_is_no_delay_of_a_link() {
     meter.before_step(at(5_000), meter.deadline());
     meter.on_pong(at(5_000), &node(1), Millis(1), OwnDelays::default(), None);
     assert!(meter.report().iter().all(|delays| delays.link_ms == 0));
+}
+
+#[test]
+fn r29_the_empty_accounts_of_a_newcomer_make_no_replica_stand_out() {
+    let mut meter = Meter::new(&setup(&node(3)));
+    let mut out = Effects::default();
+    meter.on_version(DELAYS_SINCE);
+    meter.on_view(at(0), &view(1, 3, &[1, 2, 3], 2).into());
+    for backup in [1, 2] {
+        let measure = meter.nodes.get_mut(&NodeId(backup)).expect("a measure");
+        assert!(measure.add_wait(Kind::Link, Millis(0), Millis(9_000), &Timing::default()));
+    }
+    meter.on_view(at(9_000), &view(2, 3, &[1, 2, 3, 4], 2).into());
+    meter.on_deadline(at(9_001), &mut out);
+    assert!(!notes(&out).iter().any(|note| matches!(note, Note::SetAside { .. })), "{out:?}");
 }

@@ -26,10 +26,7 @@ impl Meter {
     }
 
     fn stands_out(&self, now: Now, measure: &Measure, kind: Kind) -> bool {
-        // No write has waited for a node that has just returned. Its link shows whether it is any better.
-        let evidence = if kind == Kind::Writes { &[Kind::Writes, Kind::Link][..] } else { &[kind] };
-        let is_better =
-            |other: &&Measure| evidence.iter().all(|it| other.ms(*it).saturating_mul(STANDS_OUT) <= measure.ms(kind));
+        let is_better = |other: &&Measure| other.ms(kind).saturating_mul(STANDS_OUT) <= measure.ms(kind);
         measure.is_over_budget(kind, now.elapsed, &self.timing)
             && self.replicas().filter(is_better).count() >= COPIES_MIN
     }

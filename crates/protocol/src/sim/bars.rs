@@ -115,6 +115,13 @@ fn r29_a_slow_backup_is_set_aside_and_no_post_waits_a_second() {
 }
 
 #[test]
+fn r29_a_slow_backup_is_set_aside_although_the_other_link_is_not_perfect() {
+    let jitter = Slowdown::Loss { ppm: 30_000, timeout_us: 100 * MS };
+    let run = Run::new([slow(&[BACKUP], FAR), slow(&[CLIENT], jitter)].concat(), OFTEN_US);
+    assert!(run.first_without(BACKUP).is_some_and(|at| at < ADAPT_US) && run.first_without(CLIENT).is_none(), "{run}");
+}
+
+#[test]
 fn r29_a_slow_primary_hands_over() {
     for how in ALL {
         let run = Run::new(slow(&[PRIMARY], how), OFTEN_US);

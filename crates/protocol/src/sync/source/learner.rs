@@ -21,7 +21,7 @@ impl Source {
         let view = self.view.as_ref().filter(|view| view.replicas.len() >= self.setup.limits.copies_floor());
         // The pings go to the recorded address, so a node at another one could never be clean.
         let record = view.and_then(|view| view.record_of(peer)).filter(|record| record.seat.address == peer.address);
-        record.is_some_and(|record| record.probations > 0 && !self.clean.contains(&record.node))
+        record.is_some_and(|record| record.is_on_probation() && !self.clean.contains(&record.node))
     }
 
     /// Whether a learner's session ends for another node. Several learners take turns. An unfinished snapshot would be

@@ -596,7 +596,8 @@ fn r18_a_log_that_was_cut_meanwhile_ends_the_session() {
 fn learning(replicas: &[u32]) -> Machine1 {
     let mut source = serving();
     let mut without = View::clone(&view(6, 3, replicas));
-    let record = Record { node: NodeId(1), seat: Seat::of(&peer(1)), probations: 1, at: Timestamp(0) };
+    let record =
+        Record { node: NodeId(1), seat: Seat::of(&peer(1)), probations: 1, has_returned: false, at: Timestamp(0) };
     without.cause = Cause::new(Timestamp(0), NodeId(3), vec![Reason::Faulted(record)]).into();
     source.hears(0, Input::Note(Note::ViewChanged { view: Arc::new(without) }));
     source.hears(0, Input::Note(Note::Serving { view: ViewNumber(6) }));
