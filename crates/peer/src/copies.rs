@@ -10,14 +10,18 @@ use lockstep_protocol::message::PeerMessage;
 /// Smaller entries are not worth a ping.
 const LARGE_BYTES_MIN: usize = 64 << 10;
 
-/// The state of one stream.
+/// Reading this many copies of one entry counts as progress: a stream may break, or a repeat may cross the vote. Further
+/// ones do not, because the peer's disk may hang, or its link may break every stream.
+const COUNTED_COPIES: u32 = 2;
+
+/// The state of one lane to one peer.
 #[derive(Debug, Default)]
 pub(crate) struct Copies {
     /// The last large entry.
     last: Option<(ViewNumber, Attempt)>,
     is_unread: bool,
-    /// Whether the peer has read an earlier copy of it.
-    is_repeat: bool,
+    /// How often it was sent.
+    sent: u32,
     /// Numbers the pings.
     pings: u64,
     needs_ping: bool,
@@ -34,16 +38,22 @@ impl Copies {
         if is_known && self.is_unread {
             return false;
         }
-        self.is_repeat = is_known;
+        self.sent = if is_known { self.sent.saturating_add(1) } else { 1 };
         self.is_unread = true;
         self.needs_ping = true;
         self.pings += 1;
         true
     }
 
-    /// Whether the first copy of a large entry is on its way. Reading a later one is no progress: the peer's disk may hang.
-    pub(crate) fn is_sending_news(&self) -> bool {
-        self.is_unread && !self.is_repeat
+    /// Whether the peer's reading is progress.
+    pub(crate) fn counts_progress(&self) -> bool {
+        self.is_unread && self.sent <= COUNTED_COPIES
+    }
+
+    /// No stream carries the entry any more, so the next copy passes.
+    pub(crate) fn reset(&mut self) {
+        self.is_unread = false;
+        self.needs_ping = false;
     }
 
     /// The payload of the ping that must follow the admitted messages, if any.
@@ -81,8 +91,17 @@ pub(crate) mod tests {
             copies.on_pong(other);
             assert!(!copies.admits(&prepare(3, 1_000)) && copies.take_ping().is_none());
         }
-        assert!(copies.is_sending_news());
         copies.on_pong(&ping);
-        assert!(copies.admits(&prepare(3, 1_000)) && !copies.is_sending_news());
+        assert!(copies.admits(&prepare(3, 1_000)));
+    }
+
+    #[test]
+    fn r8_an_entry_that_is_sent_again_and_again_makes_no_progress() {
+        let mut copies = Copies::default();
+        let counted = [1, 1, 1, 2].map(|attempt| {
+            copies.reset();
+            copies.admits(&prepare(attempt, 1_000)) && copies.counts_progress()
+        });
+        assert_eq!(counted, [true, true, false, true]);
     }
 }

@@ -15,9 +15,9 @@ use std::time::{Duration, Instant};
 
 pub(crate) type Stream = Framed<BoxedSocket, Codec>;
 
-pub(crate) struct Line {
+pub(crate) struct Line<'a> {
     stream: Stream,
-    pub copies: Copies,
+    pub copies: &'a mut Copies,
     /// The number of messages in the stream's buffer.
     pub unwritten: u64,
     pub sent_at: Option<Instant>,
@@ -31,8 +31,8 @@ pub(crate) enum LineEvent {
     Ended,
 }
 
-impl Line {
-    pub fn new(stream: Stream, copies: Copies) -> Self {
+impl<'a> Line<'a> {
+    pub fn new(stream: Stream, copies: &'a mut Copies) -> Self {
         Self { stream, copies, unwritten: 0, sent_at: None, asked_at: None }
     }
 

@@ -237,17 +237,22 @@ async fn run_lane(context: Arc<LaneContext>, to: Address, lane: Lane, envelopes:
     let client = peer_http::client(&context.key, &context.own_name, 1);
     let retry_client = peer_http::reconnecting_client(&context.key, &context.own_name);
     let mut task = LaneTask { context, to, lane, client, retry_client, envelopes };
+    let mut copies = Copies::default();
     while let Some(first) = task.envelopes.recv().await {
-        let mut copies = Copies::default();
+        copies.reset();
         let mut bundle = task.bundle(&first, &mut copies);
         let is_large = lane == Lane::Work && bundle.encoded.len() > LARGE_BUNDLE_BYTES;
-        let requested = if is_large { Bundle::default() } else { std::mem::take(&mut bundle) };
+        let mut requested = Bundle::default();
+        if !is_large {
+            std::mem::swap(&mut requested, &mut bundle);
+            copies.reset();
+        }
         if !task.request(requested).await {
             task.context.envelopes.add(lane, false, bundle.count as u64);
             continue;
         }
         let must_probe = match task.open().await {
-            Some(stream) => task.stream(stream, bundle, if is_large { copies } else { Copies::default() }).await,
+            Some(stream) => task.stream(stream, bundle, &mut copies).await,
             None => is_large && !task.request(bundle).await,
         };
         if must_probe {
@@ -313,7 +318,7 @@ impl LaneTask {
 
     /// Sends `first`, and then all messages until the stream ends. Returns whether to probe the peer, because recent
     /// messages may be lost.
-    async fn stream(&mut self, stream: Stream, first: Bundle, copies: Copies) -> bool {
+    async fn stream(&mut self, stream: Stream, first: Bundle, copies: &mut Copies) -> bool {
         let mut line = Line::new(stream, copies);
         let mut beat = interval(STREAM_BEAT);
         beat.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -328,7 +333,7 @@ impl LaneTask {
                     let Some(first) = next else { return false };
                     // Yield, so that messages from the same event share a bundle, such as a commit and the next entry.
                     queue_again().await;
-                    let bundle = self.bundle(&first, &mut line.copies);
+                    let bundle = self.bundle(&first, line.copies);
                     line.push(bundle.count, bundle.body())
                 }
             };
@@ -340,13 +345,13 @@ impl LaneTask {
     }
 
     /// Returns whether the stream is still open.
-    fn on_event(&self, line: &mut Line, event: LineEvent) -> bool {
+    fn on_event(&self, line: &mut Line<'_>, event: LineEvent) -> bool {
         match event {
             LineEvent::Written => self.context.envelopes.add(self.lane, true, std::mem::take(&mut line.unwritten)),
             LineEvent::Frame(ws::Frame::Pong(payload)) => {
                 line.asked_at = None;
                 line.copies.on_pong(&payload);
-                if payload == PROGRESS && line.copies.is_sending_news() {
+                if payload == PROGRESS && line.copies.counts_progress() {
                     self.context.observer.progress(&self.to);
                 }
             }
