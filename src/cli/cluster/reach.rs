@@ -48,7 +48,9 @@ impl TeamName {
             Machine { gateway, host: host.as_deref(), tries: tries.unwrap_or_default() }
         }));
         let (tries, machines) = tokio::join!(self.try_addresses(&self.host), machines);
-        judge_machines(&machines).or_else(|| judge(&self.host, &tries, hosts.len()))
+        let problems =
+            Vec::from_iter(judge(&self.host, &tries, hosts.len()).into_iter().chain(judge_machines(&machines)));
+        (!problems.is_empty()).then(|| problems.join(". Also, "))
     }
 
     async fn try_addresses(&self, host: &str) -> Vec<(IpAddr, bool)> {

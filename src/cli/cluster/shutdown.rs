@@ -83,7 +83,11 @@ fn needed_for_start(report: &ClusterReport, view: &View) -> String {
         Some(MachineTolerance { count, at_once, .. }) if at_once > 0 => {
             format!("Afterwards, any {} of the {count} machines can start the chat", count - at_once)
         }
-        Some(MachineTolerance { needed, .. }) => format!("Afterwards, the chat needs {}", needed.join(" and ")),
+        Some(MachineTolerance { needed, .. }) => format!(
+            "WARNING: afterwards, the chat needs {}. If a machine is missing or set aside now, take this back, and \
+             repeat it when `lockstep status` says `healthy`",
+            needed.join(" and ")
+        ),
         None => "Afterwards, start all of them".to_owned(),
     }
 }

@@ -30,8 +30,12 @@ export const machine = state("");
 /** The address of a path for an element. Its view is drawn again when the page changes the machine. @param {string} path */
 export const urlOf = (path) => machine.value + path;
 
+/** These calls set cookies, which must belong to the page's own name. */
+const SETS_COOKIE = /^\/v1\/(sso|password|team\/join)$/;
+
 /** `fetch` at the present machine, with that machine's cookie. @param {string} path @param {RequestInit} options */
-export const fetchHere = (path, options) => fetch(machine.peek() + path, { credentials: "include", ...options });
+export const fetchHere = (path, options) =>
+  fetch((SETS_COOKIE.test(path) ? "" : machine.peek()) + path, { credentials: "include", ...options });
 
 /** A refusal, or status 0 for no answer. The message is a sentence for the user. */
 export class ApiError extends Error {

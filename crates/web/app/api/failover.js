@@ -42,8 +42,16 @@ export class Failover {
     const troubledMs = now - (this.#troubledSince ??= now);
     if (now < this.#searchAt) return;
     this.#searchAt = now + Math.min(PAUSE_MAX_MS, SEARCH_PAUSE_MIN_MS + troubledMs / 8);
+    this.#search(line === "live", troubledMs);
+  }
+
+  /** @param {boolean} isLive @param {number} troubledMs */
+  async #search(isLive, troubledMs) {
     const { signal } = this.#searches;
-    this.#ways.find(signal).then((origin) => origin && !signal.aborted && this.#move(origin, troubledMs));
+    const origin = await this.#ways.find(signal);
+    // During an election all gateways are unfit, and the present one recovers with the others.
+    if (origin && isLive && (this.#isFit = await this.#ways.isFit())) return;
+    if (origin && !signal.aborted) this.#move(origin, troubledMs);
   }
 
   #rest() {

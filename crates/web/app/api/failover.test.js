@@ -25,7 +25,8 @@ test("a page stays at a fit gateway, and while its line opens", async () => {
 });
 
 test("a page leaves an unfit gateway once, and only for a fit one", async () => {
-  deepStrictEqual(await moves(always("live"), (now) => now > 0, always("2")), [250]);
+  deepStrictEqual(await moves(always("live"), (now) => now > 250, always("2")), [250]);
+  deepStrictEqual(await moves(always("live"), (now) => now >= 1_000, (now) => now >= 1_000 ? "2" : null), []);
   deepStrictEqual(await moves(always("live"), always(false), always(null)), []);
 });
 

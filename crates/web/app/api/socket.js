@@ -55,6 +55,7 @@ export class Socket {
   #isReachable = true;
   #hasEvents = true;
   #hadSocket = false;
+  #hadStream = false;
   #knowsSignals = true;
   #wantsStream = false;
   /** The channels to follow beside the user's own. Null for all. @type {string[] | null} */
@@ -152,11 +153,10 @@ export class Socket {
 
   /** Goes on at another machine, until that line ends. @param {string} origin */
   move(origin) {
-    const wantsStream = this.#line instanceof EventSource;
     this.#failures = 0;
     this.#end(this.#line);
     machine.value = origin;
-    this.#wantsStream = wantsStream;
+    this.#wantsStream = this.#hadStream && !this.#hadSocket;
     this.#wasSilent = true;
     this.#connect();
   }
@@ -214,6 +214,7 @@ export class Socket {
     const isNew = !this.#position;
     this.#position ||= hello.position ?? "";
     this.#hadSocket ||= this.#line instanceof WebSocket;
+    this.#hadStream ||= this.#line instanceof EventSource;
     this.#isLive = this.#isReachable = this.#hasEvents = true;
     this.#failures = 0;
     const missed = this.#untold();

@@ -4,14 +4,14 @@ import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { BOX, contentPath, fit, kindOf, showFacts, thumbnailPath } from "./describe.js";
+import { BOX, contentPath, downloadOf, fit, kindOf, showFacts, thumbnailPath } from "./describe.js";
 /** @import { Attached } from "./describe.js" */
 
 /** @param {{ file: Attached, note?: string }} props */
 const Card = ({ file, note }) =>
   h(
     "a",
-    { class: "file", href: urlOf(contentPath(file.id)), download: file.name, title: file.name },
+    { class: "file", ...downloadOf(file), title: file.name },
     h("span", { class: "tile" }, icon("file")),
     h(
       "span",
@@ -24,7 +24,7 @@ const Card = ({ file, note }) =>
 
 /** @param {{ file: Attached, all: Attached[] }} props */
 function Picture({ file, all }) {
-  const [hasFailed, setFailed] = useState(false);
+  const [broken, setBroken] = useState("");
   const { width, height } = fit(file, BOX);
   const href = urlOf(contentPath(file.id));
   /** @param {MouseEvent} event */
@@ -34,8 +34,9 @@ function Picture({ file, all }) {
     const images = all.filter((other) => kindOf(other) === "image");
     import("./viewer.js").then(({ openViewer }) => openViewer(images, file), () => window.open(href));
   };
-  if (hasFailed) return h(Card, { file });
-  const [src, onError] = [urlOf(thumbnailPath(file.id)), () => setFailed(true)];
+  const src = urlOf(thumbnailPath(file.id));
+  if (src === broken) return h(Card, { file });
+  const onError = () => setBroken(src);
   // The box stays even if the image has another shape: release 0.2.0 stored the size of a photo without its rotation.
   const style = { aspectRatio: `${width} / ${height}` };
   return h(

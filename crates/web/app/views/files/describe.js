@@ -1,5 +1,7 @@
 // How the page presents a file: its kind, its size in words, and its box.
 
+import { urlOf } from "../../api/client.js";
+
 /** @typedef {{ id: string, name: string, type: string, size: number, width?: number | null, height?: number | null }} Attached */
 
 /** The largest box of an image in a message. */
@@ -46,3 +48,14 @@ export const contentPath = (id) => `/v1/files/${id}`;
 
 /** The gateway answers with the image itself if it has no thumbnail. @param {string} id */
 export const thumbnailPath = (id) => `${contentPath(id)}/thumbnail`;
+
+/**
+ * The attributes of a link that saves a file. At another machine, browsers ignore `download`, so an image or an error
+ * would replace the page.
+ * @param {Attached} file
+ */
+export const downloadOf = ({ id, name }) => ({
+  href: urlOf(contentPath(id)),
+  download: name,
+  target: urlOf("") ? "_blank" : null,
+});

@@ -29,10 +29,8 @@ function send(path, file, key, { signal, onProgress, patienceMs }) {
   const request = new XMLHttpRequest();
   const origin = machine.peek();
   let movedAt = Date.now();
-  const timer = setInterval(
-    () => (machine.peek() !== origin || Date.now() - movedAt > patienceMs) && request.abort(),
-    500,
-  );
+  const hasLeft = () => ![origin, ""].includes(machine.peek());
+  const timer = setInterval(() => (hasLeft() || Date.now() - movedAt > patienceMs) && request.abort(), 500);
   request.open("POST", origin + path);
   request.withCredentials = true;
   const headers = { ...userHeaders(), "Idempotency-Key": key, "Content-Type": file.type || "application/octet-stream" };

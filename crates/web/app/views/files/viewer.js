@@ -5,7 +5,7 @@ import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { openLayer } from "../ui/layer.js";
-import { contentPath, showSize, thumbnailPath } from "./describe.js";
+import { contentPath, downloadOf, showSize, thumbnailPath } from "./describe.js";
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Attached } from "./describe.js" */
 
@@ -52,14 +52,7 @@ function Viewer({ images, first, close }) {
   };
   const place = images.length > 1 ? `${index + 1} of ${images.length} · ` : "";
   const facts = `${place}${file.width} × ${file.height} · ${showSize(file.size)}`;
-  // At another machine, a browser ignores `download` for an image. It must not replace the page.
-  const target = urlOf("") ? "_blank" : null;
-  const download = {
-    href: urlOf(contentPath(file.id)),
-    download: file.name,
-    "aria-label": "Download",
-    title: "Download",
-  };
+  const download = { ...downloadOf(file), "aria-label": "Download", title: "Download" };
   return h(
     "div",
     { class: "viewer-frame", onKeyDown },
@@ -73,7 +66,7 @@ function Viewer({ images, first, close }) {
         h("p", { class: "meta cut" }, facts),
       ),
       tool("search", "Actual size", zoom, { "aria-pressed": isZoomed }),
-      h("a", { class: "tool", ...download, target }, icon("download")),
+      h("a", { class: "tool", ...download }, icon("download")),
       tool("close", "Close", close),
     ),
     h("div", {

@@ -17,8 +17,8 @@ export function Avatar({ handle, size, app, name, children }) {
   const [broken, setBroken] = useState("");
   const isApp = app || kind === "bot";
   const classes = `avatar ${isApp ? "app-icon" : `hue-${hue(handle)}`}${size ? ` ${size}` : ""}`;
-  const image = picture && picture !== broken &&
-    h("img", { src: urlOf(picture), alt: "", onError: () => setBroken(picture) });
+  const src = picture && urlOf(picture);
+  const image = src && src !== broken && h("img", { src, alt: "", onError: () => setBroken(src) });
   // The letters come from the style sheet, so they are no part of a copied or searched text.
   const letters = isApp ? null : initials(name || display_name || handle);
   return h(
