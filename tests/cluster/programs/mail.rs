@@ -78,6 +78,7 @@ fn the_account_of_webhooks_gets_no_mail_about_its_private_channels() {
         Person(&cluster, bearer).does("PATCH", "/v1/me/notifications", &json!({ "missed_mail": true }));
         operator(&cluster, &["user", "change", user, "--email", &format!("{user}@example.org")]);
     }
+    eventually("the job's first lease", || job(&ada, "mail")["gateway"].as_str().map(drop));
     ada.posts(private, &json!({ "text": "@channel a secret" }));
     mailpit.wait_for("bob@example.org", "New message in #hush");
     // A mail to the other account would be due with the first one.
