@@ -15,7 +15,8 @@ use bytes::{Buf, BytesMut};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::VecDeque;
-use std::sync::Arc;
+use std::pin::Pin;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::time::{sleep, timeout};
 
@@ -47,15 +48,27 @@ pub struct Event {
 
 /// Events, one after the other.
 pub struct Events {
+    source: Source,
+    /// It outlasts a cancelled call. Otherwise a caller with a short timeout would connect again and again, and overload
+    /// a gateway that is slow to answer. The mutex only keeps `Events` `Sync`.
+    connecting: Mutex<Option<Connecting>>,
+    open: Option<Open>,
+    waiting: VecDeque<Event>,
+}
+
+/// Where the next stream begins.
+#[derive(Clone)]
+struct Source {
     gateways: Arc<[Gateway]>,
     patience: Patience,
     query: String,
     encoder: Encoder,
     place: usize,
     position: Option<String>,
-    open: Option<Open>,
-    waiting: VecDeque<Event>,
 }
+
+/// Also gives the place of the gateway that was asked last.
+type Connecting = Pin<Box<dyn Future<Output = (usize, Result<Open, Error>)> + Send>>;
 
 /// A stream of server-sent events.
 struct Open {
@@ -64,6 +77,7 @@ struct Open {
     chunks: BytesMut,
     /// Decoded bytes.
     text: Vec<u8>,
+    heard_at: Instant,
 }
 
 impl Client {
@@ -72,30 +86,22 @@ impl Client {
         let query = channels.iter().map(|channel| format!("channel={}&", crate::call::escaped(channel))).collect();
         let (gateways, patience) = self.ways();
         let position = after.map(str::to_owned);
-        Events {
-            gateways,
-            patience,
-            query,
-            encoder: self.encoder(),
-            place: 0,
-            position,
-            open: None,
-            waiting: VecDeque::new(),
-        }
+        let source = Source { gateways, patience, query, encoder: self.encoder(), place: 0, position };
+        Events { source, connecting: Mutex::default(), open: None, waiting: VecDeque::new() }
     }
 }
 
 impl Events {
     /// Starts with the gateway at index `place`.
     #[must_use]
-    pub fn beginning_at(self, place: usize) -> Self {
-        let place = place % self.gateways.len().max(1);
-        Self { place, ..self }
+    pub fn beginning_at(mut self, place: usize) -> Self {
+        self.source.place = place % self.source.gateways.len().max(1);
+        self
     }
 
     /// Everything up to here was returned. None before the first answer.
     pub fn position(&self) -> Option<&str> {
-        self.position.as_deref()
+        self.source.position.as_deref()
     }
 
     /// Waits until the start position is known. From then on, no change is missed.
@@ -103,7 +109,7 @@ impl Events {
     /// # Errors
     /// See [`Self::next`].
     pub async fn begin(&mut self) -> Result<(), Error> {
-        while self.position.is_none() && self.waiting.is_empty() {
+        while self.source.position.is_none() && self.waiting.is_empty() {
             self.hear().await?;
         }
         Ok(())
@@ -116,7 +122,7 @@ impl Events {
     pub async fn next(&mut self) -> Result<Event, Error> {
         loop {
             if let Some(event) = self.waiting.pop_front() {
-                self.position = Some(event.id.clone());
+                self.source.position = Some(event.id.clone());
                 return Ok(event);
             }
             self.hear().await?;
@@ -129,22 +135,45 @@ impl Events {
             self.open = Some(self.connect().await?);
         }
         let Some(open) = &mut self.open else { return Ok(()) };
-        let heard = matches!(timeout(SILENCE_MAX, open.read()).await, Ok(Ok(())));
+        let heard =
+            matches!(timeout(SILENCE_MAX.saturating_sub(open.heard_at.elapsed()), open.read()).await, Ok(Ok(())));
+        open.heard_at = Instant::now();
         while let Some(block) = open.take_block() {
             let (id, event) = read(&block);
             match event {
                 Some(event) if event.r#type == "stopping" => {}
                 Some(event) => self.waiting.push_back(event),
                 // A position without an event. It is skipped while events wait, because the gateway repeats it.
-                None if self.waiting.is_empty() => self.position = id.or(self.position.take()),
+                None if self.waiting.is_empty() => self.source.position = id.or(self.source.position.take()),
                 None => {}
             }
         }
         if !heard {
             self.open = None;
-            self.place = (self.place + 1) % self.gateways.len();
+            self.source.turn();
         }
         Ok(())
+    }
+
+    async fn connect(&mut self) -> Result<Open, Error> {
+        let connecting = self.connecting.get_mut().unwrap_or_else(PoisonError::into_inner);
+        let begin = || -> Connecting {
+            let mut source = self.source.clone();
+            Box::pin(async move {
+                let opened = source.connect().await;
+                (source.place, opened)
+            })
+        };
+        let (place, opened) = connecting.get_or_insert_with(begin).await;
+        *connecting = None;
+        self.source.place = place;
+        opened
+    }
+}
+
+impl Source {
+    fn turn(&mut self) {
+        self.place = (self.place + 1) % self.gateways.len();
     }
 
     /// A stream from the next gateway that gives one.
@@ -155,7 +184,7 @@ impl Events {
             match tries.hear(tried, begun.elapsed()) {
                 Next::End(result) => return result,
                 Next::Again(pause, _) => {
-                    self.place = (self.place + 1) % self.gateways.len();
+                    self.turn();
                     sleep(pause).await;
                 }
             }
@@ -172,7 +201,7 @@ impl Events {
         let after = self.position.as_ref().map(|position| format!("after={position}")).unwrap_or_default();
         let request = self.encoder.get(gateway, format_args!("/v1/events?{}{after}", self.query));
         match timeout(SILENCE_MAX, answered(&mut stream, request)).await {
-            Ok(Ok((200, _, chunks))) => Try::Done(Open { stream, chunks, text: Vec::new() }),
+            Ok(Ok((200, _, chunks))) => Try::Done(Open { stream, chunks, text: Vec::new(), heard_at: Instant::now() }),
             Ok(Ok((status, retry_after_s, body))) => Try::refused(gateway, status, &body, retry_after_s),
             Ok(Err(trouble)) => Try::unanswered(gateway, trouble),
             Err(_) => Try::unanswered(gateway, Trouble::Late),
@@ -259,6 +288,25 @@ fn read(block: &str) -> (Option<String>, Option<Event>) {
 mod tests {
     use super::*;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::TcpListener;
+
+    #[tokio::test]
+    async fn a_cancelled_call_goes_on_with_the_same_connection() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let client = Client::new(&format!("http://{}", listener.local_addr().expect("bound"))).expect("a client");
+        let mut events = client.follow(&[], None);
+        let (mut first, _) = tokio::select! {
+            event = events.next() => panic!("{event:?}"),
+            accepted = listener.accept() => accepted.expect("a connection"),
+        };
+        let block = "id: 1-1-0\ndata: {\"type\": \"reset\"}\n\n";
+        let answer = format!("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n{:x}\r\n{block}\r\n", block.len());
+        first.write_all(answer.as_bytes()).await.expect("written");
+        tokio::select! {
+            event = events.next() => assert_eq!(event.expect("an event").id, "1-1-0"),
+            _ = listener.accept() => panic!("a second connection"),
+        }
+    }
 
     #[test]
     fn a_block_is_an_event_or_a_position() {

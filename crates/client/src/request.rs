@@ -5,7 +5,7 @@ use std::fmt::Arguments;
 use std::io::Write as _;
 
 /// Writes requests into a reused buffer.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Clone)]
 pub struct Encoder {
     /// The header lines that every request has.
     fields: String,
