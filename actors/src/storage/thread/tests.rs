@@ -419,7 +419,8 @@ fn section_4_a_million_messages_stay_small_and_quick() {
         storage.perform(vec![write_log(&entry), apply(&entry)]).expect("performs");
         storage.kv_mut().tidy().expect("tidies"); // As the storage thread does.
     }
-    eprintln!("written in {:?}, {} MiB resident", begun.elapsed(), resident_mib());
+    let written = begun.elapsed();
+    eprintln!("written in {written:?}, {} MiB resident", resident_mib());
     let newest = |storage: &mut Storage<Engine>| {
         let page = Page { limit: 100, before: None, after: None, ascending: false };
         let query = Query::History(ReadHistory { channel: ChannelName::new("general").expect("a name"), page });
@@ -443,7 +444,8 @@ fn section_4_a_million_messages_stay_small_and_quick() {
     eprintln!("newest 100: {times:?}, opened in {opened:?}, then {:?}", newest(&mut storage));
     eprintln!("{} MiB resident", resident_mib());
     assert_eq!(recovered.committed.0, Index(2_000));
-    assert!(opened < Duration::from_secs(5), "{opened:?}");
-    assert!(times[1] < Duration::from_millis(50), "{times:?}");
+    // Neither may work through all messages. The ratios hold on a slow machine, too.
+    assert!(opened < written / 2, "{opened:?} of {written:?}");
+    assert!(times[1] < written / 200, "{times:?} of {written:?}");
     assert!(resident_mib() < 300, "{} MiB", resident_mib());
 }
