@@ -69,6 +69,11 @@ impl Clients {
         }
     }
 
+    /// The answers `overloaded` so far no longer count as failures. The clients have repeated these requests.
+    pub fn forget_overloads(&self) {
+        self.shared.failures.lock().expect("no client panicked").retain(|failure| !failure.contains("overloaded"));
+    }
+
     /// Lets each client finish its text. Fails if any request failed.
     pub fn finish(self) -> Told {
         self.shared.stop.store(true, Ordering::Relaxed);

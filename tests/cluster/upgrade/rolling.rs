@@ -78,6 +78,10 @@ impl Rolling {
     fn replace_nodes(&mut self, release: Release, end: End) {
         for id in 1..=DEMO.nodes {
             replace(self.cluster.node(id), release, end);
+            // Until its primary ends, an old release refuses requests that have waited a second for the slow node.
+            if self.slow.is_some() {
+                self.clients.forget_overloads();
+            }
             self.serves_again(&format!("node {id}, {end:?}, is {release:?} now"));
         }
     }
