@@ -52,7 +52,8 @@ impl RecipientGroup {
 
 /// An account that nobody has used gets no such mail. So a trial import writes to nobody.
 pub(super) fn wants_missed_mail(Profile { account, attributes }: &Profile) -> bool {
-    let is_person = attributes.kind != Some(AccountKind::Bot);
+    // The account of webhooks is in private channels, and any admin can mark it as a person's.
+    let is_person = attributes.kind != Some(AccountKind::Bot) && account.user != UserName::webhook();
     is_person && attributes.email.is_some() && attributes.missed_mail.unwrap_or(account.was_used())
 }
 

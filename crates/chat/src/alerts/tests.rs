@@ -1,6 +1,6 @@
 //! Tests of the reads for push and mail, and of the devices that they rely on.
 
-use super::audience::USERS_MAX;
+use super::audience::{USERS_MAX, wants_missed_mail};
 use crate::inbox::tests::team;
 use crate::testing::prelude::*;
 
@@ -70,6 +70,26 @@ fn a_device_ends_with_its_token_and_a_user_has_few() {
     let devices = cluster.read("bob", ReadDevices { user: user("bob") }).expect("devices");
     assert_eq!((devices.len(), devices[0].subscribed.endpoint.as_str()), (DEVICES_MAX, "https://2"));
     assert_eq!(cluster.read("eve", ReadDevices { user: user("bob") }), Err(Refusal::AdminNeeded));
+}
+
+#[test]
+fn the_account_of_webhooks_wants_no_mail_whatever_its_attributes_say() {
+    let wants = |name: &str| {
+        let account = Account {
+            user: user(name),
+            added_at: Timestamp(1),
+            is_admin: false,
+            is_disabled: false,
+            has_password: true,
+            display_name: None,
+            seen_at: None,
+        };
+        let email = EmailAddress::new("somebody@example.org").ok();
+        let attributes = AccountAttributes { kind: Some(AccountKind::Person), email, ..Default::default() };
+        wants_missed_mail(&Profile { account, attributes })
+    };
+    assert!(wants("bob"));
+    assert!(!wants("webhook"));
 }
 
 #[test]

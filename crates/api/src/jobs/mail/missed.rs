@@ -6,7 +6,7 @@ use crate::jobs::alerts::{Delivered, Medium, ReceiverTask, Span};
 use crate::jobs::quiet::is_quiet;
 use crate::state::ClientApi;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Missed, News, Receiver, UserName};
+use lockstep_chat::{Missed, News, Receiver};
 use lockstep_outgoing::Fault;
 use lockstep_outgoing::mail::Mail;
 use lockstep_outgoing::options::MailOptions;
@@ -40,9 +40,7 @@ impl Medium for MissedMail<'_> {
     }
 
     async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault> {
-        // The account of webhooks is in private channels, and any admin can mark it as a person's.
-        let is_due = |news: &News| !news.missed.is_empty() && news.profile.account.user != UserName::webhook();
-        let Some(due) = task.news(span).await.filter(|news| is_due(news)) else {
+        let Some(due) = task.news(span).await.filter(|news| !news.missed.is_empty()) else {
             return Ok(Delivered::Nothing);
         };
         if is_quiet(&due.profile.attributes, now()) {
