@@ -42,7 +42,10 @@ impl Frames {
             self.has_bytes.set(false);
             match timeout(PROGRESS_BEAT, self.stream.next()).await {
                 Ok(frame) => return frame?.ok(),
-                Err(_) if self.has_bytes.get() => session.pong(PROGRESS).await.ok()?,
+                Err(_) if self.has_bytes.get() => {
+                    quiet = Duration::ZERO;
+                    session.pong(PROGRESS).await.ok()?;
+                }
                 Err(_) => quiet += PROGRESS_BEAT,
             }
         }
