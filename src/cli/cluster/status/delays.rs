@@ -22,6 +22,11 @@ fn slow(cluster: &Value, delays: &Value) -> Option<String> {
     Some(format!("SLOW: node {}{at}, since {} UTC: {text}. {effect}. {remedy}.", field(delays, "node"), moment(&since)))
 }
 
+/// The line about the probation of one node, if it has one.
+pub fn probation_of(cluster: &Value, node: u32) -> Option<String> {
+    list(cluster, "delays").iter().find(|delays| delays["node"] == node).and_then(probation)
+}
+
 fn probation(delays: &Value) -> Option<String> {
     let [period, left] =
         ["period_ms", "left_ms"].map(|name| Some(span(delays["probation"][name].as_u64()?.div_ceil(1_000))));
@@ -63,6 +68,7 @@ mod tests {
             "Distance: a round trip from the primary to node 2 takes 80 ms. That costs each post 160 ms.",
         ];
         assert_eq!(lines(&cluster), expected);
+        assert_eq!([1, 2].map(|node| probation_of(&cluster, node)), [Some(expected[1].to_owned()), None]);
         assert!(lines(&json!({})).is_empty(), "an older gateway reports no delays");
     }
 }

@@ -4,7 +4,7 @@ use super::readiness::{runs_gateway, wait_for_gateway, wait_until_excluded};
 use crate::cli::accounts::invitations::Link;
 use crate::cli::accounts::lookup::all_profiles;
 use crate::cli::cluster::members::served;
-use crate::cli::cluster::status::delays::distance;
+use crate::cli::cluster::status::delays::{distance, probation_of};
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
 use crate::settings::Settings;
@@ -162,8 +162,12 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
     // The cluster remembers the former process for some seconds, so only the port shows that the new one runs.
     let is_up = || TcpStream::connect_timeout(&lockstep_setup::join::listen(settings), POLL).is_ok();
     let copies = |report: &ClusterReport| copies_if_seated(report, settings).filter(|_| has_gateway(report) && is_up());
+    let probation = |report: &ClusterReport| probation_of(&json!(ClusterJson::from(report)), settings.node.id);
     loop {
         operator.is_closed().await?; // Explains a cluster that does not serve.
+        if let Some(line) = probation(&operator.gateway.cluster().await) {
+            complain(format_args!("lockstep: {line}"));
+        }
         if let Some(copies) = copies(&operator.report_when(|report| copies(report).is_some()).await) {
             return Ok(copies);
         }
@@ -171,6 +175,9 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
         let report = operator.gateway.cluster().await;
         if let Some(copies) = copies(&report) {
             return Ok(copies);
+        }
+        if probation(&report).is_some() && has_gateway(&report) {
+            continue;
         }
         let is_copying = report.primary().is_some_and(|primary| primary.status.sync.is_some());
         match own.ok().filter(|own| own.cluster.is_some()) {
