@@ -5,6 +5,7 @@ use crate::support::check;
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, DEMO, Plan, SOME, node_name};
 use crate::support::load::Load;
+use serde_json::Value;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -26,12 +27,10 @@ fn is_set_aside_and_returns(mut cluster: Cluster, slow: u32, named: &str, set_fa
     let (_, primary) = cluster.primary();
     let metrics = cluster.node_metrics(primary).expect("metrics");
     assert!(metrics.contains(&format!("lockstep_replica_slow{{node=\"{slow}\"}} 1")), "{metrics}");
-    let state = || {
-        cluster.status()?["nodes"].as_array()?.iter().find(|node| node["id"] == slow)?["state"]
-            .as_str()
-            .map(str::to_owned)
-    };
-    eventually("it follows the log", || state().filter(|state| state == "syncing"));
+    let row = |id: u32| cluster.status()?["nodes"].as_array()?.iter().find(|node| node["id"] == id).cloned();
+    let applied = eventually("the primary's row", || row(primary)?["applied"].as_u64());
+    let follows = |row: &Value| row["state"] == "syncing" && row["applied"].as_u64() >= Some(applied);
+    eventually("it follows the log", || row(slow).filter(follows));
     load.wait_for_more(SOME);
     set_fault(&cluster, false);
     cluster.wait_for_members();

@@ -323,16 +323,17 @@ impl<'a> NodeJson<'a> {
 
     fn new(node: &'a NodeAnswer, view: Option<&View>, primary: Option<&NodeReport>) -> Self {
         let status = node.report.as_ref().ok().map(|report| &report.status);
-        let behind = |(primary, status): (&NodeReport, &lockstep_protocol::status::NodeStatus)| {
-            primary.status.applied.0.saturating_sub(status.applied.0)
-        };
+        // A node that joins or is set aside reports its progress only in `sync`.
+        let synced = status.filter(|status| status.role == Role::Syncing).and_then(|status| status.sync.as_ref());
+        let synced = synced.map_or(0, |sync| sync.index.0);
+        let applied = status.map(|status| status.applied.0.max(synced));
         Self {
             id: node.voter.as_ref().and_then(Voter::node).map(|id| id.0),
             address: node.address.as_str(),
             state: node_state(node, view),
-            log_end: status.map(|status| status.log_end.0),
-            applied: status.map(|status| status.applied.0),
-            lag: primary.zip(status).map(behind),
+            log_end: status.map(|status| status.log_end.0.max(synced)),
+            applied,
+            lag: primary.zip(applied).map(|(primary, applied)| primary.status.applied.0.saturating_sub(applied)),
             disk: node.report.as_ref().ok().and_then(|report| report.disk).map(DiskJson::from),
             speaks: node.report.as_ref().ok().map(|report| report.speaks),
             detail: detail(node),
