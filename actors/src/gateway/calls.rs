@@ -267,11 +267,10 @@ impl ClusterReport {
         let replicas = self.reports().filter(is_replica).filter(|report| report.upkeep.is_some());
         let Some(latest) = replicas.max_by_key(|report| report.status.applied) else { return Vec::new() };
         let members = &latest.status.members;
-        let contacts = self.reports().flat_map(|report| &report.upkeep).flat_map(|upkeep| &upkeep.gateways);
         let witnesses = members.iter().map(|member| &member.peer.voter).filter(|voter| voter.node().is_none());
         let mut last: BTreeMap<String, Option<&GatewayContact>> =
             witnesses.map(|voter| (voter.process_name(), None)).collect();
-        for contact in contacts {
+        for contact in self.gateway_contacts() {
             if contact.url.is_some() || last.contains_key(&contact.name) {
                 let known = last.entry(contact.name.clone()).or_default();
                 *known = known.filter(|known| known.silent_ms <= contact.silent_ms).or(Some(contact));

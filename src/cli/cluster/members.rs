@@ -104,10 +104,7 @@ impl Operator {
 
     /// Makes the data nodes forget a gateway that never voted. Returns None if they know no such gateway.
     async fn forget(&self, name: String) -> Option<Result<String, Failure>> {
-        let is_heard = |report: &ClusterReport| {
-            let upkeeps = report.reports().flat_map(|report| &report.upkeep);
-            upkeeps.flat_map(|upkeep| &upkeep.gateways).any(|gateway| gateway.name == name)
-        };
+        let is_heard = |report: &ClusterReport| report.gateway_contacts().any(|gateway| gateway.name == name);
         let runs =
             |report: &ClusterReport| is_heard(report) && report.missing_gateways().iter().all(|one| one.name != name);
         // A gateway that has just stopped is not missed yet.

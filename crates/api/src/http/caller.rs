@@ -30,8 +30,12 @@ pub fn token(api: &ClientApi, headers: &HeaderMap) -> Option<(TokenHash, bool)> 
 }
 
 /// The token in the cookie, unless a page of a listed website sent the request.
+pub fn cookie_secret(api: &ClientApi, headers: &HeaderMap) -> Option<String> {
+    cookies::token(headers).filter(|_| !api.origins.is_listed_website(headers))
+}
+
 pub fn cookie_token(api: &ClientApi, headers: &HeaderMap) -> Option<TokenHash> {
-    cookies::token(headers).filter(|_| !api.origins.is_listed_website(headers)).map(|token| hash(&token))
+    cookie_secret(api, headers).map(|token| hash(&token))
 }
 
 /// The tokens of the header `Authorization`, also those that are not ours.

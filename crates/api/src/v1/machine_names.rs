@@ -8,6 +8,7 @@ use crate::auth::seals::Sealed;
 use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::ApiError;
+use crate::http::caller::cookie_secret;
 use crate::http::cookies::{self, Identity};
 use crate::http::hosts::asked_name;
 use crate::service::no_primary;
@@ -69,9 +70,7 @@ impl Call for CreateTickets {
 
 /// The token in the cookie, if it is that of a session.
 async fn session_token(api: &ClientApi, headers: &HeaderMap) -> Result<Option<String>, ApiError> {
-    let Some(token) = cookies::token(headers).filter(|_| !api.origins.is_listed_website(headers)) else {
-        return Ok(None);
-    };
+    let Some(token) = cookie_secret(api, headers) else { return Ok(None) };
     match api.service.token(secrets::hash(&token)).await {
         Ok(stored) => Ok((stored.kind == TokenKind::Browser).then_some(token)),
         Err(failure) if failure.is_unauthenticated() => Ok(None),

@@ -34,6 +34,7 @@ impl SlackRequest<'_> {
             return Ok(Vec::new());
         }
         let mut titled = Vec::new();
+        // Two reads, because a primary of release 3 compares the whole title.
         for title in [title.to_lowercase(), format!("#{}", title.to_lowercase())] {
             let user = self.me.clone();
             let filter = JoinedFilter::Titled(title.into());

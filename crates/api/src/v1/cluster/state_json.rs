@@ -157,9 +157,8 @@ impl<'a> KnownMembers<'a> {
 
     /// Whether a gateway was removed, and has stopped. The data nodes remember its calls for an hour.
     fn is_gone(&self, gateway: &str, report: &ClusterReport) -> bool {
-        let mut contacts = report.reports().flat_map(|report| &report.upkeep).flat_map(|upkeep| &upkeep.gateways);
         self.0.is_some_and(|members| members.has_left(&Voter::Witness(WitnessName::new(gateway))))
-            && contacts.all(|contact| contact.name != gateway || contact.is_overdue)
+            && report.gateway_contacts().all(|contact| contact.name != gateway || contact.is_overdue)
     }
 
     /// Adds data nodes that the gateway never heard of, and the ids of nodes that do not answer.
