@@ -49,8 +49,13 @@ struct Run {
 }
 
 impl Run {
-    /// Also checks all that any run checks, and that the view is whole again in the end.
     fn new(faults: Vec<(u64, Fault)>, post_every_us: u64) -> Self {
+        let times = Vec::from_iter((0..LASTS_US / post_every_us).map(|post| post * post_every_us));
+        Self::with_posts_at(faults, &times)
+    }
+
+    /// Also checks all that any run checks, and that the view is whole again in the end.
+    fn with_posts_at(faults: Vec<(u64, Fault)>, times_us: &[u64]) -> Self {
         let plan = Plan {
             seeds: 3,
             has_view: true,
@@ -68,8 +73,8 @@ impl Run {
             ..Plan::new(0, Shape { data: Some(3), witnesses: Some(3), ..Shape::default() })
         };
         let mut world = World::new(plan, Trace::Off);
-        for post in 0..LASTS_US / post_every_us {
-            world.at(START_US + post * post_every_us, Event::Probe { host: CLIENT + 3 });
+        for at_us in times_us {
+            world.at(START_US + at_us, Event::Probe { host: CLIENT + 3 });
         }
         world.run().expect("no violation");
         let since_start = |us: u64| us.checked_sub(START_US).filter(|us| *us < LASTS_US);
@@ -80,7 +85,7 @@ impl Run {
             posts: posts.collect(),
             views: views.filter_map(|view| Some((proposed(view)?, view.clone()))).collect(),
         };
-        assert_eq!(run.posts.len() as u64, LASTS_US / post_every_us, "every post is confirmed");
+        assert_eq!(run.posts.len(), times_us.len(), "every post is confirmed");
         assert!(run.posts.iter().all(|(.., copies)| *copies >= 2), "a post has one copy: {run}");
         run
     }
@@ -165,11 +170,37 @@ fn r30_the_slow_machine_saves_the_cluster_when_the_primary_dies() {
 }
 
 #[test]
+fn r30_a_slow_node_stays_if_another_one_fails_during_the_view_change() {
+    let run = Run::new(slow(&[CLIENT], FLUSH), 4 * SECOND);
+    let aside_us = START_US + run.first_without(CLIENT).expect("a view without the slow node");
+    for before_us in (0..20).map(|step| step * 2 * MS).chain([SECOND, 2 * SECOND, 3 * SECOND]) {
+        let crash = Fault::Flap { node: BACKUP, up_us: 0, away_us: LASTS_US, times: 1 };
+        let run = Run::new([slow(&[CLIENT], FLUSH), vec![(aside_us - before_us, crash)]].concat(), 4 * SECOND);
+        assert!(run.longest_us(0) < 15 * SECOND, "{before_us}: {run}");
+    }
+}
+
+#[test]
 fn r31_the_highest_id_in_a_crash_loop_becomes_primary_once_more_at_most() {
     for up_us in [4 * SECOND, 39 * SECOND] {
         let times = (LASTS_US / (up_us + SECOND)) as u32 + 1;
         let run = Run::new(vec![(START_US, Fault::Flap { node: PRIMARY, up_us, away_us: SECOND, times })], OFTEN_US);
         let takeovers = run.views.iter().filter(|(_, view)| view.cause.kind() == "took_over").count();
         assert!(takeovers <= 1 && run.views.len() <= 12, "{up_us}: {run}");
+    }
+}
+
+#[test]
+fn r32_the_first_two_machines_that_stopped_can_start_the_cluster() {
+    let orders = [[BACKUP, CLIENT, PRIMARY], [CLIENT, BACKUP, PRIMARY], [PRIMARY, CLIENT, BACKUP]];
+    for order in orders {
+        let mut faults = vec![(START_US, Fault::PrepareShutdown)];
+        for (place, machine) in (1..).zip(order) {
+            let away_us = if place < 3 { 30 * SECOND } else { LASTS_US };
+            let stop = |node| (START_US + place * 8 * SECOND, Fault::Stop { node, grace_us: SECOND, away_us });
+            faults.extend([machine, machine + 3].map(stop));
+        }
+        let run = Run::with_posts_at(faults, &[50 * SECOND]);
+        assert!(run.longest_us(0) < 15 * SECOND, "{order:?}: {run}");
     }
 }

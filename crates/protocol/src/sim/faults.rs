@@ -107,6 +107,11 @@ impl World {
                 self.operate(node, life, OperatorCall::Drain { on: true });
                 self.after(lasts_us, Event::EndDrain { node, life });
             }
+            Fault::PrepareShutdown => {
+                for node in 0..self.plan.data as usize {
+                    self.operate(node, self.nodes[node].life, OperatorCall::PrepareShutdown { on: true });
+                }
+            }
         }
         Ok(())
     }

@@ -122,6 +122,8 @@ pub enum Fault {
     Remove { node: usize, times: u8 },
     /// The operator drains a node. A restart ends the drain early.
     Drain { node: usize, lasts_us: u64 },
+    /// The operator prepares all data nodes for a shutdown. No seed draws it, because the cluster may then stand still.
+    PrepareShutdown,
 }
 
 impl Fault {
@@ -151,7 +153,8 @@ impl Fault {
             | Self::Partition { .. }
             | Self::IsolatePrimary { .. }
             | Self::CrashPoint(_)
-            | Self::Garble => [None, None],
+            | Self::Garble
+            | Self::PrepareShutdown => [None, None],
         }
     }
 
@@ -181,7 +184,8 @@ impl Fault {
             | Self::Garble
             | Self::Wipe { .. }
             | Self::Stop { .. }
-            | Self::Remove { .. } => None,
+            | Self::Remove { .. }
+            | Self::PrepareShutdown => None,
         }
     }
 }
