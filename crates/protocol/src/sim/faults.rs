@@ -101,17 +101,8 @@ impl World {
             }
             Fault::Stop { node, grace_us, away_us } => self.stop(node, grace_us, away_us),
             Fault::Remove { node, times } => self.remove(node, times),
-            Fault::Drain { node, lasts_us } => {
-                self.coverage.add(Case::Drains);
-                let life = self.nodes[node].life;
-                self.operate(node, life, OperatorCall::Drain { on: true });
-                self.after(lasts_us, Event::EndDrain { node, life });
-            }
-            Fault::PrepareShutdown => {
-                for node in 0..self.plan.data as usize {
-                    self.operate(node, self.nodes[node].life, OperatorCall::PrepareShutdown { on: true });
-                }
-            }
+            Fault::Drain { node, lasts_us } => self.drain(node, lasts_us),
+            Fault::PrepareShutdown => self.prepare_shutdown(),
         }
         Ok(())
     }
@@ -263,6 +254,19 @@ impl World {
         let life = self.nodes[node].life;
         self.deliver(node, life, route::note(Note::HandOver { to: None }));
         self.after(grace_us, Event::Die { node, life, away_us });
+    }
+
+    fn drain(&mut self, node: usize, lasts_us: u64) {
+        self.coverage.add(Case::Drains);
+        let life = self.nodes[node].life;
+        self.operate(node, life, OperatorCall::Drain { on: true });
+        self.after(lasts_us, Event::EndDrain { node, life });
+    }
+
+    fn prepare_shutdown(&mut self) {
+        for node in 0..self.plan.data as usize {
+            self.operate(node, self.nodes[node].life, OperatorCall::PrepareShutdown { on: true });
+        }
     }
 
     /// The operator asks the primary to remove a node, `times` times.
