@@ -37,8 +37,12 @@ impl Frames {
 
     /// `None` when the stream closes or fails, and after `QUIET_MAX`.
     pub async fn next(&mut self, session: &mut Session) -> Option<Message> {
+        self.next_within(session, QUIET_MAX).await
+    }
+
+    async fn next_within(&mut self, session: &mut Session, quiet_max: Duration) -> Option<Message> {
         let mut quiet = Duration::ZERO;
-        while quiet < QUIET_MAX {
+        while quiet < quiet_max {
             self.has_bytes.set(false);
             match timeout(PROGRESS_BEAT, self.stream.next()).await {
                 Ok(frame) => return frame?.ok(),
@@ -50,5 +54,37 @@ impl Frames {
             }
         }
         None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use actix_web::test::TestRequest;
+    use bytes::Bytes;
+    use futures_util::stream;
+
+    /// The pauses and the beats share one thread, so a busy machine adds no silent beat.
+    #[actix_rt::test]
+    async fn only_an_unbroken_silence_closes_the_stream() {
+        let headers = [
+            ("upgrade", "websocket"),
+            ("connection", "upgrade"),
+            ("sec-websocket-version", "13"),
+            ("sec-websocket-key", "dGhlIHNhbXBsZSBub25jZQ=="),
+        ];
+        let request = headers.into_iter().fold(TestRequest::get(), TestRequest::insert_header).to_http_request();
+        // A binary frame of two bytes, masked with zeros.
+        let parts: [&[u8]; 4] = [&[0x82, 0x82], &[0; 4], b"o", b"k"];
+        let slowly = stream::iter(parts).then(|part| async move {
+            actix_rt::time::sleep(PROGRESS_BEAT * 9 / 4).await;
+            Ok(Bytes::from_static(part))
+        });
+        let mut payload = Payload::Stream { payload: slowly.chain(stream::pending()).boxed_local() };
+        let body = web::Payload::from_request(&request, &mut payload).await.expect("a body");
+        let (_response, mut session, mut frames) = Frames::accept(&request, body).await.expect("a stream");
+        let quiet_max = PROGRESS_BEAT * 4;
+        assert_eq!(frames.next_within(&mut session, quiet_max).await, Some(Message::Binary("ok".into())));
+        assert_eq!(frames.next_within(&mut session, quiet_max).await, None);
     }
 }
