@@ -120,6 +120,8 @@ pub enum ApiError {
     WebhookAccountTaken,
     /// The caller may not add this user to a public channel.
     JoinForOther,
+    /// The strict check of readiness fails, although the gateway may know a primary.
+    Unfit,
     /// An error of the cluster, or an equivalent one that the gateway found itself. Only a write has a `key`.
     Operation {
         error: OperationError,
@@ -165,6 +167,7 @@ impl ApiError {
             Self::EditsOff => (Code::EditsOff, "Messages cannot be edited or deleted at this gateway"),
             Self::WebhookAccountTaken => (Code::WebhookAccountTaken, "A person has the account of webhooks"),
             Self::JoinForOther => (Code::UserNotFound, "This user cannot be added"),
+            Self::Unfit => (Code::NoPrimary, "Another machine would serve better"),
             Self::Operation { error, .. } => operation_row(error),
             Self::Internal(_) => (Code::Internal, "The gateway failed"),
         }
@@ -217,6 +220,7 @@ impl ApiError {
             Self::EditsOff => "this cluster is open, so nobody checks the names of authors; the setting `channels.edit = true` of the \
                                gateway allows it all the same"
                 .to_owned(),
+            Self::Unfit => "this machine is set aside, or does not hear the primary; use another gateway".to_owned(),
             Self::Operation { error, .. } => operation_detail(error),
             Self::UnsupportedMediaType(reason) | Self::Internal(reason) => (*reason).to_owned(),
         }

@@ -213,10 +213,9 @@ impl ClientService {
         is_ready.then_some(()).ok_or_else(no_primary)
     }
 
-    /// Like `ready`, but also fails if people would be served better by another machine.
-    pub async fn fit(&self) -> Result<(), Failure> {
-        let is_fit = !self.is_leaving.load(Ordering::Relaxed) && self.gateway.fit().await;
-        is_fit.then_some(()).ok_or_else(no_primary)
+    /// False if people would be served better by another machine.
+    pub async fn is_fit(&self) -> bool {
+        self.gateway.fit().await
     }
 
     /// Makes `ready` fail from now on. Requests are still served.

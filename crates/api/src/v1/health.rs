@@ -48,11 +48,10 @@ impl Call for Readyz {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let service = &context.api.service;
-        if self.strict == Some(true) {
-            service.fit().await?
-        } else {
-            service.ready().await?
+        if self.strict == Some(true) && !service.is_fit().await {
+            return Err(ApiError::Unfit);
         }
+        service.ready().await?;
         Reply::of(&Health { status: "ready" })
     }
 }
