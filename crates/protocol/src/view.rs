@@ -122,7 +122,7 @@ impl View {
 }
 
 /// Voters with the same host in their address share a machine. No safety rule depends on it.
-pub(crate) fn machine_of(address: &Address) -> String {
+pub fn machine_of(address: &Address) -> String {
     let host = address.as_str().rsplit_once(':').map_or(address.as_str(), |(host, _)| host).to_ascii_lowercase();
     if host == "localhost" || host == "[::1]" { "127.0.0.1".to_owned() } else { host }
 }

@@ -8,6 +8,8 @@ use crate::settings::Settings;
 use futures_util::future::{OptionFuture, join_all};
 use lockstep_actors::gateway::{ClusterReport, GatewayContact};
 use lockstep_net::forms::public_name;
+use lockstep_protocol::ids::{Voter, WitnessName};
+use lockstep_protocol::view::machine_of;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::time::Duration;
@@ -37,10 +39,15 @@ impl TeamName {
     /// A sentence for operators, if something is missing. A server that has always been alone is not checked.
     pub async fn problem(&self, report: &ClusterReport) -> Option<String> {
         let contacts = Vec::from_iter(report.gateway_contacts().filter(|it| it.url.as_ref() == Some(&self.url)));
-        if BTreeSet::from_iter(contacts.iter().map(|gateway| &gateway.name)).len() < 2 {
+        let members = report.reports().map(|node| &node.status.members).max_by_key(|members| members.iter().count())?;
+        // The members include removed machines, whose records may still be in the DNS.
+        let machines = BTreeSet::from_iter(members.iter().map(|member| machine_of(&member.peer.address)));
+        let gateways = BTreeSet::from_iter(contacts.iter().map(|gateway| &gateway.name));
+        if gateways.is_empty() || gateways.len().max(machines.len()) < 2 {
             return None;
         }
-        let live = contacts.iter().filter(|gateway| !gateway.is_overdue);
+        let has_left = |gateway: &GatewayContact| members.has_left(&Voter::Witness(WitnessName::new(&gateway.name)));
+        let live = contacts.iter().filter(|gateway| !gateway.is_overdue && !has_left(gateway));
         let machine_host = |gateway: &GatewayContact| gateway.machine_url.as_deref().and_then(public_name);
         let hosts = BTreeMap::from_iter(live.map(|gateway| (gateway.name.as_str(), machine_host(gateway))));
         let machines = join_all(hosts.iter().map(|(gateway, host)| async move {
@@ -89,12 +96,14 @@ fn judge_machines(machines: &[Machine<'_>]) -> Option<String> {
                  Run `sudo lockstep service install --subdomain NAME` there"
             ));
         };
-        let is_shared = machines.iter().filter(|other| other.tries == *tries).count() > 1;
-        (!matches!(tries[..], [(_, true)]) || is_shared).then(|| {
-            format!(
-                "{host} does not lead to {gateway} alone. Give the name one A record, and no other machine that name"
-            )
-        })
+        let [(address, true)] = tries[..] else {
+            return Some(format!("{host} does not lead to {gateway} alone. Give the name one A record"));
+        };
+        let twin = machines.iter().find(|other| other.gateway != *gateway && other.tries == *tries)?;
+        Some(format!(
+            "{host} of {gateway} and {} of {} both lead to {address}. Give each machine a name with its own address",
+            twin.host?, twin.gateway
+        ))
     })
 }
 
@@ -137,15 +146,18 @@ mod tests {
 
     #[test]
     fn each_machine_needs_a_name_with_an_address_of_its_own_once_one_has_a_name() {
-        let machine = |host, lasts: &[u8]| {
+        let machine = |host: Option<&'static str>, lasts: &[u8]| {
             let tries = Vec::from_iter(lasts.iter().map(|last| (IpAddr::from([10, 0, 0, *last]), *last < 9)));
-            Machine { gateway: "g", host, tries }
+            Machine { gateway: host.unwrap_or("g"), host, tries }
         };
         let beside_a_good_one = |other| judge_machines(&[other, machine(Some("1.chat"), &[1])]).unwrap_or_default();
         assert_eq!(judge_machines(&[machine(None, &[]), machine(None, &[])]), None);
         assert_eq!(beside_a_good_one(machine(Some("2.chat"), &[2])), "");
         assert!(beside_a_good_one(machine(None, &[])).contains("has no name of its own"));
-        for lasts in [&[][..], &[1], &[9], &[2, 3]] {
+        assert!(
+            beside_a_good_one(machine(Some("2.chat"), &[1])).contains("and 1.chat of 1.chat both lead to 10.0.0.1")
+        );
+        for lasts in [&[][..], &[9], &[2, 3]] {
             assert!(beside_a_good_one(machine(Some("2.chat"), lasts)).starts_with("2.chat does not lead"), "{lasts:?}");
         }
     }

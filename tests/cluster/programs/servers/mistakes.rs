@@ -65,6 +65,12 @@ fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
         run(&format!("on {leaves} lockstep service install chat.example.com --proxy 127.0.0.1"))
             .is(1, &["was removed from its cluster"]);
         run("grep 'Lockstep serves' /var/log/lockstep.service").is(1, &[]);
+
+        // After a restart, the data node has not heard of the other gateway.
+        servers.remove(0).stop();
+        run("for n in 1 2; do echo 10.0.0.$n chat.example.com; done >>/etc/hosts").is(0, &[]);
+        let _alone = Server::ready(stays.try_into().expect("a machine"), "serve");
+        until(&format!("on {stays} lockstep status"), &format!("points to 10.0.0.{leaves}, which does not answer"));
     });
 }
 
