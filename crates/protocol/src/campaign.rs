@@ -24,7 +24,7 @@ mod tests;
 use crate::ids::{Ballot, Millis, Now, Peer, ViewNumber, Voter};
 use crate::machine::{Effects, Input, Machine, Note, Setup, Timing, misrouted};
 use crate::message::PeerMessage;
-use crate::operator::SHUTDOWN_MS;
+use crate::operator::{SHUTDOWN_MS, WAITS_FOR_SHUTDOWN};
 use crate::probation;
 use crate::status::NodeStatus;
 use crate::version::{DELAYS_SINCE, FIRST};
@@ -475,7 +475,7 @@ impl Machine for Campaign {
 
     fn observe(&self, status: &mut NodeStatus) {
         if self.keeps_view_until.is_some() {
-            "a stop; `lockstep prepare-stop --end` takes that back".clone_into(&mut status.waiting_for);
+            WAITS_FOR_SHUTDOWN.clone_into(&mut status.waiting_for);
         }
         if self.run.is_some() && status.waiting_for.is_empty() {
             "a quorum for the next view".clone_into(&mut status.waiting_for);

@@ -4,12 +4,16 @@
 use super::Health;
 use crate::cli::common::terminal::{field, moment, safe};
 use jiff::{SignedDuration, Timestamp};
+use lockstep_protocol::operator::WAITS_FOR_SHUTDOWN;
 use serde_json::Value;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 /// How long before its expiry a certificate causes a warning. The alert `CertificateEnds` uses the same time.
 const CERTIFICATE_NOTICE: SignedDuration = SignedDuration::from_hours(30 * 24);
+
+const PREPARED: &str = "WARNING: a stop is prepared, so the chat stops with the first machine. \
+                        `lockstep prepare-stop --end` takes that back.";
 
 const TITLES: [&str; 7] = ["NODE", "ADDRESS", "STATE", "LOG END", "APPLIED", "LAG", "DISK"];
 
@@ -75,8 +79,12 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
         String::new(),
         format!("View {number}: primary {primary}, replicas {replicas}, witnesses {witnesses}"),
     ];
-    lines.extend(next.map(|text| format!("Next: {text}.")));
-    lines.extend(cluster["outlook"]["machines"]["text"].as_str().map(|text| format!("Machines: {}.", safe(text))));
+    if list(cluster, "nodes").iter().any(|node| node["detail"] == WAITS_FOR_SHUTDOWN) {
+        lines.push(PREPARED.to_owned()); // The outlook assumes that the view can change.
+    } else {
+        lines.extend(next.map(|text| format!("Next: {text}.")));
+        lines.extend(cluster["outlook"]["machines"]["text"].as_str().map(|text| format!("Machines: {}.", safe(text))));
+    }
     lines.extend(cluster["dns_problem"].as_str().map(|text| format!("WARNING: {}.", safe(text))));
     lines.extend(super::delays::lines(cluster));
     lines.extend(version(cluster));

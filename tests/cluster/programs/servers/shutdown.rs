@@ -12,6 +12,7 @@ fn after_a_prepared_shutdown_one_machine_explains_the_wait_and_any_two_serve() {
         until("on 3 lockstep status | grep 'primary 3, replicas 1, 2, 3, witnesses gateway-., gateway-.'", "View");
         run("on 1 lockstep prepare-stop --end").is(0, &["has ended at node 1, node 2, node 3"]);
         run("on 1 lockstep prepare-stop").is(0, &["any 2 of the 3 machines can start"]);
+        until("on 2 lockstep status", "WARNING: a stop is prepared");
         first.stop();
         assert!(until("on 3 lockstep status", "NOT SERVING").contains("prepare-stop --end"));
         second.stop();
