@@ -166,7 +166,7 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
     loop {
         operator.is_closed().await?; // Explains a cluster that does not serve.
         if let Some(line) = probation(&operator.gateway.cluster().await) {
-            complain(format_args!("lockstep: {line}"));
+            complain(format_args!("lockstep: {line} Its server runs meanwhile."));
         }
         if let Some(copies) = copies(&operator.report_when(|report| copies(report).is_some()).await) {
             return Ok(copies);
