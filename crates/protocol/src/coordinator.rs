@@ -55,7 +55,7 @@ use flight::{Flight, Stage};
 use leaving::Leaving;
 use lockstep_chat::{Outcome, Proof, RichPost};
 use queue::{Clients, Pending, Queue};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use upgrade::Upgrade;
 use view_stats::UnloggedStats;
@@ -113,6 +113,8 @@ pub struct Coordinator {
     campaign_until: Option<Millis>,
     /// until then this single replica confirms no write, because a learner may bring the second copy.
     awaits_learner_until: Option<Millis>,
+    /// when each replica last voted yes, or acknowledged an entry.
+    answered_at: BTreeMap<NodeId, Millis>,
     /// The entry that was sent for votes last.
     last_sent: Option<Arc<Entry>>,
     /// The newest first.
@@ -148,6 +150,7 @@ impl Coordinator {
             campaign_until: None,
             awaits_learner_until: None,
             last_sent: None,
+            answered_at: BTreeMap::new(),
             stalls: VecDeque::new(),
             pace_ms: 0,
             paced_until: Millis(0),

@@ -101,7 +101,7 @@ impl Coordinator {
     }
 
     /// Records a yes vote or an acknowledgement. Returns false for a repeated one.
-    fn hear(&self, now: Now, view: &View, flight: &mut Flight, from: NodeId, out: &mut Effects) -> bool {
+    fn hear(&mut self, now: Now, view: &View, flight: &mut Flight, from: NodeId, out: &mut Effects) -> bool {
         if !flight.heard.insert(from) {
             return false;
         }
@@ -109,6 +109,7 @@ impl Coordinator {
             self.report_wait(now, flight, from, out);
         }
         flight.heard_at = now.elapsed;
+        self.answered_at.insert(from, now.elapsed);
         true
     }
 
@@ -315,7 +316,10 @@ impl Coordinator {
 
     pub(super) fn on_silent(&mut self, now: Now, view: ViewNumber, voter: Voter, ms: u64, out: &mut Effects) {
         let listed = self.view.as_ref().is_some_and(|known| known.number == view && known.seat(&voter).is_some());
-        if !listed || voter == self.me.voter {
+        // A dead node's last vote may be a little younger than its last heartbeat, so only a recent one counts.
+        let answered_at = voter.node().and_then(|id| self.answered_at.get(&id));
+        let still_answers = answered_at.is_some_and(|at| now.elapsed.since(*at) < ms / 2);
+        if !listed || voter == self.me.voter || still_answers {
             return;
         }
         self.ask_next_view(now, vec![self.leaving.reason(voter, Fault::Silent { ms })], out)

@@ -1065,10 +1065,22 @@ fn r11_only_another_voter_of_its_view_is_set_offline_for_silence() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let mut told = |n: u32, view: u64| {
         let silent = Input::Note(Note::Silent { view: ViewNumber(view), voter: node(n).voter, ms: 3_000 });
-        notes(&primary.machine.step(at(10), silent)).len()
+        notes(&primary.machine.step(at(3_010), silent)).len()
     };
     assert_eq!((told(9, 1), told(3, 1), told(2, 7)), (0, 0, 0));
     assert_eq!(told(2, 1), 1);
+}
+
+#[test]
+fn r11_a_replica_that_still_votes_is_not_silent() {
+    let mut primary = Primary::new(&[1, 3]);
+    let _ = primary.submit(1, post("a"));
+    let _ = primary.vote(1, None);
+    let mut told = |now_ms: u64| {
+        let silent = Input::Note(Note::Silent { view: ViewNumber(1), voter: node(1).voter, ms: 6_000 });
+        notes(&primary.machine.step(at(now_ms), silent)).len()
+    };
+    assert_eq!((told(2_000), told(5_000)), (0, 1));
 }
 
 #[test]
