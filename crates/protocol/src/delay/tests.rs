@@ -55,6 +55,24 @@ fn r28_a_pause_of_the_primary_is_no_delay_of_a_link() {
 }
 
 #[test]
+fn r29_the_primary_names_its_own_link_if_its_only_backup_and_the_learner_are_late() {
+    let named = |late: &[u32]| {
+        let mut meter = Meter::new(&setup(&node(3)));
+        meter.on_version(DELAYS_SINCE);
+        meter.on_view(at(0), &view(1, 3, &[2, 3], 1).into());
+        meter.nodes.insert(NodeId(1), Measure::new(node(1), Some(30_000)));
+        for id in late {
+            let measure = meter.nodes.get_mut(&NodeId(*id)).expect("a measure");
+            assert!(measure.add_wait(Kind::Link, Millis(0), Millis(9_000), &Timing::default()));
+        }
+        meter.on_deadline(at(9_001), &mut Effects::default());
+        let replicas = meter.report().into_iter().filter(|delays| delays.probation_ms.is_none());
+        Vec::from_iter(replicas.filter(|delays| delays.slowness.is_some()).map(|delays| delays.node.0))
+    };
+    assert_eq!((named(&[1, 2]), named(&[2])), (vec![3], vec![2]));
+}
+
+#[test]
 fn r29_the_empty_accounts_of_a_newcomer_make_no_replica_stand_out() {
     let mut meter = Meter::new(&setup(&node(3)));
     let mut out = Effects::default();

@@ -41,11 +41,20 @@ impl Meter {
         self.backups().all(blames_me).then_some(ms)
     }
 
+    /// A single backup has no other one to ping, so the links to the learners tell which end is slow.
+    fn are_all_links_late(&self, now: Now) -> bool {
+        let is_late = |measure: &Measure| match measure.period_ms {
+            Some(_) => measure.is_current(Kind::Link, now.elapsed, &self.timing),
+            None => measure.peer == self.me || measure.is_over_budget(Kind::Link, now.elapsed, &self.timing),
+        };
+        self.backups().count() == 1 && self.nodes.len() > 2 && self.nodes.values().all(is_late)
+    }
+
     /// Runs once an interval.
     pub(super) fn judge(&mut self, now: Now, out: &mut Effects) {
         self.judge_learners(now, out);
         let own_link_ms = self.own_link_ms(now);
-        self.name_slow_replicas(now, own_link_ms.is_some());
+        self.name_slow_replicas(now, own_link_ms.is_some() || self.are_all_links_late(now));
         let stands_out = |measure: &Measure| {
             let kind = Kind::ALL.into_iter().find(|kind| self.stands_out(now, measure, *kind))?;
             Some((measure.peer.voter.node()?, measure.part(), measure.ms(kind)))
