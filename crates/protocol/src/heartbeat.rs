@@ -399,8 +399,8 @@ impl Machine for Heartbeats {
             }
             Input::Note(Note::Draining { on }) => self.on_draining(now, on, out),
             Input::Peer(from, P::Ping { sent_at, is_close }) => self.meter.on_ping(now, &from, sent_at, is_close, out),
-            Input::Peer(from, P::Pong { sent_at, own, links_ms }) => {
-                self.meter.on_pong(now, &from, sent_at, own, links_ms)
+            Input::Peer(from, P::Pong { sent_at, own, best_link_ms }) => {
+                self.meter.on_pong(now, &from, sent_at, own, best_link_ms)
             }
             Input::Note(Note::Waited { view, wait }) => self.meter.on_waited(now, view, wait, out),
             Input::Note(Note::Flushed { ms }) => self.meter.on_flushed(ms),

@@ -76,6 +76,11 @@ impl View {
         self.records().filter(|record| record.is_on_probation() && !self.replicas.contains_key(&record.node))
     }
 
+    /// whether this view keeps the slow primary of the view before as a backup.
+    pub fn has_replica_on_probation(&self) -> bool {
+        self.records().any(|record| record.is_on_probation() && self.replicas.contains_key(&record.node))
+    }
+
     /// whether the machine at this address has a learner, and no replica.
     pub fn is_machine_aside(&self, address: &Address) -> bool {
         let is_there = |seat: &Seat| machine_of(&seat.address) == machine_of(address);

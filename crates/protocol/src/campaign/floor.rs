@@ -31,7 +31,7 @@ impl Goals {
     }
 
     /// Adds to `staying` the replicas that `floor` needs: first those in `alive` that have not promised, then those that
-    /// were to leave for slowness. Withdraws the reasons against the latter.
+    /// were to leave for slowness. Withdraws the reasons against the latter, but a slow primary still hands over.
     pub fn keep_copies(
         &mut self,
         (view, me): (&View, &Peer),
@@ -49,9 +49,12 @@ impl Goals {
         }
         let is_slow = |reason: &mut Reason| slow_replica(reason, timing).is_some();
         let withdrawn: Vec<Reason> = self.reasons.extract_if(.., is_slow).take(lacking).collect();
-        for voter in withdrawn.iter().filter_map(|reason| slow_replica(reason, timing)) {
+        for reason in withdrawn {
+            let Some(voter) = slow_replica(&reason, timing) else { continue };
             if voter == me.voter {
-                (self.primary, self.leaves) = (None, false);
+                self.leaves = false;
+                self.primary.take_if(|next| self.offline.contains(&Voter::Replica(*next)));
+                self.reasons.extend(self.primary.map(|_| reason));
             } else if !self.reasons.iter().any(|reason| left_out(reason) == Some(&voter)) {
                 self.offline.remove(&voter);
                 staying.insert(voter);

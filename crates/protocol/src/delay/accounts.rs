@@ -61,8 +61,8 @@ pub(super) struct Measure {
     pub pinged_at: Option<Millis>,
     /// When the latest answered ping was sent, and when its answer came.
     pub answered: Option<(Millis, Millis)>,
-    /// The largest account of this backup's links to the other backups, if it has pinged them long enough.
-    pub links_ms: Option<u64>,
+    /// The smallest account of this backup's links to the other data nodes, if it has pinged them long enough.
+    pub best_link_ms: Option<u64>,
     pub clean_since: Option<Millis>,
     pub slowness: Option<Slowness>,
 }
@@ -77,7 +77,7 @@ impl Measure {
             reported: None,
             pinged_at: None,
             answered: None,
-            links_ms: None,
+            best_link_ms: None,
             clean_since: None,
             slowness: None,
         }
@@ -140,12 +140,12 @@ impl Measure {
 
     pub fn forget_delays(&mut self) {
         self.accounts.iter_mut().for_each(|account| account.ms = 0);
-        self.links_ms = None;
+        self.best_link_ms = None;
     }
 
-    /// Forgets the delays so far. A learner's clean period begins again.
-    pub fn clear(&mut self, now: Millis) {
-        self.forget_delays();
+    /// Empties these accounts. A learner's clean period begins again.
+    pub fn clear(&mut self, now: Millis, kinds: &[Kind]) {
+        kinds.iter().for_each(|kind| self.accounts[*kind as usize].ms = 0);
         self.clean_since = self.clean_since.map(|_| now);
     }
 

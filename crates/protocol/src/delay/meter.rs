@@ -1,8 +1,8 @@
 //! Collects the evidence on slow nodes: pings, flushes, late timers, and the waits of writes.
 //!
 //! The primary pings the other data nodes once an interval. After a delay it watches *closely*: it pings many times an
-//! interval, and the backups ping each other. A close watch waits for each answer before the next ping. Otherwise that
-//! ping would let TCP repair a lost packet early, which a write cannot count on.
+//! interval, and the backups ping each other and the learners. A close watch waits for each answer before the next ping.
+//! Otherwise that ping would let TCP repair a lost packet early, which a write cannot count on.
 //!
 //! Not here: the conclusions (`verdict.rs`).
 
@@ -30,7 +30,7 @@ pub struct Meter {
     pub(super) version: u16,
     pub(super) view: Option<Arc<View>>,
     leading: bool,
-    /// On the primary: the replicas, itself included, and the learners. On a backup: the other backups.
+    /// On the primary: the replicas, itself included, and the learners. On a backup: the other backups, and the learners.
     pub(super) nodes: BTreeMap<NodeId, Measure>,
     own: OwnDelays,
     stepped_at: Millis,
@@ -87,13 +87,13 @@ impl Meter {
         let is_backup = !self.leading && view.lists_replica(&self.me);
         let is_measured = |peer: &Peer| self.leading || (is_backup && *peer != self.me && !view.is_primary(peer));
         let replicas = view.replica_peers().filter(is_measured).map(|peer| (peer, None));
-        let learners = view.learners().filter(|_| self.leading);
+        let learners = view.learners().filter(|_| self.leading || is_backup);
         for (peer, period_ms) in replicas.chain(learners.map(|it| (it.peer(), Some(it.period_ms(&self.timing))))) {
             let Some(id) = peer.voter.node() else { continue };
             let kept = known.remove(&id).filter(|measure| measure.peer == peer);
             let mut measure = kept.unwrap_or_else(|| Measure::new(peer, period_ms));
-            if std::mem::replace(&mut measure.period_ms, period_ms) != period_ms {
-                measure.clear(now.elapsed);
+            if std::mem::replace(&mut measure.period_ms, period_ms) != period_ms && self.leading {
+                measure.clear(now.elapsed, &Kind::ALL);
                 measure.slowness.take_if(|_| period_ms.is_none());
             }
             self.nodes.insert(id, measure);
@@ -142,12 +142,13 @@ impl Meter {
         self.fade(now);
         let has_watched =
             |(since, _): &(Millis, Millis)| now.elapsed.since(*since) >= self.timing.slow_replica_window_ms;
-        let is_heard =
-            |measure: &Measure| measure.answered.zip(self.close).is_some_and(|(pong, close)| pong.0 >= close.0);
-        let links_ms = self.nodes.values().map(|measure| measure.ms(Kind::Link)).max();
-        let links_ms =
-            links_ms.filter(|_| self.close.as_ref().is_some_and(has_watched) && self.nodes.values().all(is_heard));
-        out.send(&from.address, PeerMessage::Pong { sent_at, own: self.own, links_ms });
+        // The account of a silent node does not grow, and would look like that of a good link.
+        let answers = |measure: &&Measure| {
+            measure.answered.is_some_and(|(sent_at, _)| now.elapsed.since(sent_at) < self.timing.heartbeat_timeout_ms)
+        };
+        let best_link_ms = self.nodes.values().filter(answers).map(|measure| measure.ms(Kind::Link)).min();
+        let best_link_ms = best_link_ms.filter(|_| self.close.as_ref().is_some_and(has_watched));
+        out.send(&from.address, PeerMessage::Pong { sent_at, own: self.own, best_link_ms });
         if self.view.as_ref().is_some_and(|view| view.is_primary(from)) {
             self.test_disk(now, out);
             if is_close {
@@ -156,7 +157,7 @@ impl Meter {
         }
     }
 
-    pub fn on_pong(&mut self, now: Now, from: &Peer, sent_at: Millis, own: OwnDelays, links_ms: Option<u64>) {
+    pub fn on_pong(&mut self, now: Now, from: &Peer, sent_at: Millis, own: OwnDelays, best_link_ms: Option<u64>) {
         self.fade(now);
         let measure = from.voter.node().and_then(|id| self.nodes.get_mut(&id));
         let Some(measure) = measure.filter(|measure| measure.peer.incarnation == from.incarnation) else { return };
@@ -165,7 +166,7 @@ impl Meter {
         if !is_news {
             return;
         }
-        measure.links_ms = links_ms;
+        measure.best_link_ms = best_link_ms;
         measure.answered = Some((sent_at, now.elapsed));
         // After a pause of this process, the answer may have waited unread.
         let is_late = sent_at >= self.resumed_at && measure.add_round_trip(sent_at, now.elapsed, &self.timing);
@@ -249,6 +250,7 @@ impl Meter {
     pub fn report(&self) -> Vec<NodeDelays> {
         let report = |(node, measure): (&NodeId, &Measure)| {
             let clean_ms = measure.clean_since.map_or(0, |since| self.stepped_at.since(since));
+            let period_ms = measure.period_ms.map(|ms| ms.min(self.period_ms_max()));
             NodeDelays {
                 node: *node,
                 round_trip_ms: measure.round_trip_ms(),
@@ -257,7 +259,7 @@ impl Meter {
                 link_ms: measure.ms(Kind::Link),
                 writes_ms: measure.ms(Kind::Writes),
                 slowness: measure.slowness,
-                probation_ms: measure.period_ms.map(|period_ms| (period_ms, period_ms.saturating_sub(clean_ms))),
+                probation_ms: period_ms.map(|period_ms| (period_ms, period_ms.saturating_sub(clean_ms))),
             }
         };
         self.nodes.iter().filter(|_| self.leading).map(report).collect()

@@ -55,8 +55,8 @@ fn r28_a_pause_of_the_primary_is_no_delay_of_a_link() {
 }
 
 #[test]
-fn r29_the_primary_names_its_own_link_if_its_only_backup_and_the_learner_are_late() {
-    let named = |late: &[u32]| {
+fn r29_the_primary_suspects_its_own_link_if_its_only_backup_and_the_learner_are_late() {
+    let named = |late: &[u32], best_link_ms| {
         let mut meter = Meter::new(&setup(&node(3)));
         meter.on_version(DELAYS_SINCE);
         meter.on_view(at(0), &view(1, 3, &[2, 3], 1).into());
@@ -64,12 +64,15 @@ fn r29_the_primary_names_its_own_link_if_its_only_backup_and_the_learner_are_lat
         for id in late {
             let measure = meter.nodes.get_mut(&NodeId(*id)).expect("a measure");
             assert!(measure.add_wait(Kind::Link, Millis(0), Millis(9_000), &Timing::default()));
+            measure.best_link_ms = Some(best_link_ms);
         }
         meter.on_deadline(at(9_001), &mut Effects::default());
         let replicas = meter.report().into_iter().filter(|delays| delays.probation_ms.is_none());
         Vec::from_iter(replicas.filter(|delays| delays.slowness.is_some()).map(|delays| delays.node.0))
     };
-    assert_eq!((named(&[1, 2]), named(&[2])), (vec![3], vec![2]));
+    assert_eq!(named(&[1, 2], 0), [3]);
+    assert_eq!(named(&[1, 2], 9_000), [2, 3], "all links are late");
+    assert_eq!(named(&[2], 0), [2]);
 }
 
 #[test]
@@ -85,4 +88,20 @@ fn r29_the_empty_accounts_of_a_newcomer_make_no_replica_stand_out() {
     meter.on_view(at(9_000), &view(2, 3, &[1, 2, 3, 4], 2).into());
     meter.on_deadline(at(9_001), &mut out);
     assert!(!notes(&out).iter().any(|note| matches!(note, Note::SetAside { .. })), "{out:?}");
+}
+
+#[test]
+fn r31_no_probation_is_longer_than_a_first_one_while_the_floor_keeps_a_slow_replica() {
+    let periods = |replicas: &[u32]| {
+        let mut meter = Meter::new(&setup(&node(3)));
+        meter.on_version(DELAYS_SINCE);
+        meter.on_view(at(0), &view(1, 3, replicas, 1).into());
+        meter.nodes.insert(NodeId(9), Measure::new(node(9), Some(900_000)));
+        let measure = meter.nodes.get_mut(&NodeId(2)).expect("a measure");
+        assert!(measure.add_wait(Kind::Link, Millis(0), Millis(9_000), &Timing::default()));
+        meter.on_deadline(at(9_001), &mut Effects::default());
+        Vec::from_iter(meter.report().into_iter().filter_map(|delays| Some(delays.probation_ms?.0)))
+    };
+    assert_eq!(periods(&[2, 3]), [30_000]);
+    assert_eq!(periods(&[1, 2, 3]), [900_000], "the slow replica can be spared");
 }

@@ -31,35 +31,26 @@ impl Meter {
             && self.replicas().filter(is_better).count() >= COPIES_MIN
     }
 
-    /// The delay of the primary's own link, if the links to all backups are late, but not the links between them.
-    fn own_link_ms(&self, now: Now) -> Option<u64> {
-        let ms = self.backups().map(|backup| backup.ms(Kind::Link)).min()?;
-        let blames_me = |backup: &Measure| {
-            backup.is_over_budget(Kind::Link, now.elapsed, &self.timing)
-                && backup.links_ms.is_some_and(|links_ms| links_ms.saturating_mul(STANDS_OUT) <= ms)
-        };
-        self.backups().all(blames_me).then_some(ms)
-    }
-
-    /// A single backup has no other one to ping, so the links to the learners tell which end is slow.
-    fn are_all_links_late(&self, now: Now) -> bool {
-        let is_late = |measure: &Measure| match measure.period_ms {
-            Some(_) => measure.is_current(Kind::Link, now.elapsed, &self.timing),
-            None => measure.peer == self.me || measure.is_over_budget(Kind::Link, now.elapsed, &self.timing),
-        };
-        self.backups().count() == 1 && self.nodes.len() > 2 && self.nodes.values().all(is_late)
+    /// Whether the primary's link is the suspect: its links to all backups, and to two data nodes or more, are late.
+    fn is_own_link_suspect(&self, now: Now) -> bool {
+        let is_late = |measure: &&Measure| measure.is_over_budget(Kind::Link, now.elapsed, &self.timing);
+        self.backups().all(|backup| is_late(&backup)) && self.nodes.values().filter(is_late).count() >= 2
     }
 
     /// Runs once an interval.
     pub(super) fn judge(&mut self, now: Now, out: &mut Effects) {
+        let is_suspect = self.is_own_link_suspect(now);
+        self.name_slow_replicas(now, is_suspect);
         self.judge_learners(now, out);
-        let own_link_ms = self.own_link_ms(now);
-        self.name_slow_replicas(now, own_link_ms.is_some() || self.are_all_links_late(now));
         let stands_out = |measure: &Measure| {
             let kind = Kind::ALL.into_iter().find(|kind| self.stands_out(now, measure, *kind))?;
             Some((measure.peer.voter.node()?, measure.part(), measure.ms(kind)))
         };
-        let own_link = || Some((self.me.voter.node()?, Some(Part::Link), own_link_ms?));
+        let own_link = || {
+            let ms = self.backups().map(|backup| backup.ms(Kind::Link)).min()?;
+            let stands_out = is_suspect && self.backups().all(Measure::has_better_link);
+            stands_out.then_some((self.me.voter.node()?, Some(Part::Link), ms))
+        };
         let verdict = self.replicas().find_map(stands_out).or_else(own_link);
         if let Some((node, part, ms)) = verdict.filter(|_| self.patient_until <= now.elapsed) {
             self.patient_until = now.elapsed.plus(self.timing.slow_replica_window_ms);
@@ -85,7 +76,13 @@ impl Meter {
     }
 
     fn set_aside(&mut self, now: Now, node: NodeId, part: Option<Part>, ms: u64, out: &mut Effects) {
-        let Some(view) = self.view.as_ref().filter(|view| view.replicas.len() > self.copies_floor) else { return };
+        let Some(view) = &self.view else { return };
+        // A primary that the floor of copies keeps still hands over, because no learner can join over its bad link. A
+        // replica on probation has just done that, and must not get the role back.
+        let can_hand_over = self.me.voter.node() == Some(node) && !view.has_replica_on_probation();
+        if view.replicas.len() <= self.copies_floor && !can_hand_over {
+            return;
+        }
         let fault = match self.version >= DELAYS_SINCE {
             true => Fault::Lagging { part, ms },
             false => Fault::Late { limit_ms: self.timing.slow_replica_limit_ms, ms },
@@ -97,14 +94,15 @@ impl Meter {
     }
 
     /// For operators: every replica over a budget is slow, whether or not it can be set aside.
-    fn name_slow_replicas(&mut self, now: Now, is_own_link: bool) {
+    fn name_slow_replicas(&mut self, now: Now, is_own_link_suspect: bool) {
         for measure in self.nodes.values_mut().filter(|measure| measure.period_ms.is_none()) {
             let is_me = measure.peer == self.me;
-            let is_own_fault = |kind: &Kind| !is_own_link || matches!(kind, Kind::Disk | Kind::Pauses);
+            let is_excused = is_own_link_suspect && measure.has_better_link();
+            let is_own_fault = |kind: &Kind| !is_excused || matches!(kind, Kind::Disk | Kind::Pauses);
             let is_over = |kind: Kind| measure.is_over_budget(kind, now.elapsed, &self.timing);
             if Kind::ALL.into_iter().filter(is_own_fault).any(is_over) {
                 measure.name(now, measure.part());
-            } else if is_me && is_own_link {
+            } else if is_me && is_own_link_suspect {
                 measure.name(now, Some(Part::Link));
             } else {
                 measure.slowness = None;
@@ -112,18 +110,27 @@ impl Meter {
         }
     }
 
+    /// while writes wait for a slow replica that the floor keeps, no probation is longer than a first one.
+    pub(super) fn period_ms_max(&self) -> u64 {
+        let keeps_slow_replica =
+            self.replicas().count() <= self.copies_floor && self.replicas().any(|replica| replica.slowness.is_some());
+        if keeps_slow_replica { self.timing.probation_ms } else { u64::MAX }
+    }
+
     fn judge_learners(&mut self, now: Now, out: &mut Effects) {
         let largest_ms = Kind::ALL.map(|kind| self.replicas().map(|replica| replica.ms(kind)).max().unwrap_or(0));
+        let period_ms_max = self.period_ms_max();
         let mut clean = BTreeSet::new();
         for (id, learner) in &mut self.nodes {
-            let Some(period_ms) = learner.period_ms else { continue };
-            let is_late = |kind: Kind| {
-                learner.ms(kind).saturating_mul(STRICTER) >= kind.budget_ms(&self.timing)
-                    && learner.ms(kind) >= largest_ms[kind as usize].saturating_mul(STANDS_OUT / STRICTER)
+            let Some(period_ms) = learner.period_ms.map(|ms| ms.min(period_ms_max)) else { continue };
+            let is_late = |kind: &Kind| {
+                learner.ms(*kind).saturating_mul(STRICTER) >= kind.budget_ms(&self.timing)
+                    && learner.ms(*kind) >= largest_ms[*kind as usize].saturating_mul(STANDS_OUT / STRICTER)
             };
-            if Kind::ALL.into_iter().any(is_late) {
+            let late = Vec::from_iter(Kind::ALL.into_iter().filter(is_late));
+            if !late.is_empty() {
                 learner.name(now, learner.part());
-                learner.clear(now.elapsed);
+                learner.clear(now.elapsed, &late);
             } else if !Kind::ALL.into_iter().any(|kind| learner.is_current(kind, now.elapsed, &self.timing)) {
                 learner.slowness = None;
             }
@@ -139,6 +146,11 @@ impl Meter {
 }
 
 impl Measure {
+    /// Whether this backup's link to another data node is far better than its link to the primary.
+    fn has_better_link(&self) -> bool {
+        self.best_link_ms.is_some_and(|best_ms| best_ms.saturating_mul(STANDS_OUT) <= self.ms(Kind::Link))
+    }
+
     fn name(&mut self, now: Now, part: Option<Part>) {
         let slowness = self.slowness.get_or_insert(Slowness { part, since: now.wall });
         slowness.part = part.or(slowness.part);

@@ -10,6 +10,7 @@ use super::world::{Event, World};
 use crate::ids::{NodeId, ViewNumber};
 use crate::machine::{Limits, Timing};
 use crate::view::View;
+use std::ops::Range;
 
 /// The faults begin when the cluster has settled.
 const START_US: u64 = 10 * SECOND;
@@ -32,8 +33,13 @@ const ALL: [Slowdown; 6] = [LOSS, FAR, FLUSH, HANGS, HANGS_LONGER, FREEZES];
 
 /// Slows down the data node and the witness of each of these machines.
 fn slow(machines: &[usize], how: Slowdown) -> Vec<(u64, Fault)> {
+    slow_during(machines, how, 0..LASTS_US)
+}
+
+/// The times count from `START_US`.
+fn slow_during(machines: &[usize], how: Slowdown, us: Range<u64>) -> Vec<(u64, Fault)> {
     let nodes = machines.iter().flat_map(|machine| [*machine, machine + 3]);
-    nodes.map(|node| (START_US, Fault::Slow { node, how, lasts_us: LASTS_US })).collect()
+    nodes.map(|node| (START_US + us.start, Fault::Slow { node, how, lasts_us: us.end - us.start })).collect()
 }
 
 /// The machine loses power, and stays off until the faults end.
@@ -158,6 +164,26 @@ fn r30_the_second_copy_stays_however_slow_it_is() {
     for how in ALL {
         let run = Run::new([dies(BACKUP, 3 * SECOND), slow(&[CLIENT], how)].concat(), 10 * OFTEN_US);
         assert_eq!(run.first_without(CLIENT), None, "{how:?}: {run}");
+    }
+}
+
+#[test]
+fn r30_a_healed_node_takes_the_place_of_a_slow_one() {
+    for (machine, how) in [BACKUP, PRIMARY].into_iter().flat_map(|machine| ALL.map(|how| (machine, how))) {
+        let healed = slow_during(&[CLIENT], FLUSH, 0..10 * SECOND);
+        let run = Run::new([healed, slow_during(&[machine], how, 10 * SECOND..LASTS_US)].concat(), OFTEN_US);
+        assert!(run.longest_us(80 * SECOND) < 100 * MS && run.views.len() <= 8, "{machine}, {how:?}: {run}");
+    }
+}
+
+#[test]
+fn r30_two_slow_machines_do_not_pass_the_role_of_the_primary_back_and_forth() {
+    for (first, second) in ALL.into_iter().flat_map(|first| [LOSS, FAR].map(|second| (first, second))) {
+        let later = slow_during(&[PRIMARY], second, 15 * SECOND..LASTS_US);
+        let run = Run::new([slow(&[BACKUP], first), later].concat(), 10 * OFTEN_US);
+        let hand_overs = run.views.windows(2).filter(|pair| pair[0].1.primary != pair[1].1.primary).count();
+        let is_clear = !matches!(first, Slowdown::Loss { .. } | Slowdown::Far { .. } | Slowdown::Freezes { .. });
+        assert!((usize::from(is_clear)..=1).contains(&hand_overs), "{first:?}, {second:?}: {run}");
     }
 }
 
