@@ -14,11 +14,14 @@ use serde_json::Value;
 use std::cell::Cell;
 use std::io::IsTerminal;
 use std::process::ExitCode;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use terminal_size::{Width, terminal_size_of};
 
 /// Clears a terminal, and moves the cursor to the top left.
 const CLEAR: &str = "\u{1b}[2J\u{1b}[H";
+/// Long enough to notice a silent primary, and to elect the next one.
+const VIEW_CHANGE_WAIT: Duration = Duration::from_secs(5);
+const POLL: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -118,9 +121,22 @@ fn not_serving(failure: &Failure) -> ExitCode {
     ExitCode::from(Health::NotServing.code())
 }
 
+/// Asks again while a quorum answers but no primary serves. Gateways hold the calls during such a view change, so it is no
+/// outage unless it lasts.
+async fn after_view_change(wait: Duration, ask: impl AsyncFn() -> Result<Value, Failure>) -> Result<Value, Failure> {
+    let mut cluster = ask().await?;
+    let end = Instant::now() + wait;
+    while Health::of(&cluster) == Health::NotServing && cluster["outlook"]["can_serve"] == true && Instant::now() < end
+    {
+        tokio::time::sleep(POLL).await;
+        cluster = ask().await?;
+    }
+    Ok(cluster)
+}
+
 /// One screen, and its exit code.
 async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode, Failure> {
-    let mut answer = match inspector.cluster(true).await {
+    let mut answer = match after_view_change(VIEW_CHANGE_WAIT, async || inspector.cluster(true).await).await {
         Ok(answer) => answer,
         Err(failure) => {
             output::write(clear);
@@ -156,6 +172,22 @@ mod tests {
             "sync": null,
             "changes": [{"view": 7, "at": "2023-11-14T22:13:20.000123Z", "cause": "node 2 is silent", "stall_ms": 140}],
         })
+    }
+
+    #[tokio::test]
+    async fn a_short_view_change_is_no_outage() {
+        let health = async |can_serve: bool, wait: Duration| {
+            let state = Cell::new("replica");
+            let ask = async || {
+                let mut cluster = cluster(&[state.replace("primary")], &[]);
+                cluster["outlook"] = json!({"can_serve": can_serve});
+                Ok(cluster)
+            };
+            after_view_change(wait, ask).await.ok().as_ref().map(Health::of)
+        };
+        assert_eq!(health(true, VIEW_CHANGE_WAIT).await, Some(Health::Healthy));
+        assert_eq!(health(true, Duration::ZERO).await, Some(Health::NotServing), "the change lasts");
+        assert_eq!(health(false, VIEW_CHANGE_WAIT).await, Some(Health::NotServing), "without a quorum");
     }
 
     #[test]
