@@ -5,6 +5,7 @@ use lockstep_chat::{Found, Proof, Query};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
+use lockstep_protocol::member::Members;
 use lockstep_protocol::operation::{Answer, Operation};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::status::NodeStatus;
@@ -253,6 +254,16 @@ impl ClusterReport {
         self.nodes.iter().filter_map(|node| node.report.as_ref().ok())
     }
 
+    /// The members, as the node that has applied most entries knows them.
+    pub fn members(&self) -> Option<&Members> {
+        self.reports().map(|report| &report.status).max_by_key(|status| status.applied).map(|status| &status.members)
+    }
+
+    /// Whether an operator has removed this gateway. It may still run.
+    pub fn is_removed(&self, gateway: &str) -> bool {
+        self.members().is_some_and(|members| members.has_left(&Voter::Witness(WitnessName::new(gateway))))
+    }
+
     /// The voters of the view that answered, and the highest `replication.min_replicas` of all nodes.
     pub fn live_voters(&self, view: &View) -> (BTreeSet<Voter>, u32) {
         let live = self.reports().filter(|report| view.lists(&report.me)).map(|report| report.me.voter.clone());
@@ -264,9 +275,8 @@ impl ClusterReport {
     pub fn missing_gateways(&self) -> Vec<MissingGateway> {
         // Gateways probe the replicas of the view for certain. Earlier releases do not report the probes.
         let is_replica = |report: &&NodeReport| self.view.as_ref().is_some_and(|view| view.lists_replica(&report.me));
-        let replicas = self.reports().filter(is_replica).filter(|report| report.upkeep.is_some());
-        let Some(latest) = replicas.max_by_key(|report| report.status.applied) else { return Vec::new() };
-        let members = &latest.status.members;
+        let knows_probes = self.reports().filter(is_replica).any(|report| report.upkeep.is_some());
+        let Some(members) = self.members().filter(|_| knows_probes) else { return Vec::new() };
         let witnesses = members.iter().map(|member| &member.peer.voter).filter(|voter| voter.node().is_none());
         let mut last: BTreeMap<String, Option<&GatewayContact>> =
             witnesses.map(|voter| (voter.process_name(), None)).collect();
@@ -276,10 +286,7 @@ impl ClusterReport {
                 *known = known.filter(|known| known.silent_ms <= contact.silent_ms).or(Some(contact));
             }
         }
-        last.retain(|name, contact| {
-            let has_left = members.has_left(&Voter::Witness(WitnessName::new(name)));
-            !has_left && contact.is_none_or(|contact| contact.is_overdue)
-        });
+        last.retain(|name, contact| !self.is_removed(name) && contact.is_none_or(|contact| contact.is_overdue));
         let missing = |(name, contact): (String, Option<&GatewayContact>)| MissingGateway {
             name,
             url: contact.and_then(|contact| contact.url.clone()),

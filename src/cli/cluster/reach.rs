@@ -8,7 +8,6 @@ use crate::settings::Settings;
 use futures_util::future::{OptionFuture, join_all};
 use lockstep_actors::gateway::{ClusterReport, GatewayContact};
 use lockstep_net::forms::public_name;
-use lockstep_protocol::ids::{Voter, WitnessName};
 use lockstep_protocol::view::machine_of;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
@@ -39,15 +38,14 @@ impl TeamName {
     /// A sentence for operators, if something is missing. A server that has always been alone is not checked.
     pub async fn problem(&self, report: &ClusterReport) -> Option<String> {
         let contacts = Vec::from_iter(report.gateway_contacts().filter(|it| it.url.as_ref() == Some(&self.url)));
-        let members = report.reports().map(|node| &node.status.members).max_by_key(|members| members.iter().count())?;
+        let members = report.members()?;
         // The members include removed machines, whose records may still be in the DNS.
         let machines = BTreeSet::from_iter(members.iter().map(|member| machine_of(&member.peer.address)));
         let gateways = BTreeSet::from_iter(contacts.iter().map(|gateway| &gateway.name));
         if gateways.is_empty() || gateways.len().max(machines.len()) < 2 {
             return None;
         }
-        let has_left = |gateway: &GatewayContact| members.has_left(&Voter::Witness(WitnessName::new(&gateway.name)));
-        let live = contacts.iter().filter(|gateway| !gateway.is_overdue && !has_left(gateway));
+        let live = contacts.iter().filter(|gateway| !gateway.is_overdue && !report.is_removed(&gateway.name));
         let machine_host = |gateway: &GatewayContact| gateway.machine_url.as_deref().and_then(public_name);
         let hosts = BTreeMap::from_iter(live.map(|gateway| (gateway.name.as_str(), machine_host(gateway))));
         let machines = join_all(hosts.iter().map(|(gateway, host)| async move {

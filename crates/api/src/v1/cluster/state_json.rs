@@ -8,7 +8,7 @@ use lockstep_actors::gateway::{
     CertificateSeen, ClusterReport, DiskReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport,
 };
 use lockstep_protocol::change::Change;
-use lockstep_protocol::ids::{Timestamp, Voter, WitnessName};
+use lockstep_protocol::ids::{Timestamp, Voter};
 use lockstep_protocol::member::{Member, Members};
 use lockstep_protocol::outlook::{FaultTolerance, MachineTolerance};
 use lockstep_protocol::status::{NodeStatus, Role};
@@ -51,7 +51,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
         let cluster_id = view.map(|view| view.cluster).or_else(|| reports().find_map(|node| node.cluster));
         // Without a primary, the list comes from the node that knows the latest change.
         let reporter = primary.or_else(|| reports().max_by_key(|node| node.changes.last().map(|change| change.view)));
-        let members = KnownMembers::of(report);
+        let members = KnownMembers(report.members());
         let is_witness = |node: &&NodeAnswer| matches!(node.voter, Some(Voter::Witness(_)));
         let there = || report.nodes.iter().filter(|node| !members.has_left(node, view));
         let nodes = there().filter(|node| !is_witness(node)).map(|node| NodeJson::new(node, view, primary));
@@ -67,10 +67,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
             view: view.map(ViewJson::from),
             nodes,
             witnesses: there().filter(is_witness).map(|node| WitnessJson::new(node, view)).collect(),
-            gateways: gateways
-                .filter(|gateway| !members.is_gone(&gateway.name, report))
-                .map(GatewayJson::from)
-                .collect(),
+            gateways: gateways.filter(|gateway| !is_gone(&gateway.name, report)).map(GatewayJson::from).collect(),
             missing_gateways: report.missing_gateways().into_iter().map(MissingGatewayJson::from).collect(),
             certificates: certificates(report),
             tls_optional: tls_optional(report),
@@ -128,15 +125,15 @@ impl From<DiskReport> for DiskJson {
     }
 }
 
-/// The members, as the node that has applied most entries knows them.
+/// Whether a gateway was removed, and has stopped. The data nodes remember its calls for an hour.
+fn is_gone(gateway: &str, report: &ClusterReport) -> bool {
+    report.is_removed(gateway) && report.gateway_contacts().all(|contact| contact.name != gateway || contact.is_overdue)
+}
+
+/// `None` if no node has answered.
 struct KnownMembers<'a>(Option<&'a Members>);
 
 impl<'a> KnownMembers<'a> {
-    fn of(report: &'a ClusterReport) -> Self {
-        let statuses = report.nodes.iter().filter_map(|node| Some(&node.report.as_ref().ok()?.status));
-        Self(statuses.max_by_key(|status| status.applied).map(|status| &status.members))
-    }
-
     fn iter(&self) -> impl Iterator<Item = &'a Member> {
         self.0.into_iter().flat_map(Members::iter)
     }
@@ -153,12 +150,6 @@ impl<'a> KnownMembers<'a> {
                 .filter(|member| member.peer.address == node.address)
                 .all(|member| member.removed || view.seat(&member.peer.voter).is_some()),
         }
-    }
-
-    /// Whether a gateway was removed, and has stopped. The data nodes remember its calls for an hour.
-    fn is_gone(&self, gateway: &str, report: &ClusterReport) -> bool {
-        self.0.is_some_and(|members| members.has_left(&Voter::Witness(WitnessName::new(gateway))))
-            && report.gateway_contacts().all(|contact| contact.name != gateway || contact.is_overdue)
     }
 
     /// Adds data nodes that the gateway never heard of, and the ids of nodes that do not answer.
