@@ -67,7 +67,10 @@ pub fn remove(arguments: &Remove) -> Result<ExitCode, Failure> {
     block_on(async {
         let operator = Operator::of(&arguments.target)?;
         say(operator.remove(arguments.node.clone()).await?);
-        operator.warn_of_dns(&operator.gateway.cluster().await).await;
+        // A machine's gateway leaves last. Until then, the check would ask for the A record that was just deleted.
+        if arguments.node.node().is_none() {
+            operator.warn_of_dns(&operator.gateway.cluster().await).await;
+        }
         Ok(ExitCode::SUCCESS)
     })
 }
