@@ -16,6 +16,7 @@ use lockstep_chat::{AddUser, CreatePasswordLink, UserName};
 use lockstep_console::output::{complain, say};
 use lockstep_net::forms::public_name;
 use lockstep_outgoing::acme::Wanted;
+use lockstep_protocol::status::Role;
 use serde_json::json;
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
@@ -163,30 +164,31 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
     let is_up = || TcpStream::connect_timeout(&lockstep_setup::join::listen(settings), POLL).is_ok();
     let copies = |report: &ClusterReport| copies_if_seated(report, settings).filter(|_| has_gateway(report) && is_up());
     let probation = |report: &ClusterReport| probation_of(&json!(ClusterJson::from(report)), settings.node.id);
+    let mut has_told_of_probation = false;
     loop {
         operator.is_closed().await?; // Explains a cluster that does not serve.
-        if let Some(line) = probation(&operator.gateway.cluster().await) {
-            complain(format_args!("lockstep: {line} Its server runs meanwhile."));
-        }
-        if let Some(copies) = copies(&operator.report_when(|report| copies(report).is_some()).await) {
-            return Ok(copies);
-        }
-        let own = operator.port.report(&settings.node_address()).await;
-        let report = operator.gateway.cluster().await;
+        let is_news = |report: &_| copies(report).is_some() || (!has_told_of_probation && probation(report).is_some());
+        let report = operator.report_when(is_news).await;
         if let Some(copies) = copies(&report) {
             return Ok(copies);
         }
-        if probation(&report).is_some() && has_gateway(&report) {
+        if let Some(line) = probation(&report).filter(|_| !has_told_of_probation || has_gateway(&report)) {
+            complain(format_args!("lockstep: {line} Its server runs meanwhile."));
+            has_told_of_probation = true;
             continue;
         }
+        let own = operator.port.report(&settings.node_address()).await;
         let is_copying = report.primary().is_some_and(|primary| primary.status.sync.is_some());
         match own.ok().filter(|own| own.cluster.is_some()) {
-            Some(own) if is_copying && has_gateway(&report) => {
-                complain(format_args!(
-                    "lockstep: {me} still copies the data, and has applied entry {}",
-                    own.status.applied
-                ));
-            }
+            Some(own) if is_copying && has_gateway(&report) => match own.status.role {
+                Role::Primary | Role::Replica => {
+                    complain(format_args!("lockstep: {me} has joined; its witness waits for a vote"))
+                }
+                Role::Waiting | Role::Syncing | Role::Witness | Role::Drained => {
+                    let index = own.status.sync.map_or(own.status.applied, |sync| sync.index);
+                    complain(format_args!("lockstep: {me} still copies the data, and has applied entry {index}"));
+                }
+            },
             _ => {
                 let address = settings.node_address();
                 return Err(Failure::new(format!(
