@@ -225,6 +225,7 @@ mod tests {
             seeds: vec![address.clone()],
             timing: Timing { seek_interval_ms: 50, ..Timing::default() },
             limits: Limits::default(),
+            budgets: lockstep_actors::storage::Budgets::default(),
             data_dir: dir.to_owned(),
             faults: FaultPlan::default(),
         };

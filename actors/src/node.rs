@@ -15,7 +15,7 @@ use crate::metrics::StorageMetrics;
 use crate::runtime::executor::{End, Executor, OnEnd, Outbox};
 use crate::runtime::mailboxes::Mailboxes;
 use crate::runtime::shell::{Observe, Unstarted};
-use crate::storage::{self, Freeze, StorageHandle};
+use crate::storage::{self, Budgets, Freeze, IndexSize, StorageHandle};
 use crate::sync::SyncActor;
 use crate::transaction_coordinator::TransactionCoordinator;
 use actix::Recipient;
@@ -89,6 +89,7 @@ pub struct NodeConfig {
     pub seeds: Vec<Address>,
     pub timing: Timing,
     pub limits: Limits,
+    pub budgets: Budgets,
     pub data_dir: PathBuf,
     pub faults: FaultPlan,
 }
@@ -146,6 +147,7 @@ pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
         (Box::new(on_events), Duration::from_millis(config.timing.slow_replica_limit_ms)),
         Box::new(on_failure),
         config.faults.clone(),
+        config.budgets,
         open,
     )?;
     Ok(Opened { config, storage, recovered, executor_slot, on_end })
@@ -449,6 +451,11 @@ impl Node {
     /// `None` for a witness.
     pub fn is_search_index_current(&self) -> Option<bool> {
         self.me().voter.node().map(|_| self.storage.is_search_index_current())
+    }
+
+    /// `None` for a witness.
+    pub fn search_index_size(&self) -> Option<IndexSize> {
+        self.me().voter.node().map(|_| self.storage.search_index_size())
     }
 
     /// Takes a snapshot for a reader when entry `at` is applied. After `wait`, takes it at the current entry instead.

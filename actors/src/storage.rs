@@ -12,7 +12,7 @@ mod indexer;
 mod thread;
 mod walks;
 
-pub use lockstep_index::FOLDER as INDEX_FOLDER;
+pub use lockstep_index::{FOLDER as INDEX_FOLDER, IndexSize};
 pub(crate) use thread::start_opened_by;
 pub use thread::{Freeze, OnEvents, OnFailure, StorageHandle, start, start_with_faults};
 
@@ -24,6 +24,12 @@ use lockstep_protocol::storage::StorageRequest;
 
 /// A lane of the outbox yields once before it sends, and may be woken after this actor.
 const YIELDS: usize = 2;
+
+/// The memory and the disk space that a node may take beside its data. The default takes none.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Budgets {
+    pub search_memory_bytes: u64,
+}
 
 pub struct Storage {
     to_thread: Box<dyn Fn(StorageRequest) + Send>,

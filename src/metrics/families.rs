@@ -154,6 +154,9 @@ families! {
         ];
         GROUPS = HISTOGRAM("lockstep_storage_group_requests", "Requests that the storage served together");
         INDEX_BEHIND = GAUGE("lockstep_search_index_behind", "1 while the search index of this data node is being built or catches up. Searches are then slower");
+        INDEX_BYTES = GAUGE("lockstep_search_index_bytes", "The dictionaries and columns of this data node's search index") by [
+            label("place", "those beyond `search.memory_bytes` are only on the disk, and make searches slower", &["memory", "disk"]),
+        ];
         DISK_SIZE = GAUGE("lockstep_disk_size_bytes", "The size of the disk on which the data directory lies");
         DISK_FREE = GAUGE("lockstep_disk_free_bytes", "Free space on the disk of the data directory");
         LAST_BACKUP = GAUGE("lockstep_last_backup_seconds", "When the last backup that this data node heard of was made, in seconds since 1970; 0 if none");

@@ -84,10 +84,7 @@ impl Sources {
             }
             add_view_changes(&mut page, &source.node);
             add_storage(&mut page, source.node.storage_metrics(), disk);
-            page.one(
-                names::INDEX_BEHIND,
-                source.node.is_search_index_current().map(|is_current| f64::from(!is_current)),
-            );
+            add_search_index(&mut page, &source.node);
             add_envelopes(&mut page, &source.envelopes);
             let backup_at_s = source.upkeep.backup_at().map_or(0, |at| at.0 / 1_000_000);
             page.one(names::LAST_BACKUP, source.node.me().voter.node().map(|_| backup_at_s as f64));
@@ -208,6 +205,13 @@ fn add_storage(page: &mut Page, metrics: &StorageMetrics, disk: Option<DiskUsage
     page.distributions(names::GROUPS, 1.0, [(vec![], metrics.group_requests.read())]);
     page.one(names::DISK_SIZE, disk.map(|disk| disk.size_bytes as f64));
     page.one(names::DISK_FREE, disk.map(|disk| disk.free_bytes as f64));
+}
+
+fn add_search_index(page: &mut Page, node: &Node) {
+    page.one(names::INDEX_BEHIND, node.is_search_index_current().map(|is_current| flag(!is_current)));
+    let places = node.search_index_size().map(|size| [("memory", size.memory_bytes), ("disk", size.disk_bytes)]);
+    let places = places.into_iter().flatten();
+    page.each(names::INDEX_BYTES, places.map(|(place, bytes)| (vec![("place", place)], bytes as f64)));
 }
 
 fn add_envelopes(page: &mut Page, envelopes: &LaneMetrics) {

@@ -9,13 +9,13 @@
 //!   not delay votes.
 //! - When the last handle is dropped, the thread flushes, ends, and releases the data directory.
 
-use super::indexer;
 use super::walks::Walks;
+use super::{Budgets, indexer};
 use crate::engine::{Engine, FaultPlan, Freezer, Frozen, threads};
 use crate::lock;
 use crate::metrics::StorageMetrics;
 use lockstep_chat::table::memo::Memo;
-use lockstep_index::{IndexUpdater, Published};
+use lockstep_index::{IndexSize, IndexUpdater, Published};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{self, Consumer, Feed, Position};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, Voter};
@@ -194,6 +194,10 @@ impl StorageHandle {
         self.index.is_current()
     }
 
+    pub fn search_index_size(&self) -> IndexSize {
+        self.index.size()
+    }
+
     pub fn metrics(&self) -> &StorageMetrics {
         &self.metrics
     }
@@ -235,7 +239,7 @@ pub fn start_with_faults(
     on_failure: OnFailure,
     faults: FaultPlan,
 ) -> Result<(StorageHandle, Recovered), StorageError> {
-    start_opened_by(directory, (on_events, Duration::MAX), on_failure, faults, |engine| {
+    start_opened_by(directory, (on_events, Duration::MAX), on_failure, faults, Budgets::default(), |engine| {
         Storage::open(engine, voter, new_incarnation, limits)
     })
 }
@@ -247,6 +251,7 @@ pub(crate) fn start_opened_by(
     (on_events, flush_limit): (OnEvents, Duration),
     on_failure: OnFailure,
     faults: FaultPlan,
+    budgets: Budgets,
     open: impl FnOnce(Engine) -> Result<(Storage<Engine>, Recovered), StorageError>,
 ) -> Result<(StorageHandle, Recovered), StorageError> {
     let mut engine = Engine::open(directory, faults)?;
@@ -262,7 +267,8 @@ pub(crate) fn start_opened_by(
     let on_events = Arc::new(on_events);
     let index = Arc::<Published>::default();
     let walks = Walks::start(&on_events, &failure, index.clone(), &storage.kv_mut().stamps)?;
-    let updater = IndexUpdater::new(directory, recovered.identity.incarnation.to_string(), index.clone());
+    let owner = recovered.identity.incarnation.to_string();
+    let updater = IndexUpdater::new(directory, owner, budgets.search_memory_bytes, index.clone());
     let _indexer =
         recovered.identity.voter.node().map(|_| indexer::start(updater, storage.kv_mut().freezer())).transpose()?;
     let (freezes, memo) = (Freezes::default(), Arc::new(Memo::new(storage.kv_mut().stamps.clone()).into()));

@@ -2,22 +2,24 @@
 //!
 //! The index is derived from the store, and is never replicated. After any error it is thrown away and built anew.
 //!
-//! Reading order: `fields` (what is stored), `files` (checksums), `writer`, `updater`; for a search `view`, `names`,
-//! `segment` and `union`.
+//! Reading order: `fields` (what is stored), `files` (checksums), `writer`, `memory`, `updater`; for a search `view`,
+//! `names`, `search`, `segment` and `union`.
 //!
 //! Not here: what matches, and the confirmation of each proposal (`lockstep_chat::search`).
 
 mod fields;
 mod files;
+mod memory;
 mod names;
 mod removal;
+mod search;
 mod segment;
 mod union;
 mod updater;
 mod view;
 mod writer;
 
-pub use updater::{IndexUpdater, Published};
+pub use updater::{IndexSize, IndexUpdater, Published};
 
 /// The index's folder in a data directory.
 pub const FOLDER: &str = "search";

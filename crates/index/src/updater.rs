@@ -22,6 +22,14 @@ const RESERVE_MIB: u64 = 1_024;
 /// The pause after an error doubles up to this time.
 const RETRY_MAX: Duration = Duration::from_secs(600);
 
+/// The bytes of all dictionaries and columns, by their place.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct IndexSize {
+    pub memory_bytes: u64,
+    /// Beyond the budget, so that searches must read them.
+    pub disk_bytes: u64,
+}
+
 /// The newest state of the index, for other threads.
 #[derive(Default)]
 pub struct Published {
@@ -41,6 +49,16 @@ impl Published {
         Some(self.view().clone()?)
     }
 
+    pub fn size(&self) -> IndexSize {
+        let view = self.view().clone();
+        let mut size = IndexSize::default();
+        for segment in view.iter().flat_map(|view| &view.segments) {
+            let sum = if segment.in_memory().is_some() { &mut size.memory_bytes } else { &mut size.disk_bytes };
+            *sum += segment.summary.bytes;
+        }
+        size
+    }
+
     /// Whether the last step has reached the end of the store.
     pub fn is_current(&self) -> bool {
         self.is_current.load(Ordering::Relaxed)
@@ -50,6 +68,7 @@ impl Published {
 pub struct IndexUpdater {
     folder: PathBuf,
     owner: String,
+    memory_bytes: u64,
     published: Arc<Published>,
     writer: Option<Writer>,
     /// The last look at the store, and its newest message then.
@@ -60,12 +79,13 @@ pub struct IndexUpdater {
 }
 
 impl IndexUpdater {
-    /// `owner` tells this data directory from all others.
-    pub fn new(data_directory: &Path, owner: String, published: Arc<Published>) -> Self {
+    /// `owner` tells this data directory from all others. `memory_bytes` is the budget of `memory.rs`.
+    pub fn new(data_directory: &Path, owner: String, memory_bytes: u64, published: Arc<Published>) -> Self {
         let folder = data_directory.join(FOLDER);
         Self {
             folder,
             owner,
+            memory_bytes,
             published,
             writer: None,
             seen: None,
@@ -100,9 +120,10 @@ impl IndexUpdater {
         }
         let writer = match &mut self.writer {
             Some(writer) => writer,
-            closed @ None => closed.insert(Writer::open(&self.folder, &self.owner, store)?),
+            closed @ None => closed.insert(Writer::open(&self.folder, &self.owner, self.memory_bytes, store)?),
         };
         writer.check()?;
+        writer.collect_garbage()?;
         let is_current = writer.advance(store, !must_wait)?;
         while writer.merge()? {}
         if is_current {

@@ -1,8 +1,10 @@
 //! One state of the index, which searches read while the next one is written.
 
 use crate::fields;
+use crate::memory::PlacedSegment;
 use crate::names::Names;
-use crate::segment::{Condition, Search, Segment};
+use crate::search::Search;
+use crate::segment::Condition;
 use lockstep_chat::types::index::{Coverage, Proposals, Rank, SearchIndex, Wish};
 use lockstep_text::{Token, tokens};
 use std::collections::BTreeSet;
@@ -11,13 +13,17 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 /// How many words the prefixes of a search may stand for: about 100 ms.
 const WORDS_MAX: usize = 200_000;
+/// How many bytes of segments one search reads from the disk: about 100 ms. A smaller budget of memory lowers it.
+const READ_BYTES_MAX: u64 = 128 << 20;
 /// Further tokens of a search are left to the store.
 const TOKENS_MAX: usize = 32;
 
 #[derive(Clone, Default)]
 pub struct View {
     pub coverage: Coverage,
-    pub segments: Vec<Segment>,
+    pub segments: Vec<PlacedSegment>,
+    /// The budget for the segments in memory.
+    pub memory_bytes: u64,
     pub names: Arc<Names>,
     /// Shared by all states of one index.
     pub is_damaged: Arc<AtomicBool>,
@@ -54,6 +60,7 @@ impl SearchIndex for View {
             from: wish.from,
             count,
             words_left: WORDS_MAX,
+            read_bytes_max: READ_BYTES_MAX.min(self.memory_bytes),
             found: BTreeSet::new(),
             complete_from: Rank::default(),
         };

@@ -3,9 +3,8 @@
 use crate::files::Files;
 use crate::names::Names;
 use crate::removal::WithIds;
-use crate::segment::Segment;
 use crate::view::View;
-use crate::{Error, Result, fields};
+use crate::{Error, Result, fields, memory};
 use lockstep_chat::search::documents::{self, Document};
 use lockstep_chat::search::revisions::{self, Revision};
 use lockstep_chat::types::index::Coverage;
@@ -64,7 +63,7 @@ pub struct Writer {
 
 impl Writer {
     /// Opens the index, or creates it if the folder does not exist.
-    pub fn open(folder: &Path, owner: &str, store: &dyn ReadKv) -> Result<Self> {
+    pub fn open(folder: &Path, owner: &str, memory_bytes: u64, store: &dyn ReadKv) -> Result<Self> {
         let (files, label, is_new) = (Files(folder.into()), format!("{FORMAT} {owner} "), !folder.try_exists()?);
         let mut coverage = Coverage { through: Timestamp(0), revisions: revisions::next(store)? };
         let index = if is_new {
@@ -82,7 +81,8 @@ impl Writer {
         let options = IndexWriterOptions::builder().num_merge_threads(1).memory_budget_per_thread(3 * STEP_BYTES_MAX);
         let writer = index.writer_with_options(options.build())?;
         writer.set_merge_policy(Box::new(NoMergePolicy));
-        let view = View { names: Names::default().with(&documents::display_names(store)?).into(), ..View::default() };
+        let names = Names::default().with(&documents::display_names(store)?).into();
+        let view = View { names, memory_bytes, ..View::default() };
         let mut opened = Self { folder: folder.into(), label, writer, view };
         opened.commit(coverage)?;
         Ok(opened)
@@ -130,8 +130,9 @@ impl Writer {
             self.view.names = self.view.names.with(&names.collect::<lockstep_chat::Result<Vec<_>>>()?).into();
         }
         if !ids.is_empty() {
-            let segments = self.view.segments.iter().filter(|segment| ids.iter().any(|id| segment.may_have(*id)));
-            let segments = segments.map(|segment| segment.id).collect();
+            let all = self.view.segments.iter().map(|segment| &segment.summary);
+            let may_have = all.filter(|segment| ids.range(segment.ids.clone()).next().is_some());
+            let segments = may_have.map(|segment| segment.id).collect();
             self.writer.delete_query(Box::new(WithIds(ids.into_iter().collect(), segments)))?;
         }
         Ok(revisions)
@@ -160,12 +161,15 @@ impl Writer {
         self.reload().map(|()| true)
     }
 
+    /// Deletes the files that an earlier view still needed at their merge.
+    pub fn collect_garbage(&self) -> Result<()> {
+        self.writer.garbage_collect_files().wait()?;
+        Ok(())
+    }
+
     fn reload(&mut self) -> Result<()> {
-        let load = |segment: &tantivy::Segment| match self.view.segments.iter().find(|known| known.id == segment.id()) {
-            Some(known) if known.removed == segment.meta().num_deleted_docs() => Ok(known.clone()),
-            known => Segment::open(segment, known),
-        };
-        self.view.segments = self.writer.index().searchable_segments()?.iter().map(load).collect::<Result<_>>()?;
+        let sources = self.writer.index().searchable_segments()?;
+        self.view.segments = memory::place(sources, &self.view.segments, self.view.memory_bytes)?;
         Ok(())
     }
 }

@@ -148,6 +148,14 @@ pub struct LogSettings {
     pub retain_bytes: u64,
 }
 
+/// The `[search]` table.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SearchSettings {
+    /// The budget for the dictionaries and columns of a data node's index.
+    pub memory_bytes: u64,
+}
+
 /// The `[channels]` table.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -294,6 +302,7 @@ pub struct Settings {
     pub sync: SyncSettings,
     pub idempotency: IdempotencySettings,
     pub log: LogSettings,
+    pub search: SearchSettings,
     pub channels: ChannelSettings,
     pub files: FileSettings,
     pub gateway: GatewaySettings,

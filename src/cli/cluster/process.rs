@@ -10,6 +10,7 @@ use clap::Args;
 use lockstep_actors::NodeConfig;
 use lockstep_actors::engine::FaultPlan;
 use lockstep_actors::gateway::GatewayConfig;
+use lockstep_actors::storage::Budgets;
 use lockstep_console::FAIL_FLUSH_VARIABLE;
 use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Address, Voter};
@@ -128,6 +129,7 @@ fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &
         seeds,
         timing: settings.timing(),
         limits: settings.limits(),
+        budgets: Budgets { search_memory_bytes: settings.search.memory_bytes },
         data_dir: data_dir.to_owned(),
         faults: FaultPlan { fail_flush_file },
     }

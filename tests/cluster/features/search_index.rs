@@ -44,4 +44,7 @@ fn a_search_stays_right_while_the_index_is_stale_deleted_or_damaged() {
     check(&cluster);
     indexed(&cluster);
     check(&cluster);
+    let metrics = cluster.node_metrics(1).expect("metrics");
+    let is_empty = |place| metrics.contains(&format!("\nlockstep_search_index_bytes{{place=\"{place}\"}} 0\n"));
+    assert!(is_empty("disk") && !is_empty("memory"), "{metrics}");
 }

@@ -49,6 +49,8 @@ fn index_and_scan_agree_on_10_000_searches() {
     let mut with_hits = 0;
     for seed in 0..10 {
         let (mut store, mut random) = (draw::team(), Rng::with_seed(seed));
+        store.memory_bytes = [u64::MAX, 3_000, 0][seed as usize % 3];
+        store.restart("ours");
         for _ in 0..100 {
             with_hits += round(&mut store, &mut random);
             if random.u8(..40) == 0 {
@@ -125,6 +127,46 @@ fn a_prefix_of_many_words_still_uses_the_index() {
     store.tables.lookups.set(0);
     let found = store.find(&ada, &draw::search_for(vec![Term::Words("invoice".into())], 9), true);
     assert_eq!((found.map(|ids| ids.len()), store.tables.lookups.get() < 50), (Some(6), true));
+}
+
+#[test]
+fn beyond_its_budget_the_index_stays_on_the_disk_and_still_saves_the_scan() {
+    let (mut store, ada) = (draw::team(), UserName::new("ada").expect("a name"));
+    store.memory_bytes = 300_000;
+    store.restart("ours");
+    let hash = |at: u64, word: u64| format!("h{:x} ", Rng::with_seed(at * 1_000 + word).u64(..));
+    for step in 0..14 {
+        import(&mut store, step * 20 + 1..step * 20 + 21, |at| (0..300).map(|word| hash(at, word)).collect());
+        store.catch_up();
+    }
+    let size = store.published.size();
+    assert!(
+        (1..=store.memory_bytes).contains(&size.memory_bytes) && size.disk_bytes > 3 * store.memory_bytes,
+        "{size:?}"
+    );
+    for at in [1, 150, 280] {
+        store.tables.lookups.set(0);
+        let found = store.find(&ada, &draw::search_for(vec![Term::Words(hash(at, 7).trim().into())], 9), true);
+        assert_eq!((found.map(|ids| ids.len()), store.tables.lookups.get() < 50), (Some(2), true), "message {at}");
+    }
+}
+
+#[test]
+fn the_files_of_merged_segments_are_deleted_although_they_were_not_in_memory() {
+    let dictionaries = |memory_bytes| {
+        let mut store = draw::team();
+        store.memory_bytes = memory_bytes;
+        store.restart("ours");
+        let count = |at| {
+            import(&mut store, at..at + 1, |_| "hay".into());
+            store.catch_up();
+            store.catch_up();
+            let files = store.folder().read_dir().expect("a folder").flatten();
+            files.filter(|file| file.path().extension().is_some_and(|end| end == "term")).count()
+        };
+        Vec::from_iter((1..8).map(count))
+    };
+    assert_eq!(dictionaries(0), dictionaries(u64::MAX));
 }
 
 #[test]

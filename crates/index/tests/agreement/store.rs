@@ -39,6 +39,8 @@ pub struct Store {
     pub tables: Tables,
     pub last: Timestamp,
     pub published: Arc<Published>,
+    /// Takes effect at the next restart.
+    pub memory_bytes: u64,
     segment: Segment,
     updater: IndexUpdater,
     now: Instant,
@@ -48,9 +50,18 @@ pub struct Store {
 impl Store {
     pub fn new() -> Self {
         let (directory, published) = (tempfile::tempdir().expect("a folder"), Arc::<Published>::default());
-        let updater = IndexUpdater::new(directory.path(), "ours".into(), published.clone());
+        let updater = IndexUpdater::new(directory.path(), "ours".into(), u64::MAX, published.clone());
         let (tables, segment) = Default::default();
-        Self { tables, last: Timestamp(100_000), published, segment, updater, now: Instant::now(), directory }
+        Self {
+            tables,
+            last: Timestamp(100_000),
+            published,
+            memory_bytes: u64::MAX,
+            segment,
+            updater,
+            now: Instant::now(),
+            directory,
+        }
     }
 
     pub fn folder(&self) -> PathBuf {
@@ -59,7 +70,8 @@ impl Store {
 
     pub fn restart(&mut self, owner: &str) {
         self.published = Arc::default();
-        self.updater = IndexUpdater::new(self.directory.path(), owner.into(), self.published.clone());
+        self.updater =
+            IndexUpdater::new(self.directory.path(), owner.into(), self.memory_bytes, self.published.clone());
     }
 
     /// Applies the valid ones as one entry.
