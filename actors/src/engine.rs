@@ -122,7 +122,21 @@ pub struct Freezer {
     stamps: Arc<Stamps>,
 }
 
+/// The size of the store's tables. The newest writes are only in the journal.
+#[derive(Clone, Copy, Debug)]
+pub struct StoredBytes {
+    pub files: u64,
+    pub others: u64,
+}
+
 impl Freezer {
+    /// May block while the disk hangs.
+    pub fn stored_bytes(&self) -> StoredBytes {
+        let files = self.tables.files().map_or(0, Keyspace::disk_space);
+        let all: u64 = self.tables.all_of(Table::Store).into_iter().map(Keyspace::disk_space).sum();
+        StoredBytes { files, others: all.saturating_sub(files) }
+    }
+
     /// Takes a snapshot between two batches. The engine's own snapshots can show half a batch: whenever its worker
     /// finishes a table, all earlier sequence numbers become visible.
     pub fn freeze(&self) -> Frozen {
@@ -154,6 +168,7 @@ impl Engine {
     pub fn open(directory: &Path, faults: FaultPlan) -> Result<Self, TableError> {
         create_private(directory).map_err(at(directory))?;
         let lock = lock(directory)?;
+        crate::storage::guard::make_room_for_start(directory);
         let place = directory.join("engine");
         if !place.try_exists().map_err(at(&place))? {
             create(directory, &place)?;

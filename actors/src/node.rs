@@ -6,7 +6,7 @@
 //! A witness runs the same actors. The machines that it does not need stay idle.
 
 use crate::election::ElectionActor;
-use crate::engine::{FaultPlan, Frozen};
+use crate::engine::{FaultPlan, Frozen, StoredBytes};
 use crate::gateway::{CallReplies, ClientCall, Leading, NodeReport};
 use crate::heartbeat::HeartbeatActor;
 use crate::lock;
@@ -186,6 +186,9 @@ impl Opened {
         if !actors.into_iter().all(|actor| (actor.start)(executor.clone())) {
             executor.halt("a thread ended before its actor started");
         }
+        let told = executor.clone();
+        let on_change = move |room| told.mailboxes.deliver(route::note(Note::Room { room }));
+        storage.guard_disk(config.data_dir, config.budgets.reserve_bytes, on_change);
         let actors = Arc::new([coordinator, locks, heartbeat, election, sync]);
         Ok(Node { executor, actors, storage, frozen: Arc::default() })
     }
@@ -402,6 +405,11 @@ impl Node {
 
     pub fn storage_metrics(&self) -> &StorageMetrics {
         self.storage.metrics()
+    }
+
+    /// May block while the disk hangs.
+    pub fn stored_bytes(&self) -> Option<StoredBytes> {
+        self.storage.stored_bytes()
     }
 
     /// The current time on the monotonic clock that the status uses.

@@ -8,6 +8,7 @@
 //!
 //! Not here: the format on disk (`lockstep_protocol::storage`), and the embedded engine (`engine.rs`).
 
+pub mod guard;
 mod indexer;
 mod thread;
 mod walks;
@@ -29,6 +30,7 @@ const YIELDS: usize = 2;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Budgets {
     pub search_memory_bytes: u64,
+    pub reserve_bytes: u64,
 }
 
 pub struct Storage {

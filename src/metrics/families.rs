@@ -10,6 +10,7 @@
 use lockstep_actors::{gateway, metrics};
 use lockstep_peer::lanes::LANES;
 use lockstep_protocol::change::KINDS;
+use lockstep_protocol::room::Room;
 use lockstep_protocol::tally;
 use prometheus::proto::MetricType;
 
@@ -159,6 +160,9 @@ families! {
         ];
         DISK_SIZE = GAUGE("lockstep_disk_size_bytes", "The size of the disk on which the data directory lies");
         DISK_FREE = GAUGE("lockstep_disk_free_bytes", "Free space on the disk of the data directory");
+        DISK_ROOM = GAUGE("lockstep_disk_room", "1 for the level of this node's disk") by [
+            label("room", "`low` is a warning. The later levels stop uploads, and then messages", &Room::NAMES),
+        ];
         LAST_BACKUP = GAUGE("lockstep_last_backup_seconds", "When the last backup that this data node heard of was made, in seconds since 1970; 0 if none");
         LETTERS = COUNTER("lockstep_letters_total", "Peer messages to other nodes") by [
             label("lane", "the lane", &LANES),

@@ -26,6 +26,7 @@ use lockstep_protocol::change::KINDS;
 use lockstep_protocol::delay::NodeDelays;
 use lockstep_protocol::ids::{Millis, Voter};
 use lockstep_protocol::message::PROTOCOL_VERSION;
+use lockstep_protocol::room::Room;
 use lockstep_protocol::status::{NodeStatus, Role};
 use lockstep_protocol::tally::{Tally, VOTES};
 use std::path::PathBuf;
@@ -145,6 +146,7 @@ fn add_status(page: &mut Page, status: &NodeStatus, now: Millis) {
     page.one(names::READS_WAITING, status.reads_waiting as f64);
     page.one(names::LOCKS_HELD, status.locks_held as f64);
     page.one(names::LOCKS_WAITING, status.locks_waiting as f64);
+    page.each(names::DISK_ROOM, one_of("room", &Room::NAMES, status.room.name()));
     add_replicas(page, status, now);
     add_delays(page, &status.delays);
     let sync = status.sync.as_ref();

@@ -34,7 +34,7 @@ const REST_BUFFER_BYTES: u64 = 4 << 20;
 /// The frequent kinds of keys, sorted: first byte, keyspace, memtable size in bytes. Up to four full memtables of each
 /// may wait.
 const KINDS: [(u8, &str, u64); 7] = [
-    (b'P', "store-files", 8 << 20),
+    (FILE_PARTS, "store-files", 8 << 20),
     (b'e', "store-e", 4 << 20),
     (b'i', "store-i", 3 << 20),
     (b'k', "store-k", 8 << 20),
@@ -47,6 +47,7 @@ const KINDS: [(u8, &str, u64); 7] = [
 /// the first release can still open the directory.
 const LATER: &[u8] = b"Pe";
 
+const FILE_PARTS: u8 = b'P';
 /// The kind of the blocks of messages.
 const MESSAGES: &[u8] = b"m";
 /// Fewer bytes of messages are cheaper to merge than to write out early.
@@ -132,6 +133,11 @@ impl Tables {
             }
         }
         Ok(was_full)
+    }
+
+    /// `None` before the first upload.
+    pub fn files(&self) -> Option<&Keyspace> {
+        self.kinds().find(|(kind, ..)| *kind == FILE_PARTS).map(|(_, keyspace, _)| keyspace)
     }
 
     pub fn has_many_messages(&self) -> bool {

@@ -215,6 +215,18 @@ pub struct DiskReport {
     pub used_bytes: u64,
     /// The space that is still available on its disk.
     pub free_bytes: u64,
+    /// Earlier releases do not report it.
+    #[serde(default)]
+    pub kinds: Option<DiskKinds>,
+}
+
+/// The parts of a data directory. The log takes the rest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DiskKinds {
+    pub files_bytes: u64,
+    pub messages_bytes: u64,
+    pub search_bytes: u64,
+    pub reserve_bytes: u64,
 }
 
 /// One node that was asked for its report.

@@ -10,8 +10,8 @@
 //! - When the last handle is dropped, the thread flushes, ends, and releases the data directory.
 
 use super::walks::Walks;
-use super::{Budgets, indexer};
-use crate::engine::{Engine, FaultPlan, Freezer, Frozen, threads};
+use super::{Budgets, guard, indexer};
+use crate::engine::{Engine, FaultPlan, Freezer, Frozen, StoredBytes, threads};
 use crate::lock;
 use crate::metrics::StorageMetrics;
 use lockstep_chat::table::memo::Memo;
@@ -20,9 +20,10 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{self, Consumer, Feed, Position};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, Voter};
 use lockstep_protocol::machine::Limits;
+use lockstep_protocol::room::Room;
 use lockstep_protocol::storage::kv::{Assisted, Kv, TableError};
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageEvent, StorageRequest};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
@@ -190,6 +191,19 @@ impl StorageHandle {
         let _ = self.calls.send(Call::Inspection(inspect)); // If the thread has ended, the reply channel closes.
     }
 
+    /// Guards the disk until the storage ends.
+    pub(crate) fn guard_disk(&self, directory: PathBuf, reserve_bytes: u64, on_change: impl Fn(Room) + Send + 'static) {
+        self.inspect(Box::new(move |thread| {
+            thread.guard = Some(guard::start(directory, reserve_bytes, on_change)?);
+            Ok(())
+        }));
+    }
+
+    /// See [`Freezer::stored_bytes`]. `None` after the storage has ended.
+    pub fn stored_bytes(&self) -> Option<StoredBytes> {
+        lock(&self.freezer).as_ref().map(Freezer::stored_bytes)
+    }
+
     pub fn is_search_index_current(&self) -> bool {
         self.index.is_current()
     }
@@ -275,6 +289,7 @@ pub(crate) fn start_opened_by(
     let mut state = StorageThread {
         walks,
         _indexer,
+        guard: None,
         storage,
         freezes,
         metrics: metrics.clone(),
@@ -298,6 +313,7 @@ struct StorageThread {
     // Fields are dropped in order, and the snapshots of other threads must go before the directory is released.
     walks: Walks,
     _indexer: Option<threads::Background<()>>,
+    guard: Option<threads::Background<()>>,
     storage: Storage<Engine>,
     freezes: Freezes,
     metrics: Arc<StorageMetrics>,

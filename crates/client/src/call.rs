@@ -234,6 +234,11 @@ pub fn jobs() -> Call<Value> {
     Call::new("GET", "/v1/jobs".to_owned())
 }
 
+/// The files, summed up by channel and by person. Only admins may ask.
+pub fn storage() -> Call<Value> {
+    Call::new("GET", "/v1/storage".to_owned())
+}
+
 /// The last `limit` view changes (1 to 1,000), with their reasons.
 pub fn changes(limit: u32) -> Call<Changes> {
     Call::new("GET", "/v1/cluster/changes".to_owned()).with("limit", Some(limit))

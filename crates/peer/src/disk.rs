@@ -1,5 +1,8 @@
 //! Measures the disk of a node, for its report at the peer port and for its metrics.
 
+use lockstep_actors::Node;
+use lockstep_actors::gateway::{DiskKinds, DiskReport};
+use lockstep_actors::storage::{INDEX_FOLDER, guard};
 use nix::sys::statvfs::statvfs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -9,6 +12,17 @@ pub struct DiskUsage {
     pub size_bytes: u64,
     /// The space that is available to this user.
     pub free_bytes: u64,
+}
+
+/// Blocks if the disk hangs.
+pub(crate) fn report(node: &Node, directory: &Path) -> Option<DiskReport> {
+    let kinds = node.stored_bytes().map(|stored| DiskKinds {
+        files_bytes: stored.files,
+        messages_bytes: stored.others,
+        search_bytes: used_bytes(&directory.join(INDEX_FOLDER)),
+        reserve_bytes: guard::reserve_bytes(directory),
+    });
+    Some(DiskReport { used_bytes: used_bytes(directory), free_bytes: disk_usage(directory)?.free_bytes, kinds })
 }
 
 /// The size and free space of the disk that holds `directory`. Blocks if the disk hangs.

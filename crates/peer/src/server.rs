@@ -29,7 +29,7 @@
 
 use super::versions;
 use crate::certificates::{Certificates, HeardCertificates};
-use crate::disk::{disk_usage, used_bytes};
+use crate::disk;
 use crate::frames::Frames;
 use crate::http::Refusals;
 use crate::key::PeerKey;
@@ -49,7 +49,7 @@ use data_encoding::HEXLOWER_PERMISSIVE;
 use futures_util::Stream;
 use futures_util::stream::unfold;
 use lockstep_actors::Node;
-use lockstep_actors::gateway::{CallRequest, DiskReport, SignalCursor};
+use lockstep_actors::gateway::{CallRequest, SignalCursor};
 use lockstep_net::Connections;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
 use lockstep_protocol::feed::ParsePositionError;
@@ -326,17 +326,13 @@ const DISK_TIMEOUT: Duration = Duration::from_millis(800);
 
 async fn status(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
     let (node, directory) = (api.node()?, api.data_dir.clone());
-    let disk = timeout(DISK_TIMEOUT, web::block(move || disk(&directory)));
+    let measured = node.clone();
+    let disk = timeout(DISK_TIMEOUT, web::block(move || disk::report(&measured, &directory)));
     let (mut report, disk) = tokio::join!(node.report(), disk);
     report.disk = disk.ok().and_then(Result::ok).flatten();
     report.certificates = Certificates::new(None, &api.key).seen(&node.me().voter.process_name());
     report.certificates.extend(api.certificates.lately());
     Ok(HttpResponse::Ok().json(report))
-}
-
-fn disk(directory: &Path) -> Option<DiskReport> {
-    let room = disk_usage(directory)?;
-    Some(DiskReport { used_bytes: used_bytes(directory), free_bytes: room.free_bytes })
 }
 
 async fn upkeep(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {

@@ -17,6 +17,7 @@
 //! - `leaving.rs`: hand-over, removal and drain.
 //! - `view_stats.rs`: the choice of the next entry, and the statistics of a view change.
 //! - `slow.rs`: the replicas that writes wait for.
+//! - `room.rs`: disks that fill up.
 //! - `upgrade.rs`: raising the cluster version.
 //!
 //! Not here: this node's own vote, which is cast like any other (`replica.rs`), and deciding the next view
@@ -29,6 +30,7 @@ mod flight;
 mod lead;
 mod leaving;
 mod queue;
+mod room;
 mod sending;
 mod slow;
 #[cfg(test)]
@@ -55,6 +57,7 @@ use flight::{Flight, Stage};
 use leaving::Leaving;
 use lockstep_chat::{Outcome, Proof, RichPost};
 use queue::{Clients, Pending, Queue};
+use room::Rooms;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use upgrade::Upgrade;
@@ -124,6 +127,7 @@ pub struct Coordinator {
     unlogged: UnloggedStats,
     tally: Tally,
     leaving: Leaving,
+    rooms: Rooms,
     upgrade: Upgrade,
 }
 
@@ -157,6 +161,7 @@ impl Coordinator {
             unlogged: UnloggedStats::default(),
             tally: Tally::default(),
             leaving: Leaving::default(),
+            rooms: Rooms::default(),
             upgrade: Upgrade::default(),
         }
     }
@@ -254,7 +259,10 @@ impl Coordinator {
             return;
         }
         self.keys_clock_base.get_or_insert((keys_at, now.elapsed));
-        let refused = self.queue.on_verdicts(round, verdicts, now.elapsed.plus(self.timing.lock_timeout_ms), out);
+        let room = self.room(now);
+        let no_room = |operation: &Operation| room.refusal(operation.action.growth(), self.upgrade.version);
+        let refused =
+            self.queue.on_verdicts((round, verdicts), no_room, now.elapsed.plus(self.timing.lock_timeout_ms), out);
         for (pending, verdict) in refused {
             let answer = match verdict {
                 Verdict::Known(outcome, index) => self.answer(Some(outcome), index),
@@ -427,6 +435,8 @@ impl Machine for Coordinator {
             Input::Note(Note::HandOver { to: None }) => self.on_stop(now, out),
             Input::Note(Note::HandOver { to }) => self.hand_over(now, to, None, out),
             Input::Peer(from, P::Stopping { view }) => self.on_stopping(&from, view),
+            Input::Note(Note::Room { room }) => self.on_own_room(now, room, out),
+            Input::Peer(from, P::RoomIs { room }) => self.on_room_report(now, &from, room),
             Input::Peer(from, P::TakeOver { view }) => self.on_take_over(now, &from, view, out),
             Input::Note(Note::Pace { delay_ms }) => self.pace_ms = delay_ms,
             Input::Operator { request, call } => self.on_operator(now, request, call, out),
@@ -448,7 +458,7 @@ impl Machine for Coordinator {
         let locks = if idle { self.queue.deadline() } else { None };
         let paced = Some(self.paced_until).filter(|_| idle && self.may_send() && self.queue.is_ready());
         let stats_due_at = self.unlogged.deadline().filter(|_| self.may_log_stats());
-        let waits = [self.campaign_until, self.leaving.retry_at, self.awaits_learner_until];
+        let waits = [self.campaign_until, self.leaving.retry_at, self.awaits_learner_until, self.rooms.report_at];
         [flight, locks, paced, stats_due_at].into_iter().chain(waits).flatten().filter(|at| at.0 < u64::MAX).min()
     }
 
@@ -465,6 +475,9 @@ impl Machine for Coordinator {
         self.advance(now, out);
         if self.leaving.retry_at.is_some_and(|at| at <= now.elapsed) {
             self.evict_leavers(now, out);
+        }
+        if self.rooms.report_at.is_some_and(|at| at <= now.elapsed) {
+            self.report_room(now, out);
         }
     }
 
@@ -510,6 +523,7 @@ impl Machine for Coordinator {
             status.role = Role::Primary;
         }
         status.members = self.leaving.members.clone();
+        status.room = self.rooms.own;
         status.replicas_min = self.limits.replicas_min;
         let in_flight = self.committing.iter().chain(&self.flight).filter_map(|flight| flight.clients.as_ref());
         let sent = in_flight.map(|clients| clients.operations.len()).sum::<usize>();

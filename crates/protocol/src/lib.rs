@@ -24,6 +24,7 @@
 //! - Writes: [`lock`], [`replica`], [`coordinator`], [`store`].
 //! - Reads and events: [`read`], [`feed`].
 //! - Failures: [`heartbeat`], [`election`], [`campaign`]. Slow machines: [`delay`], [`probation`].
+//!   Full disks: [`room`].
 //! - New nodes: [`bootstrap`], [`sync`]. A new address: [`moving`].
 //! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`], [`backup`].
 //! - The simulator: [`invariant`], `sim`.
@@ -57,6 +58,7 @@ pub mod outlook;
 pub mod probation;
 pub mod read;
 pub mod replica;
+pub mod room;
 pub mod route;
 #[cfg(feature = "sim")]
 pub mod sim;

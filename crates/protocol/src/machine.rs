@@ -14,6 +14,7 @@ use crate::member::Members;
 use crate::message::{PeerMessage, SyncFrom};
 use crate::operation::{Answer, Operation};
 use crate::operator::OperatorCall;
+use crate::room::Room;
 use crate::status::NodeStatus;
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::version::KnownVersions;
@@ -209,6 +210,8 @@ pub enum Note {
     SetAside { view: ViewNumber, node: NodeId, fault: Fault },
     /// Heartbeat to sync, once an interval: the learners whose clean period is over.
     Clean { view: ViewNumber, nodes: BTreeSet<NodeId> },
+    /// The guard of the disk to coordinator, after each change: how full this node's disk is.
+    Room { room: Room },
 }
 
 impl Note {

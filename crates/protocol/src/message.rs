@@ -9,6 +9,7 @@ use crate::ids::{
     Address, Attempt, Ballot, ClusterId, Hash, Incarnation, Index, Millis, Peer, SessionId, Timestamp, ViewNumber,
 };
 use crate::log::Entry;
+use crate::room::Room;
 use crate::view::View;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -179,6 +180,8 @@ pub enum PeerMessage {
     Pong { sent_at: Millis, own: OwnDelays, best_link_ms: Option<u64> },
     /// R-31, backup to primary, from cluster version 11 on: this process was asked to stop, so its end is no crash.
     Stopping { view: ViewNumber },
+    /// R-33, backup to primary, from cluster version 11 on: how full the sender's disk is.
+    RoomIs { room: Room },
 }
 
 impl Envelope {
@@ -210,6 +213,7 @@ impl PeerMessage {
             Self::Trial { .. } | Self::Promise { .. } | Self::Accept { .. } => Lane::Vital,
             Self::TrialAnswer { .. } | Self::Promised { .. } | Self::Accepted { .. } => Lane::Vital,
             Self::ListMe { .. } | Self::Removed { .. } | Self::LetMeGo { .. } | Self::Stopping { .. } => Lane::Vital,
+            Self::RoomIs { .. } => Lane::Vital,
             Self::Hello { .. } | Self::HelloAnswer { .. } | Self::Ping { .. } | Self::Pong { .. } => Lane::Vital,
             Self::BeginSync { .. } | Self::SyncOk { .. } | Self::SyncRefused { .. } | Self::EndSync { .. } => {
                 Lane::Bulk

@@ -203,7 +203,7 @@ fn receiver(message: &P) -> MachineName {
     match message {
         P::Prepare { .. } | P::Commit { .. } | P::Confirm { .. } => Replica,
         P::Vote { .. } | P::Committed { .. } | P::TakeOver { .. } | P::LetMeGo { .. } => Coordinator,
-        P::Stopping { .. } => Coordinator,
+        P::Stopping { .. } | P::RoomIs { .. } => Coordinator,
         P::Confirmed { .. } => Reads,
         P::Heartbeat { .. } | P::HeartbeatAnswer { .. } | P::ListMe { .. } | P::Removed { .. } => Heartbeat,
         P::Ping { .. } | P::Pong { .. } => Heartbeat,
@@ -231,7 +231,7 @@ pub fn note(note: Note) -> Vec<Delivery> {
         Note::CampaignFailed { .. } => &[Coordinator, Election],
         Note::LogPosition { .. } | Note::Draining { .. } => &[Heartbeat, Sync],
         Note::Lead { .. } | Note::Silent { .. } | Note::HandOver { .. } | Note::Decided { .. } => &[Coordinator],
-        Note::Applying { .. } | Note::Pace { .. } | Note::SetAside { .. } => &[Coordinator],
+        Note::Applying { .. } | Note::Pace { .. } | Note::SetAside { .. } | Note::Room { .. } => &[Coordinator],
         Note::Version { .. } => &[Campaign, Heartbeat, Coordinator],
         Note::Waited { .. } | Note::Flushed { .. } => &[Heartbeat],
         Note::Campaign { .. } | Note::ChangeView { .. } | Note::HandOverNow { .. } => &[Campaign],

@@ -3,6 +3,7 @@
 use crate::delay::{NodeDelays, Stall};
 use crate::ids::{Index, Millis, NodeId, SessionId, ViewNumber, Voter};
 use crate::member::Members;
+use crate::room::Room;
 use crate::tally::Tally;
 use crate::view::View;
 use serde::{Deserialize, Serialize};
@@ -86,6 +87,9 @@ pub struct NodeStatus {
     /// The last stalls while this process was primary, the newest first.
     #[serde(default)]
     pub stalls: Vec<Stall>,
+    /// How full this node's disk is.
+    #[serde(default)]
+    pub room: Room,
 }
 
 mod as_pairs {

@@ -20,6 +20,9 @@ pub const UNQUOTED_SINCE: u16 = 9;
 /// From this version on, data nodes ping each other, and views hold the records of faults (section 14).
 pub const DELAYS_SINCE: u16 = 11;
 
+/// From this version on, backups report full disks, and full disks refuse texts.
+pub const ROOM_SINCE: u16 = 11;
+
 /// The layout of a data directory in the first release.
 pub const LAYOUT_FIRST: u16 = 4;
 

@@ -63,6 +63,7 @@ pub const BOUNDS: &[Bound] = &[
     bound("idempotency.retention_hours", 1, 24 * 365, "hours"),
     bound("log.retain_entries", 1, 10_000_000, "entries"),
     bound("log.retain_bytes", 1 << 20, 1 << 40, "bytes"),
+    bound("disk.reserve_bytes", 0, 1 << 40, "bytes"),
     bound("search.memory_bytes", 1 << 20, 1 << 40, "bytes"),
     bound("acme.http_port", 1, 65_535, "a port"),
     bound("backup.hour", 0, 23, "an hour in UTC"),

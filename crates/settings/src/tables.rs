@@ -148,6 +148,14 @@ pub struct LogSettings {
     pub retain_bytes: u64,
 }
 
+/// The `[disk]` table.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DiskSettings {
+    /// The space that a data node keeps for deletions and starts.
+    pub reserve_bytes: u64,
+}
+
 /// The `[search]` table.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -302,6 +310,7 @@ pub struct Settings {
     pub sync: SyncSettings,
     pub idempotency: IdempotencySettings,
     pub log: LogSettings,
+    pub disk: DiskSettings,
     pub search: SearchSettings,
     pub channels: ChannelSettings,
     pub files: FileSettings,

@@ -12,7 +12,8 @@ use lockstep_actors::gateway::GatewayHandle;
 use lockstep_api::v1::cluster::change_json::ChangesJson;
 use lockstep_api::v1::cluster::state_json::ClusterJson;
 use lockstep_api::v1::jobs::{JobList, warnings};
-use lockstep_chat::ReadJobs;
+use lockstep_api::v1::storage::StorageJson;
+use lockstep_chat::{ReadFileUsage, ReadJobs};
 use lockstep_client::{Client, Error, call};
 use lockstep_console::typed_path;
 use serde_json::{Value, json};
@@ -23,6 +24,8 @@ use tokio::time::timeout;
 /// How long the peer ports are asked by default while no data node answers.
 const TIMEOUT_S: u64 = 1;
 const JOBS_TIMEOUT: Duration = Duration::from_secs(2);
+/// The primary reads the record of every file.
+const STORAGE_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Args)]
 pub struct Way {
@@ -79,6 +82,20 @@ impl Inspector {
             }
         };
         timeout(JOBS_TIMEOUT, asked).await.ok()?
+    }
+
+    /// As `GET /v1/storage`. `None` if the caller is no admin, or if the cluster gives no answer soon.
+    pub async fn storage(&self) -> Option<Value> {
+        let asked = async {
+            match self {
+                Self::Gateways(client) => client.ask(&call::storage()).await.ok(),
+                Self::PeerPorts(operator) => {
+                    let usage = operator.read(ReadFileUsage).await.ok()?;
+                    Some(json!(StorageJson::new(&usage, operator.files_bytes_max)))
+                }
+            }
+        };
+        timeout(STORAGE_TIMEOUT, asked).await.ok()?
     }
 
     /// As `GET /v1/cluster/changes`.

@@ -11,6 +11,7 @@ use lockstep_actors::NodeConfig;
 use lockstep_actors::engine::FaultPlan;
 use lockstep_actors::gateway::GatewayConfig;
 use lockstep_actors::storage::Budgets;
+use lockstep_actors::storage::guard::WITNESS_RESERVE_BYTES;
 use lockstep_console::FAIL_FLUSH_VARIABLE;
 use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Address, Voter};
@@ -121,6 +122,7 @@ pub fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
 /// The seeds of a witness are the data nodes that its gateway knows.
 fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &Path) -> NodeConfig {
     let seeds = if voter.node().is_some() { settings.seeds() } else { settings.data_nodes() };
+    let reserve_bytes = settings.disk.reserve_bytes.min(voter.node().map_or(WITNESS_RESERVE_BYTES, |_| u64::MAX));
     // For fault tests: every flush fails while the file that this variable names exists.
     let fail_flush_file = std::env::var_os(FAIL_FLUSH_VARIABLE).map(PathBuf::from);
     NodeConfig {
@@ -129,7 +131,7 @@ fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &
         seeds,
         timing: settings.timing(),
         limits: settings.limits(),
-        budgets: Budgets { search_memory_bytes: settings.search.memory_bytes },
+        budgets: Budgets { search_memory_bytes: settings.search.memory_bytes, reserve_bytes },
         data_dir: data_dir.to_owned(),
         faults: FaultPlan { fail_flush_file },
     }

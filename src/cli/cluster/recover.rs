@@ -12,6 +12,8 @@ use crate::cli::common::settings_file::{self, Wanted};
 use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
+use lockstep_actors::storage::INDEX_FOLDER;
+use lockstep_actors::storage::guard::RESERVE;
 use lockstep_api::json::instant;
 use lockstep_console::typed_path;
 use lockstep_protocol::change::{Cause, Reason};
@@ -105,7 +107,9 @@ fn refuse_empty(data_dir: &Path) -> Result<(), Failure> {
     let shown = data_dir.display();
     let mut entries = std::fs::read_dir(data_dir).map_err(|e| Failure::new(format!("{shown} cannot be read: {e}")))?;
     entries
-        .find(|entry| !entry.as_ref().is_ok_and(|entry| entry.file_name() == lockstep_actors::storage::INDEX_FOLDER))
+        .find(|entry| {
+            !entry.as_ref().is_ok_and(|entry| entry.file_name() == INDEX_FOLDER || entry.file_name() == RESERVE)
+        })
         .map(|_| ())
         .ok_or_else(|| Failure::new(format!("{shown} is empty: there is nothing to recover")))
 }

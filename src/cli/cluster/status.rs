@@ -2,6 +2,7 @@
 
 pub mod delays;
 mod screen;
+mod storage;
 
 use super::inspector::{Inspector, Way};
 use crate::cli::common::Failure;
@@ -10,6 +11,7 @@ use crate::cli::common::terminal::{field, print};
 use clap::Args;
 use lockstep_api::jobs::chores::{BACKUP, CERTIFICATE};
 use lockstep_console::output::{self, complain};
+use lockstep_protocol::room::Room;
 use serde_json::Value;
 use std::cell::Cell;
 use std::io::IsTerminal;
@@ -28,6 +30,9 @@ pub struct Arguments {
     /// Refresh at this interval in seconds, until Ctrl-C
     #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "2", value_parser = clap::value_parser!(u64).range(1..=3_600))]
     watch: Option<u64>,
+    /// Also show what takes the room on the disks [default: while a disk fills up]
+    #[arg(long)]
+    storage: bool,
     #[command(flatten)]
     way: Way,
 }
@@ -42,6 +47,8 @@ pub enum Health {
     ChoreFails,
     /// The primary refuses writes, because there are too few copies.
     NoWrites,
+    /// The primary refuses texts, because all disks are full.
+    DisksFull,
     /// There is no primary. The command also uses this exit code if its request fails.
     NotServing,
 }
@@ -58,6 +65,9 @@ impl Health {
         }
         if cluster["outlook"]["too_few_copies"] == true {
             return Self::NoWrites;
+        }
+        if cluster["disk_problem"]["room"] == Room::NoTexts.name() {
+            return Self::DisksFull;
         }
         let all_in = nodes.iter().all(|state| state == "primary" || state == "replica");
         let lacks_gateway = cluster["missing_gateways"].as_array().is_some_and(|missing| !missing.is_empty());
@@ -78,6 +88,7 @@ impl Health {
             Self::Degraded => "degraded: it serves, but a member is missing",
             Self::ChoreFails => "degraded: a certificate or a nightly backup fails",
             Self::NoWrites => "NOT SERVING WRITES: too few copies",
+            Self::DisksFull => "NOT SERVING WRITES: the disks are full",
             Self::NotServing => "NOT SERVING: no primary",
         }
     }
@@ -86,23 +97,23 @@ impl Health {
         match self {
             Self::Healthy => 0,
             Self::Degraded | Self::ChoreFails => 1,
-            Self::NoWrites | Self::NotServing => 2,
+            Self::NoWrites | Self::DisksFull | Self::NotServing => 2,
         }
     }
 }
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
-    let Arguments { watch, way } = arguments;
+    let Arguments { watch, storage, way } = arguments;
     let inspector = match Inspector::new(&way) {
         Ok(inspector) => inspector,
         Err(failure) => return Ok(not_serving(&failure)),
     };
-    let Some(seconds) = watch else { return once(&inspector, way.target.json, "").await };
+    let Some(seconds) = watch else { return once(&inspector, way.target.json, storage, "").await };
     let clear = if std::io::stdout().is_terminal() { CLEAR } else { "" };
     let code = Cell::new(ExitCode::from(INTERRUPTED));
     let screens = async {
         while !output::is_gone() {
-            code.set(once(&inspector, way.target.json, clear).await?);
+            code.set(once(&inspector, way.target.json, storage, clear).await?);
             tokio::time::sleep(Duration::from_secs(seconds)).await;
         }
         Ok(ExitCode::SUCCESS)
@@ -135,7 +146,7 @@ async fn after_view_change(wait: Duration, ask: impl AsyncFn() -> Result<Value, 
 }
 
 /// One screen, and its exit code.
-async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode, Failure> {
+async fn once(inspector: &Inspector, json: bool, shows_storage: bool, clear: &str) -> Result<ExitCode, Failure> {
     let mut answer = match after_view_change(VIEW_CHANGE_WAIT, async || inspector.cluster(true).await).await {
         Ok(answer) => answer,
         Err(failure) => {
@@ -149,6 +160,9 @@ async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode
         all.extend(jobs);
     }
     let health = Health::of(&answer);
+    if answer.is_object() && (shows_storage || !answer["disk_problem"].is_null()) {
+        answer["storage"] = if health == Health::NotServing { Value::Null } else { inspector.storage().await.into() };
+    }
     output::write(clear);
     let width = terminal_size_of(std::io::stdout()).map(|(Width(columns), _)| usize::from(columns));
     print(json, &answer, screen::screen(&answer, health, width));

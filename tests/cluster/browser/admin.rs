@@ -82,6 +82,13 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
     ada.wait_for(css("main").showing("No webhooks yet"));
     assert_eq!(post(), 404);
 
+    ada.run(r#"return fetch("/v1/channels/alerts/files?name=a.txt", { method: "POST", body: new Blob(["x".repeat(5000)]) })"#);
+    ada.click(named("main a", "Storage"));
+    ada.wait_for(css("[aria-label='Files by channel']").showing("#alerts"));
+    ada.wait_for(css("[aria-label='Files by person']").showing("5 kB"));
+    ada.wait_for(css("[aria-label=Disks]").showing("Node 1"));
+    picture_in_each_look(&mut ada, "admin-storage");
+
     ada.click(named("main a", "Audit log"));
     ada.wait_for(css("[data-testid=audit-entry][data-type=admin_made]").showing("Made @maria an admin"));
     picture_in_each_look(&mut ada, "admin-audit");

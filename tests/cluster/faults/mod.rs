@@ -6,6 +6,7 @@ mod crashes;
 mod disks;
 mod drill;
 mod followers;
+mod full_disks;
 mod joins;
 mod leaving;
 mod partitions;

@@ -117,6 +117,9 @@ impl Process {
         self.release = release;
         let lines = || OpenOptions::new().create(true).append(true).open(&self.log).expect("a file for its lines");
         let mut command = Command::new(release.binary());
+        if release == Release::Today {
+            command.env("LOCKSTEP__DISK__RESERVE_BYTES", "0"); // Dozens of nodes share this disk.
+        }
         if release == Release::Today && self.is_patient {
             command.envs(PATIENCE);
         }

@@ -91,7 +91,7 @@ pub fn report(me: Peer, role: NodeRole, view: &Arc<View>, applied: u64) -> NodeA
         cluster: Some(view.cluster),
         status,
         changes: vec![change],
-        disk: Some(DiskReport { used_bytes: 3, free_bytes: 5 }),
+        disk: Some(DiskReport { used_bytes: 3, free_bytes: 5, kinds: None }),
         gateways: vec![GatewaySeen { name: "gateway-1".to_owned(), url: "http://127.0.0.1:8080".to_owned() }],
         certificates: vec![certificate("gateway-1", "clients", 1_700_000_000 + applied.0)],
         speaks: 9,
@@ -138,7 +138,11 @@ async fn the_cluster_as_people_see_it() {
     assert_eq!(body["version"], 8);
     assert_eq!(body["view"], json!({"number": 7, "primary": 3, "replicas": [1, 3], "witnesses": ["gateway-1"]}));
     let node = |id, state, index: Value, lag: Value, detail: Value| {
-        let disk = if index.is_null() { Value::Null } else { json!({"used_bytes": 3, "free_bytes": 5}) };
+        let disk = if index.is_null() {
+            Value::Null
+        } else {
+            json!({"used_bytes": 3, "free_bytes": 5, "room": "enough", "kinds": null})
+        };
         let speaks = if index.is_null() { Value::Null } else { json!(9) };
         json!({"speaks": speaks, "id": id, "address": format!("127.0.0.1:{id}"), "state": state, "log_end": index, "applied": index,
             "lag": lag, "disk": disk, "detail": detail})

@@ -90,7 +90,8 @@ codes! {
     FileIncomplete: UNPROCESSABLE_ENTITY, "file_incomplete", "Repeat the upload with its idempotency key.";
     FileTaken: UNPROCESSABLE_ENTITY, "file_taken", "The file belongs to another message. Upload it again.";
     PartMisplaced: UNPROCESSABLE_ENTITY, "part_misplaced", "Two tries of one upload ran at once. Repeat it with its key.";
-    FilesFull: UNPROCESSABLE_ENTITY, "files_full", "The files have reached `files.max_bytes`.";
+    FilesFull: UNPROCESSABLE_ENTITY, "files_full", "The files have reached `files.max_bytes`, or a disk is nearly full.";
+    DiskFull: UNPROCESSABLE_ENTITY, "disk_full", "All disks are full, so no text is stored. Send it again when an admin has made room.";
     TooManyConversations: UNPROCESSABLE_ENTITY, "too_many_conversations", "The user must leave some conversations first.";
     MembersFixed: UNPROCESSABLE_ENTITY, "members_fixed", "The members of a direct conversation never change.";
     NotDirect: UNPROCESSABLE_ENTITY, "not_direct", "Only a direct conversation can be closed. Leave a channel instead.";

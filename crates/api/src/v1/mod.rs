@@ -32,6 +32,7 @@ pub mod sign_in;
 mod signals;
 mod socket;
 mod stars;
+pub mod storage;
 mod team;
 mod threads;
 mod thumbnails;
@@ -152,5 +153,6 @@ fn notification_routes() -> Vec<Route> {
         Route::of::<email::Unsubscribe>(),
         Route::of::<email::OfferUnsubscribe>(),
         Route::of::<jobs::ListJobs>(),
+        Route::of::<storage::GetStorage>(),
     ]
 }

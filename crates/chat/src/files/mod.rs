@@ -10,6 +10,7 @@
 pub mod ops;
 pub mod reads;
 pub(crate) mod uploads;
+pub mod usage;
 
 use crate::table::failure::{Failure, require};
 use crate::table::keys;

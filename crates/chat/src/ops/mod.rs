@@ -4,6 +4,7 @@
 //! the end, and never move or remove one.
 
 pub(crate) mod apply;
+mod growth;
 pub(crate) mod outcome;
 
 pub use crate::access::ops::*;
@@ -33,6 +34,7 @@ pub use crate::stars::ops::*;
 pub use crate::team::ChangeTeam;
 pub use crate::unread::ops::*;
 pub use crate::vault::WriteVault;
+pub use growth::Growth;
 pub use outcome::{Outcome, WrittenMessage};
 
 use crate::inbox::mentions::Called;

@@ -20,6 +20,7 @@ use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, 
 use crate::channels::renames::ChannelKey;
 use crate::directory::{FoundChannel, FoundUser, Matches, References};
 use crate::files::reads::{FilePlace, FileState};
+use crate::files::usage::FileUsage;
 use crate::imports::reads::ImportAnswer;
 use crate::inbox::reads::{Summary, ThreadState};
 use crate::inbox::rules::Reason;
@@ -141,6 +142,7 @@ pub enum Found {
     JoinTimes(BTreeMap<ChannelName, Timestamp>),
     Binding(Option<ChannelName>),
     LateEvents(Vec<LateEvent>),
+    FileUsage(Box<FileUsage>),
 }
 
 impl Found {
@@ -323,6 +325,7 @@ plain_answers! {
     JoinTimes(BTreeMap<ChannelName, Timestamp>),
     Binding(Option<ChannelName>),
     LateEvents(Vec<LateEvent>),
+    FileUsage(Box<FileUsage>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

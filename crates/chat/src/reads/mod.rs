@@ -20,6 +20,7 @@ pub use crate::channels::reads::*;
 pub use crate::channels::renames::{ChannelKey, ReadChannelKey};
 pub use crate::directory::*;
 pub use crate::files::reads::*;
+pub use crate::files::usage::{FileSum, FileUsage, ReadFileUsage};
 pub use crate::imports::reads::*;
 pub use crate::inbox::reads::*;
 pub use crate::jobs::{ReadJobs, ReadWaiting};
@@ -243,6 +244,7 @@ reads! {
     JoinTimes(ReadJoinTimes) since 10 unsimulated,
     Binding(ReadBinding) since 11 unsimulated,
     LateEvents(ReadLateEvents) since 11 unsimulated,
+    FileUsage(ReadFileUsage) since 11 unsimulated,
 }
 
 impl Query {

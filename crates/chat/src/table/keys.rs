@@ -305,6 +305,10 @@ pub(crate) fn file(id: Timestamp) -> Vec<u8> {
     compose(b'F', &[], Some(id.0))
 }
 
+pub(crate) fn all_files() -> KeyRange {
+    KeyRange { from: file(Timestamp(0)), to: Some(vec![b'F' + 1]) }
+}
+
 pub(crate) fn file_part(id: Timestamp, offset: u32) -> Vec<u8> {
     let mut key = compose(b'P', &[], Some(id.0));
     key.extend_from_slice(&offset.to_be_bytes());

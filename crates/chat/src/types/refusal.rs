@@ -119,6 +119,12 @@ pub enum Refusal {
     TooManyApps,
     #[error("this user has posted to 10,000 different names of channels; send the id of the channel")]
     TooManyNames,
+    #[error("a disk of the server is nearly full, so it takes no files; ask an admin to make room")]
+    NoRoomForFiles,
+    #[error(
+        "the disks of the server are full, so it takes no messages; ask an admin to make room, and send this again"
+    )]
+    NoRoomForTexts,
 }
 
 impl Refusal {
@@ -152,7 +158,8 @@ impl Refusal {
             Self::FileIncomplete(_) => "file_incomplete",
             Self::FileTaken(_) => "file_taken",
             Self::PartMisplaced(..) => "part_misplaced",
-            Self::FilesFull => "files_full",
+            Self::FilesFull | Self::NoRoomForFiles => "files_full",
+            Self::NoRoomForTexts => "disk_full",
             Self::ChannelTaken(_) => "channel_taken",
             Self::NothingToChange(_) => "nothing_to_change",
             Self::TooManyConversations(_) => "too_many_conversations",

@@ -15,7 +15,7 @@ use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effects, Limits, Note};
 use crate::operation::{IdempotencyKey, Operation, ScopedKey};
 use crate::storage::Verdict;
-use lockstep_chat::{ChannelName, Outcome};
+use lockstep_chat::{ChannelName, Outcome, Refusal};
 use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
@@ -155,12 +155,12 @@ impl Queue {
         Some((self.round, operations.map(Pending::as_written).collect()))
     }
 
-    /// Valid operations request their locks. The others are returned with their verdicts. An answer to an earlier round
-    /// is ignored.
+    /// Valid operations request their locks, unless `no_room` refuses them. The others are returned with their
+    /// verdicts. An answer to an earlier round is ignored.
     pub fn on_verdicts(
         &mut self,
-        round: u64,
-        verdicts: Vec<Verdict>,
+        (round, verdicts): (u64, Vec<Verdict>),
+        no_room: impl Fn(&Operation) -> Option<Refusal>,
         until: Millis,
         out: &mut Effects,
     ) -> Vec<(Pending, Verdict)> {
@@ -169,6 +169,9 @@ impl Queue {
             return refused;
         }
         for (arrival, verdict) in std::mem::take(&mut self.validating).into_iter().zip(verdicts) {
+            let is_new = |_: &&Pending| matches!(verdict, Verdict::Valid(_));
+            let refusal = self.waiting.get(&arrival).filter(is_new).and_then(|pending| no_room(&pending.operation));
+            let verdict = refusal.map_or(verdict, |refusal| Verdict::Failed(refusal.into()));
             match verdict {
                 Verdict::Valid(channel) => self.join(arrival, channel, until, out),
                 Verdict::Known(..) | Verdict::Failed(_) => {

@@ -2,6 +2,7 @@
 
 mod batches;
 mod leaving;
+mod room;
 mod upgrade;
 mod view_stats;
 

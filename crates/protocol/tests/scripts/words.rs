@@ -175,6 +175,7 @@ fn membership(message: &P) -> String {
         P::Removed { .. } => "Removed".to_owned(),
         P::LetMeGo { view } => format!("LetMeGo view {view}"),
         P::Stopping { .. } => "Stopping".to_owned(),
+        P::RoomIs { room } => format!("RoomIs {}", room.name()),
         P::Ping { .. } => "Ping".to_owned(),
         P::Pong { .. } => "Pong".to_owned(),
         P::Hello { .. } => "Hello".to_owned(),

@@ -255,6 +255,15 @@
 
 /**
  * @typedef {{
+ *   bytes: number,
+ *   channel: string,
+ *   files: number,
+ *   title?: string | null,
+ * }} ChannelStorage
+ */
+
+/**
+ * @typedef {{
  *   level: Level,
  * }} Choice
  */
@@ -280,6 +289,7 @@
  *   changes: Array<ViewChangeSummary>,
  *   cluster_id?: string | null,
  *   delays: Array<NodeDelays>,
+ *   disk_problem?: DiskProblem | null,
  *   gateways: Array<Gateway>,
  *   last_backup_at?: string | null,
  *   missing_gateways: Array<MissingGateway>,
@@ -418,8 +428,28 @@
 /**
  * @typedef {{
  *   free_bytes: number,
+ *   kinds?: DiskKinds | null,
+ *   room: string,
  *   used_bytes: number,
  * }} Disk
+ */
+
+/**
+ * @typedef {{
+ *   files_bytes: number,
+ *   log_bytes: number,
+ *   messages_bytes: number,
+ *   reserve_bytes: number,
+ *   search_bytes: number,
+ * }} DiskKinds
+ */
+
+/**
+ * @typedef {{
+ *   remedy: string,
+ *   room: string,
+ *   text: string,
+ * }} DiskProblem
  */
 
 /**
@@ -1187,6 +1217,18 @@
 /**
  * @typedef {{
  *   bytes: number,
+ *   channels: Array<ChannelStorage>,
+ *   files: number,
+ *   max_bytes: number,
+ *   private_bytes: number,
+ *   private_files: number,
+ *   users: Array<UserStorage>,
+ * }} StorageUse
+ */
+
+/**
+ * @typedef {{
+ *   bytes: number,
  *   bytes_total: number,
  *   index: number,
  *   node: number,
@@ -1316,6 +1358,14 @@
  *   password?: string | null,
  *   status?: string | null,
  * }} UserPatch
+ */
+
+/**
+ * @typedef {{
+ *   bytes: number,
+ *   files: number,
+ *   user: string,
+ * }} UserStorage
  */
 
 /**

@@ -31,6 +31,7 @@ pub fn screen(cluster: &Value, health: Health, width: Option<usize>) -> Vec<Stri
         lines.extend(members.iter().map(Member::sentence));
     }
     lines.extend(sync(&cluster["sync"]));
+    lines.extend(cluster.get("storage").into_iter().flat_map(|storage| super::storage::lines(cluster, storage)));
     lines.extend(changes(&list(cluster, "changes")));
     lines.iter().flat_map(|line| wrapped(line, width)).collect()
 }
@@ -67,7 +68,9 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     // Scripts rely on the exit code, so only the words change.
     let is_marred = health == Health::Healthy && list(cluster, "certificates").iter().any(has_ended);
     let is_slow = health == Health::Healthy && list(cluster, "delays").iter().any(|node| !node["slow"].is_null());
-    let but = if is_slow {
+    let but = if health == Health::Healthy && !cluster["disk_problem"].is_null() {
+        ", but a disk fills up"
+    } else if is_slow {
         ", but slow"
     } else if is_marred {
         ", but a certificate has expired"
@@ -86,6 +89,7 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
         lines.extend(cluster["outlook"]["machines"]["text"].as_str().map(|text| format!("Machines: {}.", safe(text))));
     }
     lines.extend(cluster["dns_problem"].as_str().map(|text| format!("WARNING: {}.", safe(text))));
+    lines.extend(super::storage::warning(cluster));
     lines.extend(super::delays::lines(cluster));
     lines.extend(version(cluster));
     lines.extend(backup(cluster, Timestamp::now()));
@@ -273,7 +277,7 @@ fn disk(disk: &Value) -> String {
 }
 
 /// Formats a size with about three digits.
-fn bytes(count: u64) -> String {
+pub(super) fn bytes(count: u64) -> String {
     const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
     let unit = UNITS.len().min(1 + count.checked_ilog2().map_or(0, |power| power as usize / 10)) - 1;
     let amount = count as f64 / 1_024_f64.powi(i32::try_from(unit).unwrap_or_default());

@@ -267,6 +267,9 @@ impl<'c> Writer<'c> {
             Err(Refusal::FilesFull) => {
                 self.answers.lose("file without room: raise files.max_bytes, and import again", &path);
             }
+            Err(Refusal::NoRoomForFiles) => {
+                self.answers.lose("file without room: make room on the disks, and import again", &path);
+            }
             Err(_) => self.answers.lose(FILE_DIFFERS, &path),
         }
         Ok(())

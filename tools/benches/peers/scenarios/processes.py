@@ -107,5 +107,5 @@ def disk_mib(folder: Path) -> float:
     size = 0
     for path in folder.rglob("*"):
         with suppress(FileNotFoundError):
-            size += path.stat().st_size
+            size += 0 if path.name == "RESERVE" else path.stat().st_size  # The reserve holds no data.
     return round(size / 2**20, 1)

@@ -2,6 +2,7 @@
 
 pub mod change_json;
 mod delay_json;
+mod disk_json;
 pub mod state_json;
 
 use crate::call::values::Limit;

@@ -1,12 +1,11 @@
 //! The JSON of the cluster's state: the view, its nodes and witnesses, and the failures that it would survive.
 //!
-//! Not here: why views changed, in detail (`change_json.rs`), and slow nodes (`delay_json.rs`).
+//! Not here: why views changed, in detail (`change_json.rs`), slow nodes (`delay_json.rs`), and disks (`disk_json.rs`).
 
 use super::delay_json::{DelayJson, StallJson};
+use super::disk_json::{DiskJson, DiskProblemJson};
 use crate::json::instant;
-use lockstep_actors::gateway::{
-    CertificateSeen, ClusterReport, DiskReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport,
-};
+use lockstep_actors::gateway::{CertificateSeen, ClusterReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::{Timestamp, Voter};
 use lockstep_protocol::member::{Member, Members};
@@ -41,6 +40,8 @@ pub struct ClusterJson<'a> {
     delays: Vec<DelayJson>,
     /// The last batches that took more than a second, the newest first. A data node forgets its own at a restart.
     stalls: Vec<StallJson>,
+    /// None while the disks of all data nodes have enough room.
+    disk_problem: Option<DiskProblemJson>,
 }
 
 impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
@@ -79,6 +80,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
                 .unwrap_or_default(),
             delays: primary.iter().flat_map(|primary| &primary.status.delays).map(DelayJson::from).collect(),
             stalls: StallJson::all(report),
+            disk_problem: DiskProblemJson::of(report),
         }
     }
 }
@@ -108,20 +110,6 @@ struct MissingGatewayJson {
 impl From<MissingGateway> for MissingGatewayJson {
     fn from(MissingGateway { name, url, silent_ms }: MissingGateway) -> Self {
         Self { name, url, silent_ms }
-    }
-}
-
-#[derive(Debug, Serialize, ToSchema)]
-#[schema(as = Disk)]
-struct DiskJson {
-    /// The size of the data directory.
-    used_bytes: u64,
-    free_bytes: u64,
-}
-
-impl From<DiskReport> for DiskJson {
-    fn from(DiskReport { used_bytes, free_bytes }: DiskReport) -> Self {
-        Self { used_bytes, free_bytes }
     }
 }
 
@@ -324,7 +312,7 @@ impl<'a> NodeJson<'a> {
             log_end: status.map(|status| status.log_end.0.max(synced)),
             applied,
             lag: primary.zip(applied).map(|(primary, applied)| primary.status.applied.0.saturating_sub(applied)),
-            disk: node.report.as_ref().ok().and_then(|report| report.disk).map(DiskJson::from),
+            disk: node.report.as_ref().ok().and_then(DiskJson::of),
             speaks: node.report.as_ref().ok().map(|report| report.speaks),
             detail: detail(node),
         }

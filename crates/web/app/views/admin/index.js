@@ -8,6 +8,7 @@ import { Audit } from "./audit.js";
 import { DeliveryTroubles } from "./delivery.js";
 import { People } from "./people.js";
 import { SignInRules } from "./sign-in.js";
+import { Storage } from "./storage.js";
 import { Team } from "./team.js";
 import { Webhooks } from "./webhooks.js";
 /** @import { Route } from "../../store/router.js" */
@@ -18,6 +19,7 @@ const TABS = [
   { name: "webhooks", label: "Webhooks", View: Webhooks },
   { name: "team", label: "Team", View: Team },
   { name: "sign-in", label: "Sign-in", View: SignInRules },
+  { name: "storage", label: "Storage", View: Storage },
   { name: "audit", label: "Audit log", View: Audit },
 ];
 

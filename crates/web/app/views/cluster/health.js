@@ -14,7 +14,7 @@ const subject = (names) => `${listed(names).replace(/^node /, "Node ")} ${names.
 const judged = (level, words, headline) => ({ level, words, headline });
 
 /** `words` fit beside a dot. @param {Cluster} cluster */
-export function health({ outlook, nodes, witnesses, missing_gateways: silent = [], delays = [] }) {
+export function health({ outlook, nodes, witnesses, missing_gateways: silent = [], delays = [], disk_problem: disks }) {
   if (!outlook) return judged("bad", "Cluster down", "No data node answers.");
   if (!outlook.can_serve || outlook.too_few_copies) {
     return judged("bad", "Cluster down", "Messages cannot be stored now.");
@@ -22,6 +22,7 @@ export function health({ outlook, nodes, witnesses, missing_gateways: silent = [
   if (!nodes.some(({ state }) => state === "primary")) {
     return judged("warn", "Cluster recovering", "The cluster is choosing a new primary.");
   }
+  if (disks?.room === "no_texts") return judged("bad", "Disks full", `${disks.text}.`);
   const count = nodes.filter(({ state }) => state === "primary" || state === "replica").length;
   const copies = count === 1 ? "only 1 copy" : `${count} copies`;
   const missing = new Set([
@@ -36,6 +37,7 @@ export function health({ outlook, nodes, witnesses, missing_gateways: silent = [
       `${subject([...missing])} offline. New messages are stored on ${copies}.`,
     );
   }
+  if (disks) return judged("warn", "Disk nearly full", `${disks.text}.`);
   const aside = delays.filter(({ probation }) => probation).map(({ node }) => `node ${node}`);
   if (aside.length) {
     return judged("warn", "Cluster degraded", `${subject(aside)} set aside. New messages are stored on ${copies}.`);

@@ -32,6 +32,8 @@ test("only a complete cluster with a spare node is well", () => {
     [cluster(["replica", "replica", "offline"], {}), "warn", "The cluster is choosing a new primary."],
     [cluster(ALL, { too_few_copies: true }), "bad", "Messages cannot be stored now."],
     [cluster(ALL, { can_serve: false }), "bad", "Messages cannot be stored now."],
+    [cluster(ALL, {}, { disk_problem: { room: "low", text: "It fills up" } }), "warn", "It fills up."],
+    [cluster(ALL, {}, { disk_problem: { room: "no_texts", text: "It is full" } }), "bad", "It is full."],
     [cluster([], null), "bad", "No data node answers."],
   ];
   for (const [state, ...expected] of cases) assert.deepEqual([health(state).level, health(state).headline], expected);

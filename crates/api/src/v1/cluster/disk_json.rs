@@ -1,0 +1,78 @@
+//! The JSON of a node's disk, and the warning about disks that fill up.
+
+use lockstep_actors::gateway::{ClusterReport, DiskKinds, NodeReport};
+use lockstep_protocol::room::Room;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Disk)]
+pub(super) struct DiskJson {
+    /// The size of the data directory.
+    used_bytes: u64,
+    free_bytes: u64,
+    /// `enough`, `low`, `no_files` or `no_texts`.
+    room: &'static str,
+    /// None for a node of an earlier release.
+    kinds: Option<KindsJson>,
+}
+
+/// The parts of a data directory. Deleted data counts until the node has freed its room.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = DiskKinds)]
+struct KindsJson {
+    files_bytes: u64,
+    /// With accounts, channels and all other records.
+    messages_bytes: u64,
+    search_bytes: u64,
+    /// The newest writes, which a node keeps a second time.
+    log_bytes: u64,
+    /// Kept free for deletions and starts.
+    reserve_bytes: u64,
+}
+
+impl DiskJson {
+    pub fn of(report: &NodeReport) -> Option<Self> {
+        let disk = report.disk?;
+        let kinds = |DiskKinds { files_bytes, messages_bytes, search_bytes, reserve_bytes }| {
+            let others = [files_bytes, messages_bytes, search_bytes, reserve_bytes];
+            let log_bytes = others.into_iter().fold(disk.used_bytes, u64::saturating_sub);
+            KindsJson { files_bytes, messages_bytes, search_bytes, log_bytes, reserve_bytes }
+        };
+        let room = report.status.room.name();
+        Some(Self { used_bytes: disk.used_bytes, free_bytes: disk.free_bytes, room, kinds: disk.kinds.map(kinds) })
+    }
+}
+
+/// Disks that fill up.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = DiskProblem)]
+pub(super) struct DiskProblemJson {
+    /// For the whole cluster: `low`, `no_files` or `no_texts`.
+    room: &'static str,
+    /// Names the nodes, and the effect.
+    text: String,
+    remedy: &'static str,
+}
+
+impl DiskProblemJson {
+    pub fn of(report: &ClusterReport) -> Option<Self> {
+        let is_replica = |node: &&NodeReport| report.view.as_ref().is_some_and(|view| view.lists_replica(&node.me));
+        let is_filling = |node: &&NodeReport| node.status.room != Room::Enough;
+        let mut ids = Vec::from_iter(report.reports().filter(is_filling).filter_map(|node| node.me.voter.node()));
+        ids.sort();
+        let names = Vec::from_iter(ids.iter().map(ToString::to_string)).join(", ");
+        let disks = match ids.len() {
+            0 => return None,
+            1 => format!("The disk of node {names} is"),
+            _ => format!("The disks of nodes {names} are"),
+        };
+        let room = Room::of_replicas(report.reports().filter(is_replica).map(|node| node.status.room)).max(Room::Low);
+        let state = match room {
+            Room::Enough | Room::Low => "filling up, so uploads will stop soon",
+            Room::NoFiles => "nearly full, so uploads are refused",
+            Room::NoTexts => "full, so messages and uploads are refused",
+        };
+        Some(Self { room: room.name(), text: format!("{disks} {state}"), remedy: "Free some space there, or add some" })
+    }
+}

@@ -1,0 +1,78 @@
+//! Shows admins which files take the room. `cluster/disk_json.rs` has the disks themselves.
+
+use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use actix_web::http::Method;
+use lockstep_chat::{ChannelName, FileSum, FileUsage, Label, ReadFileUsage, UserName};
+use serde::Serialize;
+use utoipa::ToSchema;
+
+parameters! {
+    /// Sums up the files by channel and by person. The answer names no private conversation, and no file.
+    pub(super) struct GetStorage {}
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = ChannelStorage)]
+struct ChannelJson<'a> {
+    channel: &'a str,
+    title: Option<&'a str>,
+    files: u64,
+    bytes: u64,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = UserStorage)]
+struct UserJson<'a> {
+    user: &'a str,
+    files: u64,
+    bytes: u64,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = StorageUse)]
+pub struct StorageJson<'a> {
+    files: u64,
+    bytes: u64,
+    /// The setting `files.max_bytes`.
+    max_bytes: u64,
+    /// The ten public channels with the most bytes, the largest first.
+    channels: Vec<ChannelJson<'a>>,
+    /// In all private channels and direct conversations together.
+    private_files: u64,
+    private_bytes: u64,
+    /// The ten people with the most bytes, in all conversations.
+    users: Vec<UserJson<'a>>,
+}
+
+impl<'a> StorageJson<'a> {
+    pub fn new(usage: &'a FileUsage, max_bytes: u64) -> Self {
+        let channel = |(channel, title, sum): &'a (ChannelName, Option<Label>, FileSum)| ChannelJson {
+            channel: channel.as_str(),
+            title: title.as_ref().map(Label::as_str),
+            files: sum.files,
+            bytes: sum.bytes,
+        };
+        let user =
+            |(user, sum): &'a (UserName, FileSum)| UserJson { user: user.as_str(), files: sum.files, bytes: sum.bytes };
+        Self {
+            files: usage.all.files,
+            bytes: usage.all.bytes,
+            max_bytes,
+            channels: usage.channels.iter().map(channel).collect(),
+            private_files: usage.private.files,
+            private_bytes: usage.private.bytes,
+            users: usage.users.iter().map(user).collect(),
+        }
+    }
+}
+
+impl Call for GetStorage {
+    const SPEC: Spec = Spec::new("storage", Method::GET, "/v1/storage", Rights::Admin);
+    type Body = ();
+    type Answer<'a> = StorageJson<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let usage = context.read(ReadFileUsage).await?;
+        Reply::of(&StorageJson::new(&usage, context.api.files_bytes_max))
+    }
+}

@@ -1,0 +1,56 @@
+//! disks that fill up.
+
+use super::*;
+use crate::room::Room;
+use crate::version::ROOM_SINCE;
+use lockstep_chat::Refusal::NoRoomForTexts;
+
+fn own(room: Room) -> Input {
+    Input::Note(Note::Room { room })
+}
+
+fn primary_with_full_disks() -> Primary {
+    let mut primary = Primary::new(&[2, 3]);
+    let report = Input::Peer(node(2), PeerMessage::RoomIs { room: Room::NoTexts });
+    for input in [Input::Note(Note::Version { version: ROOM_SINCE }), own(Room::NoTexts), report] {
+        let _ = primary.machine.step(at(10), input);
+    }
+    primary
+}
+
+/// The answer that a post with this verdict gets without an entry.
+fn early_answer(primary: &mut Primary, ms: u64, verdict: Verdict) -> Option<Answer> {
+    let round = primary.look(post("hi"));
+    let answer = |note| if let Note::AnswerWhenConfirmed { answer, .. } = note { Some(answer) } else { None };
+    notes(&primary.machine.step(at(ms), examined(round, vec![verdict]))).into_iter().find_map(answer)
+}
+
+#[test]
+fn r33_a_post_is_refused_until_the_report_of_a_backup_expires() {
+    let mut primary = primary_with_full_disks();
+    let refused = Answer::Failed(OperationError::Refused(NoRoomForTexts));
+    assert_eq!(early_answer(&mut primary, 3_009, valid(&post("hi"))), Some(refused));
+    assert_eq!(early_answer(&mut primary, 3_010, valid(&post("hi"))), None);
+}
+
+#[test]
+fn r33_a_repeated_write_still_learns_its_result() {
+    let known = Verdict::Known(Outcome::Done(Timestamp(1)), Index(1));
+    let answer = early_answer(&mut primary_with_full_disks(), 10, known);
+    assert!(matches!(answer, Some(Answer::Written(..))), "{answer:?}");
+}
+
+#[test]
+fn r33_a_backup_repeats_its_report_until_it_has_room() {
+    for (version, reports) in [(ROOM_SINCE - 1, 0), (ROOM_SINCE, 1)] {
+        let mut backup = Coordinator::new(&setup(&node(2)));
+        let _ = backup.step(at(0), Input::Note(Note::Version { version }));
+        let _ = backup.step(at(0), Input::Note(Note::ViewChanged { view: view(1, 3, &[2, 3], 0).into() }));
+        let expected = |room| vec![PeerMessage::RoomIs { room }; reports];
+        assert_eq!(sent_to(&backup.step(at(0), own(Room::Low)), &node(3)), expected(Room::Low));
+        assert_eq!(backup.deadline(), Some(Millis(1_000)));
+        assert_eq!(sent_to(&backup.tick(at(1_000)), &node(3)), expected(Room::Low));
+        assert_eq!(sent_to(&backup.step(at(1_500), own(Room::Enough)), &node(3)), expected(Room::Enough));
+        assert_eq!(backup.deadline(), None);
+    }
+}

@@ -1,0 +1,74 @@
+//! The room on the disks of the replicas, and the writes that it still allows.
+//!
+//! Not here: measuring a disk (`storage/guard.rs` in the crate `actors`), and telling the primary (`coordinator/room.rs`).
+
+use crate::version::ROOM_SINCE;
+use lockstep_chat::{Growth, Refusal};
+use serde::{Deserialize, Serialize};
+
+/// How full a disk is. Each level includes the earlier ones.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Room {
+    #[default]
+    Enough,
+    /// Operators are warned.
+    Low,
+    NoFiles,
+    NoTexts,
+}
+
+impl Room {
+    /// The machine-readable names, in the order of the levels.
+    pub const NAMES: [&str; 4] = ["enough", "low", "no_files", "no_texts"];
+
+    pub fn name(self) -> &'static str {
+        Self::NAMES[self as usize]
+    }
+
+    /// The fullest replica stops the uploads. Texts go on while one replica has room, as they do while one is alive.
+    pub fn of_replicas(rooms: impl Iterator<Item = Self> + Clone) -> Self {
+        let fullest = rooms.clone().max().unwrap_or_default();
+        let emptiest = rooms.min().unwrap_or_default();
+        fullest.min(Self::NoFiles).max(emptiest)
+    }
+
+    /// Gateways of an earlier cluster version know only the refusal for `files.max_bytes`.
+    pub(crate) fn refusal(self, growth: Growth, version: u16) -> Option<Refusal> {
+        let is_known = version >= ROOM_SINCE;
+        match growth {
+            Growth::File if self >= Self::NoFiles => {
+                Some(if is_known { Refusal::NoRoomForFiles } else { Refusal::FilesFull })
+            }
+            Growth::Text if self >= Self::NoTexts && is_known => Some(Refusal::NoRoomForTexts),
+            Growth::File | Growth::Text | Growth::Little => None,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use Room::{Enough, Low, NoFiles, NoTexts};
+
+    #[test]
+    fn r33_one_full_replica_stops_files_and_only_all_stop_texts() {
+        for (rooms, expected) in [
+            (&[Enough, Low, Enough][..], Low),
+            (&[Enough, NoTexts, NoTexts], NoFiles),
+            (&[NoTexts, NoTexts], NoTexts),
+            (&[], Enough),
+        ] {
+            assert_eq!(Room::of_replicas(rooms.iter().copied()), expected, "{rooms:?}");
+        }
+    }
+
+    #[test]
+    fn r33_files_are_refused_first_and_deletions_never() {
+        let refused =
+            |room: Room, version| [Growth::File, Growth::Text, Growth::Little].map(|it| room.refusal(it, version));
+        assert_eq!(refused(Low, ROOM_SINCE), [None, None, None]);
+        assert_eq!(refused(NoFiles, ROOM_SINCE), [Some(Refusal::NoRoomForFiles), None, None]);
+        assert_eq!(refused(NoTexts, ROOM_SINCE), [Some(Refusal::NoRoomForFiles), Some(Refusal::NoRoomForTexts), None]);
+        assert_eq!(refused(NoTexts, ROOM_SINCE - 1), [Some(Refusal::FilesFull), None, None], "R-27");
+    }
+}

@@ -1,0 +1,42 @@
+//! The lines of `lockstep status` about disks that fill up, and about what takes their room.
+
+use super::screen::{bytes, list};
+use crate::cli::common::terminal::field;
+use serde_json::Value;
+
+const KINDS: [&str; 5] = ["files", "messages", "search", "log", "reserve"];
+
+pub fn warning(cluster: &Value) -> Option<String> {
+    let problem = cluster.get("disk_problem").filter(|problem| !problem.is_null())?;
+    Some(format!("WARNING: {}. {}.", field(problem, "text"), field(problem, "remedy")))
+}
+
+/// `storage` is null if the caller may not read it.
+pub fn lines(cluster: &Value, storage: &Value) -> Vec<String> {
+    let mut lines = vec![String::new(), "What takes the room:".to_owned()];
+    lines.extend(list(cluster, "nodes").iter().filter_map(kinds));
+    if storage.is_null() {
+        return lines;
+    }
+    let size = |one: &Value, name: &str| bytes(one[name].as_u64().unwrap_or_default());
+    let channel = |one: &Value| {
+        let name = if one["title"].is_null() { "channel" } else { "title" };
+        format!("#{} {}", field(one, name), size(one, "bytes"))
+    };
+    let private =
+        (storage["private_files"] != 0).then(|| format!("private conversations {}", size(storage, "private_bytes")));
+    let channels = Vec::from_iter(list(storage, "channels").iter().map(channel).chain(private));
+    let user = |one: &Value| format!("{} {}", field(one, "user"), size(one, "bytes"));
+    let users = Vec::from_iter(list(storage, "users").iter().map(user));
+    lines.push(format!("  all files: {} of {} (files.max_bytes)", size(storage, "bytes"), size(storage, "max_bytes")));
+    for (title, all) in [("by channel", channels), ("by person", users)] {
+        lines.extend((!all.is_empty()).then(|| format!("  {title}: {}", all.join(", "))));
+    }
+    lines
+}
+
+fn kinds(node: &Value) -> Option<String> {
+    let kind = |name: &str| Some(format!("{name} {}", bytes(node["disk"]["kinds"][format!("{name}_bytes")].as_u64()?)));
+    let all: Vec<String> = KINDS.into_iter().map(kind).collect::<Option<_>>()?;
+    Some(format!("  node {}: {}", field(node, "id"), all.join(", ")))
+}

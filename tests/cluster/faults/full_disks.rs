@@ -1,0 +1,140 @@
+//! Disks that fill up: uploads stop first, then texts, and never a read, a deletion or a start.
+
+use crate::support::accounts::{Person, closed};
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, DEMO, Plan};
+use crate::support::http::{Reply, Request};
+use crate::support::process::BINARY;
+use crate::support::site::Ended;
+use crate::support::small_disk::SmallDisk;
+use serde_json::{Value, json};
+use std::fs::File;
+use std::path::Path;
+use std::process::Command;
+
+const DISK_BYTES: u64 = 400 << 20;
+const FILE_BYTES: usize = 4 << 20;
+const PLAN: Plan = Plan { gateways: 1, witnesses: 1, ..DEMO };
+
+/// Moves a node to the disk, with the default reserve.
+fn move_to(cluster: &mut Cluster, id: u32, disk: &SmallDisk<'_>) {
+    let (old, new) = (cluster.data_dir(id), disk.0.join("data"));
+    cluster.node(id).stop();
+    assert!(Command::new("mv").args([&old, &new]).status().expect("mv runs").success());
+    std::os::unix::fs::symlink(&new, old).expect("a link");
+    cluster.node(id).set_variable("LOCKSTEP__DISK__RESERVE_BYTES", "268435456");
+    cluster.node(id).start();
+    cluster.wait_for_members();
+    wait_for_reserve(disk);
+}
+
+fn wait_for_reserve(disk: &SmallDisk<'_>) {
+    eventually("the reserve", || (disk.0.join("data/RESERVE").metadata().ok()?.len() == DISK_BYTES / 5).then_some(()));
+}
+
+/// Lets another program take all but 15 MiB beside the reserve. That is too little for texts.
+fn leave_little(disk: &SmallDisk<'_>) {
+    let length = |path: &Path| path.metadata().map_or(0, |file| file.len());
+    let all = disk.free_bytes() + length(&disk.0.join("data/RESERVE")) + length(&disk.ballast());
+    let ballast = File::options().create(true).append(true).open(disk.ballast()).expect("a file");
+    let bytes = i64::try_from(all - DISK_BYTES / 5 - (15 << 20)).expect("a size");
+    nix::fcntl::posix_fallocate(&ballast, 0, bytes).expect("there is room");
+}
+
+/// Uploads and posts a file that cannot be compressed. Returns the id of its message, or the refusal.
+fn post_file(person: &Person<'_>, channel: &str) -> Result<String, Reply> {
+    let content = String::from_iter(std::iter::repeat_with(fastrand::alphanumeric).take(FILE_BYTES));
+    let path = format!("/v1/channels/{channel}/files?name=takeover-plan.txt");
+    let uploaded = person.0.insist(&Request::text(&path, &content).with("Authorization", person.1));
+    if uploaded.status != 201 {
+        return Err(uploaded);
+    }
+    Ok(person.posts(channel, &json!({"text": "a file", "files": [uploaded.json["file"]["id"]]})))
+}
+
+fn post(person: &Person<'_>) -> Reply {
+    person.asks("POST", "/v1/channels/general/messages", &json!({"text": "hello"}))
+}
+
+fn status(cluster: &Cluster) -> Ended {
+    Ended::of(Command::new(BINARY).args(["status", "--config"]).arg(cluster.path("node-1.toml")))
+}
+
+fn wait_for_room(cluster: &Cluster, room: &str) {
+    eventually(room, || (cluster.status()?["disk_problem"]["room"] == room).then_some(()));
+}
+
+#[test]
+fn uploads_and_a_foreign_file_fill_three_disks_and_the_cluster_still_starts() {
+    let folders = [1, 2, 3].map(|_| tempfile::TempDir::with_prefix("lockstep-disk-").expect("a folder"));
+    let disks = folders.iter().map(|folder| SmallDisk::mount(folder.path(), DISK_BYTES)).collect::<Option<Vec<_>>>();
+    let Some(disks) = disks else { return };
+    let (mut cluster, tokens) = closed(PLAN);
+    cluster.authorization = Some(tokens["admin"].clone());
+    (1..).zip(&disks).for_each(|(id, disk)| move_to(&mut cluster, id, disk));
+
+    let bob = Person(&cluster, &tokens["member"]);
+    let first = post_file(&bob, "general").expect("there is room");
+    let refused =
+        (0..DISK_BYTES / FILE_BYTES as u64).find_map(|_| post_file(&bob, "general").err()).expect("a refusal");
+    assert_eq!((refused.status, refused.code()), (422, "files_full"));
+    assert_eq!(post(&bob).status, 201);
+
+    // The other program is faster than any node: it takes the last byte while they are down.
+    cluster.kill_all();
+    disks.iter().for_each(SmallDisk::fill);
+    (1..=3).for_each(|id| cluster.node(id).start());
+    cluster.gateways[0].start();
+    cluster.wait_for_members();
+    disks.iter().for_each(leave_little); // A start deletes obsolete journals.
+    wait_for_room(&cluster, "no_texts");
+    let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
+    let refused = eventually("the primary knows of all disks", || Some(post(&bob)).filter(|reply| reply.status != 201));
+    assert_eq!((refused.status, refused.code()), (422, "disk_full"));
+    assert_eq!(bob.does("GET", &format!("/v1/messages/{first}"), &Value::Null)["message"]["text"], "a file");
+    ada.does("DELETE", &format!("/v1/messages/{first}"), &Value::Null);
+    status(&cluster)
+        .is(2, &["the disks are full", "The disks of nodes 1, 2, 3 are full", "node 2: files", "by person: bob"]);
+
+    disks.iter().for_each(|disk| std::fs::remove_file(disk.ballast()).expect("it is there"));
+    eventually("posting returns", || (post(&bob).status == 201).then_some(()));
+    disks.iter().for_each(wait_for_reserve);
+}
+
+#[test]
+fn one_full_backup_stops_the_uploads_but_not_the_chat() {
+    let folder = tempfile::TempDir::with_prefix("lockstep-disk-").expect("a folder");
+    let Some(disk) = SmallDisk::mount(folder.path(), DISK_BYTES) else { return };
+    let (mut cluster, tokens) = closed(PLAN);
+    cluster.authorization = Some(tokens["admin"].clone());
+    move_to(&mut cluster, 1, &disk);
+    let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
+    let private = bob.does("POST", "/v1/conversations", &json!({"title": "takeover-club"}));
+    let private = private["channel"]["name"].as_str().expect("a name");
+    for channel in ["general", "general", private] {
+        post_file(&bob, channel).expect("there is room");
+    }
+    let expected = json!({
+        "files": 3,
+        "bytes": 3 * FILE_BYTES,
+        "max_bytes": 10_u64 << 30,
+        "channels": [{"channel": "general", "title": null, "files": 2, "bytes": 2 * FILE_BYTES}],
+        "private_files": 1,
+        "private_bytes": FILE_BYTES,
+        "users": [{"user": "bob", "files": 3, "bytes": 3 * FILE_BYTES}],
+    });
+    assert_eq!(ada.does("GET", "/v1/storage", &Value::Null), expected);
+
+    leave_little(&disk);
+    wait_for_room(&cluster, "no_files");
+    let refused = eventually("the primary knows of the disk", || post_file(&bob, "general").err());
+    assert_eq!(refused.code(), "files_full");
+    assert_eq!(post(&bob).status, 201);
+    let said = status(&cluster);
+    let said = said.is(0, &["healthy, but a disk fills up", "node 1 is nearly full", "private conversations 4.0 MiB"]);
+    assert!(!said.contains("takeover") && !said.contains(private), "{said}");
+    assert!(cluster.node_metrics(1).expect("metrics").contains("\nlockstep_disk_room{room=\"enough\"} 0\n"));
+
+    std::fs::remove_file(disk.ballast()).expect("it is there");
+    eventually("uploads return", || post_file(&bob, "general").ok());
+}
