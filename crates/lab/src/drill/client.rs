@@ -6,6 +6,7 @@
 use super::accounts::Tokens;
 use super::answer::{self, Names};
 use super::history::{Answer, Call, Channel, Client as Number, End, Id, Operation, Page, Post, Receipt, Recorder};
+use lockstep_chat::Refusal;
 use lockstep_client::Gateway;
 use lockstep_client::connection::{Connection, Trouble};
 use lockstep_client::request::Encoder;
@@ -282,6 +283,7 @@ fn judge(names: &Names, status: u16, (view, index): (Option<u64>, Option<u64>), 
         404 => Told::Answered(Answer::NotFound, None),
         409 => Told::Aborted,
         503 => Told::Refused,
+        422 if String::from_utf8_lossy(body).contains(Refusal::NoRoomForTexts.code()) => Told::Refused,
         500.. => Told::Unknown,
         _ => Told::Answered(Answer::Unreadable, None),
     }
@@ -310,6 +312,8 @@ mod tests {
             ["unreadable", "unreadable", "not found", "aborted", "unreadable"]
         );
         assert_eq!([500, 503, 504].map(told), ["unknown", "refused", "unknown"]);
+        let full = judge(&Names { run: String::new() }, 422, (None, None), br#"{"code":"disk_full"}"#);
+        assert!(matches!(full, Told::Refused));
     }
 
     /// Makes one call to a fake gateway, which sends one answer of `script` on each connection.

@@ -185,9 +185,11 @@ impl Layout {
         let seeds: Vec<_> = (1..=self.nodes).map(seed).collect();
         let address = member.address_line();
         // A drill waits for the whole view after each fault. The usual probations would soon take 15 minutes each.
-        let probation = if member.relayed { "\n[slow_replica]\nprobation_ms = 100\n" } else { "" };
+        // Its full disk must make writes fail, which a reserve would prevent.
+        let drill =
+            if member.relayed { "\n[slow_replica]\nprobation_ms = 100\n\n[disk]\nreserve_bytes = 0\n" } else { "" };
         let (seeds, secret) = (seeds.join(", "), toml_text(&self.secret()));
-        let cluster = format!("[cluster]\nseeds = [{seeds}]\nsecret_file = {secret}\n{probation}");
+        let cluster = format!("[cluster]\nseeds = [{seeds}]\nsecret_file = {secret}\n{drill}");
         match member.kind {
             Kind::Node => format!(
                 "# Data node {number} of the demo. Every other key: default.toml.\n\n\
