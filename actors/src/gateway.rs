@@ -288,13 +288,14 @@ impl Shared {
             };
             drop(on_hold);
             let Some(primary) = led else { return tries.give_up(false, self.no_primary()) };
+            let begun = Instant::now();
             let outcome = tokio::select! {
                 biased;
                 outcome = self.try_once(&primary, call.clone()) => outcome,
                 () = deposed(&mut target, &primary) => Outcome::Deposed,
                 () = sleep_until(deadline) => return tries.give_up(true, self.no_primary()),
             };
-            match tries.judge(outcome) {
+            match tries.judge(outcome.after(begun.elapsed())) {
                 Next::Reply(answer) => return answer,
                 Next::Retry { rediscover, pause_ms } => {
                     self.metrics.retries.add(1);

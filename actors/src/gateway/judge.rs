@@ -6,6 +6,7 @@
 use super::CallFailed;
 use lockstep_chat::Refusal;
 use lockstep_protocol::operation::{Answer, OperationError};
+use std::time::Duration;
 
 /// How one try ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -14,6 +15,19 @@ pub enum Outcome {
     Failed(CallFailed),
     /// A later view named another primary, so an answer of the old one no longer counts.
     Deposed,
+    /// The primary refused a write as overloaded after it had waited for a lock. A slow joiner can hold the store's lock.
+    LockTimeout,
+}
+
+/// A full queue is refused at once, so a later `Overloaded` comes from a lock. The answer itself does not tell.
+const LOCK_WAIT_MIN: Duration = Duration::from_millis(250);
+
+impl Outcome {
+    /// Tells a lock timeout from a full queue, by the duration of the try.
+    pub fn after(self, took: Duration) -> Self {
+        let is_overloaded = matches!(self, Self::Answered(Answer::Failed(OperationError::Overloaded)));
+        if is_overloaded && took >= LOCK_WAIT_MIN { Self::LockTimeout } else { self }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,6 +67,11 @@ impl RetryState {
             Outcome::Answered(answer @ (Answer::Written(..) | Answer::Read(..) | Answer::Operator(_))) => {
                 Next::Reply(answer)
             }
+            Outcome::LockTimeout if self.is_write => {
+                self.last_refusal = Some(OperationError::Overloaded);
+                Next::Retry { rediscover: false, pause_ms: PAUSE_MS }
+            }
+            Outcome::LockTimeout => self.on_error(OperationError::Overloaded),
             // Never sent: certainly without effect. Another node may lead by now, so no pause.
             Outcome::Failed(CallFailed::Unreached) => Next::Retry { rediscover: true, pause_ms: 0 },
             Outcome::Failed(CallFailed::Refused(_)) => {
@@ -148,6 +167,17 @@ mod tests {
         let mut tries = RetryState::new(false);
         assert!(matches!(tries.judge(Outcome::Failed(CallFailed::Lost)), Next::Retry { .. }));
         assert_eq!(tries.give_up(true, not_primary()), Answer::Failed(not_primary()));
+    }
+
+    #[test]
+    fn section_10_a_write_is_tried_again_after_a_lock_timeout() {
+        let refused = || Answer::Failed(OperationError::Overloaded);
+        let after = |ms| Outcome::Answered(refused()).after(Duration::from_millis(ms));
+        let mut tries = RetryState::new(true);
+        assert!(matches!(tries.judge(after(1_000)), Next::Retry { rediscover: false, .. }));
+        assert_eq!(tries.clone().give_up(false, not_primary()), refused());
+        assert_eq!(tries.judge(after(5)), Next::Reply(refused()), "a full queue");
+        assert_eq!(RetryState::new(false).judge(after(1_000)), Next::Reply(refused()), "a read");
     }
 
     #[test]
