@@ -9,7 +9,7 @@ use lockstep_chat::search::documents::{self, Document};
 use lockstep_chat::search::revisions::{self, Revision};
 use lockstep_chat::types::index::Coverage;
 use lockstep_chat::{ReadKv, Timestamp};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
@@ -37,6 +37,15 @@ fn merge_policy() -> LogMergePolicy {
     policy.set_min_layer_size(2_000);
     policy.set_max_docs_before_merge(500_000);
     policy
+}
+
+/// Drops the largest segments from a merge, until its dictionaries have twice the limit at most. So two segments remain.
+fn within_limit<S>(mut segments: Vec<S>, terms_bytes: impl Fn(&S) -> u64) -> Vec<S> {
+    segments.sort_by_key(&terms_bytes);
+    while segments.iter().map(&terms_bytes).sum::<u64>() > 2 * MERGED_TERMS_BYTES_MAX {
+        segments.pop();
+    }
+    segments
 }
 
 /// The messages of one step.
@@ -150,12 +159,14 @@ impl Writer {
     pub fn merge(&mut self) -> Result<bool> {
         let mut segments = self.writer.index().searchable_segment_metas()?;
         let worn = segments.iter().find(|one| one.num_deleted_docs() > one.max_doc() / 5).map(|one| vec![one.id()]);
-        let terms_of =
-            |segment: &SegmentMeta| self.folder.join(segment.relative_path(SegmentComponent::Terms)).metadata();
-        segments.retain(|segment| !terms_of(segment).is_ok_and(|file| file.len() > MERGED_TERMS_BYTES_MAX));
-        let Some(due) = worn.or_else(|| Some(merge_policy().compute_merge_candidates(&segments).pop()?.0)) else {
-            return Ok(false);
+        let terms_bytes = |segment: &SegmentMeta| {
+            let file = self.folder.join(segment.relative_path(SegmentComponent::Terms)).metadata();
+            (segment.id(), file.map_or(0, |file| file.len()))
         };
+        let sizes = BTreeMap::from_iter(segments.iter().map(terms_bytes));
+        segments.retain(|segment| sizes[&segment.id()] <= MERGED_TERMS_BYTES_MAX);
+        let due = || Some(within_limit(merge_policy().compute_merge_candidates(&segments).pop()?.0, |id| sizes[id]));
+        let Some(due) = worn.or_else(due) else { return Ok(false) };
         drop(segments); // Their files could not be deleted.
         self.writer.merge(&due).wait()?;
         self.reload().map(|()| true)
@@ -177,4 +188,16 @@ impl Writer {
 fn parse(text: &str) -> Option<Coverage> {
     let (through, revisions) = text.split_once(' ')?;
     Some(Coverage { through: Timestamp(through.parse().ok()?), revisions: revisions.parse().ok()? })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_merge_of_large_dictionaries_takes_only_some() {
+        let merged = |mib: &[u64]| within_limit(mib.to_vec(), |mib| mib << 20);
+        assert_eq!(merged(&[16, 16, 16, 16, 16]), [16, 16]);
+        assert_eq!(merged(&[12, 1, 12, 12, 2]), [1, 2, 12, 12]);
+    }
 }
