@@ -85,9 +85,11 @@ struct Machine<'a> {
 }
 
 /// If one machine has a name, each needs one with an address of its own.
-fn judge_machines(machines: &[Machine<'_>]) -> Option<String> {
-    machines.iter().find_map(|machine| machine.host)?;
-    machines.iter().find_map(|Machine { gateway, host, tries }| {
+fn judge_machines(machines: &[Machine<'_>]) -> Vec<String> {
+    if machines.iter().all(|machine| machine.host.is_none()) {
+        return Vec::new();
+    }
+    let problem = |(place, Machine { gateway, host, tries }): (usize, &Machine<'_>)| {
         let Some(host) = host else {
             return Some(format!(
                 "{gateway} has no name of its own, so its pages cannot go on elsewhere. \
@@ -97,12 +99,13 @@ fn judge_machines(machines: &[Machine<'_>]) -> Option<String> {
         let [(address, true)] = tries[..] else {
             return Some(format!("{host} does not lead to {gateway} alone. Give the name one A record"));
         };
-        let twin = machines.iter().find(|other| other.gateway != *gateway && other.tries == *tries)?;
+        let twin = machines[place + 1..].iter().find(|other| other.tries == *tries)?;
         Some(format!(
             "{host} of {gateway} and {} of {} both lead to {address}. Give each machine a name with its own address",
             twin.host?, twin.gateway
         ))
-    })
+    };
+    machines.iter().enumerate().filter_map(problem).collect()
 }
 
 /// `tries` has each address of the name, and whether it answered.
@@ -148,8 +151,9 @@ mod tests {
             let tries = Vec::from_iter(lasts.iter().map(|last| (IpAddr::from([10, 0, 0, *last]), *last < 9)));
             Machine { gateway: host.unwrap_or("g"), host, tries }
         };
-        let beside_a_good_one = |other| judge_machines(&[other, machine(Some("1.chat"), &[1])]).unwrap_or_default();
-        assert_eq!(judge_machines(&[machine(None, &[]), machine(None, &[])]), None);
+        let beside_a_good_one = |other| judge_machines(&[other, machine(Some("1.chat"), &[1])]).join(". ");
+        assert_eq!(judge_machines(&[machine(None, &[]), machine(None, &[])]), [""; 0]);
+        assert_eq!(judge_machines(&[machine(None, &[]), machine(Some("2.chat"), &[9])]).len(), 2, "none hides another");
         assert_eq!(beside_a_good_one(machine(Some("2.chat"), &[2])), "");
         assert!(beside_a_good_one(machine(None, &[])).contains("has no name of its own"));
         assert!(

@@ -229,6 +229,9 @@ fn members(cluster: &Value) -> Vec<Member> {
         let [log_end, applied, lag] = cells(node, ["log_end", "applied", "lag"]);
         // The API calls every node outside the view `offline`, also before there is a view.
         let (state, detail) = match field(node, "detail") {
+            detail if !detail.is_empty() && ["primary", "replica", "drained"].contains(&state.as_str()) => {
+                (state, format!("waits for {detail}"))
+            }
             detail if !cluster["view"].is_null() || !has_answered(node) => (state, detail),
             detail if detail.is_empty() => ("waiting".to_owned(), detail),
             detail => ("waiting".to_owned(), format!("waits for {detail}")),
@@ -344,6 +347,15 @@ mod tests {
         ] {
             assert!(screen.contains(part), "{part:?} is missing:\n{screen}");
         }
+    }
+
+    #[test]
+    fn a_replica_says_what_it_waits_for() {
+        let mut cluster = cluster(&["primary", "replica", "offline"], &[]);
+        cluster["nodes"][1]["detail"] = "a quorum".into();
+        cluster["nodes"][2]["detail"] = "no answer".into();
+        let details = Vec::from_iter(members(&cluster).into_iter().map(|member| member.detail));
+        assert_eq!(details, ["", "waits for a quorum", "no answer"]);
     }
 
     #[test]
