@@ -122,7 +122,7 @@ pub struct Freezer {
     stamps: Arc<Stamps>,
 }
 
-/// The size of the store's tables. The newest writes are only in the journal.
+/// The size of the store.
 #[derive(Clone, Copy, Debug)]
 pub struct StoredBytes {
     pub files: u64,
@@ -132,8 +132,8 @@ pub struct StoredBytes {
 impl Freezer {
     /// May block while the disk hangs.
     pub fn stored_bytes(&self) -> StoredBytes {
-        let files = self.tables.files().map_or(0, Keyspace::disk_space);
-        let all: u64 = self.tables.all_of(Table::Store).into_iter().map(Keyspace::disk_space).sum();
+        let files = self.tables.files().map_or(0, tables::bytes_of);
+        let all: u64 = self.tables.all_of(Table::Store).into_iter().map(tables::bytes_of).sum();
         StoredBytes { files, others: all.saturating_sub(files) }
     }
 

@@ -59,7 +59,10 @@ pub(super) fn renew(place: &Path) -> Result<Option<PathBuf>, TableError> {
     }
     let intact = intact_part(&newest, last).map_err(at(&newest))?;
     let draft = newest.with_extension("copy");
-    copy(&newest, &draft, intact.end).map_err(at(&newest))?;
+    if let Err(error) = copy(&newest, &draft, intact.end) {
+        let _ = fs::remove_file(&draft); // On a full disk, it has taken the last room.
+        return Err(at(&newest)(error));
+    }
     let torn = intact.has_rest.then(|| newest.with_extension("torn"));
     if let Some(torn) = &torn {
         match fs::remove_file(torn) {

@@ -68,6 +68,11 @@ fn drop_tables<'a>(keyspace: &Keyspace, range: impl RangeBounds<&'a [u8]>) -> Re
     keyspace.tree.drop_range(range).map_err(|error| engine_error(error.into()))
 }
 
+/// The size of the tables, and of the newest data, which is still in memory and in the journal.
+pub(super) fn bytes_of(keyspace: &Keyspace) -> u64 {
+    keyspace.disk_space() + keyspace.tree.active_memtable().size()
+}
+
 /// The segment, if this is the key of a block of messages.
 pub(super) fn segment_of(table: Table, key: &[u8]) -> Option<u64> {
     let rest = key.strip_prefix(MESSAGES).filter(|_| table == Table::Store)?;
@@ -141,8 +146,7 @@ impl Tables {
     }
 
     pub fn has_many_messages(&self) -> bool {
-        let messages = self.of(Table::Store, MESSAGES);
-        messages.disk_space() + messages.tree.active_memtable().size() >= MANY_MESSAGES_BYTES
+        bytes_of(self.of(Table::Store, MESSAGES)) >= MANY_MESSAGES_BYTES
     }
 
     /// Starts to write out the memtable of the messages. The conditions of `write_out_full` apply.

@@ -22,6 +22,9 @@ pub const RESERVE: &str = "RESERVE";
 /// A witness stores only its votes.
 pub const WITNESS_RESERVE_BYTES: u64 = 8 << 20;
 
+/// A start copies the newest journal, which the engine ends soon after 64 MB.
+const START_BYTES: u64 = 96 << 20;
+
 /// The fastest that a disk is expected to fill up. The next look comes before the free space can be gone.
 const FILL_BYTES_PER_MS: u64 = 2 << 20;
 const PAUSE_MS_MIN: u64 = 20;
@@ -51,6 +54,11 @@ impl Disk {
         }
     }
 
+    /// A small disk gives a fifth, or more if a start needs that.
+    fn reserve_bytes_max(self) -> u64 {
+        (self.size_bytes / 5).max(START_BYTES).min(self.size_bytes / 2)
+    }
+
     fn room(self, spare_bytes: u64) -> Room {
         let levels = [Room::NoTexts, Room::NoFiles, Room::Low];
         levels.into_iter().find(|room| spare_bytes < self.margin_bytes(*room)).unwrap_or_default()
@@ -62,7 +70,7 @@ pub fn reserve_bytes(directory: &Path) -> u64 {
     directory.join(RESERVE).metadata().map_or(0, |file| file.blocks().saturating_mul(512))
 }
 
-/// A start copies the newest journal, so it may need the reserve earlier than a running node.
+/// A start may need the reserve earlier than a running node.
 pub(crate) fn make_room_for_start(directory: &Path) {
     if Disk::of(directory).is_some_and(|disk| disk.free_bytes < reserve_bytes(directory)) {
         release(directory);
@@ -70,8 +78,13 @@ pub(crate) fn make_room_for_start(directory: &Path) {
 }
 
 fn release(directory: &Path) {
-    if fs::remove_file(directory.join(RESERVE)).is_ok() {
-        log::warn!("{}: the disk is nearly full, so the node now uses its reserve", directory.display());
+    if fs::remove_file(directory.join(RESERVE)).is_err() {
+        return;
+    }
+    let shown = directory.display();
+    log::warn!("{shown}: the disk is nearly full, so the node now uses its reserve");
+    if statvfs(directory).is_ok_and(|disk| disk.f_bavail == 0 && disk.f_bfree > 0) {
+        log::warn!("{shown}: the file system keeps all free space for root. Delete other files, or see `tune2fs -u`");
     }
 }
 
@@ -97,7 +110,7 @@ struct Guard {
 impl Guard {
     /// Takes or releases the reserve, and returns the level of the disk.
     fn check(&mut self, disk: Disk) -> Room {
-        let wanted_bytes = self.reserve_bytes_max.min(disk.size_bytes / 5);
+        let wanted_bytes = self.reserve_bytes_max.min(disk.reserve_bytes_max());
         let held_bytes = reserve_bytes(&self.directory);
         let spare_bytes = disk.free_bytes.saturating_add(held_bytes).saturating_sub(wanted_bytes);
         let length = self.directory.join(RESERVE).metadata().map_or(0, |file| file.len());
@@ -170,6 +183,12 @@ mod tests {
         assert_eq!(with_free(31), (Room::NoTexts, 0));
         assert_eq!(with_free(63 + 16), (Room::NoTexts, 0));
         assert_eq!(with_free(64 + 16), (Room::NoFiles, 16));
+    }
+
+    #[test]
+    fn the_reserve_of_a_small_disk_is_enough_for_a_start() {
+        let reserve = |mib: u64| Disk { size_bytes: mib * MIB, free_bytes: 0 }.reserve_bytes_max() / MIB;
+        assert_eq!([100, 200, 300, 1_000].map(reserve), [50, 96, 96, 200]);
     }
 
     #[test]

@@ -260,7 +260,7 @@ impl Coordinator {
         }
         self.keys_clock_base.get_or_insert((keys_at, now.elapsed));
         let room = self.room(now);
-        let no_room = |operation: &Operation| room.refusal(operation.action.growth(), self.upgrade.version);
+        let no_room = |operation: &Operation| room.refusal(|| operation.action.growth(), self.upgrade.version);
         let refused =
             self.queue.on_verdicts((round, verdicts), no_room, now.elapsed.plus(self.timing.lock_timeout_ms), out);
         for (pending, verdict) in refused {

@@ -33,14 +33,16 @@ impl Room {
     }
 
     /// Gateways of an earlier cluster version know only the refusal for `files.max_bytes`.
-    pub(crate) fn refusal(self, growth: Growth, version: u16) -> Option<Refusal> {
+    pub(crate) fn refusal(self, growth: impl FnOnce() -> Growth, version: u16) -> Option<Refusal> {
+        if self < Self::NoFiles {
+            return None;
+        }
         let is_known = version >= ROOM_SINCE;
-        match growth {
-            Growth::File if self >= Self::NoFiles => {
-                Some(if is_known { Refusal::NoRoomForFiles } else { Refusal::FilesFull })
-            }
-            Growth::Text if self >= Self::NoTexts && is_known => Some(Refusal::NoRoomForTexts),
-            Growth::File | Growth::Text | Growth::Little => None,
+        match growth() {
+            Growth::File if is_known => Some(Refusal::NoRoomForFiles),
+            Growth::File => Some(Refusal::FilesFull),
+            Growth::Text if self == Self::NoTexts && is_known => Some(Refusal::NoRoomForTexts),
+            Growth::Text | Growth::Little => None,
         }
     }
 }
@@ -65,7 +67,7 @@ mod tests {
     #[test]
     fn r33_files_are_refused_first_and_deletions_never() {
         let refused =
-            |room: Room, version| [Growth::File, Growth::Text, Growth::Little].map(|it| room.refusal(it, version));
+            |room: Room, version| [Growth::File, Growth::Text, Growth::Little].map(|it| room.refusal(|| it, version));
         assert_eq!(refused(Low, ROOM_SINCE), [None, None, None]);
         assert_eq!(refused(NoFiles, ROOM_SINCE), [Some(Refusal::NoRoomForFiles), None, None]);
         assert_eq!(refused(NoTexts, ROOM_SINCE), [Some(Refusal::NoRoomForFiles), Some(Refusal::NoRoomForTexts), None]);

@@ -42,6 +42,7 @@ const SCREENS: &[(&str, &str)] = &[
     ("/admin/webhooks", "[data-testid=webhook]"),
     ("/admin/team", "[data-testid=default-channels]"),
     ("/admin/sign-in", "[data-testid=factor-rule]"),
+    ("/admin/storage", "[aria-label=Disks]"),
     ("/admin/audit", "[data-testid=audit-entry]"),
     ("/channels", "main[data-testid=channels] [data-testid=result]"),
 ];

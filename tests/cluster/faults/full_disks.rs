@@ -5,6 +5,7 @@ use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, DEMO, Plan};
 use crate::support::http::{Reply, Request};
 use crate::support::process::BINARY;
+use crate::support::samples::GIF;
 use crate::support::site::Ended;
 use crate::support::small_disk::SmallDisk;
 use serde_json::{Value, json};
@@ -13,6 +14,7 @@ use std::path::Path;
 use std::process::Command;
 
 const DISK_BYTES: u64 = 400 << 20;
+const RESERVE_BYTES: u64 = 96 << 20;
 const FILE_BYTES: usize = 4 << 20;
 const PLAN: Plan = Plan { gateways: 1, witnesses: 1, ..DEMO };
 
@@ -29,7 +31,7 @@ fn move_to(cluster: &mut Cluster, id: u32, disk: &SmallDisk<'_>) {
 }
 
 fn wait_for_reserve(disk: &SmallDisk<'_>) {
-    eventually("the reserve", || (disk.0.join("data/RESERVE").metadata().ok()?.len() == DISK_BYTES / 5).then_some(()));
+    eventually("the reserve", || (disk.0.join("data/RESERVE").metadata().ok()?.len() == RESERVE_BYTES).then_some(()));
 }
 
 /// Lets another program take all but 15 MiB beside the reserve. That is too little for texts.
@@ -37,7 +39,7 @@ fn leave_little(disk: &SmallDisk<'_>) {
     let length = |path: &Path| path.metadata().map_or(0, |file| file.len());
     let all = disk.free_bytes() + length(&disk.0.join("data/RESERVE")) + length(&disk.ballast());
     let ballast = File::options().create(true).append(true).open(disk.ballast()).expect("a file");
-    let bytes = i64::try_from(all - DISK_BYTES / 5 - (15 << 20)).expect("a size");
+    let bytes = i64::try_from(all - RESERVE_BYTES - (15 << 20)).expect("a size");
     nix::fcntl::posix_fallocate(&ballast, 0, bytes).expect("there is room");
 }
 
@@ -91,6 +93,9 @@ fn uploads_and_a_foreign_file_fill_three_disks_and_the_cluster_still_starts() {
     let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
     let refused = eventually("the primary knows of all disks", || Some(post(&bob)).filter(|reply| reply.status != 201));
     assert_eq!((refused.status, refused.code()), (422, "disk_full"));
+    let picture =
+        Request::with_body("PUT", "/v1/me/picture", &Value::Null).spelt(GIF.to_owned()).with("Authorization", bob.1);
+    assert_eq!(cluster.insist(&picture).code(), "files_full");
     assert_eq!(bob.does("GET", &format!("/v1/messages/{first}"), &Value::Null)["message"]["text"], "a file");
     ada.does("DELETE", &format!("/v1/messages/{first}"), &Value::Null);
     status(&cluster)

@@ -180,7 +180,8 @@ const COMMON: &[Code] = &[
     Code::Overloaded,
     Code::UpgradeUnfinished,
 ];
-const OF_WRITES: &[Code] = &[Code::Aborted, Code::KeyReused, Code::TooFewReplicas, Code::OutcomeUnknown];
+const OF_WRITES: &[Code] =
+    &[Code::Aborted, Code::KeyReused, Code::DiskFull, Code::TooFewReplicas, Code::OutcomeUnknown];
 const OF_BODIES: &[Code] = &[Code::RequestTimeout, Code::UnsupportedMediaType];
 
 /// The errors that a call has without listing them.

@@ -116,7 +116,6 @@ impl Call for PostMessage {
         .errors(&[
             Code::ChannelNotFound,
             Code::ChannelArchived,
-            Code::DiskFull,
             Code::MessageNotFound,
             Code::ThreadElsewhere,
             Code::FileNotFound,
@@ -157,7 +156,6 @@ impl Call for Edit {
             Code::EditedMeanwhile,
             Code::MessageDeleted,
             Code::ChannelArchived,
-            Code::DiskFull,
         ])
         .answer_bytes(MESSAGE_BYTES)
         .for_any_site();

@@ -76,7 +76,7 @@ pub(super) struct ChangedPicture<'a> {
 
 impl Call for Set {
     const SPEC: Spec = Spec::new("set_picture", Method::PUT, "/v1/me/picture", Rights::All)
-        .errors(&[Code::UserNotFound])
+        .errors(&[Code::UserNotFound, Code::FilesFull])
         .answer_bytes(0);
     type Body = Picture;
     type Answer<'a> = ChangedPicture<'a>;

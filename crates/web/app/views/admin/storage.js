@@ -4,6 +4,7 @@ import { get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { nameOf } from "../../store/people.js";
 import { showSize } from "../files/describe.js";
+import { Problem } from "../ui/form.js";
 import { counted, More, usePages } from "../ui/pages.js";
 import { AdminTable, column, Lead } from "./parts.js";
 /** @import { Cluster, Node, StorageUse } from "../../api/types.js" */
@@ -55,13 +56,14 @@ function Sums({ label, sums }) {
 }
 
 /** @param {[StorageUse, Cluster]} answers */
-function usage([storage, { nodes }]) {
+function usage([storage, { nodes, disk_problem: problem }]) {
   const title = `${counted(storage.files, "file")}, ${showSize(storage.bytes)} of ${showSize(storage.max_bytes)}`;
   const channels = [
     ...storage.channels.map((sum) => ({ ...sum, name: `#${sum.title ?? sum.channel}` })),
     { name: "All private conversations", files: storage.private_files, bytes: storage.private_bytes },
   ];
   return [
+    problem && h(Problem, null, `${problem.text}. ${problem.remedy}.`),
     h(Lead, { icon: "file", title, text: "Each data node keeps all files. A file is deleted with its message." }),
     h(Disks, { nodes }),
     h(Sums, { label: "Channel", sums: channels }),
