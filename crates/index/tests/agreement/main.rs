@@ -138,12 +138,10 @@ fn beyond_its_budget_the_index_stays_on_the_disk_and_still_saves_the_scan() {
     for step in 0..14 {
         import(&mut store, step * 20 + 1..step * 20 + 21, |at| (0..300).map(|word| hash(at, word)).collect());
         store.catch_up();
+        assert!(store.published.size().memory_bytes <= store.memory_bytes, "step {step}");
     }
     let size = store.published.size();
-    assert!(
-        (1..=store.memory_bytes).contains(&size.memory_bytes) && size.disk_bytes > 3 * store.memory_bytes,
-        "{size:?}"
-    );
+    assert!(size.memory_bytes > 0 && size.disk_bytes > 3 * store.memory_bytes, "{size:?}");
     for at in [1, 150, 280] {
         store.tables.lookups.set(0);
         let found = store.find(&ada, &draw::search_for(vec![Term::Words(hash(at, 7).trim().into())], 9), true);
