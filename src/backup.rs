@@ -8,6 +8,7 @@
 mod flushing;
 
 use flushing::FlushingFile;
+use lockstep_chat::Feature;
 use lockstep_protocol::backup::{End, Head, Record};
 use lockstep_protocol::ids::{Hash, Index};
 use postcard::experimental::serialized_size;
@@ -19,8 +20,9 @@ use zstd::zstd_safe::{CParameter, ParamSwitch};
 
 /// The title line, without the format version.
 const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
-/// The title line, with the format version.
-const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 1\n";
+/// The title line, with the format version. Format 2 adds the pieces of files.
+const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 2\n";
+const FIRST_LINE_OF_FORMAT_1: &[u8] = b"LOCKSTEP BACKUP 1\n";
 /// Our default zstd level. It finds only long repetitions, and so keeps up with a disk. Huffman coding does the rest.
 const LEVEL: i32 = -1_000;
 /// The index of the variant `Record::Pairs`, which postcard writes as its tag.
@@ -70,12 +72,14 @@ pub struct Writer {
 }
 
 impl Writer {
-    /// Begins a file, which must not exist yet. `level` is a zstd level.
-    pub fn create(path: &Path, head: &Head, level: Option<i32>) -> Result<Self, BackupError> {
+    /// Begins a file, which must not exist yet. `level` is a zstd level. The backup of an earlier cluster `version`
+    /// has format 1, so that the earlier release can still restore it.
+    pub fn create(path: &Path, (head, version): (&Head, u16), level: Option<i32>) -> Result<Self, BackupError> {
         let failed = |error| BackupError::File(path.to_owned(), error);
         refuse_existing(path).map_err(failed)?;
         let mut file = NamedTempFile::with_prefix_in("lockstep-unfinished-", folder_of(path)).map_err(failed)?;
-        file.write_all(FIRST_LINE).map_err(failed)?;
+        file.write_all(if Feature::Manifests.is_in(version) { FIRST_LINE } else { FIRST_LINE_OF_FORMAT_1 })
+            .map_err(failed)?;
         let (file, unfinished) = file.into_parts();
         let mut out = zstd::Encoder::new(FlushingFile::new(file), level.unwrap_or(LEVEL)).map_err(failed)?;
         // Negative levels turn Huffman coding off by default.
@@ -99,7 +103,9 @@ impl Writer {
         let (start, rest) = match record {
             // Avoids copying the pairs. They follow the variant and their length, as in postcard's own encoding.
             Record::Pairs(pairs) => (postcard::to_stdvec(&(PAIRS_VARIANT, pairs.bytes().len())), pairs.bytes()),
-            Record::Head(_) | Record::Entries(_) | Record::End(_) => (postcard::to_stdvec(record), &[][..]),
+            Record::Head(_) | Record::Entries(_) | Record::End(_) | Record::Piece(..) => {
+                (postcard::to_stdvec(record), &[][..])
+            }
         };
         for bytes in [&start.map_err(io::Error::other)?[..], rest] {
             self.records.update(bytes);
@@ -147,7 +153,7 @@ pub fn read<E: From<BackupError>>(path: &Path, mut visit: impl FnMut(Record) -> 
     if !first.starts_with(TITLE) {
         return Err(BackupError::Other(path.to_owned()).into());
     }
-    if is_whole && first != FIRST_LINE {
+    if is_whole && first != FIRST_LINE && first != FIRST_LINE_OF_FORMAT_1 {
         return Err(BackupError::Later(path.to_owned()).into());
     }
     let mut records = zstd::Decoder::with_buffer(file).map_err(failed)?;
@@ -177,6 +183,7 @@ mod tests {
     use super::*;
     use lockstep_protocol::backup::Pairs;
     use lockstep_protocol::ids::{ClusterId, Timestamp, ViewNumber};
+    use lockstep_protocol::version::NEWEST;
     use std::fs;
     use std::os::unix::fs::MetadataExt;
 
@@ -197,7 +204,7 @@ mod tests {
     fn a_file_that_appears_during_the_backup_is_kept() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("a.backup");
-        let writer = Writer::create(&path, &head(), None).expect("a file");
+        let writer = Writer::create(&path, (&head(), NEWEST), None).expect("a file");
         fs::write(&path, "other").expect("written");
         assert!(writer.finish((Index(5), Hash([1; 32])), None).is_err());
         assert_eq!(fs::read(&path).expect("bytes"), b"other");
@@ -207,7 +214,8 @@ mod tests {
     fn the_default_compresses_text_and_a_level_compresses_it_more() {
         let (folder, text) = (tempfile::tempdir().expect("a folder"), include_bytes!("../docs/internals/protocol.md"));
         let [default, higher] = [None, Some(3)].map(|level| {
-            let mut writer = Writer::create(&folder.path().join(format!("{level:?}")), &head(), level).expect("a file");
+            let mut writer =
+                Writer::create(&folder.path().join(format!("{level:?}")), (&head(), NEWEST), level).expect("a file");
             let mut pairs = Pairs::default();
             pairs.push(b"key", text);
             writer.put(&Record::Pairs(pairs)).expect("written");
@@ -224,16 +232,16 @@ mod tests {
         let mut pairs = Pairs::default();
         pairs.push(b"key", &b"value".repeat(1_000));
         let record = Record::Pairs(pairs);
-        drop(Writer::create(&path, &head, None));
+        drop(Writer::create(&path, (&head, NEWEST), None));
         assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 0, "a failed backup leaves no file");
-        let mut writer = Writer::create(&path, &head, None).expect("a file");
+        let mut writer = Writer::create(&path, (&head, NEWEST), None).expect("a file");
         writer.put(&record).expect("written");
         assert!(!path.exists(), "it is not whole yet");
         let (_, length) = writer.finish((Index(5), Hash([1; 32])), None).expect("written");
         assert_eq!(fs::metadata(&path).expect("a file").mode() & 0o777, 0o600);
         let (summary, records) = all(&path).expect("whole");
         assert_eq!((summary.head.clone(), summary.end.index, records), (head.clone(), Index(5), vec![record]));
-        assert!(matches!(Writer::create(&path, &head, None), Err(BackupError::File(..))), "it would be lost");
+        assert!(matches!(Writer::create(&path, (&head, NEWEST), None), Err(BackupError::File(..))), "it would be lost");
 
         let whole = fs::read(&path).expect("bytes");
         assert_eq!(whole.len() as u64, length);
@@ -251,7 +259,7 @@ mod tests {
         }
         fs::write(&path, "PK").expect("written");
         assert!(matches!(all(&path), Err(BackupError::Other(_))));
-        fs::write(&path, "LOCKSTEP BACKUP 2\n").expect("written");
+        fs::write(&path, "LOCKSTEP BACKUP 3\n").expect("written");
         assert!(matches!(all(&path), Err(BackupError::Later(_))));
     }
 }

@@ -142,7 +142,7 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let (on_thread, mut threads) = mpsc::unbounded_channel();
     let api = PeerApi::new(&key, node.clone(), stopping, &data_dir);
     let (peers, upkeep) = (api.connections.clone(), api.upkeep.clone());
-    let server = peer::serve(listener, api, move || {
+    let server = peer::serve(listener, api.clone(), move || {
         let _ = on_thread.send(Arbiter::current()); // Fails only if `start` has already ended.
     });
     let server = server.map_err(|error| format!("{listen}: {error}"))?;
@@ -153,6 +153,7 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let envelopes = outbox.lane_counters();
     let started = opened.start(&arbiters, outbox).map_err(|error| error.to_string())?;
     let _ = node.set(started.clone()); // This is the only call of `set`.
+    arbiters.work.spawn_fn(move || drop(api.keeper()));
     let source = NodeSource { node: started.clone(), data_dir, envelopes, peers, upkeep };
     Ok(Running { node: started, source, server, stop, removed, arbiters: vec![vital, bulk] })
 }

@@ -10,12 +10,14 @@
 //! - `fault.rs` distinguishes damage from disk failures. [`Engine::watch`] notices a failure even if the engine hangs.
 //! - A directory of an unknown engine version is refused before anything in it is changed (`version.rs`).
 //! - A directory is locked while it is open. A half-created directory is created again.
+//! - The bytes of files lie beside the engine (`crate::files`). `erasing.rs` makes it forget deleted data.
 //! - The cache, the memtables and the journal that a start replays all have size limits.
 //!
 //! There is no repair: if its directory is refused, a node joins again with an empty one. `storage.rs` runs the thread.
 //!
 //! Source: Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020.
 
+pub(crate) mod erasing;
 mod errors;
 mod fault;
 mod journal;
@@ -26,9 +28,11 @@ mod tables;
 pub(crate) mod threads;
 mod version;
 
+use crate::files::{self, FileFolder};
 use errors::{at, damaged_file};
 use fault::engine_error;
 use fjall::{CompressionType, Database, Guard, Keyspace, PersistMode, Readable, Snapshot};
+use lockstep_chat::CopyName;
 use lockstep_chat::table::memo::Stamps;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
 use mark::Mark;
@@ -92,6 +96,9 @@ pub struct Engine {
     is_dirty: bool,
     /// Log records before this key may be dropped. The number is their size in bytes.
     retired: Option<(Vec<u8>, u64)>,
+    /// See [`Engine::begin_cut`].
+    is_cutting: bool,
+    pub files: Arc<FileFolder>,
     /// The newest segment of messages that was written since the start.
     segment: Option<u64>,
     mark: Mark,
@@ -116,6 +123,7 @@ pub struct Frozen {
 
 /// Takes snapshots of an open directory, on any thread.
 pub struct Freezer {
+    place: PathBuf,
     database: Database,
     tables: Tables,
     writing: Arc<Mutex<()>>,
@@ -158,8 +166,12 @@ impl ReadKv for Frozen {
 }
 
 impl Engine {
-    /// Moves the data of a closed directory to an empty one on the same disk, in one step.
+    /// Moves the data of a closed directory to an empty one on the same disk. The engine moves last, in one step.
     pub fn relocate(from: &Path, to: &Path) -> Result<(), TableError> {
+        if from.join(files::FOLDER).exists() {
+            fs::rename(from.join(files::FOLDER), to.join(files::FOLDER)).map_err(at(to))?;
+            sync_directory(to)?;
+        }
         fs::rename(from.join("engine"), to.join("engine")).map_err(at(to))?;
         sync_directory(to)
     }
@@ -184,10 +196,10 @@ impl Engine {
         let tables = Tables::open(&database)?;
         let (mark, flushes) = (Mark::open(directory)?, flushes(&tables.meta)?);
         mark.check(flushes)?;
-        if let Some(torn) = torn {
+        if torn {
             log::info!("{}: the end of the journal was torn, and was never flushed", directory.display());
-            fs::remove_file(&torn).map_err(at(&torn))?;
         }
+        journal::remove_torn(&place)?;
         Ok(Self {
             watch: None,
             pinned: None,
@@ -201,6 +213,8 @@ impl Engine {
             flushes,
             is_dirty: false,
             retired: None,
+            is_cutting: false,
+            files: FileFolder::open(directory).map_err(at(directory))?.into(),
             segment: None,
             mark,
             directory: directory.to_owned(),
@@ -244,7 +258,9 @@ impl Engine {
         if self.is_dirty {
             return Ok(());
         }
-        if let Some((before, _)) = self.retired.take_if(|(_, bytes)| *bytes >= LOG_DROPPED_BYTES_MIN) {
+        if let Some((before, _)) =
+            self.retired.take_if(|(_, bytes)| *bytes >= LOG_DROPPED_BYTES_MIN && !self.is_cutting)
+        {
             self.tables.drop_log_before(&before)?;
         }
         // `journal_count` blocks while the worker deletes a journal. The count grows only after a write-out.
@@ -276,6 +292,7 @@ impl Engine {
     /// The directory stays open while the returned value lives.
     pub fn freezer(&self) -> Freezer {
         Freezer {
+            place: self.directory.join("engine"),
             database: self.database.clone(),
             tables: self.tables.clone(),
             writing: self.writing.clone(),
@@ -441,6 +458,7 @@ impl Kv for Engine {
 
     fn clear(&mut self, table: Table) -> Result<(), TableError> {
         self.is_dirty = true;
+        let _compaction = self.tables.exclude_compaction();
         let _writing = crate::lock(&self.writing);
         self.stamps.before_clear();
         self.rows = Rows::default();
@@ -490,6 +508,10 @@ impl Kv for Engine {
 
     fn unpin(&mut self) {
         self.pinned = None;
+    }
+
+    fn has_copy(&self, name: &CopyName) -> bool {
+        self.files.has_copy(name)
     }
 
     fn store_bytes(&self) -> u64 {

@@ -19,6 +19,7 @@ pub mod metrics;
 pub use calls::*;
 pub use metrics::GatewayMetrics;
 
+use crate::files::{FileAnswer, FileRequest};
 use actix::{Actor, Addr, Context, Handler, Message, ResponseFuture};
 use actix_rt::time::{Instant, sleep, sleep_until, timeout};
 use feed::FeedSource;
@@ -31,12 +32,13 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, ViewNumber, Voter};
 use lockstep_protocol::operation::{Answer, OperationError};
+use lockstep_protocol::view::machine_of;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
-use tokio::sync::watch;
+use tokio::sync::{oneshot, watch};
 
 /// After this timeout, a probe is repeated.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
@@ -99,6 +101,11 @@ pub trait NodePort: 'static {
     }
 
     fn signals(&self, _of: &Address, _after: SignalCursor) -> NodeFuture<SignalPage> {
+        std::future::ready(Err(CallFailed::Unreached)).boxed_local()
+    }
+
+    /// Waits as long as the node's connection lives.
+    fn ask_for_file(&self, _to: &Address, _request: FileRequest) -> NodeFuture<FileAnswer> {
         std::future::ready(Err(CallFailed::Unreached)).boxed_local()
     }
 
@@ -386,6 +393,22 @@ impl Shared {
         feed
     }
 
+    fn replicas(&self) -> Vec<Address> {
+        let follow = self.follow.borrow();
+        let mut all =
+            Vec::from_iter(follow.view().iter().flat_map(|view| view.replica_peers()).map(|peer| peer.address));
+        let own = self.config.machine.as_ref().map(machine_of);
+        all.sort_by_key(|address| Some(machine_of(address)) != own);
+        all
+    }
+
+    async fn ask_for_file(self: Rc<Self>, to: Option<Address>, request: FileRequest) -> Option<FileAnswer> {
+        match to {
+            Some(node) => self.port.ask_for_file(&node, request).await.ok(),
+            None => self.ask_primary(|port, primary| port.ask_for_file(primary, request)).await,
+        }
+    }
+
     /// Asks the primary once, and waits for none.
     async fn ask_primary<T>(self: Rc<Self>, ask: impl FnOnce(&dyn NodePort, &Address) -> NodeFuture<T>) -> Option<T> {
         let primary = self.target.borrow().as_ref()?.address.clone();
@@ -458,6 +481,22 @@ impl GatewayHandle for Gateway {
 
     fn feed(&self, consumer: Consumer, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>> {
         self.ask(move |shared| shared.feed(consumer, after, wait)).map(Option::flatten).boxed()
+    }
+
+    fn replicas(&self) -> BoxFuture<'static, Vec<Address>> {
+        self.ask(|shared| std::future::ready(shared.replicas())).map(Option::unwrap_or_default).boxed()
+    }
+
+    /// The request ends with its caller. Otherwise pieces would pile up for a node whose disk hangs.
+    fn ask_for_file(&self, to: Option<Address>, request: FileRequest) -> BoxFuture<'static, Option<FileAnswer>> {
+        let (mut reply, answered) = oneshot::channel();
+        let asked = self.ask(move |shared| async move {
+            tokio::select! {
+                answer = shared.ask_for_file(to, request) => drop(reply.send(answer)),
+                () = reply.closed() => {}
+            }
+        });
+        asked.then(|_| answered.map(|answer| answer.ok().flatten())).boxed()
     }
 
     fn send_signals(&self, packet: Vec<u8>) -> BoxFuture<'static, ()> {

@@ -18,6 +18,7 @@
 
 pub mod election;
 pub mod engine;
+pub mod files;
 pub mod gateway;
 pub mod heartbeat;
 pub mod lock_manager;

@@ -7,6 +7,7 @@
 
 use crate::election::ElectionActor;
 use crate::engine::{FaultPlan, Frozen, StoredBytes};
+use crate::files::folder::Pin;
 use crate::gateway::{CallReplies, ClientCall, Leading, NodeReport};
 use crate::heartbeat::HeartbeatActor;
 use crate::lock;
@@ -15,7 +16,7 @@ use crate::metrics::StorageMetrics;
 use crate::runtime::executor::{End, Executor, OnEnd, Outbox};
 use crate::runtime::mailboxes::Mailboxes;
 use crate::runtime::shell::{Observe, Unstarted};
-use crate::storage::{self, Budgets, Freeze, IndexSize, StorageHandle};
+use crate::storage::{self, Budgets, EraseFailure, Eraser, Freeze, IndexSize, StorageHandle};
 use crate::sync::SyncActor;
 use crate::transaction_coordinator::TransactionCoordinator;
 use actix::Recipient;
@@ -29,6 +30,7 @@ use lockstep_protocol::message::Envelope;
 use lockstep_protocol::node::Machines;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::operator::OperatorCall;
+use lockstep_protocol::room::Room;
 use lockstep_protocol::route::{self, Delivery, EnvelopeRefused};
 use lockstep_protocol::status::NodeStatus;
 use lockstep_protocol::storage::kv::TableError;
@@ -37,6 +39,7 @@ use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageEvent}
 use lockstep_protocol::store::VIEWS_MAX;
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::NEWEST;
+use lockstep_protocol::view::View;
 use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock};
@@ -187,10 +190,12 @@ impl Opened {
             executor.halt("a thread ended before its actor started");
         }
         let told = executor.clone();
-        let on_change = move |room| told.mailboxes.deliver(route::note(Note::Room { room }));
+        let on_change = move |room| told.tell(Note::Room { room });
+        let start_eraser = |_| Eraser::start(storage.clone(), config.data_dir.clone(), executor.me.incarnation);
+        let eraser = Arc::new(Mutex::new(executor.me.voter.node().map(start_eraser).transpose()?));
         storage.guard_disk(config.data_dir, config.budgets.reserve_bytes, on_change);
         let actors = Arc::new([coordinator, locks, heartbeat, election, sync]);
-        Ok(Node { executor, actors, storage, frozen: Arc::default() })
+        Ok(Node { executor, actors, storage, eraser, frozen: Arc::default() })
     }
 }
 
@@ -219,6 +224,8 @@ pub struct Node {
     /// In the order in which they add to the status.
     actors: Arc<[Recipient<Observe>; 5]>,
     storage: StorageHandle,
+    /// `None` for a witness, and after the stop.
+    eraser: Arc<Mutex<Option<Eraser>>>,
     frozen: Arc<Mutex<Vec<Snapshot>>>,
 }
 
@@ -226,6 +233,7 @@ pub struct Node {
 struct Snapshot {
     ticket: u64,
     frozen: Frozen,
+    _files: Pin,
     used_at: Instant,
     /// The next part of a backup, which is read while the previous one is being sent.
     read_ahead: Option<(CopyFrom, JoinHandle<Copied>)>,
@@ -403,6 +411,23 @@ impl Node {
         self.executor.observer.view_changes()
     }
 
+    /// The last decided view that this node knows.
+    pub fn view(&self) -> Option<Arc<View>> {
+        self.executor.observer.view()
+    }
+
+    pub fn room(&self) -> Room {
+        self.executor.observer.room()
+    }
+
+    pub fn storage(&self) -> &StorageHandle {
+        &self.storage
+    }
+
+    pub fn erase_failure(&self) -> Option<EraseFailure> {
+        lock(&self.eraser).as_ref().and_then(|eraser| lock(&eraser.failure).clone())
+    }
+
     pub fn storage_metrics(&self) -> &StorageMetrics {
         self.storage.metrics()
     }
@@ -471,6 +496,7 @@ impl Node {
         if self.me().voter.node().is_none() {
             return FreezeAnswer::NoStore;
         }
+        let files = self.storage.files().pin(); // Before the snapshot, so that none of its files is deleted.
         let in_time = timeout(wait.min(FREEZE_WAIT_MAX), self.storage.freeze(Some(at))).await;
         let done = match in_time {
             Ok(done) => done,
@@ -478,7 +504,7 @@ impl Node {
         };
         match (done, random()) {
             (Some(Freeze::Done(frozen, index)), Ok(ticket)) => {
-                self.keep(ticket, frozen);
+                self.keep(Snapshot { ticket, frozen, _files: files, used_at: Instant::now(), read_ahead: None });
                 FreezeAnswer::Frozen { ticket, index }
             }
             (Some(Freeze::Passed(index)), _) => FreezeAnswer::Passed { index },
@@ -487,17 +513,18 @@ impl Node {
     }
 
     /// Keeps a snapshot until it is scanned, or unused for `SNAPSHOT_LIFETIME`.
-    fn keep(&self, ticket: u64, frozen: Frozen) {
+    fn keep(&self, snapshot: Snapshot) {
+        let ticket = snapshot.ticket;
         let mut kept = lock(&self.frozen);
         if kept.len() >= SNAPSHOTS_MAX {
             kept.remove(0);
         }
-        kept.push(Snapshot { ticket, frozen, used_at: Instant::now(), read_ahead: None });
+        kept.push(snapshot);
         drop(kept);
         let node = self.clone();
         actix_rt::spawn(async move {
             loop {
-                sleep(SNAPSHOT_LIFETIME).await;
+                sleep(SNAPSHOT_LIFETIME / 10).await;
                 let mut kept = lock(&node.frozen);
                 kept.retain(|one| one.ticket != ticket || one.used_at.elapsed() < SNAPSHOT_LIFETIME);
                 if kept.iter().all(|one| one.ticket != ticket) {
@@ -505,6 +532,11 @@ impl Node {
                 }
             }
         });
+    }
+
+    /// Drops a snapshot whose reader is done, so that it holds no deleted data on the disk.
+    pub fn release(&self, ticket: u64) {
+        lock(&self.frozen).retain(|one| one.ticket != ticket);
     }
 
     /// Reads one part of the ticket's snapshot, on a separate thread.
@@ -565,6 +597,8 @@ impl Node {
 
     /// Flushes and closes the storage. Requests that have not passed the relay are lost, as in a crash.
     pub fn stop(self) {
+        let eraser = lock(&self.eraser).take();
+        drop(eraser); // Waits for its thread, which keeps the directory open.
         self.storage.stop();
     }
 }

@@ -8,11 +8,14 @@
 //!
 //! Not here: the format on disk (`lockstep_protocol::storage`), and the embedded engine (`engine.rs`).
 
+mod eraser;
 pub mod guard;
 mod indexer;
 mod thread;
 mod walks;
 
+pub use eraser::EraseFailure;
+pub(crate) use eraser::Eraser;
 pub use lockstep_index::{FOLDER as INDEX_FOLDER, IndexSize};
 pub(crate) use thread::start_opened_by;
 pub use thread::{Freeze, OnEvents, OnFailure, StorageHandle, start, start_with_faults};

@@ -12,10 +12,12 @@
 //! eighth point, starting at number 2.
 
 mod crash {
+    pub mod files;
     pub mod replay;
     pub mod scenario;
 }
 
+use crash::files;
 use crash::replay::{Change, Disk, Way, read};
 use crash::scenario::{Found, History};
 use std::collections::BTreeMap;
@@ -36,6 +38,8 @@ const MERGED_MIN: usize = 20;
 const FAILED: i32 = 3;
 /// The environment variable that names the child's directory.
 const BELOW: &str = "CRASH_BELOW";
+/// If this environment variable is set, the child stores files instead of entries.
+const FILES: &str = "CRASH_FILES";
 
 /// Builds the recorder. Without a C compiler, prints a notice and returns `None`.
 fn shim(folder: &Path) -> Option<PathBuf> {
@@ -81,6 +85,9 @@ fn the_recorded_process() {
     };
     let mut acks = std::fs::File::create(below.join("acks")).unwrap_or_else(|error| fail("the test", &error));
     let acknowledge = || acks.write_all(b".").unwrap_or_else(|error| fail("the test", &error));
+    if std::env::var_os(FILES).is_some() {
+        return files::run(&below, acknowledge).unwrap_or_else(|error| fail("the folder of files", &error));
+    }
     if let Err(error) = history.run(&below.join("data"), acknowledge) {
         fail("the storage", &error);
     }
@@ -233,4 +240,38 @@ fn every_change_may_fail() {
     let Some(recorded) = record() else { return };
     let (part, of) = part();
     fail_at(&recorded, |at| at % of == part);
+}
+
+#[test]
+fn r34_a_crash_or_a_failure_at_any_change_keeps_confirmed_files() {
+    let folder = TempDir::new().expect("a directory");
+    let Some(shim) = shim(folder.path()) else { return };
+    let [below, journal, image] = ["below", "journal", "image"].map(|name| folder.path().join(name));
+    let record = |failing: Option<usize>| {
+        let _ = (std::fs::remove_dir_all(&below), std::fs::remove_file(&journal)); // The first run finds neither.
+        let mut variables = vec![(FILES, String::new()), ("CRASH_JOURNAL", journal.display().to_string())];
+        variables.extend(
+            failing.into_iter().flat_map(|at| [("CRASH_FAIL_AT", at.to_string()), ("CRASH_ERRNO", "5".into())]),
+        );
+        child(&shim, &below, &variables);
+        read(&journal, &below)
+    };
+    let check = |disk: &Disk, what: &str| {
+        for way in [Way::Stop, Way::Lose] {
+            disk.write_out("data", way, &image);
+            assert_eq!(files::objection(&image, disk.contents("acks").len()), None, "{way:?} after {what}");
+            std::fs::remove_dir_all(&image).expect("removes");
+        }
+    };
+    let (changes, mut disk) = (record(None), Disk::new());
+    for (at, change) in changes.iter().enumerate() {
+        disk.apply(change);
+        check(&disk, &format!("change {at}"));
+    }
+    assert_eq!(disk.contents("acks").len(), files::COUNT, "the replay sees what the process did");
+    for at in 0..changes.iter().filter(|change| change.has_effect()).count() {
+        let mut disk = Disk::new();
+        record(Some(at)).iter().for_each(|change| disk.apply(change));
+        check(&disk, &format!("a failure of change {at}"));
+    }
 }

@@ -30,7 +30,7 @@ pub const GROUPS: &[Group] = &[
     Group { title: "Manage access", names: &["auth", "user", "token", "webhook", "app", "audit"] },
     Group { title: "Watch a cluster", names: &["status", "why", "health", "verify", "mail"] },
     Group { title: "Change a cluster", names: &["drain", "remove", "prepare-stop", "upgrade", "recover"] },
-    Group { title: "Back up and move data", names: &["backup", "restore", "import", "export"] },
+    Group { title: "Back up and move data", names: &["backup", "restore", "import", "export", "erase"] },
     Group { title: "Test and measure", names: &["bench", "drill", "sim"] },
     Group { title: "Set up your shell", names: &["completions", "manual"] },
 ];

@@ -26,7 +26,7 @@ use chat::{channels, conversations, edit, history, inbox, post, react, replies, 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use cluster::{health, init, mail, members, process, recover, shutdown, status, verify, why};
 use common::{Failure, block_on};
-use data::{backup, export, import, restore};
+use data::{backup, erase, export, import, restore};
 use lab::{company, demo};
 use lockstep_console::output::{self, complain};
 use lockstep_lab::{bench, drill, sim};
@@ -102,6 +102,11 @@ enum Command {
     Audit(audit::Audit),
     /// Set for how many days a channel keeps its messages
     Retain(retain::Retain),
+    /// Remove deleted texts and files from all disks now
+    ///
+    /// Each data node does this once a day by itself. People can chat meanwhile. The exit code is 1 if a data node is
+    /// absent, or has failed
+    Erase(erase::Arguments),
     /// Compare all replicas: exit code 0 equal, 1 different or unread
     Verify(verify::Arguments),
     /// Bring the messages of another program into the cluster
@@ -210,6 +215,7 @@ fn run(command: Command) -> Result<ExitCode, Failure> {
         Command::App(arguments) => app::run(&arguments),
         Command::Audit(arguments) => audit::audit(&arguments),
         Command::Retain(arguments) => retain::retain(&arguments),
+        Command::Erase(arguments) => block_on(erase::run(arguments)),
         Command::Verify(arguments) => block_on(verify::run(arguments)),
         Command::Import(arguments) => import::run(&arguments),
         Command::Export(arguments) => export::run(&arguments),

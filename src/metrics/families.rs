@@ -163,6 +163,10 @@ families! {
         DISK_ROOM = GAUGE("lockstep_disk_room", "1 for the level of this node's disk") by [
             label("room", "`low` is a warning. The later levels stop uploads, and then messages", &Room::NAMES),
         ];
+        MISSING_FILES = GAUGE("lockstep_missing_files", "Files whose copy at this data node is missing or damaged") by [
+            label("state", "the node is fetching them, or no replica has them intact", &["lacking", "lost"]),
+        ];
+        ERASE_FAILS = GAUGE("lockstep_erase_fails", "1 if the last try of this data node to erase deleted data has failed");
         LAST_BACKUP = GAUGE("lockstep_last_backup_seconds", "When the last backup that this data node heard of was made, in seconds since 1970; 0 if none");
         LETTERS = COUNTER("lockstep_letters_total", "Peer messages to other nodes") by [
             label("lane", "the lane", &LANES),

@@ -86,6 +86,7 @@ impl Sources {
             add_view_changes(&mut page, &source.node);
             add_storage(&mut page, source.node.storage_metrics(), disk);
             add_search_index(&mut page, &source.node);
+            add_backlog(&mut page, &source.node);
             add_envelopes(&mut page, &source.envelopes);
             let backup_at_s = source.upkeep.backup_at().map_or(0, |at| at.0 / 1_000_000);
             page.one(names::LAST_BACKUP, source.node.me().voter.node().map(|_| backup_at_s as f64));
@@ -214,6 +215,15 @@ fn add_search_index(page: &mut Page, node: &Node) {
     let places = node.search_index_size().map(|size| [("memory", size.memory_bytes), ("disk", size.disk_bytes)]);
     let places = places.into_iter().flatten();
     page.each(names::INDEX_BYTES, places.map(|(place, bytes)| (vec![("place", place)], bytes as f64)));
+}
+
+fn add_backlog(page: &mut Page, node: &Node) {
+    if node.me().voter.node().is_some() {
+        let backlog = node.storage().backlog().borrow().clone();
+        let states = [("lacking", backlog.lacking_files), ("lost", backlog.lost_files)];
+        page.each(names::MISSING_FILES, states.map(|(state, count)| (vec![("state", state)], count as f64)));
+        page.one(names::ERASE_FAILS, flag(node.erase_failure().is_some()));
+    }
 }
 
 fn add_envelopes(page: &mut Page, envelopes: &LaneMetrics) {

@@ -44,11 +44,11 @@ struct Intact {
     has_rest: bool,
 }
 
-/// Checks all journals, and replaces the newest one with a flushed copy of its intact part. If that journal was torn,
-/// keeps the original and returns its path.
-pub(super) fn renew(place: &Path) -> Result<Option<PathBuf>, TableError> {
+/// Checks all journals, and replaces the newest one with a flushed copy of its intact part. Returns whether that journal
+/// was torn. The original then stays until `remove_torn`.
+pub(super) fn renew(place: &Path) -> Result<bool, TableError> {
     let mut journals = journals(place)?;
-    let Some(newest) = journals.pop() else { return Ok(None) };
+    let Some(newest) = journals.pop() else { return Ok(false) };
     let mut last = None;
     for journal in &journals {
         let intact = intact_part(journal, last).map_err(at(journal))?;
@@ -72,16 +72,25 @@ pub(super) fn renew(place: &Path) -> Result<Option<PathBuf>, TableError> {
     }
     fs::rename(&draft, &newest).map_err(at(&newest))?;
     sync_directory(place)?;
-    Ok(torn)
+    Ok(intact.has_rest)
+}
+
+/// Also removes an original that an earlier start has left. It may hold deleted texts.
+pub(super) fn remove_torn(place: &Path) -> Result<(), TableError> {
+    numbered(place, "torn")?.iter().try_for_each(|torn| fs::remove_file(torn).map_err(at(torn)))
 }
 
 /// The journals, oldest first.
-fn journals(place: &Path) -> Result<Vec<PathBuf>, TableError> {
+pub(super) fn journals(place: &Path) -> Result<Vec<PathBuf>, TableError> {
+    numbered(place, "jnl")
+}
+
+fn numbered(place: &Path, kind: &str) -> Result<Vec<PathBuf>, TableError> {
     let number = |path: &PathBuf| path.file_stem()?.to_str()?.parse::<u64>().ok();
     let mut found = Vec::new();
     for entry in fs::read_dir(place).map_err(at(place))? {
         let path = entry.map_err(at(place))?.path();
-        if path.extension().is_some_and(|extension| extension == "jnl") {
+        if path.extension().is_some_and(|extension| extension == kind) {
             found.extend(number(&path).map(|number| (number, path)));
         }
     }

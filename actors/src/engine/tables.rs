@@ -15,7 +15,8 @@ use fjall::config::{CompressionPolicy, FilterPolicy};
 use fjall::{AbstractTree, CompressionType, Database, Keyspace, KeyspaceCreateOptions};
 use lockstep_protocol::storage::kv::{Direction, KeyRange, TABLES, Table, TableError};
 use std::ops::RangeBounds;
-use std::sync::{Arc, OnceLock};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 /// A merge takes about 16 tables at a time, and no memtable is written out meanwhile.
 const TABLE_BYTES: u64 = 8 << 20;
@@ -87,6 +88,10 @@ pub(super) struct Tables {
     rest: Keyspace,
     /// In the order of `KINDS`. Shared, so that earlier clones also see keyspaces that are created later.
     kinds: Arc<[OnceLock<Keyspace>; KINDS.len()]>,
+    /// The folder of the keyspace that `compact` works on.
+    compacted: Arc<Mutex<Option<PathBuf>>>,
+    /// Held during `compact`.
+    compaction: Arc<Mutex<()>>,
 }
 
 impl Tables {
@@ -104,7 +109,14 @@ impl Tables {
             }
         }
         let kinds = Arc::new(kinds);
-        Ok(Self { meta: open("meta", usual())?, log: open("log", log)?, rest: open("store", usual())?, kinds })
+        Ok(Self {
+            meta: open("meta", usual())?,
+            log: open("log", log)?,
+            rest: open("store", usual())?,
+            kinds,
+            compacted: Arc::default(),
+            compaction: Arc::default(),
+        })
     }
 
     /// Creates the keyspace for a key of the store, if it is missing. Returns whether it was missing.
@@ -133,11 +145,27 @@ impl Tables {
         let kinds = self.kinds().map(|(_, keyspace, bytes)| (keyspace, bytes));
         let others = [(&self.meta, META_BUFFER_BYTES), (&self.log, LOG_BUFFER_BYTES), (&self.rest, REST_BUFFER_BYTES)];
         for (keyspace, buffer_bytes) in others.into_iter().chain(kinds) {
-            if keyspace.tree.active_memtable().size() > buffer_bytes {
+            // After the write-out, the engine's only worker would wait for the end of the compaction.
+            let is_compacted = || crate::lock(&self.compacted).as_deref() == Some(keyspace.path());
+            if keyspace.tree.active_memtable().size() > buffer_bytes && !is_compacted() {
                 was_full |= keyspace.rotate_memtable().map_err(engine_error)?;
             }
         }
         Ok(was_full)
+    }
+
+    /// Merges all tables of a keyspace, and drops the overwritten values below `watermark`. May take minutes.
+    pub fn compact(&self, keyspace: &Keyspace, watermark: u64) -> Result<(), TableError> {
+        let _compaction = self.exclude_compaction();
+        *crate::lock(&self.compacted) = Some(keyspace.path().to_owned());
+        let result = keyspace.tree.major_compact(TABLE_BYTES, watermark);
+        *crate::lock(&self.compacted) = None;
+        result.map_err(|error| engine_error(error.into()))
+    }
+
+    /// The result of a compaction must not enter a keyspace that was cleared meanwhile.
+    pub fn exclude_compaction(&self) -> MutexGuard<'_, ()> {
+        crate::lock(&self.compaction)
     }
 
     /// `None` before the first upload.

@@ -1,5 +1,7 @@
 //! The requests of a gateway to the cluster, and their answers (section 10).
 
+use crate::files::{FileAnswer, FileRequest};
+use crate::storage::EraseFailure;
 use futures_util::future::BoxFuture;
 use lockstep_chat::{Found, Proof, Query};
 use lockstep_protocol::change::Change;
@@ -9,6 +11,7 @@ use lockstep_protocol::member::Members;
 use lockstep_protocol::operation::{Answer, Operation};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::status::NodeStatus;
+use lockstep_protocol::storage::BacklogSummary;
 use lockstep_protocol::version::FIRST;
 use lockstep_protocol::view::View;
 use serde::{Deserialize, Serialize};
@@ -163,6 +166,11 @@ pub struct Upkeep {
     pub is_tls_optional: bool,
     /// The gateways that probed this node in the last hour.
     pub gateways: Vec<GatewayContact>,
+    /// Earlier releases have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backlog: Option<BacklogSummary>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub erase_failure: Option<EraseFailure>,
 }
 
 /// A gateway's last probe of a node.
@@ -349,6 +357,16 @@ pub trait GatewayHandle: Send + Sync {
     /// Like `ready`, but also false while the primary does not answer this gateway, or while its machine is set aside.
     fn fit(&self) -> BoxFuture<'static, bool> {
         self.ready()
+    }
+
+    /// The replicas of the last known view. The one on this gateway's machine comes first.
+    fn replicas(&self) -> BoxFuture<'static, Vec<Address>> {
+        Box::pin(ready(Vec::new()))
+    }
+
+    /// Sends a request for the bytes of a file to a data node, or else to the primary. `None` if the node does not answer.
+    fn ask_for_file(&self, _to: Option<Address>, _request: FileRequest) -> BoxFuture<'static, Option<FileAnswer>> {
+        Box::pin(ready(None))
     }
 
     /// Passes a packet of signals to all gateways, through the primary. It may be lost.

@@ -6,6 +6,7 @@
 use crate::gateway::Leading;
 use lockstep_protocol::ids::{Peer, ViewNumber};
 use lockstep_protocol::machine::Note;
+use lockstep_protocol::room::Room;
 use lockstep_protocol::version::FIRST;
 use lockstep_protocol::view::View;
 use std::collections::BTreeMap;
@@ -23,6 +24,7 @@ pub struct Observer {
 struct State {
     view: Option<Arc<View>>,
     serving: Option<ViewNumber>,
+    room: Room,
     changes: BTreeMap<&'static str, u64>,
 }
 
@@ -40,6 +42,11 @@ impl Observer {
     /// The last decided view that this node knows.
     pub fn view(&self) -> Option<Arc<View>> {
         self.state.borrow().view.clone()
+    }
+
+    /// How full this node's disk is.
+    pub fn room(&self) -> Room {
+        self.state.borrow().room
     }
 
     /// Completes when the last view has another primary than `me`.
@@ -66,6 +73,7 @@ impl Observer {
             Note::ViewChanged { view } => self.state.send_modify(|state| state.on_view(view)),
             Note::Serving { view } => self.state.send_modify(|state| state.serving = Some(*view)),
             Note::NotServing { .. } => self.state.send_modify(|state| state.serving = None),
+            Note::Room { room } => self.state.send_modify(|state| state.room = *room),
             Note::Version { version } => self.version.store(*version, Ordering::Relaxed),
             _ => {} // No other note changes the published state.
         }

@@ -65,6 +65,11 @@ impl Disk {
     }
 }
 
+/// The free space beside the reserve. Unlimited if the system tells none.
+pub(super) fn free_bytes(directory: &Path) -> u64 {
+    Disk::of(directory).map_or(u64::MAX, |disk| disk.free_bytes)
+}
+
 /// The bytes that the reserve of a data directory takes now.
 pub fn reserve_bytes(directory: &Path) -> u64 {
     directory.join(RESERVE).metadata().map_or(0, |file| file.blocks().saturating_mul(512))

@@ -2,12 +2,13 @@
 
 use crate::engine::threads::Background;
 use crate::engine::{Freezer, Frozen};
-use lockstep_chat::Feature;
+use lockstep_chat::{Feature, ReadKv};
 use lockstep_index::IndexUpdater;
 use lockstep_protocol::storage::is_half_installed;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::store;
-use std::sync::mpsc::RecvTimeoutError;
+use std::io;
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
 use std::time::{Duration, Instant};
 
 fn can_be_indexed(store: &Frozen) -> bool {
@@ -15,13 +16,24 @@ fn can_be_indexed(store: &Frozen) -> bool {
         && store::version(store).is_ok_and(|version| Feature::SearchRevisions.is_in(version))
 }
 
+/// A request to erase deleted messages from the index. It takes the result.
+pub type Erase = Sender<io::Result<()>>;
+
 /// Dropping the result stops the thread after its current step.
-pub fn start(mut updater: IndexUpdater, freezer: Freezer) -> Result<Background<()>, TableError> {
-    Background::start("indexer", move |stop| {
+pub fn start(mut updater: IndexUpdater, freezer: Freezer) -> Result<Background<Erase>, TableError> {
+    Background::start("indexer", move |requests: Receiver<Erase>| {
         let mut pause = Duration::ZERO;
-        while stop.recv_timeout(pause) == Err(RecvTimeoutError::Timeout) {
+        loop {
+            let request = match requests.recv_timeout(pause) {
+                Err(RecvTimeoutError::Disconnected) => return,
+                request => request.ok(),
+            };
             let store = freezer.freeze();
-            pause = updater.step(can_be_indexed(&store).then_some(&store), Instant::now());
+            let store = can_be_indexed(&store).then_some::<&dyn ReadKv>(&store);
+            if let Some(reply) = request {
+                let _ = reply.send(updater.erase(store)); // The eraser may have stopped.
+            }
+            pause = updater.step(store, Instant::now());
         }
     })
 }

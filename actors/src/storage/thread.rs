@@ -12,6 +12,7 @@
 use super::walks::Walks;
 use super::{Budgets, guard, indexer};
 use crate::engine::{Engine, FaultPlan, Freezer, Frozen, StoredBytes, threads};
+use crate::files::FileFolder;
 use crate::lock;
 use crate::metrics::StorageMetrics;
 use lockstep_chat::table::memo::Memo;
@@ -22,7 +23,7 @@ use lockstep_protocol::ids::{Hash, Incarnation, Index, Voter};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::room::Room;
 use lockstep_protocol::storage::kv::{Assisted, Kv, TableError};
-use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageEvent, StorageRequest};
+use lockstep_protocol::storage::{BacklogSummary, Recovered, Storage, StorageError, StorageEvent, StorageRequest};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex};
@@ -108,6 +109,8 @@ pub struct StorageHandle {
     thread: Arc<Mutex<Option<JoinHandle<()>>>>,
     metrics: Arc<StorageMetrics>,
     applied: watch::Receiver<Index>,
+    backlog: watch::Receiver<BacklogSummary>,
+    files: Arc<FileFolder>,
     index: Arc<Published>,
     /// For the feeds of gateways. A feed that finds it in use does without.
     memo: Arc<Mutex<Memo>>,
@@ -185,6 +188,58 @@ impl StorageHandle {
             Ok(())
         }));
         done.await.ok()
+    }
+
+    /// Runs `change` on the storage thread, and then reports the backlog. An error ends the node.
+    pub fn update<T: Send + 'static, F: FnOnce(&mut Storage<Engine>) -> Result<T, TableError> + Send + 'static>(
+        &self,
+        change: F,
+    ) -> oneshot::Receiver<T> {
+        let (reply, done) = oneshot::channel();
+        self.inspect(Box::new(move |thread| {
+            let result = change(&mut thread.storage)?;
+            if let Some(event) = thread.storage.backlog_event() {
+                (thread.on_events)(vec![event]);
+            }
+            thread.publish_backlog();
+            let _ = reply.send(result); // The caller may have gone.
+            Ok(())
+        }));
+        done
+    }
+
+    /// Like `update`, for a plain thread. `None` after the storage has ended.
+    pub(super) fn update_blocking<T: Send + 'static>(
+        &self,
+        change: impl FnOnce(&mut Storage<Engine>) -> Result<T, TableError> + Send + 'static,
+    ) -> Option<T> {
+        self.update(change).blocking_recv().ok()
+    }
+
+    /// Blocks until the search index has no deleted message. `None` after the storage has ended.
+    pub(super) fn erase_in_index(&self) -> Option<std::io::Result<()>> {
+        let (reply, done) = channel();
+        self.inspect(Box::new(move |thread| {
+            if let Some(indexer) = &thread.indexer {
+                indexer.send(reply);
+            }
+            Ok(())
+        }));
+        done.recv().ok()
+    }
+
+    /// Subscribes to the node's backlog.
+    pub fn backlog(&self) -> watch::Receiver<BacklogSummary> {
+        self.backlog.clone()
+    }
+
+    pub fn files(&self) -> &Arc<FileFolder> {
+        &self.files
+    }
+
+    /// A snapshot of the tables as they are now. May block while the disk hangs. `None` after the storage has ended.
+    pub fn snapshot(&self) -> Option<Frozen> {
+        lock(&self.freezer).as_ref().map(Freezer::freeze)
     }
 
     fn inspect(&self, inspect: Inspection) {
@@ -277,18 +332,20 @@ pub(crate) fn start_opened_by(
     let metrics = Arc::<StorageMetrics>::default();
     let freezer = Arc::new(Mutex::new(Some(storage.kv_mut().freezer())));
     let (report, applied) = watch::channel(storage.applied().0);
+    let (report_backlog, backlog) = watch::channel(storage.backlog());
+    let files = storage.kv_mut().files.clone();
     let kept = freezer.clone();
     let on_events = Arc::new(on_events);
     let index = Arc::<Published>::default();
     let walks = Walks::start(&on_events, &failure, index.clone(), &storage.kv_mut().stamps)?;
     let owner = recovered.identity.incarnation.to_string();
     let updater = IndexUpdater::new(directory, owner, budgets.search_memory_bytes, index.clone());
-    let _indexer =
+    let indexer =
         recovered.identity.voter.node().map(|_| indexer::start(updater, storage.kv_mut().freezer())).transpose()?;
     let (freezes, memo) = (Freezes::default(), Arc::new(Memo::new(storage.kv_mut().stamps.clone()).into()));
     let mut state = StorageThread {
         walks,
-        _indexer,
+        indexer,
         guard: None,
         storage,
         freezes,
@@ -296,6 +353,7 @@ pub(crate) fn start_opened_by(
         on_events,
         flush_limit,
         applied: report,
+        backlog: report_backlog,
     };
     let thread = threads::spawn("storage", move || {
         if let Err(error) = state.serve_all(&waiting) {
@@ -305,14 +363,14 @@ pub(crate) fn start_opened_by(
         *lock(&kept) = None;
     })?;
     let thread = Arc::new(Mutex::new(Some(thread)));
-    Ok((StorageHandle { calls, thread, metrics, applied, index, memo, freezer }, recovered))
+    Ok((StorageHandle { calls, thread, metrics, applied, backlog, files, index, memo, freezer }, recovered))
 }
 
 /// The state of the storage thread.
 struct StorageThread {
     // Fields are dropped in order, and the snapshots of other threads must go before the directory is released.
     walks: Walks,
-    _indexer: Option<threads::Background<()>>,
+    indexer: Option<threads::Background<indexer::Erase>>,
     guard: Option<threads::Background<()>>,
     storage: Storage<Engine>,
     freezes: Freezes,
@@ -320,6 +378,7 @@ struct StorageThread {
     on_events: Arc<OnEvents>,
     flush_limit: Duration,
     applied: watch::Sender<Index>,
+    backlog: watch::Sender<BacklogSummary>,
 }
 
 impl StorageThread {
@@ -362,7 +421,13 @@ impl StorageThread {
         }
         let (last, _) = self.storage.applied();
         self.applied.send_if_modified(|known| std::mem::replace(known, last) != last);
+        self.publish_backlog();
         self.storage.kv_mut().tidy()
+    }
+
+    fn publish_backlog(&self) {
+        let backlog = self.storage.backlog();
+        self.backlog.send_if_modified(|known| std::mem::replace(known, backlog) != *known);
     }
 }
 

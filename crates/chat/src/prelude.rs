@@ -34,6 +34,7 @@ pub use crate::team::{DEFAULT_CHANNELS_MAX, Team, TeamChange};
 pub use crate::types::audit::{AccountChange, Act};
 pub use crate::types::caller::{Caller, Proof, Scope, TokenHash, TokenKind};
 pub use crate::types::events::ChannelEdit;
+pub use crate::types::manifest::{CopyName, Manifest, PIECE_BYTES, Piece, PieceHash};
 pub use crate::types::model::*;
 pub use crate::types::names::*;
 pub use crate::types::notes::{File, FileInfo, Note, Notes, Reaction};

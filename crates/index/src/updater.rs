@@ -19,6 +19,7 @@ const BURST_RATE: u128 = 2_000;
 const BURST_MAX: Duration = Duration::from_secs(120);
 /// More than the largest merge needs. The index must not take the last room from the log.
 const RESERVE_MIB: u64 = 1_024;
+const SEARCH_WAITS: u32 = 50;
 /// The pause after an error doubles up to this time.
 const RETRY_MAX: Duration = Duration::from_secs(600);
 
@@ -105,6 +106,36 @@ impl IndexUpdater {
         self.publish();
         self.published.is_current.store(is_current, Ordering::Relaxed);
         pause
+    }
+
+    /// Removes the words of deleted and edited messages from the disk. If a merge cannot do that, the whole index goes.
+    pub fn erase(&mut self, store: Option<&dyn ReadKv>) -> std::io::Result<()> {
+        if store.is_some_and(|store| self.has_room() && self.merge_removals(store).unwrap_or(false)) {
+            return Ok(());
+        }
+        self.writer = None;
+        self.publish();
+        match std::fs::remove_dir_all(&self.folder) {
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
+            removed => removed,
+        }
+    }
+
+    /// Returns whether the former files are gone.
+    fn merge_removals(&mut self, store: &dyn ReadKv) -> Result<bool> {
+        let Some(writer) = &mut self.writer else { return Ok(false) };
+        writer.merge_removals(store)?;
+        self.publish();
+        let Some(writer) = &self.writer else { return Ok(false) };
+        // A running search may still read the former state.
+        for _ in 0..SEARCH_WAITS {
+            writer.collect_garbage()?;
+            if !writer.has_former_files()? {
+                return Ok(true);
+            }
+            std::thread::sleep(INTERVAL / 10);
+        }
+        Ok(false)
     }
 
     fn publish(&self) {

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
-use tantivy::index::{SegmentComponent, SegmentMeta};
+use tantivy::index::{SegmentComponent, SegmentId, SegmentMeta};
 use tantivy::indexer::{IndexWriterOptions, LogMergePolicy, MergePolicy, NoMergePolicy, UserOperation};
 use tantivy::{Index, IndexWriter};
 
@@ -170,6 +170,32 @@ impl Writer {
         drop(segments); // Their files could not be deleted.
         self.writer.merge(&due).wait()?;
         self.reload().map(|()| true)
+    }
+
+    /// Follows all revisions, and then writes each segment with a removed message anew.
+    pub fn merge_removals(&mut self, store: &dyn ReadKv) -> Result<()> {
+        while self.view.coverage.revisions < revisions::next(store)? {
+            self.advance(store, false)?;
+        }
+        let segments = self.writer.index().searchable_segment_metas()?.into_iter();
+        for id in Vec::from_iter(segments.filter(SegmentMeta::has_deletes).map(|segment| segment.id())) {
+            self.writer.merge(&[id]).wait()?;
+            self.reload()?;
+        }
+        Ok(())
+    }
+
+    /// Whether the folder has a file of a segment that is no longer part of the index.
+    pub fn has_former_files(&self) -> Result<bool> {
+        let current = Vec::from_iter(self.view.segments.iter().map(|segment| segment.summary.id));
+        for entry in std::fs::read_dir(&self.folder)? {
+            let name = entry?.file_name();
+            let segment = name.to_str().and_then(|name| SegmentId::from_uuid_string(name.split('.').next()?).ok());
+            if segment.is_some_and(|segment| !current.contains(&segment)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Deletes the files that an earlier view still needed at their merge.

@@ -10,6 +10,8 @@
 //! Not here: choosing the node, and retries (`lockstep_actors::gateway`).
 
 use crate::certificates::{CERTIFICATES_HEADER, Certificates};
+use crate::files::client::FileClient;
+use crate::files::repair::FileCheck;
 use crate::http::{self as peer_http, Refusals, RequestFailed};
 use crate::key::PeerKey;
 use crate::upkeep::{MACHINE_URL_HEADER, Notice, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
@@ -18,6 +20,7 @@ use bytes::Bytes;
 use data_encoding::HEXLOWER;
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
+use lockstep_actors::files::{FileAnswer, FileRequest};
 use lockstep_actors::gateway::{
     CallFailed, CallReplies, CallReply, CallRequest, CertificateSeen, ClientCall, Leading, NodePort, NodeReport,
     SignalCursor, SignalPage,
@@ -144,6 +147,7 @@ pub struct CallClient {
     is_tls_optional: bool,
     shared: Rc<Shared>,
     queues: RefCell<HashMap<(Address, Lane), Rc<CallQueue>>>,
+    pub files: FileClient,
 }
 
 impl CallClient {
@@ -167,6 +171,7 @@ impl CallClient {
             is_tls_optional,
             shared: Rc::new(shared),
             queues: RefCell::default(),
+            files: FileClient::new(client()),
         }
     }
 
@@ -258,6 +263,15 @@ impl CallClient {
         self.ask_within(timeout, of, &what, |body| postcard::from_bytes(body).ok())
     }
 
+    /// Asks a node to read all its files. It needs cluster version 11.
+    pub fn check_files(
+        &self,
+        of: &Address,
+        timeout: Duration,
+    ) -> LocalBoxFuture<'static, Result<FileCheck, CallFailed>> {
+        self.ask_within(timeout, of, "file-check", |body| postcard::from_bytes(body).ok())
+    }
+
     /// Fetches a part of a node's snapshot.
     pub fn copy(
         &self,
@@ -330,6 +344,15 @@ impl NodePort for CallClient {
         // Nodes keep no record of the callers with this name.
         let question = question.insert_header((crate::server::FROM_HEADER, "health"));
         self.send(question, ASK_TIMEOUT, of, |body| postcard::from_bytes(body).ok())
+    }
+
+    fn ask_for_file(
+        &self,
+        to: &Address,
+        request: FileRequest,
+    ) -> LocalBoxFuture<'static, Result<FileAnswer, CallFailed>> {
+        let (files, to) = (self.files.clone(), to.clone());
+        async move { files.ask(&to, request).await }.boxed_local()
     }
 
     fn announce_refresh(&mut self, refresh: Duration) {

@@ -1,8 +1,8 @@
 //! Measures the disk of a node, for its report at the peer port and for its metrics.
 
-use lockstep_actors::Node;
 use lockstep_actors::gateway::{DiskKinds, DiskReport};
 use lockstep_actors::storage::{INDEX_FOLDER, guard};
+use lockstep_actors::{Node, files};
 use nix::sys::statvfs::statvfs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -16,13 +16,17 @@ pub struct DiskUsage {
 
 /// Blocks if the disk hangs.
 pub(crate) fn report(node: &Node, directory: &Path) -> Option<DiskReport> {
+    // A walk through all files would take too long.
+    let copies_bytes = node.storage().files().bytes();
+    let search_bytes = used_bytes(&directory.join(INDEX_FOLDER));
     let kinds = node.stored_bytes().map(|stored| DiskKinds {
-        files_bytes: stored.files,
+        files_bytes: stored.files + copies_bytes,
         messages_bytes: stored.others,
-        search_bytes: used_bytes(&directory.join(INDEX_FOLDER)),
+        search_bytes,
         reserve_bytes: guard::reserve_bytes(directory),
     });
-    Some(DiskReport { used_bytes: used_bytes(directory), free_bytes: disk_usage(directory)?.free_bytes, kinds })
+    let used_bytes = used_bytes_without(directory, &[files::FOLDER, INDEX_FOLDER]) + copies_bytes + search_bytes;
+    Some(DiskReport { used_bytes, free_bytes: disk_usage(directory)?.free_bytes, kinds })
 }
 
 /// The size and free space of the disk that holds `directory`. Blocks if the disk hangs.
@@ -36,11 +40,16 @@ pub fn disk_usage(directory: &Path) -> Option<DiskUsage> {
 /// The disk usage of a directory and its subdirectories. Skips files that vanish during the scan. Blocks if the disk
 /// hangs.
 pub fn used_bytes(directory: &Path) -> u64 {
+    used_bytes_without(directory, &[])
+}
+
+fn used_bytes_without(directory: &Path, skipped: &[&str]) -> u64 {
     let Ok(found) = std::fs::read_dir(directory) else { return 0 };
-    let sizes = found.flatten().filter_map(|entry| {
-        let metadata = entry.metadata().ok()?; // Does not follow symbolic links.
-        Some(if metadata.is_dir() { used_bytes(&entry.path()) } else { metadata.blocks().saturating_mul(512) })
-    });
+    let sizes =
+        found.flatten().filter(|entry| !skipped.iter().any(|name| entry.file_name() == *name)).filter_map(|entry| {
+            let metadata = entry.metadata().ok()?; // Does not follow symbolic links.
+            Some(if metadata.is_dir() { used_bytes(&entry.path()) } else { metadata.blocks().saturating_mul(512) })
+        });
     sizes.sum()
 }
 

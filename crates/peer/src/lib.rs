@@ -3,12 +3,13 @@
 //! Reading order: [`server`] (the port), [`outbox`] (peer messages), [`calls`] (calls of gateways), [`http`] (the
 //! connections for both), [`key`] (credentials), [`versions`] (version headers), [`certificates`] (expiry times),
 //! [`upkeep`] (backups and missing gateways), [`quorum`] (the log of a node without a quorum), [`disk`] and
-//! [`lanes`] (figures for reports and metrics).
+//! [`lanes`] (figures for reports and metrics), [`files`] (the bytes of files).
 
 pub mod calls;
 pub mod certificates;
 mod copies;
 pub mod disk;
+pub mod files;
 mod frames;
 pub mod http;
 pub mod key;

@@ -17,6 +17,8 @@
 //! | `GET /peer/v1/freeze?at=&wait_ms=` | | postcard, `FreezeAnswer`: freezes a snapshot at one index |
 //! | `GET /peer/v1/scan?ticket=` | | postcard, `ScanAnswer`, after the node has read the whole snapshot |
 //! | `GET /peer/v1/copy?ticket=&from=` | | postcard, `Copied`: a part of the snapshot, for a backup or export |
+//! | `GET /peer/v1/files` | a web socket: a pipe with `FileRequest`s (`files/pipe.rs`) | a `FileAnswer` to each |
+//! | `GET /peer/v1/file-check` | | postcard, `FileCheck`, after the node has read all its files |
 //! | `GET /peer/v1/chain?at=` | | postcard, `Option<Hash>`: the hash of all log entries up to this index |
 //! | `GET /peer/v1/watch` | | a body that ends when this process does |
 //!
@@ -30,6 +32,8 @@
 use super::versions;
 use crate::certificates::{Certificates, HeardCertificates};
 use crate::disk;
+use crate::files::client::FileClient;
+use crate::files::keeper::Keeper;
 use crate::frames::Frames;
 use crate::http::Refusals;
 use crate::key::PeerKey;
@@ -49,7 +53,7 @@ use data_encoding::HEXLOWER_PERMISSIVE;
 use futures_util::Stream;
 use futures_util::stream::unfold;
 use lockstep_actors::Node;
-use lockstep_actors::gateway::{CallRequest, SignalCursor};
+use lockstep_actors::gateway::{CallRequest, SignalCursor, Upkeep};
 use lockstep_net::Connections;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
 use lockstep_protocol::feed::ParsePositionError;
@@ -58,6 +62,7 @@ use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
 use lockstep_protocol::route::EnvelopeRefused;
 use postcard::experimental::serialized_size;
 use serde::{Deserialize, Serialize};
+use std::cell::OnceCell;
 use std::net::TcpListener;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
@@ -173,6 +178,22 @@ impl PeerApi {
 
     fn node(&self) -> Result<&Node, PeerRefused> {
         self.node.get().ok_or(PeerRefused::NotRunning)
+    }
+
+    /// The keeper of the node's files. The first call starts its tasks. All calls must come from the port's thread.
+    pub fn keeper(&self) -> Result<Keeper, PeerRefused> {
+        // The keeper has sockets, so it cannot be part of the shared state. Each port has a thread of its own.
+        thread_local!(static KEEPER: OnceCell<Keeper> = const { OnceCell::new() });
+        let node = self.node()?;
+        let start = || {
+            let client = crate::http::client(&self.key, &node.me().voter.process_name(), 0);
+            let keeper = Keeper::new(node.clone(), FileClient::new(client));
+            if node.me().voter.node().is_some() {
+                actix_rt::spawn(keeper.clone().keep());
+            }
+            keeper
+        };
+        Ok(KEEPER.with(|keeper| keeper.get_or_init(start).clone()))
     }
 
     fn refusal(&self, headers: &HeaderMap) -> Option<PeerRefused> {
@@ -336,14 +357,17 @@ async fn status(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
 }
 
 async fn upkeep(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
-    api.node()?;
-    Ok(HttpResponse::Ok().json(api.upkeep.report(api.key.is_tls_optional())))
+    let node = api.node()?;
+    let backlog = node.me().voter.node().map(|_| node.storage().backlog().borrow().clone());
+    let upkeep = api.upkeep.report(api.key.is_tls_optional());
+    Ok(HttpResponse::Ok().json(Upkeep { backlog, erase_failure: node.erase_failure(), ..upkeep }))
 }
 
 async fn notice(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
     let (node, record) = (api.node()?, api.upkeep.clone());
     match serde_json::from_slice(&read(&request, body).await?).map_err(actix_web::error::ErrorBadRequest)? {
         Notice::BackupMade(at) => web::block(move || record.record_backup(at)).await??,
+        Notice::SnapshotRead(ticket) => node.release(ticket),
         Notice::GatewayGone(name) => {
             record.forget(&name);
             node.forget_caller(&name);
@@ -432,6 +456,20 @@ async fn copy(api: web::Data<PeerApi>, query: web::Query<Part>) -> Result<HttpRe
     encoded_in(Vec::with_capacity(serialized_size(&part).unwrap_or_default()), &part)
 }
 
+async fn files(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
+    let keeper = api.keeper()?;
+    let (response, session, frames) = actix_ws::handle(&request, body)?;
+    actix_rt::spawn(crate::files::server::serve(keeper, session, frames));
+    Ok(response)
+}
+
+async fn file_check(api: web::Data<PeerApi>) -> actix_web::Result<HttpResponse> {
+    let keeper = api.keeper()?;
+    // A task of its own is not cancelled when the caller goes.
+    let checked = actix_rt::spawn(async move { keeper.check_all(Duration::ZERO).await }).await;
+    Ok(encoded(&checked.map_err(std::io::Error::from)??)?)
+}
+
 #[derive(Deserialize)]
 struct At {
     at: u64,
@@ -474,6 +512,8 @@ pub fn configure(config: &mut web::ServiceConfig) {
             .route("/freeze", web::get().to(freeze))
             .route("/scan", web::get().to(scan))
             .route("/copy", web::get().to(copy))
+            .route("/files", web::get().to(files))
+            .route("/file-check", web::get().to(file_check))
             .route("/chain", web::get().to(chain))
             .route("/watch", web::get().to(watch)),
     );

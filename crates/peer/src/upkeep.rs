@@ -39,6 +39,8 @@ pub enum Notice {
     BackupMade(Timestamp),
     /// This gateway was stopped for good.
     GatewayGone(String),
+    /// The snapshot with this ticket is no longer needed.
+    SnapshotRead(u64),
 }
 
 struct Probe {
@@ -107,7 +109,7 @@ impl UpkeepRecord {
             is_tls_optional: probe.is_tls_optional,
         };
         let gateways = self.recent_probes().iter().map(contact).collect();
-        Upkeep { backup_at: self.backup_at(), is_tls_optional, gateways }
+        Upkeep { backup_at: self.backup_at(), is_tls_optional, gateways, ..Upkeep::default() }
     }
 
     fn recent_probes(&self) -> MutexGuard<'_, BTreeMap<String, Probe>> {

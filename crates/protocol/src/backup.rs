@@ -2,12 +2,14 @@
 //!
 //! - A full backup is the store after one log entry: every key-value pair, in order of key.
 //! - An incremental backup holds the entries since an earlier backup, if the log still reaches back that far.
+//! - From cluster version 11 on, the pieces of the files in these pairs or entries follow.
 //!
 //! Later releases must read these types, so new variants come at the end.
 
 use crate::ids::{ClusterId, Hash, Index, Timestamp, ViewNumber};
 use crate::log::Entry;
 use crate::packed::Packed;
+use lockstep_chat::Piece;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -91,4 +93,6 @@ pub enum Record {
     Pairs(Pairs),
     Entries(Vec<Arc<Entry>>),
     End(End),
+    /// A piece of a file that lies beside the store. The pieces of one file come in order, and the flag marks the last one.
+    Piece(Piece, Packed, bool),
 }

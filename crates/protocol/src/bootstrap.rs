@@ -305,6 +305,7 @@ mod tests {
             last_timestamp: Timestamp(0),
             members: Default::default(),
             version: crate::version::FIRST,
+            has_backlog: false,
         };
         Bootstrap::new(&setup, &recovered)
     }

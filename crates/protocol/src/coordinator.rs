@@ -55,7 +55,7 @@ use crate::version::UNQUOTED_SINCE;
 use crate::view::View;
 use flight::{Flight, Stage};
 use leaving::Leaving;
-use lockstep_chat::{Outcome, Proof, RichPost};
+use lockstep_chat::{Outcome, Proof, Refusal, RichPost};
 use queue::{Clients, Pending, Queue};
 use room::Rooms;
 use std::collections::{BTreeMap, VecDeque};
@@ -285,8 +285,12 @@ impl Coordinator {
             return;
         }
         let until = now.elapsed.plus(self.timing.lock_timeout_ms);
-        let clients = self.queue.pick(&self.limits, until, out);
+        let mut clients = self.queue.pick(&self.limits, until, out);
         assert!(!clients.operations.is_empty(), "a batch has an operation (R-1)");
+        self.refuse_uncopied_files(&mut clients, out);
+        if clients.operations.is_empty() {
+            return out.release(clients.tickets); // If more operations are ready, the next tick is due at once.
+        }
         assert!(clients.operations.len() <= self.limits.batch_ops_max.max(1), "a batch is within its limit (R-1)");
         assert!(!clients.tickets.is_empty(), "a batch holds the locks of its channels (section 6)");
         assert!(self.is_view_entry_sent, "the view entry comes before the first batch (R-16)");
@@ -307,6 +311,18 @@ impl Coordinator {
         let batch = Batch::Operations { operations: logged, keys_at, expire_keys_before };
         let entry = Entry::new(self.last_decided.0.next(), self.last_decided.1, batch);
         self.send_for_votes(now, Flight::new(entry.into(), Some(clients)), out);
+    }
+
+    /// This cannot be part of the validation, because a replica may join while an operation waits for its locks.
+    fn refuse_uncopied_files(&self, clients: &mut Clients, out: &mut Effects) {
+        clients.operations.retain(|(_, Pending { operation, requests, .. })| {
+            let mut seats = self.view.iter().flat_map(|view| view.replicas.values());
+            let Some(id) = seats.find_map(|seat| operation.action.file_not_held_by(seat.incarnation.0)) else {
+                return true;
+            };
+            out.answer_all(requests.iter().copied(), &Answer::Failed(Refusal::FileNotCopied(id).into()));
+            false
+        });
     }
 
     /// timestamps are unique and increase in log order, across failovers and clock jumps. The first release cannot

@@ -6,7 +6,7 @@
 //! Not here: which entry may replace which (`replica/slots.rs`), and where records are stored (`storage/slots.rs`).
 
 use crate::change::ViewStats;
-use crate::ids::{Attempt, Hash, Index, Timestamp, ViewNumber, Voter};
+use crate::ids::{Attempt, Hash, Incarnation, Index, Timestamp, ViewNumber, Voter};
 use crate::lock::{Mode, Resource};
 use crate::operation::{LoggedOperation, ScopedKey};
 use crate::view::View;
@@ -95,6 +95,12 @@ impl Entry {
         let channels: BTreeSet<_> = operations.iter().map(|operation| &operation.channel).collect();
         let exclusive = channels.into_iter().map(|channel| (Resource::Channel(channel.clone()), Mode::Exclusive));
         std::iter::once((Resource::Store, Mode::IntentExclusive)).chain(exclusive).collect()
+    }
+
+    /// whether this data directory has flushed the bytes of all files that the entry seals.
+    pub fn has_files_at(&self, incarnation: Incarnation) -> bool {
+        let Batch::Operations { operations, .. } = &self.batch else { return true };
+        operations.iter().all(|logged| logged.operation.action.file_not_held_by(incarnation.0).is_none())
     }
 
     /// The time of the entry's idempotency keys on the clock by which keys expire, if it has keys.

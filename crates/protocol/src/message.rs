@@ -44,7 +44,8 @@ pub enum Refusal {
     Gap(Index),
     /// The replica did not get the entry's locks in time.
     LockTimeout,
-    /// The replica's committed history has diverged. A failed write ends the process instead.
+    /// The replica's committed history has diverged, or it lacks a file of the entry. A failed write ends
+    /// the process instead.
     Storage,
     /// The entry's hash does not match its contents.
     Malformed,
@@ -182,6 +183,9 @@ pub enum PeerMessage {
     Stopping { view: ViewNumber },
     /// R-33, backup to primary, from cluster version 11 on: how full the sender's disk is.
     RoomIs { room: Room },
+    /// R-34, joiner to primary, from cluster version 11 on: like `GiveEntries`, but the joiner has a backlog. So the
+    /// source must not lock the store for it.
+    Follow { session: SessionId, after: Index },
 }
 
 impl Envelope {
@@ -219,7 +223,7 @@ impl PeerMessage {
                 Lane::Bulk
             }
             Self::GiveMeAllData { .. } | Self::Chunk { .. } => Lane::Bulk,
-            Self::GiveEntries { .. } | Self::Entries { .. } => Lane::Bulk,
+            Self::GiveEntries { .. } | Self::Follow { .. } | Self::Entries { .. } => Lane::Bulk,
         }
     }
 }

@@ -213,6 +213,7 @@ fn receiver(message: &P) -> MachineName {
         P::TrialAnswer { .. } | P::Promised { .. } | P::Accepted { .. } => Campaign,
         P::BeginSync { .. } | P::GiveMeAllData { .. } | P::GiveEntries { .. } | P::EndSync { .. } => Sync,
         P::SyncOk { .. } | P::SyncRefused { .. } | P::Chunk { .. } | P::Entries { .. } => Sync,
+        P::Follow { .. } => Sync,
         P::Hello { .. } | P::HelloAnswer { .. } => Bootstrap,
     }
 }
@@ -259,6 +260,7 @@ pub fn storage(event: StorageEvent) -> Vec<Delivery> {
     let machine = match event {
         StorageEvent::Durable { by: Writer::Replica, .. } => Replica,
         StorageEvent::Durable { by: Writer::Sync, .. } | StorageEvent::Mismatch { .. } => Sync,
+        StorageEvent::Backlog { .. } => Sync,
         StorageEvent::Pinned { .. } | StorageEvent::ChunkRead { .. } | StorageEvent::LogRead { .. } => Sync,
         StorageEvent::Queried { .. } => Reads,
         StorageEvent::Validated { .. } => Coordinator,

@@ -1,7 +1,7 @@
 //! A node's status for operators: a summary of the machines' state. No machine reads it back.
 
 use crate::delay::{NodeDelays, Stall};
-use crate::ids::{Index, Millis, NodeId, SessionId, ViewNumber, Voter};
+use crate::ids::{Address, Index, Millis, NodeId, SessionId, ViewNumber, Voter};
 use crate::member::Members;
 use crate::room::Room;
 use crate::tally::Tally;
@@ -90,6 +90,9 @@ pub struct NodeStatus {
     /// How full this node's disk is.
     #[serde(default)]
     pub room: Room,
+    /// Only on the primary, and not sent: a joiner that is not on probation. Uploads go to this node, too.
+    #[serde(skip)]
+    pub joiner: Option<Address>,
 }
 
 mod as_pairs {

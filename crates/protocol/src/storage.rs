@@ -6,12 +6,14 @@
 //!
 //! `replica.rs` and `sync/` decide which writes are allowed. `store.rs` applies entries.
 //!
+//! - `backlog` lists the files that the node lacks.
 //! - `recover` opens the disk at startup.
 //! - [`scan`] reads a snapshot for `lockstep verify` and for backups.
 //! - `serve` handles requests.
 //! - `slots` stores the log.
 //! - `snapshot` reads and installs snapshots for joins. `lockstep restore` also installs one.
 
+mod backlog;
 mod recover;
 pub mod scan;
 mod serve;
@@ -20,6 +22,7 @@ mod snapshot;
 #[cfg(all(test, feature = "sim"))]
 pub(crate) mod tests;
 
+pub use backlog::BacklogSummary;
 pub use lockstep_chat::table::kv;
 pub use recover::is_half_installed;
 pub use serve::Storage;
@@ -74,6 +77,8 @@ pub struct Recovered {
     pub members: Members,
     /// The cluster version, as of the last applied entry.
     pub version: u16,
+    /// Whether the node lacks files, or has to erase.
+    pub has_backlog: bool,
 }
 
 /// The result of validating an operation before it is logged.
@@ -177,6 +182,8 @@ pub enum StorageEvent {
     Version { version: u16 },
     /// the snapshot did not end at the announced entry, or entries do not follow the store.
     Mismatch { write: WriteId },
+    /// a backlog has begun or ended. Sent before the answer to the request that caused it.
+    Backlog { exists: bool },
     /// a flush took longer than `slow_replica_limit_ms`. The caller of [`Storage`] adds it, because it has a clock.
     Flushed { ms: u64 },
 }

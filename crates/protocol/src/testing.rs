@@ -12,7 +12,7 @@ use crate::operation::{LoggedOperation, Operation, ScopedKey};
 use crate::status::NodeStatus;
 use crate::storage::{Identity, PaxosState, Recovered, StorageRequest};
 use crate::view::{Seat, View};
-use lockstep_chat::{Action, ChannelName, Post, Text};
+use lockstep_chat::{Action, ChannelName, Manifest, Post, SealFile, Text};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -61,6 +61,7 @@ pub fn recovered(me: &Peer, view: Option<View>) -> Recovered {
         last_timestamp: Timestamp(0),
         members: Default::default(),
         version: crate::version::FIRST,
+        has_backlog: false,
     }
 }
 
@@ -76,10 +77,21 @@ pub fn post(text: &str) -> Operation {
     Operation::new(ScopedKey::new("ada", text).expect("a key"), action)
 }
 
+/// Seals a file whose bytes these nodes have flushed.
+pub fn seal(holders: &[u64]) -> Operation {
+    let manifest = Manifest::of(Timestamp(1), b"bytes").into();
+    let action = Action::SealFile(SealFile { manifest, holders: holders.into(), is_operator: false });
+    Operation::new(ScopedKey::new("ada", &format!("seal-{}", holders.len())).expect("a key"), action)
+}
+
 /// An entry with one post.
 pub fn entry(index: u64, prev_hash: Hash, text: &str) -> Arc<Entry> {
+    entry_with(index, prev_hash, post(text))
+}
+
+pub fn entry_with(index: u64, prev_hash: Hash, operation: Operation) -> Arc<Entry> {
     let channel = ChannelName::new("general").expect("a name");
-    let operation = LoggedOperation { operation: post(text), channel, at: Timestamp(index) };
+    let operation = LoggedOperation { operation, channel, at: Timestamp(index) };
     let batch =
         Batch::Operations { operations: vec![operation], keys_at: Timestamp(0), expire_keys_before: Timestamp(0) };
     Arc::new(Entry::new(Index(index), prev_hash, batch))

@@ -69,7 +69,7 @@ pub const BOUNDS: &[Bound] = &[
     bound("backup.hour", 0, 23, "an hour in UTC"),
     bound("backup.keep", 1, 10_000, "files"),
     bound("files.max_bytes", 0, 1 << 50, "bytes; 0 for no files"),
-    bound("files.max_file_bytes", 1_024, 1_024 * MIB, BYTES),
+    bound("files.max_file_bytes", 1_024, 2_048 * MIB, BYTES),
     bound("gateway.request_timeout_ms", 100, HOUR_MS, MS),
     bound("gateway.refresh_ms", 10, 10 * MINUTE_MS, MS),
     bound("gateway.header_timeout_ms", 100, HOUR_MS, MS),

@@ -326,6 +326,7 @@ mod tests {
             vote: Some(PaxosState { view: view(9, &[1, 3]), promised: None, accepted: None }),
             committed: Default::default(),
             version: lockstep_protocol::version::FIRST,
+            has_backlog: false,
             recent: Vec::new(),
             tail: Vec::new(),
             last_timestamp: Timestamp(1_700_000_000_000_123),

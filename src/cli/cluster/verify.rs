@@ -2,9 +2,12 @@
 //! equal. It is 1 if a data node differs, cannot read its data, is unreachable, or is outside the view.
 //!
 //! All replicas freeze a snapshot at the same index. Each one scans its snapshot, and this command compares the
-//! results. It uses the peer ports, like `remove` and `drain`. It changes nothing, and only advises the operator.
+//! results. It uses the peer ports, like `remove` and `drain`. Each node also reads its files, and begins to repair
+//! a damaged one. Otherwise the command changes nothing.
 //!
 //! Not here: finding the first difference (`lockstep_protocol::verify`).
+
+mod files;
 
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
@@ -13,6 +16,7 @@ use crate::cli::common::terminal::{print, safe};
 use clap::Args;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{CallFailed, ClusterReport, GatewayHandle, NodeAnswer};
+use lockstep_chat::Feature;
 use lockstep_protocol::ids::{Address, Index, NodeId, Voter};
 use lockstep_protocol::verify::{
     Bisect, Comparison, Divergence, Finding, FreezeAnswer, Scan, ScanAnswer, ScanResult, Target, judge, next_target,
@@ -46,7 +50,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let operator = Operator::new(&arguments.config.find()?, Duration::from_secs(arguments.patience))?;
     let report = Run { operator, patience: Duration::from_secs(arguments.patience) }.report().await?;
     print(arguments.json, &report.json(), report.lines());
-    Ok(if report.verdict.is_good() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if report.is_good() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// Where a data node is, or why it cannot be asked.
@@ -66,6 +70,8 @@ struct Report {
     verdict: Comparison,
     /// Where each replica with a different history diverged.
     since: BTreeMap<NodeId, Divergence>,
+    /// Empty before cluster version 11.
+    files: BTreeMap<NodeId, files::Checked>,
 }
 
 impl Run {
@@ -77,7 +83,10 @@ impl Run {
         let held = self.scan(&addresses, &tickets).await;
         let verdict = judge(&held, Some(view.primary));
         let since = self.search(&addresses, &held, &verdict, index).await;
-        Ok(Report { view, index, held, verdict, since })
+        let has_manifests = cluster.reports().any(|report| Feature::Manifests.is_in(report.cluster_version));
+        addresses.retain(|_, _| has_manifests);
+        let files = files::check(&self.operator, &addresses, self.patience).await;
+        Ok(Report { view, index, held, verdict, since, files })
     }
 
     /// Freezes a snapshot on all replicas at one index. A replica that does not answer is not asked again.
@@ -195,10 +204,17 @@ fn address_of(voter: &Voter, cluster: &ClusterReport, view: &View) -> ReplicaAdd
 }
 
 impl Report {
+    fn is_good(&self) -> bool {
+        self.verdict.is_good() && self.files.values().all(files::is_good)
+    }
+
     fn lines(&self) -> Vec<String> {
         let count = self.verdict.findings.len();
         let (index, view) = (self.index, self.view.number);
         let head = match (self.verdict.is_good(), self.verdict.reference) {
+            (true, _) if !self.is_good() => {
+                format!("The stores are equal at entry {index}, view {view}, but NOT ALL FILES ARE WHOLE.")
+            }
             (true, _) if count == 1 => format!("One replica, whole and readable at entry {index}, view {view}."),
             (true, _) => format!("All {count} replicas hold the same at entry {index}, view {view}."),
             (false, Some(reference)) => {
@@ -208,6 +224,7 @@ impl Report {
         };
         let mut lines = vec![head];
         lines.extend(self.verdict.findings.iter().map(|(id, finding)| self.line(*id, finding)));
+        lines.extend(self.files.iter().filter_map(|(id, checked)| files::line(*id, checked)));
         lines.extend(self.advice());
         lines
     }
@@ -258,13 +275,14 @@ impl Report {
         if !away.is_empty() {
             lines.push(format!("Next, for {away}: see `lockstep status`; verify again when it is in the view."));
         }
+        lines.extend((!self.files.values().all(files::is_good)).then(|| files::ADVICE.to_owned()));
         lines
     }
 
     fn json(&self) -> Value {
         let nodes = self.verdict.findings.iter().map(|(id, finding)| self.node_json(*id, finding));
         json!({
-            "equal": self.verdict.is_good(),
+            "equal": self.is_good(),
             "index": self.index,
             "view": self.view.number,
             "measure": self.verdict.reference,
@@ -287,6 +305,7 @@ impl Report {
         });
         let mut node = json!({ "id": id, "state": state, "detail": detail, "since": since });
         if let (Some(ScanResult::Scanned(scan)), Some(node)) = (self.held.get(&id), node.as_object_mut()) {
+            node.extend(self.files.get(&id).map(|checked| ("files".to_owned(), files::json(checked))));
             node.insert("pairs".into(), json!(scan.pairs));
             node.insert("bytes".into(), json!(scan.bytes));
             node.insert("log_first".into(), json!(scan.log_first));
@@ -317,7 +336,14 @@ mod tests {
             cause: Cause::new(Timestamp(0), primary, Vec::new()).into(),
         };
         let verdict = judge(&held, Some(primary));
-        Report { view: view.into(), index: Index(9), held, verdict, since: [(NodeId(2), since)].into() }
+        Report {
+            view: view.into(),
+            index: Index(9),
+            held,
+            verdict,
+            since: [(NodeId(2), since)].into(),
+            files: BTreeMap::new(),
+        }
     }
 
     fn scan(chain: u8, digest: u8) -> ScanResult {

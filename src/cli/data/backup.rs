@@ -5,6 +5,8 @@
 //!
 //! Not here: the file format (`crate::backup`) and the restore (`restore.rs`).
 
+mod files;
+
 use crate::backup::{BackupError, Summary, Writer, read};
 use crate::cli::cluster::members::served;
 use crate::cli::cluster::verify::{last_applied, replica_addresses};
@@ -196,6 +198,8 @@ pub struct Source {
     view: View,
     address: Address,
     ticket: u64,
+    /// The cluster version.
+    version: u16,
     /// Whether the snapshot has all writes that were confirmed before the command began.
     is_current: bool,
 }
@@ -235,7 +239,10 @@ impl Source {
         for (at, wait) in [(last_applied(&cluster), FREEZE_WAIT), (Index(u64::MAX), Duration::ZERO)] {
             let answer = operator.port.freeze(&address, at, wait).await;
             match answer.map_err(|failed| Failure::new(format!("{address}: {failed}")))? {
-                FreezeAnswer::Frozen { ticket, .. } => return Ok(Self { operator, view, address, ticket, is_current }),
+                FreezeAnswer::Frozen { ticket, .. } => {
+                    let version = cluster.reports().map(|report| report.cluster_version).max().unwrap_or_default();
+                    return Ok(Self { operator, view, address, ticket, version, is_current });
+                }
                 FreezeAnswer::Passed { .. } => {} // More was written meanwhile. Any moment will do.
                 FreezeAnswer::NoStore => break,
             }
@@ -268,13 +275,10 @@ impl Source {
         };
         let since = since.filter(|_| first.is_some());
         let head = Head { cluster: self.view.cluster, view: self.view.number, made_at: now(), since };
-        let (parts, writer) = spawn_writer(Writer::create(file, &head, level)?);
+        let (parts, writer) = spawn_writer(Writer::create(file, (&head, self.version), level)?);
         // The writer ends early only after a failure, and returns that error itself.
         let mut put = |record| parts.send(record).map_err(|_| Failure::new("the file cannot be written"));
-        let copied = match (first, since) {
-            (Some(first), Some(since)) => self.entries(first, since, &mut put).await.map(|end| (end, None)),
-            _ => self.pairs(&mut put).await.map(|(end, content)| (end, Some(content))),
-        };
+        let copied = self.copy(first.zip(since), true, &mut put).await;
         drop(parts);
         let writer = writer.join().map_err(|_| Failure::new("the thread that writes the file has failed"))??;
         let (last, content) = copied?;
@@ -282,8 +286,33 @@ impl Source {
         Ok((Summary { head, end }, bytes))
     }
 
+    /// Copies the whole store, or the entries that begin with this part and follow this entry. Then releases the snapshot.
+    /// Returns the last applied entry and, for the whole store, the digest of the user data.
+    pub async fn copy(
+        &self,
+        entries: Option<(Copied, (Index, Hash))>,
+        with_files: bool,
+        put: Put<'_>,
+    ) -> Result<((Index, Hash), Option<Hash>), Failure> {
+        let mut manifests = Vec::new();
+        let mut list_and_put = |record| {
+            manifests.extend(files::manifests_in(&record)?);
+            put(record)
+        };
+        let mut copied = match entries {
+            Some((first, since)) => self.entries(first, since, &mut list_and_put).await.map(|end| (end, None)),
+            None => self.pairs(&mut list_and_put).await.map(|(end, content)| (end, Some(content))),
+        };
+        if with_files && copied.is_ok() {
+            copied = self.files(&manifests, put).await.and(copied);
+        }
+        // An earlier release refuses this, and drops the snapshot after a minute.
+        let _ = self.operator.port.notify(&self.address, &Notice::SnapshotRead(self.ticket)).await;
+        copied
+    }
+
     /// Copies all key-value pairs. Returns the last applied entry, and the digest of the user data.
-    pub async fn pairs(&self, put: Put<'_>) -> Result<((Index, Hash), Hash), Failure> {
+    async fn pairs(&self, put: Put<'_>) -> Result<((Index, Hash), Hash), Failure> {
         let (mut from, mut end, mut content) = (CopyFrom::Pair(None), None, Content::default());
         loop {
             let Some(Copied::Pairs(pairs, is_last)) = self.part(from).await? else { return Err(unexpected_answer()) };

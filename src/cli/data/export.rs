@@ -134,7 +134,9 @@ fn write(
     stop: &CancellationToken,
 ) -> Result<(usize, u64), Failure> {
     fs::create_dir(copy).map_err(ExportError::File)?;
-    let mut installer = block_on(stop.run_until_cancelled(copy_to(copy, wanted))).ok_or(ExportError::Stopped)??;
+    let mut installer =
+        block_on(stop.run_until_cancelled(copy_to(copy, wanted, matches!(what, ExportCommand::Slack(_)))))
+            .ok_or(ExportError::Stopped)??;
     let kv = installer.storage.kv_mut().freeze();
     let mut channels = list(&kv, false).map_err(StorageError::from)?;
     if wanted.private {
@@ -144,7 +146,8 @@ fn write(
     let progress = Writing { phase: Phase::of("exporting conversations", channels.len()), stop };
     let messages = match what {
         ExportCommand::Slack(_) => {
-            Writer::new(&kv, file, block_on(gateway_url(wanted))?, &progress).write(&channels)?
+            Writer::new((&kv, &installer.storage.kv_mut().files), file, block_on(gateway_url(wanted))?, &progress)
+                .write(&channels)?
         }
         ExportCommand::Jsonl(_) => lines(&kv, file, &channels, &progress)?,
     };
@@ -156,12 +159,13 @@ async fn gateway_url(wanted: &ExportArguments) -> Result<String, Failure> {
     Ok(Operator::new(&wanted.config.find()?, Duration::from_secs(2))?.gateway_url().await.unwrap_or_default())
 }
 
-async fn copy_to(directory: &Path, wanted: &ExportArguments) -> Result<Installer, Failure> {
+async fn copy_to(directory: &Path, wanted: &ExportArguments, with_files: bool) -> Result<Installer, Failure> {
     let (config, act) = (wanted.config.find()?, Act::Export { with_private: wanted.private });
     let mut installer = Installer::begin(directory, Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())?;
     let source = Source::freeze(&config, act, wanted.last_resort).await?;
     let phase = Phase::open("copying the store", "parts");
-    let (end, _) = source.pairs(&mut |record| installer.put(record).inspect(|_| phase.advance(1))).await?;
+    let (end, _) =
+        source.copy(None, with_files, &mut |record| installer.put(record).inspect(|_| phase.advance(1))).await?;
     installer.end(end)?;
     Ok(installer)
 }

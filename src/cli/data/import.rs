@@ -10,6 +10,7 @@
 
 pub mod cluster;
 mod fetch;
+mod files;
 mod plan;
 mod prepare;
 pub mod progress;

@@ -1,6 +1,7 @@
-//! Commands that back up, restore, import and export data.
+//! Commands that back up, restore, import, export and erase data.
 
 pub mod backup;
+pub mod erase;
 pub mod export;
 pub mod import;
 pub mod restore;

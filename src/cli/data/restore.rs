@@ -199,6 +199,13 @@ impl Installer {
                 self.write(|write| StorageRequest::InstallChunk { write, pairs })
             }
             Record::Entries(entries) => self.write(|write| StorageRequest::WriteCommitted { write, entries }),
+            Record::Piece(piece, bytes, is_last) => {
+                let files = &self.storage.kv_mut().files;
+                let written = files.write(piece.copy.id, piece.number, &bytes.0);
+                written
+                    .and_then(|()| if is_last { files.rename_draft(&piece.copy) } else { Ok(()) })
+                    .map_err(files_failed)
+            }
             Record::Head(_) | Record::End(_) => Ok(()),
         }
     }
@@ -238,6 +245,10 @@ impl Installer {
     }
 }
 
+fn files_failed(error: std::io::Error) -> Failure {
+    Failure::new(format!("the files cannot be written: {error}"))
+}
+
 fn fill(settings: &Settings, draft: &Path, files: &[PathBuf]) -> Result<Installer, Failure> {
     remove(draft)?;
     let mut installer = Installer::begin(draft, settings.node_voter(), fresh_incarnation()?, &settings.limits())?;
@@ -247,6 +258,7 @@ fn fill(settings: &Settings, draft: &Path, files: &[PathBuf]) -> Result<Installe
             installer.end((part.end.index, part.end.hash))?;
         }
     }
+    installer.storage.kv_mut().files.flush_all().map_err(files_failed)?;
     Ok(installer)
 }
 
@@ -309,6 +321,7 @@ mod tests {
     use super::*;
     use crate::backup::Writer;
     use lockstep_protocol::backup::Head;
+    use lockstep_protocol::version::NEWEST;
 
     #[test]
     fn root_gives_the_restored_files_to_the_owner_of_the_settings() {
@@ -331,7 +344,7 @@ mod tests {
         let Summary { head, end } = check_chain(&files[..1]).expect("a full backup");
         let removal = Entry::new(end.index.next(), end.hash, Batch::Remove(settings.node_voter()));
         let head = Head { since: Some((end.index, end.hash)), ..head };
-        let mut writer = Writer::create(&files[1], &head, None).expect("a file");
+        let mut writer = Writer::create(&files[1], (&head, NEWEST), None).expect("a file");
         writer.put(&Record::Entries(vec![removal.clone().into()])).expect("written");
         writer.finish((removal.index, removal.hash), None).expect("written");
         let last = check_chain(&files).expect("the backups follow each other");

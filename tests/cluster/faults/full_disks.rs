@@ -67,7 +67,7 @@ fn wait_for_room(cluster: &Cluster, room: &str) {
 }
 
 #[test]
-fn uploads_and_a_foreign_file_fill_three_disks_and_the_cluster_still_starts() {
+fn uploads_and_a_foreign_file_fill_three_disks_and_deletions_bring_the_posts_back() {
     let folders = [1, 2, 3].map(|_| tempfile::TempDir::with_prefix("lockstep-disk-").expect("a folder"));
     let disks = folders.iter().map(|folder| SmallDisk::mount(folder.path(), DISK_BYTES)).collect::<Option<Vec<_>>>();
     let Some(disks) = disks else { return };
@@ -77,8 +77,9 @@ fn uploads_and_a_foreign_file_fill_three_disks_and_the_cluster_still_starts() {
 
     let bob = Person(&cluster, &tokens["member"]);
     let first = post_file(&bob, "general").expect("there is room");
-    let refused =
-        (0..DISK_BYTES / FILE_BYTES as u64).find_map(|_| post_file(&bob, "general").err()).expect("a refusal");
+    let mut others = Vec::new();
+    let mut tries = (0..DISK_BYTES / FILE_BYTES as u64).map(|_| post_file(&bob, "general").map(|id| others.push(id)));
+    let refused = tries.find_map(Result::err).expect("a refusal");
     assert_eq!((refused.status, refused.code()), (422, "files_full"));
     assert_eq!(post(&bob).status, 201);
 
@@ -101,7 +102,9 @@ fn uploads_and_a_foreign_file_fill_three_disks_and_the_cluster_still_starts() {
     status(&cluster)
         .is(2, &["the disks are full", "The disks of nodes 1, 2, 3 are full", "node 2: files", "by person: bob"]);
 
-    disks.iter().for_each(|disk| std::fs::remove_file(disk.ballast()).expect("it is there"));
+    for id in others {
+        ada.does("DELETE", &format!("/v1/messages/{id}"), &Value::Null);
+    }
     eventually("posting returns", || (post(&bob).status == 201).then_some(()));
     disks.iter().for_each(wait_for_reserve);
 }

@@ -5,6 +5,7 @@
 mod crashes;
 mod disks;
 mod drill;
+mod files;
 mod followers;
 mod full_disks;
 mod joins;

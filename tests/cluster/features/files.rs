@@ -1,6 +1,8 @@
 //! Files: uploads that go on at another gateway, large files, ranges, types and thumbnails.
 
+mod backups;
 mod commands;
+mod erasing;
 
 use crate::support::client_port::growth_mib;
 use crate::support::harness::{Cluster, DEMO, Plan, SMALL};

@@ -8,6 +8,7 @@ pub mod browser;
 pub mod check;
 pub mod client_port;
 pub mod element;
+pub mod files;
 pub mod fill;
 pub mod gate;
 pub mod harness;

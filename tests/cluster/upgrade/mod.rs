@@ -6,6 +6,7 @@
 //! The tests in the modules read only fixtures, except those that record them.
 
 pub mod clients;
+mod files;
 pub mod finish;
 pub mod pinned;
 mod release1;
@@ -106,4 +107,10 @@ fn from_release_3_with_kills() {
 #[ignore = "needs release 3"]
 fn from_release_3_every_answer_is_given_at_each_step() {
     every_answer_is_given_at_each_step_of_an_upgrade(Third);
+}
+
+#[test]
+#[ignore = "needs release 3"]
+fn from_release_3_files_move_out_of_the_store_under_load_and_kills() {
+    files::move_out_of_the_store(Third);
 }

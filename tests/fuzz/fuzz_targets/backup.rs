@@ -11,6 +11,7 @@ use lockstep_fuzz::store;
 use lockstep_protocol::backup::{End, Head, Record};
 use lockstep_protocol::ids::WriteId;
 use lockstep_protocol::storage::{StorageEvent, StorageRequest};
+use lockstep_protocol::version::NEWEST;
 use std::fs;
 use std::path::Path;
 use xxhash_rust::xxh3::xxh3_64;
@@ -49,7 +50,7 @@ fn read_all(path: &Path) -> Option<(Summary, Vec<Record>)> {
 }
 
 fn check_file(path: &Path, Backup { head, records, end }: &Backup, dice: u64) {
-    let mut writer = Writer::create(path, head, None).expect("a file");
+    let mut writer = Writer::create(path, (head, NEWEST), None).expect("a file");
     records.iter().for_each(|record| writer.put(record).expect("written"));
     let (end, _) = writer.finish((end.index, end.hash), end.content).expect("written");
     let written = (Summary { head: head.clone(), end }, records.clone());
@@ -73,7 +74,7 @@ fn requests(Backup { head, records, end }: Backup) -> impl Iterator<Item = Stora
             Some(StorageRequest::InstallChunk { write, pairs })
         }
         Record::Entries(entries) => Some(StorageRequest::WriteCommitted { write, entries }),
-        Record::Head(_) | Record::End(_) => None,
+        Record::Head(_) | Record::End(_) | Record::Piece(..) => None,
     });
     requests.chain(head.since.is_none().then_some(StorageRequest::InstallEnd {
         write,

@@ -17,7 +17,7 @@ use lockstep_api::server::dispatch::configure;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
-use lockstep_chat::{Action, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType, OpenConversation, Outcome, Query, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, RemoveChannel, Text, Token, TokenKind, UserName};
+use lockstep_chat::{Action, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType, OpenConversation, Outcome, PiecePlace, Query, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, RemoveChannel, Text, Token, TokenKind, UserName};
 use lockstep_protocol::operation::{Answer, OperationError, Receipt};
 use lockstep_protocol::packed::Packed;
 use lockstep_protocol::page::Messages;
@@ -79,6 +79,7 @@ fn found(query: &Query) -> Result<Found, OperationError> {
         Query::Members(_) => Found::Members { members: Vec::new(), has_more: false },
         Query::File(ReadFile { id }) => Found::File { file: File { id: *id, info: info() }, received: 3 },
         Query::FilePart(_) => Found::FilePart(Packed(b"abc".to_vec())),
+        Query::Piece(_) => Found::Piece(PiecePlace::Store),
         Query::Token(_) => {
             let user = UserName::new("ada").expect("a name");
             Found::Token(Token::new(user, OLDEST, TokenKind::Browser))

@@ -8,7 +8,7 @@ use lockstep::gateway::site;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_api::server::dispatch::configure;
-use lockstep_chat::{File, FileInfo, FileName, Found, MimeType, Query, ReadFile};
+use lockstep_chat::{File, FileInfo, FileName, Found, MimeType, PiecePlace, Query, ReadFile};
 use lockstep_net::acceptor::count_activity;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
@@ -29,6 +29,7 @@ impl GatewayHandle for OneFile {
         let found = match call {
             ClientCall::Read(Query::File(ReadFile { id })) => Found::File { file: File { id, info }, received: 3 },
             ClientCall::Read(Query::FilePart(_)) => Found::FilePart(Packed(b"x".to_vec())),
+            ClientCall::Read(Query::Piece(_)) => Found::Piece(PiecePlace::Store),
             _ => Found::Access { is_closed: false, account: None },
         };
         async { Answer::Read(found, Receipt { view: ViewNumber(1), index: Index(1), copies: 0 }) }.boxed()

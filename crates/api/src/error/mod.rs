@@ -331,6 +331,7 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::PartMisplaced(..) => Code::PartMisplaced,
         Refusal::FilesFull | Refusal::NoRoomForFiles => Code::FilesFull,
         Refusal::NoRoomForTexts => Code::DiskFull,
+        Refusal::FileNotCopied(_) | Refusal::FileUnreadable(_) => Code::TooFewReplicas,
         Refusal::ChannelTaken(_) => Code::ChannelTaken,
         Refusal::NothingToChange(_) => Code::NothingToChange,
         Refusal::TooManyConversations(_) => Code::TooManyConversations,

@@ -13,7 +13,7 @@ use actix_web::{FromRequest, HttpMessage, HttpRequest, HttpResponse, dev, web};
 use bytes::Bytes;
 use futures_util::StreamExt;
 use futures_util::stream::LocalBoxStream;
-use lockstep_chat::PART_BYTES_MAX;
+use lockstep_chat::PIECE_BYTES;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
@@ -89,7 +89,7 @@ pub fn response(
     let (part, rest) = body.try_into_bytes().map_or_else(|stream| (Bytes::new(), stream), |all| (all, ().boxed()));
     // A stream of a known size is a file. Each of its parts needs room before it is read.
     let reserved = match size {
-        BodySize::Sized(bytes) if part.is_empty() => bytes.min(PART_BYTES_MAX as u64) as usize,
+        BodySize::Sized(bytes) if part.is_empty() => bytes.min(PIECE_BYTES as u64) as usize,
         _ => 0,
     };
     if may_refuse {

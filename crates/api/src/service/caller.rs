@@ -23,7 +23,7 @@ pub struct Caller<'a> {
 
 /// A read that may have a caller.
 #[derive(Clone, Debug)]
-pub struct Asked<R>(Option<QueryCaller>, R);
+pub struct Asked<R>(pub(super) Option<QueryCaller>, pub(super) R);
 
 impl<R: TypedRead> From<Asked<R>> for Query {
     fn from(Asked(caller, read): Asked<R>) -> Self {
@@ -70,6 +70,11 @@ impl Caller<'_> {
         }
         let By { caller, read } = self.attach_or_anonymous(read)?;
         Ok(Asked(Some(caller), read))
+    }
+
+    /// The caller as reads know it. `None` without a proof.
+    pub fn if_authenticated(&self) -> Result<Option<QueryCaller>, ApiError> {
+        Ok(self.attach_if_authenticated(())?.0)
     }
 
     /// Attaches the caller to a read. `user` is the caller's validated name.

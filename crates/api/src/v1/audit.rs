@@ -77,7 +77,7 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
             }
             AccountChange::Reported(Act::SignInPause { address, .. }) => json.address = Some(address.as_str()),
             AccountChange::Reported(
-                Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore,
+                Act::Backup | Act::Erase | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore,
             )
             | AccountChange::Closed
             | AccountChange::JoinLinkSet { .. }

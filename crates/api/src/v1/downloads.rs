@@ -1,4 +1,4 @@
-//! Downloads, which the gateway reads part by part.
+//! Downloads, which the gateway reads piece by piece.
 
 use crate::call::document::Schemas;
 use crate::call::reply::{Answer, RawAnswer};
@@ -6,7 +6,7 @@ use crate::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters
 use crate::error::{ApiError, Code};
 use crate::parse::byte_range;
 use crate::parse::file_type::{IMAGES, served_type, served_types};
-use crate::service::{Caller, ClientService};
+use crate::service::files::StoredFile;
 use actix_web::body::SizedStream;
 use actix_web::http::header::{
     ACCEPT_RANGES, CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_RANGE, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG,
@@ -17,7 +17,7 @@ use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder};
 use bytes::Bytes;
 use futures_util::Stream;
 use futures_util::stream::try_unfold;
-use lockstep_chat::{FileInfo, PART_BYTES_MAX, ReadFile, ReadFilePart, Refusal};
+use lockstep_chat::{FileInfo, PART_BYTES_MAX, PIECE_BYTES, ReadFile, Refusal};
 use lockstep_net::acceptor;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
@@ -96,7 +96,7 @@ pub(super) fn content(
     }
     let range = range.unwrap_or(0..info.bytes);
     let bytes = range.end - range.start;
-    let parts = parts(context.api.service.clone(), context.caller.clone().into_owned(), id, range);
+    let parts = parts(context.api.service.file(context.caller.if_authenticated()?, id), range);
     Ok(response.body(acceptor::keep_alive(SizedStream::new(bytes.into(), Box::pin(parts)))))
 }
 
@@ -126,26 +126,18 @@ pub(super) fn head(status: StatusCode, tag: EntityTag, info: &FileInfo) -> HttpR
     response
 }
 
-/// Reads each part with the caller's rights. Uploads and imports cut a file at the multiples of `PART_BYTES_MAX`.
-fn parts(
-    service: ClientService,
-    caller: Caller<'static>,
-    id: Timestamp,
-    Range { start, end }: Range<u32>,
-) -> impl Stream<Item = io::Result<Bytes>> {
-    try_unfold((service, caller, start - start % PART_BYTES_MAX), move |(service, caller, offset)| async move {
+fn parts(file: StoredFile, Range { start, end }: Range<u32>) -> impl Stream<Item = io::Result<Bytes>> {
+    try_unfold((file, start - start % PART_BYTES_MAX), move |(file, offset)| async move {
         if offset >= end {
             return Ok(None);
         }
-        let read = async {
-            Ok::<_, ApiError>(service.read(caller.attach_if_authenticated(ReadFilePart { id, offset })?).await?)
-        };
-        let part = Bytes::from(read.await.map_err(|error| io::Error::other(error.to_string()))?.0);
+        let part =
+            file.read_at(offset).await.map_err(|failure| io::Error::other(ApiError::from(failure).to_string()))?;
         let next = offset.saturating_add(u32::try_from(part.len()).unwrap_or(u32::MAX)).min(end);
         let first = Some(offset.max(start)).filter(|first| *first < next).ok_or(io::ErrorKind::UnexpectedEof)?;
         let wanted = (first - offset) as usize..(next - offset) as usize;
         // A slice would keep the whole part in memory, and the budget would count only the slice.
-        let sent = if wanted.len() == part.len() { part } else { Bytes::copy_from_slice(&part[wanted]) };
-        Ok(Some((sent, (service, caller, next))))
+        let sent = if wanted.len() == PIECE_BYTES as usize { part } else { Bytes::copy_from_slice(&part[wanted]) };
+        Ok(Some((sent, (file, next))))
     })
 }

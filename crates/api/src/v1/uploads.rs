@@ -1,7 +1,7 @@
-//! Uploads, which the gateway stores part by part.
+//! Uploads, which the gateway passes on while they arrive.
 //!
 //! A client retries an upload at any gateway, by sending the whole file again with the same idempotency key. The
-//! gateway compares the parts that are stored already, and stores only the rest.
+//! gateway compares the bytes that are stored already. Before cluster version 11, it writes the parts into the log.
 
 use super::downloads::bytes_content;
 use crate::call::bodies::{Source, http_only};
@@ -15,11 +15,12 @@ use crate::json::messages::FileJson;
 use crate::limits::request::announced_bytes;
 use crate::parse::file_type::{BYTES, kind_of, or_by_name};
 use crate::parse::names::{self, KEY_HEADER, fresh_key};
+use crate::service::files::StoredFile;
 use actix_web::http::{Method, StatusCode};
 use bytes::Bytes;
 use lockstep_chat::{
     AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, File, FileInfo, FileName, Invalid, MimeType,
-    PART_BYTES_MAX, Proof, ReadFile, ReadFilePart, Refusal, SMALL_FILE_BYTES_MAX, TypedRead, UserName,
+    PART_BYTES_MAX, Proof, ReadFile, Refusal, SMALL_FILE_BYTES_MAX, TypedRead, UserName,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
@@ -184,8 +185,27 @@ impl Uploader<'_> {
         }
     }
 
-    /// Stores the parts after the first `known` bytes. Parts that are stored already are compared instead.
+    fn file(&self, id: Timestamp) -> StoredFile {
+        let proof = Some(self.vouched_proof()).filter(|proof| *proof != Proof::Claimed);
+        self.context.api.service.file(proof.map(|proof| Caller { user: self.me.clone(), proof }), id)
+    }
+
     async fn add(&self, id: Timestamp, known: u32, first: Bytes, mut parts: Parts) -> Result<(), ApiError> {
+        let Some(mut upload) = self.file(id).upload().await? else {
+            return self.add_parts(id, known, first, parts).await;
+        };
+        let mut next = Some(first);
+        while let Some(part) = next {
+            upload.add(&part).await?;
+            next = parts.next().await?;
+        }
+        let (user, proof) = self.caller();
+        upload.seal(&Caller { user, proof }).await?.into_iter().for_each(|receipt| self.context.keep(receipt));
+        Ok(())
+    }
+
+    /// Stores the parts after the first `known` bytes. Parts that are stored already are compared instead.
+    async fn add_parts(&self, id: Timestamp, known: u32, first: Bytes, mut parts: Parts) -> Result<(), ApiError> {
         let mut next = Some(first);
         let mut end = 0;
         while let Some(part) = next {
@@ -206,7 +226,7 @@ impl Uploader<'_> {
     /// The idempotency key does not cover the content. Without this check, a retry with other bytes would mix two
     /// files.
     async fn compare(&self, id: Timestamp, offset: u32, part: &[u8]) -> Result<(), ApiError> {
-        let is_same = self.read(ReadFilePart { id, offset }).await?.0 == part;
+        let is_same = self.file(id).read_at(offset).await?.starts_with(part);
         if is_same { Ok(()) } else { Err(ApiError::Operation { error: OperationError::KeyReused, key: None }) }
     }
 
@@ -225,7 +245,10 @@ impl Uploader<'_> {
 /// A retry needs the key of the upload, not the key of one part.
 fn with_upload_key(error: ApiError, key: IdempotencyKey) -> ApiError {
     match error {
-        ApiError::Operation { error, key: Some(_) } => ApiError::Operation { error, key: Some(key) },
+        ApiError::Operation { error, key: Some(_) }
+        | ApiError::Operation { error: error @ OperationError::OutcomeUnknown, .. } => {
+            ApiError::Operation { error, key: Some(key) }
+        }
         error => error,
     }
 }

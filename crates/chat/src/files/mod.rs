@@ -1,7 +1,7 @@
 //! Files that are attached to messages.
 //!
-//! - A file is uploaded in parts, one operation each. So an upload can continue after an election, or at another
-//!   gateway.
+//! - From cluster version 11 on, a file's bytes lie beside the store, and `seal.rs` records their manifest.
+//! - Earlier versions store the bytes here, in parts of one operation each. `stored.rs` helps to move them out.
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
 //! - Slack's clients name the channel after the upload. Until `PlaceFile`, such a file is in `ChannelName::accounts`.
 //! - An image can have a thumbnail, which its uploader supplies. It has the readers of its file, and is removed with it.
@@ -9,6 +9,8 @@
 
 pub mod ops;
 pub mod reads;
+pub mod seal;
+pub mod stored;
 pub(crate) mod uploads;
 pub mod usage;
 
@@ -16,6 +18,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, damaged, encode};
+use crate::types::manifest::Manifest;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::{File, FileInfo};
 use crate::types::packed::Packed;
@@ -117,6 +120,9 @@ pub(crate) fn remove(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
     for offset in record.parts {
         store.delete(keys::file_part(id, offset));
     }
+    if store.has(&keys::manifest(id))? {
+        store.delete(keys::manifest(id));
+    }
     store.delete(keys::file(id));
     if record.message.is_some() {
         uploads::count_posted(store, &record.user, -i64::from(record.info.bytes))?;
@@ -137,6 +143,22 @@ pub(crate) fn append_part(store: &mut Overlay<'_>, id: Timestamp, mut record: Re
         }
     }
     store.put(keys::file(id), encode(&record));
+    Ok(())
+}
+
+/// Makes the file complete, with the bytes of this manifest instead of its parts.
+pub(crate) fn seal(store: &mut Overlay<'_>, mut record: Record, manifest: &Manifest) -> Result<()> {
+    let id = manifest.id;
+    for offset in std::mem::take(&mut record.parts) {
+        store.delete(keys::file_part(id, offset));
+    }
+    if uploads::bytes_max(store, id)?.is_some() {
+        set_used(store, |used| used + u64::from(record.info.bytes.saturating_sub(record.received)))?;
+        store.delete(keys::incomplete_file(id));
+    }
+    record.received = record.info.bytes;
+    store.put(keys::file(id), encode(&record));
+    store.put(keys::manifest(id), encode(manifest));
     Ok(())
 }
 

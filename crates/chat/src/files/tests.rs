@@ -1,5 +1,6 @@
 //! Tests of uploads and attached files.
 
+use super::stored;
 use crate::testing::prelude::*;
 
 fn begin(bytes: u32) -> BeginFile {
@@ -221,4 +222,54 @@ fn a_user_with_many_files_leaves_the_last_tenth_to_the_others() {
     cluster.by("bob", begin(8 << 20)).expect("begun");
     cluster.by("eve", DeleteMessage { id }).expect("deleted");
     cluster.by("eve", begin(9 << 20)).expect("begun");
+}
+
+fn seal(id: Timestamp, content: &[u8], is_operator: bool) -> SealFile {
+    SealFile { manifest: Manifest::of(id, content).into(), holders: Box::default(), is_operator }
+}
+
+#[test]
+fn r34_a_file_is_sealed_once_by_its_uploader_and_the_manifest_goes_with_it() {
+    let mut cluster = Cluster::team(11);
+    let id = cluster.done("bob", Proof::Gateway, begin(600));
+    assert_eq!(cluster.by("eve", seal(id, &[7; 600], false)), refused(Refusal::FileNotFound(id)));
+    assert!(cluster.by("eve", seal(id, &[7; 600], true)).is_err(), "she is no operator");
+    assert_eq!(cluster.by("bob", seal(id, &[7; 599], false)), refused(Refusal::PartMisplaced(id, 0)));
+    for _ in 0..2 {
+        cluster.done("bob", Proof::Gateway, seal(id, &[7; 600], false));
+    }
+    assert_eq!(cluster.by("bob", seal(id, &[8; 600], false)), refused(Refusal::FileTaken(id)));
+    assert_eq!(cluster.by("eve", begin(401)), refused(Refusal::FilesFull));
+    let place = |by, is_operator| cluster.read_by(by, ReadPiece { id, number: 0, is_operator }.into());
+    assert!(matches!(place("bob", false), Ok(Found::Piece(PiecePlace::Beside(piece))) if piece.matches(&[7; 600])));
+    assert!(place("eve", false).is_err() && place("eve", true).is_err(), "the file is not posted");
+
+    cluster.at += DAY_US + MINUTE_US;
+    cluster.expire_at(cluster.at);
+    assert_eq!((stored::is_listed(&cluster.disk, id), stored::manifest(&cluster.disk, id)), (Ok(false), Ok(None)));
+    cluster.done("eve", Proof::Gateway, begin(1_000));
+}
+
+#[test]
+fn r34_a_move_replaces_the_parts_and_takes_no_further_room() {
+    let mut cluster = Cluster::team(10);
+    let content = Vec::from_iter((0..PIECE_BYTES + 10).map(|at| (at % 251) as u8));
+    let bytes_max = content.len() as u64 + 5;
+    let id = cluster.done("bob", Proof::Gateway, begin_file(PIECE_BYTES + 10, bytes_max));
+    // These parts do not end where a piece ends.
+    for (offset, part) in (0..).step_by(400_000).zip(content.chunks(400_000)) {
+        assert_eq!(stored::in_parts(&cluster.disk), Ok(Vec::new()), "an incomplete file does not move");
+        cluster.done("bob", Proof::Gateway, AddPart { id, offset, part: Packed(part.to_vec()).into() });
+    }
+    cluster.upgrade(11);
+    assert_eq!(stored::in_parts(&cluster.disk), Ok(vec![(id, PIECE_BYTES + 10)]));
+    let pieces = |cluster: &Cluster| [0, 1, 2].map(|number| stored::piece(&cluster.disk, id, number).expect("read"));
+    assert!(pieces(&cluster).concat() == content);
+
+    assert_eq!(cluster.by("bob", seal(id, &content, false)), refused(Refusal::FileTaken(id)));
+    cluster.operate(seal(id, &content, true));
+    assert_eq!((stored::in_parts(&cluster.disk), pieces(&cluster).concat()), (Ok(Vec::new()), Vec::new()));
+    assert!(cluster.read_by("bob", ReadFilePart { id, offset: 0 }.into()).is_err());
+    assert_eq!(cluster.by("eve", begin_file(6, bytes_max)), refused(Refusal::FilesFull));
+    cluster.done("eve", Proof::Gateway, begin_file(5, bytes_max));
 }

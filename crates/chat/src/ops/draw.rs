@@ -4,6 +4,7 @@ use crate::channels::attributes::ChannelAttribute;
 use crate::channels::conversations::ChannelChange;
 use crate::channels::ops::{ChangeChannel, CreateChannel, RemoveChannel, SetChannelAttribute};
 use crate::files::ops::{AddPart, BeginFile};
+use crate::files::seal::SealFile;
 use crate::inbox::choices::Level;
 use crate::inbox::ops::{FollowThread, Mark, MarkItems, MarkThreadRead, SetLevel};
 use crate::messages::ops::Post;
@@ -13,6 +14,7 @@ use crate::ops::Action;
 use crate::reactions::ops::React;
 use crate::retention::ops::{Expire, ExpireAt};
 use crate::stars::ops::{ChangeStar, Star, Unstar};
+use crate::types::manifest::Manifest;
 use crate::types::names::{ChannelName, Emoji, Extras, FileName, MimeType, Purpose, Text};
 use crate::types::notes::FileInfo;
 use crate::types::packed::Packed;
@@ -97,6 +99,7 @@ draws! {
             let ids = (0..rng.u8(1..3)).map(|_| (targets.message)(rng)).collect();
             Some(MarkItems { ids, mark: Mark::Done, is_on: rng.u8(0..3) > 0 }.into())
         },
+        SealFile: 3 => seal_file,
     }
     drawn_elsewhere {
         // These need accounts, so `crates/protocol/src/sim/access.rs` draws them.
@@ -191,4 +194,11 @@ fn add_part(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
     let part = (0..bytes).map(|_| rng.u8(..)).collect();
     let offset = if rng.u8(0..8) == 0 { 0 } else { received };
     Some(AddPart { id, offset, part: Packed(part).into() }.into())
+}
+
+/// The caller adds the holders. Two drawn contents of one file may differ.
+fn seal_file(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let DrawnFile { id, received, rest, .. } = (targets.file)(rng)?;
+    let manifest = Manifest::of(id, &vec![rng.u8(0..2); (received + rest) as usize]).into();
+    Some(SealFile { manifest, holders: Box::default(), is_operator: rng.bool() }.into())
 }

@@ -19,6 +19,7 @@ impl Action {
     pub fn growth(&self) -> Growth {
         match self {
             Self::BeginFile(_) | Self::AddPart(_) | Self::AddThumbnail(_) | Self::ImportFile(_) => Growth::File,
+            Self::SealFile(_) => Growth::File,
             Self::SetPicture(set) if set.picture.is_some() => Growth::File,
             Self::Post(_) | Self::RichPost(_) | Self::EditMessage(_) | Self::RichEdit(_) => Growth::Text,
             Self::Import(_) | Self::UpdateImported(_) => Growth::Text,

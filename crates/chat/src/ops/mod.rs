@@ -17,6 +17,7 @@ pub use crate::channels::bindings::BindName;
 pub use crate::channels::closing::SetClosed;
 pub use crate::channels::ops::*;
 pub use crate::files::ops::*;
+pub use crate::files::seal::SealFile;
 pub use crate::imports::ops::*;
 pub use crate::inbox::ops::*;
 pub use crate::jobs::{SaveProgress, TakeLease};
@@ -237,6 +238,7 @@ operations! {
     SaveAppProgress since 10 unsimulated,
     BindName since 11 unsimulated,
     SaveLateEvents since 11 unsimulated,
+    SealFile since 11,
 }
 
 #[cfg(feature = "sim")]
@@ -285,6 +287,12 @@ impl Action {
             Self::Post(post) if !with.is_empty() => *self = RichPost { post: Box::new(post.clone()), with }.into(),
             _ => {} // A plain post is logged as in the first release.
         }
+    }
+
+    /// The file that this operation seals, if the data node with this incarnation has not flushed its bytes.
+    pub fn file_not_held_by(&self, incarnation: u64) -> Option<Timestamp> {
+        let Self::SealFile(seal) = self else { return None };
+        (!seal.holders.contains(&incarnation)).then_some(seal.manifest.id)
     }
 
     /// The channel of an action that the hints know to be valid. `None` means unknown.

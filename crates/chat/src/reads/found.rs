@@ -20,6 +20,7 @@ use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, 
 use crate::channels::renames::ChannelKey;
 use crate::directory::{FoundChannel, FoundUser, Matches, References};
 use crate::files::reads::{FilePlace, FileState};
+use crate::files::seal::PiecePlace;
 use crate::files::usage::FileUsage;
 use crate::imports::reads::ImportAnswer;
 use crate::inbox::reads::{Summary, ThreadState};
@@ -143,6 +144,7 @@ pub enum Found {
     Binding(Option<ChannelName>),
     LateEvents(Vec<LateEvent>),
     FileUsage(Box<FileUsage>),
+    Piece(PiecePlace),
 }
 
 impl Found {
@@ -326,6 +328,7 @@ plain_answers! {
     Binding(Option<ChannelName>),
     LateEvents(Vec<LateEvent>),
     FileUsage(Box<FileUsage>),
+    Piece(PiecePlace),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

@@ -20,6 +20,7 @@ pub use crate::channels::reads::*;
 pub use crate::channels::renames::{ChannelKey, ReadChannelKey};
 pub use crate::directory::*;
 pub use crate::files::reads::*;
+pub use crate::files::seal::{PiecePlace, ReadPiece};
 pub use crate::files::usage::{FileSum, FileUsage, ReadFileUsage};
 pub use crate::imports::reads::*;
 pub use crate::inbox::reads::*;
@@ -245,6 +246,7 @@ reads! {
     Binding(ReadBinding) since 11 unsimulated,
     LateEvents(ReadLateEvents) since 11 unsimulated,
     FileUsage(ReadFileUsage) since 11 unsimulated,
+    Piece(ReadPiece) since 11 unsimulated,
 }
 
 impl Query {

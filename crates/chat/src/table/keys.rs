@@ -78,6 +78,8 @@
 //! | `G` `b`, user, hash | the channel to which this name has led the user; their number is under the user alone |
 //! | `G` `c`, user, channel | when the user closed this direct conversation |
 //! | `G` `r`, channel | the former record of a removed channel, which lists then need not skip |
+//! | `G` `h`, id | the manifest of a file whose bytes lie beside the store |
+//! | `G` `e` | the timestamp of the last request to erase deleted data |
 //! | `J` id | a profile picture |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |
@@ -314,6 +316,15 @@ pub(crate) fn file_part(id: Timestamp, offset: u32) -> Vec<u8> {
     key.extend_from_slice(&offset.to_be_bytes());
     key
 }
+
+pub(crate) const MANIFESTS: &[u8] = b"Gh\0";
+
+pub(crate) fn manifest(id: Timestamp) -> Vec<u8> {
+    [MANIFESTS, &id.0.to_be_bytes()].concat()
+}
+
+/// Each data node compares its value with the last request that it has carried out.
+pub const ERASE_REQUEST: &[u8] = b"Ge\0";
 
 pub(crate) fn thumbnail(id: Timestamp) -> Vec<u8> {
     compose(b'K', &[], Some(id.0))

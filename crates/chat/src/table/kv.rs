@@ -9,6 +9,7 @@
 
 use crate::table::memo::Memo;
 use crate::types::index::SearchIndex;
+use crate::types::manifest::CopyName;
 use std::ops::ControlFlow;
 
 pub type Result<T, E = TableError> = std::result::Result<T, E>;
@@ -151,6 +152,11 @@ pub trait Kv: ReadKv {
 
     /// Releases the pinned snapshot, if any.
     fn unpin(&mut self);
+
+    /// Whether the bytes of a file are beside the tables, whole and durable.
+    fn has_copy(&self, _name: &CopyName) -> bool {
+        false
+    }
 
     /// The approximate size of the store table, or 0 if unknown.
     fn store_bytes(&self) -> u64;

@@ -105,6 +105,8 @@ pub enum Act {
         user: Option<UserName>,
         address: Label,
     },
+    /// Also makes each data node erase deleted data from its disk.
+    Erase,
 }
 
 impl AccountChange {
@@ -138,6 +140,7 @@ impl AccountChange {
             Self::Reported(Act::Import) => "import_started",
             Self::Reported(Act::ImportUndo) => "import_undo_started",
             Self::Reported(Act::Restore) => "backup_restored",
+            Self::Reported(Act::Erase) => "erase_started",
             Self::Reported(Act::SignIn { .. }) => "signed_in",
             Self::Reported(Act::SignInPause { .. }) => "sign_in_paused",
         }
@@ -149,6 +152,7 @@ impl AccountChange {
             Self::Closed
             | Self::JoinLinkSet { .. }
             | Self::RetentionSet { .. }
+            | Self::Reported(Act::Erase)
             | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore) => None,
             Self::Reported(Act::SignInPause { user, .. }) | Self::SignIn { user, .. } => user.as_ref(),
             Self::Added { user, .. }

@@ -38,6 +38,10 @@ pub enum Feature {
     SearchRevisions,
     /// An address that came from the provider follows the provider at each sign-in.
     ProviderAddress,
+    /// The bytes of a file lie beside the store.
+    Manifests,
+    /// An operator can make all data nodes erase deleted data.
+    Erasing,
 }
 
 impl Feature {
@@ -58,7 +62,7 @@ impl Feature {
             | Self::EditsReplaceBlocks
             | Self::SharedEntryCount
             | Self::SearchRevisions => 10,
-            Self::ProviderAddress => 11,
+            Self::ProviderAddress | Self::Manifests | Self::Erasing => 11,
         }
     }
 

@@ -6,6 +6,7 @@ pub mod caller;
 pub mod events;
 pub mod feature;
 pub mod index;
+pub mod manifest;
 pub mod model;
 pub mod names;
 pub mod notes;

@@ -125,6 +125,11 @@ pub enum Refusal {
         "the disks of the server are full, so it takes no messages; ask an admin to make room, and send this again"
     )]
     NoRoomForTexts,
+    /// A gateway sends the file to the other data nodes, and tries again. Clients see this only if that keeps failing.
+    #[error("file {0} has not reached every data node; send the upload again")]
+    FileNotCopied(Timestamp),
+    #[error("no data node that answers has an intact copy of file {0}; try again later, or see `lockstep status`")]
+    FileUnreadable(Timestamp),
 }
 
 impl Refusal {
@@ -160,6 +165,7 @@ impl Refusal {
             Self::PartMisplaced(..) => "part_misplaced",
             Self::FilesFull | Self::NoRoomForFiles => "files_full",
             Self::NoRoomForTexts => "disk_full",
+            Self::FileNotCopied(_) | Self::FileUnreadable(_) => "too_few_replicas",
             Self::ChannelTaken(_) => "channel_taken",
             Self::NothingToChange(_) => "nothing_to_change",
             Self::TooManyConversations(_) => "too_many_conversations",

@@ -1,6 +1,8 @@
 //! A search with the index must find exactly what the plain scan finds, whatever state the index is in.
 
 mod draw;
+#[path = "../../src/files.rs"]
+mod files;
 mod store;
 
 use fastrand::Rng;
@@ -188,4 +190,29 @@ fn the_index_of_another_directory_or_of_a_replaced_store_is_not_used() {
     store.write(batch);
     assert!(!store.index_after(1));
     store.catch_up();
+}
+
+#[test]
+fn r35_after_erasing_no_segment_on_the_disk_has_a_deleted_word() {
+    let (mut store, ada) = (draw::team(), UserName::new("ada").expect("a name"));
+    import(&mut store, 1..300, |_| "hay".into());
+    let post = Post { channel: draw::channel(0), text: Text::new("needle").expect("a text"), create_channel: false };
+    store.apply(vec![(ada.clone(), post.into())]);
+    store.catch_up();
+    // A dictionary is compressed, so only the library can read it.
+    let has_words = |store: &Store| {
+        let searcher = tantivy::Index::open(files::Files(store.folder()))
+            .and_then(|index| index.reader())
+            .expect("opens")
+            .searcher();
+        let files = store.folder().read_dir().expect("a folder").flatten();
+        let dictionaries = files.filter(|file| file.path().extension().is_some_and(|kind| kind == "term"));
+        assert_eq!(dictionaries.count(), searcher.segment_readers().len());
+        let field = searcher.schema().get_field("terms").expect("a field");
+        ["hay", "needle"].map(|word| searcher.doc_freq(&tantivy::Term::from_field_text(field, word)).expect("read") > 0)
+    };
+    store.apply(vec![(ada, DeleteMessage { id: store.last }.into())]);
+    assert_eq!(has_words(&store), [true, true]);
+    store.erase();
+    assert_eq!(has_words(&store), [true, false]);
 }

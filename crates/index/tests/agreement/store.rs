@@ -106,6 +106,10 @@ impl Store {
         self.published.is_current()
     }
 
+    pub fn erase(&mut self) {
+        self.updater.erase(Some(&&self.tables)).expect("erased");
+    }
+
     pub fn catch_up(&mut self) {
         assert!((0..5).any(|_| self.index_after(1)), "the index does not return");
     }

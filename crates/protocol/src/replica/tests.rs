@@ -6,7 +6,9 @@ use crate::lock::LockOwner;
 use crate::machine::Effect;
 use crate::message::{BallotAnswer, Refusal, SyncFrom};
 use crate::storage::Writer;
-use crate::testing::{all_sent, at, entry, node, notes, observed, recovered, requests, sent_to, setup, view, witness};
+use crate::testing::{
+    all_sent, at, entry, entry_with, node, notes, observed, recovered, requests, seal, sent_to, setup, view, witness,
+};
 
 /// Replica 1 of view 1 {1, 2, 3}, primary 3.
 fn replica() -> Replica {
@@ -665,4 +667,12 @@ fn r25_the_recovered_members_are_announced_at_the_start() {
     };
     let member = crate::member::Member { peer: node(2), removed: true };
     assert!(told(Members::new(vec![member])) && !told(Members::default()));
+}
+
+#[test]
+fn r34_only_a_holder_votes_for_a_file() {
+    for (holders, refusal) in [(&[1, 2, 3][..], None), (&[2, 3], Some(Refusal::Storage))] {
+        let sealing = entry_with(1, Hash::default(), seal(holders));
+        assert_eq!(run(&mut replica(), prepare(1, 1, &sealing)), [("3".to_owned(), vote(1, 1, 1, refusal))]);
+    }
 }

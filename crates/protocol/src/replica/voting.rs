@@ -64,6 +64,9 @@ impl Replica {
             return vote(&prepare, refusal, out);
         }
         let judgement = self.slots.judge(prepare.view, prepare.attempt, &prepare.entry);
+        if judgement == Judgement::Put && !prepare.entry.has_files_at(self.me.incarnation) {
+            return vote(&prepare, Some(Refusal::Storage), out);
+        }
         if !matches!(judgement, Judgement::Refuse(_)) && prepare.commit_index < prepare.entry.index {
             self.commit_through(now, prepare.commit_index, out); // `prev_hash` matches, so earlier entries do.
         }

@@ -144,7 +144,7 @@ impl Clients {
             && rng.u8(0..40) == 0
             && let Some(first) = self.answered.get(rng.usize(0..self.answered.len().max(1)))
             && let Some(Some(Call { kind: CallKind::Write { operation, .. }, .. })) = self.calls.get(*first)
-            && operation.action != action
+            && !operation.action.is_same_request(&action)
             && operation.proof == proof
         {
             let operation = Operation::new(operation.owner.clone(), action).with_proof(proof);
@@ -251,7 +251,10 @@ fn draw_terms(rng: &mut Rng, channel: ChannelName, user: Option<UserName>) -> Ve
 impl World {
     pub(super) fn call(&mut self, call: usize) {
         let known = (self.checker.version.max(FIRST), &self.checker.oracle);
-        let Some(kind) = self.clients.draw(&self.plan, call, known) else { return };
+        let Some(mut kind) = self.clients.draw(&self.plan, call, known) else { return };
+        if let CallKind::Write { operation: Operation { action: Action::SealFile(seal), .. }, .. } = &mut kind {
+            self.send_copies(seal);
+        }
         let target = self.draw_target();
         self.clients.calls[call] = Some(Call { kind, attempt: 0, is_done: false, probe: None, target, gateway: None });
         self.try_call(call);

@@ -6,8 +6,9 @@
 //!
 //! Not here: a disk that is copied or rolled back (section 1).
 
+use lockstep_chat::CopyName;
 use lockstep_chat::table::kv::{Direction, KeyRange, Kv, ReadKv, TABLES, Table, TableError, Visit, WriteBatch};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Bound;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -31,6 +32,8 @@ struct Disk {
     /// Indexed by `Table`.
     tables: [Arc<Pairs>; TABLES.len()],
     pinned: Option<Arc<Pairs>>,
+    /// The files beside the tables. They are flushed.
+    copies: BTreeSet<CopyName>,
     /// The next flush drops the log's pairs before this key.
     retired: Option<Bytes>,
     /// One element for each unflushed batch, oldest first.
@@ -97,6 +100,10 @@ impl SimDisk {
         (disk.pinned, disk.retired) = (None, None);
         disk.fault = None;
         disk.failed = false;
+    }
+
+    pub fn put_copy(&self, name: CopyName) {
+        self.disk().copies.insert(name);
     }
 
     /// Replaces the disk with an empty one.
@@ -271,6 +278,10 @@ impl Kv for SimDisk {
 
     fn unpin(&mut self) {
         self.disk().pinned = None;
+    }
+
+    fn has_copy(&self, name: &CopyName) -> bool {
+        self.disk().copies.contains(name)
     }
 
     fn store_bytes(&self) -> u64 {

@@ -6,7 +6,8 @@
 //! # Reading order
 //!
 //! - The inputs of a run: [`plan`], `fault_plan`.
-//! - The simulation: `world`, `schedule`, `node`, `mirror`, [`disk`], `network`, `faults`, [`slowdown`], `client`.
+//! - The simulation: `world`, `schedule`, `node`, `mirror`, [`disk`], `network`, `faults`, [`slowdown`], `client`,
+//!   `copies`.
 //! - Safety: [`checker`], [`oracle`], [`access`] and `uploads` (S1 to S5), `followers` and `event_checker` (S6),
 //!   `observe` (the rules behind them).
 //! - Liveness: [`recovery`] (after the faults), `liveness` (under permanent faults), `bars` (how long posts wait
@@ -21,6 +22,7 @@ pub mod access;
 mod bars;
 pub mod checker;
 mod client;
+mod copies;
 mod corners;
 pub mod coverage;
 pub mod disk;

@@ -21,6 +21,8 @@ use crate::status::NodeStatus;
 use crate::storage::{PaxosState, Recovered, Storage, StorageRequest};
 use crate::view::{Seat, View};
 use fastrand::Rng;
+use lockstep_chat::CopyName;
+use lockstep_chat::table::kv::Kv;
 use std::collections::{BTreeMap, VecDeque};
 
 pub use super::mirror::Mirror;
@@ -115,6 +117,8 @@ pub struct Process {
     /// Pending storage requests.
     pub disk_queue: VecDeque<StorageRequest>,
     pub disk_busy: bool,
+    /// Whether the fetch of a lacking file is scheduled.
+    pub is_fetching: bool,
     /// The duration of the disk's running flush.
     pub flush_ms: u64,
     /// Whether a turn is scheduled.
@@ -149,6 +153,7 @@ impl Process {
             idle_ticks: [(Millis(0), 0); MACHINES],
             disk_queue: VecDeque::new(),
             disk_busy: false,
+            is_fetching: false,
             flush_ms: 0,
             turn_pending: false,
             wake_at: None,
@@ -422,6 +427,10 @@ impl Node {
     pub(super) fn envelope(&self, message: PeerMessage) -> Option<Envelope> {
         let LocalView { cluster, view } = self.process.as_ref()?.known;
         Some(Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message })
+    }
+
+    pub fn has_copy(&self, name: &CopyName) -> bool {
+        self.disk.has_copy(name)
     }
 
     pub fn is_data(&self) -> bool {

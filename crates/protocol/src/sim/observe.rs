@@ -6,6 +6,7 @@
 //! - A decided entry is on the disk of every replica of its view.
 //! - A replica of an active view holds every entry that was decided earlier (section 2). So does a primary that begins
 //!   to serve.
+//! - The same holds for the bytes of the files in these entries.
 //!
 //! Not here: S1 to S5 themselves (`checker.rs`).
 
@@ -100,8 +101,19 @@ impl Observer<'_> {
             require(!concerns || known.mirror.holds(index, hash), Invariant::Lacks, || {
                 format!("slot {index} is decided as {hash} in view {view}, and {} does not hold it", known.me.voter)
             })?;
+            if concerns {
+                self.has_files(known, |sealed_at| sealed_at == index)?;
+            }
         }
         Ok(())
+    }
+
+    /// S1: a replica has the bytes of each file that one of these entries has sealed, unless the file is removed.
+    fn has_files(&self, node: &Node, is_due: impl Fn(Index) -> bool) -> Checked {
+        let lacking = self.checker.oracle.uploads.sealed().find(|(index, name)| is_due(*index) && !node.has_copy(name));
+        require(lacking.is_none(), Invariant::Lost, || {
+            format!("the replica {} lacks the file {lacking:?}", node.me.voter)
+        })
     }
 
     /// Checks a note between the machines of a node.
@@ -145,6 +157,7 @@ impl Observer<'_> {
 
     fn lacks_nothing(&self, node: usize, view: ViewNumber, rule: Invariant) -> Checked {
         let known = &self.nodes[node];
+        self.has_files(known, |index| self.checker.log.get(index).is_some_and(|slot| slot.view < view))?;
         let lacking = self.checker.log.lacking(view, |index, hash| known.mirror.holds(index, hash));
         let Some(index) = lacking else { return Ok(()) };
         let what = format!("{} acts in view {}, and lacks slot {index}", known.me.voter, known.mirror.view());

@@ -226,6 +226,7 @@ impl Oracle {
                 self.may_upload(&begun.channel, user, index) && self.uploads.begin((index, logged.at), user, begun),
             ),
             Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.access)),
+            Action::SealFile(seal) => done_if(self.uploads.seal(index, user, seal, &self.access)),
             Action::MarkRead(read) => Some(self.mark_read(index, logged, read)),
             Action::ChangeChannel(change) => Some(self.change_channel(index, logged, change)),
             Action::SetChannelAttribute(set) => done_if(self.set_channel_attribute(index, logged.at, user, set)),

@@ -19,6 +19,8 @@ pub(super) enum Event {
     Resume { node: usize, life: u32 },
     /// The disk serves some pending requests.
     Disk { node: usize, life: u32 },
+    /// The node has fetched a lacking file, if another one has it.
+    Fetch { node: usize, life: u32 },
     /// A peer message arrives. `life` is the sender's.
     Packet { from: usize, life: u32, to: usize, envelope: Box<Envelope> },
     /// A connection was refused or reset.

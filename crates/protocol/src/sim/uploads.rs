@@ -5,7 +5,9 @@ use crate::ids::{Index, Timestamp};
 use fastrand::Rng;
 use lockstep_chat::ops::draw::DrawnFile;
 use lockstep_chat::types::packed::Packed;
-use lockstep_chat::{AddPart, BeginFile, ChannelName, File, FileInfo, Found, Query, ReadFilePart, Refusal, UserName};
+use lockstep_chat::{
+    AddPart, BeginFile, ChannelName, CopyName, File, FileInfo, Found, Query, ReadFilePart, Refusal, SealFile, UserName,
+};
 use std::collections::BTreeMap;
 
 const INCOMPLETE_US: u64 = 30 * 60 * 1_000_000;
@@ -23,13 +25,22 @@ struct Upload {
     info: FileInfo,
     parts: Vec<(Index, u32, Packed)>,
     message: Option<Index>,
+    /// The entry that gave the file its manifest, and deleted its parts.
+    sealed: Option<(Index, CopyName)>,
     removed: Option<Index>,
     /// The limit for all files, if the file takes its room part by part.
     bytes_max: Option<u64>,
 }
 
 impl Upload {
+    fn is_sealed(&self, at: Index) -> bool {
+        self.sealed.is_some_and(|(index, _)| index <= at)
+    }
+
     fn received(&self, at: Index) -> u32 {
+        if self.is_sealed(at) {
+            return self.info.bytes;
+        }
         let parts = self.parts.iter().filter(|(index, ..)| *index <= at);
         parts.map(|(.., part)| u32::try_from(part.0.len()).unwrap_or(u32::MAX)).sum()
     }
@@ -79,7 +90,17 @@ impl Uploads {
         }
         let (channel, user, info) = (channel.clone(), user.clone(), (**info).clone());
         let bytes_max = self.is_limited.then_some(*bytes_max);
-        let upload = Upload { index, channel, user, info, parts: Vec::new(), message: None, removed: None, bytes_max };
+        let upload = Upload {
+            index,
+            channel,
+            user,
+            info,
+            parts: Vec::new(),
+            message: None,
+            sealed: None,
+            removed: None,
+            bytes_max,
+        };
         self.all.insert(id, upload);
         if let Some(bytes_max) = bytes_max {
             self.keep_share(index, id, bytes_max / 4);
@@ -116,6 +137,28 @@ impl Uploads {
             upload.parts.push((index, received, (*added.part).clone()));
         }
         is_next
+    }
+
+    /// Returns true if the file gets this manifest, or has it already.
+    pub fn seal(&mut self, index: Index, user: &UserName, seal: &SealFile, access: &Access) -> bool {
+        let used = self.bytes(index);
+        let Some(upload) = self.all.get_mut(&seal.manifest.id).filter(|upload| upload.is_there(index)) else {
+            return false;
+        };
+        if !seal.is_operator && (upload.user != *user || !access.sees(&upload.channel, user, index)) {
+            return false;
+        }
+        let missing = upload.info.bytes - upload.received(index);
+        let has_room = upload.bytes_max.is_none_or(|max| used + u64::from(missing) <= max);
+        if upload.sealed.is_none() && if missing > 0 { has_room } else { seal.is_operator } {
+            upload.sealed = Some((index, seal.manifest.name()));
+        }
+        upload.sealed.is_some_and(|(_, name)| name == seal.manifest.name())
+    }
+
+    /// The files beside the store that are not removed, each with the entry that sealed it.
+    pub fn sealed(&self) -> impl Iterator<Item = (Index, CopyName)> {
+        self.all.values().filter(|upload| upload.removed.is_none()).filter_map(|upload| upload.sealed)
     }
 
     /// Attaches files to a message. `None` if one of them cannot be attached.
@@ -161,7 +204,7 @@ impl Uploads {
             return Some(Found::File { file: File { id, info: upload.info.clone() }, received: upload.received(at) });
         };
         let (.., part) = upload.parts.iter().find(|(index, begins, _)| *index <= at && *begins == offset)?;
-        Some(Found::FilePart(part.clone()))
+        (!upload.is_sealed(at)).then(|| Found::FilePart(part.clone()))
     }
 
     /// Whether this refusal is justified in some state since `floor`. `query` is `None` for a write.
@@ -177,7 +220,7 @@ impl Uploads {
             Refusal::FileNotFound(id) => there(id).is_none_or(|upload| {
                 let is_unavailable = match query {
                     Some(Query::FilePart(ReadFilePart { offset, .. })) => {
-                        self.find(*id, Some(*offset), floor, |_| true).is_none()
+                        upload.sealed.is_some() || self.find(*id, Some(*offset), floor, |_| true).is_none()
                     }
                     Some(_) => false,
                     None => upload.user != *user, // Only the uploader may extend or attach a file.
@@ -189,13 +232,25 @@ impl Uploads {
                     || access.was_hidden_since(&upload.channel, user, floor)
             }),
             Refusal::FileIncomplete(id) => there(id).is_none_or(|upload| upload.received(floor) < upload.info.bytes),
-            Refusal::FileTaken(id) => self.all.get(id).is_some_and(|upload| upload.message.is_some()),
+            // A complete file refuses other bytes, too.
+            Refusal::FileTaken(id) => {
+                self.all.get(id).is_some_and(|upload| upload.received(Index(u64::MAX)) == upload.info.bytes)
+            }
+            // The holders are drawn, so they often lack a replica. The checker sees if the operation has an effect.
+            Refusal::FileNotCopied(_) => query.is_none(),
             Refusal::PartMisplaced(id, received) => there(id).is_none_or(|upload| upload.received(floor) <= *received),
             Refusal::FilesFull => {
                 let changes = self
                     .all
                     .values()
-                    .flat_map(|upload| upload.parts.iter().map(|(index, ..)| *index).chain([upload.index]))
+                    .flat_map(|upload| {
+                        upload
+                            .parts
+                            .iter()
+                            .map(|(index, ..)| *index)
+                            .chain([upload.index])
+                            .chain(upload.sealed.map(|(index, _)| index))
+                    })
                     .filter(|index| *index > floor);
                 std::iter::once(floor).chain(changes).any(|at| self.bytes(at) + SIZE_MAX > ROOM_MIN)
             }

@@ -165,6 +165,7 @@ impl World {
             // The process that the event was meant for has ended.
             Event::Turn { node, life }
             | Event::Disk { node, life }
+            | Event::Fetch { node, life }
             | Event::Wake { node, life }
             | Event::Resume { node, life }
             | Event::WatchEnded { node, life, .. }
@@ -184,6 +185,7 @@ impl World {
             }
             Event::Turn { node, .. } => self.turn(node)?,
             Event::Disk { node, .. } => self.disk(node)?,
+            Event::Fetch { node, .. } => self.fetch(node)?,
             Event::Start { node } => self.start(node)?,
             Event::Fault(fault) => self.fault(fault)?,
             Event::CheckRecovery => self.check_recovery()?,
@@ -261,6 +263,7 @@ impl World {
         self.observer().say(node, Verbosity::Story, || {
             format!("starts, committed {}, tail {}", recovered.committed.0, recovered.tail.len())
         });
+        self.schedule_fetch(node);
         self.schedule_turn(node);
         Ok(())
     }
@@ -408,7 +411,7 @@ impl World {
     }
 
     /// Gives inputs to an executor, which passes them on now or a little later. Waiting inputs may be bundled.
-    fn hear(&mut self, node: usize, executor: Executor, inputs: Vec<route::Delivery>) {
+    pub(super) fn hear(&mut self, node: usize, executor: Executor, inputs: Vec<route::Delivery>) {
         if let Some(process) = self.nodes[node].process.as_mut() {
             let is_alone = !process.has_work(executor);
             process.give(executor, inputs);
@@ -573,6 +576,7 @@ impl World {
             }
             Err(error) => self.disk_failed(node, &error)?,
         }
+        self.schedule_fetch(node);
         self.schedule_disk(node);
         Ok(())
     }

@@ -11,6 +11,7 @@
 use crate::ids::{Hash, Incarnation, Index, Voter};
 use crate::log::{LogRecord, seal, unseal};
 use crate::machine::Limits;
+use crate::storage::backlog::Backlog;
 use crate::storage::slots::{LogTable, checked_tail};
 use crate::storage::{Identity, LAYOUTS, PaxosState, Recovered, Storage, StorageError};
 use crate::store::{self, Hints};
@@ -28,7 +29,7 @@ pub(super) const INSTALLING: &[u8] = b"installing";
 /// The limit of `Recovered::recent`. A running replica remembers the same number (`RECENT_MAX` in `replica/slots.rs`).
 const RECENT_ENTRIES_MAX: u64 = 64;
 
-fn read_meta<K: Kv, T: for<'a> Deserialize<'a>>(kv: &K, key: &[u8]) -> Result<Option<T>, TableError> {
+pub(super) fn read_meta<K: Kv, T: for<'a> Deserialize<'a>>(kv: &K, key: &[u8]) -> Result<Option<T>, TableError> {
     let damaged = |error: crate::log::RecordError| TableError::Damaged {
         place: String::from_utf8_lossy(key).into_owned(),
         reason: error.to_string(),
@@ -130,6 +131,7 @@ impl<K: Kv> Storage<K> {
             is_dirty: false,
             must_report_metadata: false,
             reported_version: FIRST,
+            backlog: Backlog::default(),
         };
         let tail = storage.apply_committed(tail)?;
         storage.assert_invariants();
@@ -140,7 +142,13 @@ impl<K: Kv> Storage<K> {
         assert!(tail.first().is_none_or(|record| record.entry.prev_hash == committed.1), "the tail follows the store");
         let timestamps = tail.iter().filter_map(|record| record.entry.last_timestamp());
         let last_timestamp = timestamps.fold(storage.state.last_timestamp, Ord::max);
-        Ok((storage, Recovered { identity, vote, committed, recent, tail, last_timestamp, members, version }))
+        storage.backlog.read(&storage.kv)?;
+        let has_backlog = storage.backlog.exists();
+        storage.backlog.is_reported = has_backlog;
+        Ok((
+            storage,
+            Recovered { identity, vote, committed, recent, tail, last_timestamp, members, version, has_backlog },
+        ))
     }
 
     /// Applies and flushes the committed part of the tail. Returns the records in doubt.

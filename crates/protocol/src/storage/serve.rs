@@ -11,6 +11,7 @@ use crate::feed::{self, Feed, Position};
 use crate::ids::{Hash, Index, SessionId, WriteId};
 use crate::log::{Batch, Entry, LogRecord, seal};
 use crate::machine::Limits;
+use crate::storage::backlog::Backlog;
 use crate::storage::recover::{VOTE, write_meta};
 use crate::storage::slots::{self, LogTable};
 use crate::storage::{StorageEvent, StorageRequest, Writer};
@@ -41,6 +42,7 @@ pub struct Storage<K> {
     pub(super) must_report_metadata: bool,
     /// The cluster version that the machines know.
     pub(super) reported_version: u16,
+    pub(super) backlog: Backlog,
 }
 
 /// The data that is kept for a join that began with a snapshot. Other joins pin nothing.
@@ -89,6 +91,7 @@ impl<K: Kv> Storage<K> {
                     events.push(StorageEvent::Version { version });
                 }
             }
+            events.extend(self.backlog_event());
             events.extend(event);
         }
         if self.is_dirty {
@@ -248,7 +251,7 @@ impl<K: Kv> Storage<K> {
         if K::KEEPS_REVISIONS && Feature::SearchRevisions.is_in(applied.version) {
             revisions::record(&self.kv, &mut batch, self.state.last_timestamp)?;
         }
-        self.kv.write(batch)?;
+        self.write_changes(batch)?;
         self.slots.retire(&mut self.kv, entry.index, self.pinned.map(|pinned| pinned.index), &self.limits);
         self.state = applied.state;
         assert!(self.applied() == (entry.index, entry.hash), "the store ends at the entry that it applied last");

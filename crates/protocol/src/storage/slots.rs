@@ -134,10 +134,27 @@ impl LogTable {
 
     /// Retires the oldest records that exceed the limits (section 4). Keeps `applied`, and all records after `pinned`.
     pub(super) fn retire<K: Kv>(&mut self, kv: &mut K, applied: Index, pinned: Option<Index>, limits: &Limits) {
+        let is_over =
+            |log: &Self| applied.0 - log.first.0 >= limits.log_retain_entries || log.bytes > limits.log_retain_bytes;
+        self.retire_while(kv, applied, pinned, is_over);
+    }
+
+    /// Retires all records before the applied entry `before`, but none after `pinned`.
+    pub(super) fn retire_before<K: Kv>(&mut self, kv: &mut K, before: Index, pinned: Option<Index>) {
+        self.retire_while(kv, before, pinned, |_| true);
+    }
+
+    fn retire_while<K: Kv>(
+        &mut self,
+        kv: &mut K,
+        applied: Index,
+        pinned: Option<Index>,
+        is_over: impl Fn(&Self) -> bool,
+    ) {
         let needed = pinned.map_or(applied, |pinned| applied.min(pinned.next()));
         let (first, bytes) = (self.first, self.bytes);
         while self.first < needed
-            && (applied.0 - self.first.0 >= limits.log_retain_entries || self.bytes > limits.log_retain_bytes)
+            && is_over(self)
             && let Some(size) = self.sizes.pop_front()
         {
             self.first = self.first.next();

@@ -58,6 +58,7 @@ impl<K: Kv> Storage<K> {
     }
 
     pub(super) fn install_begin(&mut self) -> Result<(), TableError> {
+        self.begin_backlog_of_snapshot()?;
         self.pinned = None;
         self.kv.unpin();
         let mut batch = WriteBatch::default();
@@ -107,6 +108,7 @@ impl<K: Kv> Storage<K> {
         self.installing = false;
         self.state = state;
         self.slots = LogTable::after(index);
+        self.end_backlog_of_snapshot()?;
         self.must_report_metadata = true;
         Ok(Some(self.durable(write, Writer::Sync)))
     }

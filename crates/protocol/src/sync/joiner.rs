@@ -5,6 +5,7 @@
 //!   knows. Any other `SyncOk` may be late, and a next view may already rely on this node's data.
 //! - After that, it writes only committed entries and a verified snapshot. It sends `Note::Synced` before `EndSync`,
 //!   because a view may list it at any time from then on.
+//! - It sends no `EndSync` while it has a backlog, such as files that it lacks.
 //! - A partly installed store is unusable, and needs a new snapshot (`needs_snapshot`). If a view lists the node in
 //!   this state, the node stops.
 //!
@@ -111,6 +112,7 @@ pub(super) struct Joiner {
     owns_position: bool,
     /// The local data is unusable: a diverged history, or a partial snapshot.
     needs_snapshot: bool,
+    has_backlog: bool,
     writes: u64,
     /// Rotates the requests for the view among the other nodes.
     asked: RoundRobin,
@@ -146,6 +148,7 @@ impl Joiner {
             last_timestamp: recovered.last_timestamp,
             owns_position: false,
             needs_snapshot: false,
+            has_backlog: recovered.has_backlog,
             writes: 0,
             asked: RoundRobin::default(),
             joined_at: None,
@@ -199,6 +202,13 @@ impl Joiner {
     pub fn on_log_position(&mut self, committed: (Index, Hash)) {
         if !self.owns_position {
             self.position = committed;
+        }
+    }
+
+    pub fn on_backlog(&mut self, now: Now, exists: bool) {
+        self.has_backlog = exists;
+        if let (State::Seeking { ask_at, .. }, false) = (&mut self.state, exists) {
+            *ask_at = (*ask_at).min(now.elapsed.max(self.backoff_until));
         }
     }
 
@@ -341,7 +351,15 @@ impl Joiner {
             State::Idle => {}
             State::Seeking { .. } => self.report_wait(why, out), // The joiner asks again at `ask_at`.
             State::Receiving(session) if Some(session.id) == id && session.source == *from => {
-                self.restart_join(now, self.setup.timing.seek_interval_ms, &why, out);
+                // Two joiners with a backlog would otherwise take the session from each other all the time.
+                let gave_way = self.has_backlog && reason == SyncRefusal::Busy;
+                let timing = &self.setup.timing;
+                self.restart_join(
+                    now,
+                    if gave_way { timing.sync_timeout_ms } else { timing.seek_interval_ms },
+                    &why,
+                    out,
+                );
             }
             State::Receiving(_) => {} // The refusal is not about this session.
         }
@@ -411,6 +429,7 @@ impl Joiner {
     /// Sends the request of the current phase, or a keep-alive during a write.
     fn send_request(&mut self, now: Now, out: &mut Effects) {
         let (position, base) = (self.position, self.base());
+        let has_backlog = self.has_backlog;
         let (resend_ms, keepalive_ms) =
             (self.setup.timing.resend_ms, self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT);
         let Some(session) = self.session() else { return };
@@ -421,6 +440,7 @@ impl Joiner {
             Phase::Snapshot { cursor, is_asking: true, .. } => {
                 PeerMessage::GiveMeAllData { session: id, cursor: cursor.clone() }
             }
+            Phase::Asking if has_backlog => PeerMessage::Follow { session: id, after: position.0 },
             Phase::Asking => PeerMessage::GiveEntries { session: id, after: position.0 },
             Phase::Ending => PeerMessage::EndSync { session: id, index: position.0, hash: position.1 },
             Phase::Snapshot { is_asking: false, .. } | Phase::Installing { .. } | Phase::Writing { .. } => {
@@ -552,6 +572,9 @@ impl Joiner {
     /// Tells the replica machine first: once `EndSync` is out, a view may list this node and ask for its vote.
     fn send_end_sync(&mut self, now: Now, out: &mut Effects) {
         assert!(!self.needs_snapshot, "a join ends only with a whole store (R-21)");
+        if self.has_backlog {
+            return self.enter(now, Phase::Asking, out);
+        }
         let (index, hash) = self.position;
         out.tell(Note::Synced { index, hash, last_timestamp: self.last_timestamp });
         if let Some(session) = self.session() {

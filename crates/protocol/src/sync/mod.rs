@@ -96,6 +96,7 @@ impl Machine for Sync {
             }
             Input::Storage(StorageEvent::Durable { write, .. }) => joiner.on_durable(now, write, out),
             Input::Storage(StorageEvent::Mismatch { write }) => joiner.on_mismatch(now, write, out),
+            Input::Storage(StorageEvent::Backlog { exists }) => joiner.on_backlog(now, exists),
             Input::Note(Note::LogPosition { log_end: _, committed }) => joiner.on_log_position(committed),
             Input::Note(Note::Diverged) => joiner.on_diverged(now, out),
             Input::Note(Note::Draining { on }) => joiner.on_draining(now, on, out),
@@ -115,7 +116,10 @@ impl Machine for Sync {
                 source.on_give_data(now, &from, session, cursor, out)
             }
             Input::Peer(from, P::GiveEntries { session, after }) => {
-                source.on_give_entries(now, &from, session, after, out)
+                source.on_give_entries(now, &from, session, (after, false), out)
+            }
+            Input::Peer(from, P::Follow { session, after }) => {
+                source.on_give_entries(now, &from, session, (after, true), out)
             }
             Input::Peer(from, P::EndSync { session, index, hash }) => {
                 source.on_end(now, &from, session, (index, hash), out)

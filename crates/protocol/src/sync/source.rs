@@ -17,7 +17,7 @@
 //! - If rounds bring the joiner no nearer, the primary pauses between batches. The pauses end after more than
 //!   `sync_rounds_max` slow rounds in a row, unless the view has only one replica.
 //!
-//! A node on probation gets entries, but no lock (`learner.rs`).
+//! A node on probation, or with a backlog, gets entries but no lock (`learner.rs`).
 //!
 //! The storage answers in order. Only its answer to the latest request counts.
 
@@ -125,6 +125,8 @@ struct Session {
     slow_rounds: u32,
     /// The joiner is a learner, and has caught up once.
     is_following: bool,
+    /// The joiner's last request was `Follow`.
+    has_backlog: bool,
     /// the fewest entries that were left after a round. `stalled_rounds` counts the rounds since then.
     backlog_min: Option<u64>,
     stalled_rounds: u32,
@@ -303,6 +305,7 @@ impl Source {
     pub fn observe(&self, status: &mut NodeStatus) {
         let Some(session) = &self.session else { return };
         let Some(node) = session.peer.voter.node() else { return };
+        status.joiner = (!self.is_on_probation(&session.peer)).then(|| session.peer.address.clone());
         let phase = match (session.phase, session.lock) {
             (Phase::Open(_), Lock::Held { .. }) => "ending",
             (Phase::Open(SyncFrom::Snapshot { .. }), _) if !session.takes_entries => "snapshot",

@@ -66,6 +66,7 @@ fn recovered(me: &Peer, committed: (Index, Hash), view: Option<View>) -> Recover
         last_timestamp: Timestamp(0),
         members: Default::default(),
         version: crate::version::FIRST,
+        has_backlog: false,
     }
 }
 
@@ -131,6 +132,7 @@ fn peer_message(message: &PeerMessage) -> String {
         PeerMessage::GiveMeAllData { cursor, .. } => format!("give data {cursor:?}"),
         PeerMessage::Chunk { cursor, pairs, last, .. } => format!("chunk {cursor:?} {} {last}", pairs.len()),
         PeerMessage::GiveEntries { after, .. } => format!("give {after}"),
+        PeerMessage::Follow { after, .. } => format!("follow {after}"),
         PeerMessage::Entries { after, entries, last, .. } => format!("entries {after} {} {last}", span(entries)),
         PeerMessage::EndSync { index, .. } => format!("end {index}"),
         PeerMessage::AskView => "ask view".to_owned(),

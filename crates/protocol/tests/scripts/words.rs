@@ -176,6 +176,7 @@ fn membership(message: &P) -> String {
         P::LetMeGo { view } => format!("LetMeGo view {view}"),
         P::Stopping { .. } => "Stopping".to_owned(),
         P::RoomIs { room } => format!("RoomIs {}", room.name()),
+        P::Follow { after, .. } => format!("Follow after {after}"),
         P::Ping { .. } => "Ping".to_owned(),
         P::Pong { .. } => "Pong".to_owned(),
         P::Hello { .. } => "Hello".to_owned(),

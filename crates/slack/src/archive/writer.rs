@@ -9,10 +9,12 @@ use super::{OURS, UPLOADS};
 use crate::methods::content::current;
 use crate::methods::json::{Renderer, user};
 use crate::methods::view::{View, referred};
+use lockstep_actors::files::FileFolder;
 use lockstep_chat::export::{self, ExportedConversation};
+use lockstep_chat::files::stored;
 use lockstep_chat::{
-    ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadFilePart, ReadHistory, ReadReferences, ReadReplies,
-    Referred, TypedRead, UserName, slack,
+    ChannelName, File as Attached, Manifest, Note, PAGE_MAX, PIECE_BYTES, Page, Query, ReadHistory, ReadReferences,
+    ReadReplies, Referred, TypedRead, UserName, slack,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
@@ -56,6 +58,8 @@ impl From<zip::result::ZipError> for ExportError {
 
 pub struct Writer<'k, K> {
     kv: &'k K,
+    /// The bytes of the files that lie beside the store.
+    files: &'k FileFolder,
     progress: &'k dyn Progress,
     zip: ZipWriter<BufWriter<File>>,
     /// The users that the archive names so far.
@@ -114,9 +118,10 @@ fn walk<K: ReadKv>(
 }
 
 impl<'k, K: ReadKv> Writer<'k, K> {
-    pub fn new(kv: &'k K, file: File, url: String, progress: &'k dyn Progress) -> Self {
+    pub fn new((kv, files): (&'k K, &'k FileFolder), file: File, url: String, progress: &'k dyn Progress) -> Self {
         Self {
             kv,
+            files,
             progress,
             zip: ZipWriter::new(BufWriter::new(file)),
             users: BTreeSet::new(),
@@ -269,12 +274,16 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     fn contents(&mut self, files: &[Attached], shown: &Value) -> Result<(), ExportError> {
         for (position, Attached { id, info }) in files.iter().enumerate() {
             self.progress.go_on()?;
-            let mut content = Vec::new();
-            while let Ok(part) = export::read(self.kv, &ReadFilePart { id: *id, offset: content.len() as u32 })? {
-                content.extend(part.0);
-            }
-            // An interrupted import can leave a part of a file.
-            if content.len() == info.bytes as usize {
+            let manifest = stored::manifest(self.kv, *id)?;
+            let last_byte = info.bytes.saturating_sub(1);
+            // An interrupted import can leave a part of a file, and a file can be lost.
+            let is_whole = match &manifest {
+                Some(manifest) => self.files.has_copy(&manifest.name()),
+                None => {
+                    stored::piece(self.kv, *id, last_byte / PIECE_BYTES)?.len() > (last_byte % PIECE_BYTES) as usize
+                }
+            };
+            if is_whole {
                 let name = info.name.as_str().replace(|sign: char| !sign.is_ascii_alphanumeric() && sign != '.', "-");
                 // File systems allow 255 bytes, and the prefix needs some. The end of a name has the file's type.
                 let name = &name[name.len().saturating_sub(200)..];
@@ -282,8 +291,22 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                 // list.
                 let path = format!("{UPLOADS}/{}/file-{name}", super::text(&shown[position], "id"));
                 self.zip.start_file(path, SimpleFileOptions::default())?;
-                self.zip.write_all(&content)?;
+                self.content(*id, info.bytes, manifest.as_ref())?;
             }
+        }
+        Ok(())
+    }
+
+    /// Writes one piece at a time, because a file may have 2 GiB.
+    fn content(&mut self, id: Timestamp, bytes: u32, manifest: Option<&Manifest>) -> Result<(), ExportError> {
+        let mut pieces = manifest.map(Manifest::pieces);
+        for number in 0..bytes.div_ceil(PIECE_BYTES) {
+            self.progress.go_on()?;
+            let damaged = || io::Error::other(format!("the temporary copy of file {id} is damaged"));
+            self.zip.write_all(&match pieces.as_mut().and_then(Iterator::next) {
+                Some(piece) => self.files.read_copy(&piece).ok_or_else(damaged)?,
+                None => stored::piece(self.kv, id, number)?,
+            })?;
         }
         Ok(())
     }

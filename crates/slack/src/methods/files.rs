@@ -13,7 +13,7 @@ use lockstep_api::parse::file_type::{BYTES, kind_of, or_by_name};
 use lockstep_api::parse::media_type::MediaType;
 use lockstep_chat::{
     BeginFile, Called, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, MimeType, PlaceFile, Proof,
-    ReadFilePart, ReadFilePlace, slack,
+    ReadFilePlace, slack,
 };
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
@@ -118,8 +118,13 @@ impl SlackRequest<'_> {
         sent.0.insert("text".to_owned(), comment.unwrap_or(&titles).into());
         let post = posted((channel.clone(), sent.text("thread_ts")), false, Content::of(&sent)?)?;
         for (FilePlace { file, .. }, _) in files.iter_mut().filter(|(one, _)| one.message.is_none()) {
-            let first = self.read_with(Proof::Gateway, ReadFilePart { id: file.id, offset: 0 }).await?;
-            let content = kind_of(&first.0, MediaType(file.info.kind.as_str()))?;
+            let first = self
+                .api
+                .service
+                .file(Some(Caller { user: self.me.clone(), proof: Proof::Gateway }), file.id)
+                .read_at(0)
+                .await?;
+            let content = kind_of(&first, MediaType(file.info.kind.as_str()))?;
             file.info.kind = content.0.clone();
             self.write_with_key(None, PlaceFile { id: file.id, channel: channel.clone(), content: content.into() })
                 .await?;

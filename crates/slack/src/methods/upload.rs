@@ -10,12 +10,14 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::{Buf, BytesMut};
 use lockstep_actors::wall_clock::now;
 use lockstep_api::auth::mail_keys::MailKeys;
+use lockstep_api::error::Failure;
 use lockstep_api::http::body::{Parts, media_type};
 use lockstep_api::http::caller::admit;
 use lockstep_api::service::Caller as Sender;
 use lockstep_api::state::ClientApi;
-use lockstep_chat::{AddPart, By, Caller, PART_BYTES_MAX, Packed, ReadFile, ReadFilePart};
+use lockstep_chat::{AddPart, By, Caller, PART_BYTES_MAX, Packed, Proof, ReadFile, ReadFilePart};
 use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::OperationError;
 
 const PURPOSE: &str = "upload address";
 /// The store removes an incomplete file after the same time.
@@ -121,7 +123,20 @@ pub async fn store(
     if let Ok(boundary) = multer::parse_boundary(media_type(request).0) {
         body.enter_form(&boundary).await?;
     }
-    for offset in (0..bytes).step_by(PART_BYTES_MAX as usize) {
+    let offsets = (0..bytes).step_by(PART_BYTES_MAX as usize);
+    if let Some(mut upload) =
+        api.service.file(Some(Caller { user: user.clone(), proof: Proof::Gateway }), id).upload().await?
+    {
+        for offset in offsets {
+            upload.add(&body.next(bytes - offset).await?.0).await?;
+        }
+        return match upload.seal(&Caller { user, proof }).await {
+            Err(Failure::Operation(OperationError::KeyReused)) => Err(used()),
+            sealed => Ok(sealed.map(|_| bytes)?),
+        };
+    }
+    // Before cluster version 11, the parts go into the log.
+    for offset in offsets {
         let part = body.next(bytes - offset).await?;
         if offset >= stored.received {
             write(&api.service, (&user, proof), None, AddPart { id, offset, part: part.clone().into() }).await?;
@@ -140,7 +155,9 @@ pub fn refusal(refused: &SlackError) -> HttpResponse {
     *response.status_mut() = match refused.code {
         "invalid_url" | "used_url" | "expired_url" | "file_not_found" | "invalid_auth" => StatusCode::NOT_FOUND,
         "ratelimited" => StatusCode::TOO_MANY_REQUESTS,
-        "service_unavailable" | "fatal_error" | "internal_error" => StatusCode::SERVICE_UNAVAILABLE,
+        "service_unavailable" | "too_few_replicas" | "fatal_error" | "internal_error" => {
+            StatusCode::SERVICE_UNAVAILABLE
+        }
         _ => StatusCode::BAD_REQUEST,
     };
     response

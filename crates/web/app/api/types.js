@@ -165,6 +165,17 @@
 
 /**
  * @typedef {{
+ *   erase_failure?: string | null,
+ *   lacking_files: number,
+ *   lost_files: number,
+ *   lost_ids: Array<string>,
+ *   must_erase: boolean,
+ *   node: number,
+ * }} Backlog
+ */
+
+/**
+ * @typedef {{
  *   one_time_code?: string | null,
  *   password?: string | null,
  * }} BothFactors
@@ -285,6 +296,7 @@
 
 /**
  * @typedef {{
+ *   backlogs: Array<Backlog>,
  *   certificates: Array<Certificate>,
  *   changes: Array<ViewChangeSummary>,
  *   cluster_id?: string | null,

@@ -70,6 +70,8 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     let is_slow = health == Health::Healthy && list(cluster, "delays").iter().any(|node| !node["slow"].is_null());
     let but = if health == Health::Healthy && !cluster["disk_problem"].is_null() {
         ", but a disk fills up"
+    } else if health == Health::Healthy && super::storage::has_lost_files(cluster) {
+        ", but files are lost"
     } else if is_slow {
         ", but slow"
     } else if is_marred {
@@ -90,6 +92,7 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     }
     lines.extend(cluster["dns_problem"].as_str().map(|text| format!("WARNING: {}.", safe(text))));
     lines.extend(super::storage::warning(cluster));
+    lines.extend(super::storage::backlogs(cluster));
     lines.extend(super::delays::lines(cluster));
     lines.extend(version(cluster));
     lines.extend(backup(cluster, Timestamp::now()));

@@ -1,7 +1,7 @@
-//! The lines of `lockstep status` about disks that fill up, and about what takes their room.
+//! The lines of `lockstep status` about disks that fill up, what takes their room, and the backlogs of nodes.
 
 use super::screen::{bytes, list};
-use crate::cli::common::terminal::field;
+use crate::cli::common::terminal::{field, safe};
 use serde_json::Value;
 
 const KINDS: [&str; 5] = ["files", "messages", "search", "log", "reserve"];
@@ -9,6 +9,34 @@ const KINDS: [&str; 5] = ["files", "messages", "search", "log", "reserve"];
 pub fn warning(cluster: &Value) -> Option<String> {
     let problem = cluster.get("disk_problem").filter(|problem| !problem.is_null())?;
     Some(format!("WARNING: {}. {}.", field(problem, "text"), field(problem, "remedy")))
+}
+
+pub fn backlogs(cluster: &Value) -> Vec<String> {
+    let mut lines = Vec::new();
+    for backlog in list(cluster, "backlogs") {
+        let [node, lacking, lost, failure] =
+            ["node", "lacking_files", "lost_files", "erase_failure"].map(|name| field(&backlog, name));
+        if backlog["lacking_files"] != 0 {
+            lines.push(format!("Node {node} fetches files from the others: {lacking} to go."));
+        }
+        if backlog["lost_files"] != 0 {
+            let ids = Vec::from_iter(list(&backlog, "lost_ids").iter().filter_map(Value::as_str).map(safe)).join(", ");
+            let remedy = "Start any absent data node, restore a backup, or delete their messages";
+            lines.push(format!(
+                "WARNING: node {node} lacks files that no replica has intact: {lost}, such as {ids}. {remedy}."
+            ));
+        }
+        if !backlog["erase_failure"].is_null() {
+            lines.push(format!("WARNING: node {node} cannot erase deleted data: {failure}."));
+        } else if backlog["must_erase"] == true {
+            lines.push(format!("Node {node} erases deleted data."));
+        }
+    }
+    lines
+}
+
+pub fn has_lost_files(cluster: &Value) -> bool {
+    list(cluster, "backlogs").iter().any(|backlog| backlog["lost_files"] != 0)
 }
 
 /// `storage` is null if the caller may not read it.

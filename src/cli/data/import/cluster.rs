@@ -5,11 +5,11 @@ use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::gateway::ClientCall;
-use lockstep_api::service::operator as as_operator;
+use lockstep_api::service::{ClientService, operator as as_operator};
 use lockstep_chat::{
     Account, Act, Action, ChannelName, EMPTIED, FILE_BYTES_DEFAULT, File, IMPORT_ITEMS_MAX, ImportAnswer, ImportLink,
     ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, Outcome, PAGE_MAX,
-    ReadAccess, ReadAccounts, ReadChannelKey, ReadImports, Refusal, TypedRead, UserName,
+    ReadAccess, ReadAccounts, ReadChannelKey, ReadImports, ReadPiece, Refusal, TypedRead, UserName,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Answer, OperationError};
@@ -101,6 +101,17 @@ impl Cluster {
         }
     }
 
+    pub fn service(&self) -> Option<ClientService> {
+        self.operator.as_ref().map(Operator::service)
+    }
+
+    /// Whether the bytes of files go beside the store. False in a dry run, which sends none.
+    pub async fn takes_manifests(&self) -> Result<bool, Failure> {
+        let Some(operator) = self.operator.as_ref().filter(|_| !self.is_dry_run) else { return Ok(false) };
+        let answer = operator.ask(ReadPiece { id: Timestamp(0), number: 0, is_operator: true }.into()).await?;
+        Ok(answer != Answer::Failed(OperationError::UpgradeUnfinished))
+    }
+
     pub fn files_bytes_max(&self) -> u64 {
         self.operator.as_ref().map_or(0, |operator| operator.files_bytes_max)
     }
@@ -132,13 +143,12 @@ impl Cluster {
         Err(stopped(OperationError::Aborted))
     }
 
-    /// None without a cluster, and for a missing part of a file.
+    /// None without a cluster.
     async fn read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, Failure> {
         let Some(operator) = &self.operator else { return Ok(None) };
         let query = read.into().by(as_operator::caller());
         match patiently(PAUSE, async || operator.call(ClientCall::Read(query.clone())).await).await? {
             Answer::Read(found, _) => R::decode(found).ok_or_else(unexpected).map(Some),
-            Answer::Failed(OperationError::Refused(Refusal::FileNotFound(_))) => Ok(None),
             Answer::Failed(error) => Err(failed(error)),
             Answer::Written(..) | Answer::Operator(_) => Err(unexpected()),
         }

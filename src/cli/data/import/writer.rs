@@ -9,9 +9,9 @@ use lockstep_api::parse::file_type::kind_of;
 use lockstep_api::parse::media_type::MediaType;
 use lockstep_chat::{
     ChangeChannel, ChannelChange, ChannelName, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import, ImportAnswer,
-    ImportConversation, ImportFile, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage,
-    ImportedPart, ImportedPerson, ListedFile, MarkImportRead, Origin, Outcome, PART_BYTES_MAX, Refusal, ReleaseImport,
-    SourceChange, Text, UpdateImported, UserName,
+    ImportConversation, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage, ImportedPart,
+    ImportedPerson, ListedFile, MarkImportRead, Origin, Outcome, Refusal, ReleaseImport, SourceChange, Text,
+    UpdateImported, UserName,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
@@ -132,14 +132,7 @@ impl<'c> Writer<'c> {
     }
 
     async fn copy_file(&self, to: &ChannelName, place: (Timestamp, usize), file: File) -> Result<(), Failure> {
-        let mut content = Vec::new();
-        loop {
-            let query = ImportQuery::FilePart(file.id, u32::try_from(content.len()).map_err(stopped)?);
-            match self.cluster.ask(query).await? {
-                Some(ImportAnswer::FilePart(part)) if !part.0.is_empty() => content.extend(part.0),
-                _ => break,
-            }
-        }
+        let content = self.cluster.content(&file).await?;
         // The original goes soon, so the copy needs no room of its own.
         self.put_file(to, place, (file.info, &content), u64::MAX).await?.map_err(stopped)
     }
@@ -282,15 +275,8 @@ impl<'c> Writer<'c> {
         (info, content): (FileInfo, &[u8]),
         bytes_max: u64,
     ) -> Result<Result<(), Refusal>, Failure> {
-        for (number, content) in (0..).zip(content.chunks(PART_BYTES_MAX as usize)) {
-            let (offset, content) = (number * PART_BYTES_MAX, Packed(content.to_vec()));
-            let part = ImportedPart { posted_at, position, info: info.clone(), offset, content, bytes_max }.into();
-            match self.cluster.try_write(ImportFile { channel: channel.clone(), part }).await? {
-                Ok(_) | Err(Refusal::NothingToChange(_)) => {}
-                Err(refusal) => return Ok(Err(refusal)),
-            }
-        }
-        Ok(Ok(()))
+        let place = ImportedPart { posted_at, position, info, offset: 0, content: Packed::default(), bytes_max };
+        self.cluster.put_file(channel, place, content).await
     }
 
     /// Marks the imported messages as read for all members, up to their first unread message that was written here.

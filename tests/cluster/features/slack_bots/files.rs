@@ -72,7 +72,11 @@ fn a_token_that_only_posts_repeats_a_broken_upload_as_a_form() {
     let (team, content) = (Team::start(), "line\r\n\r\n--".repeat(300_000));
     let (id, code) = team.announce(&team.poster, content.len());
     assert_eq!(team.send_bytes(&code, RAW, &content[..530_000]), "400 invalid_arguments");
-    assert_eq!(team.send_bytes(&code, RAW, &content[1..530_000]), "404 used_url", "two files must not mix");
+    assert_eq!(
+        team.send_bytes(&code, RAW, &content[1..2_200_000]),
+        "400 invalid_arguments",
+        "these bytes must not stay"
+    );
     let form =
         format!("--x\r\nContent-Disposition: form-data; name=\"body\"; filename=\"a\"\r\n\r\n{content}\r\n--x--\r\n");
     assert_eq!(team.send_bytes(&code, "multipart/form-data; boundary=x", &form), "200 ok");

@@ -1,5 +1,6 @@
 //! Shows the cluster's state, and explains its view changes. Both calls also work without a primary.
 
+mod backlog_json;
 pub mod change_json;
 mod delay_json;
 mod disk_json;

@@ -2,6 +2,7 @@
 //!
 //! Not here: why views changed, in detail (`change_json.rs`), slow nodes (`delay_json.rs`), and disks (`disk_json.rs`).
 
+use super::backlog_json::BacklogJson;
 use super::delay_json::{DelayJson, StallJson};
 use super::disk_json::{DiskJson, DiskProblemJson};
 use crate::json::instant;
@@ -42,6 +43,8 @@ pub struct ClusterJson<'a> {
     stalls: Vec<StallJson>,
     /// None while the disks of all data nodes have enough room.
     disk_problem: Option<DiskProblemJson>,
+    /// The data nodes that lack files, or have not erased deleted data.
+    backlogs: Vec<BacklogJson>,
 }
 
 impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
@@ -81,6 +84,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
             delays: primary.iter().flat_map(|primary| &primary.status.delays).map(DelayJson::from).collect(),
             stalls: StallJson::all(report),
             disk_problem: DiskProblemJson::of(report),
+            backlogs: BacklogJson::all(report),
         }
     }
 }

@@ -6,9 +6,11 @@ use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::{AccountChange, Act};
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use serde::{Deserialize, Serialize};
 
@@ -21,6 +23,10 @@ pub struct RecordAct {
 
 impl Operation for RecordAct {
     type Output = Done;
+
+    fn content_since(&self) -> u16 {
+        if *self.act == Act::Erase { Feature::Erasing.since() } else { 0 }
+    }
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"Y"[..], &encode(&self.act)].concat()
@@ -47,6 +53,7 @@ impl Operation for RecordAct {
                     *user = None;
                 }
             }
+            Act::Erase => context.store.put(keys::ERASE_REQUEST.to_vec(), encode(&context.at)),
             Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo => {}
             // `CreateToken` has added the entry, without the address.
             &mut Act::SignIn { id, .. } => {

@@ -9,6 +9,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::notes;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::{File, FileInfo, Note};
 use crate::types::packed::Packed;
@@ -19,6 +20,7 @@ use serde::{Deserialize, Serialize};
 /// Adds the next part of a file to an imported message. The first part also attaches the file.
 ///
 /// A part that is stored already is refused before it is logged, so a second import writes nothing.
+/// From cluster version 11 on, the part may be empty. It then only attaches the file, and `SealFile` follows.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ImportFile {
     pub channel: ChannelName,
@@ -56,6 +58,9 @@ impl ImportFile {
             None => 0,
         };
         let bytes = u32::try_from(content.0.len()).unwrap_or(u32::MAX);
+        if bytes == 0 {
+            return require(position == files.len() && info.bytes > 0, unchanged).map(|()| (id, notes));
+        }
         require(offset >= received, unchanged)?;
         require(offset == received && info.accepts_part(received, bytes), Refusal::PartMisplaced(id, received))?;
         Ok((id, notes))
@@ -66,7 +71,7 @@ impl Operation for ImportFile {
     type Output = Done;
 
     fn content_since(&self) -> u16 {
-        self.part.info.since()
+        if self.part.content.0.is_empty() { Feature::Manifests.since() } else { self.part.info.since() }
     }
 
     fn text_bytes(&self) -> usize {
@@ -99,7 +104,7 @@ impl Operation for ImportFile {
             notes.push(Note::Files(files));
             notes::put(context.store, channel, id, notes);
         }
-        if let Some(record) = files::find(context.store, file)? {
+        if let Some(record) = files::find(context.store, file)?.filter(|_| !part.content.0.is_empty()) {
             files::append_part(context.store, file, record, &part.content)?;
         }
         Ok(context.done())

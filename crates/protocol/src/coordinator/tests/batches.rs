@@ -59,3 +59,14 @@ fn r8_a_batch_that_three_attempts_did_not_decide_is_aborted() {
     assert!(matches!(&last.batch, Batch::Abort { keys, .. } if keys.len() == 1), "{last:?}");
     assert_eq!(last.index, entry.index);
 }
+
+#[test]
+fn r34_a_file_that_a_replica_lacks_is_refused_before_any_vote() {
+    let mut primary = Primary::new(&[2, 3]);
+    let _ = primary.machine.step(at(0), Input::Note(Note::Version { version: crate::version::NEWEST }));
+    let refused = primary.submit(1, crate::testing::seal(&[3]));
+    let expected = Answer::Failed(lockstep_chat::Refusal::FileNotCopied(Timestamp(1)).into());
+    assert_eq!((answers(&refused), prepares(&refused).len()), (vec![(RequestId(1), expected)], 0));
+    assert!(notes(&refused).iter().any(|note| matches!(note, Note::Release { .. })), "{refused:?}");
+    assert_eq!(prepares(&primary.submit(2, crate::testing::seal(&[2, 3]))).len(), 2);
+}

@@ -36,7 +36,7 @@ impl Source {
             return out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
         }
         if self.session.as_ref().is_some_and(|session| session.peer.voter != from.voter) {
-            self.abort_session("it is on probation, and another node asks", Some(SyncRefusal::Busy), out);
+            self.abort_session("it only follows the log, and another node asks", Some(SyncRefusal::Busy), out);
         }
         self.abort_session("it begins again", None, out);
         let id = SessionId(self.rng.u64(1..));
@@ -66,6 +66,7 @@ impl Source {
             repeats: 0,
             slow_rounds: 0,
             is_following: false,
+            has_backlog: false,
             backlog_min: None,
             stalled_rounds: 0,
             counted: None,

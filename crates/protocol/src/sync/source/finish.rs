@@ -29,6 +29,7 @@ impl Source {
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
         (session.after, session.takes_entries) = (index, true);
+        session.has_backlog = false;
         if is_adding || session.is_waiting() {
             return;
         }

@@ -1,4 +1,5 @@
-//! A node on probation follows the log, but is not listed until its clean period is over.
+//! A node on probation follows the log, but is not listed until its clean period is over. The same holds
+//! for a joiner until it has worked off its backlog.
 //!
 //! Not here: the record of its faults (`probation.rs`), and the measure of the period (`delay/`).
 
@@ -24,12 +25,15 @@ impl Source {
         record.is_some_and(|record| record.is_on_probation() && !self.clean.contains(&record.node))
     }
 
+    pub(super) fn only_follows(&self, session: &Session) -> bool {
+        matches!(session.lock, Lock::Free { .. }) && (session.has_backlog || self.is_on_probation(&session.peer))
+    }
+
     /// Whether a learner's session ends for another node. Several learners take turns. An unfinished snapshot would be
     /// lost, so it keeps its session.
     pub(super) fn gives_way(&self, now: Now, session: &Session, to: &Peer) -> bool {
         let had_turn = now.elapsed.since(session.progress.began_at) >= self.setup.timing.sync_timeout_ms;
-        let is_learning = session.takes_entries && matches!(session.lock, Lock::Free { .. });
-        is_learning && self.is_on_probation(&session.peer) && (had_turn || !self.is_on_probation(to))
+        session.takes_entries && self.only_follows(session) && (had_turn || !self.is_on_probation(to))
     }
 }
 
@@ -37,7 +41,8 @@ impl Session {
     /// Sends a learner its next round. An empty one shows that the source lives.
     pub(super) fn teach(&mut self, now: Now, read: LogRange, left: u64, out: &mut Effects) {
         if left == 0 && !std::mem::replace(&mut self.is_following, true) {
-            out.log(format!("{} is on probation: it follows the log, and no write waits for it", self.peer.voter));
+            let why = if self.has_backlog { "still fetches files, or erases" } else { "is on probation" };
+            out.log(format!("{} {why}: it follows the log, and no write waits for it", self.peer.voter));
             // A probation may last for days, and the pin of a snapshot keeps the log from being cut.
             out.storage(StorageRequest::Unpin { session: self.id });
         }

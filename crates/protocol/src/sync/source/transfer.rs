@@ -57,7 +57,17 @@ impl Source {
         session.progress.announce(now, &session.peer, out);
     }
 
-    pub fn on_give_entries(&mut self, now: Now, from: &Peer, id: SessionId, after: Index, out: &mut Effects) {
+    pub fn on_give_entries(
+        &mut self,
+        now: Now,
+        from: &Peer,
+        id: SessionId,
+        (after, has_backlog): (Index, bool),
+        out: &mut Effects,
+    ) {
+        if has_backlog && self.session.as_ref().is_some_and(|session| session.id == id && session.peer == *from) {
+            self.unlock(now, out);
+        }
         let prompt_ms = self.setup.timing.allowance_ms_max().saturating_add(self.setup.timing.slow_replica_limit_ms);
         let bytes_max = self.setup.limits.chunk_bytes;
         let opening_ms_max = self.setup.timing.lock_timeout_ms / 2;
@@ -68,6 +78,7 @@ impl Source {
             session.slow_rounds = 1;
         }
         (session.after, session.takes_entries) = (after, true);
+        session.has_backlog = has_backlog;
         session.measure_round(now, after, prompt_ms);
         // While writes wait for the join, a round is repeated at once.
         if session.is_too_early(session.sent.is_some() && matches!(session.lock, Lock::Free { .. })) {
@@ -95,9 +106,7 @@ impl Source {
 
     /// sends a round. Before the last one, requests the lock if the joiner qualifies (`source.rs`).
     pub(super) fn on_round(&mut self, now: Now, read: LogRange, out: &mut Effects) {
-        let is_learner =
-            |session: &Session| matches!(session.lock, Lock::Free { .. }) && self.is_on_probation(&session.peer);
-        let is_learner = self.session.as_ref().is_some_and(is_learner);
+        let is_learner = self.session.as_ref().is_some_and(|session| self.only_follows(session));
         let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) else { return };
         if read.hash.is_none() {
             return self.abort_session("the log does not reach back to it any more", Some(SyncRefusal::NoSession), out);

@@ -540,3 +540,14 @@ fn r26_a_join_that_is_under_way_is_left_when_the_node_is_drained() {
     assert_eq!(joiner.hears(6, Input::Note(Note::Draining { on: true })), NONE, "told twice");
     assert_eq!(joiner.hears(7, Input::Note(Note::Draining { on: false })), ["n3: begin 40"]);
 }
+
+#[test]
+fn r34_a_joiner_with_a_backlog_only_follows() {
+    let mut joiner = taking();
+    assert_eq!(joiner.given(2, 40, 50, true), ["write 1: entries 41..50"]);
+    joiner.hears(3, Input::Storage(StorageEvent::Backlog { exists: true }));
+    assert_eq!(joiner.durable(3, 1), ["n3: follow 50"], "the last round has brought a file");
+    joiner.hears(4, Input::Storage(StorageEvent::Backlog { exists: false }));
+    assert_eq!(joiner.given(5, 50, 51, true), ["write 2: entries 51..51"]);
+    assert_eq!(joiner.durable(6, 2), ["synced 51 51", "n3: end 51"]);
+}

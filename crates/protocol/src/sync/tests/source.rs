@@ -844,3 +844,18 @@ fn r25_a_joiner_that_is_removed_meanwhile_is_not_let_in() {
     assert_eq!(source.begin(4, peer(1), 8, position(40)), ["n1: removed"]);
     assert_eq!(source.begin(5, wiped(1), 9, position(40)), ["read log 40 1"], "another disk under its name is");
 }
+
+#[test]
+fn r34_no_write_waits_for_a_joiner_with_a_backlog() {
+    let mut source = open(40);
+    source.give(1, 40);
+    assert_eq!(source.log_read(1, 40, 50, 50), ["acquire"]);
+    source.granted(2);
+    source.log_read(2, 40, 50, 50);
+    let follow = PeerMessage::Follow { session: source.id(), after: Index(50) };
+    assert!(source.hears(3, Input::Peer(peer(1), follow)).contains(&"release".to_owned()));
+    assert_eq!(source.log_read(3, 50, 51, 51), ["unpin", "n1: entries 50 51..51 false"]);
+    let retry_ms = 3 + Timing::default().lock_timeout_ms;
+    source.give(retry_ms, 51);
+    assert_eq!(source.log_read(retry_ms, 51, 51, 51), ["acquire"], "its backlog has ended");
+}

@@ -48,6 +48,7 @@ export function wordsFor({ type, by, user: handle, channel: key, name, retention
     retention_set: `Set ${channel} to keep messages ${days ? `for ${days} day${days === 1 ? "" : "s"}` : "forever"}`,
     backup_started: "Started a backup",
     backup_restored: "Restored a backup",
+    erase_started: "Started to erase deleted data",
     import_started: "Started an import",
     import_undo_started: "Started to undo an import",
     export_started: "Started an export",

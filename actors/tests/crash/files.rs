@@ -1,0 +1,43 @@
+//! The files that the recorded process stores, and what a crash may leave of them.
+
+use lockstep_actors::files::FileFolder;
+use lockstep_chat::{Manifest, PIECE_BYTES};
+use lockstep_protocol::ids::Timestamp;
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+pub const COUNT: usize = 3;
+
+/// The second file is flushed once while it is written.
+fn files() -> [(Manifest, Vec<u8>); COUNT] {
+    [10, 4 * PIECE_BYTES + 10, 20].map(|bytes| {
+        let content = Vec::from_iter((0..bytes).map(|at| (at % 251) as u8));
+        (Manifest::of(Timestamp(bytes.into()), &content), content)
+    })
+}
+
+/// Stores all files in `below/data`, and calls `acknowledge` after each. Stops at the first error.
+pub fn run(below: &Path, mut acknowledge: impl FnMut()) -> io::Result<()> {
+    fs::create_dir(below.join("data"))?;
+    File::open(below)?.sync_all()?;
+    let folder = FileFolder::open(&below.join("data"))?;
+    for (manifest, content) in files() {
+        for (number, piece) in (0..).zip(content.chunks(PIECE_BYTES as usize)) {
+            folder.write(manifest.id, number, piece)?;
+        }
+        folder.promote(&manifest.name())?;
+        acknowledge();
+    }
+    Ok(())
+}
+
+/// Each acknowledged file must have a copy, and each copy must be whole.
+pub fn objection(directory: &Path, acknowledged: usize) -> Option<String> {
+    let folder = FileFolder::open(directory).expect("opens");
+    let is_wrong = |(number, (manifest, _)): (usize, &(Manifest, _))| {
+        let is_due = number < acknowledged || folder.has_copy(&manifest.name());
+        is_due && manifest.pieces().any(|piece| folder.read_copy(&piece).is_none())
+    };
+    files().iter().enumerate().position(is_wrong).map(|number| format!("file {number} is not whole"))
+}

@@ -1,0 +1,143 @@
+//! The bytes of files, as a gateway or an import reads and writes them. `docs/internals/files.md` has the steps.
+
+mod upload;
+
+pub use upload::Upload;
+
+use super::{Asked, BROKEN_PEER, ClientService, operator};
+use crate::error::Failure;
+use bytes::Bytes;
+use lockstep_actors::files::{FileAnswer, FileRequest};
+use lockstep_chat::{
+    Caller, ImportAnswer, ImportQuery, PIECE_BYTES, Piece, PiecePlace, Proof, ReadFilePart, ReadImports, ReadPiece,
+    Refusal,
+};
+use lockstep_protocol::ids::{Address, Timestamp};
+use lockstep_protocol::operation::OperationError;
+use std::time::{Duration, Instant};
+use tokio::time::sleep;
+
+/// How long a transfer is retried while no data node takes part. A failover or a restart needs less.
+const PATIENCE: Duration = Duration::from_secs(20);
+const RETRY: Duration = Duration::from_millis(100);
+/// How often a slow request checks that its node is still wanted.
+const POLL: Duration = Duration::from_secs(1);
+
+fn refused(refusal: Refusal) -> Failure {
+    Failure::Operation(refusal.into())
+}
+
+/// One file, with the rights of one caller.
+#[derive(Clone)]
+pub struct StoredFile {
+    service: ClientService,
+    /// `None` for a caller without a proof.
+    caller: Option<Caller>,
+    id: Timestamp,
+}
+
+impl ClientService {
+    pub fn file(&self, caller: Option<Caller>, id: Timestamp) -> StoredFile {
+        StoredFile { service: self.clone(), caller, id }
+    }
+
+    /// A file of any conversation.
+    pub fn file_as_operator(&self, id: Timestamp) -> StoredFile {
+        self.file(Some(operator::caller()), id)
+    }
+
+    /// Reads a piece from the nearest replica that has it intact. Without a permission check.
+    async fn fetch_piece(&self, piece: Piece) -> Result<Bytes, Failure> {
+        let end = Instant::now() + PATIENCE;
+        loop {
+            let mut is_final = true;
+            for replica in self.gateway.replicas().await {
+                let asked = self.gateway.ask_for_file(Some(replica.clone()), FileRequest::Get(piece));
+                let answer = tokio::select! {
+                    answer = asked => answer,
+                    () = self.until_set_aside(&replica) => None,
+                };
+                match answer {
+                    Some(FileAnswer::Piece(bytes)) => return Ok(bytes),
+                    answer => is_final &= matches!(answer, Some(FileAnswer::Lacks { .. })),
+                }
+            }
+            if is_final || Instant::now() >= end {
+                return Err(refused(Refusal::FileUnreadable(piece.copy.id)));
+            }
+            sleep(RETRY).await;
+        }
+    }
+
+    /// A slow link is no fault, so a transfer has no timeout. A node whose disk hangs leaves the view.
+    async fn until_set_aside(&self, replica: &Address) {
+        sleep(POLL).await;
+        while self.gateway.replicas().await.contains(replica) {
+            sleep(POLL).await;
+        }
+    }
+}
+
+impl StoredFile {
+    fn is_operator(&self) -> bool {
+        self.caller.as_ref().is_some_and(|caller| caller.proof == Proof::Operator)
+    }
+
+    /// `None` before cluster version 11.
+    async fn place(&self, number: u32) -> Result<Option<PiecePlace>, Failure> {
+        let read = ReadPiece { id: self.id, number, is_operator: self.is_operator() };
+        self.service
+            .fetch_if_supported(Asked(self.caller.clone(), read))
+            .await?
+            .map(|reading| reading.answer())
+            .transpose()
+    }
+
+    /// Some bytes from `offset` on, at most a piece. `offset` must be a multiple of `PART_BYTES_MAX`, or follow the bytes
+    /// of the last call. Each call checks the caller's rights again.
+    pub async fn read_at(&self, offset: u32) -> Result<Bytes, Failure> {
+        let mut has_missed_part = false;
+        loop {
+            if let Some(PiecePlace::Beside(piece)) = self.place(offset / PIECE_BYTES).await? {
+                let mut bytes = self.service.fetch_piece(piece).await?;
+                return Ok(bytes.split_off(bytes.len().min((offset % PIECE_BYTES) as usize)));
+            }
+            match self.read_part(offset).await {
+                // The file may just have moved out of the store.
+                Err(Failure::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) if !has_missed_part => {
+                    has_missed_part = true
+                }
+                read => return read,
+            }
+        }
+    }
+
+    async fn read_part(&self, offset: u32) -> Result<Bytes, Failure> {
+        if !self.is_operator() {
+            return Ok(self
+                .service
+                .read(Asked(self.caller.clone(), ReadFilePart { id: self.id, offset }))
+                .await?
+                .0
+                .into());
+        }
+        match self
+            .service
+            .read_as_operator(ReadImports { query: ImportQuery::FilePart(self.id, offset).into() })
+            .await?
+        {
+            ImportAnswer::FilePart(part) => Ok(part.0.into()),
+            _ => Err(BROKEN_PEER),
+        }
+    }
+
+    /// Begins to send the bytes of the file. If the file has a manifest already, the upload only compares them with it.
+    /// `None` if the bytes belong into the store: before cluster version 11, or if they are all there.
+    pub async fn upload(&self) -> Result<Option<Upload>, Failure> {
+        Ok(match self.place(0).await? {
+            None | Some(PiecePlace::Store) => None,
+            Some(PiecePlace::Incomplete) => Some(Upload::new(self.service.clone(), self.id, None)),
+            Some(PiecePlace::Beside(piece)) => Some(Upload::new(self.service.clone(), self.id, Some(piece.copy))),
+        })
+    }
+}

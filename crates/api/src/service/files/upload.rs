@@ -1,0 +1,204 @@
+//! Sends the bytes of one file to the data nodes, and seals the file.
+//!
+//! A node that fails is left out, and fetches the rest from the others at the end. So an upload survives a failover.
+
+use super::{PATIENCE, POLL, RETRY, refused};
+use crate::error::Failure;
+use crate::parse::names::fresh_key;
+use crate::service::ClientService;
+use bytes::{Bytes, BytesMut};
+use futures_util::future::join_all;
+use lockstep_actors::files::{FileAnswer, FileRequest};
+use lockstep_chat::{Caller, CopyName, Manifest, PIECE_BYTES, PieceHash, Proof, Refusal, SealFile};
+use lockstep_protocol::ids::{Address, Timestamp};
+use lockstep_protocol::operation::{IdempotencyKey, OperationError, Receipt, ScopedKey};
+use std::cell::RefCell;
+use std::collections::VecDeque;
+use std::rc::Rc;
+use std::time::Instant;
+use tokio::task::JoinHandle;
+use tokio::time::sleep;
+
+/// With two, the links stay busy while a node writes the first one.
+const PIECES_IN_FLIGHT_MAX: usize = 2;
+/// Another upload of the same file may have overwritten a piece. Its seal then comes soon, and gives the true reason.
+const TRIES_WITH_LOST_PIECE: u128 = 20;
+
+/// Needs an actix thread.
+pub struct Upload {
+    transfer: Rc<Transfer>,
+    manifest: Manifest,
+    /// The bytes that the file has already. Nothing is sent then.
+    sealed: Option<CopyName>,
+    /// The beginning of the next piece.
+    piece: BytesMut,
+    in_flight: VecDeque<JoinHandle<Result<(), Failure>>>,
+}
+
+struct Transfer {
+    service: ClientService,
+    id: Timestamp,
+    /// The nodes that have taken all pieces so far.
+    receivers: RefCell<Vec<Address>>,
+}
+
+impl Upload {
+    pub(super) fn new(service: ClientService, id: Timestamp, sealed: Option<CopyName>) -> Self {
+        Self {
+            transfer: Transfer { service, id, receivers: RefCell::default() }.into(),
+            manifest: Manifest { id, bytes: 0, hashes: Vec::new() },
+            sealed,
+            piece: BytesMut::new(),
+            in_flight: VecDeque::new(),
+        }
+    }
+
+    /// Takes the next bytes of the file. Waits while the nodes are behind.
+    pub async fn add(&mut self, mut bytes: &[u8]) -> Result<(), Failure> {
+        while let Some(taken) = bytes
+            .split_off(..bytes.len().min(PIECE_BYTES as usize - self.piece.len()))
+            .filter(|taken| !taken.is_empty())
+        {
+            self.piece.extend_from_slice(taken);
+            if self.piece.len() == PIECE_BYTES as usize {
+                self.end_piece().await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn end_piece(&mut self) -> Result<(), Failure> {
+        let bytes = std::mem::take(&mut self.piece).freeze();
+        let number = self.manifest.bytes / PIECE_BYTES;
+        self.manifest.bytes = self.manifest.bytes.saturating_add(u32::try_from(bytes.len()).unwrap_or(u32::MAX));
+        self.manifest.hashes.push(PieceHash::of(&bytes));
+        if self.sealed.is_none() {
+            self.wait_until_in_flight(PIECES_IN_FLIGHT_MAX - 1).await?;
+            self.in_flight.push_back(actix_rt::spawn(self.transfer.clone().put(number, bytes)));
+        }
+        Ok(())
+    }
+
+    async fn wait_until_in_flight(&mut self, count: usize) -> Result<(), Failure> {
+        while self.in_flight.len() > count
+            && let Some(oldest) = self.in_flight.pop_front()
+        {
+            oldest.await.map_err(|_| Failure::Internal("the transfer of a piece was cancelled"))??;
+        }
+        Ok(())
+    }
+
+    /// Returns when every replica has flushed the file. Fails with `KeyReused` if the file has other bytes already. There
+    /// is no receipt if it had the same bytes.
+    pub async fn seal(mut self, caller: &Caller) -> Result<Option<Receipt>, Failure> {
+        if !self.piece.is_empty() {
+            self.end_piece().await?;
+        }
+        self.wait_until_in_flight(0).await?;
+        match self.sealed {
+            Some(name) if name == self.manifest.name() => Ok(None),
+            Some(_) => Err(Failure::Operation(OperationError::KeyReused)),
+            None => self.transfer.seal(&self.manifest, caller).await.map(Some),
+        }
+    }
+}
+
+impl Drop for Upload {
+    fn drop(&mut self) {
+        self.in_flight.iter().for_each(JoinHandle::abort);
+    }
+}
+
+impl Transfer {
+    /// `None` while no primary answers.
+    async fn targets(&self) -> Option<Vec<Address>> {
+        let answer = self.service.gateway.ask_for_file(None, FileRequest::Targets).await?;
+        if let FileAnswer::Targets(targets) = answer { Some(targets) } else { None }
+    }
+
+    /// Asks all these nodes. A slow link is no fault, so each may take as long as it is a target.
+    async fn ask_all(&self, nodes: &[Address], request: &FileRequest) -> Vec<Option<FileAnswer>> {
+        let until_left_out = async |node| {
+            let mut seen_at = Instant::now();
+            while seen_at.elapsed() < PATIENCE {
+                sleep(POLL).await;
+                match self.targets().await {
+                    Some(targets) if targets.contains(node) => seen_at = Instant::now(),
+                    Some(_) => return,
+                    None => {}
+                }
+            }
+        };
+        let ask = async |node| {
+            tokio::select! {
+                answer = self.service.gateway.ask_for_file(Some(Address::clone(node)), request.clone()) => answer,
+                () = until_left_out(node) => None,
+            }
+        };
+        join_all(nodes.iter().map(ask)).await
+    }
+
+    /// Succeeds when at least one node has the piece.
+    async fn put(self: Rc<Self>, number: u32, bytes: Bytes) -> Result<(), Failure> {
+        let request = FileRequest::Put { id: self.id, number, bytes };
+        let end = Instant::now() + PATIENCE;
+        while Instant::now() < end {
+            if self.receivers.borrow().is_empty() {
+                let targets = self.targets().await.unwrap_or_default();
+                self.receivers.replace(targets);
+            }
+            let nodes = self.receivers.borrow().clone();
+            let answers = self.ask_all(&nodes, &request).await;
+            self.require_room(&nodes, &answers).await?;
+            for (failed, _) in nodes.iter().zip(&answers).filter(|(_, answer)| **answer != Some(FileAnswer::Written)) {
+                self.receivers.borrow_mut().retain(|node| node != failed);
+            }
+            if answers.contains(&Some(FileAnswer::Written)) {
+                return Ok(());
+            }
+            sleep(RETRY).await;
+        }
+        Err(refused(Refusal::FileNotCopied(self.id)))
+    }
+
+    /// A full replica stops the upload, but a full joiner does not.
+    async fn require_room(&self, nodes: &[Address], answers: &[Option<FileAnswer>]) -> Result<(), Failure> {
+        for (node, _) in nodes.iter().zip(answers).filter(|(_, answer)| **answer == Some(FileAnswer::NoRoom)) {
+            if self.service.gateway.replicas().await.contains(node) {
+                return Err(refused(Refusal::NoRoomForFiles));
+            }
+        }
+        Ok(())
+    }
+
+    /// The time of the transfers does not count towards the patience.
+    async fn seal(&self, manifest: &Manifest, caller: &Caller) -> Result<Receipt, Failure> {
+        for tries in 0..PATIENCE.as_millis() / RETRY.as_millis() {
+            let targets = self.targets().await.unwrap_or_default();
+            let request = FileRequest::Complete { manifest: manifest.clone(), sources: targets.clone() };
+            let answers = self.ask_all(&targets, &request).await;
+            self.require_room(&targets, &answers).await?;
+            let is_lost = answers.iter().all(|answer| matches!(answer, Some(FileAnswer::Lacks { .. })));
+            if is_lost && !answers.is_empty() && tries >= TRIES_WITH_LOST_PIECE {
+                break; // Only the client can help.
+            }
+            let holder =
+                |answer| if let Some(FileAnswer::Holds(incarnation)) = answer { Some(incarnation.0) } else { None };
+            let holders = answers.into_iter().filter_map(holder).collect();
+            let seal =
+                SealFile { manifest: manifest.clone().into(), holders, is_operator: caller.proof == Proof::Operator };
+            // The same manifest again changes nothing, so each try may have a key of its own.
+            let key = IdempotencyKey::new(&fresh_key()).map_err(|_| Failure::Internal("a fresh key is invalid"))?;
+            match self.service.write(ScopedKey { user: caller.user.clone(), key }, caller.proof, seal).await {
+                Err(Failure::Operation(
+                    OperationError::Refused(Refusal::FileNotCopied(_)) | OperationError::Aborted,
+                )) => sleep(RETRY).await,
+                Err(Failure::Operation(OperationError::Refused(Refusal::FileTaken(_)))) => {
+                    return Err(Failure::Operation(OperationError::KeyReused));
+                }
+                written => return Ok(written?.1),
+            }
+        }
+        Err(refused(Refusal::FileNotCopied(self.id)))
+    }
+}

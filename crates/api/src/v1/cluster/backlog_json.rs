@@ -1,0 +1,45 @@
+//! The JSON of the work that data nodes owe beside their logs: lacking and lost files, and erasing.
+
+use lockstep_actors::gateway::{ClusterReport, NodeReport};
+use lockstep_protocol::ids::NodeId;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Backlog)]
+pub(super) struct BacklogJson {
+    node: u32,
+    /// The files that the node is fetching from others.
+    lacking_files: u64,
+    /// The files that no replica has intact.
+    lost_files: u64,
+    /// The ids of the ten oldest of these.
+    lost_ids: Vec<String>,
+    /// Whether the node has yet to carry out a `lockstep erase`.
+    must_erase: bool,
+    /// Why the node's last try to erase deleted data has failed.
+    erase_failure: Option<String>,
+}
+
+impl BacklogJson {
+    pub fn all(report: &ClusterReport) -> Vec<Self> {
+        let mut all = Vec::from_iter(report.reports().filter_map(Self::of));
+        all.sort_by_key(|backlog| backlog.node);
+        all
+    }
+
+    fn of(report: &NodeReport) -> Option<Self> {
+        let NodeId(node) = report.me.voter.node()?;
+        let upkeep = report.upkeep.as_ref()?;
+        let backlog = upkeep.backlog.as_ref()?;
+        let json = Self {
+            node,
+            lacking_files: backlog.lacking_files,
+            lost_files: backlog.lost_files,
+            lost_ids: backlog.lost_ids.iter().map(ToString::to_string).collect(),
+            must_erase: backlog.must_erase(),
+            erase_failure: upkeep.erase_failure.as_ref().map(|failure| failure.reason.clone()),
+        };
+        (json.lacking_files + json.lost_files > 0 || json.must_erase || json.erase_failure.is_some()).then_some(json)
+    }
+}

@@ -1,0 +1,115 @@
+//! Completes a file whose bytes the data nodes have stored beside the store, and finds these bytes again.
+
+use crate::channels::conversations;
+use crate::files::reads::ReadFile;
+use crate::files::{self, Record, uploads};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::read::{Cost, Read, Reader};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::overlay::Overlay;
+use crate::types::manifest::{Manifest, Piece};
+use crate::types::names::UserName;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// Gives a file its manifest, and deletes its parts from the store. The same manifest again changes nothing.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct SealFile {
+    /// Boxed to keep `Action` small.
+    pub manifest: Box<Manifest>,
+    /// The incarnations of the data nodes that have flushed the bytes. Only these may vote for the entry.
+    pub holders: Box<[u64]>,
+    /// An import or a move seals the files of any user, also complete ones.
+    pub is_operator: bool,
+}
+
+impl SealFile {
+    /// Returns the file, and whether it still needs the manifest.
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<(Record, bool), Failure> {
+        let id = self.manifest.id;
+        let file = files::find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
+        let is_own = file.user == *user && conversations::may_see(store, &file.channel, user)?;
+        require(is_own || self.is_operator, Refusal::FileNotFound(id))?;
+        if let Some(known) = store.read::<Manifest>(&keys::manifest(id))? {
+            return require(known == *self.manifest, Refusal::FileTaken(id)).map(|()| (file, false));
+        }
+        let fits = self.manifest.is_well_formed() && self.manifest.bytes == file.info.bytes;
+        require(fits, Refusal::PartMisplaced(id, file.received))?;
+        require(file.received < file.info.bytes || self.is_operator, Refusal::FileTaken(id))?;
+        if let Some(bytes_max) = uploads::bytes_max(store, id)? {
+            let missing = file.info.bytes.saturating_sub(file.received);
+            require(uploads::has_room(store, &file.user, missing, bytes_max)?, Refusal::FilesFull)?;
+        }
+        Ok((file, true))
+    }
+}
+
+impl Operation for SealFile {
+    type Output = Done;
+
+    fn text_bytes(&self) -> usize {
+        size_of_val(&self.manifest.hashes[..])
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"SealFile", &self.manifest)
+    }
+
+    fn right(&self) -> Right<'_> {
+        if self.is_operator { Right::Operator } else { Right::ContinueUpload }
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        Ok(self.check(store, user)?.0.channel)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let (record, is_new) = self.check(context.store, context.user)?;
+        if is_new {
+            files::seal(context.store, record, &self.manifest)?;
+        }
+        Ok(context.done())
+    }
+}
+
+/// Where the bytes of a file are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PiecePlace {
+    /// Some are still missing. The others are parts in the store.
+    Incomplete,
+    /// All are parts in the store.
+    Store,
+    Beside(Piece),
+}
+
+/// The place of one piece of a file.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadPiece {
+    pub id: Timestamp,
+    pub number: u32,
+    /// An import reads the files of any conversation.
+    pub is_operator: bool,
+}
+
+impl Read for ReadPiece {
+    type Output = PiecePlace;
+    const COST: Cost = Cost::Record;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(if self.is_operator { Right::Operator } else { Right::Read })
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<PiecePlace, Failure> {
+        let Self { id, number, is_operator } = *self;
+        let state = ReadFile { id }.answer(store, if is_operator { Reader::Unrestricted } else { reader })?;
+        let Some(manifest) = store.read::<Manifest>(&keys::manifest(id))? else {
+            return Ok(if state.received < state.file.info.bytes { PiecePlace::Incomplete } else { PiecePlace::Store });
+        };
+        let piece = manifest.pieces().nth(number as usize);
+        Ok(PiecePlace::Beside(piece.ok_or(Refusal::FileNotFound(id))?))
+    }
+}

@@ -1,0 +1,88 @@
+//! The manifest of a file whose bytes lie beside the store: its size, and a hash for each piece.
+
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// Only the last piece of a file is shorter.
+pub const PIECE_BYTES: u32 = 1 << 20;
+
+/// The BLAKE3 hash of a piece.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct PieceHash([u8; 32]);
+
+impl PieceHash {
+    pub fn of(bytes: &[u8]) -> Self {
+        Self(*blake3::hash(bytes).as_bytes())
+    }
+}
+
+/// Names the bytes of one file. Two uploads with one idempotency key share the id, but may differ in the digest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct CopyName {
+    pub id: Timestamp,
+    digest: [u8; 16],
+}
+
+impl CopyName {
+    /// The inverse of `to_string`.
+    pub fn parse(text: &str) -> Option<Self> {
+        let (id, digest) = text.rsplit_once('.')?;
+        let name =
+            Self { id: Timestamp::parse(id).ok()?, digest: u128::from_str_radix(digest, 16).ok()?.to_be_bytes() };
+        (name.to_string() == text).then_some(name)
+    }
+}
+
+impl fmt::Display for CopyName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{:032x}", self.id, u128::from_be_bytes(self.digest))
+    }
+}
+
+/// All that is needed to fetch one piece, and to check it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Piece {
+    pub copy: CopyName,
+    pub number: u32,
+    pub hash: PieceHash,
+}
+
+impl Piece {
+    pub fn matches(&self, bytes: &[u8]) -> bool {
+        PieceHash::of(bytes) == self.hash
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Manifest {
+    pub id: Timestamp,
+    pub bytes: u32,
+    pub hashes: Vec<PieceHash>,
+}
+
+impl Manifest {
+    pub fn of(id: Timestamp, content: &[u8]) -> Self {
+        let hashes = content.chunks(PIECE_BYTES as usize).map(PieceHash::of).collect();
+        Self { id, bytes: u32::try_from(content.len()).unwrap_or(u32::MAX), hashes }
+    }
+
+    pub fn is_well_formed(&self) -> bool {
+        self.bytes > 0 && self.hashes.len() == self.bytes.div_ceil(PIECE_BYTES) as usize
+    }
+
+    pub fn name(&self) -> CopyName {
+        let mut hasher = blake3::Hasher::new();
+        for hash in &self.hashes {
+            hasher.update(&hash.0);
+        }
+        let mut digest = [0; 16];
+        hasher.finalize_xof().fill(&mut digest);
+        CopyName { id: self.id, digest }
+    }
+
+    pub fn pieces(&self) -> impl Iterator<Item = Piece> + '_ {
+        let copy = self.name();
+        (0..).zip(&self.hashes).map(move |(number, hash)| Piece { copy, number, hash: *hash })
+    }
+}

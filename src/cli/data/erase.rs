@@ -1,0 +1,122 @@
+//! `lockstep erase`: makes every data node remove deleted data from its disk now, and waits for them (R-35).
+//!
+//! Not here: the erasing itself (`storage/eraser.rs` in the crate `actors`).
+
+use crate::cli::common::Failure;
+use crate::cli::common::operator::{NODE_TIMEOUT, Operator, POLL_INTERVAL};
+use crate::cli::common::settings_file::SettingsFile;
+use crate::cli::common::terminal::{print, safe};
+use clap::Args;
+use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
+use lockstep_chat::{Act, RecordAct};
+use lockstep_protocol::ids::{NodeId, Timestamp};
+use lockstep_protocol::status::Role;
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+const BACKUPS: &str = "Backups and exports keep what they hold. Make a new full backup, and delete the earlier ones.";
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    #[command(flatten)]
+    config: SettingsFile,
+    /// How long to wait for the data nodes. They go on after this time
+    #[arg(long, value_name = "SECONDS", default_value_t = 3_600)]
+    patience: u64,
+    /// Print the answer as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum State {
+    Erased,
+    Working,
+    Absent,
+    Failed(String),
+}
+
+impl State {
+    fn of(report: &ClusterReport, id: NodeId, request: Timestamp) -> Self {
+        let node = report.reports().find(|node| node.me.voter.node() == Some(id));
+        let Some(upkeep) = node.and_then(|node| node.upkeep.as_ref()) else { return Self::Absent };
+        match &upkeep.erase_failure {
+            _ if upkeep.backlog.as_ref().is_some_and(|backlog| backlog.erased >= request) => Self::Erased,
+            Some(failure) if failure.request >= request => Self::Failed(safe(&failure.reason)),
+            _ if node.is_some_and(|node| node.status.role == Role::Drained) => Self::Absent,
+            Some(_) | None => Self::Working,
+        }
+    }
+
+    fn name(&self) -> &'static str {
+        match self {
+            Self::Erased => "erased",
+            Self::Working => "working",
+            Self::Absent => "absent",
+            Self::Failed(_) => "failed",
+        }
+    }
+
+    fn text(&self) -> String {
+        match self {
+            Self::Erased => "erased".to_owned(),
+            Self::Working => "NOT DONE YET. Run this command again later".to_owned(),
+            Self::Absent => {
+                "NOT ERASED: it is absent, and erases before it joins again. If it is gone for good, destroy its \
+                             disk, and run `lockstep remove`"
+                    .to_owned()
+            }
+            Self::Failed(reason) => format!("NOT ERASED: {reason}. Then run this command again"),
+        }
+    }
+}
+
+pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+    let patience = Duration::from_secs(arguments.patience);
+    let operator = Operator::new(&arguments.config.find()?, patience.min(Duration::from_secs(60)))?;
+    let request = operator.write(RecordAct { act: Act::Erase.into() }).await?;
+    let states = wait(&operator, request, patience).await;
+    let is_erased = !states.is_empty() && states.values().all(|state| *state == State::Erased);
+    let nodes = Vec::from_iter(
+        states.iter().map(|(id, state)| json!({ "id": id, "state": state.name(), "detail": state.text() })),
+    );
+    let head = if is_erased {
+        "Deleted texts and files are erased from all data nodes."
+    } else {
+        "NOT ALL data nodes have erased."
+    };
+    let lines = states.iter().map(|(id, state)| format!("node {id}: {}", state.text()));
+    let lines = std::iter::once(head.to_owned()).chain(lines).chain([BACKUPS.to_owned()]);
+    print(arguments.json, &json!({ "erased": is_erased, "nodes": nodes }), lines);
+    Ok(if is_erased { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+/// A node counts as absent only after it was silent for a while, because one report may be late.
+async fn wait(operator: &Operator, request: Timestamp, patience: Duration) -> BTreeMap<NodeId, State> {
+    let begun = Instant::now();
+    let mut states = BTreeMap::new();
+    let mut busy_at = begun;
+    loop {
+        let report = operator.gateway.cluster().await;
+        let members = report.members().into_iter().flat_map(|members| members.iter().filter(|member| !member.removed));
+        for id in
+            BTreeSet::from_iter(members.filter_map(|member| member.peer.voter.node()).chain(states.keys().copied()))
+        {
+            let known = states.entry(id).or_insert(State::Working);
+            if *known != State::Erased {
+                *known = State::of(&report, id, request);
+            }
+        }
+        if states.values().any(|state| *state == State::Working) {
+            busy_at = Instant::now();
+        }
+        let is_settled =
+            !states.is_empty() && states.values().all(|state| matches!(state, State::Erased | State::Failed(_)));
+        if is_settled || busy_at.elapsed() >= NODE_TIMEOUT || begun.elapsed() >= patience {
+            return states;
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}

@@ -1,0 +1,57 @@
+//! The files of an old release lie in its store. After the upgrade they move beside it, and can be read all the time.
+
+use super::finish::finish_the_upgrade;
+use super::rolling::{End, Rolling};
+use crate::support::files::{Posted, Uploader, stored, wait_until_disks_have_only};
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, SMALL};
+use crate::support::process::Release::{self, Today};
+use lockstep_peer::disk::used_bytes;
+
+const FILE_BYTES: usize = 3_000_000;
+
+pub fn move_out_of_the_store(old: Release) {
+    let mut rolling = Rolling::start(old);
+    let uploader = Uploader::of(&rolling.cluster);
+    let mut files = Vec::from_iter((0..40).map(|number| uploader.post(FILE_BYTES - number)));
+    let folder = tempfile::tempdir().expect("a folder");
+    let backup = folder.path().join("old.backup").to_string_lossy().into_owned();
+    rolling.cluster.command(old, &["backup", &backup]);
+    rolling.replace_all(Today, End::Stopped);
+    files.push(uploader.post(FILE_BYTES));
+    assert!(stored(&rolling.cluster, 1).is_empty(), "the old release could still take the cluster back");
+
+    let cluster = &mut rolling.cluster;
+    finish_the_upgrade(cluster);
+    for (node, moved) in [(3, 2), (1, 12), (2, 22), (3, 32)] {
+        eventually("the move goes on", || (stored(cluster, node).len() > moved).then_some(()));
+        cluster.node(node).kill();
+        cluster.node(node).start();
+        uploader.downloads(&files[moved - 2..moved + 4]);
+        cluster.wait_for_members();
+    }
+    uploader.delete(&files.remove(40).message);
+    wait_until_disks_have_only(cluster, &files);
+    uploader.downloads(&files);
+    for node in 1..=3 {
+        let is_freed = || used_bytes(&cluster.data_dir(node).join("engine/keyspaces")) < 10 * FILE_BYTES as u64;
+        eventually("the room of the parts is free", || is_freed().then_some(()));
+    }
+    let authorization = cluster.authorization.clone();
+    rolling.finish();
+    restore_and_upgrade(&backup, authorization, &files);
+}
+
+fn restore_and_upgrade(backup: &str, authorization: Option<String>, files: &[Posted]) {
+    Today.is_next();
+    let mut cluster = Cluster::ready(SMALL);
+    cluster.kill_all();
+    cluster.wipe(1);
+    cluster.command(Today, &["restore", backup]);
+    cluster.authorization = authorization;
+    cluster.node(1).start();
+    cluster.gateways[0].start();
+    Uploader::of(&cluster).downloads(files);
+    finish_the_upgrade(&cluster);
+    wait_until_disks_have_only(&mut cluster, files);
+}
