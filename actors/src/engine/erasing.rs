@@ -58,14 +58,16 @@ impl Engine {
     }
 
     /// Starts to write out a memtable of every keyspace. Only then does the engine delete old journals and tables.
-    pub fn write_out_all(&mut self) -> Result<(), TableError> {
+    /// Returns false if it must be called again later.
+    pub fn write_out_all(&mut self) -> Result<bool, TableError> {
         // As in `write_out`: a memtable must not be sealed while an older one waits.
         if self.tables.all().any(|keyspace| keyspace.sealed_memtable_count() > 0) {
-            return Ok(());
+            return Ok(false);
         }
         self.tables.mark_idle()?;
         self.flush()?;
-        self.tables.all().try_for_each(|keyspace| keyspace.rotate_memtable().map(drop).map_err(engine_error))
+        self.tables.all().try_for_each(|keyspace| keyspace.rotate_memtable().map(drop).map_err(engine_error))?;
+        Ok(true)
     }
 }
 
@@ -92,9 +94,12 @@ impl Freezer {
         self.database.supervisor.snapshot_tracker.get_seqno_safe_to_gc()
     }
 
-    /// The log comes first.
-    pub fn compactions(&self) -> Vec<Compaction> {
-        let keyspaces = [Table::Log, Table::Meta, Table::Store].into_iter().flat_map(|table| self.tables.all_of(table));
+    pub fn is_writing_log_out(&self) -> bool {
+        self.tables.all_of(Table::Log).iter().any(|keyspace| keyspace.sealed_memtable_count() > 0)
+    }
+
+    pub fn compactions(&self, table: Table) -> Vec<Compaction> {
+        let keyspaces = self.tables.all_of(table).into_iter();
         let watermark = self.watermark();
         keyspaces
             .map(|keyspace| Compaction { keyspace: keyspace.clone(), tables: self.tables.clone(), watermark })

@@ -44,3 +44,10 @@ pub enum FileAnswer {
     /// The text is for operators.
     Failed(String),
 }
+
+impl FileAnswer {
+    /// The node as `SealFile` names it, if it has flushed the file.
+    pub fn holder(self) -> Option<u64> {
+        if let Self::Holds(incarnation) = self { Some(incarnation.0) } else { None }
+    }
+}

@@ -171,6 +171,9 @@ pub struct Upkeep {
     pub backlog: Option<BacklogSummary>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub erase_failure: Option<EraseFailure>,
+    /// Why the node could not store a file, until it has stored one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file_failure: Option<String>,
 }
 
 /// A gateway's last probe of a node.

@@ -11,7 +11,7 @@ use crate::files::sweep::sweep;
 use crate::wall_clock::now;
 use lockstep_protocol::ids::{Incarnation, Index, Timestamp};
 use lockstep_protocol::storage::Storage;
-use lockstep_protocol::storage::kv::TableError;
+use lockstep_protocol::storage::kv::{Table, TableError};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::sync::{Arc, Mutex};
@@ -32,6 +32,9 @@ const POLL: Duration = Duration::from_millis(200);
 const STEP_PAUSE: Duration = Duration::from_millis(5);
 /// The room that a pass leaves to the writes.
 const MARGIN_BYTES: u64 = 32 << 20;
+/// What a pass may wait for.
+const READERS: &str = "the end of a backup or a join";
+const TABLES: &str = "the engine to write its tables";
 
 #[derive(Debug, thiserror::Error)]
 enum Failure {
@@ -162,39 +165,41 @@ impl Pass<'_> {
         })
     }
 
-    /// The first two steps need no room, and may free some.
+    /// The steps that need little room come first, because they may free some.
     fn run(&self, start: &Start) -> Result<(), Failure> {
         self.pause(REQUESTED_GRACE)?;
-        self.wait_for("the end of a backup or a join", || {
-            Ok(sweep(self.storage.files(), &self.engine.freeze())?.is_complete)
-        })?;
-        self.storage.erase_in_index().ok_or(Failure::Stopped)??;
+        // One step's failure must not keep the data of the others.
+        let files = self.wait_for(READERS, || Ok(sweep(self.storage.files(), &self.engine.freeze())?.is_complete));
+        let index = self.storage.erase_in_index().ok_or(Failure::Stopped)?;
+        self.cut_log(start.applied)?;
         if self.room_bytes() < JOURNAL_BYTES {
             return Err(Failure::NoRoom);
         }
-        self.cut_log(start.applied)?;
-        let written = self.engine.sequence_number();
         self.replace_journals()?;
-        self.write_out_until("the end of a backup or a join", || self.engine.watermark() > written)?;
-        for compaction in self.engine.compactions() {
+        for table in [Table::Meta, Table::Store] {
+            self.compact(table)?;
+        }
+        files.and(Ok(index?))
+    }
+
+    fn compact(&self, table: Table) -> Result<(), Failure> {
+        for compaction in self.engine.compactions(table) {
             self.pause(STEP_PAUSE)?;
             if !compaction.fits(self.room_bytes())? {
                 return Err(Failure::NoRoom);
             }
             let former = compaction.run()?;
             // The next keyspace may need the room of these tables.
-            self.write_out_until("the end of a backup or a join", || !former.iter().any(|table| table.exists()))?;
+            self.write_out_until(READERS, || !former.iter().any(|table| table.exists()))?;
         }
-        self.on_engine(|engine| {
-            engine.end_cut();
-            Ok(())
-        })
+        Ok(())
     }
 
     fn room_bytes(&self) -> u64 {
         guard::free_bytes(self.directory).saturating_sub(MARGIN_BYTES)
     }
 
+    /// Afterwards, no snapshot of the engine is older than the cut.
     fn cut_log(&self, before: Index) -> Result<(), Failure> {
         self.wait_for("the end of a join", || {
             Ok(self.on_storage(move |storage| Ok(storage.cut_log(before)))? >= before)
@@ -205,7 +210,15 @@ impl Pass<'_> {
             self.pause(STEP_PAUSE)?;
             next = self.on_engine(move |engine| engine.delete_records(from, before))?;
         }
-        Ok(())
+        let written = self.engine.sequence_number();
+        self.wait_for(TABLES, || self.on_engine(Engine::write_out_all))?;
+        self.wait_for(TABLES, || Ok(!self.engine.is_writing_log_out()))?;
+        self.write_out_until(READERS, || self.engine.watermark() > written)?;
+        self.compact(Table::Log)?;
+        self.on_engine(|engine| {
+            engine.end_cut();
+            Ok(())
+        })
     }
 
     fn replace_journals(&self) -> Result<(), Failure> {

@@ -360,7 +360,12 @@ async fn upkeep(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
     let node = api.node()?;
     let backlog = node.me().voter.node().map(|_| node.storage().backlog().borrow().clone());
     let upkeep = api.upkeep.report(api.key.is_tls_optional());
-    Ok(HttpResponse::Ok().json(Upkeep { backlog, erase_failure: node.erase_failure(), ..upkeep }))
+    Ok(HttpResponse::Ok().json(Upkeep {
+        backlog,
+        erase_failure: node.erase_failure(),
+        file_failure: api.keeper()?.failure(),
+        ..upkeep
+    }))
 }
 
 async fn notice(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {

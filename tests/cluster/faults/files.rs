@@ -1,7 +1,9 @@
 //! The bytes of files under crashes, damage and joins.
 
 use crate::support::accounts::{command, lockstep, operator};
-use crate::support::files::{EDITS, Posted, Uploader, copy_of, has_whole, stored, wait_until_disks_have_only};
+use crate::support::files::{
+    EDITS, MARK_BYTES, Posted, Uploader, copy_of, found, has_whole, noise, stored, wait_until_disks_have_only,
+};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, DEMO, Plan, a_replica};
 use std::fs::File;
@@ -136,4 +138,24 @@ fn a_node_is_listed_only_with_all_files_and_keeps_those_that_it_has_fetched() {
     assert!(files.iter().all(|file| has_whole(&cluster, node, file)));
     assert!(before.iter().all(|(file, at)| written_at(&cluster, file) == Some(*at)), "a file was fetched twice");
     wait_until_disks_have_only(&mut cluster, &files);
+}
+
+#[test]
+fn a_replica_that_cannot_store_files_is_named_and_still_erases_texts() {
+    let cluster = Cluster::ready(PLAN);
+    let (uploader, folder) = (Uploader::of(&cluster), cluster.data_dir(1).join("files"));
+    std::fs::write(&folder, "no folder").expect("written");
+    let status = || command(&cluster, None, &["status"]).1;
+    std::thread::scope(|scope| {
+        let upload = scope.spawn(|| uploader.post(5));
+        let said = eventually("a warning", || Some(status()).filter(|said| said.contains("cannot store files")));
+        assert!(said.contains("node 1 could not store its last file: Not a directory"), "{said}");
+        let text = noise(MARK_BYTES);
+        uploader.delete(&uploader.post_message(&serde_json::json!({"text": text})));
+        assert!(command(&cluster, None, &["erase"]).1.contains("node 1: NOT ERASED: Not a directory"));
+        assert_eq!(found(&cluster.data_dir(1), &[&text]), "");
+        std::fs::remove_file(&folder).expect("removed");
+        assert!(has_whole(&cluster, 1, &upload.join().expect("the upload ends")));
+    });
+    assert!(!status().contains("store files"));
 }

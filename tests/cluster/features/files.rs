@@ -5,6 +5,8 @@ mod commands;
 mod erasing;
 
 use crate::support::client_port::growth_mib;
+use crate::support::files::{self, Uploader, noise};
+use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, DEMO, Plan, SMALL};
 use crate::support::http::{Client, Request};
 use crate::support::samples::GIF;
@@ -192,4 +194,23 @@ fn a_thumbnail_is_a_small_image_and_a_file_without_one_stands_for_it() {
     let small = get(whole.header("etag").expect("a tag"));
     assert_eq!((small.text().as_deref(), small.header("content-type")), (Some(GIF), Some("image/gif")));
     assert_eq!(get(small.header("etag").expect("a tag")).status, 304);
+}
+
+#[test]
+fn a_refused_upload_leaves_no_copy_however_often_it_is_repeated() {
+    let cluster = Cluster::ready(Plan { settings: "[files]\nmax_bytes = 3000000\n", ..SMALL });
+    let (uploader, path) = (Uploader::of(&cluster), "/v1/channels/files/files?name=a");
+    let mut first = TcpStream::connect(cluster.client_ports[0]).expect("a connection");
+    let head = format!(
+        "POST {path} HTTP/1.1\r\nHost: x\r\nIdempotency-Key: k\r\nLockstep-User: eve\r\nContent-Length: 2000000\r\n\r\n"
+    );
+    first.write_all((head + &noise(1_900_000)).as_bytes()).expect("sent");
+    eventually("a draft", || files::stored(&cluster, 1).pop_first());
+    drop(first);
+    uploader.post(2_000_000);
+    for _ in 0..3 {
+        let again = Request::text(path, &noise(2_000_000)).with("Idempotency-Key", "k").with("Lockstep-User", "eve");
+        assert_eq!(cluster.insist(&again).code(), "files_full");
+    }
+    assert_eq!(files::stored(&cluster, 1).keys().filter(|name| !name.ends_with(".part")).count(), 1);
 }

@@ -6,7 +6,8 @@ use super::http::{Client, Reply, Request};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::process::Command;
 
 /// Lets the users of an open cluster delete their messages.
 pub const EDITS: &str = "[channels]\nedit = true\n";
@@ -100,4 +101,16 @@ pub fn wait_until_disks_have_only(cluster: &mut Cluster, files: &[Posted]) {
             (is_exact && files.iter().all(|file| has_whole(cluster, node, file))).then_some(())
         });
     }
+}
+
+pub const MARK_BYTES: usize = 60;
+
+/// The files in a folder that have any part of these marks.
+///
+/// The engine compresses its tables with LZ4. That leaves random text as it is, except for a few chance repetitions, so
+/// some short part stays whole. The search index has its own test.
+pub fn found(folder: &Path, marks: &[&str]) -> String {
+    let parts = marks.iter().flat_map(|mark| (0..MARK_BYTES).step_by(12).map(|at| format!("-e{}", &mark[at..at + 12])));
+    let output = Command::new("grep").arg("-rlaF").args(parts).arg(folder).output();
+    String::from_utf8(output.expect("grep runs").stdout).expect("paths")
 }

@@ -109,10 +109,15 @@ def posting(cluster: Cluster) -> Iterator[Samples]:
 
 
 def uploads(cluster: Cluster, mbit: int) -> str:
+    def sent() -> int:
+        return sum(cluster.traffic(machine)[1] for machine in MACHINES)
+
     cluster.shape(mbit)
+    before = sent()
     with posting(cluster) as quiet:
         time.sleep(20)
-    view, before, begun = cluster.term(), [cluster.traffic(machine)[1] for machine in MACHINES], time.monotonic()
+    chat_bytes_per_s = (sent() - before) / 20
+    view, before, begun = cluster.term(), sent(), time.monotonic()
 
     def upload(_: int) -> int:
         files = 0
@@ -124,11 +129,12 @@ def uploads(cluster: Cluster, mbit: int) -> str:
     with posting(cluster) as busy, ThreadPoolExecutor() as pool:
         needed_bytes = 2 * 10 * MIB * sum(pool.map(upload, range(3)))
         took_s = time.monotonic() - begun
-    sent_bytes = sum(cluster.traffic(machine)[1] for machine in MACHINES) - sum(before)
+    sent_bytes = sent() - before - chat_bytes_per_s * took_s
     return (
         f"p99 of posts {quiet.ms(0.99, 0)} ms, then {busy.ms(0.99, 0)} ms; {busy.failed()} failed; "
         f"{cluster.term() - view} view changes; at least {min(cluster.copies.values())} copies; "
-        f"sent {sent_bytes / needed_bytes:.3f} x; files take {8 * needed_bytes / took_s / (mbit * 1e6):.0%} of the link"
+        f"sent {sent_bytes / needed_bytes:.3f} x beside the chat; "
+        f"files take {8 * needed_bytes / took_s / (mbit * 1e6):.0%} of the link"
     )
 
 

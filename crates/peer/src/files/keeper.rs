@@ -47,11 +47,24 @@ pub struct Keeper {
     /// Several pieces may be written to a draft at once. A check of the draft excludes them.
     locks: Rc<RefCell<HashMap<Timestamp, Weak<RwLock<()>>>>>,
     pieces: Rc<Semaphore>,
+    /// Why the node could not store a file, until it has stored one.
+    failure: Rc<RefCell<Option<String>>>,
 }
 
 impl Keeper {
     pub fn new(node: Node, client: FileClient) -> Self {
-        Self { node, client, locks: Rc::default(), pieces: Semaphore::new(PIECES_MAX).into() }
+        Self { node, client, locks: Rc::default(), pieces: Semaphore::new(PIECES_MAX).into(), failure: Rc::default() }
+    }
+
+    pub fn failure(&self) -> Option<String> {
+        self.failure.borrow().clone()
+    }
+
+    /// Logs only the first of several failures in a row.
+    pub(super) fn report(&self, failure: &Incomplete) {
+        if self.failure.replace(Some(failure.to_string())).is_none() {
+            log::warn!("a file cannot be stored: {failure}");
+        }
     }
 
     fn lock_of(&self, id: Timestamp) -> Rc<RwLock<()>> {
@@ -82,20 +95,17 @@ impl Keeper {
             }
             FileRequest::Put { id, number, bytes } => self.put(id, number, bytes).await.map(|()| FileAnswer::Written),
             FileRequest::Complete { manifest, sources } => {
-                self.complete(&manifest, &sources).await.map(|()| FileAnswer::Holds(incarnation))
+                self.complete(&manifest, &sources, Room::NoFiles).await.map(|()| FileAnswer::Holds(incarnation))
             }
             FileRequest::Get(piece) => self.get(piece).await,
         };
         answered.unwrap_or_else(|incomplete| match incomplete {
             Incomplete::NoRoom => FileAnswer::NoRoom,
             Incomplete::Lost | Incomplete::Unavailable => FileAnswer::Lacks { incarnation, is_removed: false },
-            Incomplete::Disk(error) => {
-                log::warn!("a file cannot be stored: {error}");
-                if error.kind() == io::ErrorKind::StorageFull {
-                    FileAnswer::NoRoom
-                } else {
-                    FileAnswer::Failed(error.to_string())
-                }
+            Incomplete::Disk(error) if error.kind() == io::ErrorKind::StorageFull => FileAnswer::NoRoom,
+            Incomplete::Disk(_) => {
+                self.report(&incomplete);
+                FileAnswer::Failed(incomplete.to_string())
             }
         })
     }
@@ -107,8 +117,8 @@ impl Keeper {
         Some(view.replica_peers().map(|peer| peer.address).chain(status.joiner).collect())
     }
 
-    fn require_room(&self) -> Result<(), Incomplete> {
-        if self.node.room() < Room::NoFiles { Ok(()) } else { Err(Incomplete::NoRoom) }
+    fn require_room(&self, too_full: Room) -> Result<(), Incomplete> {
+        if self.node.room() < too_full { Ok(()) } else { Err(Incomplete::NoRoom) }
     }
 
     async fn put(&self, id: Timestamp, number: u32, bytes: Bytes) -> Result<(), Incomplete> {
@@ -117,7 +127,7 @@ impl Keeper {
         }
         let lock = self.lock_of(id);
         let _writing = lock.read().await;
-        let room = self.require_room();
+        let room = self.require_room(Room::NoFiles);
         let has_room = room.is_ok();
         self.on_disk(move |folder, node| {
             if has_room {
@@ -172,8 +182,13 @@ impl Keeper {
     }
 
     /// Makes sure that the node has a durable copy. Pieces that are missing from the draft come from the node's own
-    /// store, or from `sources`.
-    pub(super) async fn complete(&self, manifest: &Manifest, sources: &[Address]) -> Result<(), Incomplete> {
+    /// store, or from `sources`. None is written once the disk is `too_full`.
+    pub(super) async fn complete(
+        &self,
+        manifest: &Manifest,
+        sources: &[Address],
+        too_full: Room,
+    ) -> Result<(), Incomplete> {
         if !manifest.is_well_formed() {
             return Err(io::Error::other("the manifest does not fit the size of its file").into());
         }
@@ -188,16 +203,18 @@ impl Keeper {
         let pieces = stream::iter(manifest.pieces()).take_while(|_| std::future::ready(failure.borrow().is_ok()));
         pieces
             .for_each_concurrent(PIECES_MAX, async |piece| {
-                if let Err(incomplete) = self.complete_piece(piece, sources).await {
+                if let Err(incomplete) = self.complete_piece(piece, sources, too_full).await {
                     *failure.borrow_mut() = Err(incomplete);
                 }
             })
             .await;
         failure.into_inner()?;
-        Ok(self.on_disk(move |folder, _| folder.promote(&name)).await?)
+        self.on_disk(move |folder, _| folder.promote(&name)).await?;
+        self.failure.take();
+        Ok(())
     }
 
-    async fn complete_piece(&self, piece: Piece, sources: &[Address]) -> Result<(), Incomplete> {
+    async fn complete_piece(&self, piece: Piece, sources: &[Address], too_full: Room) -> Result<(), Incomplete> {
         let _permit = self.pieces.acquire().await;
         let id = piece.copy.id;
         let local = self.on_disk(move |folder, node| match folder.read_draft(&piece) {
@@ -205,7 +222,7 @@ impl Keeper {
             None => from_store(node, |store| stored::piece(store, id, piece.number)).map(Some),
         });
         let Some(stored) = local.await? else { return Ok(()) };
-        self.require_room()?;
+        self.require_room(too_full)?;
         let bytes = if piece.matches(&stored) { stored.into() } else { self.fetch(piece, sources).await? };
         Ok(self.on_disk(move |folder, _| folder.write(id, piece.number, &bytes)).await?)
     }

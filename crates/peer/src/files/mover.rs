@@ -68,8 +68,7 @@ async fn move_one(keeper: &Keeper, id: Timestamp, bytes: u32) -> Result<(), Stri
     let manifest = Manifest { id, bytes, hashes };
     let request = FileRequest::Complete { manifest: manifest.clone(), sources: targets.clone() };
     let answers = join_all(targets.iter().map(|target| keeper.client.ask(target, request.clone()))).await;
-    let holder = |answer| if let Ok(FileAnswer::Holds(incarnation)) = answer { Some(incarnation.0) } else { None };
-    let holders = answers.into_iter().filter_map(holder).collect();
+    let holders = answers.into_iter().flatten().filter_map(FileAnswer::holder).collect();
     write(keeper, SealFile { manifest: manifest.into(), holders, is_operator: true }.into()).await
 }
 

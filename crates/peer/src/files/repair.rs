@@ -10,6 +10,7 @@ use lockstep_actors::wall_clock::now;
 use lockstep_chat::files::stored;
 use lockstep_chat::{Manifest, PIECE_BYTES};
 use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::room::Room;
 use serde::{Deserialize, Serialize};
 use std::cell::Cell;
 use std::io;
@@ -52,7 +53,6 @@ impl Keeper {
         let storage = self.node.storage();
         let mut backlog = storage.backlog();
         let mut retry_lost_at = Instant::now() + LOST_RETRY;
-        let mut was_stuck = false;
         loop {
             if timeout(FETCH_RETRY, backlog.wait_for(|backlog| backlog.lacking_files > 0))
                 .await
@@ -71,14 +71,13 @@ impl Keeper {
             if backlog.borrow().lacking_files == 0 {
                 continue;
             }
-            let obstacle = self.fetch_round().await?;
-            if let Some(obstacle) = &obstacle {
-                if !was_stuck {
-                    log::warn!("a file cannot be fetched: {obstacle}; retrying each second");
+            if let Some(obstacle) = self.fetch_round().await? {
+                // The absence of another node has its own report.
+                if !matches!(obstacle, Incomplete::Unavailable) {
+                    self.report(&obstacle);
                 }
                 sleep(FETCH_RETRY).await;
             }
-            was_stuck = obstacle.is_some();
         }
     }
 
@@ -103,7 +102,8 @@ impl Keeper {
     async fn fetch_file(&self, manifest: &Manifest) -> Result<(), Incomplete> {
         let view = self.node.view();
         let sources = Vec::from_iter(view.iter().flat_map(|view| view.replica_peers()).map(|peer| peer.address));
-        let is_lost = match self.complete(manifest, &sources).await {
+        // A confirmed file is worth more than a new one, so it may take the room that uploads leave.
+        let is_lost = match self.complete(manifest, &sources, Room::NoTexts).await {
             Err(Incomplete::Lost) => true,
             completed => completed.map(|()| false)?,
         };

@@ -166,6 +166,7 @@
 /**
  * @typedef {{
  *   erase_failure?: string | null,
+ *   file_failure?: string | null,
  *   lacking_files: number,
  *   lost_files: number,
  *   lost_ids: Array<string>,

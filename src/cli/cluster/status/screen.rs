@@ -70,8 +70,10 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     let is_slow = health == Health::Healthy && list(cluster, "delays").iter().any(|node| !node["slow"].is_null());
     let but = if health == Health::Healthy && !cluster["disk_problem"].is_null() {
         ", but a disk fills up"
-    } else if health == Health::Healthy && super::storage::has_lost_files(cluster) {
-        ", but files are lost"
+    } else if health == Health::Healthy
+        && let Some(problem) = super::storage::file_problem(cluster)
+    {
+        problem
     } else if is_slow {
         ", but slow"
     } else if is_marred {

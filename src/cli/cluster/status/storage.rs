@@ -26,6 +26,13 @@ pub fn backlogs(cluster: &Value) -> Vec<String> {
                 "WARNING: node {node} lacks files that no replica has intact: {lost}, such as {ids}. {remedy}."
             ));
         }
+        if !backlog["file_failure"].is_null() {
+            let effect = "As a replica it stops all uploads, and otherwise it cannot join. Repair its disk, or stop it";
+            lines.push(format!(
+                "WARNING: node {node} could not store its last file: {}. {effect}.",
+                field(&backlog, "file_failure")
+            ));
+        }
         if !backlog["erase_failure"].is_null() {
             lines.push(format!("WARNING: node {node} cannot erase deleted data: {failure}."));
         } else if backlog["must_erase"] == true {
@@ -35,8 +42,13 @@ pub fn backlogs(cluster: &Value) -> Vec<String> {
     lines
 }
 
-pub fn has_lost_files(cluster: &Value) -> bool {
-    list(cluster, "backlogs").iter().any(|backlog| backlog["lost_files"] != 0)
+/// The end of the headline of a cluster that is healthy otherwise.
+pub fn file_problem(cluster: &Value) -> Option<&'static str> {
+    let backlogs = list(cluster, "backlogs");
+    if backlogs.iter().any(|backlog| backlog["lost_files"] != 0) {
+        return Some(", but files are lost");
+    }
+    backlogs.iter().any(|backlog| !backlog["file_failure"].is_null()).then_some(", but a node cannot store files")
 }
 
 /// `storage` is null if the caller may not read it.

@@ -96,6 +96,7 @@ impl Source {
 
     async fn fetch(&self, piece: Piece) -> Result<Fetched, Failure> {
         let others = self.view.replica_peers().map(|peer| peer.address).filter(|address| *address != self.address);
+        let mut silent = None;
         for node in std::iter::once(self.address.clone()).chain(others) {
             let asked = self.operator.port.files.ask(&node, FileRequest::Get(piece));
             match tokio::time::timeout(PIECE_TIMEOUT, asked).await.ok().and_then(Result::ok) {
@@ -104,12 +105,10 @@ impl Source {
                     return Ok(Fetched::Removed);
                 }
                 Some(FileAnswer::Lacks { .. }) => {}
-                Some(_) | None if node == self.address => {
-                    return Err(Failure::new(format!("{node} has stopped sending files; try again")));
-                }
-                Some(_) | None => {}
+                Some(_) | None => silent = Some(node),
             }
         }
-        Ok(Fetched::Lost)
+        let Some(node) = silent else { return Ok(Fetched::Lost) };
+        Err(Failure::new(format!("{node} has stopped sending files; try again")))
     }
 }

@@ -1,26 +1,12 @@
 //! `lockstep erase` leaves no deleted text or file on any disk.
-//!
-//! The engine compresses its tables with LZ4, which leaves random text as it is, except for a few chance repetitions. So
-//! the tests look for each short part of a mark. The search index has its own test.
 
 use crate::support::accounts::{command, operator};
-use crate::support::files::{EDITS, Uploader, noise, wait_until_disks_have_only};
+use crate::support::files::{EDITS, MARK_BYTES, Uploader, found, noise, wait_until_disks_have_only};
 use crate::support::harness::{Cluster, DEMO, Plan, a_replica};
 use crate::support::http::Request;
 use crate::support::load::Load;
 use crate::support::{check, harness};
 use serde_json::json;
-use std::path::PathBuf;
-use std::process::Command;
-
-const MARK_BYTES: usize = 60;
-
-/// The files of all processes that have any part of these marks.
-fn found(cluster: &Cluster, folder: PathBuf, marks: &[&str]) -> String {
-    let parts = marks.iter().flat_map(|mark| (0..MARK_BYTES).step_by(12).map(|at| format!("-e{}", &mark[at..at + 12])));
-    let output = Command::new("grep").arg("-rlaF").args(parts).arg(folder).current_dir(cluster.path("")).output();
-    String::from_utf8(output.expect("grep runs").stdout).expect("paths")
-}
 
 #[test]
 fn deleted_and_edited_texts_and_files_are_in_no_file_of_any_node() {
@@ -33,7 +19,7 @@ fn deleted_and_edited_texts_and_files_are_in_no_file_of_any_node() {
     let young_id = uploader.post_message(&json!({"text": young}));
     let marks = [&old, &young, &edited, &files[0].content, &files[1].content].map(String::as_str);
     for (node, mark) in (1..=3).flat_map(|node| marks.map(|mark| (node, mark))) {
-        assert_ne!(found(&cluster, cluster.data_dir(node), &[mark]), "", "the search finds what is there");
+        assert_ne!(found(&cluster.data_dir(node), &[mark]), "", "the search finds what is there");
     }
 
     let absent = a_replica(&mut cluster);
@@ -46,13 +32,13 @@ fn deleted_and_edited_texts_and_files_are_in_no_file_of_any_node() {
     assert!(!is_done && said.contains(&format!("node {absent}: NOT ERASED: it is absent")), "{said}");
     assert!(said.contains("Backups and exports keep what they hold"), "{said}");
     for node in cluster.running() {
-        assert_eq!(found(&cluster, cluster.data_dir(node), &marks), "");
+        assert_eq!(found(&cluster.data_dir(node), &marks), "");
     }
 
     cluster.node(absent).start();
     cluster.wait_for_members();
-    assert_eq!(found(&cluster, cluster.path(""), &marks), "", "the absent node has erased before its join");
-    assert_ne!(found(&cluster, cluster.data_dir(absent), &[&kept]), "");
+    assert_eq!(found(&cluster.path(""), &marks), "", "the absent node has erased before its join");
+    assert_ne!(found(&cluster.data_dir(absent), &[&kept]), "");
     wait_until_disks_have_only(&mut cluster, &files[2..]);
     load.wait_for_more(harness::SOME);
     let told = load.finish();
@@ -66,12 +52,12 @@ fn a_node_erases_by_itself_when_a_day_has_passed() {
     let (uploader, mark) = (Uploader::of(&cluster), noise(MARK_BYTES));
     uploader.delete(&uploader.post_message(&json!({"text": mark})));
     cluster.node(1).stop();
-    assert_ne!(found(&cluster, cluster.data_dir(1), &[&mark]), "");
+    assert_ne!(found(&cluster.data_dir(1), &[&mark]), "");
     std::fs::write(cluster.data_dir(1).join("LAST_ERASE"), "1").expect("written");
     cluster.node(1).start();
     let has_erased = (0..900).any(|_| {
         std::thread::sleep(std::time::Duration::from_secs(1));
         cluster.node(1).lines().contains("is erased")
     });
-    assert_eq!((has_erased, found(&cluster, cluster.data_dir(1), &[&mark])), (true, String::new()));
+    assert_eq!((has_erased, found(&cluster.data_dir(1), &[&mark])), (true, String::new()));
 }

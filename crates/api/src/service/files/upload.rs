@@ -98,7 +98,11 @@ impl Upload {
         match self.sealed {
             Some(name) if name == self.manifest.name() => Ok(None),
             Some(_) => Err(Failure::Operation(OperationError::KeyReused)),
-            None => self.transfer.seal(&self.manifest, caller).await.map(Some),
+            // A task of its own goes on when the client leaves. Otherwise flushed copies could stay that no limit counts.
+            None => {
+                let sealing = actix_rt::spawn(self.transfer.clone().seal(self.manifest.clone(), caller.clone()));
+                sealing.await.map_err(|_| Failure::Internal("the seal of a file was cancelled"))?.map(Some)
+            }
         }
     }
 }
@@ -171,9 +175,17 @@ impl Transfer {
         Ok(())
     }
 
+    /// The first try names no holder, so it only checks rights and room. A node must keep each copy that it has flushed.
     /// The time of the transfers does not count towards the patience.
-    async fn seal(&self, manifest: &Manifest, caller: &Caller) -> Result<Receipt, Failure> {
+    async fn seal(self: Rc<Self>, manifest: Manifest, caller: Caller) -> Result<Receipt, Failure> {
+        let mut holders = Box::default();
         for tries in 0..PATIENCE.as_millis() / RETRY.as_millis() {
+            if let Some(receipt) = self.write_seal(&manifest, holders, &caller).await? {
+                return Ok(receipt);
+            }
+            if tries > 0 {
+                sleep(RETRY).await;
+            }
             let targets = self.targets().await.unwrap_or_default();
             let request = FileRequest::Complete { manifest: manifest.clone(), sources: targets.clone() };
             let answers = self.ask_all(&targets, &request).await;
@@ -182,23 +194,30 @@ impl Transfer {
             if is_lost && !answers.is_empty() && tries >= TRIES_WITH_LOST_PIECE {
                 break; // Only the client can help.
             }
-            let holder =
-                |answer| if let Some(FileAnswer::Holds(incarnation)) = answer { Some(incarnation.0) } else { None };
-            let holders = answers.into_iter().filter_map(holder).collect();
-            let seal =
-                SealFile { manifest: manifest.clone().into(), holders, is_operator: caller.proof == Proof::Operator };
-            // The same manifest again changes nothing, so each try may have a key of its own.
-            let key = IdempotencyKey::new(&fresh_key()).map_err(|_| Failure::Internal("a fresh key is invalid"))?;
-            match self.service.write(ScopedKey { user: caller.user.clone(), key }, caller.proof, seal).await {
-                Err(Failure::Operation(
-                    OperationError::Refused(Refusal::FileNotCopied(_)) | OperationError::Aborted,
-                )) => sleep(RETRY).await,
-                Err(Failure::Operation(OperationError::Refused(Refusal::FileTaken(_)))) => {
-                    return Err(Failure::Operation(OperationError::KeyReused));
-                }
-                written => return Ok(written?.1),
-            }
+            holders = answers.into_iter().flatten().filter_map(FileAnswer::holder).collect();
         }
         Err(refused(Refusal::FileNotCopied(self.id)))
+    }
+
+    /// `None` if another try may succeed.
+    async fn write_seal(
+        &self,
+        manifest: &Manifest,
+        holders: Box<[u64]>,
+        caller: &Caller,
+    ) -> Result<Option<Receipt>, Failure> {
+        let seal =
+            SealFile { manifest: manifest.clone().into(), holders, is_operator: caller.proof == Proof::Operator };
+        // The same manifest again changes nothing, so each try may have a key of its own.
+        let key = IdempotencyKey::new(&fresh_key()).map_err(|_| Failure::Internal("a fresh key is invalid"))?;
+        match self.service.write(ScopedKey { user: caller.user.clone(), key }, caller.proof, seal).await {
+            Err(Failure::Operation(OperationError::Refused(Refusal::FileNotCopied(_)) | OperationError::Aborted)) => {
+                Ok(None)
+            }
+            Err(Failure::Operation(OperationError::Refused(Refusal::FileTaken(_)))) => {
+                Err(Failure::Operation(OperationError::KeyReused))
+            }
+            written => Ok(Some(written?.1)),
+        }
     }
 }

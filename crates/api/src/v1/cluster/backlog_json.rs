@@ -19,6 +19,8 @@ pub(super) struct BacklogJson {
     must_erase: bool,
     /// Why the node's last try to erase deleted data has failed.
     erase_failure: Option<String>,
+    /// Why the node could not store its last file.
+    file_failure: Option<String>,
 }
 
 impl BacklogJson {
@@ -39,7 +41,9 @@ impl BacklogJson {
             lost_ids: backlog.lost_ids.iter().map(ToString::to_string).collect(),
             must_erase: backlog.must_erase(),
             erase_failure: upkeep.erase_failure.as_ref().map(|failure| failure.reason.clone()),
+            file_failure: upkeep.file_failure.clone(),
         };
-        (json.lacking_files + json.lost_files > 0 || json.must_erase || json.erase_failure.is_some()).then_some(json)
+        let has_failed = json.erase_failure.is_some() || json.file_failure.is_some();
+        (json.lacking_files + json.lost_files > 0 || json.must_erase || has_failed).then_some(json)
     }
 }
