@@ -33,8 +33,7 @@ pub fn retain(arguments: &Retain) -> Result<ExitCode, Failure> {
         0 => format!("{channel} keeps its messages for ever"),
         days => format!(
             "{channel} keeps its messages for {days} days, and loses older ones in about ten minutes, on all data nodes.\n\
-             The disks hold removed texts for longer: in the log until log.retain_entries and log.retain_bytes drop them, and in old files of the\n\
-             store, often for months. docs/run/storage.md says how to erase them at once"
+             The data nodes erase them from their disks within 24 hours, or at once with `lockstep erase`"
         ),
     };
     print(target.json, &answer, [said]);

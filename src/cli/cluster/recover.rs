@@ -88,7 +88,8 @@ fn recover(settings: &Settings, input: &mut impl BufRead, output: &mut impl Writ
     writeln!(
         output,
         "Done: view {number}. Start this node, and then the gateways, with their directories as they are.\n\
-         Then start the other data nodes, each with an empty data directory."
+         Then start the other data nodes, each with an empty data directory.\n\
+         Keep their old directories until `lockstep status` names no lost file."
     )
     .map_err(said)?;
     Ok(ExitCode::SUCCESS)
@@ -229,6 +230,9 @@ fn what_may_be_missing(recovered: &Recovered, vote: &PaxosState) -> Vec<String> 
             view.number
         ));
         story.push("  A node that the last view lists is a better choice, if one still has its disk.".to_owned());
+    }
+    if recovered.has_backlog {
+        story.push("  It may LACK FILES. First add those of the other nodes to its folder `files`.".to_owned());
     }
     if let Some((_, next)) = &vote.accepted {
         let number = next.number;

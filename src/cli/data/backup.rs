@@ -198,6 +198,8 @@ pub struct Source {
     view: View,
     address: Address,
     ticket: u64,
+    /// The data nodes that stand in for the source's damaged files: the replicas or, without a primary, all that answer.
+    others: Vec<Address>,
     /// The cluster version.
     version: u16,
     /// Whether the snapshot has all writes that were confirmed before the command began.
@@ -235,13 +237,16 @@ impl Source {
                 view.number
             ));
         }
+        let answering = cluster.reports().map(|report| report.me.clone()).filter(|peer| peer.voter.node().is_some());
+        let peers = if is_current { Vec::from_iter(view.replica_peers()) } else { answering.collect() };
+        let others = peers.into_iter().map(|peer| peer.address).filter(|other| *other != address).collect();
         // The second try names an index that no node can have passed, so the node freezes at its current entry.
         for (at, wait) in [(last_applied(&cluster), FREEZE_WAIT), (Index(u64::MAX), Duration::ZERO)] {
             let answer = operator.port.freeze(&address, at, wait).await;
             match answer.map_err(|failed| Failure::new(format!("{address}: {failed}")))? {
                 FreezeAnswer::Frozen { ticket, .. } => {
                     let version = cluster.reports().map(|report| report.cluster_version).max().unwrap_or_default();
-                    return Ok(Self { operator, view, address, ticket, version, is_current });
+                    return Ok(Self { operator, view, address, ticket, others, version, is_current });
                 }
                 FreezeAnswer::Passed { .. } => {} // More was written meanwhile. Any moment will do.
                 FreezeAnswer::NoStore => break,

@@ -16,7 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-const BACKUPS: &str = "Backups and exports keep what they hold. Make a new full backup, and delete the earlier ones.";
+const BACKUPS: &str = "Backups and exports keep what they hold. Make a new full backup, and delete the earlier ones.\n\
+                       Also delete data directories that were put aside, such as the folders `before-…` of a restore.";
 
 #[derive(Debug, Args)]
 pub struct Arguments {

@@ -159,6 +159,10 @@ fn clear_server(folder: &Folder, settings: &Settings, replace: bool) -> Result<(
 }
 
 fn refuse_used(directory: &Path, remedy: &str) -> Result<(), Failure> {
+    // An interrupted restore may have moved its files already. Its engine moves last.
+    if directory.join(DRAFT).join("engine").exists() && !directory.join("engine").exists() {
+        remove(&directory.join(lockstep_actors::files::FOLDER))?;
+    }
     let mut names = fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.file_name());
     match names.all(|name| name == DRAFT || name == "lost+found") {
         true => Ok(()),

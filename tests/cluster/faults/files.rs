@@ -159,3 +159,18 @@ fn a_replica_that_cannot_store_files_is_named_and_still_erases_texts() {
     });
     assert!(!status().contains("store files"));
 }
+
+#[test]
+fn a_last_resort_names_the_file_that_the_only_node_lacks() {
+    let mut cluster = Cluster::ready(PLAN);
+    let file = Uploader::of(&cluster).post(5);
+    cluster.wait_for_all();
+    cluster.post("general", "the entry of the file is now known as committed");
+    cluster.kill_all();
+    std::fs::remove_file(copy_of(&cluster, 1, &file).expect("a copy")).expect("removed");
+    let (_, said) = command(&cluster, None, &["recover"]);
+    assert!(said.contains("It may LACK FILES"), "{said}");
+    cluster.node(1).start();
+    let (is_done, said) = command(&cluster, None, &["backup", &cluster.path("a").to_string_lossy(), "--last-resort"]);
+    assert!(is_done && said.contains(&format!("no replica has file {} intact", file.id)), "{said}");
+}

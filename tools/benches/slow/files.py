@@ -167,6 +167,7 @@ def join(cluster: Cluster) -> str:
         cluster.crash(1)
         cluster.restart(1)
         wait_until(lambda: cluster.traffic(1)[0] - before > total_bytes * 2 / 3, 600)
+        changed_s = time.monotonic() - begun
         cluster.processes[3][0].terminate()
         cluster.processes[3][0].wait()
         cluster.restart(3)
@@ -174,9 +175,11 @@ def join(cluster: Cluster) -> str:
         cluster.wait_until_whole()
         took_s = time.monotonic() - begun
         time.sleep(2)
+    longest_s = max(posts.calls, key=lambda call: call[1] or 0)[0]
     return (
-        f"{took_s:.0f} s; fetched {(cluster.traffic(1)[0] - before) / total_bytes:.3f} x; posts: p99 {posts.ms(0.99, 0)} ms, "
-        f"longest {posts.ms(1, 0)} ms, {posts.failed()} failed"
+        f"{took_s:.0f} s, with the new primary at {changed_s:.0f} s; "
+        f"fetched {(cluster.traffic(1)[0] - before) / total_bytes:.3f} x; posts: p99 {posts.ms(0.99, 0)} ms, "
+        f"longest {posts.ms(1, 0)} ms at {longest_s:.0f} s, {posts.failed()} failed"
     )
 
 

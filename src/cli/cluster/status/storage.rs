@@ -21,7 +21,7 @@ pub fn backlogs(cluster: &Value) -> Vec<String> {
         }
         if backlog["lost_files"] != 0 {
             let ids = Vec::from_iter(list(&backlog, "lost_ids").iter().filter_map(Value::as_str).map(safe)).join(", ");
-            let remedy = "Start any absent data node, restore a backup, or delete their messages";
+            let remedy = "Start any absent data node, or see docs/run/repair.md";
             lines.push(format!(
                 "WARNING: node {node} lacks files that no replica has intact: {lost}, such as {ids}. {remedy}."
             ));

@@ -95,13 +95,12 @@ impl Source {
     }
 
     async fn fetch(&self, piece: Piece) -> Result<Fetched, Failure> {
-        let others = self.view.replica_peers().map(|peer| peer.address).filter(|address| *address != self.address);
         let mut silent = None;
-        for node in std::iter::once(self.address.clone()).chain(others) {
-            let asked = self.operator.port.files.ask(&node, FileRequest::Get(piece));
+        for node in std::iter::once(&self.address).chain(&self.others) {
+            let asked = self.operator.port.files.ask(node, FileRequest::Get(piece));
             match tokio::time::timeout(PIECE_TIMEOUT, asked).await.ok().and_then(Result::ok) {
                 Some(FileAnswer::Piece(bytes)) => return Ok(Fetched::Bytes(bytes.into())),
-                Some(FileAnswer::Lacks { is_removed: true, .. }) if node == self.address => {
+                Some(FileAnswer::Lacks { is_removed: true, .. }) if *node == self.address => {
                     return Ok(Fetched::Removed);
                 }
                 Some(FileAnswer::Lacks { .. }) => {}
