@@ -124,16 +124,44 @@ impl Compaction {
         Ok(true)
     }
 
-    /// Writes all tables anew, without deleted and overwritten values. Returns the files that must now disappear.
+    /// Writes all tables anew, without deleted and overwritten values. Returns the files from before.
     pub fn run(&self) -> Result<Vec<PathBuf>, TableError> {
         let folder = self.keyspace.path().join("tables");
         let listed = fs::read_dir(&folder).and_then(|all| all.map(|entry| Ok(entry?.path())).collect());
-        let mut former: Vec<PathBuf> = listed.map_err(at(&folder))?;
+        let former = listed.map_err(at(&folder))?;
         self.tables.compact(&self.keyspace, self.watermark)?;
-        // The engine's worker may have been writing a table with newer data.
+        Ok(former)
+    }
+
+    /// Whether the replaced tables are deleted. A file that is in use was still being written, so it has only newer data.
+    pub fn has_removed(&self, former: &[PathBuf]) -> bool {
         let current =
             Vec::from_iter(self.keyspace.tree.current_version().iter_tables().map(|table| table.id().to_string()));
-        former.retain(|path| !current.iter().any(|id| path.ends_with(id)));
-        Ok(former)
+        former.iter().all(|path| !path.exists() || current.iter().any(|id| path.ends_with(id)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::FaultPlan;
+
+    #[test]
+    fn r35_a_table_that_is_finished_after_a_compaction_does_not_hold_it_up() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let mut engine = Engine::open(directory.path(), FaultPlan::default()).expect("opens");
+        let write_table = |engine: &mut Engine| {
+            engine.tables.of(Table::Log, b"key").insert("key", "value").expect("written");
+            engine.write_out().expect("written out");
+        };
+        write_table(&mut engine);
+        let (reader, compaction) = (engine.freeze(), engine.freezer().compactions(Table::Log).remove(0));
+        let former = compaction.run().expect("compacted");
+        write_table(&mut engine);
+        assert!(!compaction.has_removed(&former), "a snapshot keeps the replaced table");
+        drop(reader);
+        let all = fs::read_dir(engine.tables.of(Table::Log, b"key").path().join("tables")).expect("a folder").flatten();
+        let later = Vec::from_iter(all.map(|entry| entry.path()).filter(|path| !former.contains(path)));
+        assert!(later.len() == 2 && compaction.has_removed(&later), "{later:?}");
     }
 }

@@ -190,7 +190,7 @@ impl Pass<'_> {
             }
             let former = compaction.run()?;
             // The next keyspace may need the room of these tables.
-            self.write_out_until(READERS, || !former.iter().any(|table| table.exists()))?;
+            self.write_out_until(READERS, || compaction.has_removed(&former))?;
         }
         Ok(())
     }

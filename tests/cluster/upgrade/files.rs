@@ -52,6 +52,9 @@ fn restore_and_upgrade(backup: &str, authorization: Option<String>, files: &[Pos
     cluster.node(1).start();
     cluster.gateways[0].start();
     Uploader::of(&cluster).downloads(files);
+    for former in ["node-2", "node-3", "gateway-2"] {
+        cluster.command(Today, &["remove", former]);
+    }
     finish_the_upgrade(&cluster);
     wait_until_disks_have_only(&mut cluster, files);
 }
