@@ -2,6 +2,7 @@
 
 use super::finish::finish_the_upgrade;
 use super::rolling::{End, Rolling};
+use crate::support::accounts::command;
 use crate::support::files::{Posted, Uploader, stored, wait_until_disks_have_only};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL};
@@ -53,7 +54,8 @@ fn restore_and_upgrade(backup: &str, authorization: Option<String>, files: &[Pos
     cluster.gateways[0].start();
     Uploader::of(&cluster).downloads(files);
     for former in ["node-2", "node-3", "gateway-2"] {
-        cluster.command(Today, &["remove", former]);
+        let (is_done, said) = command(&cluster, None, &["remove", former]);
+        assert!(is_done, "{said}");
     }
     finish_the_upgrade(&cluster);
     wait_until_disks_have_only(&mut cluster, files);

@@ -164,6 +164,7 @@ def join(cluster: Cluster) -> str:
     with posting(cluster) as posts:
         cluster.restart(1)
         wait_until(lambda: cluster.traffic(1)[0] - before > total_bytes / 3, 600)
+        upload_s = timed(lambda: cluster.upload(1))
         cluster.crash(1)
         cluster.restart(1)
         wait_until(lambda: cluster.traffic(1)[0] - before > total_bytes * 2 / 3, 600)
@@ -179,7 +180,8 @@ def join(cluster: Cluster) -> str:
     return (
         f"{took_s:.0f} s, with the new primary at {changed_s:.0f} s; "
         f"fetched {(cluster.traffic(1)[0] - before) / total_bytes:.3f} x; posts: p99 {posts.ms(0.99, 0)} ms, "
-        f"longest {posts.ms(1, 0)} ms at {longest_s:.0f} s, {posts.failed()} failed"
+        f"longest {posts.ms(1, 0)} ms at {longest_s:.0f} s, {posts.failed()} failed; "
+        f"an upload of 1 MiB takes {upload_s:.1f} s"
     )
 
 

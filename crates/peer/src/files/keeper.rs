@@ -21,7 +21,7 @@ use std::rc::{Rc, Weak};
 use std::time::Duration;
 use tokio::sync::{RwLock, Semaphore};
 
-/// The most pieces that the node completes at once, over all files.
+/// The most pieces that the node checks at once, over all files. It fetches as many.
 pub(super) const PIECES_MAX: usize = 8;
 /// After this time, another source is asked for a piece. The first one's disk may hang.
 const PIECE_TIMEOUT: Duration = Duration::from_secs(60);
@@ -46,14 +46,23 @@ pub struct Keeper {
     pub(super) client: FileClient,
     /// Several pieces may be written to a draft at once. A check of the draft excludes them.
     locks: Rc<RefCell<HashMap<Timestamp, Weak<RwLock<()>>>>>,
-    pieces: Rc<Semaphore>,
+    /// Apart from the fetches, so that an upload does not wait behind the backlog of a joiner.
+    checks: Rc<Semaphore>,
+    fetches: Rc<Semaphore>,
     /// Why the node could not store a file, until it has stored one.
     failure: Rc<RefCell<Option<String>>>,
 }
 
 impl Keeper {
     pub fn new(node: Node, client: FileClient) -> Self {
-        Self { node, client, locks: Rc::default(), pieces: Semaphore::new(PIECES_MAX).into(), failure: Rc::default() }
+        Self {
+            node,
+            client,
+            locks: Rc::default(),
+            checks: Semaphore::new(PIECES_MAX).into(),
+            fetches: Semaphore::new(PIECES_MAX).into(),
+            failure: Rc::default(),
+        }
     }
 
     pub fn failure(&self) -> Option<String> {
@@ -215,7 +224,7 @@ impl Keeper {
     }
 
     async fn complete_piece(&self, piece: Piece, sources: &[Address], too_full: Room) -> Result<(), Incomplete> {
-        let _permit = self.pieces.acquire().await;
+        let checking = self.checks.acquire().await;
         let id = piece.copy.id;
         let local = self.on_disk(move |folder, node| match folder.read_draft(&piece) {
             Some(_) => Ok(None),
@@ -223,7 +232,13 @@ impl Keeper {
         });
         let Some(stored) = local.await? else { return Ok(()) };
         self.require_room(too_full)?;
-        let bytes = if piece.matches(&stored) { stored.into() } else { self.fetch(piece, sources).await? };
+        let (bytes, _permit) = if piece.matches(&stored) {
+            (stored.into(), checking)
+        } else {
+            drop((stored, checking));
+            let fetching = self.fetches.acquire().await;
+            (self.fetch(piece, sources).await?, fetching)
+        };
         Ok(self.on_disk(move |folder, _| folder.write(id, piece.number, &bytes)).await?)
     }
 
