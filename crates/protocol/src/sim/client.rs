@@ -23,6 +23,7 @@ use crate::operator::OperatorCall;
 use crate::route::{self, Delivery};
 use crate::version::FIRST;
 use fastrand::Rng;
+use lockstep_chat::SealFile;
 use lockstep_chat::ops::draw::Targets;
 use lockstep_chat::request::right::Right;
 use lockstep_chat::{
@@ -136,7 +137,11 @@ impl Clients {
         } else {
             let user = self.users.get(rng.usize(0..self.users.len()))?.clone();
             let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
-            let action = self.draw_action(&mut rng, &user, (version, oracle))?;
+            // A file needs two writes, so chance alone seals too few. Every fourth run has mostly such writes.
+            let wants_file = version >= SealFile::SINCE && plan.calls[0].dice.is_multiple_of(4) && rng.u8(0..4) > 0;
+            let is_file = |action: &Action| matches!(action, Action::BeginFile(_) | Action::SealFile(_));
+            let mut actions = std::iter::repeat_with(|| self.draw_action(&mut rng, &user, (version, oracle)));
+            let action = if wants_file { actions.take(100).flatten().find(is_file)? } else { actions.next()?? };
             (user, if action.right() == Right::Operator { Proof::Operator } else { proof }, action)
         };
         // A reused key is certain to be refused only if no key expires in this run.
