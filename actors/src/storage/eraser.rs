@@ -32,7 +32,7 @@ const POLL: Duration = Duration::from_millis(200);
 const STEP_PAUSE: Duration = Duration::from_millis(5);
 /// The room that a pass leaves to the writes.
 const MARGIN_BYTES: u64 = 32 << 20;
-/// What a pass may wait for.
+/// The reasons for which a pass may wait.
 const READERS: &str = "the end of a backup or a join";
 const TABLES: &str = "the engine to write its tables";
 
