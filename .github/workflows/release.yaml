@@ -1,5 +1,6 @@
 # For a tag such as v0.4.0: runs .ci/full, builds the packages, the image and the chart, and attaches them to a draft release.
 # If the repository's variable IMAGE is a name in GitHub's registry, the image is also pushed there.
+# If the secret APT_SIGNING_KEY is set, the release also has a signed apt repository, as an archive of static files.
 name: Release
 
 on:
@@ -54,6 +55,17 @@ jobs:
           docker build --file docker/Dockerfile --tag "lockstep:$VERSION" --build-arg READY=bin/lockstep target/image
           docker run --rm --network none "lockstep:$VERSION" --version
           docker save "lockstep:$VERSION" | gzip >"target/packages/lockstep-$VERSION-image.tar.gz"
+
+      - name: Build the apt repository
+        env:
+          APT_SIGNING_KEY: ${{ secrets.APT_SIGNING_KEY }}
+        run: |
+          if [[ -z "$APT_SIGNING_KEY" ]]; then
+            echo "::warning::The secret APT_SIGNING_KEY is not set, so this release has no apt repository."
+            exit
+          fi
+          tools/packaging/apt.sh target/apt target/packages/*.deb
+          tar --create --gzip --file "target/packages/lockstep-$VERSION-apt.tar.gz" --directory target/apt .
 
       - name: Add the chart, and the checksums of all files
         run: |

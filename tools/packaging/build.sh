@@ -48,7 +48,7 @@ collect() {
   "$program" completions zsh >"$share/zsh/site-functions/_lockstep"
   "$program" completions fish >"$share/fish/vendor_completions.d/lockstep.fish"
   cp --recursive --parents --no-preserve=mode README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE-* docs config/default.toml \
-    "$share/doc/lockstep"
+    docker/watch "$share/doc/lockstep"
   python3 tools/packaging/notices.py >"$share/doc/lockstep/copyright"
 }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the Debian package in a clean container with systemd, and signs the first admin in over HTTPS.
-# Then it upgrades, removes and purges the package, and tries the archive.
+# Then it upgrades the package, also from an apt repository, removes and purges it, and tries the archive.
 # The container has only loopback. Pebble, a test authority for ACME, and the client join that network.
 # It needs Debian, root and a container engine. It installs the other tools, and keeps its image of Debian.
 #
@@ -36,7 +36,7 @@ eventually() {
 }
 
 debian() {
-  packages debootstrap pebble openssl curl util-linux
+  packages debootstrap pebble openssl curl util-linux apt-utils gnupg
   docker image inspect "$image" >/dev/null 2>&1 && return
   debootstrap --variant=minbase --include=systemd,ca-certificates "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" \
     "$scratch/debian" | tail -n 3
@@ -86,7 +86,7 @@ first_admin() {
   browser /v1/password --json "{\"secret\": \"${link##*/}\", \"password\": \"seven quiet harbours\"}" >/dev/null
   browser /v1/session | grep '"admin":true'
   browser /v1/channels/general/messages --json '{"text": "first words"}' >/dev/null
-  inside 'cd /usr/share; test -s man/man1/lockstep-serve.1.gz; grep -q "^ring " doc/lockstep/copyright'
+  inside 'cd /usr/share; test -s man/man1/lockstep-serve.1.gz; grep -q "^ring " doc/lockstep/copyright; test -d doc/lockstep/docker/watch'
   inside 'bash -c ". /usr/share/bash-completion/completions/lockstep; complete -p lockstep"'
 }
 
@@ -100,6 +100,51 @@ upgrade() {
   inside 'systemctl stop lockstep; dpkg --install lockstep_*.deb'
   [[ "$(property ActiveState)" == inactive ]]
   inside systemctl start lockstep
+  eventually has_the_message
+}
+
+# Prints a new secret key.
+signing_key() (
+  GNUPGHOME="$(mktemp -d --tmpdir="$scratch")"
+  export GNUPGHOME
+  gpg --batch --quiet --passphrase '' --quick-generate-key Test ed25519 sign never
+  gpg --armor --export-secret-keys
+  gpgconf --kill all
+)
+
+# refused WORDS COMMAND: the command must fail in the container, and say the words.
+refused() {
+  local said
+  if said="$(inside "$2" 2>&1)"; then return 1; fi
+  grep --max-count 1 "$1" <<<"$said"
+}
+
+repository() {
+  local key newer before address=http://127.0.0.1:8000
+  newer="$scratch/lockstep_99.0.0_$(dpkg --print-architecture).deb"
+  key="$(signing_key)"
+  APT_SIGNING_KEY="$key" tools/packaging/apt.sh "$scratch/apt" target/packages/*.deb
+  "${network[@]}" python3 -m http.server --bind 127.0.0.1 --directory "$scratch/apt" 8000 >/dev/null 2>&1 &
+  servers+=($!)
+  eventually "${network[@]}" curl --fail --noproxy '*' --output "$scratch/key" "$address/lockstep.asc"
+  docker exec --interactive "$name" tee /etc/apt/keyrings/lockstep.asc <"$scratch/key" >/dev/null
+  inside "rm -f /etc/apt/sources.list /etc/apt/apt.conf.d/*proxy*
+    echo 'deb [signed-by=/etc/apt/keyrings/lockstep.asc] $address stable main' >/etc/apt/sources.list.d/lockstep.list"
+
+  dpkg-deb --raw-extract target/packages/*.deb "$scratch/newer"
+  sed --in-place 's/^Version:.*/Version: 99.0.0/' "$scratch/newer/DEBIAN/control"
+  dpkg-deb -Znone --build "$scratch/newer" "$newer" >/dev/null
+  APT_SIGNING_KEY="$(signing_key)" tools/packaging/apt.sh "$scratch/apt" "$newer"
+  refused NO_PUBKEY 'apt-get update'
+  APT_SIGNING_KEY="$key" tools/packaging/apt.sh "$scratch/apt" "$newer"
+  typed apt-get update
+  printf 1 | dd of="$scratch/apt/pool/${newer##*/}" conv=notrunc status=none
+  refused 'Hash Sum mismatch' 'apt-get upgrade --yes'
+  cp "$newer" "$scratch/apt/pool"
+
+  before="$(property MainPID)"
+  typed apt-get upgrade --yes --quiet=2
+  [[ "$(inside dpkg-query --show lockstep)" == *99.0.0 && "$(property MainPID)" != "$before" ]]
   eventually has_the_message
 }
 
@@ -120,7 +165,7 @@ archive() {
   eventually has_the_message
 }
 
-for part in debian container authority first_admin upgrade removal archive; do
+for part in debian container authority first_admin upgrade repository removal archive; do
   step "$part"
 done
 echo passed
