@@ -155,8 +155,23 @@ def large(cluster: Cluster) -> str:
 
 
 def join(cluster: Cluster) -> str:
-    total_bytes = 2048 * MIB
     cluster.lose_disk(1)
+    return measure_join(cluster)
+
+
+def join_apart(cluster: Cluster) -> str:
+    """The joiner writes to memory. So, as on a machine of its own, it cannot stall the disk of the replicas."""
+    cluster.lose_disk(1)
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as folder:
+        (cluster.folder / "node-1").symlink_to(folder)
+        try:
+            return measure_join(cluster)
+        finally:
+            cluster.crash(1)
+
+
+def measure_join(cluster: Cluster) -> str:
+    total_bytes = 2048 * MIB
     for mib in [512] * 2 + [8] * 128:
         cluster.share([cluster.upload(mib)[0]])
     cluster.shape(100)
@@ -185,6 +200,30 @@ def join(cluster: Cluster) -> str:
     )
 
 
+def backup(cluster: Cluster) -> str:
+    def operate(*arguments: str) -> str:
+        command = [cluster.program, *arguments, "--config", str(cluster.folder / f"{CLIENT}.toml")]
+        return subprocess.run(command, check=True, capture_output=True, text=True).stdout
+
+    def night(*arguments: str) -> str:
+        with posting(cluster) as posts:
+            took_s = timed(lambda: operate(*arguments))
+        sent_bytes = json.loads(operate("set", "--json"))["backups"]["made"][0]["sent_bytes"]
+        return f"{took_s:.0f} s, sent {sent_bytes / 1e6:.0f} MB, p99 of posts {posts.ms(0.99, 0)} ms, {posts.failed()} failed"
+
+    for mib in [512] * 2 + [8] * 128:
+        cluster.share([cluster.upload(mib)[0]])
+    cluster.shape(100)
+    with posting(cluster) as quiet:
+        time.sleep(20)
+    # In memory, because a real repository has a disk of its own.
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as folder:
+        first = night("set", "backups", folder)
+        cluster.share([cluster.upload(10)[0]])
+        second = night("backup", "--now")
+    return f"p99 of posts without a backup {quiet.ms(0.99, 0)} ms; the first one: {first}; the second one: {second}"
+
+
 def timed(work: Callable[[], object]) -> float:
     begun = time.monotonic()
     work()
@@ -204,10 +243,10 @@ def start_join_and_backup(cluster: Cluster) -> list[float]:
     cluster.lose_disk(1)
     cluster.restart(1)
     join_s = cluster.wait_until_whole()
-    backup = cluster.folder / "all.backup"
-    command = [cluster.program, "backup", str(backup), "--config", str(cluster.folder / f"{CLIENT}.toml")]
+    file = cluster.folder / "all.backup"
+    command = [cluster.program, "backup", str(file), "--config", str(cluster.folder / f"{CLIENT}.toml")]
     backup_s = timed(lambda: subprocess.run(command, check=True, capture_output=True))
-    backup.unlink()
+    file.unlink()
     return [start_s, join_s, backup_s]
 
 
@@ -243,6 +282,8 @@ ROWS: dict[str, Callable[[Cluster], str]] = {
     "uploads-100": partial(uploads, mbit=100),
     "large": large,
     "join": join,
+    "join-apart": join_apart,
+    "backup": backup,
     "many": many,
     "delete": delete,
 }
