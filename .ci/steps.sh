@@ -93,8 +93,9 @@ linters() {
 }
 
 counterparts() {
-  [[ -x "$counterparts/bin/mailpit" ]] ||
-    micromamba create --quiet --yes --prefix "$counterparts" --channel conda-forge firefox geckodriver mailpit
+  [[ -x "$counterparts/bin/garage" ]] ||
+    micromamba create --quiet --yes --prefix "$counterparts" --channel conda-forge firefox geckodriver mailpit \
+      garage=2 seaweedfs=4
 }
 
 # without_network COMMAND...: runs it with only loopback, and with the programs of `counterparts`. That needs root.

@@ -63,41 +63,34 @@ fn refuse_existing(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Writes a backup that only its owner can read. Dropping the writer removes the unfinished file.
-pub struct Writer {
-    path: PathBuf,
-    unfinished: TempPath,
-    out: zstd::Encoder<'static, FlushingFile>,
+/// Turns records into the bytes of a backup file.
+pub struct Encoder<W: Write> {
+    out: zstd::Encoder<'static, W>,
     records: blake3::Hasher,
 }
 
-impl Writer {
-    /// Begins a file, which must not exist yet. `level` is a zstd level. The backup of an earlier cluster `version`
-    /// has format 1, so that the earlier release can still restore it.
-    pub fn create(path: &Path, (head, version): (&Head, u16), level: Option<i32>) -> Result<Self, BackupError> {
-        let failed = |error| BackupError::File(path.to_owned(), error);
-        refuse_existing(path).map_err(failed)?;
-        let mut file = NamedTempFile::with_prefix_in("lockstep-unfinished-", folder_of(path)).map_err(failed)?;
-        file.write_all(if Feature::Manifests.is_in(version) { FIRST_LINE } else { FIRST_LINE_OF_FORMAT_1 })
-            .map_err(failed)?;
-        let (file, unfinished) = file.into_parts();
-        let mut out = zstd::Encoder::new(FlushingFile::new(file), level.unwrap_or(LEVEL)).map_err(failed)?;
+impl<W: Write> Encoder<W> {
+    /// `level` is a zstd level. The backup of an earlier cluster `version` has format 1, so that the earlier release can
+    /// still restore it. With 0 `threads`, the caller's thread compresses.
+    pub fn new(mut out: W, head: &Head, version: u16, level: Option<i32>, threads: u32) -> io::Result<Self> {
+        out.write_all(if Feature::Manifests.is_in(version) { FIRST_LINE } else { FIRST_LINE_OF_FORMAT_1 })?;
+        let mut out = zstd::Encoder::new(out, level.unwrap_or(LEVEL))?;
         // Negative levels turn Huffman coding off by default.
-        out.set_parameter(CParameter::LiteralCompressionMode(ParamSwitch::Enable)).map_err(failed)?;
+        out.set_parameter(CParameter::LiteralCompressionMode(ParamSwitch::Enable))?;
         // With larger jobs, a high level could pause the copy until the data node drops its snapshot.
-        out.set_parameter(CParameter::JobSize(2 << 20)).map_err(failed)?;
-        let cores = std::thread::available_parallelism().map_or(1, usize::from);
-        out.multithread(cores.min(THREADS_MAX) as u32).map_err(failed)?;
-        let mut writer = Self { path: path.to_owned(), unfinished, out, records: blake3::Hasher::new() };
-        writer.put(&Record::Head(head.clone()))?;
-        Ok(writer)
+        out.set_parameter(CParameter::JobSize(2 << 20))?;
+        out.multithread(threads)?;
+        let mut encoder = Self { out, records: blake3::Hasher::new() };
+        encoder.put(&Record::Head(head.clone()))?;
+        Ok(encoder)
     }
 
-    pub fn put(&mut self, record: &Record) -> Result<(), BackupError> {
-        self.write(record).map_err(|error| BackupError::File(self.path.clone(), error))
+    /// The bytes so far.
+    pub fn output(&mut self) -> &mut W {
+        self.out.get_mut()
     }
 
-    fn write(&mut self, record: &Record) -> io::Result<()> {
+    pub fn put(&mut self, record: &Record) -> io::Result<()> {
         let length = serialized_size(record).map_err(io::Error::other)?;
         self.out.write_all(&u32::try_from(length).map_err(io::Error::other)?.to_le_bytes())?;
         let (start, rest) = match record {
@@ -114,14 +107,44 @@ impl Writer {
         Ok(())
     }
 
-    /// Ends the file. Returns its last record, and its size in bytes. `index` and `hash` name the last log entry.
-    /// `content` is the digest of the users' data, which only a full backup has.
-    pub fn finish(mut self, (index, hash): (Index, Hash), content: Option<Hash>) -> Result<(End, u64), BackupError> {
+    /// Adds the last record. `index` and `hash` name the last log entry. `content` is the digest of the users' data,
+    /// which only a full backup has.
+    pub fn finish(mut self, (index, hash): (Index, Hash), content: Option<Hash>) -> io::Result<(End, W)> {
         let end = End { index, hash, content, records: digest(self.records.clone(), (index, hash), content) };
         self.put(&Record::End(end.clone()))?;
-        let Self { path, unfinished, out, .. } = self;
+        Ok((end, self.out.finish()?))
+    }
+}
+
+/// Writes a backup that only its owner can read. Dropping the writer removes the unfinished file.
+pub struct Writer {
+    path: PathBuf,
+    unfinished: TempPath,
+    encoder: Encoder<FlushingFile>,
+}
+
+impl Writer {
+    /// Begins a file, which must not exist yet.
+    pub fn create(path: &Path, head: &Head, version: u16, level: Option<i32>) -> Result<Self, BackupError> {
+        let failed = |error| BackupError::File(path.to_owned(), error);
+        refuse_existing(path).map_err(failed)?;
+        let file = NamedTempFile::with_prefix_in("lockstep-unfinished-", folder_of(path)).map_err(failed)?;
+        let (file, unfinished) = file.into_parts();
+        let threads = std::thread::available_parallelism().map_or(1, usize::from).min(THREADS_MAX) as u32;
+        let encoder = Encoder::new(FlushingFile::new(file), head, version, level, threads).map_err(failed)?;
+        Ok(Self { path: path.to_owned(), unfinished, encoder })
+    }
+
+    pub fn put(&mut self, record: &Record) -> Result<(), BackupError> {
+        self.encoder.put(record).map_err(|error| BackupError::File(self.path.clone(), error))
+    }
+
+    /// Ends the file. Returns its last record, and its size in bytes.
+    pub fn finish(self, last: (Index, Hash), content: Option<Hash>) -> Result<(End, u64), BackupError> {
+        let Self { path, unfinished, encoder } = self;
         let keep = || {
-            out.finish()?.finish()?;
+            let (end, file) = encoder.finish(last, content)?;
+            file.finish()?;
             // Another backup may have taken the name meanwhile.
             refuse_existing(&path)?;
             unfinished.persist(&path)?;
@@ -139,7 +162,16 @@ pub struct Summary {
 }
 
 /// Reads a backup to its end. `visit` sees all records but `Head` and `End`, before their digest is checked.
-pub fn read<E: From<BackupError>>(path: &Path, mut visit: impl FnMut(Record) -> Result<(), E>) -> Result<Summary, E> {
+pub fn read<E: From<BackupError>>(path: &Path, visit: impl FnMut(Record) -> Result<(), E>) -> Result<Summary, E> {
+    read_from(File::open(path).map_err(|error| BackupError::File(path.to_owned(), error))?, path, visit)
+}
+
+/// Like `read`. `path` only names the backup in errors.
+pub fn read_from<E: From<BackupError>>(
+    file: impl Read,
+    path: &Path,
+    mut visit: impl FnMut(Record) -> Result<(), E>,
+) -> Result<Summary, E> {
     let failed = |error: io::Error| match error.kind() {
         ErrorKind::NotFound | ErrorKind::PermissionDenied | ErrorKind::IsADirectory => {
             BackupError::File(path.to_owned(), error)
@@ -147,7 +179,7 @@ pub fn read<E: From<BackupError>>(path: &Path, mut visit: impl FnMut(Record) -> 
         _ => BackupError::Damaged(path.to_owned()),
     };
     let damaged = || BackupError::Damaged(path.to_owned());
-    let mut file = BufReader::new(File::open(path).map_err(failed)?);
+    let mut file = BufReader::new(file);
     let mut first = [0; FIRST_LINE.len()];
     let is_whole = file.read_exact(&mut first).is_ok();
     if !first.starts_with(TITLE) {
@@ -204,7 +236,7 @@ mod tests {
     fn a_file_that_appears_during_the_backup_is_kept() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("a.backup");
-        let writer = Writer::create(&path, (&head(), NEWEST), None).expect("a file");
+        let writer = Writer::create(&path, &head(), NEWEST, None).expect("a file");
         fs::write(&path, "other").expect("written");
         assert!(writer.finish((Index(5), Hash([1; 32])), None).is_err());
         assert_eq!(fs::read(&path).expect("bytes"), b"other");
@@ -215,7 +247,7 @@ mod tests {
         let (folder, text) = (tempfile::tempdir().expect("a folder"), include_bytes!("../docs/internals/protocol.md"));
         let [default, higher] = [None, Some(3)].map(|level| {
             let mut writer =
-                Writer::create(&folder.path().join(format!("{level:?}")), (&head(), NEWEST), level).expect("a file");
+                Writer::create(&folder.path().join(format!("{level:?}")), &head(), NEWEST, level).expect("a file");
             let mut pairs = Pairs::default();
             pairs.push(b"key", text);
             writer.put(&Record::Pairs(pairs)).expect("written");
@@ -232,16 +264,16 @@ mod tests {
         let mut pairs = Pairs::default();
         pairs.push(b"key", &b"value".repeat(1_000));
         let record = Record::Pairs(pairs);
-        drop(Writer::create(&path, (&head, NEWEST), None));
+        drop(Writer::create(&path, &head, NEWEST, None));
         assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 0, "a failed backup leaves no file");
-        let mut writer = Writer::create(&path, (&head, NEWEST), None).expect("a file");
+        let mut writer = Writer::create(&path, &head, NEWEST, None).expect("a file");
         writer.put(&record).expect("written");
         assert!(!path.exists(), "it is not whole yet");
         let (_, length) = writer.finish((Index(5), Hash([1; 32])), None).expect("written");
         assert_eq!(fs::metadata(&path).expect("a file").mode() & 0o777, 0o600);
         let (summary, records) = all(&path).expect("whole");
         assert_eq!((summary.head.clone(), summary.end.index, records), (head.clone(), Index(5), vec![record]));
-        assert!(matches!(Writer::create(&path, (&head, NEWEST), None), Err(BackupError::File(..))), "it would be lost");
+        assert!(matches!(Writer::create(&path, &head, NEWEST, None), Err(BackupError::File(..))), "it would be lost");
 
         let whole = fs::read(&path).expect("bytes");
         assert_eq!(whole.len() as u64, length);

@@ -12,7 +12,9 @@ use lockstep_api::auth::origins::Origins;
 use lockstep_api::auth::proxies::Proxies;
 use lockstep_api::call::site::Page;
 use lockstep_api::call::{Route, Site};
-use lockstep_api::jobs::{self, certificate, chores, retention};
+use lockstep_api::jobs::watch::Watch;
+use lockstep_api::jobs::watch::outage::Contacts;
+use lockstep_api::jobs::{self, certificate, retention};
 use lockstep_api::limits::request::ClientLimits;
 use lockstep_api::parse::names::fresh_key;
 use lockstep_api::server::listener as client_server;
@@ -21,6 +23,8 @@ use lockstep_api::server::waiting;
 use lockstep_api::service::ClientService;
 use lockstep_api::service::tokens::SessionLimits;
 use lockstep_api::state::{ChannelPolicy, ClientApi, Options};
+use lockstep_api::upkeep::chores;
+use lockstep_api::upkeep::dns::TeamName;
 use lockstep_chat::Label;
 use lockstep_net::acceptor::Server;
 use lockstep_net::acceptor::tls::{Plain, Tls};
@@ -60,7 +64,8 @@ pub struct GatewayPlan {
     /// The certificate to order instead of `tls`, and the port for its challenges.
     pub acme: Option<(Wanted, SocketAddr)>,
     pub former_hosts: Vec<String>,
-    /// The folder of `lockstep serve`, which keeps a copy of the ordered certificate.
+    pub team_name: Option<TeamName>,
+    /// The folder of `lockstep serve`, which keeps copies of the ordered certificate and of the admins' addresses.
     pub folder: Option<Folder>,
 }
 
@@ -141,13 +146,15 @@ pub(crate) fn start(
     let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
     let holder = Label::new(&name).map_err(|invalid| invalid.to_string())?;
     let is_exposed = !listen.ip().is_loopback() || public_name(&url).is_some();
+    let site = site(handle);
+    let people = site.api.watched.people.clone();
     let on_thread = move || {
-        let port = CallClient::new(&key, &name, Some(&url));
+        let port = CallClient::new(&key, &name, Some(&url)).with_people(people);
         let port = Box::new(port.with_certificates(reported_certificates).with_machine_url(machine_url));
         gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
     };
     let others = Sources { node: voter, gateway: None, certificates, started_at: unix_seconds() };
-    let (mut site, sources) = with_metrics(site(handle), gateway_metrics, others);
+    let (mut site, sources) = with_metrics(site, gateway_metrics, others);
     site.metrics.take_if(|_| hides_metrics);
     node::serve_metrics(metrics, sources)?;
     let api = site.api.clone();
@@ -155,6 +162,7 @@ pub(crate) fn start(
     site.api.proxies.log();
     let server =
         client_server::serve(listener, site, tls.clone(), on_thread).map_err(|error| format!("{listen}: {error}"))?;
+    actix_rt::spawn(watch(api.clone().into_inner(), plan.clone()));
     if let (Some((wanted, listen)), Some(challenges), Some(tls)) = (plan.acme.clone(), challenges, tls) {
         certificate::port::serve(challenges, api.clone()).map_err(|error| format!("{listen}: {error}"))?;
         let api = api.clone();
@@ -174,6 +182,20 @@ pub(crate) fn start(
     actix_rt::spawn(warn_if_open(service, is_exposed));
     log::info!("the client port is {listen}");
     Ok(server)
+}
+
+async fn watch(api: Arc<ClientApi>, GatewayPlan { name, team_name, folder, .. }: GatewayPlan) {
+    let keep = |contacts: &Contacts| {
+        if let Some(Err(failure)) = folder.as_ref().map(|folder| folder.keep_contacts(contacts)) {
+            log::warn!("the admins' addresses are not kept for a start without a quorum: {failure}");
+        }
+    };
+    let watch = Watch { api: &api, gateway: &name, team_name, keep: &keep };
+    tokio::join!(watch.run(), jobs::bucket::run(&api.service, &name));
+}
+
+pub fn team_name(settings: &Settings) -> Option<TeamName> {
+    TeamName::of(settings.gateway_url(), !settings.gateway.forwarding_proxies.is_empty())
 }
 
 async fn order_certificates(api: &ClientApi, plan: &GatewayPlan, wanted: &Wanted, tls: &Tls) {
@@ -249,7 +271,8 @@ pub fn with_metrics(mut site: Site, metrics: Arc<GatewayMetrics>, others: Source
     let clients = site.api.clients.clone();
     let events = api.events.clone();
     let deliveries = api.outgoing.counts.clone();
-    let gateway = GatewaySource { handle: api.gateway.clone(), metrics, calls, clients, events, deliveries };
+    let watched = api.watched.clone();
+    let gateway = GatewaySource { handle: api.gateway.clone(), metrics, calls, clients, events, deliveries, watched };
     let sources = Sources { gateway: Some(gateway), ..others };
     let shown = sources.clone();
     site.metrics = Some(Box::new(move || {

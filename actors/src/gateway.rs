@@ -262,6 +262,7 @@ impl Shared {
                         | Query::SignIn(_)
                         | Query::Jobs(_)
                         | Query::LinkMails(_)
+                        | Query::Vault(_)
                 )
             }
             _ => false, // All writes come from clients.

@@ -102,6 +102,8 @@ pub const GROUPS: [&str; 6] = ["1", "2-4", "5-16", "17-64", "65-256", "more"];
 pub struct StorageMetrics {
     /// Flush durations, by the size of the group of requests. See [`GROUPS`].
     pub flush_us: [SharedHistogram; GROUPS.len()],
+    /// A moving average of the last few flushes. 0 before the first one.
+    pub recent_flush_us: AtomicU64,
     /// The number of requests in each group, flushed or not.
     pub group_requests: SharedHistogram,
 }
@@ -110,6 +112,7 @@ impl Default for StorageMetrics {
     fn default() -> Self {
         Self {
             flush_us: std::array::from_fn(|_| SharedHistogram::new(FLUSH_BOUNDS_US)),
+            recent_flush_us: AtomicU64::default(),
             group_requests: SharedHistogram::new(GROUP_BOUNDS),
         }
     }
@@ -121,7 +124,12 @@ impl StorageMetrics {
         let requests = requests as u64;
         self.group_requests.add(requests);
         let group = self.flush_us.get(Histogram::bucket(GROUP_BOUNDS, requests));
-        flushes.into_iter().for_each(|took| group.iter().for_each(|group| group.add_duration(took)));
+        for took in flushes {
+            group.iter().for_each(|group| group.add_duration(took));
+            let took_us = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
+            let before_us = Some(self.recent_flush_us.load(Ordering::Relaxed)).filter(|us| *us > 0).unwrap_or(took_us);
+            self.recent_flush_us.store(before_us - before_us / 4 + took_us / 4, Ordering::Relaxed);
+        }
     }
 }
 

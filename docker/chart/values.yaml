@@ -73,6 +73,12 @@ backup:
   nodeSelector: {}
   tolerations: []
 
+# Optional: keep the files in a bucket. An empty address changes nothing; `lockstep set bucket --off` moves them back.
+bucket:
+  address: "" # Such as https://s3.example.com/acme-files.
+  region: "" # Empty: taken from the address, or from the server.
+  secret: "" # The name of a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+
 # While this is true, new pods of data nodes wait in the container `hold`. Run `restore` or `recover` there.
 hold: false
 

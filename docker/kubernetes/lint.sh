@@ -27,7 +27,8 @@ helm lint --quiet --strict "${chart[@]}" --set metrics.podMonitor=true,metrics.l
 {
   helm template lockstep docker/chart --set url=https://chat.example.com,image.repository=lockstep
   helm template chat "${chart[@]}" --set 'hold=true,secrets.cluster=a,secrets.peerTls=b,image.pullSecrets={c}' \
-    --set ingress.className=d,nodes.storage.className=e,nodes.podAnnotations.f=g,nodes.nodeSelector.h=i
+    --set ingress.className=d,nodes.storage.className=e,nodes.podAnnotations.f=g,nodes.nodeSelector.h=i \
+    --set bucket.address=s3://j,bucket.region=k,bucket.secret=l
   helm template small "${chart[@]}" --set nodes.replicas=1,gateways.replicas=1,backup.enabled=false,ingress.enabled=false
 } >"$manifests"
 kubernetes-validate --quiet --strict --kubernetes-version 1.34 "$manifests"
@@ -37,3 +38,4 @@ refused image.repository= "Push the image"
 refused nodes.replicas=0 minimum
 refused nodes.replica=4 "not allowed"
 refused settings.cluster.tls_required=false "The chart decides"
+refused bucket.address=s3://files "Set bucket.secret"

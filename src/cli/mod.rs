@@ -24,7 +24,7 @@ mod shell;
 use accounts::{app, audit, auth, retain, token, user, webhook};
 use chat::{channels, conversations, edit, history, inbox, post, react, replies, search, star, stars, tail};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use cluster::{health, init, mail, members, process, recover, shutdown, status, verify, why};
+use cluster::{health, init, mail, members, process, recover, set, shutdown, status, verify, why};
 use common::{Failure, block_on};
 use data::{backup, erase, export, import, restore};
 use lab::{company, demo};
@@ -78,7 +78,7 @@ enum Command {
     ///
     /// A data node is healthy even while its cluster has no quorum. A gateway is healthy if it can serve requests
     Health(health::Arguments),
-    /// Remove a running or dead node from the cluster for good
+    /// Remove a running or dead machine or node for good
     Remove(members::Remove),
     /// Take a data node out of the view, before maintenance
     Drain(members::Drain),
@@ -88,7 +88,7 @@ enum Command {
     Upgrade(members::Upgrade),
     /// Close the cluster, and set the rules for the sign-in
     Auth(auth::Auth),
-    /// Manage users: add, list, disable, reset
+    /// Manage users: add, list, disable, reset, export, erase
     User(user::User),
     /// Manage the tokens of a user: create, list, revoke
     Token(token::Token),
@@ -96,6 +96,10 @@ enum Command {
     Webhook(webhook::Webhook),
     /// Manage apps: bots with commands, buttons and stored events
     App(app::App),
+    /// Show or change the team's mail, backups, bucket and ping
+    ///
+    /// These settings live in the cluster, and need no restart. Each change is tested first, and is told to all admins
+    Set(set::Arguments),
     /// Test the settings for mail
     Mail(mail::Arguments),
     /// Show sign-ins, and changes to users and tokens
@@ -114,9 +118,9 @@ enum Command {
     /// Write messages into a file that other programs can read
     Export(export::Export),
     /// Copy the whole cluster into a file, while it serves
-    Backup(backup::Backup),
+    Backup(Box<backup::Backup>),
     /// Create a new cluster from a backup
-    Restore(restore::Restore),
+    Restore(Box<restore::Restore>),
     /// Last resort: make one stopped data node a cluster of its own
     Recover(recover::Arguments),
     /// Run the protocol in the simulator: one seed, one run
@@ -237,6 +241,7 @@ fn run(command: Command) -> Result<ExitCode, Failure> {
         Command::React(arguments) => block_on(react::run(arguments)),
         Command::Star(arguments) => block_on(star::run(arguments)),
         Command::Mail(arguments) => block_on(mail::run(arguments)),
+        Command::Set(arguments) => block_on(set::run(arguments)),
         Command::Inbox(arguments) => block_on(inbox::run(arguments)),
         Command::Stars(arguments) => block_on(stars::run(arguments)),
         Command::Channels(arguments) => block_on(channels::run(arguments)),

@@ -8,6 +8,7 @@
 //! Not here: where the numbers come from (`sources.rs`), and their format (`page.rs`).
 
 use lockstep_actors::{gateway, metrics};
+use lockstep_api::upkeep::problems::Kind;
 use lockstep_peer::lanes::LANES;
 use lockstep_protocol::change::KINDS;
 use lockstep_protocol::room::Room;
@@ -182,6 +183,9 @@ families! {
         ];
         RETRYING = GAUGE("lockstep_deliveries_retrying", "Receivers whose push, mail or event has failed, and waits for a retry at this gateway") by [
             label("medium", "the kind of delivery", JOBS),
+        ];
+        PROBLEMS = GAUGE("lockstep_problems", "The problems that this gateway found in its last look, up to 10 s ago. `lockstep status` names them") by [
+            label("kind", "the kind of problem", Kind::NAMES),
         ];
         STREAMS = GAUGE("lockstep_event_streams", "Clients that follow events at this gateway. At most 3 in 4 connections may do this");
         READY = GAUGE("lockstep_ready", "1 when this gateway knows a primary that serves, else 0");

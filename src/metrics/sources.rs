@@ -16,6 +16,8 @@ use lockstep_actors::metrics::{Counter, GROUPS, StorageMetrics};
 use lockstep_api::call::metrics::CallMetrics;
 use lockstep_api::events::Events;
 use lockstep_api::outgoing::Counts;
+use lockstep_api::upkeep::Watched;
+use lockstep_api::upkeep::problems::Kind;
 use lockstep_chat::JobName;
 use lockstep_net::Connections;
 use lockstep_peer::certificates::Certificates;
@@ -54,6 +56,7 @@ pub struct GatewaySource {
     pub clients: Connections,
     pub events: Events,
     pub deliveries: Arc<[Counts; JobName::ALL.len()]>,
+    pub watched: Watched,
 }
 
 /// All metric sources of one process.
@@ -253,6 +256,12 @@ fn add_gateway(page: &mut Page, source: &GatewaySource, is_ready: bool) {
     page.one(names::READY, flag(is_ready));
     page.one(names::RETENTION_FAILURES, lockstep_api::jobs::retention::failures() as f64);
     add_deliveries(page, &*source.deliveries);
+    let problems = source.watched.findings().problems.clone();
+    let count = |place| problems.iter().filter(|kind| **kind as usize == place).count() as f64;
+    page.each(
+        names::PROBLEMS,
+        Kind::NAMES.iter().enumerate().map(|(place, name)| (vec![("kind", *name)], count(place))),
+    );
     page.one(names::STREAMS, source.events.streams() as f64);
     page.distributions(names::REQUESTS, 1e6, source.calls.read());
     page.one(names::UNDER_WAY, metrics.under_way.get() as f64);

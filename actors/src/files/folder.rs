@@ -150,6 +150,13 @@ impl FileFolder {
         fs::rename(self.draft_path(name.id), self.copy_path(name))
     }
 
+    /// For a restore: gives this name to an earlier generation of the copy. Returns whether the folder has the copy now.
+    pub fn renew(&self, name: &CopyName) -> io::Result<bool> {
+        let found =
+            (0..=name.generation).rev().map(|generation| name.at(generation)).find(|earlier| self.has_copy(earlier));
+        found.map_or(Ok(false), |earlier| fs::rename(self.copy_path(&earlier), self.copy_path(name)).map(|()| true))
+    }
+
     pub fn flush_all(&self) -> io::Result<()> {
         if_found(File::open(&self.path))?.map_or(Ok(()), |folder| Ok(rustix::fs::syncfs(folder)?))
     }

@@ -50,9 +50,13 @@ impl<K: ReadKv> Sweep<'_, K> {
             };
         }
         let Some(found) = CopyName::parse(name) else { return Ok(false) };
-        let Some((copy, is_there)) = self.wanted.get_mut(&found.id) else { return self.is_removed(found.id) };
+        // A later generation belongs to a return from the bucket that the store has yet to see.
+        let Some((copy, is_there)) = self.wanted.get_mut(&found.id) else {
+            let moved = stored::any_manifest(self.store, found.id).map_err(io::Error::other)?;
+            return Ok(moved.is_some_and(|moved| found.generation < moved.generation) || self.is_removed(found.id)?);
+        };
         *is_there |= *copy == found;
-        Ok(*copy != found)
+        Ok(*copy != found && found.generation <= copy.generation)
     }
 }
 
@@ -135,7 +139,8 @@ mod tests {
         let copy = |id| folder.copy_path(&Manifest::of(Timestamp(id), b"other bytes").name());
         let draft = |id| folder.draft_path(Timestamp(id));
         let obsolete = [copy(5), draft(5), copy(10), draft(14)];
-        let kept = [draft(10), copy(11), draft(11), copy(13), draft(13), folder.path.join("notes.txt")];
+        let returning = folder.copy_path(&sealed.name().at(1));
+        let kept = [returning, draft(10), copy(11), draft(11), copy(13), draft(13), folder.path.join("notes.txt")];
         for path in obsolete.iter().chain(&kept) {
             let file = fs::File::options().create(true).append(true).open(path).expect("a file");
             if [draft(10), draft(14), copy(11)].contains(path) {
@@ -146,6 +151,6 @@ mod tests {
         assert!(!sweep(&folder, &store).expect("swept").is_complete && obsolete.iter().all(|path| path.exists()));
         drop(pin);
         assert_eq!(sweep(&folder, &store).expect("swept"), Swept { missing: vec![sealed.id], is_complete: true });
-        assert_eq!((obsolete.map(|path| path.exists()), kept.map(|path| path.exists())), ([false; 4], [true; 6]));
+        assert_eq!((obsolete.map(|path| path.exists()), kept.map(|path| path.exists())), ([false; 4], [true; 7]));
     }
 }

@@ -174,6 +174,18 @@ pub struct Upkeep {
     /// Why the node could not store a file, until it has stored one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_failure: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub process: Option<ProcessFacts>,
+}
+
+/// A node's measurements of itself.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ProcessFacts {
+    pub host_name: String,
+    pub running_s: u64,
+    /// The time that the last flushes took. 0 before the first one.
+    pub flush_us: u64,
 }
 
 /// A gateway's last probe of a node.
@@ -190,6 +202,9 @@ pub struct GatewayContact {
     pub is_overdue: bool,
     /// As in [`Upkeep`].
     pub is_tls_optional: bool,
+    /// The people whose page is connected to the gateway.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub people: Option<u32>,
 }
 
 /// A gateway that no data node hears any more.
@@ -229,6 +244,9 @@ pub struct DiskReport {
     /// Earlier releases do not report it.
     #[serde(default)]
     pub kinds: Option<DiskKinds>,
+    /// The size of the disk. Earlier releases do not report it.
+    #[serde(default)]
+    pub size_bytes: Option<u64>,
 }
 
 /// The parts of a data directory. The log takes the rest.
@@ -280,6 +298,17 @@ impl ClusterReport {
     /// The members, as the node that has applied most entries knows them.
     pub fn members(&self) -> Option<&Members> {
         self.reports().map(|report| &report.status).max_by_key(|status| status.applied).map(|status| &status.members)
+    }
+
+    /// The expiry of each certificate in seconds since 1970, by process and port. Some nodes may know a gateway's
+    /// certificate from before its renewal, so the latest expiry counts.
+    pub fn certificate_ends(&self) -> BTreeMap<(&str, &str), u64> {
+        let mut ends: BTreeMap<(&str, &str), u64> = BTreeMap::new();
+        for seen in self.reports().flat_map(|report| &report.certificates).chain(&self.certificates) {
+            let end = ends.entry((&seen.process, &seen.port)).or_default();
+            *end = (*end).max(seen.ends_at);
+        }
+        ends
     }
 
     /// Whether an operator has removed this gateway. It may still run.

@@ -14,6 +14,7 @@
 //! | [`call`] | the trait of a call, routes, and the OpenAPI document |
 //! | [`http`] | the caller, cookies and body of a request |
 //! | [`state`] | the state that all requests share |
+//! | [`upkeep`] | the team's settings, its backups, its machines and their problems |
 //! | [`outgoing`] | the settings and keys for pushes and mails |
 //! | [`events`] | the feed, and its subscribers |
 //! | [`signals`] | presence and typing, which are never stored |
@@ -38,4 +39,5 @@ pub mod server;
 pub mod service;
 pub mod signals;
 pub mod state;
+pub mod upkeep;
 pub mod v1;

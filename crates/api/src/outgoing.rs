@@ -5,11 +5,12 @@ use crate::error::Failure;
 use crate::service::ClientService;
 use lockstep_chat::{JobName, Packed, ProposePushKey, PushKey, ReadPushKey};
 use lockstep_outgoing::http::{Client, Policy};
-use lockstep_outgoing::options::{MailOptions, OutgoingOptions};
+use lockstep_outgoing::mail::{Mailer, Server};
+use lockstep_outgoing::options::{MailTiming, OutgoingOptions};
 use lockstep_outgoing::push::{Pusher, SigningKey};
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
-use tokio::sync::OnceCell;
+use tokio::sync::{OnceCell, watch};
 
 /// The deliveries of one job at this gateway.
 #[derive(Debug, Default)]
@@ -24,7 +25,10 @@ pub struct Counts {
 
 pub struct Outgoing {
     pub policy: Arc<Policy>,
-    pub mail: Option<MailOptions>,
+    /// The one of this machine's file, or else the team's.
+    pub mailer: watch::Sender<Option<Arc<Mailer>>>,
+    has_own_mailer: bool,
+    pub mail_timing: MailTiming,
     pub mail_keys: MailKeys,
     /// In the order of `JobName::ALL`.
     pub counts: Arc<[Counts; JobName::ALL.len()]>,
@@ -32,8 +36,30 @@ pub struct Outgoing {
 }
 
 impl Outgoing {
-    pub(crate) fn new(OutgoingOptions { policy, mail }: OutgoingOptions, secret: &str) -> Self {
-        Self { policy, mail, mail_keys: MailKeys::new(secret), counts: Arc::default(), push_key: OnceCell::new() }
+    pub(crate) fn new(OutgoingOptions { policy, mailer, mail_timing }: OutgoingOptions, secret: &str) -> Self {
+        Self {
+            has_own_mailer: mailer.is_some(),
+            mailer: watch::Sender::new(mailer.filter(|_| !policy.is_rehearsal()).map(Arc::new)),
+            policy,
+            mail_timing,
+            mail_keys: MailKeys::new(secret),
+            counts: Arc::default(),
+            push_key: OnceCell::new(),
+        }
+    }
+
+    pub fn has_mail(&self) -> bool {
+        self.mailer.borrow().is_some()
+    }
+
+    /// Takes the team's mail server, unless this machine has its own. Returns whether the gateway uses another one.
+    pub fn follow_mail_server(&self, of_team: Option<&Server>) -> bool {
+        let is_other = self.mailer.borrow().as_ref().map(|mailer| mailer.server()) != of_team;
+        if is_other && !self.has_own_mailer && !self.policy.is_rehearsal() {
+            let mailer = of_team.map(|server| Mailer::new(server.clone(), self.policy.clone())).transpose();
+            self.mailer.send_replace(mailer.inspect_err(|why| log::warn!("mail: {why}")).ok().flatten().map(Arc::new));
+        }
+        is_other && self.has_own_mailer
     }
 
     /// The first gateway that needs the key makes it.

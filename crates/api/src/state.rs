@@ -18,6 +18,7 @@ use crate::outgoing::Outgoing;
 use crate::service::ClientService;
 use crate::service::tokens::SessionLimits;
 use crate::signals::Signals;
+use crate::upkeep::Watched;
 use ipnet::IpNet;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_chat::UserName;
@@ -58,6 +59,7 @@ pub struct ClientApi {
     pub former_hosts: OnceLock<Vec<String>>,
     pub signals: Signals,
     pub outgoing: Outgoing,
+    pub watched: Watched,
     /// For adding and testing devices.
     pub device_quotas: Quotas<UserName>,
     /// For the steps of single sign-on, by the client's address.
@@ -91,7 +93,8 @@ pub struct Options {
 
 impl ClientApi {
     pub fn new(gateway: Arc<dyn GatewayHandle>, options: Options) -> Self {
-        let service = ClientService::new(gateway.clone(), options.sessions);
+        let outgoing = Outgoing::new(options.outgoing, &options.secret);
+        let service = ClientService::new(gateway.clone(), options.sessions).with_policy(outgoing.policy.clone());
         let rates = RequestRate::new(options.requests_per_second_max);
         let service = if rates.throttles_reads() { service.with_read_throttle() } else { service };
         Self {
@@ -108,8 +111,9 @@ impl ClientApi {
             tickets: Tickets::new(&options.secret),
             seals: Seals::new(&options.secret),
             signals: Signals::default(),
-            outgoing: Outgoing::new(options.outgoing, &options.secret),
+            outgoing,
             device_quotas: Quotas::new(table::DEVICES),
+            watched: Watched::default(),
             sign_on_quotas: Quotas::new(table::SIGN_ONS),
             reset_quotas: Quotas::new(table::PASSWORD_MAILS),
             unsubscribe_quotas: Quotas::new(table::UNSUBSCRIBES),

@@ -65,3 +65,8 @@ pub fn reactions(kv: &dyn ReadKv, message: MessageKey<'_>) -> Result<Vec<Reactio
 pub fn profile(kv: &dyn ReadKv, user: &UserName) -> Result<Option<Profile>> {
     Ok(Profile::find(&Overlay::new(kv), user)?.map(Profile::public))
 }
+
+/// An account with all its attributes, for its own person.
+pub fn own_profile(kv: &dyn ReadKv, user: &UserName) -> Result<Option<Profile>> {
+    Profile::find(&Overlay::new(kv), user)
+}

@@ -19,7 +19,7 @@
 //!    [`apps`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
 //! 4. Features that find something: [`inbox`], [`alerts`], [`unread`], [`search`], [`directory`].
-//! 5. Whole messages: [`messages`], [`imports`], [`retention`].
+//! 5. Whole messages: [`messages`], [`imports`], [`retention`], [`erasure`].
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`events`].
 //!
 //! So a feature can lie below `messages` and still answer with messages. It returns a `ChangedMessage` or a
@@ -37,6 +37,7 @@ pub mod alerts;
 pub mod apps;
 pub mod channels;
 pub mod directory;
+pub mod erasure;
 pub mod events;
 pub mod export;
 pub mod files;

@@ -234,6 +234,11 @@ pub fn jobs() -> Call<Value> {
     Call::new("GET", "/v1/jobs".to_owned())
 }
 
+/// The machines, their problems and the settings of the team. Needs an admin, and release 0.4.0.
+pub fn machines() -> Call<Value> {
+    Call::new("GET", "/v1/machines".to_owned())
+}
+
 /// The files, summed up by channel and by person. Only admins may ask.
 pub fn storage() -> Call<Value> {
     Call::new("GET", "/v1/storage".to_owned())

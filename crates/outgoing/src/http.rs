@@ -5,6 +5,7 @@
 
 mod connect;
 mod download;
+mod transfer;
 
 pub use download::Download;
 pub use http::Method;
@@ -24,7 +25,7 @@ use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::error::Error;
 use std::net::SocketAddr;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 use std::time::{Duration, SystemTime};
 use tokio::net::lookup_host;
 use tokio::sync::Semaphore;
@@ -50,6 +51,10 @@ const RETRY_AFTER_MAX_S: u64 = 3_600;
 pub struct Policy {
     /// Each is `host:port`.
     allowed_hosts: Vec<String>,
+    /// They count unless the machine has a list of its own.
+    team_hosts: Arc<RwLock<Vec<String>>>,
+    /// A rehearsal of a restore has the real team's data, and must reach none of its people or programs.
+    is_rehearsal: bool,
     /// Trusted in addition to the machine's own authorities.
     pub(crate) authorities: Vec<CertificateDer<'static>>,
     tls: OnceLock<Result<Arc<ClientConfig>, String>>,
@@ -57,17 +62,49 @@ pub struct Policy {
 
 impl Policy {
     pub fn new(allowed_hosts: Vec<String>, authorities: Vec<CertificateDer<'static>>) -> Self {
-        Self { allowed_hosts, authorities, tls: OnceLock::new() }
+        Self { allowed_hosts, authorities, ..Self::default() }
+    }
+
+    #[must_use]
+    pub fn in_rehearsal(self, is_rehearsal: bool) -> Self {
+        Self { is_rehearsal, ..self }
+    }
+
+    pub fn is_rehearsal(&self) -> bool {
+        self.is_rehearsal
+    }
+
+    /// Takes the team's exceptions, unless this machine has its own. Returns whether those differ.
+    pub fn follow_hosts(&self, of_team: &[String]) -> bool {
+        of_team.clone_into(&mut self.team_hosts.write().unwrap_or_else(PoisonError::into_inner));
+        self.exceptions() != of_team
+    }
+
+    fn exceptions(&self) -> Vec<String> {
+        let of_team = self.team_hosts.read().unwrap_or_else(PoisonError::into_inner);
+        if self.allowed_hosts.is_empty() { of_team.clone() } else { self.allowed_hosts.clone() }
     }
 
     /// The same rules, with one more exception: `host:port`.
     pub fn with_exception(&self, host: String) -> Self {
-        let allowed_hosts = self.allowed_hosts.iter().cloned().chain([host]).collect();
-        Self { allowed_hosts, authorities: self.authorities.clone(), tls: self.tls().into() }
+        let allowed_hosts = self.exceptions().into_iter().chain([host]).collect();
+        Self { tls: self.tls().into(), ..Self::new(allowed_hosts, self.authorities.clone()) }
+            .in_rehearsal(self.is_rehearsal)
+    }
+
+    /// The same rules, with an exception for an address that an operator has chosen.
+    pub fn trusting(&self, address: &str) -> Self {
+        let place = |url: Url| Some(format!("{}:{}", url.host_str()?, url.port_or_known_default()?));
+        self.with_exception(Url::parse(address).ok().and_then(place).unwrap_or_default())
     }
 
     fn is_exception(&self, host: &str, port: u16) -> bool {
-        self.allowed_hosts.iter().any(|allowed| allowed.eq_ignore_ascii_case(&format!("{host}:{port}")))
+        self.exceptions().iter().any(|allowed| allowed.eq_ignore_ascii_case(&format!("{host}:{port}")))
+    }
+
+    pub(crate) fn refuse_rehearsal(&self, host: &str) -> Result<(), Fault> {
+        let rule = "this server is a rehearsal, so it contacts no other server (outgoing.rehearsal)";
+        if self.is_rehearsal { Err(Fault::new(host, Step::Address, rule).then(Next::GiveUp)) } else { Ok(()) }
     }
 
     /// Checks the form of an address.
@@ -84,13 +121,15 @@ impl Policy {
     }
 
     async fn resolve(&self, host: &str, port: u16) -> Result<Vec<SocketAddr>, Fault> {
+        self.refuse_rehearsal(host)?;
         let unknown = |error| Fault::new(host, Step::Address, format!("the gateway cannot look the name up: {error}"));
         let all = Vec::from_iter(lookup_host((host.trim_matches(['[', ']']), port)).await.map_err(unknown)?);
         if self.is_exception(host, port) || all.iter().all(|address| is_public(address.ip())) {
             return Ok(all);
         }
-        let rule =
-            format!("is not public; an operator can add \"{host}:{port}\" to the setting outgoing.allowed_hosts");
+        let rule = format!(
+            "is not public; an operator can add \"{host}:{port}\" with `lockstep set allowed-hosts`, or to outgoing.allowed_hosts"
+        );
         Err(Fault::new(host, Step::Address, rule).then(Next::GiveUp))
     }
 
@@ -170,11 +209,11 @@ impl Client {
         &self,
         (method, url): (Method, &Url),
         headers: &[(&str, &str)],
-        body: Vec<u8>,
+        body: Bytes,
     ) -> Result<http::Response<Body>, Fault> {
         let host = url.host_str().unwrap_or_default().to_owned();
         let mut request = http::Request::builder().uri(&url[..Position::AfterQuery]).header(USER_AGENT, "Lockstep");
-        if method == Method::POST {
+        if method == Method::POST || method == Method::PUT {
             // The library leaves it out for an empty body, which some servers refuse.
             request = request.header(CONTENT_LENGTH, body.len());
         }
@@ -198,6 +237,14 @@ impl Client {
         self.send((Method::POST, address), headers, body, ANSWER_BYTES_MAX).await
     }
 
+    /// Tells an outside service that the cluster serves. The fault names only the host, because the path is a secret.
+    pub async fn ping(&self, address: &str) -> Result<(), Fault> {
+        let Response { host, status, .. } =
+            self.send((Method::GET, address), &[], Vec::new(), ANSWER_BYTES_MAX).await?;
+        let refused = || Fault::new(&host, Step::Answer, format!("it answers with status {status}; check the address"));
+        (200..300).contains(&status).then_some(()).ok_or_else(refused)
+    }
+
     /// Reads the first `bytes_max` bytes of the answer.
     pub async fn send(
         &self,
@@ -210,7 +257,7 @@ impl Client {
         let host = url.host_str().unwrap_or_default();
         let exchange = async {
             let _place = self.places.acquire().await;
-            let (head, mut parts) = self.request((method, &url), headers, body).await?.into_parts();
+            let (head, mut parts) = self.request((method, &url), headers, body.into()).await?.into_parts();
             let mut text = Vec::new();
             while text.len() < bytes_max {
                 match parts.next().await {

@@ -1,14 +1,17 @@
-//! Sends one request, push or mail to a server outside the cluster, and says why that failed.
+//! Sends one request, push, mail or object to a server outside the cluster, and says why that failed.
 //!
 //! Not here: what is sent, and retries (`lockstep_api::jobs`).
 
 pub mod acme;
 mod addresses;
+pub mod bucket;
 mod fault;
 pub mod http;
 pub mod mail;
 pub mod openid;
 pub mod options;
 pub mod push;
+mod secret;
 
 pub use fault::{Fault, Next, Step};
+pub use secret::Secret;

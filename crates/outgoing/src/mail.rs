@@ -1,13 +1,21 @@
 //! Sends a mail over SMTP.
 
+mod oauth;
+mod server;
+
+pub use oauth::OAuthClient;
+pub use server::{Security, Server, SignIn, is_sender};
+
 use crate::fault::{Fault, Next, Step};
 use crate::http::Policy;
 use lettre::message::header::{HeaderName, HeaderValue};
 use lettre::message::{Mailbox, MultiPart};
-use lettre::transport::smtp::authentication::Credentials;
+use lettre::transport::smtp::AsyncSmtpTransportBuilder;
+use lettre::transport::smtp::authentication::{Credentials, Mechanism};
 use lettre::transport::smtp::client::{Certificate, Tls, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
 use lettre::{AsyncSmtpTransport, AsyncTransport, Message, Tokio1Executor};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// For a whole mail, from the connection to the server's last answer.
@@ -15,27 +23,6 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 const REFUSAL_PAUSE: Duration = Duration::from_secs(30);
 /// The enhanced status codes for a bad mailbox or domain (RFC 3463, RFC 7505).
 const UNKNOWN_RECEIVER: [&str; 5] = ["5.1.1 ", "5.1.2 ", "5.1.3 ", "5.1.6 ", "5.1.10 "];
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Security {
-    /// The connection must switch to TLS before anything else is sent.
-    StartTls,
-    /// TLS from the first byte.
-    Tls,
-    None,
-}
-
-/// The operator's settings.
-pub struct Server<'a> {
-    pub host: &'a str,
-    /// 0 selects the usual port.
-    pub port: u16,
-    pub security: Security,
-    /// The user name and the password.
-    pub account: Option<(String, String)>,
-    /// Such as `Lockstep <chat@example.org>`.
-    pub from: &'a str,
-}
 
 /// The texts may hold any character.
 pub struct Mail {
@@ -50,15 +37,13 @@ pub struct Mail {
 }
 
 pub struct Mailer {
-    transport: AsyncSmtpTransport<Tokio1Executor>,
+    server: Server,
+    /// Without the sign-in, because a token changes.
+    transport: AsyncSmtpTransportBuilder,
+    policy: Arc<Policy>,
+    token: oauth::Token,
     from: Mailbox,
-    host: String,
     port: u16,
-}
-
-/// Whether a text can be the sender of mails.
-pub fn is_sender(text: &str) -> bool {
-    text.parse::<Mailbox>().is_ok()
 }
 
 /// Some servers refuse a sender with a receiver's code. The library does not say which command failed.
@@ -69,8 +54,10 @@ fn is_unknown_receiver(answer: &str, from: &str) -> bool {
 
 impl Mailer {
     /// Makes no connection.
-    pub fn new(Server { host, port, security, account, from }: Server<'_>, policy: &Policy) -> Result<Self, String> {
-        let from: Mailbox = from.parse().map_err(|error| format!("`mail.from` is no address: {error}"))?;
+    pub fn new(server: Server, policy: Arc<Policy>) -> Result<Self, String> {
+        let Server { ref host, port, security, .. } = server;
+        let from =
+            server::sender(&server.from).ok_or("the sender is no address, such as \"Acme <chat@example.org>\"")?;
         let parameters = || {
             let authorities = policy.authorities.iter().flat_map(|one| Certificate::from_der(one.to_vec()));
             let builder =
@@ -83,16 +70,34 @@ impl Mailer {
             Security::None => (Tls::None, 25),
         };
         let port = if port == 0 { usual_port } else { port };
-        let mut builder = AsyncSmtpTransport::<Tokio1Executor>::builder_dangerous(host).port(port).tls(tls);
-        if let Some((user, password)) = account {
-            builder = builder.credentials(Credentials::new(user, password));
-        }
-        let transport = builder.hello_name(ClientId::Domain(from.email.domain().to_owned())).build();
-        Ok(Self { transport, from, host: host.to_owned(), port })
+        let name = ClientId::Domain(from.email.domain().to_owned());
+        let transport =
+            AsyncSmtpTransport::<Tokio1Executor>::builder_dangerous(host).port(port).tls(tls).hello_name(name);
+        Ok(Self { server, transport, policy, token: oauth::Token::default(), from, port })
     }
 
     pub fn host(&self) -> &str {
-        &self.host
+        &self.server.host
+    }
+
+    pub fn server(&self) -> &Server {
+        &self.server
+    }
+
+    async fn transport(&self) -> Result<AsyncSmtpTransport<Tokio1Executor>, Fault> {
+        self.policy.refuse_rehearsal(self.host())?;
+        let builder = self.transport.clone();
+        let builder = match &self.server.sign_in {
+            None => builder,
+            Some(SignIn::Password { user, password }) => {
+                builder.credentials(Credentials::new(user.clone(), password.0.clone()))
+            }
+            Some(SignIn::OAuth { user, client }) => {
+                let token = self.token.current(client, &self.policy).await?;
+                builder.credentials(Credentials::new(user.clone(), token)).authentication(vec![Mechanism::Xoauth2])
+            }
+        };
+        Ok(builder.build())
     }
 
     fn message(&self, mail: Mail) -> Result<Message, Box<dyn std::error::Error>> {
@@ -114,22 +119,40 @@ impl Mailer {
     }
 
     pub async fn send(&self, mail: Mail) -> Result<(), Fault> {
-        let Self { host, port, .. } = self;
-        let invalid = |error| Fault::new(host, Step::Address, format!("the receiver's address is invalid: {error}"));
+        let invalid =
+            |error| Fault::new(self.host(), Step::Address, format!("the receiver's address is invalid: {error}"));
         let message = self.message(mail).map_err(|error| invalid(error).then(Next::GiveUp))?;
-        let Ok(sent) = tokio::time::timeout(TIMEOUT, self.transport.send(message)).await else {
-            let cause =
-                format!("port {port} gave no answer in {} s; check mail.port and mail.security", TIMEOUT.as_secs());
-            return Err(Fault::new(host, Step::Answer, cause));
+        self.in_time(self.transport().await?.send(message)).await
+    }
+
+    /// Connects and signs in, but sends no mail.
+    pub async fn test_connection(&self) -> Result<(), Fault> {
+        self.in_time(self.transport().await?.test_connection()).await
+    }
+
+    async fn in_time<T>(
+        &self,
+        talk: impl Future<Output = Result<T, lettre::transport::smtp::Error>>,
+    ) -> Result<(), Fault> {
+        let Ok(result) = tokio::time::timeout(TIMEOUT, talk).await else {
+            let seconds = TIMEOUT.as_secs();
+            let cause = format!("port {} gave no answer in {seconds} s; check mail.port and mail.security", self.port);
+            return Err(Fault::new(self.host(), Step::Answer, cause));
         };
-        sent.map(drop).map_err(|error| self.explain(&error))
+        result.map(drop).map_err(|error| self.explain(&error))
     }
 
     /// Only an unknown receiver is final. The operator can still correct all other causes.
     fn explain(&self, error: &lettre::transport::smtp::Error) -> Fault {
-        let (Self { host, port, .. }, said) = (self, error.to_string());
+        let (host, port) = (self.host(), self.port);
+        let said = error.to_string();
         let fault = |step, advice: &str| Fault::new(host, step, format!("{advice} ({said})"));
         match error.status().map(u16::from) {
+            // Exchange Online says so for a mailbox and for a whole tenant.
+            Some(535) if said.contains("5.7.139") => fault(
+                Step::SignIn,
+                "the server has turned this sign-in off; use OAuth, as `lockstep set mail --help` shows",
+            ),
             Some(530 | 534 | 535 | 538) => fault(
                 Step::SignIn,
                 "the server wants another sign-in; check mail.user, mail.password_file and mail.security",
@@ -171,7 +194,8 @@ mod tests {
 
     #[test]
     fn a_subject_adds_no_header_and_a_long_address_stays_whole() {
-        let server = Server { host: "x", port: 0, security: Security::None, account: None, from: "A <a@example.org>" };
+        let from = "A <a@example.org>".into();
+        let server = Server { host: "x".into(), port: 0, security: Security::None, sign_in: None, from };
         let address = format!("https://chat.example.org/{}", "a".repeat(200));
         let mail = Mail {
             to: "b@example.org".into(),
@@ -181,7 +205,7 @@ mod tests {
             id: "one".into(),
             unsubscribe: Some(address.clone()),
         };
-        let message = Mailer::new(server, &Policy::default()).expect("a mailer").message(mail).expect("a mail");
+        let message = Mailer::new(server, Arc::default()).expect("a mailer").message(mail).expect("a mail");
         let sent = String::from_utf8(message.formatted()).expect("ASCII");
         assert!(!sent.contains("\nBcc:") && sent.contains("Message-ID: <one@example.org>"), "{sent}");
         assert!(sent.contains(&format!("<{address}>")) && !sent.contains("=?"), "{sent}");

@@ -1,12 +1,12 @@
-//! The settings of pushes and mails, ready for use.
+//! The settings of pushes and mails in a machine's own file, ready for use.
 
 use crate::http::Policy;
 use crate::mail::Mailer;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub struct MailOptions {
-    pub mailer: Mailer,
+#[derive(Clone, Copy, Debug, Default)]
+pub struct MailTiming {
     /// How long an item must be new before it is mailed.
     pub delay: Duration,
     /// The shortest time between two mails about a user's missed messages.
@@ -16,6 +16,7 @@ pub struct MailOptions {
 #[derive(Default)]
 pub struct OutgoingOptions {
     pub policy: Arc<Policy>,
-    /// `None` turns mail off at this gateway.
-    pub mail: Option<MailOptions>,
+    /// Without one, the gateway uses the team's mail server.
+    pub mailer: Option<Mailer>,
+    pub mail_timing: MailTiming,
 }

@@ -14,7 +14,7 @@ use crate::files::client::FileClient;
 use crate::files::repair::FileCheck;
 use crate::http::{self as peer_http, Refusals, RequestFailed};
 use crate::key::PeerKey;
-use crate::upkeep::{MACHINE_URL_HEADER, Notice, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
+use crate::upkeep::{MACHINE_URL_HEADER, Notice, PEOPLE_HEADER, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
 use actix_rt::time::timeout;
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
@@ -39,6 +39,8 @@ use lockstep_protocol::version::FIRST;
 use std::cell::{Cell, RefCell};
 use std::collections::{HashMap, VecDeque};
 use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 use tokio::sync::oneshot;
 
@@ -145,6 +147,7 @@ pub struct CallClient {
     refresh: Option<Duration>,
     machine_url: Option<String>,
     is_tls_optional: bool,
+    people: Option<Arc<AtomicU32>>,
     shared: Rc<Shared>,
     queues: RefCell<HashMap<(Address, Lane), Rc<CallQueue>>>,
     pub files: FileClient,
@@ -168,6 +171,7 @@ impl CallClient {
             certificates,
             refresh,
             machine_url: None,
+            people: None,
             is_tls_optional,
             shared: Rc::new(shared),
             queues: RefCell::default(),
@@ -185,6 +189,12 @@ impl CallClient {
     #[must_use]
     pub fn with_machine_url(self, machine_url: Option<String>) -> Self {
         Self { machine_url, ..self }
+    }
+
+    /// Tells the data nodes this number of connected people, with each probe.
+    #[must_use]
+    pub fn with_people(self, people: Arc<AtomicU32>) -> Self {
+        Self { people: Some(people), ..self }
     }
 
     fn queue(&self, to: &Address, lane: Lane) -> Rc<CallQueue> {
@@ -329,6 +339,9 @@ impl NodePort for CallClient {
         }
         if let Some(refresh) = self.refresh {
             question = question.insert_header((REFRESH_HEADER, refresh.as_millis().to_string()));
+        }
+        if let Some(people) = &self.people {
+            question = question.insert_header((PEOPLE_HEADER, people.load(Ordering::Relaxed)));
         }
         if let Some(url) = &self.machine_url {
             question = question.insert_header((MACHINE_URL_HEADER, url.as_str()));

@@ -26,7 +26,8 @@ pub(crate) fn report(node: &Node, directory: &Path) -> Option<DiskReport> {
         reserve_bytes: guard::reserve_bytes(directory),
     });
     let used_bytes = used_bytes_without(directory, &[files::FOLDER, INDEX_FOLDER]) + copies_bytes + search_bytes;
-    Some(DiskReport { used_bytes, free_bytes: disk_usage(directory)?.free_bytes, kinds })
+    let DiskUsage { size_bytes, free_bytes } = disk_usage(directory)?;
+    Some(DiskReport { used_bytes, free_bytes, kinds, size_bytes: Some(size_bytes) })
 }
 
 /// The size and free space of the disk that holds `directory`. Blocks if the disk hangs.

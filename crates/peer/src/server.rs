@@ -364,6 +364,7 @@ async fn upkeep(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
         backlog,
         erase_failure: node.erase_failure(),
         file_failure: api.keeper()?.failure(),
+        process: Some(api.upkeep.process(node.storage().metrics())),
         ..upkeep
     }))
 }

@@ -6,7 +6,8 @@
 
 use super::versions::{sender, url};
 use actix_web::http::header::HeaderMap;
-use lockstep_actors::gateway::{GatewayContact, Upkeep};
+use lockstep_actors::gateway::{GatewayContact, ProcessFacts, Upkeep};
+use lockstep_actors::metrics::StorageMetrics;
 use lockstep_actors::runtime::heard::{COMMANDS, GATEWAY_TIMEOUT, NAMES_MAX};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -24,6 +25,8 @@ pub const TLS_OPTIONAL_HEADER: &str = "lockstep-tls-optional";
 
 /// In a gateway's probes: the URL that leads to its machine alone, if it has one.
 pub const MACHINE_URL_HEADER: &str = "lockstep-machine-url";
+/// In a gateway's probes: how many people are connected to it.
+pub const PEOPLE_HEADER: &str = "lockstep-people";
 
 /// The interval of a gateway that does not announce its own.
 const REFRESH_MS: u32 = 1_000;
@@ -49,6 +52,7 @@ struct Probe {
     url: Option<String>,
     machine_url: Option<String>,
     is_tls_optional: bool,
+    people: Option<u32>,
 }
 
 /// The record of one node.
@@ -57,6 +61,7 @@ pub struct UpkeepRecord {
     /// 0 if no backup is known.
     backup_at_us: AtomicU64,
     probes: Mutex<BTreeMap<String, Probe>>,
+    started_at: Instant,
 }
 
 impl UpkeepRecord {
@@ -64,7 +69,12 @@ impl UpkeepRecord {
     pub fn read(data_dir: &Path) -> Self {
         let backup_file = data_dir.join(BACKUP_FILE);
         let backup_at_us = std::fs::read_to_string(&backup_file).ok().and_then(|text| text.trim().parse().ok());
-        Self { backup_file, backup_at_us: AtomicU64::new(backup_at_us.unwrap_or(0)), probes: Mutex::default() }
+        Self {
+            backup_file,
+            backup_at_us: AtomicU64::new(backup_at_us.unwrap_or(0)),
+            probes: Mutex::default(),
+            started_at: Instant::now(),
+        }
     }
 
     pub fn backup_at(&self) -> Option<Timestamp> {
@@ -87,6 +97,7 @@ impl UpkeepRecord {
             url: url(headers).map(str::to_owned),
             machine_url: headers.get(MACHINE_URL_HEADER).and_then(|url| url.to_str().ok()).map(str::to_owned),
             is_tls_optional: headers.contains_key(TLS_OPTIONAL_HEADER),
+            people: headers.get(PEOPLE_HEADER).and_then(|value| value.to_str().ok()?.parse().ok()),
         };
         let mut probes = self.recent_probes();
         if probes.len() < NAMES_MAX || probes.contains_key(name) {
@@ -107,9 +118,18 @@ impl UpkeepRecord {
             silent_ms: u64::try_from(probe.at.elapsed().as_millis()).unwrap_or(u64::MAX),
             is_overdue: probe.at.elapsed() > 2 * probe.refresh + GRACE,
             is_tls_optional: probe.is_tls_optional,
+            people: probe.people,
         };
         let gateways = self.recent_probes().iter().map(contact).collect();
         Upkeep { backup_at: self.backup_at(), is_tls_optional, gateways, ..Upkeep::default() }
+    }
+
+    pub fn process(&self, storage: &StorageMetrics) -> ProcessFacts {
+        ProcessFacts {
+            host_name: nix::sys::utsname::uname().map(|all| all.nodename().display().to_string()).unwrap_or_default(),
+            running_s: self.started_at.elapsed().as_secs(),
+            flush_us: storage.recent_flush_us.load(Ordering::Relaxed),
+        }
     }
 
     fn recent_probes(&self) -> MutexGuard<'_, BTreeMap<String, Probe>> {

@@ -3,8 +3,8 @@
 //! With a number out of range, a process would start and fail later, far from the typing error.
 
 use super::layers::Layers;
-use super::{Role, SettingsError, outgoing};
-use lockstep_outgoing::mail::is_sender;
+use super::{Role, SettingsError};
+use lockstep_outgoing::mail::{Security, is_sender};
 use std::net::IpAddr;
 
 /// The inclusive range of one number.
@@ -155,7 +155,7 @@ fn check_gateway(layers: &Layers) -> Result<(), SettingsError> {
 }
 
 fn check_mail(layers: &Layers) -> Result<(), SettingsError> {
-    let is_known = outgoing::security(layers.text("mail.security")).is_some();
+    let is_known = Security::named(layers.text("mail.security")).is_some();
     refuse_unless(is_known, layers, "mail.security", "one of starttls, tls, none")?;
     if layers.is_empty("mail.host") {
         return Ok(());

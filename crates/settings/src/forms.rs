@@ -196,7 +196,8 @@ fn between_commas(text: &str) -> impl Iterator<Item = String> {
 }
 
 /// `host:port`, the port positive. Whether the host exists is found out by connecting.
-fn is_address(text: &str) -> bool {
+/// Whether a text has the form `host:port`.
+pub fn is_address(text: &str) -> bool {
     let Some((host, port)) = text.rsplit_once(':') else { return false };
     let is_name = !host.is_empty() && host.bytes().all(|b| b.is_ascii_alphanumeric() || b"-._".contains(&b));
     let ip = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));

@@ -30,6 +30,8 @@ mod values;
 pub use bounds::{BOUNDS, Bound};
 pub use changes::Changes;
 pub use error::SettingsError;
+pub use forms::is_address;
+pub use outgoing::read_secret;
 pub use secret::{SECRET_BYTES_MAX, SECRET_BYTES_MIN, Secret};
 pub use serving::{AcmeSettings, BackupSettings, SUBDOMAIN_RULE, certifiable_host, is_acme_directory, is_subdomain};
 pub use tables::{

@@ -1,40 +1,31 @@
 //! Builds the means for pushes and mails from the tables `[mail]` and `[outgoing]`, and from the files that they name.
 
 use super::{MailSettings, Settings, SettingsError, text};
+use lockstep_outgoing::Secret;
 use lockstep_outgoing::http::Policy;
-use lockstep_outgoing::mail::{Mailer, Security, Server};
-use lockstep_outgoing::options::{MailOptions, OutgoingOptions};
+use lockstep_outgoing::mail::{Mailer, Security, Server, SignIn};
+use lockstep_outgoing::options::{MailTiming, OutgoingOptions};
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
-
-/// The values of `mail.security`.
-const SECURITIES: [(&str, Security); 3] =
-    [("starttls", Security::StartTls), ("tls", Security::Tls), ("none", Security::None)];
-
-pub(super) fn security(name: &str) -> Option<Security> {
-    SECURITIES.into_iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, security)| security)
-}
 
 fn unusable(path: &Path, reason: String) -> SettingsError {
     SettingsError::File { path: path.display().to_string(), reason }
 }
 
+/// The text of a file with a password or a key, without its last line break. `purpose` names the file in errors.
+pub fn read_secret(path: &Path, purpose: &str) -> Result<Secret, SettingsError> {
+    let file = text::read(path, purpose)?;
+    file.broken.map_or_else(|| Ok(Secret(file.text.trim_end_matches('\n').to_owned())), Err)
+}
+
 impl MailSettings {
-    fn options(&self, policy: &Policy) -> Result<MailOptions, SettingsError> {
-        let mut account = None;
-        if !self.user.is_empty() {
-            let file = text::read(&self.password_file, "`mail.password_file`")?;
-            file.broken.map_or(Ok(()), Err)?;
-            account = Some((self.user.clone(), file.text.trim_end_matches(['\r', '\n']).to_owned()));
-        }
-        let security = security(&self.security).unwrap_or(Security::StartTls); // `bounds.rs` has checked it.
-        let server = Server { host: &self.host, port: self.port, security, account, from: &self.from };
-        let mailer = Mailer::new(server, policy).map_err(|reason| unusable(Path::new("[mail]"), reason))?;
-        Ok(MailOptions {
-            mailer,
-            delay: Duration::from_secs(self.delay_s),
-            interval: Duration::from_secs(self.spacing_s),
-        })
+    fn mailer(&self, policy: Arc<Policy>) -> Result<Mailer, SettingsError> {
+        let password = (!self.user.is_empty()).then(|| read_secret(&self.password_file, "`mail.password_file`"));
+        let sign_in = password.transpose()?.map(|password| SignIn::Password { user: self.user.clone(), password });
+        let security = Security::named(&self.security).unwrap_or(Security::StartTls); // `bounds.rs` has checked it.
+        let server = Server { host: self.host.clone(), port: self.port, security, sign_in, from: self.from.clone() };
+        Mailer::new(server, policy).map_err(|reason| unusable(Path::new("[mail]"), reason))
     }
 }
 
@@ -43,12 +34,14 @@ impl Settings {
         let file = Some(&self.outgoing.tls_authority).filter(|file| !file.as_os_str().is_empty());
         let authorities = file.map(|file| lockstep_net::tls::certificates(file)).transpose();
         let authorities = authorities.map_err(|reason| unusable(Path::new("`outgoing.tls_authority`"), reason))?;
-        Ok(Policy::new(self.outgoing.allowed_hosts.clone(), authorities.unwrap_or_default()))
+        Ok(Policy::new(self.outgoing.allowed_hosts.clone(), authorities.unwrap_or_default())
+            .in_rehearsal(self.outgoing.rehearsal))
     }
 
     pub fn outgoing(&self) -> Result<OutgoingOptions, SettingsError> {
-        let policy = self.outgoing_policy()?;
-        let mail = (!self.mail.host.is_empty()).then(|| self.mail.options(&policy)).transpose()?;
-        Ok(OutgoingOptions { policy: policy.into(), mail })
+        let policy = Arc::new(self.outgoing_policy()?);
+        let mailer = (!self.mail.host.is_empty()).then(|| self.mail.mailer(policy.clone())).transpose()?;
+        let [delay, interval] = [self.mail.delay_s, self.mail.spacing_s].map(Duration::from_secs);
+        Ok(OutgoingOptions { policy, mailer, mail_timing: MailTiming { delay, interval } })
     }
 }

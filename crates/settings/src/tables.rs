@@ -262,6 +262,7 @@ pub struct OutgoingSettings {
     /// These `host:port` may be private, and may use plain HTTP.
     pub allowed_hosts: Vec<String>,
     pub tls_authority: PathBuf,
+    pub rehearsal: bool,
 }
 
 /// The `[witness]` table: a gateway's vote.

@@ -69,7 +69,7 @@ pub struct Machine {
     /// The folder for settings and data [default: for root the service's or /var/lib/lockstep, else
     /// ~/.local/share/lockstep]
     #[arg(long, value_parser = absolute())]
-    pub(crate) dir: Option<PathBuf>,
+    pub dir: Option<PathBuf>,
     /// Make a backup in this folder every night
     #[arg(long, value_name = "DIR", value_parser = absolute())]
     pub(crate) backups: Option<PathBuf>,

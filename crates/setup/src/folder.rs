@@ -2,6 +2,7 @@
 
 use crate::Failure;
 use crate::authority::Signer;
+use lockstep_api::jobs::watch::outage::Contacts;
 use lockstep_net::tls::Certified;
 use lockstep_settings::{Changes, Settings};
 use nix::unistd::geteuid;
@@ -19,6 +20,8 @@ pub(crate) const AUTHORITY_KEY: &str = "authority-key.pem";
 const FOUNDED: &str = "founded";
 /// A copy of the ordered certificate and its key. The cluster has the original, but gives it out only with a quorum.
 const ORDERED: &str = "ordered.pem";
+/// The mail server and the addresses of the admins, for the same reason.
+const CONTACTS: &str = "contacts.json";
 
 const HEAD: &str = "# The settings of this server. Every other key has its default. Restart the server after a change.
 # `lockstep serve` saves its flags here, and keeps cluster.seeds current.";
@@ -56,6 +59,17 @@ impl Folder {
     pub fn kept_certificate(&self) -> Option<Certified> {
         let pem = read(&self.0.join(ORDERED)).ok()?;
         Certified::from_pem(&pem, &pem).ok()
+    }
+
+    pub fn keep_contacts(&self, contacts: &Contacts) -> Result<(), Failure> {
+        if contacts.mail.is_none() && !self.0.join(CONTACTS).exists() {
+            return Ok(());
+        }
+        self.write(CONTACTS, &serde_json::to_string(contacts).unwrap_or_default())
+    }
+
+    pub fn kept_contacts(&self) -> Option<Contacts> {
+        serde_json::from_str(&read(&self.0.join(CONTACTS)).ok()?).ok()
     }
 
     /// Fails if the data are gone, and no other data node can have a copy.

@@ -12,6 +12,7 @@ pub mod join;
 mod network;
 pub mod nightly;
 pub mod plan;
+pub mod portable;
 pub mod service;
 
 /// A sentence for the operator, with the next step.

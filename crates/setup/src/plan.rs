@@ -6,6 +6,7 @@ use crate::authority::{Authority, Signer};
 use crate::flags::{Machine, Part, Serve};
 use crate::folder::{self, AUTHORITY, AUTHORITY_KEY, Folder};
 use crate::network::{self, LOOPBACK, METRICS_OFFSET, WITNESS_OFFSET, address, host_of};
+use crate::portable::Portable;
 use crate::{Failure, certificate, join, random};
 use lockstep_net::tls::{TlsFiles, certificates};
 use lockstep_settings::{Changes, Settings, certifiable_host};
@@ -28,14 +29,7 @@ impl Plan {
     /// For a new server, or for the next start of an existing one.
     pub fn of(flags: &Serve) -> Result<Self, Failure> {
         let folder = flags.machine.folder();
-        let mut plan = if folder.has_server() {
-            Self::existing(folder)?
-        } else {
-            folder.require_empty()?;
-            let Authority { certificate, key, .. } = Authority::new(&[])?;
-            let secret = data_encoding::HEXLOWER.encode(&random::<SECRET_BYTES>()?);
-            Self::fresh(folder, Signer { certificate, key }, &secret, (1, None))
-        };
+        let mut plan = if folder.has_server() { Self::existing(folder)? } else { Self::first(folder)? };
         let old = plan.settings()?;
         plan.folder.require_data(&old)?;
         let host = flags.machine.address.clone().map_or_else(|| usual_host(flags, &old), Ok)?;
@@ -45,6 +39,40 @@ impl Plan {
         plan.set_authority(flags)?;
         plan.place(&host, &flags.machine)?;
         Ok(plan)
+    }
+
+    /// For a new server that takes the place of lost ones.
+    pub fn restored(flags: &Machine, portable: Portable) -> Result<Self, Failure> {
+        let mut plan = Self::first(flags.folder())?;
+        plan.adopt(portable)?;
+        let is_public = !plan.settings()?.gateway.url.is_empty();
+        let usual = is_public.then(network::main_address).flatten().unwrap_or(LOOPBACK).to_string();
+        plan.place(flags.address.as_ref().unwrap_or(&usual), flags)?;
+        Ok(plan)
+    }
+
+    fn first(folder: Folder) -> Result<Self, Failure> {
+        folder.require_empty()?;
+        let Authority { certificate, key, .. } = Authority::new(&[])?;
+        let secret = data_encoding::HEXLOWER.encode(&random::<SECRET_BYTES>()?);
+        Ok(Self::fresh(folder, Signer { certificate, key }, &secret, (1, None)))
+    }
+
+    /// Takes the settings of another machine, with copies of their files.
+    pub(crate) fn adopt(&mut self, Portable { settings, files }: Portable) -> Result<(), Failure> {
+        self.changes.0.extend(settings.0);
+        for (key, text) in files {
+            self.add_file(
+                &key,
+                &format!("copy-of-{}", key.replace(|sign: char| !sign.is_ascii_alphanumeric(), "-")),
+                text,
+            );
+        }
+        let listen = self.settings()?.gateway.listen;
+        if listen.ip().is_unspecified() {
+            self.changes.set("gateway.listen", SocketAddr::new(network::all_interfaces(), listen.port()).to_string());
+        }
+        Ok(())
     }
 
     fn existing(folder: Folder) -> Result<Self, Failure> {

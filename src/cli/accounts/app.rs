@@ -213,7 +213,11 @@ fn line(app: &Value) -> String {
     let way = if settings["url"].is_null() { "Socket Mode".to_owned() } else { field(settings, "url") };
     let mut parts = vec![field(app, "name"), way];
     parts.extend(settings["events_url"].is_string().then(|| format!("(events: {})", field(settings, "events_url"))));
-    parts.extend(settings["commands"].as_array().into_iter().flatten().map(|command| field(command, "command")));
+    parts.extend(settings["commands"].as_array().into_iter().flatten().map(|command| {
+        // `app allow` allows these addresses, too.
+        let address = if command["url"].is_string() { format!(" ({})", field(command, "url")) } else { String::new() };
+        field(command, "command") + &address
+    }));
     if app["active"] == false {
         parts.push(format!("STOPPED: {NO_TOKEN}"));
     } else if let Some(at) = trouble["at"].as_str() {

@@ -2,27 +2,57 @@
 
 use super::lines::rows;
 use super::target::Target;
-use crate::cli::common::Failure;
 use crate::cli::common::terminal::{field, moment, print};
+use crate::cli::common::{Failure, block_on};
 use clap::Args;
-use lockstep_api::v1::audit::AuditList;
-use lockstep_chat::{PAGE_MAX, ReadAudit};
+use lockstep_api::call::parameters::Value as _;
+use lockstep_api::service::audit::Filter;
+use lockstep_api::v1::audit::{AuditList, Moment, Types};
+use lockstep_chat::UserName;
+use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
 pub struct Audit {
-    /// How many entries
-    #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..=i64::from(PAGE_MAX)))]
+    /// How many entries, counted from the newest one
+    #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
     limit: u32,
+    /// All entries
+    #[arg(long, conflicts_with = "limit")]
+    all: bool,
+    /// Only the entries by this user, or about this user
+    #[arg(long, value_name = "HANDLE")]
+    user: Option<String>,
+    /// Only the entries of these types, such as admin_made,signed_in
+    #[arg(long = "type", value_name = "TYPES")]
+    types: Option<String>,
+    /// Only the entries from this day or instant on. A day, such as 2030-01-02, is in UTC
+    #[arg(long, value_name = "TIME", value_parser = time)]
+    since: Option<Timestamp>,
+    /// Only the entries before this day or instant
+    #[arg(long, value_name = "TIME", value_parser = time)]
+    until: Option<Timestamp>,
     #[command(flatten)]
     target: Target,
 }
 
+fn time(typed: &str) -> Result<Timestamp, String> {
+    Moment::parse("the time", typed).map(|moment| moment.0).map_err(|error| error.detail())
+}
+
 /// Shows the audit trail, the newest entry last.
 pub fn audit(arguments: &Audit) -> Result<ExitCode, Failure> {
-    let Audit { limit, target } = arguments;
-    let page = json!(AuditList::from(&target.read(ReadAudit { limit: *limit, before: None })?));
+    let Audit { limit, all, user, types, since, until, target } = arguments;
+    let user = user.as_deref().map(|handle| UserName::new(handle.trim_start_matches('@'))).transpose()?;
+    let filter =
+        Filter { user, types: types.as_deref().map(Types::of).unwrap_or_default().0, since: *since, until: *until };
+    let found = block_on(async {
+        let operator = target.operator()?;
+        let limit = if *all { usize::MAX } else { *limit as usize };
+        filter.find(None, limit, usize::MAX, async |page| operator.read(page).await).await
+    })?;
+    let page = json!(AuditList::from(&found));
     let mut lines = rows(&page["entries"], entry_line);
     lines.reverse();
     print(target.json, &page, lines);

@@ -9,6 +9,7 @@ use clap::Args;
 use lockstep_chat::{Action, TypedRead, UserName};
 use lockstep_protocol::ids::Timestamp;
 use serde_json::Value;
+use std::path::PathBuf;
 use std::time::Duration;
 
 /// The arguments that the commands of this file and `webhook` share.
@@ -30,6 +31,10 @@ impl Target {
         // Without settings, these commands have ended with exit code 1 since 0.2.0.
         let config = self.config.find().map_err(|failure| Failure::new(failure.text))?;
         Operator::new(&config, Duration::from_secs(self.patience))
+    }
+
+    pub fn config(&self) -> Result<PathBuf, Failure> {
+        self.config.find()
     }
 
     pub fn settings(&self) -> Result<Settings, Failure> {

@@ -1,4 +1,4 @@
-//! `lockstep user`: adds, lists, changes and disables accounts.
+//! `lockstep user`: adds, lists, changes, disables, exports and erases accounts.
 
 use super::invitations::{Link, add_bot, add_user, set_email};
 use super::lines::{rows, seen};
@@ -8,15 +8,18 @@ use super::target::{Output, Target};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{field, moment, print};
 use crate::cli::common::{Failure, block_on};
+use crate::cli::data::person;
 use clap::{Args, Subcommand};
 use lockstep_api::parse::names;
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
-    AccountPage, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, DisableUser, FactorChange, Label,
-    UserChange, UserName,
+    AccountPage, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, DisableUser, EraseProfile,
+    FactorChange, Label, UserChange, UserName,
 };
+use lockstep_console::typed_path;
 use lockstep_protocol::operation::OperationError;
 use serde_json::{Value, json};
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -29,6 +32,28 @@ pub struct User {
 
 #[derive(Debug, Subcommand)]
 enum UserCommand {
+    #[command(flatten)]
+    Manage(Manage),
+    /// Write a zip with a user's account, messages, files and reactions, also those in private conversations
+    Export {
+        /// The handle
+        handle: String,
+        /// The file to write
+        #[arg(value_parser = typed_path())]
+        file: PathBuf,
+    },
+    /// Disable a user, and delete the user's messages, files, reactions and profile for good
+    Erase {
+        /// The handle
+        handle: String,
+        /// Really do it. Nothing but a backup can take it back
+        #[arg(long)]
+        yes: bool,
+    },
+}
+
+#[derive(Debug, Subcommand)]
+enum Manage {
     /// Add a user, and print the link for the first password
     Add {
         /// The handle, such as ada. It cannot be changed
@@ -97,17 +122,56 @@ enum UserCommand {
 
 pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
     let User { what, target } = arguments;
+    let (answer, lines) = match what {
+        UserCommand::Export { handle, file } => export_user(target, handle, file)?,
+        UserCommand::Erase { handle, yes } => block_on(erase_user(target, handle, *yes))?,
+        UserCommand::Manage(what) => manage(what, target)?,
+    };
+    print(target.json, &answer, lines);
+    Ok(ExitCode::SUCCESS)
+}
+
+fn export_user(target: &Target, handle: &str, file: &Path) -> Result<Output, Failure> {
+    // Without the version, the audit trail could not name the person.
+    block_on(async { target.operator()?.require_version(EraseProfile::SINCE).await })?;
+    let user = target.user(handle)?;
+    let (messages, files) = person::export::run(&target.config()?, &user, file)?;
+    let line = format!("{}: {messages} messages and {files} files of {user}", file.display());
+    Ok((json!({ "handle": user.as_str(), "messages": messages, "files": files }), vec![line]))
+}
+
+async fn erase_user(target: &Target, handle: &str, is_confirmed: bool) -> Result<Output, Failure> {
+    let operator = target.operator()?;
+    let account = account(&operator, handle).await?;
+    let user = &account.user;
+    if !is_confirmed {
+        return Err(Failure::usage(format!(
+            "this deletes all messages, files and reactions of {user} for good, also in other people's conversations. Add --yes"
+        )));
+    }
+    let messages = person::erase::run(&operator, &target.config()?, &account).await?;
+    let lines = vec![
+        format!(
+            "{user} is erased from {messages} messages. The handle stays with the disabled account, and in the audit trail."
+        ),
+        "The data leave the disks within a day, or at once with `lockstep erase`. Backups keep them until they expire."
+            .into(),
+    ];
+    Ok((json!({ "handle": user.as_str(), "messages": messages }), lines))
+}
+
+fn manage(what: &Manage, target: &Target) -> Result<Output, Failure> {
     let (name, address) = match what {
-        UserCommand::Add { display_name, email, .. } | UserCommand::Change { display_name, email, .. } => {
+        Manage::Add { display_name, email, .. } | Manage::Change { display_name, email, .. } => {
             let email = email.as_deref().filter(|text| !text.trim().is_empty());
             (label(display_name.as_deref())?, email.map(names::email).transpose()?)
         }
         _ => (None, None),
     };
-    let (answer, lines) = block_on(async {
+    block_on(async {
         let operator = &target.operator()?;
         match what {
-            UserCommand::Add { handle, admin, earlier, bot, .. } => {
+            Manage::Add { handle, admin, earlier, bot, .. } => {
                 let handle = handle.trim_start_matches('@');
                 let user = if *earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
                 if *bot {
@@ -115,14 +179,14 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
                 }
                 add_user(operator, (user, *admin), (name, address)).await
             }
-            UserCommand::Reset { handle, mail } => {
+            Manage::Reset { handle, mail } => {
                 let user = account(operator, handle).await?.user;
                 let create = |link| CreatePasswordLink { user: user.clone(), link };
                 Ok(Link::create(operator, &user, create).await?.finish(operator, *mail).await)
             }
-            UserCommand::Disable { handle } => disable_user(operator, account(operator, handle).await?.user).await,
-            UserCommand::ResetSecondFactor { handle } => reset_factor(operator, active(operator, handle).await?).await,
-            UserCommand::Change { handle, admin, email, .. } => {
+            Manage::Disable { handle } => disable_user(operator, account(operator, handle).await?.user).await,
+            Manage::ResetSecondFactor { handle } => reset_factor(operator, active(operator, handle).await?).await,
+            Manage::Change { handle, admin, email, .. } => {
                 // A disabled user can lose the admin role, because the account may be enabled again.
                 let user = if *admin == Some(false) {
                     account(operator, handle).await?.user
@@ -140,29 +204,27 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
                 );
                 Ok((json!({ "handle": user.as_str() }), vec![format!("{user} is changed{links}")]))
             }
-            UserCommand::Admit { handle, channel } => {
+            Manage::Admit { handle, channel } => {
                 let (member, channel) =
                     (active(operator, handle).await?, private_channels::named(operator, channel).await?);
                 operator.write(AddMemberAsOperator { channel: channel.clone(), member: member.clone() }).await?;
                 let answer = json!({ "handle": member.as_str(), "channel": channel.as_str() });
                 Ok((answer, vec![format!("{member} is a member of {channel}")]))
             }
-            UserCommand::Channels => {
+            Manage::Channels => {
                 let all = private_channels::all(operator).await?;
                 let all = all.ok_or_else(|| Failure::new(OperationError::UpgradeUnfinished.to_string()))?;
                 let answer = json!({ "channels": all.iter().map(private_channels::json).collect::<Vec<_>>() });
                 Ok((answer, all.iter().map(private_channels::line).collect()))
             }
-            UserCommand::List => {
+            Manage::List => {
                 let profiles = all_profiles(operator).await?;
                 let page = json!(UserList::from(&AccountPage { profiles, has_more: false }));
                 let lines = rows(&page["users"], user_line);
                 Ok((page, lines))
             }
         }
-    })?;
-    print(target.json, &answer, lines);
-    Ok(ExitCode::SUCCESS)
+    })
 }
 
 fn label(name: Option<&str>) -> Result<Option<Label>, Failure> {

@@ -8,12 +8,16 @@ use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::{self, Wanted};
 use clap::Args;
+use futures_util::future::OptionFuture;
 use lockstep_actors::gateway::GatewayHandle;
+use lockstep_actors::wall_clock::now;
+use lockstep_api::upkeep::{Stored, problems};
 use lockstep_api::v1::cluster::change_json::ChangesJson;
 use lockstep_api::v1::cluster::state_json::ClusterJson;
 use lockstep_api::v1::jobs::{JobList, warnings};
+use lockstep_api::v1::machines::MachineList;
 use lockstep_api::v1::storage::StorageJson;
-use lockstep_chat::{ReadFileUsage, ReadJobs};
+use lockstep_chat::ReadFileUsage;
 use lockstep_client::{Client, Error, call};
 use lockstep_console::typed_path;
 use serde_json::{Value, json};
@@ -23,7 +27,7 @@ use tokio::time::timeout;
 
 /// How long the peer ports are asked by default while no data node answers.
 const TIMEOUT_S: u64 = 1;
-const JOBS_TIMEOUT: Duration = Duration::from_secs(2);
+const ADMINS_TIMEOUT: Duration = Duration::from_secs(5);
 /// The primary reads the record of every file.
 const STORAGE_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -53,35 +57,43 @@ impl Inspector {
         Ok(Self::PeerPorts(Operator::new(&config, patience)?.into()))
     }
 
-    /// As `GET /v1/cluster`. `checks_dns` may add `dns_problem`, but only a machine of the cluster knows the team's name.
-    pub async fn cluster(&self, checks_dns: bool) -> Result<Value, Failure> {
+    /// As `GET /v1/cluster`.
+    pub async fn cluster(&self) -> Result<Value, Failure> {
         match self {
             Self::Gateways(client) => client.ask(&call::cluster().as_json()).await.map_err(with_other_way),
             Self::PeerPorts(operator) => {
-                let report = operator.report_when(|report| report.view.is_some()).await;
-                let mut cluster = json!(ClusterJson::from(&report));
-                if checks_dns && let Some(problem) = operator.dns_problem(&report).await {
-                    cluster["dns_problem"] = problem.into();
-                }
-                Ok(cluster)
+                Ok(json!(ClusterJson::from(&operator.report_when(|report| report.view.is_some()).await)))
             }
         }
     }
 
-    /// As `GET /v1/jobs`. `None` if the caller is no admin, or if the cluster gives no answer at once.
-    pub async fn jobs(&self) -> Option<Value> {
-        let asked = async {
-            match self {
-                Self::Gateways(client) => client.ask(&call::jobs()).await.ok(),
-                Self::PeerPorts(operator) => {
-                    let service = operator.service();
-                    let chores = service.read_vault().await.ok()?;
-                    let warnings = warnings(&service).await.ok()?;
-                    Some(json!(JobList::new(&operator.read(ReadJobs).await.ok()?, &chores, warnings)))
-                }
+    /// The fields of `GET /v1/jobs` and `GET /v1/machines`. They are missing if the caller is no admin, or if the cluster
+    /// gives no answer at once. Only a machine of the cluster adds `dns_problem`.
+    pub async fn for_admins(&self, serves: bool) -> Vec<Value> {
+        match self {
+            Self::Gateways(_) if !serves => Vec::new(),
+            Self::Gateways(client) => {
+                let ask = async |call| timeout(ADMINS_TIMEOUT, client.ask(&call)).await.ok()?.ok();
+                let (jobs, machines) = tokio::join!(ask(call::jobs()), ask(call::machines()));
+                jobs.into_iter().chain(machines).collect()
             }
-        };
-        timeout(JOBS_TIMEOUT, asked).await.ok()?
+            Self::PeerPorts(operator) => {
+                let service = operator.service();
+                let read = async { tokio::try_join!(Stored::read(&service), warnings(&service)) };
+                let read = OptionFuture::from(serves.then(|| timeout(ADMINS_TIMEOUT, read)));
+                let (report, stored) = tokio::join!(operator.gateway.cluster(), read);
+                let dns = operator.dns_problem(&report).await;
+                let mut fields = Vec::from_iter(dns.as_ref().map(|problem| json!({ "dns_problem": problem })));
+                match stored {
+                    Some(Ok(Ok((stored, warnings)))) => fields.extend([
+                        json!(JobList::new(&stored, warnings, &report)),
+                        json!(MachineList::new(&report, &stored, dns, None)),
+                    ]),
+                    _ => fields.push(json!({ "problems": problems::all(&report, None, dns, now()) })),
+                }
+                fields
+            }
+        }
     }
 
     /// As `GET /v1/storage`. `None` if the caller is no admin, or if the cluster gives no answer soon.

@@ -1,16 +1,22 @@
-//! `lockstep mail test`: sends one mail with a gateway's settings, and names what is wrong. It needs no cluster.
+//! `lockstep mail test`: sends one mail with a gateway's settings, and names what is wrong. Only the team's
+//! mail server needs a cluster.
 
 use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::settings::{Role, Settings};
 use clap::{Args, Subcommand};
-use lockstep_api::jobs::mail::content::{self, Part};
+use lockstep_api::jobs::mail;
 use lockstep_api::parse::names;
+use lockstep_api::upkeep::settings::TeamSettings;
 use lockstep_console::output::{self, complain};
 use lockstep_console::typed_path;
-use lockstep_setup::random;
-use std::path::PathBuf;
+use lockstep_outgoing::mail::{Mailer, Server};
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::time::Duration;
+
+const PATIENCE: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -34,15 +40,13 @@ pub async fn run(Arguments { what: MailCommand::Test { address, config } }: Argu
     let address = names::email(&address)?;
     let file = settings_file::find(config.as_deref(), Wanted::Gateway)?;
     let settings = Settings::load(Some(&file), Role::Gateway)?;
-    let off = || format!("{}: mail is off. Set `mail.host` and `mail.from`, and restart the gateway", file.display());
-    let mailer = settings.outgoing()?.mail.ok_or_else(|| Failure::new(off()))?.mailer;
+    let outgoing = settings.outgoing()?;
+    let mailer = match outgoing.mailer {
+        Some(own) => own,
+        None => Mailer::new(team_server(&file).await?, outgoing.policy).map_err(Failure::new)?,
+    };
     let url = settings.gateway_url();
-    let parts = [
-        Part::Paragraph("Your gateway can send mail.".to_owned()),
-        Part::Button { label: "Open Lockstep", link: url.clone() },
-    ];
-    let mail = content::mail(address.as_str(), "A test mail from Lockstep".to_owned(), &parts, &random::<16>()?);
-    mailer.send(mail).await.map_err(|fault| Failure::new(fault.to_string()))?;
+    mail::test(&mailer, Some(address.as_str()), &url).await?;
     output::write(format!(
         "{} has taken the mail for {address}. If it does not arrive, look at the spam folder\n",
         mailer.host()
@@ -53,4 +57,16 @@ pub async fn run(Arguments { what: MailCommand::Test { address, config } }: Argu
         ));
     }
     Ok(ExitCode::SUCCESS)
+}
+
+async fn team_server(file: &Path) -> Result<Server, Failure> {
+    let read = async { Ok::<_, Failure>(Operator::new(file, PATIENCE)?.service().read_vault_if_supported().await?) };
+    let off = |rest: &str| {
+        Failure::new(format!(
+            "{}: mail is off{rest}. Run `lockstep set mail`, or set `mail.host` and `mail.from`",
+            file.display()
+        ))
+    };
+    let settings: TeamSettings = read.await.map_err(|_| off(" in this file, and the cluster does not answer"))?;
+    settings.mail.ok_or_else(|| off(""))
 }

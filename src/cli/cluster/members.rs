@@ -9,10 +9,14 @@
 
 use crate::cli::common::operator::{NODE_TIMEOUT, Operator, POLL_INTERVAL};
 use crate::cli::common::settings_file::SettingsFile;
+use crate::cli::common::terminal::safe;
 use crate::cli::common::{Failure, block_on};
 use clap::Args;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle, NodePort};
-use lockstep_api::jobs::chores::Chores;
+use lockstep_api::upkeep::alerts::Alerts;
+use lockstep_api::upkeep::chores::Chores;
+use lockstep_api::upkeep::machines::{self, Machine};
+use lockstep_api::upkeep::settings::TeamSettings;
 use lockstep_console::output::say;
 use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::ids::{Address, NodeId, ViewNumber, Voter, WitnessName};
@@ -38,8 +42,11 @@ pub(super) struct Target {
 #[derive(Debug, Args)]
 pub struct Remove {
     /// A data node's id, such as 3 or node-3, or a gateway's name. For a gateway named like a node: gateway:node-3
-    #[arg(value_parser = voter)]
-    node: Voter,
+    #[arg(value_parser = voter, required_unless_present = "machine")]
+    node: Option<Voter>,
+    /// Instead, remove all that runs on this machine: its address or its name, as the page shows them
+    #[arg(long, value_name = "MACHINE", conflicts_with = "node")]
+    machine: Option<String>,
     #[command(flatten)]
     target: Target,
 }
@@ -66,9 +73,15 @@ pub struct Upgrade {
 pub fn remove(arguments: &Remove) -> Result<ExitCode, Failure> {
     block_on(async {
         let operator = Operator::of(&arguments.target)?;
-        say(operator.remove(arguments.node.clone()).await?);
+        let voters = match &arguments.machine {
+            Some(machine) => operator.voters_on(machine).await?,
+            None => Vec::from_iter(arguments.node.clone()),
+        };
+        for voter in &voters {
+            say(operator.remove(voter.clone()).await?);
+        }
         // A machine's gateway leaves last. Until then, the check would ask for the A record that was just deleted.
-        if arguments.node.node().is_none() {
+        if voters.iter().any(|voter| voter.node().is_none()) {
             operator.warn_of_dns(&operator.gateway.cluster().await).await;
         }
         Ok(ExitCode::SUCCESS)
@@ -105,6 +118,27 @@ impl Operator {
         Self::new(&target.config.find()?, Duration::from_secs(target.patience))
     }
 
+    /// The data nodes come first, so that a refusal leaves the machine whole.
+    async fn voters_on(&self, typed: &str) -> Result<Vec<Voter>, Failure> {
+        let alerts: Alerts = self.service().read_vault_if_supported().await?;
+        let report = self.gateway.cluster().await;
+        let all = machines::all(&report, &alerts.names);
+        let is_meant =
+            |machine: &&Machine<'_>| [&machine.host, &machine.name].iter().any(|name| name.eq_ignore_ascii_case(typed));
+        let Some(machine) = all.iter().find(is_meant) else {
+            let known = Vec::from_iter(all.iter().map(Machine::title)).join(", ");
+            return Err(Failure::new(safe(&format!("the cluster has no machine {typed}. It has {known}"))));
+        };
+        if all.iter().all(|other| other.host == machine.host || other.nodes.is_empty()) {
+            return Err(Failure::new(safe(&format!(
+                "{} has all copies of the data. First add another machine",
+                machine.title()
+            ))));
+        }
+        let gateways = machine.gateways.iter().map(|name| Voter::Witness(WitnessName::new(name)));
+        Ok(machine.nodes.iter().copied().map(Voter::Replica).chain(gateways).collect())
+    }
+
     /// Makes the data nodes forget a gateway that never voted. Returns None if they know no such gateway.
     async fn forget(&self, name: String) -> Option<Result<String, Failure>> {
         let is_heard = |report: &ClusterReport| report.gateway_contacts().any(|gateway| gateway.name == name);
@@ -128,6 +162,7 @@ impl Operator {
 
     /// Returns whether the process had any. A cluster before version 10 has none.
     async fn forget_chores(&self, process: &str) -> bool {
+        let _ = self.service().change_vault(|settings: &mut TeamSettings| settings.differing.remove(process)).await;
         self.service().change_vault(|chores: &mut Chores| chores.forget(process)).await.unwrap_or(false)
     }
 
@@ -144,7 +179,7 @@ impl Operator {
             self.wait_until_out_of_view(&voter, "it is removed, and leaves as soon as another copy is there").await?;
         let rest = match (voter.node(), self.forget_chores(&voter.process_name()).await) {
             (Some(_), true) => {
-                "; its data is not needed any more. It made nightly backups: give another machine --backups"
+                "; its data is not needed any more. It made nightly backups: give another machine --backups, or run `lockstep set backups`"
             }
             (Some(_), false) => "; its data is not needed any more",
             (None, _) => "",

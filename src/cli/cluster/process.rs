@@ -2,6 +2,7 @@
 
 use crate::cli::common::peer_key::peer_key_at;
 use crate::cli::common::{Failure, block_on};
+use crate::cli::data::backup::job;
 use crate::gateway::{self, GatewayPlan};
 use crate::node::{EXIT_REMOVED, NodePlan, Stopped};
 use crate::settings::{Role, Settings};
@@ -9,17 +10,20 @@ use crate::system::raise_open_files_max;
 use clap::Args;
 use lockstep_actors::NodeConfig;
 use lockstep_actors::engine::FaultPlan;
-use lockstep_actors::gateway::GatewayConfig;
+use lockstep_actors::gateway::{GatewayConfig, GatewayHandle};
 use lockstep_actors::storage::Budgets;
 use lockstep_actors::storage::guard::WITNESS_RESERVE_BYTES;
+use lockstep_api::call::Site;
 use lockstep_console::FAIL_FLUSH_VARIABLE;
 use lockstep_console::typed_path;
+use lockstep_outgoing::options::OutgoingOptions;
 use lockstep_protocol::ids::{Address, Voter};
 use std::fmt::Display;
 use std::fs::{File, TryLockError};
 use std::io::{Read, Seek, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The file descriptors that a gateway and its witness need in addition to the client connections.
@@ -52,9 +56,15 @@ pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let (settings, _pid_file) = begin(arguments, Role::Gateway)?;
     let plan = gateway_plan(&settings)?;
     let outgoing = settings.outgoing()?;
-    let stopped =
-        block_on(gateway::run(plan, |handle| gateway::mount(gateway::client_api(handle, &settings, outgoing))));
+    let stopped = block_on(gateway::run(plan, |handle| site(handle, &settings, outgoing, &arguments.config)));
     Ok(exit_code(stopped.map_err(Failure::new)?))
+}
+
+/// Builds the client port, and starts the backups, which need the commands' client of the peer ports.
+pub fn site(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing: OutgoingOptions, config: &Path) -> Site {
+    let api = gateway::client_api(handle, settings, outgoing);
+    job::start(&api.service, settings, config);
+    gateway::mount(api)
 }
 
 /// The folder in a data directory that `lockstep restore` fills.
@@ -115,6 +125,7 @@ pub fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
         hides_metrics: !settings.metrics.at_client_port,
         acme: settings.acme(),
         former_hosts: settings.former_hosts(),
+        team_name: gateway::team_name(settings),
         folder: None,
     })
 }

@@ -1,6 +1,7 @@
 //! `lockstep status`: the state of the cluster on one screen. Exit code 0 healthy, 1 degraded, 2 not serving.
 
 pub mod delays;
+mod problems;
 mod screen;
 mod storage;
 
@@ -9,7 +10,7 @@ use crate::cli::common::Failure;
 use crate::cli::common::interruption::INTERRUPTED;
 use crate::cli::common::terminal::{field, print};
 use clap::Args;
-use lockstep_api::jobs::chores::{BACKUP, CERTIFICATE};
+use lockstep_api::upkeep::chores::{BACKUP, CERTIFICATE};
 use lockstep_console::output::{self, complain};
 use lockstep_protocol::room::Room;
 use serde_json::Value;
@@ -33,6 +34,9 @@ pub struct Arguments {
     /// Also show what takes the room on the disks [default: while a disk fills up]
     #[arg(long)]
     storage: bool,
+    /// End with exit code 1 for any problem, also for a filling disk or a missing backup
+    #[arg(long)]
+    strict: bool,
     #[command(flatten)]
     way: Way,
 }
@@ -103,17 +107,16 @@ impl Health {
 }
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
-    let Arguments { watch, storage, way } = arguments;
-    let inspector = match Inspector::new(&way) {
+    let inspector = match Inspector::new(&arguments.way) {
         Ok(inspector) => inspector,
         Err(failure) => return Ok(not_serving(&failure)),
     };
-    let Some(seconds) = watch else { return once(&inspector, way.target.json, storage, "").await };
+    let Some(seconds) = arguments.watch else { return once(&inspector, &arguments, "").await };
     let clear = if std::io::stdout().is_terminal() { CLEAR } else { "" };
     let code = Cell::new(ExitCode::from(INTERRUPTED));
     let screens = async {
         while !output::is_gone() {
-            code.set(once(&inspector, way.target.json, storage, clear).await?);
+            code.set(once(&inspector, &arguments, clear).await?);
             tokio::time::sleep(Duration::from_secs(seconds)).await;
         }
         Ok(ExitCode::SUCCESS)
@@ -146,27 +149,28 @@ async fn after_view_change(wait: Duration, ask: impl AsyncFn() -> Result<Value, 
 }
 
 /// One screen, and its exit code.
-async fn once(inspector: &Inspector, json: bool, shows_storage: bool, clear: &str) -> Result<ExitCode, Failure> {
-    let mut answer = match after_view_change(VIEW_CHANGE_WAIT, async || inspector.cluster(true).await).await {
+async fn once(inspector: &Inspector, arguments: &Arguments, clear: &str) -> Result<ExitCode, Failure> {
+    let mut answer = match after_view_change(VIEW_CHANGE_WAIT, async || inspector.cluster().await).await {
         Ok(answer) => answer,
         Err(failure) => {
             output::write(clear);
             return Ok(not_serving(&failure));
         }
     };
-    if Health::of(&answer) != Health::NotServing
-        && let Some((Value::Object(jobs), all)) = inspector.jobs().await.zip(answer.as_object_mut())
-    {
-        all.extend(jobs);
+    for fields in inspector.for_admins(Health::of(&answer) != Health::NotServing).await {
+        if let (Value::Object(fields), Some(all)) = (fields, answer.as_object_mut()) {
+            all.extend(fields);
+        }
     }
     let health = Health::of(&answer);
-    if answer.is_object() && (shows_storage || !answer["disk_problem"].is_null()) {
+    if answer.is_object() && (arguments.storage || !answer["disk_problem"].is_null()) {
         answer["storage"] = if health == Health::NotServing { Value::Null } else { inspector.storage().await.into() };
     }
     output::write(clear);
     let width = terminal_size_of(std::io::stdout()).map(|(Width(columns), _)| usize::from(columns));
-    print(json, &answer, screen::screen(&answer, health, width));
-    Ok(ExitCode::from(health.code()))
+    print(arguments.way.target.json, &answer, screen::screen(&answer, health, width));
+    let has_problem = ["problems", "warnings"].iter().any(|name| !screen::list(&answer, name).is_empty());
+    Ok(ExitCode::from(health.code().max(u8::from(arguments.strict && has_problem))))
 }
 
 #[cfg(test)]

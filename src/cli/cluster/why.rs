@@ -23,7 +23,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let inspector = Inspector::new(&way)?;
     let answer = inspector.changes(limit).await?;
     // The loss of a quorum is not among the changes, because no view can be decided without one.
-    let cluster = if way.target.json { Value::Null } else { inspector.cluster(false).await.unwrap_or_default() };
+    let cluster = if way.target.json { Value::Null } else { inspector.cluster().await.unwrap_or_default() };
     print(way.target.json, &answer, lines(&answer, &cluster));
     for node in cluster["delays"].as_array().into_iter().flatten().filter(|node| !node["slow"].is_null()) {
         say(format_args!("Now: node {} is slow: {}", field(node, "node"), field(&node["slow"], "text")));

@@ -38,6 +38,17 @@ impl Operator {
         }
     }
 
+    /// Lets a command of several steps fail before its first one.
+    pub async fn require_version(&self, version: u16) -> Result<(), Failure> {
+        let report = self.report_when(|report| report.primary().is_some()).await;
+        let primary = report.primary().ok_or_else(|| Failure::unavailable(&report))?;
+        if primary.cluster_version < version {
+            Err(Failure::new(OperationError::UpgradeUnfinished.to_string()))
+        } else {
+            Ok(())
+        }
+    }
+
     /// Whether callers must prove who they are.
     pub async fn is_closed(&self) -> Result<bool, Failure> {
         Ok(self.read(ReadAccess).await?.is_closed)

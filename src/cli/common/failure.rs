@@ -1,6 +1,10 @@
 //! The error of a command, with its exit code.
 
+use super::terminal::safe;
+use lockstep_api::error::ApiError;
+use lockstep_api::service::files::bucket::BucketError;
 use lockstep_chat::Invalid;
+use lockstep_protocol::operation::OperationError;
 
 /// The error of a command, as a sentence for people.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -42,5 +46,40 @@ impl From<lockstep_console::NoSignals> for Failure {
 impl From<Invalid> for Failure {
     fn from(invalid: Invalid) -> Self {
         Self::new(invalid.to_string())
+    }
+}
+
+impl From<lockstep_repository::Error> for Failure {
+    fn from(error: lockstep_repository::Error) -> Self {
+        Self::new(safe(&error.to_string()))
+    }
+}
+
+impl From<lockstep_outgoing::Fault> for Failure {
+    fn from(fault: lockstep_outgoing::Fault) -> Self {
+        Self::new(safe(&fault.to_string()))
+    }
+}
+
+impl From<BucketError> for Failure {
+    fn from(error: BucketError) -> Self {
+        match error {
+            BucketError::Cluster(failure) => failure.into(),
+            BucketError::Bucket(cause) => Self::new(format!("the bucket for files fails: {cause}")),
+            BucketError::Damaged(id) => Self::new(format!("the bucket for files has lost or changed file {id}")),
+        }
+    }
+}
+
+impl From<lockstep_api::error::Failure> for Failure {
+    fn from(failure: lockstep_api::error::Failure) -> Self {
+        use lockstep_api::error::Failure::Operation;
+        Self::new(match failure {
+            Operation(OperationError::NotPrimary { .. }) => {
+                "the cluster does not serve. Check it with `lockstep status`".into()
+            }
+            Operation(error) => error.to_string(),
+            other => ApiError::from(other).detail(),
+        })
     }
 }

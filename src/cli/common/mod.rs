@@ -5,6 +5,7 @@ mod failure;
 pub mod interruption;
 pub mod operator;
 pub mod peer_key;
+pub mod secret;
 pub mod settings_file;
 pub mod terminal;
 

@@ -4,14 +4,15 @@
 use super::Failure;
 use super::peer_key::peer_key;
 use super::terminal::safe;
-use crate::cli::cluster::reach::TeamName;
 use crate::settings::Settings;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle};
 use lockstep_api::auth::mail_keys::MailKeys;
 use lockstep_api::service::ClientService;
 use lockstep_api::service::tokens::SessionLimits;
+use lockstep_api::upkeep::dns::TeamName;
 use lockstep_console::output::complain;
+use lockstep_outgoing::http::Policy;
 use lockstep_peer::calls::CallClient;
 use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::operation::{Answer, OperationError};
@@ -41,6 +42,7 @@ pub struct Operator {
     pub mail_keys: MailKeys,
     pub patience: Duration,
     team_name: Option<TeamName>,
+    policy: Arc<Policy>,
     /// Of many calls that wait together, only one asks for the cause, and prints it.
     has_told_of_wait: Cell<bool>,
 }
@@ -71,7 +73,9 @@ impl Operator {
             file_bytes_max: settings.files.max_file_bytes,
             mail_keys: MailKeys::new(settings.secret()?.as_str()),
             patience,
-            team_name: TeamName::of(&settings),
+            team_name: crate::gateway::team_name(&settings),
+            // Most commands contact no other server, so an unreadable authority must not stop them.
+            policy: settings.outgoing_policy().unwrap_or_default().into(),
             has_told_of_wait: Cell::new(false),
         })
     }
@@ -90,6 +94,7 @@ impl Operator {
     /// For the vault. It serves no session.
     pub fn service(&self) -> ClientService {
         ClientService::new(Arc::new(self.gateway.clone()), SessionLimits { idle_hours: 0, lifetime_hours: 0 })
+            .with_policy(self.policy.clone())
     }
 
     /// Sends a call to the primary. If there is none until the patience ends, the error names the cause.

@@ -47,6 +47,15 @@ pub fn moment(rfc_3339: &str) -> String {
     rfc_3339.chars().take(19).map(|c| if c == 'T' { ' ' } else { c }).collect()
 }
 
+/// Formats a size with about three digits.
+pub fn bytes(count: u64) -> String {
+    const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
+    let unit = UNITS.len().min(1 + count.checked_ilog2().map_or(0, |power| power as usize / 10)) - 1;
+    let amount = count as f64 / 1_024_f64.powi(i32::try_from(unit).unwrap_or_default());
+    let digits = usize::from(unit > 0 && amount < 99.95);
+    format!("{amount:.digits$} {}", UNITS[unit])
+}
+
 /// A message's time, author, id, stars, reactions, thread and edit mark, followed by its indented text and files.
 pub fn message(message: &Value) -> String {
     line(message, "")

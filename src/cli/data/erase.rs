@@ -8,6 +8,7 @@ use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{print, safe};
 use clap::Args;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
+use lockstep_api::service::files::bucket::BucketChoice;
 use lockstep_chat::{Act, RecordAct};
 use lockstep_protocol::ids::{NodeId, Timestamp};
 use lockstep_protocol::status::Role;
@@ -79,19 +80,32 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let operator = Operator::new(&arguments.config.find()?, patience.min(Duration::from_secs(60)))?;
     let request = operator.write(RecordAct { act: Act::Erase.into() }).await?;
     let states = wait(&operator, request, patience).await;
-    let is_erased = !states.is_empty() && states.values().all(|state| *state == State::Erased);
+    let bucket = sweep_bucket(&operator).await.err().map(|failure| safe(&failure.text));
+    let is_erased = bucket.is_none() && !states.is_empty() && states.values().all(|state| *state == State::Erased);
     let nodes = Vec::from_iter(
         states.iter().map(|(id, state)| json!({ "id": id, "state": state.name(), "detail": state.text() })),
     );
     let head = if is_erased {
         "Deleted texts and files are erased from all data nodes."
     } else {
-        "NOT ALL data nodes have erased."
+        if bucket.is_some() { "NOT EVERYTHING is erased." } else { "NOT ALL data nodes have erased." }
     };
     let lines = states.iter().map(|(id, state)| format!("node {id}: {}", state.text()));
-    let lines = std::iter::once(head.to_owned()).chain(lines).chain([BACKUPS.to_owned()]);
-    print(arguments.json, &json!({ "erased": is_erased, "nodes": nodes }), lines);
+    let lines = std::iter::once(head.to_owned())
+        .chain(lines)
+        .chain(bucket.iter().map(|why| format!("NOT ERASED: {why}")))
+        .chain([BACKUPS.to_owned()]);
+    print(arguments.json, &json!({ "erased": is_erased, "nodes": nodes, "bucket_failure": bucket }), lines);
     Ok(if is_erased { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+async fn sweep_bucket(operator: &Operator) -> Result<(), Failure> {
+    let service = operator.service();
+    let choice: BucketChoice = service.read_vault().await?;
+    if choice.settings.is_some() {
+        service.bucket(&choice)?.sweep(choice.phase).await?;
+    }
+    Ok(())
 }
 
 /// A node counts as absent only after it was silent for a while, because one report may be late.

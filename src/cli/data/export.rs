@@ -16,7 +16,7 @@ use crate::cli::common::terminal::{print, safe};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
 use lockstep_chat::export::{ExportedConversation, list, read};
-use lockstep_chat::{Act, ReadChannelKey};
+use lockstep_chat::{Act, FilePlace, ReadChannelKey, ReadFilePlace};
 use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
@@ -81,26 +81,36 @@ impl From<ExportError> for Failure {
 
 pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
     let (ExportCommand::Slack(wanted) | ExportCommand::Jsonl(wanted)) = &arguments.what;
-    let taken = || Failure::new(format!("{}: the file exists; choose another name", wanted.file.display()));
-    if wanted.file.symlink_metadata().is_ok() {
+    let (channels, messages) =
+        into_file(&wanted.file, |copy, file, stop| write(&arguments.what, wanted, copy, file, stop))?;
+    let answer = json!({ "channels": channels, "messages": messages });
+    print(wanted.json, &answer, [format!("{}: {messages} messages of {channels} channels", wanted.file.display())]);
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Gives `write` an empty folder for a copy of the store, and a file. The file gets its name only when it is whole.
+pub(super) fn into_file<T>(
+    path: &Path,
+    write: impl FnOnce(&Path, File, &CancellationToken) -> Result<T, Failure>,
+) -> Result<T, Failure> {
+    let taken = || Failure::new(format!("{}: the file exists; choose another name", path.display()));
+    if path.symlink_metadata().is_ok() {
         return Err(taken());
     }
     // The export ends itself. A signal's thread could not remove the folder, because the engine would create it again.
     let stop = CancellationToken::new();
     let signalled = stop.clone();
     on_interruption(move || signalled.cancel())?;
-    let folder = work_folder(&wanted.file)?;
+    let folder = work_folder(path)?;
+    let copy = folder.path().join("store");
+    fs::create_dir(&copy).map_err(ExportError::File)?;
     let file = NamedTempFile::new_in(folder.path()).map_err(ExportError::File)?;
-    let opened = file.reopen().map_err(ExportError::File)?;
-    let (channels, messages) = write(&arguments.what, wanted, (&folder.path().join("store"), opened), &stop)?;
-    // The file gets its name only when it is whole.
-    file.persist_noclobber(&wanted.file).map_err(|failed| match failed.error.kind() {
+    let written = write(&copy, file.reopen().map_err(ExportError::File)?, &stop)?;
+    file.persist_noclobber(path).map_err(|failed| match failed.error.kind() {
         ErrorKind::AlreadyExists => taken(),
         _ => ExportError::File(failed.error).into(),
     })?;
-    let answer = json!({ "channels": channels, "messages": messages });
-    print(wanted.json, &answer, [format!("{}: {messages} messages of {channels} channels", wanted.file.display())]);
-    Ok(ExitCode::SUCCESS)
+    Ok(written)
 }
 
 /// A private folder for the copy of the store and the unfinished file. It is beside the file, because the system's
@@ -112,9 +122,9 @@ fn work_folder(file: &Path) -> Result<TempDir, Failure> {
     folder.map_err(|error| Failure::new(format!("{}: {error}; choose another name", file.display())))
 }
 
-struct Writing<'s> {
-    phase: Phase,
-    stop: &'s CancellationToken,
+pub(super) struct Writing<'s> {
+    pub phase: Phase,
+    pub stop: &'s CancellationToken,
 }
 
 impl Progress for Writing<'_> {
@@ -130,13 +140,19 @@ impl Progress for Writing<'_> {
 fn write(
     what: &ExportCommand,
     wanted: &ExportArguments,
-    (copy, file): (&Path, File),
+    copy: &Path,
+    file: File,
     stop: &CancellationToken,
 ) -> Result<(usize, u64), Failure> {
-    fs::create_dir(copy).map_err(ExportError::File)?;
-    let mut installer =
-        block_on(stop.run_until_cancelled(copy_to(copy, wanted, matches!(what, ExportCommand::Slack(_)))))
-            .ok_or(ExportError::Stopped)??;
+    let is_exported = |place: &FilePlace| {
+        let is_allowed = place.message.as_ref().is_some_and(|(channel, _)| wanted.private || !channel.is_private());
+        is_allowed && matches!(what, ExportCommand::Slack(_))
+    };
+    let copied = async {
+        let act = Act::Export { with_private: wanted.private };
+        copy_to(copy, &Source::freeze(&wanted.config.find()?, act, wanted.last_resort).await?, is_exported).await
+    };
+    let mut installer = block_on(stop.run_until_cancelled(copied)).ok_or(ExportError::Stopped)??;
     let kv = installer.storage.kv_mut().freeze();
     let mut channels = list(&kv, false).map_err(StorageError::from)?;
     if wanted.private {
@@ -146,7 +162,7 @@ fn write(
     let progress = Writing { phase: Phase::of("exporting conversations", channels.len()), stop };
     let messages = match what {
         ExportCommand::Slack(_) => {
-            Writer::new((&kv, &installer.storage.kv_mut().files), file, block_on(gateway_url(wanted))?, &progress)
+            Writer::new(&kv, &installer.storage.kv_mut().files, file, block_on(gateway_url(wanted))?, &progress)
                 .write(&channels)?
         }
         ExportCommand::Jsonl(_) => lines(&kv, file, &channels, &progress)?,
@@ -159,14 +175,26 @@ async fn gateway_url(wanted: &ExportArguments) -> Result<String, Failure> {
     Ok(Operator::new(&wanted.config.find()?, Duration::from_secs(2))?.gateway_url().await.unwrap_or_default())
 }
 
-async fn copy_to(directory: &Path, wanted: &ExportArguments, with_files: bool) -> Result<Installer, Failure> {
-    let (config, act) = (wanted.config.find()?, Act::Export { with_private: wanted.private });
+/// Copies the store, and only those files that the export needs.
+pub(super) async fn copy_to(
+    directory: &Path,
+    source: &Source,
+    is_needed: impl Fn(&FilePlace) -> bool,
+) -> Result<Installer, Failure> {
     let mut installer = Installer::begin(directory, Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())?;
-    let source = Source::freeze(&config, act, wanted.last_resort).await?;
     let phase = Phase::open("copying the store", "parts");
-    let (end, _) =
-        source.copy(None, with_files, &mut |record| installer.put(record).inspect(|_| phase.advance(1))).await?;
-    installer.end(end)?;
+    let copy = async {
+        let copied = source.pairs(async |record| installer.put(record).inspect(|()| phase.advance(1))).await?;
+        installer.end(copied.last)?;
+        let mut needed = Vec::new();
+        for manifest in copied.manifests {
+            let place =
+                read(installer.storage.kv_mut(), &ReadFilePlace { id: manifest.id }).map_err(StorageError::from)?;
+            needed.extend(place.is_ok_and(|place| is_needed(&place)).then_some(manifest));
+        }
+        source.files(&needed, async |record| installer.put(record).inspect(|()| phase.advance(1))).await
+    };
+    source.during(copy).await?;
     Ok(installer)
 }
 

@@ -4,4 +4,6 @@ pub mod backup;
 pub mod erase;
 pub mod export;
 pub mod import;
+pub mod person;
+pub mod repository;
 pub mod restore;

@@ -2,34 +2,39 @@
 //!
 //! The data is written to a folder inside the data directory, which may be a mount point, and moved when it is whole.
 
-use super::backup::{check_chain, describe};
-use crate::backup::{Summary, read};
+mod installer;
+mod origin;
+
+pub use installer::Installer;
+
+use super::backup::describe;
+use super::repository::{self, Opening};
+use crate::backup::Summary;
 use crate::cli::cluster::process::DRAFT;
 use crate::cli::cluster::recover::{VIEWS_SKIPPED, fresh_incarnation, now, write_vote};
-use crate::cli::common::Failure;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::cli::common::terminal::print;
-use crate::settings::{Changes, Role, Settings};
+use crate::cli::common::{Failure, block_on};
+use crate::settings::{Role, Settings};
 use clap::Args;
-use lockstep_actors::engine::{Engine, FaultPlan};
-use lockstep_actors::wall_clock;
-use lockstep_api::parse::names::fresh_key;
-use lockstep_chat::{Act, ChannelName, RecordAct, UserName};
+use lockstep_actors::engine::Engine;
+use lockstep_api::upkeep::chores::Chores;
+use lockstep_chat::{Act, RecordAct};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
-use lockstep_protocol::backup::Record;
 use lockstep_protocol::change::{Cause, Reason};
-use lockstep_protocol::ids::{
-    ClusterId, Hash, Incarnation, Index, NodeId, TIMESTAMP_MAX, Timestamp, ViewNumber, Voter, WriteId,
-};
-use lockstep_protocol::log::{Batch, Entry};
-use lockstep_protocol::machine::Limits;
-use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
-use lockstep_protocol::storage::{PaxosState, Storage, StorageError, StorageEvent, StorageRequest};
+use lockstep_protocol::ids::{ClusterId, Incarnation, NodeId, ViewNumber};
+use lockstep_protocol::log::Batch;
+use lockstep_protocol::storage::{PaxosState, StorageError};
 use lockstep_protocol::store;
 use lockstep_protocol::view::{Seat, View};
+use lockstep_setup::flags::Machine;
 use lockstep_setup::folder::Folder;
+use lockstep_setup::plan::Plan;
+use lockstep_setup::portable::Portable;
+use origin::Origin;
 use serde_json::json;
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::ErrorKind;
 use std::os::unix::fs::{MetadataExt, lchown};
@@ -44,12 +49,12 @@ const OTHER_NODES: &str = "Then start the other data nodes, each with an empty d
 
 #[derive(Debug, Args)]
 pub struct Restore {
-    /// A full backup, and then its incremental backups, in order
+    /// The address of `lockstep set backups`; or a full backup, and then its incremental backups, in order
     #[arg(required = true, value_name = "BACKUP", value_parser = typed_path())]
     files: Vec<PathBuf>,
     /// The settings of the new cluster's first data node. Its data directory must be empty [default: LOCKSTEP_CONFIG,
-    /// else the only data node in /var/lib/lockstep]
-    #[arg(long, value_name = "FILE", value_parser = typed_path())]
+    /// else the only data node in /var/lib/lockstep, else a new server]
+    #[arg(long, value_name = "FILE", value_parser = typed_path(), conflicts_with_all = ["dir", "rehearsal"])]
     config: Option<PathBuf>,
     /// For a stopped server of `serve` or `service`: move its data into a folder `before-…` first
     #[arg(long)]
@@ -60,76 +65,146 @@ pub struct Restore {
     /// Print the answer as JSON
     #[arg(long)]
     json: bool,
+    /// Make a new server that contacts nobody, and that only this machine can open
+    #[arg(long)]
+    rehearsal: bool,
+    #[command(flatten)]
+    opening: Opening,
+    #[command(flatten, next_help_heading = "For a new server")]
+    machine: Machine,
 }
 
 pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
-    let Restore { files, config, replace, sign_out, json } = arguments;
-    let config = &settings_file::find(config.as_deref(), Wanted::DataNode)?;
-    let (settings, server) = (Settings::load(Some(config), Role::Node)?, Folder::of(config));
-    let _lock = server.as_ref().map(Folder::lock).transpose()?;
-    let last = check_chain(files)?;
-    let directory = &settings.node.data_dir;
-    match &server {
-        Some(folder) => clear_server(folder, &settings, *replace)?,
-        None => refuse_used(directory, "stop its node, and move its files away")?,
-    }
-    let draft = directory.join(DRAFT);
-    let mut installer = fill(&settings, &draft, files)?;
-    let settings = &match server.as_ref().zip(installer.free_names(&settings)?) {
-        Some((folder, (free, changes))) => {
-            complain(format_args!(
-                "lockstep: that cluster has removed {}, so this server is node {free}",
-                settings.node_voter()
-            ));
-            folder.change_settings(&changes)?;
-            let renamed = Settings::load(Some(config), Role::Node)?;
-            drop(installer); // A data directory has its id from the beginning.
-            installer = fill(&renamed, &draft, files)?;
-            renamed
+    block_on(arguments.restore())
+}
+
+impl Restore {
+    async fn restore(&self) -> Result<ExitCode, Failure> {
+        let opened = match &self.files[..] {
+            [address] if repository::is_address(address) => Some(self.opening.open(address).await?),
+            _ => None,
+        };
+        let portable = opened.as_ref().map(|opened| opened.settings()).transpose()?;
+        let portable = portable.map(|portable| portable.restored(self.rehearsal));
+        let config = &self.settings_file(portable.as_ref())?;
+        let mut settings = Settings::load(Some(config), Role::Node)?;
+        let server = Folder::of(config);
+        let _lock = server.as_ref().map(Folder::lock).transpose()?;
+        let directory = &settings.node.data_dir.clone();
+        let (origin, last) = Origin::check(&self.files, opened, directory).await?;
+        match &server {
+            Some(folder) => clear_server(folder, &settings, self.replace)?,
+            None => refuse_used(directory, "stop its node, and move its files away")?,
         }
-        None => settings.clone(),
-    };
-    let (cluster, is_signed_out) = found(installer, settings, &last, *sign_out)?;
-    let is_root = fs::metadata(&draft).is_ok_and(|made| made.uid() == 0);
-    Engine::relocate(&draft, directory).map_err(StorageError::from)?;
-    remove(&draft)?;
+        let draft = directory.join(DRAFT);
+        let mut installer = fill(&settings, &draft, &origin)?;
+        if let Some((folder, (free, changes))) = server.as_ref().zip(installer.free_names(&settings)?) {
+            let taken = settings.node_voter();
+            complain(format_args!("lockstep: that cluster has removed {taken}, so this server is node {free}"));
+            folder.change_settings(&changes)?;
+            settings = Settings::load(Some(config), Role::Node)?;
+            drop(installer); // A data directory has its id from the beginning.
+            installer = fill(&settings, &draft, &origin)?;
+        }
+        origin.install_files(&mut installer).await?;
+        if server.is_some() {
+            forget_others(&mut installer, &settings)?;
+        }
+        let (cluster, is_signed_out) = found(installer, &settings, &last, self.sign_out)?;
+        move_into_place(&draft, directory, config)?;
+        let differing = portable.map(|portable| differences(&portable, config)).transpose()?.flatten();
+        self.report(&settings, config, &last, (cluster, is_signed_out), differing);
+        Ok(ExitCode::SUCCESS)
+    }
+
+    /// On a machine without settings, first makes the folder of a server.
+    fn settings_file(&self, portable: Option<&Portable>) -> Result<PathBuf, Failure> {
+        let folder = self.machine.folder();
+        if self.machine.dir.is_none() && !self.rehearsal {
+            match settings_file::find(self.config.as_deref(), Wanted::DataNode) {
+                Err(_) if portable.is_some() && !settings_file::is_variable_set() && !folder.has_server() => {}
+                found => return found,
+            }
+        }
+        if !folder.has_server() {
+            let portable = portable.cloned().unwrap_or_else(|| Portable::default().restored(self.rehearsal));
+            let plan = Plan::restored(&self.machine, portable)?;
+            let _lock = folder.lock()?;
+            plan.write()?;
+            folder.mark_founded()?; // A failed restore must not leave a server that starts with an empty team.
+        } else if self.rehearsal && !Settings::load_any(&folder.settings())?.0.outgoing.rehearsal {
+            let next = "For a rehearsal, name an empty folder with --dir";
+            return Err(Failure::new(format!("{} has a real server. {next}", folder.0.display())));
+        }
+        Ok(folder.settings())
+    }
+
+    fn report(
+        &self,
+        settings: &Settings,
+        config: &Path,
+        last: &Summary,
+        (cluster, is_signed_out): (ClusterId, bool),
+        differing: Option<String>,
+    ) {
+        let sessions = match (self.sign_out, is_signed_out) {
+            (_, true) => "All browser sessions and password links are ended.",
+            (true, false) => {
+                "Browser sessions and password links of the backup work again: it is too old for --sign-out. `lockstep user disable` ends those of one user."
+            }
+            (false, false) => {
+                "Browser sessions and password links of the backup work again. --sign-out would end them."
+            }
+        };
+        let server = Folder::of(config);
+        let first = match server {
+            Some(_) => "Block the port for browsers in the firewall before you start the server. Then",
+            None => "Before you start the gateways,",
+        };
+        let warning = format!("{WARNING} {first} {REMEDY}");
+        let mut lines = vec![format!("{} has {}.", settings.node.data_dir.display(), describe(last))];
+        if !settings.outgoing.rehearsal {
+            lines.extend([format!("WARNING: {warning}"), sessions.to_owned()]);
+        }
+        lines.extend(differing);
+        lines.push(match server {
+            Some(Folder(dir)) if settings.outgoing.rehearsal => format!(
+                "This is a rehearsal, which contacts nobody. Start it with `lockstep serve --dir {dir:?}`, and open {}. \
+                 Delete its folder afterwards: it has all private messages.",
+                settings.gateway_url()
+            ),
+            Some(Folder(dir)) => format!(
+                "Start the server with `sudo lockstep service install --dir {dir:?}`, or with `lockstep serve`. The other \
+                 machines are forgotten: they can join again with empty folders."
+            ),
+            None => format!(
+                "Start the data node (`lockstep node --config {}`), then the gateways.\n{OTHER_NODES}",
+                config.display()
+            ),
+        });
+        let index = last.end.index.0;
+        let answer =
+            json!({ "cluster": cluster.to_string(), "index": index, "warning": warning, "signed_out": is_signed_out });
+        print(self.json, &answer, lines);
+    }
+}
+
+/// A server that existed before the restore keeps its own settings.
+fn differences(portable: &Portable, config: &Path) -> Result<Option<String>, Failure> {
+    let keys = Some(portable.differences(&Portable::of(config)?).join(", ")).filter(|keys| !keys.is_empty());
+    Ok(keys.map(|keys| format!("The machine that made the backup had other values for these settings: {keys}.")))
+}
+
+fn move_into_place(draft: &Path, directory: &Path, config: &Path) -> Result<(), Failure> {
+    let is_root = fs::metadata(draft).is_ok_and(|made| made.uid() == 0);
+    Engine::relocate(draft, directory).map_err(StorageError::from)?;
+    remove(draft)?;
     if is_root {
         hand_over(directory, config).map_err(|error| {
             Failure::new(format!("{}: {error}; give the directory to the user that runs the node", directory.display()))
         })?;
     }
-    let sessions = match (sign_out, is_signed_out) {
-        (_, true) => "All browser sessions and password links are ended.",
-        (true, false) => {
-            "Browser sessions and password links of the backup work again: it is too old for --sign-out. `lockstep user disable` ends those of one user."
-        }
-        (false, false) => "Browser sessions and password links of the backup work again. --sign-out would end them.",
-    };
-    let first = match server {
-        Some(_) => "Block the port for browsers in the firewall before you start the server. Then",
-        None => "Before you start the gateways,",
-    };
-    let warning = format!("{WARNING} {first} {REMEDY}");
-    let lines = [
-        format!("{} has {}.", directory.display(), describe(&last)),
-        format!("WARNING: {warning}"),
-        sessions.to_owned(),
-        match server {
-            Some(_) => {
-                "Start the server. Other machines must be removed, and join again with empty folders.".to_owned()
-            }
-            None => format!(
-                "Start the data node (`lockstep node --config {}`), then the gateways.\n{OTHER_NODES}",
-                config.display()
-            ),
-        },
-    ];
-    print(
-        *json,
-        &json!({ "cluster": cluster.to_string(), "index": last.end.index.0, "warning": warning, "signed_out": is_signed_out }),
-        lines,
-    );
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// Root gives the directory to the owner of the settings, because the node runs as that user.
@@ -179,91 +254,20 @@ fn remove(folder: &Path) -> Result<(), Failure> {
     }
 }
 
-/// A data directory that is being filled.
-pub struct Installer {
-    pub storage: Storage<Engine>,
-    incarnation: Incarnation,
-    writes: u64,
-}
-
-impl Installer {
-    /// Creates the storage of `voter` in `directory`, and begins to install a snapshot.
-    pub fn begin(directory: &Path, voter: Voter, incarnation: Incarnation, limits: &Limits) -> Result<Self, Failure> {
-        let engine = Engine::open(directory, FaultPlan::default()).map_err(StorageError::from)?;
-        let (mut storage, _) = Storage::open(engine, voter, incarnation, limits)?;
-        storage.perform(vec![StorageRequest::InstallBegin]).map_err(StorageError::from)?;
-        Ok(Self { storage, incarnation, writes: 0 })
-    }
-
-    /// Adds a record of a backup.
-    pub fn put(&mut self, record: Record) -> Result<(), Failure> {
-        match record {
-            Record::Pairs(pairs) => {
-                let pairs = pairs.iter().map(|(key, value)| (key.to_vec(), value.to_vec())).collect();
-                self.write(|write| StorageRequest::InstallChunk { write, pairs })
-            }
-            Record::Entries(entries) => self.write(|write| StorageRequest::WriteCommitted { write, entries }),
-            Record::Piece(piece, bytes, is_last) => {
-                let files = &self.storage.kv_mut().files;
-                let written = files.write(piece.copy.id, piece.number, &bytes.0);
-                written
-                    .and_then(|()| if is_last { files.rename_draft(&piece.copy) } else { Ok(()) })
-                    .map_err(files_failed)
-            }
-            Record::Head(_) | Record::End(_) => Ok(()),
-        }
-    }
-
-    /// Finishes the installation of a full backup.
-    pub fn end(&mut self, (index, hash): (Index, Hash)) -> Result<(), Failure> {
-        self.write(|write| StorageRequest::InstallEnd { write, index, hash })
-    }
-
-    /// If the backup's cluster has removed this node: an unused number, and the settings that take it.
-    fn free_names(&mut self, settings: &Settings) -> Result<Option<(u32, Changes)>, Failure> {
-        let members = store::members(self.storage.kv_mut()).map_err(StorageError::from)?;
-        let numbers =
-            members.iter().filter_map(|one| one.peer.voter.process_name().rsplit('-').next()?.parse::<u32>().ok());
-        let (free, mut changes) = (numbers.max().unwrap_or(0).saturating_add(1), Changes::default());
-        changes.set("node.id", free);
-        if settings.witness_voter().is_some_and(|witness| members.has_left(&witness)) {
-            changes.set("gateway.name", format!("gateway-{free}"));
-        }
-        Ok(members.has_left(&settings.node_voter()).then_some((free, changes)))
-    }
-
-    /// Performs a write, and checks that it is durable.
-    fn write(&mut self, request: impl FnOnce(WriteId) -> StorageRequest) -> Result<(), Failure> {
-        self.writes += 1;
-        let write = WriteId(self.writes);
-        let events = self.storage.perform(vec![request(write)]).map_err(StorageError::from)?;
-        // Without this, the engine would keep the whole store in its write buffers.
-        self.storage.kv_mut().tidy().map_err(StorageError::from)?;
-        let is_done =
-            |event: &StorageEvent| matches!(event, StorageEvent::Durable { write: done, .. } if *done == write);
-        if events.iter().any(is_done) {
-            Ok(())
-        } else {
-            Err(Failure::new("the backup is inconsistent; use another backup"))
-        }
-    }
-}
-
-fn files_failed(error: std::io::Error) -> Failure {
-    Failure::new(format!("the files cannot be written: {error}"))
-}
-
-fn fill(settings: &Settings, draft: &Path, files: &[PathBuf]) -> Result<Installer, Failure> {
+fn fill(settings: &Settings, draft: &Path, origin: &Origin<'_>) -> Result<Installer, Failure> {
     remove(draft)?;
     let mut installer = Installer::begin(draft, settings.node_voter(), fresh_incarnation()?, &settings.limits())?;
-    for file in files {
-        let part = read(file, |record| installer.put(record))?;
-        if part.head.since.is_none() {
-            installer.end((part.end.index, part.end.hash))?;
-        }
-    }
-    installer.storage.kv_mut().files.flush_all().map_err(files_failed)?;
-    Ok(installer)
+    origin.install_store(&mut installer).map(|()| installer)
+}
+
+/// Removes the other machines of the former cluster, and the results of all chores. This server reports its own again.
+fn forget_others(installer: &mut Installer, settings: &Settings) -> Result<(), Failure> {
+    let kv = installer.storage.kv_mut();
+    let members = store::members(kv).map_err(StorageError::from)?;
+    let mut others = BTreeSet::from_iter(members.iter().filter(|one| !one.removed).map(|one| one.peer.voter.clone()));
+    others.retain(|voter| *voter != settings.node_voter() && Some(voter) != settings.witness_voter().as_ref());
+    others.into_iter().try_for_each(|voter| installer.append(Batch::Remove(voter)))?;
+    installer.change_vault(|_| Chores::default())
 }
 
 /// Returns the new cluster, and whether everybody was signed out.
@@ -279,28 +283,12 @@ fn found(
             "{voter} was removed from that cluster for good; choose another node.id in the settings, such as {free}, and restore again"
         )));
     }
-    let is_signed_out = sign_out && record_restore(&mut installer)?;
+    // The entry is in the log from the start, so that no session works even for a moment.
+    let is_signed_out = sign_out && installer.operate(RecordAct { act: Act::Restore.into() }.into())?;
     let view = first_view(settings, installer.incarnation, last)?;
     let cluster = view.cluster;
     write_vote(&mut installer.storage, PaxosState { view, promised: None, accepted: None })?;
     Ok((cluster, is_signed_out))
-}
-
-/// Appends the entry that ends all sessions, so that none works even for a moment. Returns false if the cluster version
-/// of the backup has no such entry.
-fn record_restore(installer: &mut Installer) -> Result<bool, Failure> {
-    let kv = installer.storage.kv_mut();
-    if store::version(kv).map_err(StorageError::from)? < RecordAct::SINCE {
-        return Ok(false);
-    }
-    let state = store::state(kv).map_err(StorageError::from)?;
-    let owner = ScopedKey::new(UserName::operator().as_str(), &fresh_key())?;
-    let operation = Operation::new(owner, RecordAct { act: Act::Restore.into() });
-    let at = wall_clock::now().max(Timestamp(state.last_timestamp.0.saturating_add(1))).min(TIMESTAMP_MAX);
-    let operations = vec![LoggedOperation { operation, channel: ChannelName::accounts(), at }];
-    let batch = Batch::Operations { operations, keys_at: state.keys_at, expire_keys_before: Timestamp(0) };
-    installer.put(Record::Entries(vec![Entry::new(state.index.next(), state.hash, batch).into()]))?;
-    Ok(true)
 }
 
 fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> Result<View, Failure> {
@@ -324,7 +312,9 @@ fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> 
 mod tests {
     use super::*;
     use crate::backup::Writer;
-    use lockstep_protocol::backup::Head;
+    use crate::cli::data::backup::check_chain;
+    use lockstep_protocol::backup::{Head, Record};
+    use lockstep_protocol::log::Entry;
     use lockstep_protocol::version::NEWEST;
 
     #[test]
@@ -348,11 +338,11 @@ mod tests {
         let Summary { head, end } = check_chain(&files[..1]).expect("a full backup");
         let removal = Entry::new(end.index.next(), end.hash, Batch::Remove(settings.node_voter()));
         let head = Head { since: Some((end.index, end.hash)), ..head };
-        let mut writer = Writer::create(&files[1], (&head, NEWEST), None).expect("a file");
+        let mut writer = Writer::create(&files[1], &head, NEWEST, None).expect("a file");
         writer.put(&Record::Entries(vec![removal.clone().into()])).expect("written");
         writer.finish((removal.index, removal.hash), None).expect("written");
         let last = check_chain(&files).expect("the backups follow each other");
-        let installer = fill(&settings, &folder.path().join(DRAFT), &files).expect("filled");
+        let installer = fill(&settings, &folder.path().join(DRAFT), &Origin::Files(&files)).expect("filled");
         let refused = found(installer, &settings, &last, false).expect_err("node 1 was removed");
         assert!(refused.to_string().contains("choose another node.id"), "{refused}");
     }

@@ -8,6 +8,8 @@ use std::path::Path;
 pub const USER: &str = "lockstep";
 /// The places of a copied program, and of the package's.
 pub const PROGRAMS: [&str; 2] = ["/usr/local/bin/lockstep", "/usr/bin/lockstep"];
+/// `lockstep set backups` may name a folder below these at any time. The rights of the files still apply.
+const BACKUP_PLACES: &str = " -/mnt -/media -/srv -/var/backups";
 /// Listening at a lower port needs a capability.
 pub const UNPRIVILEGED_PORT_MIN: u16 = 1_024;
 
@@ -59,7 +61,7 @@ pub fn text(name: &str, start: &str, Paths { folder, backups, read }: Paths<'_>,
     let (homes, temporary) = (is_outside(&["/home", "/root", "/run/user"]), is_outside(&["/tmp", "/var/tmp"]));
     // Without the dash, systemd refuses to start a unit whose path is missing.
     let optional = backups.map(|path| quoted(path).replacen('"', " \"-", 1));
-    let folders = quoted(folder) + &optional.unwrap_or_default();
+    let folders = quoted(folder) + &optional.unwrap_or_default() + BACKUP_PLACES;
     let mounts = if backups.is_some() { " remote-fs.target" } else { "" };
     format!(
         "[Unit]

@@ -3,7 +3,8 @@
 use crate::support::browser::{Browser, LAPTOP};
 use crate::support::element::button;
 use crate::support::harness::{Cluster, DEMO};
-use crate::support::page::{enter, pictures};
+use crate::support::page::{accept, enter, picture_in_each_look, pictures};
+use crate::support::site::{STATUS, Site};
 
 const TOOLS: &str = r#"const all = (id) => [...document.querySelectorAll(`[data-testid=${id}]`)];
     const states = () => all("node").map((node) => node.dataset.state).sort().join();
@@ -17,7 +18,7 @@ fn a_failover_is_replayed_and_the_last_node_is_a_warning() {
     let mut ada = Browser::start(LAPTOP);
     let until = |ada: &mut Browser, what: &str, script: &str| ada.until(what, &format!("{TOOLS} return {script}"));
     enter(&mut ada, cluster.client_ports[0], "ada", "general");
-    ada.open(&format!("http://{}/cluster", cluster.client_ports[0]));
+    ada.open(&format!("http://{}/cluster?details", cluster.client_ports[0]));
     let whole = r#"states() === "primary,replica,replica" && level() === "ok" && all("change").length > 0
         && all("witness").map((it) => it.dataset.state).join() === "voting,voting""#;
     until(&mut ada, "a healthy cluster", whole);
@@ -44,4 +45,50 @@ fn a_failover_is_replayed_and_the_last_node_is_a_warning() {
     cluster.node(third).kill();
     ada.reload();
     until(&mut ada, "the screen without a primary", r#"states() === "offline,offline,offline" && level() === "bad""#);
+}
+
+/// Opens the screen as a new admin.
+fn admin_at_machines(site: &Site) -> Browser {
+    site.wait_for(STATUS, 0, &[]);
+    site.operate(&["auth", "on"]).is(0, &[]);
+    let added = site.operate(&["user", "add", "ada", "--admin", "--json"]);
+    let link = serde_json::Deserializer::from_str(added.is(0, &[])).into_iter().next().expect("JSON").expect("JSON");
+    let mut ada = Browser::start(LAPTOP);
+    ada.devtools("Security.setIgnoreCertificateErrors", &serde_json::json!({ "ignore": true }));
+    accept(&mut ada, &link, "ada");
+    ada.open(&format!("https://{}:8080/cluster", site.host(1)));
+    ada
+}
+
+fn wait_for_words(browser: &mut Browser, words: &str) {
+    browser.until(words, &format!(r#"return document.querySelector("main")?.innerText.includes({words:?})"#));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn an_admin_sees_machines_and_the_remedy_for_a_dead_one() {
+    let mut site = Site::new(&[1, 2, 3], &[1, 2]);
+    site.start(&["node-1", "node-2", "node-3", "gateway-1", "gateway-2"]);
+    let mut ada = admin_at_machines(&site);
+    site.operate(&["set", "backups", "vault"]).is(0, &[]);
+    wait_for_words(&mut ada, "complete and checked");
+    wait_for_words(&mut ada, "All is well. Lockstep runs on 3 machines.");
+    site.kill(&["node-2", "gateway-2"]);
+    wait_for_words(&mut ada, "does not answer. Your team can work as usual.");
+    wait_for_words(&mut ada, &format!("lockstep remove --machine {}", site.host(2)));
+    picture_in_each_look(&mut ada, "machines");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_single_server_is_well_and_only_suggests_a_backup() {
+    let mut site = Site::new(&[1], &[1]);
+    site.start(&["node-1", "gateway-1"]);
+    let mut ada = admin_at_machines(&site);
+    wait_for_words(&mut ada, "All is well. Lockstep runs on one machine.");
+    picture_in_each_look(&mut ada, "machines-single");
+    ada.click(button("Set up a backup"));
+    ada.wait_for("dialog .operator-steps");
+    site.operate(&["set", "backups", "vault"]).is(0, &[]);
+    ada.wait_for_no("[data-testid=second-copy]");
 }

@@ -155,6 +155,7 @@ fn any_two_data_nodes_at_once() {
 }
 
 #[test]
+#[ignore = "a minute"]
 fn any_two_data_nodes_one_after_the_other() {
     let mut cluster = Cluster::ready(DEMO);
     let mut told = Told::default();

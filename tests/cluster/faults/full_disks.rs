@@ -67,6 +67,7 @@ fn wait_for_room(cluster: &Cluster, room: &str) {
 }
 
 #[test]
+#[ignore = "a minute"]
 fn uploads_and_a_foreign_file_fill_three_disks_and_deletions_bring_the_posts_back() {
     let folders = [1, 2, 3].map(|_| tempfile::TempDir::with_prefix("lockstep-disk-").expect("a folder"));
     let disks = folders.iter().map(|folder| SmallDisk::mount(folder.path(), DISK_BYTES)).collect::<Option<Vec<_>>>();

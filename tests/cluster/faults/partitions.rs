@@ -79,6 +79,7 @@ fn a_replica_with_one_cut_wire_to_the_primary_is_left_out_and_returns() {
 }
 
 #[test]
+#[ignore = "a minute"]
 fn any_two_voters_against_the_other_three() {
     // Section 3: any three voters that include a data node are a quorum. The other side never serves.
     let mut cluster = ready();

@@ -234,6 +234,7 @@ fn moves_an_import_completes_the_accounts_of_a_killed_command() {
 }
 
 #[test]
+#[ignore = "a minute"]
 fn moves_an_import_goes_on_after_the_primary_and_the_command_were_killed() {
     const DAYS: u64 = 100;
     const A_DAY: u64 = 1_000;

@@ -116,7 +116,10 @@ fn warnings(cluster: &Cluster) -> Option<Vec<String>> {
     let status = Command::new(BINARY).args(["status", "--gateway", &url]).output().expect("it ends");
     let text = String::from_utf8_lossy(&status.stdout);
     let warnings = text.lines().filter_map(|line| line.strip_prefix("WARNING: the certificate that "));
-    status.status.success().then(|| warnings.map(str::to_owned).collect())
+    status
+        .status
+        .success()
+        .then(|| warnings.filter_map(|line| Some(line.split_once(". Renew it")?.0.to_owned())).collect())
 }
 
 #[test]

@@ -55,13 +55,14 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
     all.insert(close, "! sudo lockstep install /var/lib/lockstep/gateway-1".to_owned());
     all.extend(commands("## Metrics").into_iter().filter(|command| command.starts_with("curl")));
     all.extend(
-        ["## Completions and manual pages", "## Sign a certificate", "## Nightly backups", "## Steps", "## Go back"]
+        ["## Completions and manual pages", "## Sign a certificate", "## Steps", "## Go back"]
             .into_iter()
             .flat_map(commands),
     );
     all.extend([
         "sudo lockstep status --config".into(),
-        "sudo lockstep backup check /var/backups/lockstep-*.backup".into(),
+        "sudo lockstep set backups /var/backups/lockstep >printed".into(),
+        "sudo lockstep backup check /var/backups/lockstep --key-file printed".into(),
 "test -s /etc/bash_completion.d/lockstep -a -s /usr/local/share/man/man1/lockstep.1".into(),
         "(sudo lockstep status --config || true) | grep 'Last backup: .* ago'".into(),
         "sudo openssl verify -x509_strict -purpose sslserver -CAfile /var/lib/lockstep/node-1/authority.pem certificate.pem".into(),
@@ -71,7 +72,7 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
         "echo owners: $(stat -c %U /var/lib/lockstep/authority /var/lib/lockstep/node-1).".into(),
     ]);
     all.extend(
-        ["# Back up and restore", "## Compare the replicas", "# Export messages for other programs"]
+        ["## A backup in one file", "## Compare the replicas", "# Export messages for other programs"]
             .into_iter()
             .flat_map(commands),
     );

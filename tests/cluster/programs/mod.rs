@@ -1,5 +1,6 @@
 //! Lockstep beside programs of others: bots, mail, sign-on, nginx and systemd. Most tests are ignored by default.
 
+mod buckets;
 mod clients;
 mod firefox_push;
 mod frameworks;

@@ -3,6 +3,7 @@
 //! These tests need root: `cargo test --workspace --test cluster -- --ignored servers::`.
 
 mod certificates;
+mod first_year;
 mod floating_address;
 mod growth;
 mod machine_names;

@@ -3,6 +3,7 @@
 use super::harness::{Cluster, Plan};
 use super::http::{Reply, Request};
 use super::process::BINARY;
+use super::site::Ended;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::process::Command;
@@ -95,6 +96,12 @@ pub fn command(cluster: &Cluster, token: Option<&str>, arguments: &[&str]) -> (b
     };
     let output = command.output().expect("the binary starts");
     (output.status.success(), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
+}
+
+/// Runs an operator's command in the cluster's folder. No argument may have a space.
+pub fn operate(cluster: &Cluster, arguments: &str) -> Ended {
+    let mut command = Command::new(BINARY);
+    Ended::of(command.current_dir(cluster.path("")).env("LOCKSTEP_CONFIG", "node-1.toml").args(arguments.split(' ')))
 }
 
 pub fn get(cluster: &Cluster, bearer: &str, path: &str) -> Value {

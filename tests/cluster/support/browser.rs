@@ -21,7 +21,7 @@ const ARGUMENTS: &[&str] = &[
     "--no-first-run",
     "--hide-scrollbars",
     "--enable-precise-memory-info",
-    "--host-resolver-rules=MAP localhost 127.0.0.1 , MAP * ~NOTFOUND , EXCLUDE 127.0.0.1",
+    "--host-resolver-rules=MAP localhost 127.0.0.1 , MAP * ~NOTFOUND , EXCLUDE 127.*",
 ];
 
 // WebDriver's codes of keys that type no character.

@@ -18,8 +18,12 @@ pub struct Mailpit {
 impl Mailpit {
     /// `security` is `starttls` or `tls`.
     pub fn start(security: &str) -> Self {
-        let (smtp, api, folder) = (gate::free_address(), gate::free_address(), TempDir::new().expect("a folder"));
-        let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
+        Self::at(gate::free_address(), security)
+    }
+
+    pub fn at(smtp: SocketAddr, security: &str) -> Self {
+        let (api, folder) = (gate::free_address(), TempDir::new().expect("a folder"));
+        let made = rcgen::generate_simple_self_signed([smtp.ip().to_string()]).expect("a certificate");
         let files = [("cert.pem", made.cert.pem()), ("key.pem", made.signing_key.serialize_pem())];
         for (name, text) in
             files.into_iter().chain([("auth", "chat:open-sesame".into()), ("password", "open-sesame\r\n".into())])

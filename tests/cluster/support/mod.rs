@@ -5,6 +5,7 @@ pub mod axe;
 pub mod basic_calls;
 pub mod bots;
 pub mod browser;
+pub mod bucket;
 pub mod check;
 pub mod client_port;
 pub mod element;

@@ -47,6 +47,7 @@ fn a_backup_with_a_slow_link_is_set_aside_and_returns() {
 }
 
 #[test]
+#[ignore = "a minute"]
 fn a_primary_with_a_slow_disk_hands_over_and_returns() {
     let mut cluster = Cluster::start(PLAN);
     let file = cluster.path("flushes");

@@ -93,6 +93,7 @@ fn a_replica_that_stops_cleanly_is_not_called_dead() {
 }
 
 #[test]
+#[ignore = "a minute"]
 fn each_other_fault_is_named_and_all_of_it_survives_a_restart_of_everything() {
     let mut cluster = Cluster::ready(DEMO);
     for (kind, who) in

@@ -91,7 +91,7 @@ pub fn report(me: Peer, role: NodeRole, view: &Arc<View>, applied: u64) -> NodeA
         cluster: Some(view.cluster),
         status,
         changes: vec![change],
-        disk: Some(DiskReport { used_bytes: 3, free_bytes: 5, kinds: None }),
+        disk: Some(DiskReport { used_bytes: 3, free_bytes: 5, kinds: None, size_bytes: None }),
         gateways: vec![GatewaySeen { name: "gateway-1".to_owned(), url: "http://127.0.0.1:8080".to_owned() }],
         certificates: vec![certificate("gateway-1", "clients", 1_700_000_000 + applied.0)],
         speaks: 9,

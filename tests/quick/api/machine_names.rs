@@ -30,6 +30,7 @@ fn first_machine(kind: TokenKind) -> Server {
         silent_ms: 0,
         is_overdue: false,
         is_tls_optional: false,
+        people: None,
     };
     let node = Peer { voter: Voter::Replica(NodeId(3)), incarnation: Incarnation(1), address: Address::new("n:1") };
     let mut answer = report(node.clone(), Role::Primary, &view_7(&node, &node, None), 1);

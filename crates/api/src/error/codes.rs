@@ -98,7 +98,7 @@ codes! {
     ClusterOpen: UNPROCESSABLE_ENTITY, "cluster_open", "Private conversations need a closed cluster.";
     DeadLink: UNPROCESSABLE_ENTITY, "dead_link",
         "The link was used or replaced, or is too old. Ask for a new one.";
-    MailOff: UNPROCESSABLE_ENTITY, "mail_off", "This gateway sends no mail. An operator turns it on with `mail.host`.";
+    MailOff: UNPROCESSABLE_ENTITY, "mail_off", "This gateway sends no mail. An operator turns it on with `lockstep set mail`.";
     NoEmail: UNPROCESSABLE_ENTITY, "no_email", "The account has no e-mail address.";
     AccountInUse: UNPROCESSABLE_ENTITY, "account_in_use", "Only the user or an operator sets the address of an account that was used.";
     LastAdmin: UNPROCESSABLE_ENTITY, "last_admin", "Add another admin first.";

@@ -205,7 +205,7 @@ impl ApiError {
                 format!("you have {streams} streams and web sockets at this busy gateway; close some, or try another gateway")
             }
             Self::WrongPassword => "the handle or the password is wrong; an admin can make a link for a new password".to_owned(),
-            Self::MailOff => "this server sends no mail; ask an admin. An operator turns mail on with the setting mail.host".to_owned(),
+            Self::MailOff => "this server sends no mail; ask an admin. An operator turns mail on with `lockstep set mail`".to_owned(),
             Self::DeviceNotFound => "you have no such device; turn notifications on there again".to_owned(),
             Self::TooManyTries { seconds } | Self::TooOften { seconds } => format!("try again in {seconds} s"),
             Self::TooManyRequests { max } => {

@@ -100,6 +100,13 @@ fn before(user: &UserName) -> Option<UserName> {
     UserName::new(&format!("{name:~<USER_BYTES_MAX$}")).ok()
 }
 
+/// The name of a direct conversation. `members` must be sorted, without duplicates.
+pub fn direct_name(members: &[UserName]) -> ChannelName {
+    let names: Vec<_> = members.iter().map(UserName::as_str).collect();
+    let hash = blake3::hash(names.join("\0").as_bytes());
+    ChannelName::of_direct(std::array::from_fn(|place| hash.as_bytes()[place]))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,8 +1,10 @@
-//! The entries of the audit trail that a gateway reports.
+//! The entries of the audit trail that a gateway reports, and the search in the trail.
 
+use crate::error::Failure;
 use crate::service::ClientService;
-use lockstep_chat::{Act, Label, RecordAct, UserName};
+use lockstep_chat::{Act, AuditEntry, AuditPage, Label, PAGE_MAX, ReadAudit, RecordAct, UserName};
 use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::OperationError;
 use std::net::IpAddr;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -11,6 +13,14 @@ use std::time::{Duration, Instant};
 const PAUSE_REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
 impl ClientService {
+    /// Does nothing in a cluster version that lacks this act.
+    pub async fn record_if_supported(&self, act: Act) -> Result<(), Failure> {
+        match self.write_as_operator(RecordAct { act: act.into() }).await {
+            Ok(_) | Err(Failure::Operation(OperationError::UpgradeUnfinished)) => Ok(()),
+            Err(failure) => Err(failure),
+        }
+    }
+
     /// The store has recorded the sign-in itself. So a failure loses only the address.
     pub async fn report_sign_in(&self, user: &UserName, id: Timestamp, address: Option<IpAddr>) {
         if let Some(address) = label(address) {
@@ -35,4 +45,100 @@ impl ClientService {
 
 fn label(address: Option<IpAddr>) -> Option<Label> {
     Label::new(&address?.to_string()).ok()
+}
+
+/// An empty field admits all entries.
+#[derive(Default, PartialEq, Eq)]
+pub struct Filter {
+    /// The actor, or the user that the entry is about.
+    pub user: Option<UserName>,
+    pub types: Vec<String>,
+    pub since: Option<Timestamp>,
+    /// Exclusive.
+    pub until: Option<Timestamp>,
+}
+
+pub struct Matches {
+    /// The newest first.
+    pub entries: Vec<AuditEntry>,
+    /// The number of the last entry that was looked at, if older ones may match.
+    pub next: Option<u64>,
+}
+
+impl Filter {
+    fn admits(&self, AuditEntry { at, by, change, .. }: &AuditEntry) -> bool {
+        self.user.as_ref().is_none_or(|user| by == user || change.user() == Some(user))
+            && (self.types.is_empty() || self.types.iter().any(|name| name == change.name()))
+            && self.until.is_none_or(|until| *at < until)
+    }
+
+    /// Looks at the entries before the number `next`, until it has `limit` of them or has made `reads_max` reads.
+    pub async fn find<E>(
+        &self,
+        mut next: Option<u64>,
+        limit: usize,
+        reads_max: usize,
+        read: impl AsyncFn(ReadAudit) -> Result<AuditPage, E>,
+    ) -> Result<Matches, E> {
+        let mut entries = Vec::new();
+        let unfiltered = u32::try_from(limit).ok().filter(|_| *self == Self::default());
+        for _ in 0..reads_max {
+            let page = read(ReadAudit { limit: unfiltered.unwrap_or(PAGE_MAX).min(PAGE_MAX), before: next }).await?;
+            for entry in page.entries {
+                if self.since.is_some_and(|since| entry.at < since) {
+                    return Ok(Matches { entries, next: None });
+                }
+                if entries.len() == limit {
+                    return Ok(Matches { entries, next });
+                }
+                next = Some(entry.number);
+                entries.extend(self.admits(&entry).then_some(entry));
+            }
+            next = next.filter(|_| page.has_more);
+            if next.is_none() || entries.len() == limit {
+                break;
+            }
+        }
+        Ok(Matches { entries, next })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_chat::AccountChange;
+
+    /// A trail of 5,000 entries, in which each thousandth one is about ada.
+    async fn trail(ReadAudit { limit, before }: ReadAudit) -> Result<AuditPage, ()> {
+        let entry = |number: u64| {
+            let user = UserName::new(if number.is_multiple_of(1_000) { "ada" } else { "bob" }).expect("a name");
+            AuditEntry {
+                number,
+                at: Timestamp(number),
+                by: UserName::operator(),
+                change: AccountChange::Linked { user },
+            }
+        };
+        let entries = Vec::from_iter((1..before.unwrap_or(5_001)).rev().take(limit as usize).map(entry));
+        Ok(AuditPage { has_more: entries.last().is_some_and(|last| last.number > 1), entries })
+    }
+
+    #[tokio::test]
+    async fn a_filter_reaches_past_a_thousand_entries_and_its_cursor_loses_none() {
+        let found = async |filter: &Filter, next, limit, reads_max| {
+            let Matches { entries, next } = filter.find(next, limit, reads_max, trail).await.expect("read");
+            (Vec::from_iter(entries.iter().map(|entry| entry.number)), next)
+        };
+        let ada = Filter { user: UserName::new("ada").ok(), ..Filter::default() };
+        assert_eq!(found(&ada, None, 2, 20).await, (vec![5_000, 4_000], Some(4_000)));
+        assert_eq!(found(&ada, Some(4_000), 9, 2).await, (vec![3_000, 2_000], Some(2_000)));
+        assert_eq!(found(&ada, Some(2_000), 9, 20).await, (vec![1_000], None));
+        let spring = Filter { since: Some(Timestamp(2_000)), until: Some(Timestamp(4_000)), ..ada };
+        assert_eq!(found(&spring, None, 9, 20).await, (vec![3_000, 2_000], None));
+        assert_eq!(found(&Filter::default(), None, usize::MAX, usize::MAX).await.0.len(), 5_000);
+        assert_eq!(
+            found(&Filter { types: vec!["admin_made".into()], ..Filter::default() }, None, 9, 20).await.0,
+            [0; 0]
+        );
+    }
 }

@@ -28,12 +28,14 @@ use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_chat::{
     By, ListedConversation, Outcome, Proof, Query, ReadAccess, ReadJoined, ReadJoinedPage, TypedRead, TypedWrite,
 };
+use lockstep_outgoing::http::Policy;
 use lockstep_protocol::change::Change;
-use lockstep_protocol::ids::ViewNumber;
+use lockstep_protocol::ids::{ClusterId, ViewNumber};
 use lockstep_protocol::operation::{Answer, Operation, OperationError, Receipt, ScopedKey};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
+use tokio::sync::OnceCell;
 
 /// The common base of all client APIs.
 #[derive(Clone)]
@@ -48,6 +50,8 @@ pub struct ClientService {
     event_bytes: EventBytesLimit,
     pub(crate) batcher: batcher::Batcher,
     recent: recent::RecentReport,
+    cluster_id: Arc<OnceCell<ClusterId>>,
+    policy: Arc<Policy>,
 }
 
 /// A data node of a fitting version never causes this.
@@ -70,7 +74,15 @@ impl ClientService {
             event_bytes: EventBytesLimit::default(),
             batcher: Default::default(),
             recent: Default::default(),
+            cluster_id: Arc::default(),
+            policy: Arc::default(),
         }
+    }
+
+    /// Sets the rules for connections to the bucket for files.
+    #[must_use]
+    pub fn with_policy(self, policy: Arc<Policy>) -> Self {
+        Self { policy, ..self }
     }
 
     /// Limits each user's time for pages. Call it before the first clone.
@@ -201,6 +213,12 @@ impl ClientService {
     /// The cluster as the gateway sees it now.
     pub async fn cluster(&self) -> ClusterReport {
         self.gateway.cluster().await
+    }
+
+    /// A running gateway never changes its cluster, so the nodes are asked only once.
+    pub async fn cluster_id(&self) -> Option<ClusterId> {
+        let ask = async || self.cluster().await.view.map(|view| view.cluster).ok_or(());
+        self.cluster_id.get_or_try_init(ask).await.ok().copied()
     }
 
     /// The last view changes, the newest last. Fails if no node answers.

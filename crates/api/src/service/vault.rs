@@ -20,11 +20,26 @@ impl ClientService {
         Ok(self.read_with_time().await?.0)
     }
 
-    async fn read_with_time<T: Vaulted>(&self) -> Result<(T, Option<Timestamp>), Failure> {
+    /// A cluster version without this record gives the default.
+    pub async fn read_vault_if_supported<T: Vaulted>(&self) -> Result<T, Failure> {
+        match self.read_vault().await {
+            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => Ok(T::default()),
+            read => read,
+        }
+    }
+
+    /// Also returns when the record was written.
+    pub(crate) async fn read_with_time<T: Vaulted>(&self) -> Result<(T, Option<Timestamp>), Failure> {
         let Some(record) = self.read_as_operator(ReadVault { name: T::NAME }).await? else {
             return Ok((T::default(), None));
         };
         Ok((serde_json::from_slice(&record.content.0).map_err(|_| DAMAGED)?, Some(record.written_at)))
+    }
+
+    /// Fails with `LeaseLost` unless the present record was written at this time.
+    pub(crate) async fn replace_vault<T: Vaulted>(&self, replaces: Option<Timestamp>, new: &T) -> Result<(), Failure> {
+        let content = Packed(serde_json::to_vec(new).map_err(|_| DAMAGED)?);
+        self.write_as_operator(WriteVault { name: T::NAME, replaces, content }).await.map(drop)
     }
 
     /// Changes a record atomically. `change` runs again if another process was faster. No change causes no write.
@@ -36,10 +51,9 @@ impl ClientService {
             if new == old {
                 return Ok(result);
             }
-            let content = Packed(serde_json::to_vec(&new).map_err(|_| DAMAGED)?);
-            match self.write_as_operator(WriteVault { name: T::NAME, replaces, content }).await {
+            match self.replace_vault(replaces, &new).await {
                 Err(Failure::Operation(OperationError::Aborted | OperationError::Refused(Refusal::LeaseLost))) => {}
-                written => return written.map(|_| result),
+                written => return written.map(|()| result),
             }
         }
     }

@@ -102,6 +102,10 @@ pub(super) struct Clients {
 }
 
 impl Clients {
+    pub(super) fn users(&self) -> usize {
+        self.by_user.len()
+    }
+
     fn entry(&mut self, (user, id): (&UserName, ClientId), until: Instant) -> (&mut Client, &mut Receivers) {
         let all = self.by_user.entry(user.clone()).or_default();
         let oldest = all.iter().min_by_key(|(_, client)| client.until).map(|(id, _)| *id);

@@ -128,6 +128,11 @@ impl Signals {
         self.0.has_unsent.notify_one();
     }
 
+    /// The users with a client at this gateway.
+    pub fn people(&self) -> u32 {
+        self.state().clients.users().try_into().unwrap_or(u32::MAX)
+    }
+
     pub fn is_active(&self, user: &UserName) -> bool {
         self.state().active.contains_key(user)
     }

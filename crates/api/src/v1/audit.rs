@@ -1,13 +1,24 @@
 //! Lists the audit trail.
 
-use crate::call::values::{Cursor, Limit};
+use crate::call::parameters::Value;
+use crate::call::values::{Cursor, Limit, text};
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use crate::error::ApiError;
 use crate::json::{Id, Instant};
-use crate::parse::instants::DAY_US;
+use crate::parse::days;
+use crate::parse::instants::{self, DAY_US};
+use crate::service::audit::{Filter, Matches};
 use actix_web::http::Method;
-use lockstep_chat::{AccountChange, Act, AuditEntry, AuditPage, ReadAudit, TokenKind, UserName};
+use jiff::tz::TimeZone;
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{AccountChange, Act, AuditEntry, Invalid, TokenKind, UserName};
+use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use utoipa::ToSchema;
+use utoipa::openapi::ObjectBuilder;
+
+/// A request with a filter looks at this many thousand entries at most.
+const READS_MAX: usize = 20;
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = AuditEntry)]
@@ -30,7 +41,7 @@ struct EntryJson<'a> {
 struct DetailsJson<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<Id>,
-    /// The name of a new token.
+    /// The name of a new token, or of a changed setting.
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -76,8 +87,13 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
                 (json.token, json.address) = (Some(Id(*id)), Some(address.as_str()));
             }
             AccountChange::Reported(Act::SignInPause { address, .. }) => json.address = Some(address.as_str()),
+            AccountChange::Reported(Act::JoinCodeUse { address }) => json.address = Some(address.as_str()),
+            AccountChange::Reported(Act::SettingChange { name }) => json.name = Some(name.as_str()),
             AccountChange::Reported(
                 Act::Backup | Act::Erase | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore,
+            )
+            | AccountChange::Reported(
+                Act::JoinCode | Act::JoinCodesEnd | Act::PersonExport { .. } | Act::PersonErase { .. },
             )
             | AccountChange::Closed
             | AccountChange::JoinLinkSet { .. }
@@ -105,10 +121,47 @@ pub struct AuditList<'a> {
     has_more: bool,
 }
 
-impl<'a> From<&'a AuditPage> for AuditList<'a> {
-    fn from(page: &'a AuditPage) -> Self {
-        let next = page.entries.last().filter(|_| page.has_more).map(|entry| entry.number);
-        Self { entries: page.entries.iter().map(EntryJson::from).collect(), next, has_more: page.has_more }
+impl<'a> From<&'a Matches> for AuditList<'a> {
+    fn from(Matches { entries, next }: &'a Matches) -> Self {
+        Self { entries: entries.iter().map(EntryJson::from).collect(), next: *next, has_more: next.is_some() }
+    }
+}
+
+/// Names of types, as the field `type` has them.
+#[derive(Default)]
+pub struct Types(pub Vec<String>);
+
+impl Types {
+    /// The command prints a type with spaces, so that form counts, too.
+    pub fn of(text: &str) -> Self {
+        Self(text.split(',').map(|name| name.trim().replace([' ', '-'], "_")).collect())
+    }
+}
+
+impl Value for Types {
+    fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
+        Ok(Self::of(text))
+    }
+
+    fn schema() -> ObjectBuilder {
+        text("admin_made,admin_ended")
+    }
+}
+
+/// An instant, or the beginning of a day in UTC.
+#[derive(Clone, Copy, Debug)]
+pub struct Moment(pub Timestamp);
+
+impl Value for Moment {
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        let at = instants::parse(text).or_else(|| Some(days::parse(text, &TimeZone::UTC, now())?.start));
+        Ok(Self(
+            at.ok_or_else(|| Invalid::new(name, "must be a day (2026-03-01) or an instant (2026-03-01T22:13:20Z)"))?,
+        ))
+    }
+
+    fn schema() -> ObjectBuilder {
+        text("2026-03-01")
     }
 }
 
@@ -119,6 +172,14 @@ parameters! {
         limit: Limit,
         /// The `next` of the previous page.
         cursor: Cursor,
+        /// Only the entries by this user, or about this user.
+        user: Option<UserName>,
+        /// Only the entries of these types, separated by commas. With a filter, a page may be short although more follow.
+        types: Option<Types>,
+        /// Only the entries from this time on.
+        since: Option<Moment>,
+        /// Only the entries before this time.
+        until: Option<Moment>,
     }
 }
 
@@ -129,6 +190,10 @@ impl Call for ListAudit {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let before = self.cursor.decode(|text| text.parse().ok())?;
-        Reply::of(&AuditList::from(&context.read(ReadAudit { limit: self.limit.0, before }).await?))
+        let types = self.types.map(|types| types.0).unwrap_or_default();
+        let filter =
+            Filter { user: self.user, types, since: self.since.map(|at| at.0), until: self.until.map(|at| at.0) };
+        let read = async |page| context.read(page).await;
+        Reply::of(&AuditList::from(&filter.find(before, self.limit.0 as usize, READS_MAX, read).await?))
     }
 }

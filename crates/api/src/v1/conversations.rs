@@ -9,6 +9,7 @@ use crate::error::{ApiError, Code};
 use crate::json::channels::retention_days;
 use crate::json::{Id, Instant};
 use crate::parse::names;
+use crate::parse::names::direct_name;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     Channel, ChannelName, Closings, Conversation, DIRECT_MEMBERS_MAX, Invalid, JoinedFilter, Label, ListedConversation,
@@ -210,11 +211,4 @@ pub fn open_operation(mut opening: Opening) -> Result<OpenConversation, ApiError
     }
     let channel = if is_direct { direct_name(&opening.members) } else { ChannelName::of_private(secrets::random()?) };
     Ok(OpenConversation { channel, opening: opening.into() })
-}
-
-/// The name of a direct conversation. `members` must be sorted, without duplicates.
-pub fn direct_name(members: &[UserName]) -> ChannelName {
-    let names: Vec<_> = members.iter().map(UserName::as_str).collect();
-    let hash = blake3::hash(names.join("\0").as_bytes());
-    ChannelName::of_direct(std::array::from_fn(|place| hash.as_bytes()[place]))
 }

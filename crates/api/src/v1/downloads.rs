@@ -58,13 +58,13 @@ impl Answer for FileBytes {
 impl Call for Download {
     const SPEC: Spec = Spec::new("file", Method::GET, "/v1/files/{id}", Rights::Read)
         .statuses(&[StatusCode::OK, StatusCode::PARTIAL_CONTENT, StatusCode::NOT_MODIFIED])
-        .errors(&[Code::FileNotFound, Code::FileIncomplete, Code::RangeNotSatisfiable]);
+        .errors(&[Code::FileNotFound, Code::FileIncomplete, Code::RangeNotSatisfiable, Code::TooFewReplicas]);
     type Body = Http<()>;
     type Answer<'a> = FileBytes;
 
     async fn handle(self, context: &Context<'_>, Http { request, .. }: Self::Body) -> Answered<Self> {
         let info = complete_file(context, self.id).await?;
-        content(context, &request, self.id, &info).map(Reply::raw)
+        content(context, &request, self.id, &info).await.map(Reply::raw)
     }
 }
 
@@ -78,7 +78,7 @@ pub(super) async fn complete_file(context: &Context<'_>, id: Timestamp) -> Resul
 }
 
 /// Answers with a file, or with the requested range of it.
-pub(super) fn content(
+pub(super) async fn content(
     context: &Context<'_>,
     request: &HttpRequest,
     id: Timestamp,
@@ -96,7 +96,7 @@ pub(super) fn content(
     }
     let range = range.unwrap_or(0..info.bytes);
     let bytes = range.end - range.start;
-    let parts = parts(context.api.service.file(context.caller.if_authenticated()?, id), range);
+    let parts = parts(context.api.service.file(context.caller.if_authenticated()?, id), range).await?;
     Ok(response.body(acceptor::keep_alive(SizedStream::new(bytes.into(), Box::pin(parts)))))
 }
 
@@ -126,18 +126,24 @@ pub(super) fn head(status: StatusCode, tag: EntityTag, info: &FileInfo) -> HttpR
     response
 }
 
-fn parts(file: StoredFile, Range { start, end }: Range<u32>) -> impl Stream<Item = io::Result<Bytes>> {
-    try_unfold((file, start - start % PART_BYTES_MAX), move |(file, offset)| async move {
-        if offset >= end {
-            return Ok(None);
-        }
-        let part =
-            file.read_at(offset).await.map_err(|failure| io::Error::other(ApiError::from(failure).to_string()))?;
+/// Reads the first part before the head is sent, so that an unreadable file gets an error, and not a broken connection.
+async fn parts(file: StoredFile, range: Range<u32>) -> Result<impl Stream<Item = io::Result<Bytes>> + use<>, ApiError> {
+    let Range { start, end } = range;
+    let offset = start - start % PART_BYTES_MAX;
+    let first = if offset < end { Some(file.read_at(offset).await?) } else { None };
+    Ok(try_unfold((file, offset, first), move |(file, offset, read)| async move {
+        let part = match read {
+            _ if offset >= end => return Ok(None),
+            Some(part) => part,
+            None => {
+                file.read_at(offset).await.map_err(|failure| io::Error::other(ApiError::from(failure).to_string()))?
+            }
+        };
         let next = offset.saturating_add(u32::try_from(part.len()).unwrap_or(u32::MAX)).min(end);
         let first = Some(offset.max(start)).filter(|first| *first < next).ok_or(io::ErrorKind::UnexpectedEof)?;
         let wanted = (first - offset) as usize..(next - offset) as usize;
         // A slice would keep the whole part in memory, and the budget would count only the slice.
         let sent = if wanted.len() == PIECE_BYTES as usize { part } else { Bytes::copy_from_slice(&part[wanted]) };
-        Ok(Some((sent, (file, next))))
-    })
+        Ok(Some((sent, (file, next, None))))
+    }))
 }

@@ -55,7 +55,7 @@ pub(super) struct Accepted {
 const ACCEPTED: Accepted = Accepted { accepted: true };
 
 fn require_mail(context: &Context<'_>) -> Result<(), ApiError> {
-    context.api.outgoing.mail.as_ref().map(drop).ok_or(ApiError::MailOff)
+    context.api.outgoing.has_mail().then_some(()).ok_or(ApiError::MailOff)
 }
 
 async fn change(context: &Context<'_>, change: EmailChange) -> Result<(), ApiError> {

@@ -98,7 +98,7 @@ async fn invite(
             false => context.write_as(admin, None, AddUser { user, is_admin: false, link }).await.map(drop),
         }
     };
-    let is_wanted = context.api.outgoing.mail.is_some() && (exists || address.is_some());
+    let is_wanted = context.api.outgoing.has_mail() && (exists || address.is_some());
     let invitation = invite_by(context, (&user, Mailing { address, is_wanted }), store).await?;
     if name.is_some() {
         // The link must not get lost, and its page asks for the name again.

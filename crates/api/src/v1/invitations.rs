@@ -62,7 +62,7 @@ async fn mail(context: &Context<'_>, user: &UserName, mailing: Mailing, nonce: N
         context.write_as(caller.clone(), None, propose).await?;
     }
     if mailing.is_wanted {
-        context.api.outgoing.mail.as_ref().ok_or(ApiError::MailOff)?;
+        context.api.outgoing.has_mail().then_some(()).ok_or(ApiError::MailOff)?;
         context.write_as(caller, None, MailInvitation { user: user.clone(), nonce: nonce.into() }).await?;
     }
     Ok(())

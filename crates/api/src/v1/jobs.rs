@@ -2,13 +2,14 @@
 
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{Failure, WEBHOOK_ACCOUNT_TAKEN};
-use crate::jobs::chores::Chores;
 use crate::json::Instant;
 use crate::service::ClientService;
+use crate::upkeep::Stored;
+use crate::upkeep::machines::live_processes;
 use actix_web::http::Method;
-use lockstep_chat::{Job, JobName, ReadJobs, Trouble};
+use lockstep_actors::gateway::ClusterReport;
+use lockstep_chat::{Job, JobName, PrepareOwnBot, ReadJobs, Trouble};
 use serde::Serialize;
-use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 parameters! {
@@ -32,6 +33,8 @@ struct JobJson<'a> {
     name: &'a str,
     /// The gateway that took the job's lease last, or the process that does the work.
     gateway: Option<&'a str>,
+    /// Whether that process runs. If not, nobody does the work at the moment.
+    runs: bool,
     /// The receivers whose delivery has failed, and will be tried again.
     retrying: u32,
     /// The last failure, while receivers wait for a retry or its server has taken no delivery since.
@@ -40,28 +43,38 @@ struct JobJson<'a> {
 
 #[derive(Serialize, ToSchema)]
 pub struct JobList<'a> {
-    /// Push is listed from the first device on, and mail from the first gateway with `mail.host`.
+    /// Push is listed from the first device on, and mail from the first gateway with a mail server.
     jobs: Vec<JobJson<'a>>,
     /// Problems that an admin must mend, each with its remedy.
     warnings: Vec<&'a str>,
 }
 
 impl<'a> JobList<'a> {
-    pub fn new(all: &'a BTreeMap<JobName, Job>, chores: &'a Chores, warnings: Vec<&'a str>) -> Self {
+    pub fn new(
+        Stored { jobs, chores, settings, .. }: &'a Stored,
+        warnings: Vec<&'a str>,
+        report: &ClusterReport,
+    ) -> Self {
+        let live = live_processes(report);
         let trouble = |Trouble { at, host, cause }: &'a Trouble| TroubleJson { at: Instant(*at), host, cause };
         let job = |(name, Job { lease, progress }): (&JobName, &'a Job)| JobJson {
             name: name.as_str(),
             gateway: lease.as_ref().map(|lease| lease.holder.as_str()),
+            runs: lease.as_ref().is_some_and(|lease| live.contains(lease.holder.as_str())),
             retrying: progress.retrying,
             trouble: progress.trouble.as_ref().map(trouble),
         };
-        let chores = chores.summary().map(|(name, process, fault)| JobJson {
+        let chores = chores.summary(&live).into_iter().map(|(name, process, fault)| JobJson {
             name,
             gateway: Some(process),
+            runs: live.contains(process),
             retrying: 0,
             trouble: fault.map(trouble),
         });
-        Self { jobs: all.iter().map(job).chain(chores).collect(), warnings }
+        // Before cluster version 11, the cluster does not know which gateways have a mail server.
+        let is_older = report.primary().is_none_or(|primary| primary.cluster_version < PrepareOwnBot::SINCE);
+        let is_on = |(name, _): &(&JobName, &Job)| **name != JobName::Mail || settings.has_mail() || is_older;
+        Self { jobs: jobs.iter().filter(is_on).map(job).chain(chores).collect(), warnings }
     }
 }
 
@@ -75,8 +88,12 @@ impl Call for ListJobs {
     type Answer<'a> = JobList<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let jobs = context.read(ReadJobs).await?;
+        context.read(ReadJobs).await?; // Only admins may read them.
         let service = &context.api.service;
-        Reply::of(&JobList::new(&jobs, &service.read_vault().await?, warnings(service).await?))
+        Reply::of(&JobList::new(
+            &Stored::read(service).await?,
+            warnings(service).await?,
+            &*service.recent_cluster().await,
+        ))
     }
 }

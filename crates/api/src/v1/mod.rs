@@ -18,6 +18,7 @@ pub mod jobs;
 mod join_link;
 mod limits;
 mod machine_names;
+pub mod machines;
 mod members;
 pub mod messages;
 mod openapi;
@@ -153,6 +154,9 @@ fn notification_routes() -> Vec<Route> {
         Route::of::<email::Unsubscribe>(),
         Route::of::<email::OfferUnsubscribe>(),
         Route::of::<jobs::ListJobs>(),
+        Route::of::<machines::ListMachines>(),
+        Route::of::<machines::RequestBackup>(),
+        Route::of::<machines::TestMail>(),
         Route::of::<storage::GetStorage>(),
     ]
 }

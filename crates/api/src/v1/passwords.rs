@@ -118,7 +118,7 @@ async fn use_link(
 
 /// Mails a confirmation to the address that an admin has named for the invitation.
 async fn offer_confirmation(context: &Context<'_>, user: &UserName) -> Result<(), ApiError> {
-    if context.api.outgoing.mail.is_none() {
+    if !context.api.outgoing.has_mail() {
         return Ok(());
     }
     let attributes = context.api.service.read(By::trusted(user, ReadAccess)).await?.profile.map(|one| one.attributes);

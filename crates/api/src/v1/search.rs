@@ -1,11 +1,11 @@
 //! Finds messages by their words.
 
-use super::conversations::direct_name;
 use super::paging::{List, PageJson, Paging, Place};
 use crate::call::parameters::Value;
 use crate::call::values::text;
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
+use crate::parse::names::direct_name;
 use crate::parse::search_terms::{self, Searcher};
 use actix_web::http::Method;
 use jiff::tz::TimeZone;

@@ -100,7 +100,7 @@ impl<'a> Session<'a> {
             team: None,
             sign_in: None,
             machine_names: context.api.machine_url.is_some(),
-            mail: context.api.outgoing.mail.is_some(),
+            mail: context.api.outgoing.has_mail(),
             attributes,
         }
     }

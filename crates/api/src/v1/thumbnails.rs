@@ -107,7 +107,7 @@ impl Call for GetThumbnail {
         let thumbnail = context.fetch_if_supported(ReadThumbnail { id }).await?.map(Reading::answer).transpose()?;
         let image = thumbnail.map_or_else(Vec::new, |thumbnail| thumbnail.0);
         if image.is_empty() {
-            return content(context, &request, id, &info).map(Reply::raw);
+            return content(context, &request, id, &info).await.map(Reply::raw);
         }
         let kind = kind_of(&image, MediaType::default())?.0;
         Ok(Reply::raw(head(StatusCode::OK, tag, &FileInfo { kind, ..info }).body(image)))

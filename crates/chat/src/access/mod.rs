@@ -5,6 +5,7 @@
 //!
 //! The account `webhook` is in private channels, so no person may enter it. It gets no session, and its sessions and
 //! password links from earlier releases do not count. This check is not part of `apply`, so it needs no cluster version.
+//! No token at all works for the program's own bot, so nobody can forge or delete its alerts under that name.
 
 pub mod ops;
 pub mod reads;
@@ -82,14 +83,14 @@ impl<'s> Authorizer<'s> {
 }
 
 fn admits_people(user: &UserName) -> bool {
-    *user != UserName::webhook()
+    *user != UserName::webhook() && *user != UserName::own_bot()
 }
 
 /// The token with this hash, if a caller may use it.
 fn usable_token(store: &Overlay<'_>, hash: &TokenHash) -> Result<Option<Token>> {
     let is_usable = |token: &Token| match token.kind {
         TokenKind::Browser | TokenKind::Link => admits_people(&token.user),
-        TokenKind::Program { .. } | TokenKind::Webhook { .. } => true,
+        TokenKind::Program { .. } | TokenKind::Webhook { .. } => token.user != UserName::own_bot(),
     };
     Ok(accounts::token(store, hash)?.filter(is_usable))
 }

@@ -9,6 +9,7 @@ pub mod audit;
 pub mod join_link;
 pub(crate) mod links;
 pub mod ops;
+pub mod own_bot;
 pub mod pictures;
 pub mod reads;
 

@@ -1,12 +1,14 @@
 //! Files that are attached to messages.
 //!
 //! - From cluster version 11 on, a file's bytes lie beside the store, and `seal.rs` records their manifest.
+//! - `bucket.rs` records that the bytes have moved on to a bucket.
 //! - Earlier versions store the bytes here, in parts of one operation each. `stored.rs` helps to move them out.
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
 //! - Slack's clients name the channel after the upload. Until `PlaceFile`, such a file is in `ChannelName::accounts`.
 //! - An image can have a thumbnail, which its uploader supplies. It has the readers of its file, and is removed with it.
 //! - Until a message has it, only its uploader sees a file. `uploads.rs` limits such files.
 
+pub mod bucket;
 pub mod ops;
 pub mod reads;
 pub mod seal;
@@ -120,8 +122,10 @@ pub(crate) fn remove(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
     for offset in record.parts {
         store.delete(keys::file_part(id, offset));
     }
-    if store.has(&keys::manifest(id))? {
-        store.delete(keys::manifest(id));
+    for key in [keys::manifest(id), keys::moved_file(id)] {
+        if store.has(&key)? {
+            store.delete(key);
+        }
     }
     store.delete(keys::file(id));
     if record.message.is_some() {
@@ -155,6 +159,9 @@ pub(crate) fn seal(store: &mut Overlay<'_>, mut record: Record, manifest: &Manif
     if uploads::bytes_max(store, id)?.is_some() {
         set_used(store, |used| used + u64::from(record.info.bytes.saturating_sub(record.received)))?;
         store.delete(keys::incomplete_file(id));
+    }
+    if manifest.generation > 0 {
+        store.delete(keys::moved_file(id));
     }
     record.received = record.info.bytes;
     store.put(keys::file(id), encode(&record));

@@ -9,6 +9,7 @@ use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
+use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::manifest::{Manifest, Piece};
 use crate::types::names::UserName;
@@ -16,7 +17,16 @@ use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
+/// Also returns whether the file is in the bucket.
+pub(super) fn manifest_of(store: &Overlay<'_>, id: Timestamp) -> Result<Option<(Manifest, bool)>> {
+    Ok(match store.read(&keys::manifest(id))? {
+        Some(manifest) => Some((manifest, false)),
+        None => store.read(&keys::moved_file(id))?.map(|manifest| (manifest, true)),
+    })
+}
+
 /// Gives a file its manifest, and deletes its parts from the store. The same manifest again changes nothing.
+/// An operator's seal with the generation of the bucket's objects brings a file back from there.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SealFile {
     /// Boxed to keep `Action` small.
@@ -34,10 +44,12 @@ impl SealFile {
         let file = files::find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
         let is_own = file.user == *user && conversations::may_see(store, &file.channel, user)?;
         require(is_own || self.is_operator, Refusal::FileNotFound(id))?;
-        if let Some(known) = store.read::<Manifest>(&keys::manifest(id))? {
-            return require(known == *self.manifest, Refusal::FileTaken(id)).map(|()| (file, false));
+        if let Some((known, is_moved)) = manifest_of(store, id)? {
+            require(known.name().at(0) == self.manifest.name().at(0), Refusal::FileTaken(id))?;
+            return Ok((file, is_moved && self.is_operator && known == *self.manifest));
         }
-        let fits = self.manifest.is_well_formed() && self.manifest.bytes == file.info.bytes;
+        let Manifest { bytes, generation, .. } = *self.manifest;
+        let fits = self.manifest.is_well_formed() && bytes == file.info.bytes && generation == 0;
         require(fits, Refusal::PartMisplaced(id, file.received))?;
         require(file.received < file.info.bytes || self.is_operator, Refusal::FileTaken(id))?;
         if let Some(bytes_max) = uploads::bytes_max(store, id)? {
@@ -84,6 +96,7 @@ pub enum PiecePlace {
     /// All are parts in the store.
     Store,
     Beside(Piece),
+    Bucket(Piece),
 }
 
 /// The place of one piece of a file.
@@ -106,10 +119,10 @@ impl Read for ReadPiece {
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<PiecePlace, Failure> {
         let Self { id, number, is_operator } = *self;
         let state = ReadFile { id }.answer(store, if is_operator { Reader::Unrestricted } else { reader })?;
-        let Some(manifest) = store.read::<Manifest>(&keys::manifest(id))? else {
+        let Some((manifest, is_moved)) = manifest_of(store, id)? else {
             return Ok(if state.received < state.file.info.bytes { PiecePlace::Incomplete } else { PiecePlace::Store });
         };
-        let piece = manifest.pieces().nth(number as usize);
-        Ok(PiecePlace::Beside(piece.ok_or(Refusal::FileNotFound(id))?))
+        let piece = manifest.pieces().nth(number as usize).ok_or(Refusal::FileNotFound(id))?;
+        Ok(if is_moved { PiecePlace::Bucket(piece) } else { PiecePlace::Beside(piece) })
     }
 }

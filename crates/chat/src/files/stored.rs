@@ -13,9 +13,14 @@ pub fn is_listed(kv: &dyn ReadKv, id: Timestamp) -> Result<bool> {
     Overlay::new(kv).has(&keys::file(id))
 }
 
-/// `None` if the file is removed, is incomplete, or consists of parts.
+/// `None` if the file is removed, is incomplete, consists of parts, or is in the bucket.
 pub fn manifest(kv: &dyn ReadKv, id: Timestamp) -> Result<Option<Manifest>> {
     Overlay::new(kv).read(&keys::manifest(id))
+}
+
+/// Like `manifest`, also for a file in the bucket.
+pub fn any_manifest(kv: &dyn ReadKv, id: Timestamp) -> Result<Option<Manifest>> {
+    Ok(files::seal::manifest_of(&Overlay::new(kv), id)?.map(|(manifest, _)| manifest))
 }
 
 /// The file's id, if this is the key of a manifest.
@@ -24,14 +29,23 @@ pub fn id_of_manifest(key: &[u8]) -> Option<Timestamp> {
     Some(Timestamp(u64::from_be_bytes(id)))
 }
 
-/// The manifest in a pair of the store, if the pair is one.
+/// The manifest in a pair of the store, if the pair is one. Its file may be in the bucket.
 pub fn manifest_in(key: &[u8], value: &[u8]) -> Result<Option<Manifest>> {
-    id_of_manifest(key).map(|_| decode(key, value)).transpose()
+    (key.starts_with(keys::MANIFESTS) || key.starts_with(keys::MOVED_FILES)).then(|| decode(key, value)).transpose()
 }
 
-/// Visits all manifests, the oldest first.
-pub fn for_each_manifest(kv: &dyn ReadKv, mut visit: impl FnMut(Manifest)) -> Result<()> {
-    kv.scan(Table::Store, &keys::under(keys::MANIFESTS, None), Direction::Forward, &mut |key, value| {
+/// Visits the files that the data nodes hold, the oldest first.
+pub fn for_each_manifest(kv: &dyn ReadKv, visit: impl FnMut(Manifest)) -> Result<()> {
+    for_each_under(kv, keys::MANIFESTS, visit)
+}
+
+/// Visits the files in the bucket, the oldest first.
+pub fn for_each_moved(kv: &dyn ReadKv, visit: impl FnMut(Manifest)) -> Result<()> {
+    for_each_under(kv, keys::MOVED_FILES, visit)
+}
+
+fn for_each_under(kv: &dyn ReadKv, prefix: &[u8], mut visit: impl FnMut(Manifest)) -> Result<()> {
+    kv.scan(Table::Store, &keys::under(prefix, None), Direction::Forward, &mut |key, value| {
         visit(decode(key, value)?);
         Ok(ControlFlow::Continue(()))
     })

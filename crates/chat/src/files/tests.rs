@@ -273,3 +273,35 @@ fn r34_a_move_replaces_the_parts_and_takes_no_further_room() {
     assert_eq!(cluster.by("eve", begin_file(6, bytes_max)), refused(Refusal::FilesFull));
     cluster.done("eve", Proof::Gateway, begin_file(5, bytes_max));
 }
+
+#[test]
+fn r36_a_file_moves_only_to_the_present_bucket_and_returns_only_with_its_generation() {
+    let mut cluster = Cluster::team(11);
+    let id = cluster.done("bob", Proof::Gateway, begin(600));
+    cluster.done("bob", Proof::Gateway, seal(id, &[7; 600], false));
+    let mut choose =
+        |replaces| cluster.operate(WriteVault { name: VaultName::Bucket, replaces, content: Packed::default() });
+    let former = choose(None);
+    let chosen_at = choose(Some(former));
+    let mut moves = |generation, chosen_at| {
+        cluster.try_it("operator", Proof::Operator, MoveFile { id, generation, chosen_at }).is_ok()
+    };
+    assert_eq!(
+        [(1, former), (2, chosen_at), (1, chosen_at), (1, chosen_at)].map(|(a, b)| moves(a, b)),
+        [false, false, true, false]
+    );
+
+    let on_nodes = |cluster: &Cluster| stored::manifest(&cluster.disk, id).expect("read").map(|found| found.generation);
+    cluster.done("bob", Proof::Gateway, seal(id, &[7; 600], false));
+    cluster.operate(seal(id, &[7; 600], true));
+    assert_eq!(on_nodes(&cluster), None, "the nodes delete the copies of a late upload");
+    let mut back = seal(id, &[7; 600], true);
+    back.manifest.generation = 1;
+    cluster.operate(back);
+    assert_eq!(on_nodes(&cluster), Some(1));
+
+    cluster.operate(MoveFile { id, generation: 2, chosen_at });
+    cluster.at += DAY_US + MINUTE_US;
+    cluster.expire_at(cluster.at);
+    assert_eq!(stored::any_manifest(&cluster.disk, id), Ok(None));
+}

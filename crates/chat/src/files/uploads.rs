@@ -30,7 +30,7 @@ const SHARES: u64 = 4;
 /// The ids and announced sizes of a user's unattached files, oldest first.
 type Own = Vec<(Timestamp, u32)>;
 
-fn own(store: &Overlay<'_>, user: &UserName) -> Result<Own> {
+pub(crate) fn own(store: &Overlay<'_>, user: &UserName) -> Result<Own> {
     Ok(store.read(&keys::uploads_of(user))?.unwrap_or_default())
 }
 

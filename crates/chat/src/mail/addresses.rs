@@ -7,7 +7,7 @@ use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
-use crate::table::keys::compose;
+use crate::table::keys::{compose, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
@@ -153,4 +153,15 @@ impl Operation for ChangeEmail {
         audit::add(context, AccountChange::EmailChanged { user: self.user.clone() })?;
         Ok(context.done())
     }
+}
+
+/// Removes the invitations and the waiting mails of a user, which name addresses. Reads all invitations.
+pub(crate) fn forget(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    for (key, invitee) in store.pairs(&under(&compose(b'S', &["i"], None), None))? {
+        if invitee == encode(user) {
+            store.delete(key);
+        }
+    }
+    links::forget(store, user);
+    Ok(())
 }

@@ -93,6 +93,12 @@ pub(super) fn queue(
     Ok(())
 }
 
+pub(super) fn forget(store: &mut Overlay<'_>, user: &UserName) {
+    for kind in [LinkKind::Invitation, LinkKind::Confirmation, LinkKind::Reset] {
+        store.delete(key("l", user, kind));
+    }
+}
+
 fn reset_key(user: &UserName) -> Vec<u8> {
     compose(b'S', &["r", user.as_str()], None)
 }

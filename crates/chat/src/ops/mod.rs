@@ -10,12 +10,15 @@ pub(crate) mod outcome;
 pub use crate::access::ops::*;
 pub use crate::accounts::join_link::{SetJoinLink, UseJoinLink};
 pub use crate::accounts::ops::*;
+pub use crate::accounts::own_bot::PrepareOwnBot;
 pub use crate::accounts::pictures::SetPicture;
 pub use crate::apps::late::SaveLateEvents;
 pub use crate::apps::ops::*;
 pub use crate::channels::bindings::BindName;
 pub use crate::channels::closing::SetClosed;
 pub use crate::channels::ops::*;
+pub use crate::erasure::{EraseProfile, EraseTraces, TRACES_MAX, Traces};
+pub use crate::files::bucket::MoveFile;
 pub use crate::files::ops::*;
 pub use crate::files::seal::SealFile;
 pub use crate::imports::ops::*;
@@ -239,6 +242,10 @@ operations! {
     BindName since 11 unsimulated,
     SaveLateEvents since 11 unsimulated,
     SealFile since 11,
+    PrepareOwnBot since 11 unsimulated,
+    EraseTraces since 11 unsimulated,
+    EraseProfile since 11 unsimulated,
+    MoveFile since 11 unsimulated,
 }
 
 #[cfg(feature = "sim")]

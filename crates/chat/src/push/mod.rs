@@ -60,7 +60,7 @@ pub(crate) fn token_of(store: &Overlay<'_>, user: &UserName, device: &Device) ->
     store.read(&keys::token_of(user, id))?.map_or(Ok(None), |hash| accounts::token(store, &hash))
 }
 
-fn put(store: &mut Overlay<'_>, user: &UserName, all: &[Device]) {
+pub(crate) fn put(store: &mut Overlay<'_>, user: &UserName, all: &[Device]) {
     store.set(key(user), (!all.is_empty()).then(|| encode(&all)));
 }
 

@@ -25,7 +25,7 @@ pub const NAMES_BYTES_MAX: usize = NAMES_MAX * (EMOJI_BYTES_MAX + NAME_OVERHEAD_
 /// The stored form: the users of each reaction, oldest reaction first.
 type Stored = Vec<(Emoji, UserBitmap)>;
 
-fn user_list(message: MessageKey<'_>) -> UserList<'_> {
+pub(crate) fn user_list(message: MessageKey<'_>) -> UserList<'_> {
     UserList { letter: b'W', message }
 }
 

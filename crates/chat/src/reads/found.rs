@@ -37,6 +37,7 @@ use crate::sign_in::SignInState;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::team::Team;
+use crate::types::manifest::Manifest;
 use crate::types::model::{Channel, Message};
 use crate::types::names::{ChannelName, Label, Password, UserName};
 use crate::types::notes::{File, Notes};
@@ -145,6 +146,7 @@ pub enum Found {
     LateEvents(Vec<LateEvent>),
     FileUsage(Box<FileUsage>),
     Piece(PiecePlace),
+    Manifests(Vec<Manifest>),
 }
 
 impl Found {
@@ -329,6 +331,7 @@ plain_answers! {
     LateEvents(Vec<LateEvent>),
     FileUsage(Box<FileUsage>),
     Piece(PiecePlace),
+    Manifests(Vec<Manifest>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

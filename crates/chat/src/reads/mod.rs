@@ -19,6 +19,7 @@ pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
 pub use crate::channels::renames::{ChannelKey, ReadChannelKey};
 pub use crate::directory::*;
+pub use crate::files::bucket::ReadManifests;
 pub use crate::files::reads::*;
 pub use crate::files::seal::{PiecePlace, ReadPiece};
 pub use crate::files::usage::{FileSum, FileUsage, ReadFileUsage};
@@ -117,10 +118,10 @@ macro_rules! dispatch {
         }
 
         impl Query {
-            /// The lowest cluster version that knows this query and the channel in it.
+            /// The lowest cluster version that knows this query and the values in it.
             pub fn since(&self) -> u16 {
                 match self {
-                    $(Self::$variant(_) => self.channel().map_or(0, ChannelName::since).max($version),)*
+                    $(Self::$variant(read) => read.content_since().max($version),)*
                     Self::By(_, query) => query.since().max(9),
                     Self::During(_, query) => query.since().max(10),
                 }
@@ -247,6 +248,7 @@ reads! {
     LateEvents(ReadLateEvents) since 11 unsimulated,
     FileUsage(ReadFileUsage) since 11 unsimulated,
     Piece(ReadPiece) since 11 unsimulated,
+    Manifests(ReadManifests) since 11 unsimulated,
 }
 
 impl Query {

@@ -24,6 +24,11 @@ pub trait Read {
         Self::COST
     }
 
+    /// The lowest cluster version that knows the values in the read.
+    fn content_since(&self) -> u16 {
+        self.channel().map_or(0, ChannelName::since)
+    }
+
     /// The permission that the caller needs. `None` if the read is public, or if only gateways send it.
     fn right(&self, _caller: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Read)

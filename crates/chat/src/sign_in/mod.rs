@@ -68,6 +68,11 @@ pub(crate) fn disable(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     identity::suspend(store, user)
 }
 
+/// Removes the address that the provider gave.
+pub(crate) fn forget(store: &mut Overlay<'_>, user: &UserName) {
+    store.delete(key("a", user.as_str()));
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignInState {
     pub rules: SignInRules,

@@ -79,6 +79,7 @@
 //! | `G` `c`, user, channel | when the user closed this direct conversation |
 //! | `G` `r`, channel | the former record of a removed channel, which lists then need not skip |
 //! | `G` `h`, id | the manifest of a file whose bytes lie beside the store |
+//! | `G` `o`, id | the manifest of a file whose bytes lie in the team's bucket |
 //! | `G` `e` | the timestamp of the last request to erase deleted data |
 //! | `J` id | a profile picture |
 //! | `y` | nothing: the cluster is closed |
@@ -323,6 +324,12 @@ pub(crate) fn manifest(id: Timestamp) -> Vec<u8> {
     [MANIFESTS, &id.0.to_be_bytes()].concat()
 }
 
+pub(crate) const MOVED_FILES: &[u8] = b"Go\0";
+
+pub(crate) fn moved_file(id: Timestamp) -> Vec<u8> {
+    [MOVED_FILES, &id.0.to_be_bytes()].concat()
+}
+
 /// Each data node compares its value with the last request that it has carried out.
 pub const ERASE_REQUEST: &[u8] = b"Ge\0";
 
@@ -394,6 +401,23 @@ pub(crate) fn user_list(letter: u8, channel: &ChannelName, id: Timestamp, part: 
     let mut key = message_key(letter, channel, id);
     key.push(part);
     key
+}
+
+/// `None` for a key of another kind.
+pub(crate) fn message_of_user_list(key: &[u8]) -> Result<Option<(ChannelName, Timestamp)>> {
+    let [b'w' | b'W', message @ .., _part] = key else { return Ok(None) };
+    Ok(Some((channel_at_start(key, message)?, id_of(message)?)))
+}
+
+/// `None` for a key of another kind.
+pub(crate) fn channel_of_block(key: &[u8]) -> Result<Option<ChannelName>> {
+    let Some(rest) = key.strip_prefix(b"m") else { return Ok(None) };
+    channel_at_start(key, rest.get(ID_BYTES..).unwrap_or_default()).map(Some)
+}
+
+fn channel_at_start(key: &[u8], rest: &[u8]) -> Result<ChannelName> {
+    let name = rest.split(|byte| *byte == 0).next().and_then(|name| str::from_utf8(name).ok());
+    ChannelName::new(name.unwrap_or_default()).map_err(|invalid| damaged(key, invalid))
 }
 
 pub(crate) fn reactions(channel: &ChannelName, id: Timestamp) -> Vec<u8> {

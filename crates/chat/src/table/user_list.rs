@@ -100,6 +100,16 @@ impl UserList<'_> {
         true
     }
 
+    /// Keeps the index of a user whose bits are all off, but not the name.
+    pub(crate) fn anonymize(&self, store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+        let users = self.users(store, &UserBitmap::default())?;
+        for (part, names) in (0..).zip(users.chunks(PART_USERS)).filter(|(_, names)| names.contains(user)) {
+            let kept = names.iter().map(|name| if name == user { UserName::anonymous() } else { name.clone() });
+            store.put(self.key(part), encode(&Vec::from_iter(kept)));
+        }
+        Ok(())
+    }
+
     pub(crate) fn clear(&self, store: &mut Overlay<'_>) -> Result<()> {
         for part in 0..PARTS_MAX {
             if !store.has(&self.key(part))? {

@@ -1,6 +1,7 @@
 //! The changes that the audit trail records. Gateways also get most of them as events.
 
 use crate::types::caller::TokenKind;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::sign_in::SignInAct;
 use crate::types::time::Timestamp;
@@ -107,6 +108,35 @@ pub enum Act {
     },
     /// Also makes each data node erase deleted data from its disk.
     Erase,
+    /// An operator has changed a setting of the team, such as `mail`.
+    SettingChange {
+        name: Label,
+    },
+    JoinCode,
+    /// A machine at this address has traded a code for the cluster's secret.
+    JoinCodeUse {
+        address: Label,
+    },
+    JoinCodesEnd,
+    PersonExport {
+        user: UserName,
+    },
+    PersonErase {
+        user: UserName,
+    },
+}
+
+impl Act {
+    /// The cluster version that introduced this act.
+    pub(crate) fn since(&self) -> u16 {
+        match self {
+            Self::Backup | Self::Export { .. } | Self::Import | Self::ImportUndo | Self::Restore => 10,
+            Self::SignIn { .. } | Self::SignInPause { .. } => 10,
+            Self::Erase => Feature::Erasing.since(),
+            Self::SettingChange { .. } | Self::PersonExport { .. } | Self::PersonErase { .. } => 11,
+            Self::JoinCode | Self::JoinCodeUse { .. } | Self::JoinCodesEnd => 11,
+        }
+    }
 }
 
 impl AccountChange {
@@ -141,6 +171,12 @@ impl AccountChange {
             Self::Reported(Act::ImportUndo) => "import_undo_started",
             Self::Reported(Act::Restore) => "backup_restored",
             Self::Reported(Act::Erase) => "erase_started",
+            Self::Reported(Act::SettingChange { .. }) => "setting_changed",
+            Self::Reported(Act::JoinCode) => "join_code_created",
+            Self::Reported(Act::JoinCodeUse { .. }) => "join_code_used",
+            Self::Reported(Act::JoinCodesEnd) => "join_codes_ended",
+            Self::Reported(Act::PersonExport { .. }) => "user_export_started",
+            Self::Reported(Act::PersonErase { .. }) => "user_erase_started",
             Self::Reported(Act::SignIn { .. }) => "signed_in",
             Self::Reported(Act::SignInPause { .. }) => "sign_in_paused",
         }
@@ -152,7 +188,8 @@ impl AccountChange {
             Self::Closed
             | Self::JoinLinkSet { .. }
             | Self::RetentionSet { .. }
-            | Self::Reported(Act::Erase)
+            | Self::Reported(Act::Erase | Act::SettingChange { .. })
+            | Self::Reported(Act::JoinCode | Act::JoinCodeUse { .. } | Act::JoinCodesEnd)
             | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore) => None,
             Self::Reported(Act::SignInPause { user, .. }) | Self::SignIn { user, .. } => user.as_ref(),
             Self::Added { user, .. }
@@ -168,7 +205,7 @@ impl AccountChange {
             | Self::TokenRevoked { user, .. }
             | Self::RoleChanged { user, .. }
             | Self::Admitted { user, .. }
-            | Self::Reported(Act::SignIn { user, .. })
+            | Self::Reported(Act::SignIn { user, .. } | Act::PersonExport { user } | Act::PersonErase { user })
             | Self::MessageDeleted { user, .. } => Some(user),
         }
     }

@@ -22,21 +22,30 @@ impl PieceHash {
 pub struct CopyName {
     pub id: Timestamp,
     digest: [u8; 16],
+    pub generation: u32,
 }
 
 impl CopyName {
     /// The inverse of `to_string`.
     pub fn parse(text: &str) -> Option<Self> {
-        let (id, digest) = text.rsplit_once('.')?;
-        let name =
-            Self { id: Timestamp::parse(id).ok()?, digest: u128::from_str_radix(digest, 16).ok()?.to_be_bytes() };
+        let (id, rest) = text.rsplit_once('.')?;
+        let (digest, generation) = rest.split_once('-').unwrap_or((rest, "0"));
+        let digest = u128::from_str_radix(digest, 16).ok()?.to_be_bytes();
+        let name = Self { id: Timestamp::parse(id).ok()?, digest, generation: generation.parse().ok()? };
         (name.to_string() == text).then_some(name)
+    }
+
+    /// The name of the same bytes in another generation.
+    #[must_use]
+    pub fn at(self, generation: u32) -> Self {
+        Self { generation, ..self }
     }
 }
 
 impl fmt::Display for CopyName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{:032x}", self.id, u128::from_be_bytes(self.digest))
+        write!(f, "{}.{:032x}", self.id, u128::from_be_bytes(self.digest))?;
+        if self.generation > 0 { write!(f, "-{}", self.generation) } else { Ok(()) }
     }
 }
 
@@ -59,12 +68,14 @@ pub struct Manifest {
     pub id: Timestamp,
     pub bytes: u32,
     pub hashes: Vec<PieceHash>,
+    /// How often the file has moved to a bucket.
+    pub generation: u32,
 }
 
 impl Manifest {
     pub fn of(id: Timestamp, content: &[u8]) -> Self {
         let hashes = content.chunks(PIECE_BYTES as usize).map(PieceHash::of).collect();
-        Self { id, bytes: u32::try_from(content.len()).unwrap_or(u32::MAX), hashes }
+        Self { id, bytes: u32::try_from(content.len()).unwrap_or(u32::MAX), hashes, generation: 0 }
     }
 
     pub fn is_well_formed(&self) -> bool {
@@ -78,7 +89,7 @@ impl Manifest {
         }
         let mut digest = [0; 16];
         hasher.finalize_xof().fill(&mut digest);
-        CopyName { id: self.id, digest }
+        CopyName { id: self.id, digest, generation: self.generation }
     }
 
     pub fn pieces(&self) -> impl Iterator<Item = Piece> + '_ {

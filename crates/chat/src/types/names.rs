@@ -315,6 +315,11 @@ impl UserName {
         Self("webhook".into())
     }
 
+    /// The account under which the program itself writes to admins. No handle has this form.
+    pub fn own_bot() -> Self {
+        Self("lockstep:bot".into())
+    }
+
     /// Validates the user name (handle) of a new account. Names without an account follow the looser rule of `new`.
     pub fn handle(text: &str) -> Result<Self, Invalid> {
         let fits = is_slug(text, HANDLE_BYTES_MAX, b"._-");
@@ -324,7 +329,7 @@ impl UserName {
 
     /// People cannot choose these names.
     pub fn is_reserved(&self) -> bool {
-        self.is_keyword() || *self == Self::webhook()
+        self.is_keyword() || *self == Self::webhook() || *self == Self::own_bot()
     }
 
     /// These words have another meaning in the audit trail or after an `@`. Log entries depend on this list.

@@ -128,7 +128,9 @@ pub enum Refusal {
     /// A gateway sends the file to the other data nodes, and tries again. Clients see this only if that keeps failing.
     #[error("file {0} has not reached every data node; send the upload again")]
     FileNotCopied(Timestamp),
-    #[error("no data node that answers has an intact copy of file {0}; try again later, or see `lockstep status`")]
+    #[error(
+        "no data node or bucket that answers has an intact copy of file {0}; try again later, or see `lockstep status`"
+    )]
     FileUnreadable(Timestamp),
 }
 

@@ -25,10 +25,26 @@ pub enum VaultName {
     JoinCodes,
     /// The results of the work that each process does for itself, such as nightly backups.
     Chores,
+    /// The settings of the whole team, such as its mail server.
+    Settings,
+    /// The backups that have left the machines.
+    Backups,
+    /// The problems that the admins know of.
+    Alerts,
+    /// The bucket for files.
+    Bucket,
 }
 
 impl VaultName {
-    fn key(self) -> Vec<u8> {
+    fn since(self) -> u16 {
+        match self {
+            Self::Certificate | Self::JoinCodes | Self::Chores => 10,
+            Self::Settings | Self::Backups | Self::Alerts | Self::Bucket => 11,
+        }
+    }
+
+    /// The key in the store, whose value is a `VaultRecord`.
+    pub fn key(self) -> Vec<u8> {
         compose(b'S', &["v"], Some(self as u64))
     }
 }
@@ -49,6 +65,10 @@ pub struct WriteVault {
 
 impl Operation for WriteVault {
     type Output = Done;
+
+    fn content_since(&self) -> u16 {
+        self.name.since()
+    }
 
     fn text_bytes(&self) -> usize {
         self.content.0.len()
@@ -85,6 +105,10 @@ impl Read for ReadVault {
     type Output = Option<VaultRecord>;
 
     const COST: Cost = Cost::Record;
+
+    fn content_since(&self) -> u16 {
+        self.name.since()
+    }
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)

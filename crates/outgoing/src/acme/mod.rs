@@ -40,6 +40,7 @@ pub async fn order(
     account: Option<&str>,
     keep: impl AsyncFn(Keep),
 ) -> Result<(String, String), Fault> {
+    policy.refuse_rehearsal(&wanted.host)?;
     let tls = policy.tls().map_err(|cause| Fault::new(&wanted.host, Step::Tls, cause))?;
     let transport = Transport::new(&tls);
     let ordered = async {

@@ -7,7 +7,7 @@ use http::header::CONTENT_TYPE;
 use std::time::Duration;
 use tokio::time::timeout;
 
-const SILENCE_MAX: Duration = TIMEOUT.saturating_mul(3);
+pub(super) const SILENCE_MAX: Duration = TIMEOUT.saturating_mul(3);
 
 pub struct Download {
     pub status: u16,
@@ -20,7 +20,7 @@ pub struct Download {
     parts: Body,
 }
 
-fn silent(host: &str) -> Fault {
+pub(super) fn silent(host: &str) -> Fault {
     Fault::new(host, Step::Answer, format!("nothing came for {} s", SILENCE_MAX.as_secs()))
 }
 
@@ -37,7 +37,7 @@ impl Client {
     pub async fn download(&self, address: &str) -> Result<Download, Fault> {
         let url = self.policy.parse(address)?;
         let host = url.host_str().unwrap_or_default();
-        let sent = timeout(SILENCE_MAX, self.request((Method::GET, &url), &[], Vec::new()));
+        let sent = timeout(SILENCE_MAX, self.request((Method::GET, &url), &[], Default::default()));
         let (head, parts) = sent.await.map_err(|_| silent(host))??.into_parts();
         let media_type = head.headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok());
         Ok(Download {

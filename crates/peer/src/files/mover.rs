@@ -65,7 +65,7 @@ async fn move_one(keeper: &Keeper, id: Timestamp, bytes: u32) -> Result<(), Stri
     });
     // Without its parts, the file was deleted or moved meanwhile.
     let Some(hashes) = hashed.await.map_err(|error| error.to_string())? else { return Ok(()) };
-    let manifest = Manifest { id, bytes, hashes };
+    let manifest = Manifest { id, bytes, hashes, generation: 0 };
     let request = FileRequest::Complete { manifest: manifest.clone(), sources: targets.clone() };
     let answers = join_all(targets.iter().map(|target| keeper.client.ask(target, request.clone()))).await;
     let holders = answers.into_iter().flatten().filter_map(FileAnswer::holder).collect();

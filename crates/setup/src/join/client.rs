@@ -43,16 +43,9 @@ pub async fn join(flags: &Join) -> Result<Plan, Failure> {
     if grant.is_err() && is_new {
         let _ = std::fs::remove_dir(&folder.0); // An empty folder does no harm.
     }
-    let Grant { number, secret, signer, settings, files } = grant?;
+    let Grant { number, secret, signer, portable } = grant?;
     let mut plan = Plan::fresh(folder, signer, &secret, (number, flags.only));
-    plan.changes.0.extend(settings.0);
-    for (key, text) in files {
-        plan.add_file(&key, &format!("copy-of-{}", key.replace(|sign: char| !sign.is_ascii_alphanumeric(), "-")), text);
-    }
-    let listen = plan.settings()?.gateway.listen;
-    if listen.ip().is_unspecified() {
-        plan.changes.set("gateway.listen", SocketAddr::new(network::all_interfaces(), listen.port()).to_string());
-    }
+    plan.adopt(portable)?;
     plan.place(&host, machine)?;
     plan.write()?;
     Ok(plan)

@@ -52,6 +52,11 @@ impl JoinCodes {
         self.codes.truncate(CODES_MAX);
     }
 
+    pub fn end_all(&mut self, now: u64) -> usize {
+        let ended = self.codes.extract_if(.., |entry| entry.used_by.is_none());
+        ended.filter(|entry| now.abs_diff(entry.made_at) <= LIFETIME_S).count()
+    }
+
     pub fn is_of(&self, cluster: ClusterId) -> bool {
         self.cluster == cluster.to_string()
     }
@@ -89,5 +94,7 @@ mod tests {
         assert!(codes == before);
         codes.add(&[4; 16], 0, ClusterId(2));
         assert_eq!(codes.redeem(&[3; 16], "c", 0, 5), Err(Refused::Unknown), "it is from before a restore");
+        assert_eq!(codes.end_all(0), 1);
+        assert_eq!(codes.redeem(&[4; 16], "c", 0, 5), Err(Refused::Unknown));
     }
 }

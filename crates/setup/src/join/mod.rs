@@ -16,13 +16,14 @@ use crate::Failure;
 use crate::authority::Signer;
 use crate::folder::{AUTHORITY, AUTHORITY_KEY, Folder};
 use crate::network::{JOIN_OFFSET, address, host_of};
+use crate::portable::Portable;
 use code::{Code, Secret};
 use codes::JoinCodes;
 use lockstep_actors::wall_clock::now_s;
 use lockstep_api::service::ClientService;
-use lockstep_settings::{Changes, Settings};
+use lockstep_chat::Act;
+use lockstep_settings::Settings;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 const PATH: &str = "/join/v1";
@@ -43,9 +44,8 @@ struct Grant {
     secret: String,
     /// Every machine has the key, so that any of them can replace a lost one.
     signer: Signer,
-    settings: Changes,
-    /// The texts of the files that settings name, by the setting's key.
-    files: BTreeMap<String, String>,
+    #[serde(flatten)]
+    portable: Portable,
 }
 
 /// A server opens this port last.
@@ -67,6 +67,14 @@ pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientSer
         .await
         .view
         .ok_or_else(|| Failure::new("no data node answers. Check them with `lockstep status`"))?;
+    service.record_if_supported(Act::JoinCode).await?;
     service.change_vault(|codes: &mut JoinCodes| codes.add(&code.secret, now_s(), view.cluster)).await?;
     Ok(code.text())
+}
+
+/// Ends all codes that are not used yet. Returns how many of them still worked.
+pub async fn end_codes(service: &ClientService) -> Result<usize, Failure> {
+    let ended = service.change_vault(|codes: &mut JoinCodes| codes.end_all(now_s())).await?;
+    service.record_if_supported(Act::JoinCodesEnd).await?;
+    Ok(ended)
 }

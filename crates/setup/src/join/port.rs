@@ -2,18 +2,19 @@
 
 use super::codes::{JoinCodes, Refused};
 use super::{Grant, PATH, RELEASE, Request};
-use crate::folder::{self, Folder};
+use crate::folder::Folder;
+use crate::portable::Portable;
 use crate::{Failure, network};
 use actix_web::{App, HttpResponse, web};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_actors::wall_clock::now_s;
 use lockstep_api::service::ClientService;
+use lockstep_chat::{Act, Label};
 use lockstep_net::Connections;
 use lockstep_net::acceptor::tls::{Plain, Tls};
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
 use lockstep_net::tls::Certified;
-use lockstep_settings::{Changes, Settings};
-use std::collections::BTreeMap;
+use lockstep_settings::Settings;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -26,19 +27,6 @@ const LIMITS: PortLimits = PortLimits {
     connections_max: 32,
     connections_per_address_max: 8,
 };
-
-/// The beginnings of the keys that each machine sets for itself.
-const OWN: [&str; 9] = [
-    "node.",
-    "witness.",
-    "metrics.",
-    "backup.dir",
-    "cluster.secret_file",
-    "cluster.tls_",
-    "gateway.name",
-    "gateway.subdomain",
-    "gateway.data_nodes",
-];
 
 struct Source {
     folder: Folder,
@@ -111,22 +99,16 @@ impl Source {
             )));
         }
         let id_max = members.iter().filter_map(|member| member.peer.voter.node()).max().map_or(1, |id| id.0);
-        let ((mut settings, files), signer) = (self.shared_settings()?, self.folder.signer()?);
-        settings.set("cluster.seeds", Vec::from_iter(members.data_addresses().map(|seed| seed.to_string())));
+        let mut portable = Portable::of(&self.folder.settings())?;
+        let signer = self.folder.signer()?;
+        portable.settings.set("cluster.seeds", Vec::from_iter(members.data_addresses().map(|seed| seed.to_string())));
         let number =
             self.service.change_vault(|codes: &mut JoinCodes| codes.redeem(secret, address, now_s(), id_max)).await??;
         log::info!("machine {number} at {address:?} has used a join code");
-        Ok(Grant { number, secret: self.secret.clone(), signer, settings, files })
-    }
-
-    fn shared_settings(&self) -> Result<(Changes, BTreeMap<String, String>), Failure> {
-        let (mut settings, mut files) = (Changes::of(&self.folder.settings())?, BTreeMap::new());
-        settings.0.retain(|key, _| !OWN.iter().any(|own| key.starts_with(own)));
-        for (key, value) in &settings.0 {
-            if let Some(path) = value.as_str().filter(|path| Changes::is_path(key) && !path.is_empty()) {
-                files.insert(key.clone(), folder::read(path.as_ref())?);
-            }
-        }
-        Ok((settings, files))
+        let address = Label::new(address).or_else(|_| Label::new("an invalid address"));
+        let recorded =
+            self.service.record_if_supported(Act::JoinCodeUse { address: address.map_err(|_| unavailable())? });
+        recorded.await.map_err(|_| unavailable())?;
+        Ok(Grant { number, secret: self.secret.clone(), signer, portable })
     }
 }

@@ -9,6 +9,7 @@
 //! Not here: the cluster that takes the messages (`cli/import.rs`).
 
 pub mod channels;
+pub mod content;
 pub mod files;
 pub mod markup;
 pub mod message;

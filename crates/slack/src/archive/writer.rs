@@ -5,16 +5,16 @@
 //! some data, such as deleted messages without replies, and the retention of channels.
 
 use super::channels::LISTS;
+use super::content::Content;
 use super::{OURS, UPLOADS};
 use crate::methods::content::current;
 use crate::methods::json::{Renderer, user};
 use crate::methods::view::{View, referred};
 use lockstep_actors::files::FileFolder;
 use lockstep_chat::export::{self, ExportedConversation};
-use lockstep_chat::files::stored;
 use lockstep_chat::{
-    ChannelName, File as Attached, Manifest, Note, PAGE_MAX, PIECE_BYTES, Page, Query, ReadHistory, ReadReferences,
-    ReadReplies, Referred, TypedRead, UserName, slack,
+    ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadHistory, ReadReferences, ReadReplies, Referred,
+    TypedRead, UserName, slack,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
@@ -94,7 +94,7 @@ fn folder_of(title: &str, taken: &mut BTreeSet<String>) -> Option<String> {
 }
 
 /// Visits each message on all pages of `query`, oldest first.
-fn walk<K: ReadKv>(
+pub fn walk<K: ReadKv>(
     kv: &K,
     query: impl Fn(Page) -> Query,
     mut visit: impl FnMut(MessageRef<'_>, &[Note]) -> Result<(), ExportError>,
@@ -118,7 +118,7 @@ fn walk<K: ReadKv>(
 }
 
 impl<'k, K: ReadKv> Writer<'k, K> {
-    pub fn new((kv, files): (&'k K, &'k FileFolder), file: File, url: String, progress: &'k dyn Progress) -> Self {
+    pub fn new(kv: &'k K, files: &'k FileFolder, file: File, url: String, progress: &'k dyn Progress) -> Self {
         Self {
             kv,
             files,
@@ -274,16 +274,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     fn contents(&mut self, files: &[Attached], shown: &Value) -> Result<(), ExportError> {
         for (position, Attached { id, info }) in files.iter().enumerate() {
             self.progress.go_on()?;
-            let manifest = stored::manifest(self.kv, *id)?;
-            let last_byte = info.bytes.saturating_sub(1);
-            // An interrupted import can leave a part of a file, and a file can be lost.
-            let is_whole = match &manifest {
-                Some(manifest) => self.files.has_copy(&manifest.name()),
-                None => {
-                    stored::piece(self.kv, *id, last_byte / PIECE_BYTES)?.len() > (last_byte % PIECE_BYTES) as usize
-                }
-            };
-            if is_whole {
+            if let Some(content) = Content::of(self.kv, self.files, *id, info.bytes)? {
                 let name = info.name.as_str().replace(|sign: char| !sign.is_ascii_alphanumeric() && sign != '.', "-");
                 // File systems allow 255 bytes, and the prefix needs some. The end of a name has the file's type.
                 let name = &name[name.len().saturating_sub(200)..];
@@ -291,22 +282,8 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                 // list.
                 let path = format!("{UPLOADS}/{}/file-{name}", super::text(&shown[position], "id"));
                 self.zip.start_file(path, SimpleFileOptions::default())?;
-                self.content(*id, info.bytes, manifest.as_ref())?;
+                content.write(&mut self.zip, self.progress)?;
             }
-        }
-        Ok(())
-    }
-
-    /// Writes one piece at a time, because a file may have 2 GiB.
-    fn content(&mut self, id: Timestamp, bytes: u32, manifest: Option<&Manifest>) -> Result<(), ExportError> {
-        let mut pieces = manifest.map(Manifest::pieces);
-        for number in 0..bytes.div_ceil(PIECE_BYTES) {
-            self.progress.go_on()?;
-            let damaged = || io::Error::other(format!("the temporary copy of file {id} is damaged"));
-            self.zip.write_all(&match pieces.as_mut().and_then(Iterator::next) {
-                Some(piece) => self.files.read_copy(&piece).ok_or_else(damaged)?,
-                None => stored::piece(self.kv, id, number)?,
-            })?;
         }
         Ok(())
     }

@@ -6,7 +6,8 @@ use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_api::parse::names;
-use lockstep_api::v1::conversations::{direct_name, open_operation};
+use lockstep_api::parse::names::direct_name;
+use lockstep_api::v1::conversations::open_operation;
 use lockstep_chat::{
     AddMember, CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelAttribute, ChannelAttributes, ChannelChange,
     ChannelName, CreateChannel, DIRECT_MEMBERS_MAX, DescribedChannel, JoinedFilter, Label, ListedConversation, Opening,

@@ -177,6 +177,25 @@
 
 /**
  * @typedef {{
+ *   at: Instant,
+ *   bytes: number,
+ *   is_damaged: boolean,
+ *   sent_bytes: number,
+ * }} Backup
+ */
+
+/**
+ * @typedef {{
+ *   hour: number,
+ *   is_running: boolean,
+ *   made: Array<Backup>,
+ *   months: number,
+ *   place: string,
+ * }} BackupSetting
+ */
+
+/**
+ * @typedef {{
  *   one_time_code?: string | null,
  *   password?: string | null,
  * }} BothFactors
@@ -308,6 +327,7 @@
  *   missing_gateways: Array<MissingGateway>,
  *   nodes: Array<Node>,
  *   outlook?: Outlook | null,
+ *   problems: Array<ClusterProblem>,
  *   stalls: Array<Stall>,
  *   sync?: Sync | null,
  *   tls_optional: Array<string>,
@@ -315,6 +335,16 @@
  *   view?: View | null,
  *   witnesses: Array<Witness>,
  * }} Cluster
+ */
+
+/**
+ * @typedef {{
+ *   cause: string,
+ *   id: string,
+ *   kind: ProblemKind,
+ *   machine?: string | null,
+ *   remedy: string,
+ * }} ClusterProblem
  */
 
 /**
@@ -637,6 +667,7 @@
  *   gateway?: string | null,
  *   name: string,
  *   retrying: number,
+ *   runs: boolean,
  *   trouble?: Trouble | null,
  * }} Job
  */
@@ -700,6 +731,36 @@
 
 /**
  * @typedef {{
+ *   disk_bytes?: number | null,
+ *   files_bytes?: number | null,
+ *   flush_us?: number | null,
+ *   free_bytes?: number | null,
+ *   gateways: Array<string>,
+ *   host: string,
+ *   is_here: boolean,
+ *   lacking_files?: number | null,
+ *   lag?: number | null,
+ *   leads: boolean,
+ *   messages_bytes?: number | null,
+ *   name: string,
+ *   nodes: Array<number>,
+ *   people?: number | null,
+ *   running_s?: number | null,
+ *   state: string,
+ * }} Machine
+ */
+
+/**
+ * @typedef {{
+ *   last_backup_at?: Instant | null,
+ *   machines: Array<Machine>,
+ *   problems: Array<ClusterProblem>,
+ *   settings: TeamSettings,
+ * }} MachineList
+ */
+
+/**
+ * @typedef {{
  *   ticket: string,
  *   url: string,
  * }} MachineTicket
@@ -718,6 +779,13 @@
  *   needed: Array<string>,
  *   text: string,
  * }} Machines
+ */
+
+/**
+ * @typedef {{
+ *   fault?: string | null,
+ *   sent_to?: string | null,
+ * }} MailTest
  */
 
 /**
@@ -1036,6 +1104,10 @@
  */
 
 /**
+ * @typedef {"no_quorum" | "down" | "slow" | "disk" | "files" | "bucket" | "backup" | "no_backup" | "certificate" | "mail" | "app" | "dns" | "upgrade" | "settings"} ProblemKind
+ */
+
+/**
  * @typedef {{
  *   factor_secret: string,
  *   qr: Array<string>,
@@ -1265,6 +1337,18 @@
  *   name?: string | null,
  *   push_text?: boolean | null,
  * }} TeamPatch
+ */
+
+/**
+ * @typedef {{
+ *   allowed_hosts: Array<string>,
+ *   backups?: BackupSetting | null,
+ *   bucket?: string | null,
+ *   is_leaving_bucket: boolean,
+ *   mail_from?: string | null,
+ *   mail_host?: string | null,
+ *   ping_host?: string | null,
+ * }} TeamSettings
  */
 
 /**

@@ -2,15 +2,12 @@
 //! than the terminal.
 
 use super::Health;
-use crate::cli::common::terminal::{field, moment, safe};
-use jiff::{SignedDuration, Timestamp};
+use crate::cli::common::terminal::{bytes, field, moment, safe};
+use jiff::Timestamp;
 use lockstep_protocol::operator::WAITS_FOR_SHUTDOWN;
 use serde_json::Value;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-
-/// How long before its expiry a certificate causes a warning. The alert `CertificateEnds` uses the same time.
-const CERTIFICATE_NOTICE: SignedDuration = SignedDuration::from_hours(30 * 24);
 
 const PREPARED: &str = "WARNING: a stop is prepared, so the chat stops with the first machine. \
                         `lockstep prepare-stop --end` takes that back.";
@@ -64,23 +61,8 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     let (number, primary) = (or_none(&field(view, "number")), or_none(&field(view, "primary")));
     let (replicas, witnesses) = (names("replicas"), names("witnesses"));
     let next = Some(field(&cluster["outlook"], "text")).filter(|text| !text.is_empty());
-    let has_ended = |one: &Value| field(one, "ends_at").parse::<Timestamp>().is_ok_and(|end| end < Timestamp::now());
     // Scripts rely on the exit code, so only the words change.
-    let is_marred = health == Health::Healthy && list(cluster, "certificates").iter().any(has_ended);
-    let is_slow = health == Health::Healthy && list(cluster, "delays").iter().any(|node| !node["slow"].is_null());
-    let but = if health == Health::Healthy && !cluster["disk_problem"].is_null() {
-        ", but a disk fills up"
-    } else if health == Health::Healthy
-        && let Some(problem) = super::storage::file_problem(cluster)
-    {
-        problem
-    } else if is_slow {
-        ", but slow"
-    } else if is_marred {
-        ", but a certificate has expired"
-    } else {
-        ""
-    };
+    let but = super::problems::headline(cluster).filter(|_| health == Health::Healthy).unwrap_or_default();
     let mut lines = vec![
         format!("Cluster {}: {}{but}", or_none(&field(cluster, "cluster_id")), health.word()),
         String::new(),
@@ -92,13 +74,11 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
         lines.extend(next.map(|text| format!("Next: {text}.")));
         lines.extend(cluster["outlook"]["machines"]["text"].as_str().map(|text| format!("Machines: {}.", safe(text))));
     }
-    lines.extend(cluster["dns_problem"].as_str().map(|text| format!("WARNING: {}.", safe(text))));
-    lines.extend(super::storage::warning(cluster));
+    lines.extend(super::problems::lines(cluster));
     lines.extend(super::storage::backlogs(cluster));
     lines.extend(super::delays::lines(cluster));
     lines.extend(version(cluster));
     lines.extend(backup(cluster, Timestamp::now()));
-    lines.extend(certificates(cluster, Timestamp::now()));
     lines.extend(optional_tls(cluster));
     lines.extend(list(cluster, "jobs").iter().map(job));
     let warnings = list(cluster, "warnings");
@@ -117,7 +97,7 @@ fn head_without_cluster(cluster: &Value) -> Vec<String> {
         ("no data node answers", "start the data nodes, or check their addresses in the settings")
     };
     let mut lines = vec![format!("Cluster: NOT SERVING: {state}"), String::new(), format!("Next: {next}.")];
-    lines.extend(certificates(cluster, Timestamp::now()));
+    lines.extend(super::problems::lines(cluster));
     lines.push(String::new());
     lines
 }
@@ -169,6 +149,9 @@ fn job(job: &Value) -> String {
         _ => ("Mail", "sent"),
     };
     let (gateway, trouble) = (or_none(&field(job, "gateway")), &job["trouble"]);
+    if trouble.is_null() && job["runs"] == false {
+        return format!("{name}: {verb} by nobody, because {gateway} does not run");
+    }
     if trouble.is_null() {
         return format!("{name}: {verb} by {gateway}");
     }
@@ -192,21 +175,6 @@ fn optional_tls(cluster: &Value) -> Option<String> {
     let remedy = "Set `cluster.tls_required` once every process has a certificate";
     (!names.is_empty())
         .then(|| format!("WARNING: plain peer connections are allowed by {}. {remedy}", names.join(", ")))
-}
-
-/// A line for each certificate that expires soon or has expired. An older gateway reports none.
-fn certificates(cluster: &Value, now: Timestamp) -> Vec<String> {
-    let warning = |certificate: &Value| {
-        let end: Timestamp = certificate["ends_at"].as_str()?.parse().ok()?;
-        if end.duration_since(now) >= CERTIFICATE_NOTICE {
-            return None;
-        }
-        let [process, port] = ["process", "port"].map(|name| safe(&field(certificate, name)));
-        let verb = if end <= now { "ended" } else { "ends" };
-        let day = end.strftime("%Y-%m-%d");
-        Some(format!("WARNING: the certificate that {process} shows {port} {verb} on {day}"))
-    };
-    list(cluster, "certificates").iter().filter_map(warning).collect()
 }
 
 /// The table row of a data node, a witness or a gateway.
@@ -284,15 +252,6 @@ fn disk(disk: &Value) -> String {
     }
 }
 
-/// Formats a size with about three digits.
-pub(super) fn bytes(count: u64) -> String {
-    const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
-    let unit = UNITS.len().min(1 + count.checked_ilog2().map_or(0, |power| power as usize / 10)) - 1;
-    let amount = count as f64 / 1_024_f64.powi(i32::try_from(unit).unwrap_or_default());
-    let digits = usize::from(unit > 0 && amount < 99.95);
-    format!("{amount:.digits$} {}", UNITS[unit])
-}
-
 fn row(cells: &[&str; 7], detail: &str) -> String {
     let [who, address, state, log_end, applied, lag, disk] = cells;
     let line = format!("{who:<12} {address:<22} {state:<9} {log_end:>9} {applied:>9} {lag:>6}  {disk:<24} {detail}");
@@ -361,28 +320,6 @@ mod tests {
         cluster["nodes"][2]["detail"] = "no answer".into();
         let details = Vec::from_iter(members(&cluster).into_iter().map(|member| member.detail));
         assert_eq!(details, ["", "waits for a quorum", "no answer"]);
-    }
-
-    #[test]
-    fn certificates_are_named_for_30_days_before_they_end_and_after() {
-        let end =
-            |process: &str, port: &str, ends_at: &str| json!({"process": process, "port": port, "ends_at": ends_at});
-        let cluster = json!({"certificates": [
-            end("gateway-1", "clients", "2027-01-02T00:00:00Z"),
-            end("gateway-1", "peers", "2027-01-31T00:00:01Z"),
-            end("node-1", "peers", "2027-01-31T00:00:00.999999Z"),
-            end("node-2", "peers", "2027-01-01T00:00:00Z"),
-            end("node-3", "peers", "9999-12-30T22:00:00.999999Z"),
-            end("node-4", "peers", "soon"),
-        ]});
-        let warnings = certificates(&cluster, "2027-01-01T00:00:01Z".parse().expect("an instant"));
-        let expected = [
-            "WARNING: the certificate that gateway-1 shows clients ends on 2027-01-02",
-            "WARNING: the certificate that node-1 shows peers ends on 2027-01-31",
-            "WARNING: the certificate that node-2 shows peers ended on 2027-01-01",
-        ];
-        assert_eq!(warnings, expected);
-        assert!(certificates(&json!({}), Timestamp::UNIX_EPOCH).is_empty(), "an earlier gateway");
     }
 
     #[test]

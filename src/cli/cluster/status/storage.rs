@@ -1,54 +1,23 @@
-//! The lines of `lockstep status` about disks that fill up, what takes their room, and the backlogs of nodes.
+//! The lines of `lockstep status` about what takes the room on the disks, and about the backlogs of nodes.
 
-use super::screen::{bytes, list};
-use crate::cli::common::terminal::{field, safe};
+use super::screen::list;
+use crate::cli::common::terminal::{bytes, field};
 use serde_json::Value;
 
 const KINDS: [&str; 5] = ["files", "messages", "search", "log", "reserve"];
 
-pub fn warning(cluster: &Value) -> Option<String> {
-    let problem = cluster.get("disk_problem").filter(|problem| !problem.is_null())?;
-    Some(format!("WARNING: {}. {}.", field(problem, "text"), field(problem, "remedy")))
-}
-
 pub fn backlogs(cluster: &Value) -> Vec<String> {
     let mut lines = Vec::new();
     for backlog in list(cluster, "backlogs") {
-        let [node, lacking, lost, failure] =
-            ["node", "lacking_files", "lost_files", "erase_failure"].map(|name| field(&backlog, name));
+        let [node, lacking] = ["node", "lacking_files"].map(|name| field(&backlog, name));
         if backlog["lacking_files"] != 0 {
             lines.push(format!("Node {node} fetches files from the others: {lacking} to go."));
         }
-        if backlog["lost_files"] != 0 {
-            let ids = Vec::from_iter(list(&backlog, "lost_ids").iter().filter_map(Value::as_str).map(safe)).join(", ");
-            let remedy = "Start any absent data node, or see docs/run/repair.md";
-            lines.push(format!(
-                "WARNING: node {node} lacks files that no replica has intact: {lost}, such as {ids}. {remedy}."
-            ));
-        }
-        if !backlog["file_failure"].is_null() {
-            let effect = "As a replica it stops all uploads, and otherwise it cannot join. Repair its disk, or stop it";
-            lines.push(format!(
-                "WARNING: node {node} could not store its last file: {}. {effect}.",
-                field(&backlog, "file_failure")
-            ));
-        }
-        if !backlog["erase_failure"].is_null() {
-            lines.push(format!("WARNING: node {node} cannot erase deleted data: {failure}."));
-        } else if backlog["must_erase"] == true {
+        if backlog["must_erase"] == true && backlog["erase_failure"].is_null() {
             lines.push(format!("Node {node} erases deleted data."));
         }
     }
     lines
-}
-
-/// The end of the headline of a cluster that is healthy otherwise.
-pub fn file_problem(cluster: &Value) -> Option<&'static str> {
-    let backlogs = list(cluster, "backlogs");
-    if backlogs.iter().any(|backlog| backlog["lost_files"] != 0) {
-        return Some(", but files are lost");
-    }
-    backlogs.iter().any(|backlog| !backlog["file_failure"].is_null()).then_some(", but a node cannot store files")
 }
 
 /// `storage` is null if the caller may not read it.

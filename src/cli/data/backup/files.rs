@@ -1,26 +1,28 @@
 //! Adds the files that lie beside the store to a backup or an export. The pieces travel through the paced pipes.
 //!
-//! The source deletes no file while it keeps the snapshot. The other replicas stand in for its damaged copies.
+//! The source deletes no file while it keeps the snapshot. The other replicas stand in for its damaged copies, and
+//! the bucket for the files that have moved there.
 
 use super::{Put, Source};
 use crate::cli::common::Failure;
 use futures_util::{StreamExt, stream};
 use lockstep_actors::files::{FileAnswer, FileRequest};
+use lockstep_api::error::Failure as ApiFailure;
+use lockstep_api::service::files::bucket::{BucketError, FileBucket};
 use lockstep_chat::files::stored;
-use lockstep_chat::{Action, Manifest, Packed, Piece};
+use lockstep_chat::{Action, Manifest, Packed, Piece, PiecePlace, ReadPiece, Refusal, VaultName, VaultRecord};
 use lockstep_console::output::complain;
-use lockstep_protocol::backup::{CopyFrom, Record};
+use lockstep_protocol::backup::Record;
 use lockstep_protocol::log::Batch;
+use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::storage::StorageError;
 use std::time::Duration;
 
 const PIECES_AT_ONCE: usize = 8;
-/// A node drops a snapshot that is unused for a minute.
-const KEEP_ALIVE: Duration = Duration::from_secs(15);
 const PIECE_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The files that a record lists or seals.
-pub(super) fn manifests_in(record: &Record) -> Result<Vec<Manifest>, Failure> {
+pub fn manifests_in(record: &Record) -> Result<Vec<Manifest>, Failure> {
     match record {
         Record::Pairs(pairs) => {
             let found = pairs.iter().filter_map(|(key, value)| stored::manifest_in(key, value).transpose());
@@ -41,60 +43,96 @@ pub(super) fn manifests_in(record: &Record) -> Result<Vec<Manifest>, Failure> {
     }
 }
 
-enum Fetched {
+pub(super) enum Fetched {
     Bytes(Vec<u8>),
     /// The source's store no longer has the file.
     Removed,
     Lost,
+    /// The file is in a bucket that does not answer.
+    Unreachable(String),
 }
 
 impl Source {
     /// A lost file must not stop all later backups, so it only causes a warning.
-    pub(super) async fn files(&self, manifests: &[Manifest], put: Put<'_>) -> Result<(), Failure> {
+    pub async fn files(&self, manifests: &[Manifest], mut put: impl Put) -> Result<(), Failure> {
         let pieces =
             manifests.iter().flat_map(|manifest| manifest.pieces().map(|piece| (piece, manifest.hashes.len())));
         let mut fetched = stream::iter(pieces)
             .map(async |(piece, count)| (piece, count, self.fetch(piece).await))
             .buffered(PIECES_AT_ONCE);
-        let copy = async {
-            let mut skipped = None;
-            while let Some((piece, count, fetched)) = fetched.next().await {
-                match fetched? {
-                    _ if skipped == Some(piece.copy) => {}
-                    Fetched::Bytes(bytes) => {
-                        put(Record::Piece(piece, Packed(bytes), piece.number as usize + 1 == count))?
-                    }
-                    Fetched::Removed => skipped = Some(piece.copy),
-                    Fetched::Lost => {
-                        complain(format_args!(
-                            "lockstep: WARNING: no replica has file {} intact, so it is left out",
-                            piece.copy.id
-                        ));
-                        skipped = Some(piece.copy);
-                    }
+        let mut skipped = None;
+        while let Some((piece, count, fetched)) = fetched.next().await {
+            match fetched? {
+                _ if skipped == Some(piece.copy) => {}
+                Fetched::Bytes(bytes) => {
+                    put(Record::Piece(piece, Packed(bytes), piece.number as usize + 1 == count)).await?
+                }
+                Fetched::Removed => skipped = Some(piece.copy),
+                Fetched::Unreachable(cause) => return Err(BucketError::Bucket(cause).into()),
+                Fetched::Lost => {
+                    let id = piece.copy.id;
+                    complain(format_args!("lockstep: WARNING: no replica has file {id} intact, so it is left out"));
+                    skipped = Some(piece.copy);
                 }
             }
-            // Without its snapshot, the source may have deleted files that the backup lists.
-            if manifests.is_empty() { Ok(()) } else { self.keep_snapshot().await }
-        };
-        let keep_alive = async {
-            loop {
-                tokio::time::sleep(KEEP_ALIVE).await;
-                self.keep_snapshot().await?;
-            }
-        };
-        tokio::select! {
-            copied = copy => copied,
-            failed = keep_alive => failed,
+        }
+        Ok(())
+    }
+
+    pub(super) async fn fetch(&self, piece: Piece) -> Result<Fetched, Failure> {
+        let fetched = self.ask_nodes(piece).await?;
+        if matches!(fetched, Fetched::Bytes(_)) {
+            return Ok(fetched);
+        }
+        // The objects of a removed file stay for some hours.
+        let moved = if piece.copy.generation > 0 { self.ask_bucket(piece).await? } else { Fetched::Lost };
+        if !matches!(moved, Fetched::Lost) {
+            return Ok(moved);
+        }
+        if matches!(fetched, Fetched::Removed) || !self.is_current {
+            return Ok(fetched);
+        }
+        let read = ReadPiece { id: piece.copy.id, number: piece.number, is_operator: true };
+        match self.operator.service().read_as_operator(read).await {
+            Ok(PiecePlace::Bucket(moved)) => self.ask_bucket(moved).await,
+            Ok(PiecePlace::Beside(returned)) => self.ask_nodes(returned).await,
+            Ok(PiecePlace::Incomplete | PiecePlace::Store) => Ok(Fetched::Lost),
+            Err(ApiFailure::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => Ok(Fetched::Removed),
+            Err(failure) => Err(failure.into()),
         }
     }
 
-    /// No key follows this one, so the request costs nothing.
-    async fn keep_snapshot(&self) -> Result<(), Failure> {
-        self.part(CopyFrom::Pair(Some(vec![u8::MAX]))).await.map(drop)
+    /// After one fault, no further piece waits for the bucket.
+    async fn ask_bucket(&self, piece: Piece) -> Result<Fetched, Failure> {
+        if let Some(cause) = self.bucket_fault.get() {
+            return Ok(Fetched::Unreachable(cause.clone()));
+        }
+        let Some(bucket) = self.bucket.get_or_try_init(|| self.open_bucket()).await? else { return Ok(Fetched::Lost) };
+        match bucket.get(piece).await {
+            Err(BucketError::Damaged(_)) => Ok(Fetched::Lost),
+            Err(BucketError::Bucket(cause)) => {
+                Ok(Fetched::Unreachable(self.bucket_fault.get_or_init(|| cause).clone()))
+            }
+            bytes => Ok(Fetched::Bytes(bytes?.into())),
+        }
     }
 
-    async fn fetch(&self, piece: Piece) -> Result<Fetched, Failure> {
+    async fn open_bucket(&self) -> Result<Option<FileBucket>, BucketError> {
+        let service = self.operator.service();
+        let choice = if self.is_current { service.read_vault().await? } else { self.copied_choice.take() };
+        choice.settings.is_some().then(|| service.bucket(&choice)).transpose()
+    }
+
+    /// Without a primary, only the copy itself can name the bucket.
+    pub(super) fn note_bucket(&self, key: &[u8], value: &[u8]) {
+        if !self.is_current && key == VaultName::Bucket.key() {
+            let record = postcard::from_bytes::<VaultRecord>(value).ok();
+            self.copied_choice
+                .replace(record.and_then(|record| serde_json::from_slice(&record.content.0).ok()).unwrap_or_default());
+        }
+    }
+
+    async fn ask_nodes(&self, piece: Piece) -> Result<Fetched, Failure> {
         let mut silent = None;
         for node in std::iter::once(&self.address).chain(&self.others) {
             let asked = self.operator.port.files.ask(node, FileRequest::Get(piece));

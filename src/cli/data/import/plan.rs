@@ -8,7 +8,7 @@
 use super::cluster::{CALLS_AT_ONCE, Cluster, at_once};
 use crate::cli::common::Failure;
 use lockstep_api::auth::secrets;
-use lockstep_api::v1::conversations::direct_name;
+use lockstep_api::parse::names::direct_name;
 use lockstep_chat::{ChannelName, ImportLink, Label, Origin, Refusal, UserName};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_slack::archive::channels::{Kind, Source};

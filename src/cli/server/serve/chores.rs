@@ -1,14 +1,20 @@
-//! The work that a server does for its operator: nightly backups, and a current list of seeds.
+//! The work that a server does for its operator: nightly backups into files, a current list of seeds, and a
+//! mail if it cannot start.
 
 use crate::backup::{BackupError, read};
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
-use crate::cli::data::backup;
+use crate::cli::data::backup::{self, Order};
 use crate::settings::{BackupSettings, Changes, Settings};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_actors::wall_clock::now;
-use lockstep_api::jobs::chores::{self, BACKUP};
+use lockstep_api::jobs::watch::outage::{Contacts, Outage};
+use lockstep_api::service::ClientService;
+use lockstep_api::upkeep::alerts::ROUND;
+use lockstep_api::upkeep::chores::{self, BACKUP};
+use lockstep_api::upkeep::problems::{self, Kind};
 use lockstep_chat::Trouble;
+use lockstep_outgoing::mail::Mailer;
 use lockstep_protocol::ids::ClusterId;
 use lockstep_setup::folder::Folder;
 use lockstep_setup::nightly;
@@ -16,7 +22,8 @@ use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::path::Path;
 use std::time::{Duration, SystemTime};
-use tokio::sync::watch;
+use tokio::sync::oneshot::error::TryRecvError;
+use tokio::sync::{oneshot, watch};
 
 const SEEDS_INTERVAL: Duration = Duration::from_secs(5);
 const BACKUP_POLL: Duration = Duration::from_secs(5);
@@ -40,6 +47,30 @@ pub(super) async fn keep_seeds(folder: &Folder, settings: &Settings, operator: &
             }
             known = seeds;
         }
+    }
+}
+
+/// Without a quorum the gateway does not start, so it cannot mail the admins itself. `started` closes when it starts.
+pub(super) async fn tell_of_long_wait(
+    folder: Folder,
+    settings: Settings,
+    service: ClientService,
+    mut started: oneshot::Receiver<()>,
+) {
+    let Some(Contacts { mail: Some(server), addresses }) = folder.kept_contacts() else { return };
+    let mailer = settings.outgoing_policy().ok().and_then(|policy| Mailer::new(server, policy.into()).ok());
+    let mut outage = Outage::new(&settings.gateway_url(), &settings.gateway.name);
+    outage.addresses = addresses;
+    loop {
+        tokio::time::sleep(ROUND).await;
+        let mut found = Vec::new();
+        if started.try_recv() == Err(TryRecvError::Empty) {
+            found = problems::all(&service.cluster().await, None, None, now());
+            found.retain(|problem| problem.kind == Kind::NoQuorum);
+        } else if outage.is_settled() {
+            return;
+        }
+        outage.add_round(&found, mailer.as_ref()).await;
     }
 }
 
@@ -122,7 +153,7 @@ impl Nightly {
             nightly::require_disk(&self.folder, dir)?;
             std::fs::create_dir_all(dir)
                 .map_err(|error| Failure::new(format!("{error}: {}", nightly::missing(dir))))?;
-            backup::make(&self.folder.settings(), file, (None, None), crate::cli::server::serve::TIMEOUT, false)?;
+            Order { keeps_reserve: true, ..Order::new(file, super::TIMEOUT) }.make(&self.folder.settings())?;
             seen = stamp();
             let summary = check()?;
             log::info!("the nightly backup {} has {}", file.display(), backup::describe(&summary));

@@ -19,6 +19,7 @@ use clap::Args;
 use lockstep_console::output::complain;
 use lockstep_setup::flags;
 use lockstep_setup::folder::Folder;
+use lockstep_setup::join::end_codes;
 use lockstep_setup::plan::{Plan, check_ports};
 use serde_json::json;
 use std::process::ExitCode;
@@ -42,6 +43,9 @@ pub struct Arguments {
 
 #[derive(Debug, Args)]
 pub struct JoinCode {
+    /// Make no code, but end all codes that are not used yet
+    #[arg(long)]
+    end: bool,
     #[command(flatten)]
     config: SettingsFile,
     /// Print the answer as JSON
@@ -99,8 +103,17 @@ fn run_in(folder: &Folder, welcome: &Welcome) -> Result<ExitCode, Failure> {
     block_on(parts::run(folder, &settings, welcome)).map(process::exit_code)
 }
 
-pub fn join_code(JoinCode { config, json }: &JoinCode) -> Result<ExitCode, Failure> {
+pub fn join_code(JoinCode { end, config, json }: &JoinCode) -> Result<ExitCode, Failure> {
     let file = config.find()?;
+    if *end {
+        let ended = block_on(async { Ok::<_, Failure>(end_codes(&Operator::new(&file, TIMEOUT)?.service()).await?) })?;
+        print(
+            *json,
+            &json!({ "ended": ended }),
+            [format!("No code works any more. Codes that were still open: {ended}.")],
+        );
+        return Ok(ExitCode::SUCCESS);
+    }
     let (settings, folder) = (Settings::load_any(&file)?.0, Folder(file.with_file_name(".")));
     let code = block_on(async {
         let operator = Operator::new(&file, TIMEOUT)?;

@@ -28,6 +28,7 @@ use std::convert::Infallible;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::sync::oneshot;
 
 const RETRY: Duration = Duration::from_secs(1);
 /// Until then, the client port refuses connections, so that browsers try the other machines of a cluster that serves.
@@ -86,13 +87,16 @@ impl Parts {
         let metrics = node::serve_metrics(settings.metrics_listen(), sources).map_err(Failure::new)?;
         // A proxy tries the next machine only if this one refuses its connection.
         let has_waiting_page = folder.is_founded() && settings.gateway.forwarding_proxies.is_empty();
+        let (has_started, started) = oneshot::channel::<()>();
+        actix_rt::spawn(chores::tell_of_long_wait(folder.clone(), settings.clone(), operator.service(), started));
         wait_for_cluster(&operator, plan.as_ref().filter(|_| has_waiting_page)).await?;
+        drop(has_started);
         folder.mark_founded()?;
         if let Some(plan) = plan {
             if let Some(metrics) = metrics {
                 metrics.stop_at_once().await; // The gateway takes the port, and adds its own metrics.
             }
-            self.open_ports(plan, settings)?;
+            self.open_ports(plan, folder, settings)?;
         }
         lockstep_setup::join::serve(folder.clone(), settings, operator.service(), Arc::new(operator.gateway.clone()))?;
         tokio::select! {
@@ -107,10 +111,10 @@ impl Parts {
         self.node.as_ref().or(self.witness.as_ref()).map(|running| running.source.clone())
     }
 
-    fn open_ports(&mut self, plan: GatewayPlan, settings: &Settings) -> Result<(), Failure> {
+    fn open_ports(&mut self, plan: GatewayPlan, folder: &Folder, settings: &Settings) -> Result<(), Failure> {
         let voter = self.voter();
         let outgoing = settings.outgoing()?;
-        let site = |handle| gateway::mount(gateway::client_api(handle, settings, outgoing));
+        let site = |handle| process::site(handle, settings, outgoing, &folder.settings());
         self.clients =
             Some(Ports::bind(&plan).and_then(|ports| gateway::start(plan, ports, voter, site)).map_err(Failure::new)?);
         Ok(())

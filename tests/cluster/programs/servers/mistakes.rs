@@ -58,7 +58,7 @@ fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
             if line.starts_with("systemctl") {
                 servers.remove(leaves - 1).stop();
             } else {
-                run(&format!("on {stays} {}", line.replace("-2", &format!("-{leaves}")))).is(0, &[]);
+                run(&format!("on {stays} {}", line.replace("0.2", &format!("0.{leaves}")))).is(0, &[]);
             }
         }
         run(&format!("on {stays} lockstep user add bob")).is(0, &[]);

@@ -49,7 +49,9 @@ struct Alerts<'a, M> {
 pub(super) async fn run(lease: &Lease<'_>, medium: &impl Medium) {
     let (started, mut new) = mpsc::unbounded_channel();
     let position = lease.found.position.as_ref().and_then(|text| text.as_str().parse().ok());
-    let groups = RecipientGroups::at(Cursor { position, through: lease.found.through }).into();
+    let due_since = medium.due_since().filter(|_| position.is_none());
+    let through = due_since.map_or(lease.found.through, |since| since.min(lease.found.through));
+    let groups = RecipientGroups::at(Cursor { position, through }).into();
     let alerts = Alerts { lease, medium, groups, backlogs: RefCell::default(), started, entry: Cell::default() };
     let stored = alerts.load().await;
     let reads = Reads::default();

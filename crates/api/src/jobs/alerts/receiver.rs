@@ -26,6 +26,11 @@ pub(in crate::jobs) trait Medium {
     /// How long an item must be new before this receiver gets it.
     fn delay(&self, receiver: &Receiver) -> Duration;
 
+    /// The first holder of a job begins at this time, if that is earlier than its lease.
+    fn due_since(&self) -> Option<Timestamp> {
+        None
+    }
+
     /// The shortest time between two deliveries to a receiver.
     fn interval(&self) -> Duration;
 

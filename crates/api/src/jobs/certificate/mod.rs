@@ -11,8 +11,8 @@ mod state;
 
 pub use state::Certificates;
 
-use super::chores::{self, CERTIFICATE};
 use crate::state::ClientApi;
+use crate::upkeep::chores::{self, CERTIFICATE};
 use lockstep_actors::wall_clock::now_s;
 use lockstep_chat::Trouble;
 use lockstep_net::acceptor::tls::Tls;

@@ -8,8 +8,9 @@ use crate::state::ClientApi;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Missed, News, Receiver};
 use lockstep_outgoing::Fault;
-use lockstep_outgoing::mail::Mail;
-use lockstep_outgoing::options::MailOptions;
+use lockstep_outgoing::mail::{Mail, Mailer};
+use lockstep_outgoing::options::MailTiming;
+use lockstep_protocol::ids::Timestamp;
 use std::time::Duration;
 use tokio::sync::Semaphore;
 
@@ -18,13 +19,16 @@ const QUIET_POLL: Duration = Duration::from_secs(300);
 const CONVERSATIONS_MAX: usize = 20;
 
 pub(super) struct MissedMail<'a> {
-    options: &'a MailOptions,
+    mailer: &'a Mailer,
+    timing: MailTiming,
+    /// When this gateway got its mail server.
+    since: Timestamp,
     connections: Semaphore,
 }
 
 impl<'a> MissedMail<'a> {
-    pub(super) fn new(options: &'a MailOptions) -> Self {
-        Self { options, connections: Semaphore::new(CONNECTIONS_MAX) }
+    pub(super) fn new(mailer: &'a Mailer, timing: MailTiming, since: Timestamp) -> Self {
+        Self { mailer, timing, since, connections: Semaphore::new(CONNECTIONS_MAX) }
     }
 }
 
@@ -32,11 +36,15 @@ impl Medium for MissedMail<'_> {
     const FEED_PAUSE: Duration = Duration::from_secs(1);
 
     fn delay(&self, _: &Receiver) -> Duration {
-        self.options.delay
+        self.timing.delay
+    }
+
+    fn due_since(&self) -> Option<Timestamp> {
+        Some(self.since)
     }
 
     fn interval(&self) -> Duration {
-        self.options.interval
+        self.timing.interval
     }
 
     async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault> {
@@ -44,7 +52,7 @@ impl Medium for MissedMail<'_> {
             return Ok(Delivered::Nothing);
         };
         if is_quiet(&due.profile.attributes, now()) {
-            return Ok(Delivered::Later(QUIET_POLL.min(self.options.delay)));
+            return Ok(Delivered::Later(QUIET_POLL.min(self.timing.delay)));
         }
         let _connection = self.connections.acquire().await;
         // The mail also takes the younger items. Otherwise they would wait for the whole interval.
@@ -52,8 +60,8 @@ impl Medium for MissedMail<'_> {
         let Some(mail) = task.news(span).await.and_then(|news| compose(task.lease.api, &news)) else {
             return Ok(Delivered::Nothing);
         };
-        self.options.mailer.send(mail).await?;
-        task.lease.record_success(self.options.mailer.host());
+        self.mailer.send(mail).await?;
+        task.lease.record_success(self.mailer.host());
         Ok(Delivered::Sent)
     }
 }

@@ -5,16 +5,54 @@ mod links;
 mod missed;
 
 use super::alerts;
-use super::lease::Lease;
-use lockstep_outgoing::options::MailOptions;
+use super::lease::{self, Lease};
+use crate::parse::names::fresh_key;
+use crate::state::ClientApi;
+use content::Part;
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{JobName, Label};
+use lockstep_outgoing::Fault;
+use lockstep_outgoing::mail::Mailer;
+use lockstep_protocol::ids::Timestamp;
 
 /// The most connections to the mail server, for each of the two kinds.
 const CONNECTIONS_MAX: usize = 4;
 
-pub(super) async fn run(lease: &Lease<'_>, options: &MailOptions) {
-    let missed = missed::MissedMail::new(options);
+/// Competes for the job while this gateway has a mail server, and begins again when the server changes.
+pub(super) async fn compete(api: &ClientApi, gateway: &Label) {
+    let mut mailers = api.outgoing.mailer.subscribe();
+    loop {
+        let mailer = mailers.borrow_and_update().clone();
+        let since = now();
+        let work = async {
+            match &mailer {
+                Some(mailer) => {
+                    lease::compete(api, JobName::Mail, gateway, async |lease| run(lease, mailer, since).await).await
+                }
+                None => std::future::pending().await,
+            }
+        };
+        tokio::select! {
+            () = work => {}
+            _ = mailers.changed() => {}
+        }
+    }
+}
+
+async fn run(lease: &Lease<'_>, mailer: &Mailer, since: Timestamp) {
+    let missed = missed::MissedMail::new(mailer, lease.api.outgoing.mail_timing, since);
     tokio::select! {
         () = alerts::run(lease, &missed) => {}
-        () = links::run(lease, &options.mailer) => {}
+        () = links::run(lease, mailer) => {}
     }
+}
+
+/// Sends a test mail. Without an address, only connects and signs in. `url` is the gateway's.
+pub async fn test(mailer: &Mailer, to: Option<&str>, url: &str) -> Result<(), Fault> {
+    let Some(to) = to else { return mailer.test_connection().await };
+    let parts = [
+        Part::Paragraph("Your gateway can send mail.".to_owned()),
+        Part::Button { label: "Open Lockstep", link: url.to_owned() },
+    ];
+    mailer.send(content::mail(to, "A test mail from Lockstep".to_owned(), &parts, fresh_key().as_bytes())).await
 }

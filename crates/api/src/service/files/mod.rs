@@ -1,11 +1,13 @@
 //! The bytes of files, as a gateway or an import reads and writes them. `docs/internals/files.md` has the steps.
 
+pub mod bucket;
 mod upload;
 
 pub use upload::Upload;
 
 use super::{Asked, BROKEN_PEER, ClientService, operator};
 use crate::error::Failure;
+use bucket::FileBucket;
 use bytes::Bytes;
 use lockstep_actors::files::{FileAnswer, FileRequest};
 use lockstep_chat::{
@@ -14,7 +16,9 @@ use lockstep_chat::{
 };
 use lockstep_protocol::ids::{Address, Timestamp};
 use lockstep_protocol::operation::OperationError;
+use std::rc::Rc;
 use std::time::{Duration, Instant};
+use tokio::sync::OnceCell;
 use tokio::time::sleep;
 
 /// How long a transfer is retried while no data node takes part. A failover or a restart needs less.
@@ -34,11 +38,13 @@ pub struct StoredFile {
     /// `None` for a caller without a proof.
     caller: Option<Caller>,
     id: Timestamp,
+    /// Keeps its connection from one piece to the next.
+    bucket: Rc<OnceCell<FileBucket>>,
 }
 
 impl ClientService {
     pub fn file(&self, caller: Option<Caller>, id: Timestamp) -> StoredFile {
-        StoredFile { service: self.clone(), caller, id }
+        StoredFile { service: self.clone(), caller, id, bucket: Rc::default() }
     }
 
     /// A file of any conversation.
@@ -96,20 +102,30 @@ impl StoredFile {
     /// Some bytes from `offset` on, at most a piece. `offset` must be a multiple of `PART_BYTES_MAX`, or follow the bytes
     /// of the last call. Each call checks the caller's rights again.
     pub async fn read_at(&self, offset: u32) -> Result<Bytes, Failure> {
-        let mut has_missed_part = false;
+        let mut missed = None;
         loop {
-            if let Some(PiecePlace::Beside(piece)) = self.place(offset / PIECE_BYTES).await? {
-                let mut bytes = self.service.fetch_piece(piece).await?;
-                return Ok(bytes.split_off(bytes.len().min((offset % PIECE_BYTES) as usize)));
+            let place = self.place(offset / PIECE_BYTES).await?;
+            if let Some((_, failure)) = missed.take_if(|(before, _)| *before == place) {
+                return Err(failure);
             }
-            match self.read_part(offset).await {
-                // The file may just have moved out of the store.
-                Err(Failure::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) if !has_missed_part => {
-                    has_missed_part = true
-                }
+            let rest = |mut bytes: Bytes| bytes.split_off(bytes.len().min((offset % PIECE_BYTES) as usize));
+            let read = match place {
+                Some(PiecePlace::Beside(piece)) => self.service.fetch_piece(piece).await.map(rest),
+                Some(PiecePlace::Bucket(piece)) => self.read_moved(piece).await.map(rest),
+                Some(PiecePlace::Incomplete | PiecePlace::Store) | None => self.read_part(offset).await,
+            };
+            match read {
+                // The file may just have moved.
+                Err(failure @ Failure::Operation(OperationError::Refused(_))) => missed = Some((place, failure)),
                 read => return read,
             }
         }
+    }
+
+    /// The job that fills the bucket tells the admins of its faults.
+    async fn read_moved(&self, piece: Piece) -> Result<Bytes, Failure> {
+        let read = async { self.bucket.get_or_try_init(|| self.service.present_bucket()).await?.get(piece).await };
+        read.await.map_err(|_| refused(Refusal::FileUnreadable(self.id)))
     }
 
     async fn read_part(&self, offset: u32) -> Result<Bytes, Failure> {
@@ -137,7 +153,9 @@ impl StoredFile {
         Ok(match self.place(0).await? {
             None | Some(PiecePlace::Store) => None,
             Some(PiecePlace::Incomplete) => Some(Upload::new(self.service.clone(), self.id, None)),
-            Some(PiecePlace::Beside(piece)) => Some(Upload::new(self.service.clone(), self.id, Some(piece.copy))),
+            Some(PiecePlace::Beside(piece) | PiecePlace::Bucket(piece)) => {
+                Some(Upload::new(self.service.clone(), self.id, Some(piece.copy)))
+            }
         })
     }
 }

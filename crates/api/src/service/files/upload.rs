@@ -46,11 +46,18 @@ impl Upload {
     pub(super) fn new(service: ClientService, id: Timestamp, sealed: Option<CopyName>) -> Self {
         Self {
             transfer: Transfer { service, id, receivers: RefCell::default() }.into(),
-            manifest: Manifest { id, bytes: 0, hashes: Vec::new() },
+            manifest: Manifest { id, bytes: 0, hashes: Vec::new(), generation: 0 },
             sealed,
             piece: BytesMut::new(),
             in_flight: VecDeque::new(),
         }
+    }
+
+    /// For a file that returns from the bucket.
+    pub(super) fn again(service: ClientService, moved: &Manifest) -> Self {
+        let mut upload = Self::new(service, moved.id, None);
+        upload.manifest.generation = moved.generation;
+        upload
     }
 
     /// Takes the next bytes of the file. Waits while the nodes are behind.
@@ -96,7 +103,7 @@ impl Upload {
         }
         self.wait_until_in_flight(0).await?;
         match self.sealed {
-            Some(name) if name == self.manifest.name() => Ok(None),
+            Some(name) if name.at(0) == self.manifest.name() => Ok(None),
             Some(_) => Err(Failure::Operation(OperationError::KeyReused)),
             // A task of its own goes on when the client leaves. Otherwise flushed copies could stay that no limit counts.
             None => {

@@ -1,6 +1,7 @@
 //! The JSON of slow nodes and of stalls, with the sentences and remedies for operators.
 
 use crate::json::instant;
+use crate::upkeep::problems::slowness_remedy;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_protocol::delay::{NodeDelays, Part, Slowness, Stall};
 use serde::Serialize;
@@ -52,12 +53,7 @@ struct SlowJson {
 
 impl From<Slowness> for SlowJson {
     fn from(Slowness { part, since }: Slowness) -> Self {
-        let remedy = match part {
-            Some(Part::Disk) => "Look for other programs that use this disk, or replace it",
-            Some(Part::Link) => "Check its network. For a round trip above 150 ms, raise `slow_replica.limit_ms`",
-            Some(Part::Machine) => "Look for swapping, a full CPU, or a busy host of the virtual machine",
-            None => "Check the disk, the network and the load of its machine",
-        };
+        let remedy = slowness_remedy(part);
         let text = part.map_or_else(|| "it answers late".to_owned(), |part| part.to_string());
         Self { part: part.map(Part::name), since: instant(since), text, remedy }
     }

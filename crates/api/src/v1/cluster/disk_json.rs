@@ -1,7 +1,7 @@
 //! The JSON of a node's disk, and the warning about disks that fill up.
 
+use crate::upkeep::problems::{self, Problem};
 use lockstep_actors::gateway::{ClusterReport, DiskKinds, NodeReport};
-use lockstep_protocol::room::Room;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -52,27 +52,12 @@ pub(super) struct DiskProblemJson {
     room: &'static str,
     /// Names the nodes, and the effect.
     text: String,
-    remedy: &'static str,
+    remedy: String,
 }
 
 impl DiskProblemJson {
     pub fn of(report: &ClusterReport) -> Option<Self> {
-        let is_replica = |node: &&NodeReport| report.view.as_ref().is_some_and(|view| view.lists_replica(&node.me));
-        let is_filling = |node: &&NodeReport| node.status.room != Room::Enough;
-        let mut ids = Vec::from_iter(report.reports().filter(is_filling).filter_map(|node| node.me.voter.node()));
-        ids.sort();
-        let names = Vec::from_iter(ids.iter().map(ToString::to_string)).join(", ");
-        let disks = match ids.len() {
-            0 => return None,
-            1 => format!("The disk of node {names} is"),
-            _ => format!("The disks of nodes {names} are"),
-        };
-        let room = Room::of_replicas(report.reports().filter(is_replica).map(|node| node.status.room)).max(Room::Low);
-        let state = match room {
-            Room::Enough | Room::Low => "filling up, so uploads will stop soon",
-            Room::NoFiles => "nearly full, so uploads are refused",
-            Room::NoTexts => "full, so messages and uploads are refused",
-        };
-        Some(Self { room: room.name(), text: format!("{disks} {state}"), remedy: "Free some space there, or add some" })
+        let (room, Problem { cause, remedy, .. }) = problems::disks(report)?;
+        Some(Self { room: room.name(), text: cause, remedy })
     }
 }

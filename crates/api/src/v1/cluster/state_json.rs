@@ -6,7 +6,9 @@ use super::backlog_json::BacklogJson;
 use super::delay_json::{DelayJson, StallJson};
 use super::disk_json::{DiskJson, DiskProblemJson};
 use crate::json::instant;
-use lockstep_actors::gateway::{CertificateSeen, ClusterReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport};
+use crate::upkeep::problems::{self, Problem};
+use lockstep_actors::gateway::{ClusterReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport};
+use lockstep_actors::wall_clock::now;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::{Timestamp, Voter};
 use lockstep_protocol::member::{Member, Members};
@@ -14,7 +16,7 @@ use lockstep_protocol::outlook::{FaultTolerance, MachineTolerance};
 use lockstep_protocol::status::{NodeStatus, Role};
 use lockstep_protocol::view::View;
 use serde::Serialize;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
 #[derive(Debug, Serialize, ToSchema)]
@@ -45,6 +47,8 @@ pub struct ClusterJson<'a> {
     disk_problem: Option<DiskProblemJson>,
     /// The data nodes that lack files, or have not erased deleted data.
     backlogs: Vec<BacklogJson>,
+    /// The problems of the machines, the gravest first. `GET /v1/machines` adds those that only admins may see.
+    problems: Vec<Problem>,
 }
 
 impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
@@ -85,6 +89,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
             stalls: StallJson::all(report),
             disk_problem: DiskProblemJson::of(report),
             backlogs: BacklogJson::all(report),
+            problems: problems::all(report, None, None, now()),
         }
     }
 }
@@ -169,18 +174,9 @@ struct CertificateJson<'a> {
     ends_at: String,
 }
 
-/// One certificate for each process and port. Some nodes may know a gateway's certificate from before its renewal, so
-/// the latest expiry counts.
 fn certificates(report: &ClusterReport) -> Vec<CertificateJson<'_>> {
-    let reported =
-        report.nodes.iter().filter_map(|node| node.report.as_ref().ok()).flat_map(|report| &report.certificates);
-    let mut ends: BTreeMap<(&str, &str), u64> = BTreeMap::new();
-    for CertificateSeen { process, port, ends_at } in reported.chain(&report.certificates) {
-        let end = ends.entry((process, port)).or_default();
-        *end = (*end).max(*ends_at);
-    }
     let json = |((process, port), end)| CertificateJson { process, port, ends_at: instant(seconds(end)) };
-    ends.into_iter().map(json).collect()
+    report.certificate_ends().into_iter().map(json).collect()
 }
 
 fn tls_optional(report: &ClusterReport) -> BTreeSet<String> {

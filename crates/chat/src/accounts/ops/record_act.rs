@@ -10,7 +10,6 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::{AccountChange, Act};
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use serde::{Deserialize, Serialize};
 
@@ -25,7 +24,7 @@ impl Operation for RecordAct {
     type Output = Done;
 
     fn content_since(&self) -> u16 {
-        if *self.act == Act::Erase { Feature::Erasing.since() } else { 0 }
+        self.act.since()
     }
 
     fn request_identity(&self) -> Vec<u8> {
@@ -55,6 +54,8 @@ impl Operation for RecordAct {
             }
             Act::Erase => context.store.put(keys::ERASE_REQUEST.to_vec(), encode(&context.at)),
             Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo => {}
+            Act::SettingChange { .. } | Act::PersonExport { .. } | Act::PersonErase { .. } => {}
+            Act::JoinCode | Act::JoinCodeUse { .. } | Act::JoinCodesEnd => {}
             // `CreateToken` has added the entry, without the address.
             &mut Act::SignIn { id, .. } => {
                 audit::amend(context.store, id, AccountChange::Reported(act))?;

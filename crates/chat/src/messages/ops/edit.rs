@@ -10,6 +10,7 @@ use crate::inbox::mentions::Called;
 use crate::messages::extras::without_content;
 use crate::request::context::Context;
 use crate::request::operation::{ChangedMessage, MessageToChange, Operation, Validated};
+use crate::table::blocks::BlockRef;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -216,23 +217,35 @@ impl Operation for DeleteMessage {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
-        let MessageToChange { block, author, mut notes } = self.check(context.store, context.user)?;
-        let (channel, id) = (&block.channel, self.id);
+        let MessageToChange { block, author, notes } = self.check(context.store, context.user)?;
+        let id = self.id;
         if !notes::is_deleted(&notes) {
-            blocks::set_text(context.store, &block, id, None)?;
-            notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
-            context.store.delete(keys::extras(channel, id));
-            reactions::clear(context.store, (channel, id))?;
-            let thread = notes::thread(&notes).map(|(thread, _)| thread);
-            notes.retain(|note| !note.is_content() && !matches!(note, Note::EditedAt(_)));
-            notes.push(Note::DeletedAt(context.at));
-            notes::put(context.store, channel, id, notes);
-            arrivals::deleted(context.store, (channel, id), thread)?;
+            remove_content(context, &block, id, notes)?;
             if author != *context.user {
                 audit::add(context, AccountChange::MessageDeleted { user: author, id })?;
             }
-            context.emit(Change::MessageDeleted { channel: channel.clone(), id });
         }
         Ok(ChangedMessage { block, id, starred_by: None })
     }
+}
+
+/// Leaves a placeholder of a message that is not deleted yet.
+pub(crate) fn remove_content(
+    context: &mut Context<'_, '_, '_>,
+    block: &BlockRef,
+    id: Timestamp,
+    mut notes: Vec<Note>,
+) -> Result<()> {
+    let channel = &block.channel;
+    blocks::set_text(context.store, block, id, None)?;
+    notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
+    context.store.delete(keys::extras(channel, id));
+    reactions::clear(context.store, (channel, id))?;
+    let thread = notes::thread(&notes).map(|(thread, _)| thread);
+    notes.retain(|note| !note.is_content() && !matches!(note, Note::EditedAt(_)));
+    notes.push(Note::DeletedAt(context.at));
+    notes::put(context.store, channel, id, notes);
+    arrivals::deleted(context.store, (channel, id), thread)?;
+    context.emit(Change::MessageDeleted { channel: channel.clone(), id });
+    Ok(())
 }

@@ -53,6 +53,12 @@ export function wordsFor({ type, by, user: handle, channel: key, name, retention
     import_undo_started: "Started to undo an import",
     export_started: "Started an export",
     private_export_started: "Started an export with private conversations",
+    setting_changed: `Changed the team's setting “${name}”`,
+    join_code_created: "Made a code for a new machine",
+    join_code_used: "Gave all data to a new machine",
+    join_codes_ended: "Ended all codes for new machines",
+    user_export_started: `Started to export the data of ${user}`,
+    user_erase_started: `Started to erase the data of ${user}`,
   };
   return words[type] ?? `${type.replaceAll("_", " ")} ${user}`.trim();
 }

@@ -1,4 +1,4 @@
-// The cluster screen: is the data safe, and what has just happened? It shows only recorded or measured facts.
+// The technical details of the cluster: is the data safe, and what has just happened? It shows only recorded or measured facts.
 
 import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -10,7 +10,7 @@ import { Screen } from "../ui/screen.js";
 import { Drawing, travel, YOU } from "./drawing.js";
 import { health } from "./health.js";
 import { History } from "./history.js";
-import { lostPrimary } from "./record.js";
+import { isFailover } from "./record.js";
 import { Replay } from "./replay.js";
 import { liveScene } from "./scenes.js";
 import { Watch } from "./watch.js";
@@ -39,7 +39,7 @@ function Figures({ cluster, changes, writes }) {
   /** @type {(title: string, value: string | undefined, note: string) => ReturnType<typeof h>} */
   const figure = (title, value, note) =>
     h("div", null, h("dt", { class: "meta" }, title), h("dd", null, value, note && h("span", { class: "meta" }, note)));
-  const [times, failovers] = [durations(writes.all.value), changes.filter(lostPrimary)];
+  const [times, failovers] = [durations(writes.all.value), changes.filter(isFailover)];
   const [median, backup] = [times.at(times.length >> 1), cluster.last_backup_at];
   return h(
     "dl",
@@ -71,13 +71,13 @@ async function showWrite(markers, cluster) {
 /** The view change that is replayed, or else the last failover. @param {{ watch: Watch }} props */
 function Chosen({ watch }) {
   const [changes, { view, run }] = [watch.changes.value, watch.played.value];
-  const change = run ? changes.find((change) => change.view === view) : changes.find(lostPrimary);
+  const change = run ? changes.find((change) => change.view === view) : changes.find(isFailover);
   if (!change) return null;
   const before = changes.find((other) => other.view === change.view - 1);
   return h(Replay, { change, before, run, onPlay: () => watch.play(change.view) });
 }
 
-export function ClusterScreen() {
+export function Details() {
   const { watch, writes } = useMemo(() => ({ watch: new Watch(), writes: new TestWrites() }), []);
   const markers = useRef(/** @type {Element | null} */ (null));
   useEffect(() => {
@@ -101,7 +101,7 @@ export function ClusterScreen() {
     Screen,
     {
       name: "cluster",
-      title: "Cluster",
+      title: isAdmin() ? "Technical details" : "Cluster",
       wide: true,
       tabs: h(
         "p",

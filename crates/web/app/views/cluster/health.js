@@ -1,4 +1,4 @@
-// Judges the state of the cluster. The level is "ok" only if nothing is missing, and a data node may fail.
+// Judges the state of the cluster. The level is "ok" only if nothing is missing, and a data node may fail or is alone by choice.
 
 /** @import { Cluster } from "../../api/types.js" */
 
@@ -14,7 +14,9 @@ const subject = (names) => `${listed(names).replace(/^node /, "Node ")} ${names.
 const judged = (level, words, headline) => ({ level, words, headline });
 
 /** `words` fit beside a dot. @param {Cluster} cluster */
-export function health({ outlook, nodes, witnesses, missing_gateways: silent = [], delays = [], disk_problem: disks }) {
+export function health(cluster) {
+  const { outlook, nodes, witnesses, missing_gateways: silent = [], delays = [], disk_problem: disks, problems } =
+    cluster;
   if (!outlook) return judged("bad", "Cluster down", "No data node answers.");
   if (!outlook.can_serve || outlook.too_few_copies) {
     return judged("bad", "Cluster down", "Messages cannot be stored now.");
@@ -40,8 +42,11 @@ export function health({ outlook, nodes, witnesses, missing_gateways: silent = [
   if (disks) return judged("warn", "Disk nearly full", `${disks.text}.`);
   const aside = delays.filter(({ probation }) => probation).map(({ node }) => `node ${node}`);
   if (aside.length) {
-    return judged("warn", "Cluster degraded", `${subject(aside)} set aside. New messages are stored on ${copies}.`);
+    const words = `${aside.length === 1 ? "1 machine is" : "Machines are"} set aside`;
+    return judged("warn", words, `${subject(aside)} set aside. New messages are stored on ${copies}.`);
   }
+  if (problems?.length) return judged("warn", "Needs attention", `${problems[0].cause}.`);
+  if (nodes.length === 1) return judged("ok", "Server healthy", "All is well: Lockstep runs on one data node.");
   if (!outlook.at_once) {
     return judged("warn", "No spare data node", `Every message is stored on ${copies}, with no node to spare.`);
   }

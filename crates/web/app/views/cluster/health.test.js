@@ -18,7 +18,13 @@ test("only a complete cluster with a spare node is well", () => {
       "warn",
       "Node 1 is set aside. New messages are stored on 2 copies.",
     ],
-    [cluster(["primary"], { at_once: 0 }), "warn", "Every message is stored on only 1 copy, with no node to spare."],
+    [cluster(["primary"], { at_once: 0 }), "ok", "All is well: Lockstep runs on one data node."],
+    [
+      cluster(["replica", "primary"], { at_once: 0 }),
+      "warn",
+      "Every message is stored on 2 copies, with no node to spare.",
+    ],
+    [cluster(ALL, {}, { problems: [{ cause: "It is slow" }] }), "warn", "It is slow."],
     [
       cluster(["primary", "offline", "offline"], { at_once: 0 }),
       "warn",

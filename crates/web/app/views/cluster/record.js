@@ -18,6 +18,9 @@ const begun = (text) => text.replace(/^node /, "Node ");
 /** @param {ViewChange} change */
 export const lostPrimary = ({ cause }) => cause.reasons.find(({ kind }) => kind === "primary_lost")?.who;
 
+/** A primary that has only restarted needs no successor. @param {ViewChange} change */
+export const isFailover = (change) => ![undefined, String(change.primary)].includes(lostPrimary(change) ?? undefined);
+
 /** @param {ViewChange} change */
 export const isFailure = ({ cause }) =>
   cause.reasons.some(({ kind }) => ["primary_lost", "set_offline"].includes(kind));
@@ -33,6 +36,7 @@ export function leavers({ cause, replicas, witnesses }) {
 export function headline(change) {
   const lost = lostPrimary(change);
   if (!lost) return `${sentence(change.cause.text)}.`;
+  if (lost === String(change.primary)) return `Node ${lost} restarted.`;
   const time = typeof change.stall_ms === "number" ? ` in ${change.stall_ms} ms` : "";
   return `Node ${lost} was lost. Node ${change.primary} took over${time}.`;
 }

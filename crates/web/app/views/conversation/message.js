@@ -4,6 +4,7 @@ import { h, memo } from "../../lib/dom.js";
 import { useEffect, useErrorBoundary, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showClock, showWhole } from "../../lib/time.js";
+import { cluster } from "../../store/connection.js";
 import { hasUnsavedEdit } from "../../store/edits.js";
 import { message as messageOf } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
@@ -24,8 +25,12 @@ import { counted } from "./words.js";
 const JUST_STORED_MS = 4_000;
 const LABEL_MAX = 200;
 
+/** One copy is a warning only if the cluster should have more. @param {number} copies */
+const lacksCopy = (copies) => copies === 1 && (cluster.peek()?.nodes.length ?? 0) > 1;
+
 /** @param {number} copies */
-export const storedOn = (copies) => `Stored on ${copies === 1 ? "only " : ""}${counted(copies, "copy", "copies")}`;
+export const storedOn = (copies) =>
+  copies > 1 ? `Stored on ${copies} copies` : lacksCopy(copies) ? "Stored on only 1 copy" : "Stored";
 
 /** The number of copies shows for a moment. After that only the user's last message has a receipt. */
 function Receipt(/** @type {{ copies: number, storedAt: number, isLast: boolean }} */ { copies, storedAt, isLast }) {
@@ -37,12 +42,16 @@ function Receipt(/** @type {{ copies: number, storedAt: number, isLast: boolean 
     return () => clearTimeout(timer);
   });
   if (left <= 0 && !isLast) return null;
-  const props = { class: copies === 1 ? "receipt warn" : "receipt", title: storedOn(copies), "data-testid": "receipt" };
+  const props = {
+    class: lacksCopy(copies) ? "receipt warn" : "receipt",
+    title: storedOn(copies),
+    "data-testid": "receipt",
+  };
   return h(
     "span",
     props,
-    icon(copies === 1 ? "alert" : "copies"),
-    left > 0 || copies === 1 ? storedOn(copies) : "Stored",
+    icon(lacksCopy(copies) ? "alert" : "copies"),
+    left > 0 || lacksCopy(copies) ? storedOn(copies) : "Stored",
   );
 }
 

@@ -2,31 +2,37 @@
 
 import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { signal } from "../../lib/signal.js";
 import { cluster, connection } from "../../store/connection.js";
 import { nameOf, person } from "../../store/people.js";
 import { isPaused } from "../../store/quiet.js";
 import { isAdmin, isShared, me, session, teamName } from "../../store/session.js";
 import { askToSignOut } from "../account/sign-out.js";
-import { health } from "../cluster/health.js";
 import { Avatar } from "../ui/avatar.js";
 import { openMenu } from "../ui/menu.js";
 import { showKeys } from "./input.js";
+/** @import { health } from "../cluster/health.js" */
 
 export const newMessage = async () => (await import("../people/direct.js")).openNewMessage();
 const setStatus = async () => (await import("../account/status.js")).openStatus();
 const pause = () => import("../account/pause.js");
 const newChannel = async () => (await import("../channels/create.js")).openCreateChannel();
 
-/** Without a connection, the page cannot know the cluster's state. */
+const judge = signal(/** @type {{ health: typeof health } | null} */ (null));
+const loadJudge = async () => judge.value = await import("../cluster/health.js");
+
+/** Without a connection, the page cannot know the cluster's state. Null for members, who could not mend anything. */
 export function clusterState() {
+  if (!isAdmin() && session.value?.cluster !== "open") return null;
   const known = connection.value.isTroubled ? null : cluster.value;
-  const { level, words } = known ? health(known) : { level: "off", words: "Connecting …" };
+  if (known && !judge.value) loadJudge().catch(() => {}); // The next state tries again.
+  const { level, words } = known && judge.value ? judge.value.health(known) : { level: "off", words: "Connecting …" };
   return { level, words, dot: h("span", { class: `dot ${level}` }) };
 }
 
 /** @param {Element} anchor */
 export function openOwnMenu(anchor) {
-  const { words, dot } = clusterState();
+  const state = clusterState();
   const head = () => [
     h(
       "div",
@@ -60,7 +66,8 @@ export function openOwnMenu(anchor) {
         label: "Cluster",
         icon: "node",
         href: "/cluster",
-        hint: [h("span", { class: "meta" }, sentence(words.replace("Cluster ", ""))), dot],
+        hint: state &&
+          [h("span", { class: "meta" }, sentence(state.words.replace(/^(Cluster|Server) /, ""))), state.dot],
       },
       "-",
       { label: "Sign out", icon: "leave", run: askToSignOut },

@@ -32,7 +32,7 @@ const Admin = onDemand(() => import("../admin/index.js").then(({ Admin }) => Adm
 /** @type {Record<string, Screen>} */
 const SCREENS = {
   c: Conversation,
-  cluster: onDemand(() => import("../cluster/cluster.js").then(({ ClusterScreen }) => ClusterScreen)),
+  cluster: onDemand(() => import("../machines/screen.js").then(({ ClusterScreen }) => ClusterScreen)),
   invite: Invitation,
   join: Invitation,
   setup: onDemand(() => import("../admin/setup.js").then(({ Setup }) => Setup)),

@@ -5,7 +5,7 @@ import { useRef } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
 import { countIn, newItems, summary } from "../../store/inbox.js";
 import { sections } from "../../store/joined.js";
-import { nameOf } from "../../store/people.js";
+import { nameOf, person } from "../../store/people.js";
 import { folded } from "../../store/preferences.js";
 import { isPaused } from "../../store/quiet.js";
 import { openChannel } from "../../store/router.js";
@@ -54,7 +54,7 @@ const InboxRows = () =>
 
 function Me() {
   const name = nameOf(me());
-  const { words, dot } = clusterState();
+  const state = clusterState();
   const handle = h("bdi", { "data-testid": "me", class: name === me() ? null : "unseen" }, me());
   return h(
     "button",
@@ -64,7 +64,7 @@ function Me() {
       "span",
       { class: "grow" },
       h("b", { class: "cut" }, name !== me() && [h("bdi", null, name), " "], handle),
-      h("span", { class: "meta" }, dot, words),
+      h("span", { class: "meta cut" }, state ? [state.dot, state.words] : person(me()).status ?? "Set a status"),
     ),
     isPaused(session.value)
       ? [icon("mute"), h("span", { class: "unseen" }, "Notifications are paused")]
@@ -93,11 +93,11 @@ const Team = () =>
       "button",
       {
         class: `tool account phone-only${isShared() ? "" : " end"}`,
-        "aria-label": `Your menu. ${clusterState().words}`,
+        "aria-label": `Your menu. ${clusterState()?.words ?? ""}`.trim(),
         ...menuButton(openOwnMenu),
       },
       h(Avatar, { handle: me() }),
-      clusterState().dot,
+      clusterState()?.dot,
     ),
   );
 

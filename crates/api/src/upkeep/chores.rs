@@ -5,7 +5,7 @@ use crate::service::ClientService;
 use crate::service::vault::Vaulted;
 use lockstep_chat::{Trouble, VaultName};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub const BACKUP: &str = "backup";
 pub const CERTIFICATE: &str = "certificate";
@@ -19,13 +19,19 @@ impl Vaulted for Chores {
 }
 
 impl Chores {
-    /// For each chore: the processes at which it fails, or else one that does it.
-    pub fn summary(&self) -> impl Iterator<Item = (&str, &str, Option<&Trouble>)> {
-        self.0.iter().flat_map(|(chore, results)| {
-            let example = results.first_key_value().filter(|_| results.values().all(Result::is_ok));
-            let shown = results.iter().filter(|(_, result)| result.is_err()).chain(example);
+    /// For each chore: the processes at which it fails, or else one that does it. One that runs is preferred.
+    pub fn summary<'a>(&'a self, live: &BTreeSet<String>) -> Vec<(&'a str, &'a str, Option<&'a Trouble>)> {
+        let of_chore = |(chore, results): (&'a String, &'a BTreeMap<String, Result<(), Trouble>>)| {
+            let example = results.iter().min_by_key(|(process, _)| !live.contains(*process));
+            let shown = results.iter().filter(|(_, result)| result.is_err());
+            let shown = shown.chain(example.filter(|_| results.values().all(Result::is_ok)));
             shown.map(move |(process, result)| (chore.as_str(), process.as_str(), result.as_ref().err()))
-        })
+        };
+        self.0.iter().flat_map(of_chore).collect()
+    }
+
+    pub fn is_done_by(&self, chore: &str, process: &str) -> bool {
+        self.0.get(chore).is_some_and(|results| results.contains_key(process))
     }
 
     /// Returns whether the process had a chore.

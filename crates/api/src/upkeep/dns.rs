@@ -4,7 +4,6 @@
 //! A machine's public address may differ from the one that the cluster knows. So this compares numbers, and tries each
 //! address of the name.
 
-use crate::settings::Settings;
 use futures_util::future::{OptionFuture, join_all};
 use lockstep_actors::gateway::{ClusterReport, GatewayContact};
 use lockstep_net::forms::public_name;
@@ -29,9 +28,8 @@ pub struct TeamName {
 
 impl TeamName {
     /// `None` without a name in the DNS, and behind a proxy, which finds the machines by itself.
-    pub fn of(settings: &Settings) -> Option<Self> {
-        let url = settings.gateway_url();
-        let host = public_name(&url).filter(|_| settings.gateway.forwarding_proxies.is_empty())?;
+    pub fn of(url: String, has_proxy: bool) -> Option<Self> {
+        let host = public_name(&url).filter(|_| !has_proxy)?;
         Some(Self { port: Url::parse(&url).ok()?.port_or_known_default()?, host, url })
     }
 

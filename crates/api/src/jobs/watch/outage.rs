@@ -1,0 +1,84 @@
+//! Mails the admins directly while nothing can be posted. The gateway has kept their addresses for this case.
+
+use crate::jobs::mail::content::{self, Part};
+use crate::upkeep::alerts::{Alert, Alerts, Sightings};
+use crate::upkeep::problems::Problem;
+use lockstep_actors::wall_clock::now;
+use lockstep_outgoing::Next;
+use lockstep_outgoing::mail::{Mailer, Server};
+use serde::{Deserialize, Serialize};
+use std::time::{Duration, Instant};
+
+const RETRY: Duration = Duration::from_secs(60);
+
+/// All that a machine needs for such a mail. It includes the password of the mail server.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Contacts {
+    pub mail: Option<Server>,
+    pub addresses: Vec<String>,
+}
+
+/// Like the alerts in the vault, but in this gateway's memory.
+pub struct Outage {
+    pub addresses: Vec<String>,
+    url: String,
+    gateway: String,
+    seen: Sightings,
+    alerts: Alerts,
+    retry_at: Instant,
+}
+
+impl Outage {
+    pub fn new(url: &str, gateway: &str) -> Self {
+        Self {
+            addresses: Vec::new(),
+            url: url.to_owned(),
+            gateway: gateway.to_owned(),
+            seen: Sightings::new(Instant::now()),
+            alerts: Alerts::default(),
+            retry_at: Instant::now(),
+        }
+    }
+
+    /// Whether the admins know of no problem from this gateway, and wait for no mail.
+    pub fn is_settled(&self) -> bool {
+        self.alerts.is_settled()
+    }
+
+    pub async fn add_round(&mut self, problems: &[Problem], mailer: Option<&Mailer>) {
+        self.seen.add_round(problems, Instant::now());
+        self.alerts.update(&self.seen, now());
+        while let Some(alert) = self.alerts.outbox.first().filter(|_| Instant::now() >= self.retry_at) {
+            if mailer.is_none() || self.addresses.is_empty() || self.mail(alert, mailer).await {
+                self.alerts.outbox.remove(0);
+            } else {
+                self.retry_at = Instant::now() + RETRY;
+            }
+        }
+    }
+
+    /// Returns whether any admin has got the mail.
+    pub(super) async fn mail(&self, Alert { id, title, text }: &Alert, mailer: Option<&Mailer>) -> bool {
+        let Some(mailer) = mailer else { return false };
+        let subject = format!("[Lockstep] {title}: {}", text.lines().next().unwrap_or_default());
+        let origin = format!("{} has sent this mail, because it could not post in the chat.", self.gateway);
+        let parts = [
+            Part::Paragraph(text.clone()),
+            Part::Paragraph(origin),
+            Part::Button { label: "Open Lockstep", link: self.url.clone() },
+        ];
+        let mut is_sent = false;
+        for address in &self.addresses {
+            match mailer.send(content::mail(address, subject.clone(), &parts, id.as_bytes())).await {
+                Ok(()) => is_sent = true,
+                Err(fault) => {
+                    log::warn!("an alert cannot be mailed: {fault}");
+                    if fault.next != Next::GiveUp {
+                        break; // The server would fail for the other addresses, too.
+                    }
+                }
+            }
+        }
+        is_sent
+    }
+}

@@ -1,0 +1,195 @@
+//! The team's bucket for files: moves one file there or back, and deletes the objects that no file needs.
+//!
+//! Each step is safe if two gateways take it at once. Not here: the order of the steps (`jobs::bucket`).
+
+use super::Upload;
+use crate::error::Failure;
+use crate::service::vault::Vaulted;
+use crate::service::{ClientService, operator};
+use bytes::Bytes;
+use futures_util::{StreamExt, TryStreamExt, stream};
+use lockstep_chat::{
+    CopyName, Manifest, MoveFile, PIECE_BYTES, Piece, PiecePlace, ReadManifests, ReadPiece, Refusal, VaultName,
+};
+use lockstep_outgoing::Fault;
+use lockstep_outgoing::bucket::{Bucket, BucketSettings};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::OperationError;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+const PIECES_AT_ONCE: usize = 4;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Phase {
+    /// Files move to the bucket.
+    #[default]
+    Filling,
+    Returning,
+    /// All files are back, and the folder is never used again.
+    Emptying,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketChoice {
+    pub settings: Option<BucketSettings>,
+    /// Random, and part of each object's name. A restore draws a new one, so two clusters never share an object.
+    pub series: u64,
+    pub phase: Phase,
+    /// Why the last step has failed.
+    pub trouble: Option<String>,
+}
+
+impl BucketChoice {
+    /// Within the bucket's address.
+    pub fn folder(&self) -> String {
+        format!("files-{:016x}", self.series)
+    }
+}
+
+impl Vaulted for BucketChoice {
+    const NAME: VaultName = VaultName::Bucket;
+}
+
+#[derive(Debug)]
+pub enum BucketError {
+    Cluster(Failure),
+    Bucket(String),
+    /// The bucket answers, but has lost or changed a piece of this file.
+    Damaged(Timestamp),
+}
+
+impl From<Failure> for BucketError {
+    fn from(failure: Failure) -> Self {
+        Self::Cluster(failure)
+    }
+}
+
+impl From<Fault> for BucketError {
+    fn from(fault: Fault) -> Self {
+        Self::Bucket(fault.to_string())
+    }
+}
+
+/// For use on one thread.
+pub struct FileBucket {
+    service: ClientService,
+    bucket: Bucket,
+    folder: String,
+}
+
+impl ClientService {
+    /// Makes no connection.
+    pub fn bucket(&self, choice: &BucketChoice) -> Result<FileBucket, BucketError> {
+        let settings = choice.settings.as_ref().ok_or_else(|| BucketError::Bucket("the team has no bucket".into()))?;
+        let bucket = Bucket::new(settings, &self.policy).map_err(BucketError::Bucket)?;
+        Ok(FileBucket { service: self.clone(), bucket, folder: choice.folder() })
+    }
+
+    pub async fn present_bucket(&self) -> Result<FileBucket, BucketError> {
+        self.bucket(&self.read_vault().await?)
+    }
+}
+
+impl FileBucket {
+    fn name(&self, piece: Piece) -> String {
+        format!("{}/{}_{}", self.folder, piece.copy, piece.number)
+    }
+
+    /// Fails unless the bucket answers.
+    pub async fn probe(&self) -> Result<(), BucketError> {
+        Ok(self.bucket.get(&format!("{}/probe", self.folder), PIECE_BYTES as usize).await.map(drop)?)
+    }
+
+    /// Checks the hash.
+    pub async fn get(&self, piece: Piece) -> Result<Bytes, BucketError> {
+        let bytes = self.bucket.get(&self.name(piece), PIECE_BYTES as usize).await?;
+        Ok(bytes.filter(|bytes| piece.matches(bytes)).ok_or(BucketError::Damaged(piece.copy.id))?.into())
+    }
+
+    /// The nodes are freed only after each piece was read back. `chosen_at` is the time of the `BucketChoice`.
+    pub async fn take(&self, manifest: &Manifest, chosen_at: Timestamp) -> Result<(), BucketError> {
+        let generation = manifest.generation.saturating_add(1);
+        let copy = async |piece: Piece| {
+            let moved = Piece { copy: piece.copy.at(generation), ..piece };
+            self.bucket.put(&self.name(moved), self.service.fetch_piece(piece).await?).await?;
+            self.get(moved).await.map(drop)
+        };
+        stream::iter(manifest.pieces()).map(copy).buffer_unordered(PIECES_AT_ONCE).try_collect::<()>().await?;
+        Ok(self.service.write_as_operator(MoveFile { id: manifest.id, generation, chosen_at }).await.map(drop)?)
+    }
+
+    /// Uploads the file to the data nodes, as a client would.
+    pub async fn give_back(&self, manifest: &Manifest) -> Result<(), BucketError> {
+        let mut upload = Upload::again(self.service.clone(), manifest);
+        let mut pieces = stream::iter(manifest.pieces()).map(|piece| self.get(piece)).buffered(PIECES_AT_ONCE);
+        while let Some(bytes) = pieces.try_next().await? {
+            upload.add(&bytes).await?;
+        }
+        Ok(upload.seal(&operator::caller()).await.map(drop)?)
+    }
+
+    /// Deletes the objects of removed files, and of earlier generations. In the last phase, it deletes all.
+    pub async fn sweep(&self, phase: Phase) -> Result<(), BucketError> {
+        self.sweep_and_count(phase, |_, _| {}).await
+    }
+
+    /// Like `sweep`. Also returns a file that lacks an object.
+    pub async fn sweep_and_check(&self) -> Result<Option<Timestamp>, BucketError> {
+        let mut lacking = BTreeMap::<CopyName, usize>::new();
+        loop {
+            let after = lacking.last_key_value().map_or(Timestamp(0), |(last, _)| last.id);
+            let page = self.service.read_as_operator(ReadManifests { is_in_bucket: true, after }).await?;
+            if page.is_empty() {
+                break;
+            }
+            lacking.extend(page.iter().map(|manifest| (manifest.name(), manifest.hashes.len())));
+        }
+        let found = |copy, objects| {
+            lacking.entry(copy).and_modify(|pieces| *pieces = pieces.saturating_sub(objects));
+        };
+        self.sweep_and_count(Phase::Filling, found).await?;
+        for (copy, _) in lacking.into_iter().filter(|(_, pieces)| *pieces > 0) {
+            if !self.is_obsolete(copy).await? {
+                return Ok(Some(copy.id));
+            }
+        }
+        Ok(None)
+    }
+
+    async fn sweep_and_count(&self, phase: Phase, mut found: impl FnMut(CopyName, usize)) -> Result<(), BucketError> {
+        let mut token = None;
+        loop {
+            let page = self.bucket.page(&self.folder, token.as_deref()).await?;
+            let mut files = BTreeMap::<_, Vec<_>>::new();
+            for name in page.sizes.keys() {
+                // Objects with other names stay: they are not ours.
+                let Some(copy) = name.rsplit_once('_').and_then(|(copy, _)| CopyName::parse(copy)) else { continue };
+                files.entry(copy).or_default().push(format!("{}/{name}", self.folder));
+            }
+            for (copy, names) in files {
+                found(copy, names.len());
+                if phase == Phase::Emptying || self.is_obsolete(copy).await? {
+                    let deletions = stream::iter(&names).map(|name| self.bucket.delete(name));
+                    deletions.buffer_unordered(PIECES_AT_ONCE).try_collect::<()>().await?;
+                }
+            }
+            token = page.next;
+            if token.is_none() {
+                return Ok(());
+            }
+        }
+    }
+
+    /// An obsolete object is never needed again, because generations only grow.
+    async fn is_obsolete(&self, copy: CopyName) -> Result<bool, Failure> {
+        match self.service.read_as_operator(ReadPiece { id: copy.id, number: 0, is_operator: true }).await {
+            Ok(PiecePlace::Bucket(piece)) => Ok(copy.generation < piece.copy.generation),
+            Ok(PiecePlace::Beside(piece)) => Ok(copy.generation <= piece.copy.generation),
+            Ok(PiecePlace::Incomplete | PiecePlace::Store) => Ok(false),
+            Err(Failure::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => Ok(true),
+            Err(failure) => Err(failure),
+        }
+    }
+}

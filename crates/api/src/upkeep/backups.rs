@@ -1,0 +1,180 @@
+//! The state of the team's nightly backups, and the rule that lets one gateway at a time make them.
+//!
+//! A gateway claims a backup in the vault. The claim ends with a result, with its gateway, or after a long silence. A
+//! gateway that has failed pauses, so the others get their turn.
+
+use super::settings::BackupPlan;
+use crate::service::vault::Vaulted;
+use lockstep_chat::{Trouble, VaultName};
+use lockstep_protocol::ids::{ClusterId, Timestamp};
+use lockstep_repository::{Catalog, Made};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+const HOUR_US: u64 = 3_600_000_000;
+pub const RETRY_US: u64 = HOUR_US / 6;
+/// A working gateway renews its claim each minute.
+const CLAIM_US: u64 = HOUR_US / 2;
+const NIGHTS_KEPT: usize = 3;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Claim {
+    pub gateway: String,
+    /// Random. It tells two tries of one gateway apart.
+    id: u64,
+    request: u64,
+    renewed_at: Timestamp,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Backups {
+    /// The cluster and the place of `catalog`. A restored cluster begins a series of its own.
+    owner: (String, String),
+    pub catalog: Catalog,
+    pub claim: Option<Claim>,
+    /// The failures since the last success, by gateway.
+    pub failures: BTreeMap<String, Trouble>,
+    /// The number of the last request for a backup out of turn, and of the last one that was served.
+    pub request: u64,
+    pub served: u64,
+    /// The last nights with a success, in days since 1970. With only one, gateways whose clocks differ would never rest.
+    nights: Vec<u64>,
+    /// The files that the last backup lacks, because no replica had them.
+    pub lost_files: u64,
+    /// The time of the last backup of any kind, also into a single file.
+    pub last_at: Option<Timestamp>,
+}
+
+impl Vaulted for Backups {
+    const NAME: VaultName = VaultName::Backups;
+}
+
+fn night_of(plan: &BackupPlan, at: Timestamp) -> u64 {
+    at.0.saturating_sub(u64::from(plan.hour) * HOUR_US) / (24 * HOUR_US)
+}
+
+fn owner(plan: &BackupPlan, cluster: ClusterId) -> (String, String) {
+    (cluster.to_string(), plan.place.to_string())
+}
+
+impl Backups {
+    /// The backups at the plan's place, the oldest first.
+    pub fn made(&self, plan: &BackupPlan) -> &[Made] {
+        if self.owner.1 == plan.place.to_string() { &self.catalog.backups } else { &[] }
+    }
+
+    /// Asks for a backup now, also after a failure. Returns the number of the request.
+    pub fn request(&mut self) -> u64 {
+        self.failures.clear();
+        self.request += 1;
+        self.request
+    }
+
+    /// After a change of the settings, a running backup may go to the former place, or have the former key.
+    pub fn begin_again(&mut self) -> u64 {
+        self.claim = None;
+        self.request()
+    }
+
+    /// Whether this gateway should try a backup, unless another one does.
+    pub fn is_due(&self, plan: &BackupPlan, cluster: ClusterId, gateway: &str, now: Timestamp) -> bool {
+        let has_tonight = self.owner == owner(plan, cluster) && self.nights.contains(&night_of(plan, now));
+        let is_owed = self.served < self.request || !has_tonight;
+        is_owed && self.failures.get(gateway).is_none_or(|failure| now.0.abs_diff(failure.at.0) >= RETRY_US)
+    }
+
+    /// Returns whether the try with this random `id` has the claim now.
+    pub fn claim(&mut self, (gateway, id): (&str, u64), live: &BTreeSet<String>, now: Timestamp) -> bool {
+        let holds = |claim: &Claim| {
+            claim.gateway != gateway && live.contains(&claim.gateway) && now.0.abs_diff(claim.renewed_at.0) < CLAIM_US
+        };
+        if self.claim.as_ref().is_some_and(holds) {
+            return false;
+        }
+        self.claim = Some(Claim { gateway: gateway.to_owned(), id, request: self.request, renewed_at: now });
+        true
+    }
+
+    pub fn is_held_by(&self, id: u64, now: Timestamp) -> bool {
+        self.claim.as_ref().is_some_and(|claim| claim.id == id && now.0.abs_diff(claim.renewed_at.0) < CLAIM_US)
+    }
+
+    /// The catalog that a backup of this cluster continues.
+    pub fn catalog_for(&mut self, plan: &BackupPlan, cluster: ClusterId, random: u64) -> Catalog {
+        if self.owner != owner(plan, cluster) {
+            self.owner = owner(plan, cluster);
+            self.catalog = Catalog::new(random);
+            self.nights.clear();
+        }
+        self.catalog.clone()
+    }
+
+    /// Returns false, and changes nothing, if the try has lost its claim.
+    pub fn save(&mut self, id: u64, catalog: &Catalog, now: Timestamp) -> bool {
+        let Some(claim) = self.claim.as_mut().filter(|claim| claim.id == id) else { return false };
+        claim.renewed_at = now;
+        self.catalog = catalog.clone();
+        true
+    }
+
+    pub fn succeed(&mut self, id: u64, plan: &BackupPlan, at: Timestamp, lost_files: u64) {
+        if let Some(claim) = self.claim.take_if(|claim| claim.id == id) {
+            self.served = claim.request;
+            self.nights.retain(|night| *night != night_of(plan, at));
+            self.nights.insert(0, night_of(plan, at));
+            self.nights.truncate(NIGHTS_KEPT);
+            self.last_at = Some(at);
+            self.lost_files = lost_files;
+            self.failures.clear();
+        }
+    }
+
+    /// A failure does not answer a request that came after the try had begun.
+    pub fn fail(&mut self, id: u64, trouble: Trouble) {
+        if let Some(claim) = self.claim.take_if(|claim| claim.id == id).filter(|claim| claim.request == self.request) {
+            self.failures.insert(claim.gateway, trouble);
+        }
+    }
+
+    /// The newest failure since the last success, with its gateway.
+    pub fn failure(&self) -> Option<(&String, &Trouble)> {
+        self.failures.iter().max_by_key(|(_, trouble)| trouble.at)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_repository::{Place, RecoveryKey};
+
+    fn plan() -> BackupPlan {
+        BackupPlan { place: Place::Folder("/mnt/a".into()), key: RecoveryKey::generate().public(), hour: 3, months: 6 }
+    }
+
+    #[test]
+    fn one_gateway_makes_the_backup_and_another_one_replaces_it() {
+        let (plan, mut state, now) = (plan(), Backups::default(), Timestamp(100 * HOUR_US));
+        let live = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
+        assert!(state.claim(("a", 1), &live(&["a", "b"]), now));
+        assert!(!state.claim(("b", 2), &live(&["a", "b"]), now));
+        assert!(state.claim(("b", 2), &live(&["b"]), now));
+        assert!(!state.save(1, &Catalog::new(9), now), "the first one may only have been frozen");
+
+        state.fail(2, Trouble { at: now, host: String::new(), cause: String::new() });
+        assert!(!state.is_due(&plan, ClusterId(1), "b", now) && state.is_due(&plan, ClusterId(1), "a", now));
+        assert!(state.claim(("a", 3), &live(&["a", "b"]), now));
+        state.catalog_for(&plan, ClusterId(1), 1);
+        state.succeed(3, &plan, now, 0);
+        let is_due = |hours| state.is_due(&plan, ClusterId(1), "b", Timestamp(hours * HOUR_US));
+        assert_eq!([99, 122, 123, 50].map(is_due), [false, false, true, true], "also after a clock was set back");
+    }
+
+    #[test]
+    fn a_restored_cluster_begins_its_own_series() {
+        let (plan, mut state) = (plan(), Backups::default());
+        let first = state.catalog_for(&plan, ClusterId(1), 1);
+        assert_eq!(state.catalog_for(&plan, ClusterId(1), 2), first);
+        assert_ne!(state.catalog_for(&plan, ClusterId(2), 3), first);
+    }
+}

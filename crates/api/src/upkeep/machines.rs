@@ -1,0 +1,149 @@
+//! Groups the processes of a cluster into the machines that an operator knows.
+//!
+//! Processes with one host in their addresses share a machine. The cluster has no address of a gateway without a vote.
+//! Such a gateway belongs to the data node with its number, as `lockstep serve` names them.
+
+use lockstep_actors::gateway::{ClusterReport, NodeReport};
+use lockstep_protocol::delay::NodeDelays;
+use lockstep_protocol::ids::{Address, NodeId, Voter};
+use lockstep_protocol::status::Role;
+use lockstep_protocol::view::machine_of;
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum State {
+    Healthy,
+    /// Writes wait for it.
+    Slow,
+    /// It follows the others, and no write waits for it.
+    SetAside,
+    Joining,
+    Drained,
+    /// At least one of its processes does not answer.
+    Down,
+}
+
+impl State {
+    /// A stable name for programs.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Healthy => "healthy",
+            Self::Slow => "slow",
+            Self::SetAside => "set_aside",
+            Self::Joining => "joining",
+            Self::Drained => "drained",
+            Self::Down => "down",
+        }
+    }
+}
+
+#[derive(Debug, Default)]
+pub struct Machine<'a> {
+    /// The host in its addresses, or else the name of its only gateway.
+    pub host: String,
+    /// Its own host name, if that is known and unique. Otherwise like `host`.
+    pub name: String,
+    pub nodes: Vec<NodeId>,
+    pub gateways: Vec<String>,
+    /// The processes that do not answer.
+    pub silent: Vec<String>,
+    /// Of its data nodes that answer.
+    pub reports: Vec<&'a NodeReport>,
+    pub delays: Vec<&'a NodeDelays>,
+}
+
+impl Machine<'_> {
+    pub fn state(&self) -> State {
+        let has_role = |roles: &[Role]| self.reports.iter().any(|report| roles.contains(&report.status.role));
+        if !self.silent.is_empty() {
+            State::Down
+        } else if self.delays.iter().any(|delays| delays.probation_ms.is_some()) {
+            State::SetAside
+        } else if self.delays.iter().any(|delays| delays.slowness.is_some()) {
+            State::Slow
+        } else if has_role(&[Role::Drained]) {
+            State::Drained
+        } else if has_role(&[Role::Syncing, Role::Waiting]) {
+            State::Joining
+        } else {
+            State::Healthy
+        }
+    }
+
+    /// The data nodes first.
+    pub fn processes(&self) -> Vec<String> {
+        self.nodes.iter().map(|id| Voter::Replica(*id).process_name()).chain(self.gateways.iter().cloned()).collect()
+    }
+
+    /// The name with the host, for a sentence.
+    pub fn title(&self) -> String {
+        if self.name == self.host { format!("machine {}", self.host) } else { format!("{} ({})", self.name, self.host) }
+    }
+
+    pub fn host_name(&self) -> Option<String> {
+        let facts = self.reports.iter().find_map(|report| report.upkeep.as_ref()?.process.as_ref())?;
+        let is_plain = |name: &&str| name.bytes().all(|sign| sign.is_ascii_alphanumeric() || sign == b'-');
+        facts
+            .host_name
+            .split('.')
+            .next()
+            .filter(is_plain)
+            .filter(|name| !["", "localhost"].contains(name))
+            .map(Into::into)
+    }
+}
+
+/// The gateways that a data node hears now.
+pub fn live_gateways(report: &ClusterReport) -> BTreeSet<String> {
+    let live = report.gateway_contacts().filter(|gateway| !gateway.is_overdue && !report.is_removed(&gateway.name));
+    live.map(|gateway| gateway.name.clone()).collect()
+}
+
+/// The names of the gateways and data nodes that run.
+pub fn live_processes(report: &ClusterReport) -> BTreeSet<String> {
+    live_gateways(report).into_iter().chain(report.reports().map(|report| report.me.voter.process_name())).collect()
+}
+
+/// The newest address of each voter that was not removed.
+fn addresses(report: &ClusterReport) -> BTreeMap<Voter, Address> {
+    let members = report.members().into_iter().flat_map(|members| members.iter()).filter(|member| !member.removed);
+    let answering = report.reports().map(|own| own.me.clone());
+    let peers = members.map(|member| member.peer.clone()).chain(report.view.iter().flat_map(|view| view.voters()));
+    let peers = peers.chain(answering).filter(|peer| report.members().is_none_or(|members| !members.is_removed(peer)));
+    peers.map(|peer| (peer.voter, peer.address)).collect()
+}
+
+/// In the order of their data nodes. `known_names` has the names by host, for the machines that do not answer.
+pub fn all<'a>(report: &'a ClusterReport, known_names: &BTreeMap<String, String>) -> Vec<Machine<'a>> {
+    let addresses = addresses(report);
+    let hosts = BTreeMap::from_iter(addresses.iter().map(|(voter, at)| (voter.process_name(), machine_of(at))));
+    let mut machines = BTreeMap::<String, Machine<'_>>::new();
+    for (id, address) in addresses.iter().filter_map(|(voter, address)| Some((voter.node()?, address))) {
+        let machine = machines.entry(machine_of(address)).or_default();
+        machine.nodes.push(id);
+        match report.reports().find(|own| own.me.voter.node() == Some(id)) {
+            Some(own) => machine.reports.push(own),
+            None => machine.silent.push(Voter::Replica(id).process_name()),
+        }
+        machine
+            .delays
+            .extend(report.primary().and_then(|primary| primary.status.delays.iter().find(|one| one.node == id)));
+    }
+    let missing = BTreeSet::from_iter(report.missing_gateways().into_iter().map(|gateway| gateway.name));
+    for name in live_gateways(report).union(&missing) {
+        let host = hosts.get(name).or_else(|| hosts.get(&name.replacen("gateway-", "node-", 1))).unwrap_or(name);
+        let machine = machines.entry(host.clone()).or_default();
+        machine.gateways.push(name.clone());
+        machine.silent.extend(missing.get(name).cloned());
+    }
+    let name =
+        |(host, machine): (&String, &Machine<'_>)| machine.host_name().or_else(|| known_names.get(host).cloned());
+    let names = Vec::from_iter(machines.iter().map(name));
+    let named = machines.into_iter().zip(&names).map(|((host, machine), name)| {
+        let name = name.clone().filter(|_| names.iter().filter(|other| *other == name).count() == 1);
+        Machine { name: name.unwrap_or_else(|| host.clone()), host, ..machine }
+    });
+    let mut machines = Vec::from_iter(named);
+    machines.sort_by_key(|machine| (machine.nodes.is_empty(), machine.nodes.first().copied()));
+    machines
+}

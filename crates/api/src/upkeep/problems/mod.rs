@@ -1,0 +1,111 @@
+//! The one list of problems. `lockstep status`, the page, the metrics and the alerts all show it.
+//!
+//! `of_machines` needs only the reports of the nodes, so it works without a quorum. `of_services` reads the vault.
+
+mod of_machines;
+mod of_services;
+
+pub use of_machines::{disks, slowness_remedy};
+
+use super::Stored;
+use super::machines;
+use lockstep_actors::gateway::ClusterReport;
+use lockstep_protocol::ids::Timestamp;
+use serde::Serialize;
+use std::time::Duration;
+use utoipa::ToSchema;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[schema(as = ProblemKind)]
+pub enum Kind {
+    NoQuorum,
+    Down,
+    Slow,
+    Disk,
+    Files,
+    Bucket,
+    Backup,
+    NoBackup,
+    Certificate,
+    Mail,
+    App,
+    Dns,
+    Upgrade,
+    Settings,
+}
+
+impl Kind {
+    /// In the order of the variants.
+    pub const NAMES: &[&str] = &[
+        "no_quorum",
+        "down",
+        "slow",
+        "disk",
+        "files",
+        "bucket",
+        "backup",
+        "no_backup",
+        "certificate",
+        "mail",
+        "app",
+        "dns",
+        "upgrade",
+        "settings",
+    ];
+
+    /// How long a problem must have lasted before the admins hear of it. `None` if they only see it.
+    pub fn grace(self) -> Option<Duration> {
+        let seconds = match self {
+            Self::Down | Self::Slow | Self::Disk | Self::Files | Self::Backup | Self::Certificate => 20,
+            Self::NoQuorum | Self::Bucket | Self::Mail => 50,
+            Self::App | Self::Dns => 600,
+            Self::Upgrade | Self::NoBackup => 6 * 3_600,
+            Self::Settings => return None,
+        };
+        Some(Duration::from_secs(seconds))
+    }
+}
+
+/// Something that an operator must mend.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
+#[schema(as = ClusterProblem)]
+pub struct Problem {
+    /// It stays the same while the problem lasts.
+    pub id: String,
+    pub kind: Kind,
+    /// The `host` of the machine that has the problem.
+    pub machine: Option<String>,
+    /// One or more sentences, without the last full stop.
+    pub cause: String,
+    pub remedy: String,
+}
+
+impl Problem {
+    /// `subject` tells the problems of one kind apart.
+    pub fn new(kind: Kind, subject: &str, cause: impl Into<String>, remedy: impl Into<String>) -> Self {
+        let id = format!("{} {subject}", Kind::NAMES[kind as usize]).trim_end().to_owned();
+        Self { id, kind, machine: None, cause: cause.into(), remedy: remedy.into() }
+    }
+
+    fn at(self, machine: &machines::Machine<'_>) -> Self {
+        Self { machine: Some(machine.host.clone()), ..self }
+    }
+}
+
+/// The gravest first. `dns` is the finding of `dns::TeamName`.
+pub fn all(report: &ClusterReport, stored: Option<&Stored>, dns: Option<String>, now: Timestamp) -> Vec<Problem> {
+    let machines = machines::all(report, &stored.map(|stored| stored.alerts.names.clone()).unwrap_or_default());
+    let mut all = of_machines::all(report, &machines);
+    all.extend(of_machines::certificates(report, stored.map(|stored| &stored.chores), now));
+    all.extend(stored.into_iter().flat_map(|stored| of_services::all(report, stored, now)));
+    if let Some((cause, remedy)) = dns.as_deref().map(|text| text.rsplit_once(". ").unwrap_or((text, "Check the DNS")))
+    {
+        all.push(Problem::new(Kind::Dns, "", cause, remedy));
+    }
+    all.sort_by_key(|problem| problem.kind as usize);
+    all
+}
+
+#[cfg(test)]
+mod tests;

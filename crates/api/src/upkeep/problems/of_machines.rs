@@ -1,0 +1,153 @@
+//! The problems that the reports of the nodes show.
+
+use super::{Kind, Problem};
+use crate::upkeep::chores::{CERTIFICATE, Chores};
+use crate::upkeep::machines::Machine;
+use lockstep_actors::gateway::{ClusterReport, NodeReport};
+use lockstep_protocol::delay::Part;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::outlook::FaultTolerance;
+use lockstep_protocol::room::Room;
+
+/// The alert `CertificateEnds` uses the same time.
+const CERTIFICATE_NOTICE_S: u64 = 30 * 86_400;
+
+pub(super) fn all(report: &ClusterReport, machines: &[Machine<'_>]) -> Vec<Problem> {
+    let mut all = Vec::from_iter(no_quorum(report));
+    for machine in machines {
+        let of_files = machine.reports.iter().flat_map(|node| files(node));
+        let found = down(machine).into_iter().chain(slow(machine)).chain(of_files);
+        all.extend(found.map(|problem| problem.at(machine)));
+    }
+    all.extend(disks(report).map(|(_, problem)| problem));
+    all.extend(upgrade(report));
+    all
+}
+
+fn no_quorum(report: &ClusterReport) -> Option<Problem> {
+    let outlook = report.view.as_deref().map(|view| {
+        let (live, copies_min) = report.live_voters(view);
+        FaultTolerance::new(view, &live, copies_min)
+    });
+    let takes_writes = report.primary().is_some() && outlook.as_ref().is_none_or(|one| one.too_few_copies.is_none());
+    let cause = match outlook {
+        _ if takes_writes => return None,
+        Some(outlook) if !outlook.can_serve || outlook.too_few_copies.is_some() => outlook.text(),
+        Some(_) => "no data node leads".to_owned(),
+        None => "no data node answers".to_owned(),
+    };
+    let remedy =
+        "Start the missing machines, or mend the network between them. If they are lost, see docs/run/repair.md";
+    Some(Problem::new(Kind::NoQuorum, "", format!("The chat takes no messages: {cause}"), remedy))
+}
+
+fn down(machine: &Machine<'_>) -> Option<Problem> {
+    let silent = Some(machine.silent.join(", ")).filter(|names| !names.is_empty())?;
+    let (cause, remedy) = if machine.silent.len() == machine.processes().len() {
+        let remedy = "Check its power, its network and its log. If it is lost for good, run";
+        (
+            format!("No answer from {}", machine.title()),
+            format!("{remedy} `lockstep remove --machine {}`", machine.host),
+        )
+    } else {
+        (format!("No answer from {silent} on {}", machine.title()), "Read its log, and start it again".to_owned())
+    };
+    Some(Problem::new(Kind::Down, &machine.host, cause, remedy))
+}
+
+pub fn slowness_remedy(part: Option<Part>) -> &'static str {
+    match part {
+        Some(Part::Disk) => "Look for other programs that use this disk, or replace it",
+        Some(Part::Link) => "Check its network. For a round trip above 150 ms, raise `slow_replica.limit_ms`",
+        Some(Part::Machine) => "Look for swapping, a full CPU, or a busy host of the virtual machine",
+        None => "Check the disk, the network and the load of its machine",
+    }
+}
+
+fn slow(machine: &Machine<'_>) -> Option<Problem> {
+    let answering = machine.delays.iter().filter(|_| machine.silent.is_empty());
+    let (delays, slowness) = answering.into_iter().find_map(|delays| Some((delays, delays.slowness?)))?;
+    let part = slowness.part.map_or_else(|| "it answers late".to_owned(), |part| part.to_string());
+    let effect = if delays.probation_ms.is_some() { "It was set aside" } else { "Each message waits for it" };
+    let cause = format!("Node {} on {} is slow: {part}. {effect}", delays.node, machine.title());
+    Some(Problem::new(Kind::Slow, &machine.host, cause, slowness_remedy(slowness.part)))
+}
+
+/// Also returns the room of the whole cluster. Each worse state is a new problem, so the admins hear of it.
+pub fn disks(report: &ClusterReport) -> Option<(Room, Problem)> {
+    let is_replica = |node: &&NodeReport| report.view.as_ref().is_some_and(|view| view.lists_replica(&node.me));
+    let is_filling = |node: &&NodeReport| node.status.room != Room::Enough;
+    let mut ids = Vec::from_iter(report.reports().filter(is_filling).filter_map(|node| node.me.voter.node()));
+    ids.sort();
+    let names = Vec::from_iter(ids.iter().map(ToString::to_string)).join(", ");
+    let disks = match ids.len() {
+        0 => return None,
+        1 => format!("The disk of node {names} is"),
+        _ => format!("The disks of nodes {names} are"),
+    };
+    let room = Room::of_replicas(report.reports().filter(is_replica).map(|node| node.status.room)).max(Room::Low);
+    let state = match room {
+        Room::Enough | Room::Low => "filling up, so uploads will stop soon",
+        Room::NoFiles => "nearly full, so uploads are refused",
+        Room::NoTexts => "full, so messages and uploads are refused",
+    };
+    Some((
+        room,
+        Problem::new(Kind::Disk, room.name(), format!("{disks} {state}"), "Free some space there, or add some"),
+    ))
+}
+
+fn files(report: &NodeReport) -> Vec<Problem> {
+    let Some((node, upkeep)) = report.me.voter.node().zip(report.upkeep.as_ref()) else { return Vec::new() };
+    let problem = |subject, cause, remedy| Problem::new(Kind::Files, &format!("{subject} {node}"), cause, remedy);
+    let lost = upkeep.backlog.as_ref().filter(|backlog| backlog.lost_files > 0).map(|backlog| {
+        let ids = Vec::from_iter(backlog.lost_ids.iter().map(ToString::to_string)).join(", ");
+        let cause =
+            format!("node {node} lacks files that no replica has intact: {}, such as {ids}", backlog.lost_files);
+        problem("lost", cause, "Start any absent data node, or see docs/run/repair.md")
+    });
+    let unstored = upkeep.file_failure.as_ref().map(|failure| {
+        let effect = "As a replica it stops all uploads, and otherwise it cannot join";
+        let cause = format!("node {node} could not store its last file: {failure}. {effect}");
+        problem("store", cause, "Repair its disk, or stop it")
+    });
+    let unerased = upkeep.erase_failure.as_ref().map(|failure| {
+        let cause = format!("node {node} cannot erase deleted data: {}", failure.reason);
+        problem("erase", cause, "Mend that, and run `lockstep erase`")
+    });
+    [lost, unstored, unerased].into_iter().flatten().collect()
+}
+
+fn upgrade(report: &ClusterReport) -> Option<Problem> {
+    let version = report.primary()?.cluster_version;
+    let older =
+        Vec::from_iter(report.reports().filter(|own| own.speaks <= version).map(|own| own.me.voter.process_name()));
+    if older.len() == report.reports().count() {
+        return None;
+    }
+    let remedy = match older.is_empty() {
+        true => "Run `lockstep upgrade`".to_owned(),
+        false => format!("Install the new release for {}, and then run `lockstep upgrade`", older.join(", ")),
+    };
+    Some(Problem::new(Kind::Upgrade, "", "The upgrade is not finished, so the new features are off", remedy))
+}
+
+/// An ordered certificate may live only for days. Its failed renewal is a problem of its own, so only its end counts here.
+pub(super) fn certificates(report: &ClusterReport, chores: Option<&Chores>, now: Timestamp) -> Vec<Problem> {
+    let now_s = now.0 / 1_000_000;
+    let problem = |((process, port), ends_at): ((&str, &str), u64)| {
+        let is_ordered = port == "clients" && chores.is_some_and(|chores| chores.is_done_by(CERTIFICATE, process));
+        let notice_s = if is_ordered { 0 } else { CERTIFICATE_NOTICE_S };
+        let end =
+            jiff::Timestamp::from_second(ends_at.try_into().ok()?).ok().filter(|_| ends_at <= now_s + notice_s)?;
+        let verb = if ends_at <= now_s { "ended" } else { "ends" };
+        let cause = format!("the certificate that {process} shows {port} {verb} on {}", end.strftime("%Y-%m-%d"));
+        Some(Problem::new(
+            Kind::Certificate,
+            &format!("{verb} {process} {port}"),
+            cause,
+            "Renew it, as docs/run/tls.md says",
+        ))
+    };
+    report.certificate_ends().into_iter().filter_map(problem).collect()
+}

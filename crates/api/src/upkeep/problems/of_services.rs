@@ -1,0 +1,155 @@
+//! The problems of backups, the bucket, mail, apps, ordered certificates and settings. Only admins may see them.
+
+use super::{Kind, Problem};
+use crate::json::instant;
+use crate::service::files::bucket::BucketChoice;
+use crate::upkeep::Stored;
+use crate::upkeep::chores::{BACKUP, CERTIFICATE};
+use crate::upkeep::machines::{live_gateways, live_processes};
+use crate::upkeep::settings::{BackupPlan, MAIL};
+use lockstep_actors::gateway::ClusterReport;
+use lockstep_chat::{JobName, Trouble};
+use lockstep_protocol::ids::Timestamp;
+use std::collections::BTreeSet;
+
+const HOUR_US: u64 = 3_600_000_000;
+/// Older backups stay damaged for months, which nobody can mend.
+const RECENT_BACKUPS: usize = 7;
+/// A nightly backup may take some hours.
+const OVERDUE_US: u64 = 36 * HOUR_US;
+/// An operator's own script may run only once a week.
+const FORGOTTEN_US: u64 = 8 * 24 * HOUR_US;
+
+pub(super) fn all(report: &ClusterReport, stored: &Stored, now: Timestamp) -> Vec<Problem> {
+    let live = live_processes(report);
+    let mut all = chores(stored, &live);
+    match &stored.settings.backups {
+        Some(plan) => all.extend(backups(plan, stored, now)),
+        None => all.extend(no_backup(report, stored, &live, now)),
+    }
+    all.extend(bucket(&stored.bucket));
+    all.extend(mail(stored, &live));
+    all.extend(stored.jobs.get(&JobName::Apps).and_then(|job| job.progress.trouble.as_ref()).map(app));
+    all.extend(settings(stored, &live_gateways(report)));
+    all
+}
+
+fn chores(stored: &Stored, live: &BTreeSet<String>) -> Vec<Problem> {
+    let problem = |(chore, process, trouble): (&str, &str, Option<&Trouble>)| {
+        let Trouble { host, cause, .. } = trouble?;
+        let remedy = "Lockstep tries again by itself";
+        Some(match chore {
+            CERTIFICATE => Problem::new(
+                Kind::Certificate,
+                &format!("job {host}"),
+                format!("{host} gets no new certificate: {cause}"),
+                remedy,
+            ),
+            _ => Problem::new(
+                Kind::Backup,
+                &format!("job {process}"),
+                format!("The nightly backup of {process} into {host} fails: {cause}"),
+                remedy,
+            ),
+        })
+    };
+    let mut all = Vec::from_iter(stored.chores.summary(live).into_iter().filter_map(problem));
+    all.dedup_by(|one, other| one.id == other.id);
+    all
+}
+
+fn backups(plan: &BackupPlan, Stored { backups, .. }: &Stored, now: Timestamp) -> Vec<Problem> {
+    let place = &plan.place;
+    let again = "`lockstep backup --now` tries again at once";
+    let failed = backups.failure().map(|(gateway, trouble)| {
+        let cause = format!("The backup to {place} has failed at {gateway}: {}", trouble.cause);
+        Problem::new(Kind::Backup, "", cause, format!("Earlier backups are kept. {again}"))
+    });
+    let last_us = backups.made(plan).last().and_then(|made| u64::try_from(made.at().as_microsecond()).ok());
+    let overdue = last_us.filter(|last_us| now.0.saturating_sub(*last_us) > OVERDUE_US).map(|last_us| {
+        let cause = format!("The last backup to {place} is from {:.10}", instant(Timestamp(last_us)));
+        Problem::new(Kind::Backup, "", cause, format!("Read the logs of the gateways. {again}"))
+    });
+    let damaged = Some(backups.made(plan).iter().rev().take(RECENT_BACKUPS).filter(|made| made.is_damaged).count())
+        .filter(|count| *count > 0);
+    let damaged = damaged.map(|count| {
+        let cause = format!("{place} has lost or changed parts of backups, so {count} recent ones are not whole");
+        Problem::new(
+            Kind::Backup,
+            "damaged",
+            cause,
+            "Check that storage, and its rules for expiry. The next backup sends the parts again",
+        )
+    });
+    let lacking = (backups.lost_files > 0).then(|| {
+        let cause = format!(
+            "The last backup lacks files that neither a machine nor the bucket could give: {}",
+            backups.lost_files
+        );
+        Problem::new(Kind::Backup, "files", cause, "See docs/run/repair.md")
+    });
+    [failed.or(overdue), damaged, lacking].into_iter().flatten().collect()
+}
+
+/// An open cluster is for trials, and needs no backup.
+fn no_backup(report: &ClusterReport, stored: &Stored, live: &BTreeSet<String>, now: Timestamp) -> Option<Problem> {
+    let last = stored.last_backup_at(report);
+    let is_nightly = live.iter().any(|process| stored.chores.is_done_by(BACKUP, process));
+    if !stored.is_closed || is_nightly || last.is_some_and(|last| now.0.abs_diff(last.0) < FORGOTTEN_US) {
+        return None;
+    }
+    let remedy = "Run `lockstep set backups ADDRESS`, with a bucket or a folder";
+    Some(match last {
+        Some(last) => Problem::new(Kind::Backup, "", format!("No backup was made since {:.10}", instant(last)), remedy),
+        None => Problem::new(Kind::NoBackup, "", "This team has no backup", remedy),
+    })
+}
+
+fn bucket(BucketChoice { settings, trouble, .. }: &BucketChoice) -> Option<Problem> {
+    let cause = format!("The bucket for files, {}, fails: {}", settings.as_ref()?.address, trouble.as_ref()?);
+    let remedy = "Mend that. Meanwhile new files stay on the machines, and those in the bucket may be unreadable";
+    Some(Problem::new(Kind::Bucket, "", cause, remedy))
+}
+
+fn mail(stored: &Stored, live: &BTreeSet<String>) -> Option<Problem> {
+    let job = stored.jobs.get(&JobName::Mail).filter(|_| stored.settings.has_mail())?;
+    let holder = job.lease.as_ref()?.holder.as_str();
+    if !live.contains(holder) {
+        let cause = format!("Nobody sends mail: {holder} did so, but it does not answer");
+        return Some(Problem::new(Kind::Mail, "", cause, "Run `lockstep set mail`, so that every machine can send it"));
+    }
+    // Without a retry, only one receiver's address was wrong.
+    let Trouble { host, cause, .. } = job.progress.trouble.as_ref().filter(|_| job.progress.retrying > 0)?;
+    let remedy = "Mend that, or change the server with `lockstep set mail`. The mails wait for a day";
+    Some(Problem::new(Kind::Mail, "job", format!("Mail through {host} fails: {cause}"), remedy))
+}
+
+fn app(Trouble { host, cause, .. }: &Trouble) -> Problem {
+    let remedy = "Check that the app runs. `lockstep app list` shows its address";
+    Problem::new(Kind::App, &format!("job {host}"), format!("The app {host} takes no events: {cause}"), remedy)
+}
+
+fn settings(Stored { settings, .. }: &Stored, gateways: &BTreeSet<String>) -> Vec<Problem> {
+    let mut differing = Vec::new();
+    for (gateway, names) in settings.differing.iter().filter(|(gateway, _)| gateways.contains(*gateway)) {
+        differing.extend(names.iter().map(|name| (gateway, name.as_str())));
+    }
+    let with_mail =
+        Vec::from_iter(differing.iter().filter(|(_, name)| *name == MAIL).map(|(gateway, _)| gateway.as_str()));
+    let partial = (settings.mail.is_none() && (1..gateways.len()).contains(&with_mail.len())).then(|| {
+        let cause =
+            format!("Only {} can send mail, so people at other machines get no new password", with_mail.join(", "));
+        Problem::new(Kind::Settings, MAIL, cause, "Run `lockstep set mail` for all machines")
+    });
+    let is_set = |name| if name == MAIL { settings.mail.is_some() } else { !settings.allowed_hosts.is_empty() };
+    let overridden = differing.into_iter().filter(|(_, name)| is_set(*name)).map(|(gateway, name)| {
+        let cause = format!("The file of {gateway} has other values than `lockstep set {name}`, and they win there");
+        Problem::new(
+            Kind::Settings,
+            &format!("{name} {gateway}"),
+            cause,
+            "Delete them from that file, and restart its server",
+        )
+    });
+    partial.into_iter().chain(overridden).collect()
+}

@@ -1,0 +1,58 @@
+//! The settings of the whole team. Only an operator's command changes them, and a value in a machine's own file wins.
+
+use crate::service::vault::Vaulted;
+use lockstep_chat::VaultName;
+use lockstep_outgoing::Secret;
+use lockstep_outgoing::mail::Server;
+use lockstep_repository::{Place, PublicKey};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub const MAIL: &str = "mail";
+pub const ALLOWED_HOSTS: &str = "allowed-hosts";
+/// More changes within one round of the alerts would lose their messages, but not their entries in the audit trail.
+const CHANGES_KEPT: usize = 20;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BackupPlan {
+    pub place: Place,
+    pub key: PublicKey,
+    /// In UTC.
+    pub hour: u8,
+    /// How many months keep a backup.
+    pub months: u16,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TeamSettings {
+    pub mail: Option<Server>,
+    pub backups: Option<BackupPlan>,
+    pub allowed_hosts: Vec<String>,
+    /// The address is secret, because a ping from anybody silences the outside service.
+    pub ping: Option<Secret>,
+    /// For each gateway, the settings for which its own file has another value.
+    pub differing: BTreeMap<String, BTreeSet<String>>,
+    /// The last changes as sentences for the admins, by their numbers.
+    pub changes: BTreeMap<u64, String>,
+}
+
+impl Vaulted for TeamSettings {
+    const NAME: VaultName = VaultName::Settings;
+}
+
+impl TeamSettings {
+    /// Whether the team has a mail server, or any gateway has one of its own.
+    pub fn has_mail(&self) -> bool {
+        self.mail.is_some() || self.differing.values().any(|names| names.contains(MAIL))
+    }
+
+    /// The sentence is stored with the change itself, so no crash can keep it from the admins.
+    pub fn announce(&mut self, sentence: String) {
+        let number = self.changes.last_key_value().map_or(1, |(last, _)| last + 1);
+        self.changes.insert(number, sentence);
+        if self.changes.len() > CHANGES_KEPT {
+            self.changes.pop_first();
+        }
+    }
+}

@@ -1,0 +1,252 @@
+//! Shows admins the machines, the problems and the team's settings, and tests these settings. No call changes them.
+
+use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::json::Instant;
+use crate::service::files::bucket::Phase;
+use crate::upkeep::Stored;
+use crate::upkeep::backups::Backups;
+use crate::upkeep::machines::{self, Machine};
+use crate::upkeep::problems::{self, Problem};
+use crate::upkeep::settings::{BackupPlan, TeamSettings};
+use actix_web::http::Method;
+use lockstep_actors::gateway::{ClusterReport, NodeReport};
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{ReadAccess, ReadJobs};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_repository::Made;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+/// A value is null if it was not measured, for example because the machine does not answer.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Machine)]
+struct MachineJson {
+    /// The host in the addresses of its processes. `lockstep remove --machine` takes it.
+    host: String,
+    name: String,
+    /// `healthy`, `slow`, `set_aside`, `joining`, `drained` or `down`.
+    state: &'static str,
+    nodes: Vec<u32>,
+    gateways: Vec<String>,
+    /// Whether it has the primary.
+    leads: bool,
+    /// Whether it has answered this request.
+    is_here: bool,
+    /// The people whose page is connected to it.
+    people: Option<u32>,
+    /// The entries of the log that it has yet to apply.
+    lag: Option<u64>,
+    lacking_files: Option<u64>,
+    /// The time that its last flushes took.
+    flush_us: Option<u64>,
+    running_s: Option<u64>,
+    free_bytes: Option<u64>,
+    disk_bytes: Option<u64>,
+    files_bytes: Option<u64>,
+    messages_bytes: Option<u64>,
+}
+
+impl MachineJson {
+    fn new(machine: Machine<'_>, report: &ClusterReport, here: Option<&str>) -> Self {
+        let worst =
+            |value: &dyn Fn(&NodeReport) -> Option<u64>| machine.reports.iter().filter_map(|own| value(own)).max();
+        let applied =
+            |own: &NodeReport| own.status.sync.iter().map(|sync| sync.index).fold(own.status.applied, Ord::max);
+        let people = |name: &String| {
+            let contacts = report.gateway_contacts().filter(|contact| contact.name == *name && !contact.is_overdue);
+            contacts.min_by_key(|contact| contact.silent_ms)?.people
+        };
+        Self {
+            state: machine.state().name(),
+            leads: report.primary().is_some_and(|primary| machine.reports.iter().any(|own| own.me == primary.me)),
+            is_here: machine.gateways.iter().any(|name| Some(name.as_str()) == here),
+            people: machine.gateways.iter().filter_map(people).reduce(u32::saturating_add),
+            lag: worst(&|own| Some(report.primary()?.status.applied.0.saturating_sub(applied(own).0))),
+            lacking_files: worst(&|own| {
+                own.upkeep.as_ref()?.backlog.as_ref().map(|all| all.lacking_files + all.lost_files)
+            }),
+            flush_us: worst(&|own| Some(own.upkeep.as_ref()?.process.as_ref()?.flush_us).filter(|us| *us > 0)),
+            running_s: worst(&|own| Some(own.upkeep.as_ref()?.process.as_ref()?.running_s)),
+            free_bytes: worst(&|own| Some(own.disk?.free_bytes)),
+            disk_bytes: worst(&|own| own.disk?.size_bytes),
+            files_bytes: worst(&|own| Some(own.disk?.kinds?.files_bytes)),
+            messages_bytes: worst(&|own| Some(own.disk?.kinds?.messages_bytes)),
+            nodes: machine.nodes.iter().map(|id| id.0).collect(),
+            gateways: machine.gateways,
+            host: machine.host,
+            name: machine.name,
+        }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = Backup)]
+struct MadeJson {
+    at: Instant,
+    /// With the files that it shares with other backups.
+    bytes: u64,
+    sent_bytes: u64,
+    is_damaged: bool,
+}
+
+impl From<&Made> for MadeJson {
+    fn from(made: &Made) -> Self {
+        let at = Instant(Timestamp(made.at().as_microsecond().try_into().unwrap_or_default()));
+        Self { at, bytes: made.bytes, sent_bytes: made.sent_bytes, is_damaged: made.is_damaged }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = BackupSetting)]
+struct BackupsJson {
+    /// A folder or a bucket.
+    place: String,
+    /// In UTC.
+    hour: u8,
+    /// How many months keep a backup.
+    months: u16,
+    /// Whether a backup is being made, or was asked for.
+    is_running: bool,
+    /// The newest first.
+    made: Vec<MadeJson>,
+}
+
+impl BackupsJson {
+    fn new(plan: &BackupPlan, state: &Backups) -> Self {
+        Self {
+            place: plan.place.to_string(),
+            hour: plan.hour,
+            months: plan.months,
+            is_running: state.claim.is_some() || (state.served < state.request && state.failures.is_empty()),
+            made: state.made(plan).iter().rev().map(MadeJson::from).collect(),
+        }
+    }
+}
+
+/// The values of `lockstep set`, without their secrets.
+#[derive(Serialize, ToSchema)]
+#[schema(as = TeamSettings)]
+pub struct SettingsJson {
+    mail_host: Option<String>,
+    mail_from: Option<String>,
+    backups: Option<BackupsJson>,
+    /// The address of the bucket for files.
+    bucket: Option<String>,
+    /// Whether the files are on their way back from there.
+    is_leaving_bucket: bool,
+    ping_host: Option<String>,
+    allowed_hosts: Vec<String>,
+}
+
+impl SettingsJson {
+    pub fn new(Stored { settings, backups, bucket, .. }: &Stored) -> Self {
+        Self {
+            bucket: bucket.settings.as_ref().map(|settings| settings.address.to_string()),
+            is_leaving_bucket: bucket.phase != Phase::Filling,
+            mail_host: settings.mail.as_ref().map(|server| server.host.clone()),
+            mail_from: settings.mail.as_ref().map(|server| server.from.clone()),
+            backups: settings.backups.as_ref().map(|plan| BackupsJson::new(plan, backups)),
+            ping_host: settings
+                .ping
+                .as_ref()
+                .and_then(|ping| Some(url::Url::parse(&ping.0).ok()?.host_str()?.to_owned())),
+            allowed_hosts: settings.allowed_hosts.clone(),
+        }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub struct MachineList {
+    machines: Vec<MachineJson>,
+    /// The gravest first.
+    problems: Vec<Problem>,
+    settings: SettingsJson,
+    /// Of any kind, also into a single file.
+    last_backup_at: Option<Instant>,
+}
+
+impl MachineList {
+    /// `here` is the gateway that answers.
+    pub fn new(report: &ClusterReport, stored: &Stored, dns: Option<String>, here: Option<&str>) -> Self {
+        let machines = machines::all(report, &stored.alerts.names).into_iter();
+        Self {
+            machines: machines.map(|machine| MachineJson::new(machine, report, here)).collect(),
+            problems: problems::all(report, Some(stored), dns, now()),
+            settings: SettingsJson::new(stored),
+            last_backup_at: stored.last_backup_at(report).map(Instant),
+        }
+    }
+}
+
+parameters! {
+    /// Shows the machines of the cluster, all problems with their remedies, and the settings of the team.
+    pub(super) struct ListMachines {}
+}
+
+impl Call for ListMachines {
+    const SPEC: Spec = Spec::new("machines", Method::GET, "/v1/machines", Rights::Admin);
+    type Body = ();
+    type Answer<'a> = MachineList;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.read(ReadJobs).await?; // Only admins may read them.
+        let api = context.api;
+        let stored = Stored::read(&api.service).await?;
+        let report = api.service.recent_cluster().await;
+        let findings = api.watched.findings();
+        Reply::of(&MachineList::new(&report, &stored, findings.dns.clone(), Some(&findings.gateway)))
+    }
+}
+
+parameters! {
+    /// Asks for a backup now, to the place of `lockstep set backups`. `GET /v1/machines` shows the result.
+    pub(super) struct RequestBackup {}
+}
+
+impl Call for RequestBackup {
+    const SPEC: Spec = Spec::new("request_backup", Method::POST, "/v1/backups", Rights::Admin);
+    type Body = ();
+    type Answer<'a> = SettingsJson;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.read(ReadJobs).await?; // Only admins may read them.
+        let service = &context.api.service;
+        let settings: TeamSettings = service.read_vault().await?;
+        let request = |backups: &mut Backups| {
+            if settings.backups.is_some() && backups.claim.is_none() {
+                backups.request();
+            }
+        };
+        service.change_vault(request).await?;
+        Reply::of(&SettingsJson::new(&Stored::read(service).await?))
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub struct MailTest {
+    /// Null if the mail server has taken the mail.
+    fault: Option<String>,
+    /// Null if the caller has no confirmed address. Only the connection and the sign-in are tested then.
+    sent_to: Option<String>,
+}
+
+parameters! {
+    /// Sends a test mail to the caller, through this gateway's mail server.
+    pub(super) struct TestMail {}
+}
+
+impl Call for TestMail {
+    const SPEC: Spec = Spec::new("test_mail", Method::POST, "/v1/mail/test", Rights::Admin).errors(&[Code::MailOff]);
+    type Body = ();
+    type Answer<'a> = MailTest;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.read(ReadJobs).await?; // Only admins may read them.
+        let mailer = context.api.outgoing.mailer.borrow().clone().ok_or(ApiError::MailOff)?;
+        let address = context.read(ReadAccess).await?.profile.and_then(|profile| profile.attributes.email);
+        let sent_to = address.map(|address| address.to_string());
+        let tested = crate::jobs::mail::test(&mailer, sent_to.as_deref(), &context.api.url).await;
+        Reply::of(&MailTest { fault: tested.err().map(|fault| fault.to_string()), sent_to })
+    }
+}

@@ -1,0 +1,153 @@
+//! Stores objects in a bucket of any server that speaks S3. An object is small enough for one request.
+
+mod address;
+mod refusal;
+
+pub use address::BucketAddress;
+
+use crate::fault::{Fault, Next, Step};
+use crate::http::{Client, Method, Policy};
+use crate::secret::Secret;
+use bytes::Bytes;
+use refusal::Refusal;
+use rusty_s3::actions::ListObjectsV2;
+use rusty_s3::{Credentials, S3Action};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use url::Url;
+
+/// A longer life would hide a wrong clock only in one direction.
+const SIGNATURE_LIFE: Duration = Duration::from_secs(900);
+/// A page of 1,000 names needs less.
+const LISTING_BYTES_MAX: usize = 4 << 20;
+/// The pauses before the second and the third try. S3 expects clients to retry after an internal error.
+const PAUSES: [Duration; 2] = [Duration::from_millis(200), Duration::from_secs(2)];
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BucketSettings {
+    pub address: BucketAddress,
+    pub region: String,
+    pub key_id: String,
+    pub secret: Secret,
+}
+
+pub struct Page {
+    pub sizes: BTreeMap<String, u64>,
+    pub next: Option<String>,
+}
+
+/// For use on one thread. Names are relative to the prefix of the address.
+pub struct Bucket {
+    client: Client,
+    bucket: rusty_s3::Bucket,
+    credentials: Credentials,
+    prefix: String,
+}
+
+impl Bucket {
+    /// Makes no connection.
+    pub fn new(
+        BucketSettings { address, region, key_id, secret }: &BucketSettings,
+        policy: &Policy,
+    ) -> Result<Self, String> {
+        let (bucket, prefix) = address.open(region)?;
+        let client = Client::new(policy.trusting(bucket.base_url().as_str()).into());
+        Ok(Self { client, bucket, credentials: Credentials::new(key_id, &secret.0), prefix })
+    }
+
+    /// The region that the server names when it refuses the present one.
+    pub async fn wanted_region(&self) -> Option<String> {
+        let answer = self.client.transfer(Method::GET, &self.listing("", None), Bytes::new(), LISTING_BYTES_MAX).await;
+        Refusal::of(&answer.ok()?).region().filter(|region| region != self.bucket.region())
+    }
+
+    pub async fn put(&self, name: &str, bytes: Bytes) -> Result<(), Fault> {
+        let url = self.bucket.put_object(Some(&self.credentials), &self.key(name)).sign(SIGNATURE_LIFE);
+        let stored = self.send("write", Method::PUT, &url, bytes, LISTING_BYTES_MAX).await?;
+        stored.map(drop).ok_or_else(|| self.unexpected())
+    }
+
+    /// `None` if the object is missing.
+    pub async fn get(&self, name: &str, bytes_max: usize) -> Result<Option<Vec<u8>>, Fault> {
+        let url = self.bucket.get_object(Some(&self.credentials), &self.key(name)).sign(SIGNATURE_LIFE);
+        self.send("read", Method::GET, &url, Bytes::new(), bytes_max).await
+    }
+
+    /// A missing object is no fault.
+    pub async fn delete(&self, name: &str) -> Result<(), Fault> {
+        let url = self.bucket.delete_object(Some(&self.credentials), &self.key(name)).sign(SIGNATURE_LIFE);
+        self.send("delete", Method::DELETE, &url, Bytes::new(), LISTING_BYTES_MAX).await.map(drop)
+    }
+
+    /// The sizes of the objects in a folder, by the rest of their names.
+    pub async fn list(&self, folder: &str) -> Result<BTreeMap<String, u64>, Fault> {
+        let mut all = self.page(folder, None).await?;
+        while let Some(next) = all.next {
+            let page = self.page(folder, Some(&next)).await?;
+            all.sizes.extend(page.sizes);
+            all.next = page.next;
+        }
+        Ok(all.sizes)
+    }
+
+    /// A part of `list`. `token` is the `next` of the previous part.
+    pub async fn page(&self, folder: &str, token: Option<&str>) -> Result<Page, Fault> {
+        let prefix = format!("{folder}/");
+        let whole_prefix = self.key(&prefix);
+        let xml =
+            self.send("list", Method::GET, &self.listing(&prefix, token), Bytes::new(), LISTING_BYTES_MAX).await?;
+        let page = ListObjectsV2::parse_response(&String::from_utf8_lossy(&xml.unwrap_or_default()))
+            .map_err(|_| self.unexpected())?;
+        let mut sizes = BTreeMap::new();
+        for object in page.contents {
+            let name = object.key.strip_prefix(&whole_prefix).ok_or_else(|| self.unexpected())?;
+            sizes.insert(name.to_owned(), object.size.unwrap_or_default());
+        }
+        let next = page.next_continuation_token.filter(|next| !next.is_empty());
+        if next.is_some() && next.as_deref() == token { Err(self.unexpected()) } else { Ok(Page { sizes, next }) }
+    }
+
+    fn key(&self, name: &str) -> String {
+        format!("{}{name}", self.prefix)
+    }
+
+    fn host(&self) -> &str {
+        self.bucket.base_url().host_str().unwrap_or_default()
+    }
+
+    fn listing(&self, prefix: &str, token: Option<&str>) -> Url {
+        let mut action = self.bucket.list_objects_v2(Some(&self.credentials));
+        action.with_prefix(self.key(prefix));
+        token.into_iter().for_each(|token| action.with_continuation_token(token.to_owned()));
+        action.sign(SIGNATURE_LIFE)
+    }
+
+    fn unexpected(&self) -> Fault {
+        Fault::new(self.host(), Step::Answer, "its answer is not that of an S3 server; check the address and its port")
+    }
+
+    /// `None` for a missing object. `verb` names the right that the request needs.
+    async fn send(
+        &self,
+        verb: &str,
+        method: Method,
+        url: &Url,
+        body: Bytes,
+        bytes_max: usize,
+    ) -> Result<Option<Vec<u8>>, Fault> {
+        let mut pauses = PAUSES.into_iter();
+        loop {
+            let fault = match self.client.transfer(method.clone(), url, body.clone(), bytes_max).await {
+                Ok(answer) if answer.status().is_success() => return Ok(Some(answer.into_body())),
+                Ok(answer) if Refusal::of(&answer).is_missing_object() => return Ok(None),
+                Ok(answer) => Refusal::of(&answer).explain(self.host(), verb),
+                Err(fault) => fault,
+            };
+            match pauses.next().filter(|_| fault.next != Next::GiveUp) {
+                Some(pause) => tokio::time::sleep(pause).await,
+                None => return Err(fault),
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+//! Says why an S3 server has refused a request: a wrong key, region, clock or right, or a full bucket.
+//!
+//! Servers use different codes for one cause, so the rules also read the server's own sentence.
+
+use crate::fault::{Fault, Next, Step};
+use http::header::DATE;
+use std::time::SystemTime;
+
+/// Servers tolerate 15 minutes. A smaller difference explains no refusal.
+const CLOCK_ERROR_S_MAX: u64 = 840;
+
+pub(super) struct Refusal {
+    status: u16,
+    body: String,
+    region: Option<String>,
+    /// Between this machine and the server.
+    clock_error_s: u64,
+}
+
+impl Refusal {
+    pub fn of(answer: &http::Response<Vec<u8>>) -> Self {
+        let header = |name: &str| answer.headers().get(name).and_then(|value| value.to_str().ok());
+        let date = header(DATE.as_str()).and_then(|date| httpdate::parse_http_date(date).ok());
+        let apart = |date| SystemTime::now().duration_since(date).unwrap_or_else(|ahead| ahead.duration());
+        let is_refused = !answer.status().is_success();
+        Self {
+            status: answer.status().as_u16(),
+            body: if is_refused { String::from_utf8_lossy(answer.body()).into_owned() } else { String::new() },
+            region: header("x-amz-bucket-region").filter(|_| is_refused).map(str::to_owned),
+            clock_error_s: date.map_or(0, |date| apart(date).as_secs()),
+        }
+    }
+
+    fn element(&self, name: &str) -> Option<&str> {
+        Some(self.body.split_once(&format!("<{name}>"))?.1.split_once("</")?.0)
+    }
+
+    pub fn region(&self) -> Option<String> {
+        let is_plain = |region: &String| region.bytes().all(|sign| sign.is_ascii_alphanumeric() || sign == b'-');
+        self.region.clone().or_else(|| self.element("Region").map(str::to_owned)).filter(is_plain)
+    }
+
+    /// A proxy's plain 404 must not look like a lost object.
+    pub fn is_missing_object(&self) -> bool {
+        self.element("Code") == Some("NoSuchKey")
+    }
+
+    pub fn explain(&self, host: &str, verb: &str) -> Fault {
+        let code = self.element("Code").unwrap_or_default();
+        let said = format!("{} {code} {}", self.status, self.element("Message").unwrap_or_default());
+        let says = |words: &[&str]| words.iter().any(|word| said.to_lowercase().contains(word));
+        let advice = if self.status < 500 && self.clock_error_s > CLOCK_ERROR_S_MAX {
+            format!("this machine's clock differs from the server's by {} minutes; correct it", self.clock_error_s / 60)
+        } else if says(&["invalidaccesskeyid", "no such key"]) {
+            "the server does not know the access key; check its id".to_owned()
+        } else if says(&["signaturedoesnotmatch", "invalid signature"]) {
+            "the secret does not belong to the access key; check it".to_owned()
+        } else if says(&["region", "scope", "redirect"]) {
+            format!("the region is wrong; use {}", self.region().as_deref().unwrap_or("the one of the bucket"))
+        } else if code == "NoSuchBucket" {
+            "the bucket does not exist; create it, or correct the address".to_owned()
+        } else if self.status == 507 || says(&["quota", "storagefull", "no space", "no writable volumes"]) {
+            "the bucket is full; raise its quota, or keep fewer backups".to_owned()
+        } else if code == "AccessDenied" {
+            format!("the access key may not {verb} objects in this bucket; give it this right")
+        } else if self.status >= 500 || self.status == 429 {
+            return Fault::new(host, Step::Answer, format!("the server has a fault at the moment ({})", said.trim()));
+        } else {
+            format!("the server refuses to {verb} objects; check the address and its port")
+        };
+        Fault::new(host, Step::Answer, format!("{advice} ({})", said.trim())).then(Next::GiveUp)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+
+    #[test]
+    fn a_wrong_clock_is_named_whatever_the_server_says() {
+        let explained = |ahead_s| {
+            let date = httpdate::fmt_http_date(SystemTime::now() + Duration::from_secs(ahead_s));
+            let body = b"<Error><Code>AccessDenied</Code><Message>Request has expired</Message></Error>".to_vec();
+            let answer = http::Response::builder().status(403).header(DATE, date).body(body).expect("an answer");
+            Refusal::of(&answer).explain("a", "read").cause
+        };
+        assert!(explained(3_630).contains("clock differs from the server's by 60 minutes"));
+        assert!(explained(60).contains("may not read"));
+    }
+}

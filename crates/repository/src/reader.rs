@@ -1,0 +1,94 @@
+//! Finds the backups in a repository, and opens one with the recovery key. It needs no cluster, and writes nothing.
+
+use crate::error::Error;
+use crate::keys::{PublicKey, RecoveryKey};
+use crate::objects::{FORMAT, HEADS, Head, List, Objects};
+use crate::place::Repository;
+use std::collections::BTreeMap;
+
+/// The name of a head.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct BackupName {
+    pub(crate) series: String,
+    pub(crate) number: u64,
+    /// Such as `2030-01-02T03-00-00Z`.
+    pub time: String,
+}
+
+impl BackupName {
+    fn parse(name: &str) -> Option<Self> {
+        let is_plain = name.bytes().all(|sign| sign.is_ascii_alphanumeric() || b"._-".contains(&sign));
+        let [time, series, number] = Vec::from_iter(name.strip_suffix(".age")?.split('_')).try_into().ok()?;
+        let is_series = series.bytes().all(|sign| sign.is_ascii_hexdigit());
+        let number = number.parse().ok().filter(|_| is_plain && is_series)?;
+        Some(Self { series: series.to_owned(), number, time: time.to_owned() })
+    }
+
+    fn path(&self) -> String {
+        format!("{HEADS}/{}_{}_{}.age", self.time, self.series, self.number)
+    }
+}
+
+impl Repository {
+    /// The oldest first. Within a series the numbers decide, because a clock may have been wrong.
+    pub async fn backups(&self) -> Result<Vec<BackupName>, Error> {
+        let mut all = Vec::from_iter(self.list(HEADS).await?.keys().filter_map(|name| BackupName::parse(name)));
+        all.sort();
+        let ends = BTreeMap::from_iter(all.iter().map(|name| (name.series.clone(), name.time.clone())));
+        all.sort_by_key(|name| ends.get(&name.series));
+        Ok(all)
+    }
+}
+
+pub struct Reader {
+    repository: Repository,
+    key: RecoveryKey,
+    public: PublicKey,
+    series: String,
+    head: Head,
+    list: List,
+}
+
+impl Reader {
+    pub async fn open(repository: Repository, name: &BackupName, key: RecoveryKey) -> Result<Self, Error> {
+        let path = name.path();
+        let json = key.decrypt(&path, &repository.get(&path).await?)?;
+        let json: serde_json::Value = serde_json::from_slice(&json).map_err(|_| Error::Damaged(path.clone()))?;
+        if json["format"] != FORMAT {
+            return Err(Error::Later(path));
+        }
+        let head: Head = serde_json::from_value(json).map_err(|_| Error::Damaged(path))?;
+        let objects = Objects { repository: &repository, series: &name.series };
+        let list = objects.get_list(&head.list).await?;
+        Ok(Self { repository, public: key.public(), key, series: name.series.clone(), head, list })
+    }
+
+    /// Finds a missing object before the long download.
+    pub async fn require_all(&self) -> Result<(), Error> {
+        let objects = Objects { repository: &self.repository, series: &self.series };
+        let listing = self.repository.list(&objects.folder()).await?;
+        let Some(object) = self.list.values().find(|object| !object.is_in(&listing)) else { return Ok(()) };
+        let error = if listing.contains_key(&object.name()) { Error::Damaged } else { Error::Missing };
+        Err(error(objects.path(&object.name())))
+    }
+
+    pub fn settings(&self) -> &serde_json::Value {
+        &self.head.settings
+    }
+
+    /// The part of the backup file with this number. `None` after the last one.
+    pub async fn store_part(&self, number: usize) -> Result<Option<Vec<u8>>, Error> {
+        self.read(self.head.store.get(number).cloned()).await
+    }
+
+    /// `None` if the backup was made without this part.
+    pub async fn part(&self, name: &str) -> Result<Option<Vec<u8>>, Error> {
+        self.read(self.list.get(&self.public.label(name)).map(|object| object.name())).await
+    }
+
+    async fn read(&self, name: Option<String>) -> Result<Option<Vec<u8>>, Error> {
+        let Some(name) = name else { return Ok(None) };
+        let objects = Objects { repository: &self.repository, series: &self.series };
+        self.key.decrypt(&objects.path(&name), &objects.get(&name).await?).map(Some)
+    }
+}

@@ -1,0 +1,81 @@
+//! The settings of a machine that hold for any machine of its team. A join copies them, and a backup keeps them.
+
+use crate::Failure;
+use crate::folder;
+use lockstep_settings::Changes;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::path::Path;
+
+/// The beginnings of the keys that each machine sets for itself.
+const OWN: [&str; 9] = [
+    "node.",
+    "witness.",
+    "metrics.",
+    "backup.dir",
+    "cluster.secret_file",
+    "cluster.tls_",
+    "gateway.name",
+    "gateway.subdomain",
+    "gateway.data_nodes",
+];
+
+/// The beginnings of the keys that would make a rehearsal answer under the team's name.
+const PUBLIC: [&str; 9] = [
+    "gateway.url",
+    "gateway.listen",
+    "gateway.tls_",
+    "gateway.allowed_origins",
+    "gateway.forwarding_proxies",
+    "gateway.sign_in_proxies",
+    "gateway.trusted_proxies",
+    "acme.",
+    "mail.",
+];
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Portable {
+    pub settings: Changes,
+    /// The texts of the files that settings name, by the setting's key.
+    pub files: BTreeMap<String, String>,
+}
+
+impl Portable {
+    pub fn of(file: &Path) -> Result<Self, Failure> {
+        let mut portable = Self { settings: Changes::of(file)?, files: BTreeMap::new() };
+        portable.drop_keys(&OWN);
+        for (key, value) in &portable.settings.0 {
+            if let Some(path) = value.as_str().filter(|path| Changes::is_path(key) && !path.is_empty()) {
+                portable.files.insert(key.clone(), folder::read(path.as_ref())?);
+            }
+        }
+        Ok(portable)
+    }
+
+    fn drop_keys(&mut self, beginnings: &[&str]) {
+        let is_kept = |key: &String| !beginnings.iter().any(|beginning| key.starts_with(beginning));
+        self.settings.0.retain(|key, _| is_kept(key));
+        self.files.retain(|key, _| is_kept(key));
+    }
+
+    /// For the first machine of a restored cluster.
+    #[must_use]
+    pub fn restored(mut self, is_rehearsal: bool) -> Self {
+        self.drop_keys(&OWN);
+        self.drop_keys(&["cluster.seeds"]);
+        if is_rehearsal {
+            self.drop_keys(&PUBLIC);
+            self.settings.set("outgoing.rehearsal", true);
+        }
+        self
+    }
+
+    /// The keys that `other` lacks, or has with another value.
+    pub fn differences<'a>(&'a self, other: &Self) -> Vec<&'a str> {
+        let differs = |key: &&String| match self.files.get(*key) {
+            Some(text) => other.files.get(*key) != Some(text),
+            None => other.settings.0.get(*key) != self.settings.0.get(*key),
+        };
+        self.settings.0.keys().filter(differs).map(String::as_str).collect()
+    }
+}

@@ -1,0 +1,81 @@
+// One problem with its cause and its remedy, and the dialogs that name an operator's commands.
+
+import { sentence } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { showClock, showDay } from "../../lib/time.js";
+import { openDialog } from "../ui/dialog.js";
+import { copy } from "../ui/form.js";
+/** @import { ClusterProblem, Machine, MachineList, ViewChange } from "../../api/types.js" */
+
+/** @type {Record<string, string>} */
+const TITLES = {
+  no_quorum: "About the cluster",
+  disk: "About the disks",
+  bucket: "About the bucket for files",
+  backup: "About the backups",
+  certificate: "About a certificate",
+  mail: "About mail",
+  app: "About an app",
+  dns: "About the DNS",
+  upgrade: "About the upgrade",
+  settings: "About the settings",
+};
+
+/** A text between backticks is a command. @param {string} text */
+export const withCode = (text) => text.split("`").map((part, place) => place % 2 ? h("code", null, part) : part);
+
+/** Only an operator may change where data goes, so the page explains and does not act. @param {string} title @param {string[]} steps */
+export const showSteps = (title, steps) =>
+  openDialog({ title }, () => h("ol", { class: "operator-steps" }, steps.map((step) => h("li", null, withCode(step)))));
+
+export const ADDING = [
+  "Install the same release of Lockstep on the new machine.",
+  "On a machine that runs, type `sudo lockstep join-code`.",
+  "On the new machine, type the command that this prints.",
+  "Add the new machine's address to the team's name in the DNS.",
+];
+
+/** @param {Machine} machine */
+const showReplacement = ({ name, host }) =>
+  showSteps(`Replace ${name}`, [
+    `On another machine, type \`sudo lockstep remove --machine ${host}\`.`,
+    `Delete the address of ${name} from the DNS.`,
+    ...ADDING,
+  ]);
+
+/** @param {{ problem: ClusterProblem, list: MachineList, changes: ViewChange[] }} props */
+export function Advice({ problem, list, changes }) {
+  const machine = list.machines.find(({ host }) => host === problem.machine);
+  const title = !machine
+    ? TITLES[problem.kind] ?? "About the files"
+    : `About ${machine.name}${machine.name === machine.host ? "" : ` (${machine.host})`}`;
+  const isOut = (/** @type {ViewChange} */ { replicas }) => machine?.nodes.some((node) => !replicas.includes(node));
+  // The changes are the newest first, so this is the one that took the machine out.
+  const since = changes[changes.findIndex((change) => !isOut(change)) - 1]?.at;
+  const part = (/** @type {string} */ heading, /** @type {any[]} */ ...content) =>
+    h("div", null, h("h4", null, heading), content);
+  const report = () => copy(JSON.stringify(list, null, 2));
+  return h(
+    "section",
+    { class: "box advice", "data-testid": "problem", "data-kind": problem.kind, "aria-label": title },
+    h("h3", null, title),
+    part("Why", h("p", null, withCode(`${sentence(problem.cause)}.`))),
+    since && part("Since when", h("p", null, `${showDay(since)}, ${showClock(since)}.`)),
+    part(
+      "What to do",
+      h("p", null, withCode(`${problem.remedy}.`)),
+      h(
+        "div",
+        { class: "row" },
+        machine && list.machines.length > 1 &&
+          h(
+            "button",
+            { type: "button", class: "button s", onClick: () => showReplacement(machine) },
+            `Replace ${machine.name}…`,
+          ),
+        h("button", { type: "button", class: "tool worded", onClick: report }, icon("copy"), "Copy a report"),
+      ),
+    ),
+  );
+}

@@ -1,0 +1,110 @@
+//! `lockstep set backups`.
+
+use super::{Team, unchanged};
+use crate::cli::common::Failure;
+use crate::cli::data::backup::job;
+use crate::cli::data::repository::Access;
+use clap::Args;
+use lockstep_api::upkeep::backups::Backups;
+use lockstep_api::upkeep::settings::{BackupPlan, TeamSettings};
+use lockstep_console::output::{self, complain, say};
+use lockstep_console::typed_path;
+use lockstep_repository::{Place, PublicKey, RecoveryKey, Repository};
+use std::fs;
+use std::os::unix::fs::{MetadataExt, chown};
+use std::path::{Path, PathBuf};
+
+const NAME: &str = "backups";
+const HOUR: u8 = 3;
+const MONTHS: u16 = 6;
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// A bucket, as https://HOST/BUCKET or s3://BUCKET, or a folder that all machines share
+    #[arg(required_unless_present = "off", value_parser = typed_path())]
+    address: Option<PathBuf>,
+    #[command(flatten)]
+    access: Access,
+    /// The hour of the day, in UTC [default: as before, at first 3]
+    #[arg(long, value_parser = clap::value_parser!(u8).range(0..24))]
+    hour: Option<u8>,
+    /// Beside the last 7 days and 4 weeks, keep a backup of this many months. 0 keeps only the days [default: as before,
+    /// at first 6]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(0..=120))]
+    months: Option<u16>,
+    /// Replace the recovery key. Earlier backups still need the earlier one
+    #[arg(long)]
+    new_key: bool,
+    /// Make no recovery key, but encrypt for this public key of age-keygen
+    #[arg(long, value_name = "KEY", conflicts_with = "new_key", value_parser = |text: &str| PublicKey::try_from(text.to_owned()))]
+    public_key: Option<PublicKey>,
+    /// Make no more backups. Those that exist stay
+    #[arg(long, conflicts_with_all = ["address", "hour", "months", "new_key", "public_key"])]
+    off: bool,
+}
+
+impl Arguments {
+    pub(super) async fn run(&self, team: &Team) -> Result<(), Failure> {
+        let service = team.operator.service();
+        let Some(address) = &self.address else {
+            team.change(NAME, "The team makes no more backups".into(), |settings| settings.backups = None).await?;
+            return Ok(service.change_vault(Backups::begin_again).await.map(drop)?);
+        };
+        let policy = team.own.outgoing_policy()?;
+        let place = self.access.place(address, &policy).await?;
+        Repository::new(&place, &policy)?.prepare().await.map_err(unchanged)?;
+        if let Place::Folder(folder) = &place {
+            look_at_folder(team, folder).map_err(|error| unchanged(Failure::new(format!("{place}: {error}"))))?;
+        }
+        let before = service.read_vault::<TeamSettings>().await?.backups;
+        let known_key =
+            self.public_key.clone().or(before.as_ref().filter(|_| !self.new_key).map(|plan| plan.key.clone()));
+        let plan = BackupPlan {
+            key: known_key.map_or_else(print_new_key, Ok)?,
+            hour: self.hour.or(before.as_ref().map(|plan| plan.hour)).unwrap_or(HOUR),
+            months: self.months.or(before.as_ref().map(|plan| plan.months)).unwrap_or(MONTHS),
+            place,
+        };
+        let key = if before.as_ref().is_some_and(|before| before.key == plan.key) { "the same" } else { "a new" };
+        let sentence = format!("Backups now go to {} each night, with {key} recovery key", plan.place);
+        team.change(NAME, sentence, |settings| settings.backups = Some(plan.clone())).await?;
+        if let Some(former) =
+            before.map(|before| before.place).filter(|former| former.to_string() != plan.place.to_string())
+        {
+            say(format_args!("The backups at {former} stay until you delete them."));
+        }
+        job::wait(&team.operator, &plan, service.change_vault(Backups::begin_again).await?).await
+    }
+}
+
+/// The key is printed before any backup needs it.
+fn print_new_key() -> Result<PublicKey, Failure> {
+    let key = RecoveryKey::generate();
+    say(format_args!(
+        "This is the recovery key. Put it into your password manager now: it is never shown again, and no backup can be \
+         opened without it.\n\n  {}\n",
+        key.text()
+    ));
+    if output::is_gone() {
+        Err(unchanged(Failure::new("the recovery key cannot be printed")))
+    } else {
+        Ok(key.public())
+    }
+}
+
+/// Root gives a folder without other files to the owner of the settings, because the server runs as that user.
+fn look_at_folder(team: &Team, folder: &Path) -> std::io::Result<()> {
+    let (own, wanted) = (folder.metadata()?, team.config.metadata()?);
+    let is_unused = fs::read_dir(folder)?.flatten().filter(|entry| entry.file_name() != "lost+found").count() == 1;
+    if own.uid() == 0 && wanted.uid() != 0 && is_unused {
+        // Some shares have no owners. The first backup shows whether the server can write.
+        let _ = chown(folder, Some(wanted.uid()), Some(wanted.gid()));
+    }
+    if own.dev() == wanted.dev() {
+        complain(format_args!(
+            "lockstep: warning: {} is on this server's own disk, and would be lost with it",
+            folder.display()
+        ));
+    }
+    Ok(())
+}

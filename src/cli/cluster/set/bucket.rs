@@ -1,0 +1,101 @@
+//! `lockstep set bucket`.
+
+use super::{Team, unchanged};
+use crate::cli::common::Failure;
+use crate::cli::common::operator::POLL_INTERVAL;
+use crate::cli::common::terminal::safe;
+use crate::cli::data::repository::Access;
+use clap::Args;
+use lockstep_api::service::files::bucket::{BucketChoice, Phase};
+use lockstep_console::output::{complain, say};
+use lockstep_outgoing::bucket::BucketSettings;
+use lockstep_repository::{Place, Repository};
+
+const NAME: &str = "bucket";
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// A private bucket, as https://HOST/BUCKET or s3://BUCKET
+    #[arg(required_unless_present = "off")]
+    address: Option<String>,
+    #[command(flatten)]
+    access: Access,
+    /// Move all files back to the machines, and delete them from the bucket
+    #[arg(long, conflicts_with = "address")]
+    off: bool,
+}
+
+impl Arguments {
+    pub(super) async fn run(&self, team: &Team) -> Result<(), Failure> {
+        let Some(address) = &self.address else { return leave(team).await };
+        let (service, policy) = (team.operator.service(), team.own.outgoing_policy()?);
+        let settings = self.access.bucket(address, &policy).await?;
+        let before: BucketChoice = service.read_vault().await?;
+        require_no_other(&before, &settings)?;
+        Repository::new(&Place::Bucket(settings.clone()), &policy)?.prepare().await.map_err(unchanged)?;
+        if before.settings.as_ref() == Some(&settings) && before.phase == Phase::Filling {
+            say(format_args!("Files already go to {}, and it works.", settings.address));
+            return Ok(());
+        }
+        team.change(NAME, format!("All files now move to {}", settings.address), |_| {}).await?;
+        if let Some(BucketSettings { address, .. }) =
+            before.settings.as_ref().filter(|_| before.phase == Phase::Emptying)
+        {
+            complain(format_args!(
+                "lockstep: warning: {address}/{} may still hold files. Delete that folder",
+                before.folder()
+            ));
+        }
+        let fresh = u64::from_le_bytes(lockstep_setup::random()?);
+        let choose = |choice: &mut BucketChoice| {
+            require_no_other(choice, &settings)?;
+            let series = if may_have_files(choice) { choice.series } else { fresh };
+            *choice = BucketChoice { settings: Some(settings.clone()), series, phase: Phase::Filling, trouble: None };
+            Ok(())
+        };
+        service.change_vault(choose).await?
+    }
+}
+
+fn may_have_files(choice: &BucketChoice) -> bool {
+    choice.settings.is_some() && choice.phase != Phase::Emptying
+}
+
+fn require_no_other(choice: &BucketChoice, wanted: &BucketSettings) -> Result<(), Failure> {
+    match choice.settings.as_ref().filter(|present| may_have_files(choice) && present.address != wanted.address) {
+        Some(BucketSettings { address, .. }) => Err(Failure::new(format!(
+            "the files are in {address}. First move them back with `lockstep set bucket --off`"
+        ))),
+        None => Ok(()),
+    }
+}
+
+async fn leave(team: &Team) -> Result<(), Failure> {
+    let service = team.operator.service();
+    let before: BucketChoice = service.read_vault().await?;
+    if let Some(BucketSettings { address, .. }) = before.settings.filter(|_| before.phase == Phase::Filling) {
+        team.change(NAME, format!("All files now move back from {address} to the machines"), |_| {}).await?;
+        say("This goes on if you press Ctrl-C.");
+    }
+    let turn = |choice: &mut BucketChoice| {
+        choice.trouble = None;
+        if choice.settings.is_some() && choice.phase == Phase::Filling {
+            choice.phase = Phase::Returning;
+        }
+    };
+    service.change_vault(turn).await?;
+    loop {
+        match service.read_vault().await? {
+            BucketChoice { settings: None, .. } => break,
+            BucketChoice { phase: Phase::Filling, .. } => {
+                return Err(Failure::new("somebody has chosen a bucket again"));
+            }
+            BucketChoice { trouble: Some(cause), .. } => {
+                return Err(Failure::new(format!("the bucket fails: {}. The server keeps trying", safe(&cause))));
+            }
+            BucketChoice { .. } => tokio::time::sleep(POLL_INTERVAL).await,
+        }
+    }
+    say("All files are on the machines, and the team has no bucket for them.");
+    Ok(())
+}

@@ -1,0 +1,118 @@
+//! `lockstep set mail`.
+
+use super::{Team, unchanged};
+use crate::cli::common::{Failure, secret};
+use clap::Args;
+use lockstep_api::jobs::mail;
+use lockstep_api::jobs::watch::admins::Admins;
+use lockstep_api::parse::names;
+use lockstep_api::upkeep::settings::MAIL;
+use lockstep_console::output::say;
+use lockstep_console::typed_path;
+use lockstep_outgoing::Fault;
+use lockstep_outgoing::mail::{Mailer, OAuthClient, Security, Server, SignIn, is_sender};
+use std::path::PathBuf;
+
+/// The library's advice names the keys of a settings file.
+const FLAGS: [(&str, &str); 6] = [
+    ("mail.host", "the host"),
+    ("mail.port", "--port"),
+    ("mail.security", "--security"),
+    ("mail.user", "--user"),
+    ("mail.password_file", "the password"),
+    ("mail.from", "--from"),
+];
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// The SMTP server, such as smtp.example.org
+    #[arg(required_unless_present = "off", requires = "from")]
+    host: Option<String>,
+    /// The sender, such as "Acme chat <chat@example.org>"
+    #[arg(long, value_name = "SENDER", value_parser = sender)]
+    from: Option<String>,
+    /// [default: 587 for starttls, 465 for tls, 25 for none]
+    #[arg(long)]
+    port: Option<u16>,
+    /// One of starttls, tls and none. With none, the password and the mails travel in clear text [default: tls at port 465,
+    /// else starttls]
+    #[arg(long, value_parser = |name: &str| Security::named(name).ok_or("write starttls, tls or none"))]
+    security: Option<Security>,
+    /// Sign in as this user
+    #[arg(long)]
+    user: Option<String>,
+    /// A file with the user's password, or with the secret of --oauth-client [default: it is asked for]
+    #[arg(long, value_name = "FILE", value_parser = typed_path(), requires = "user")]
+    secret_file: Option<PathBuf>,
+    /// Sign in with OAuth, as Microsoft 365 demands: the id of the client
+    #[arg(long, value_name = "ID", requires_all = ["user", "oauth_url"])]
+    oauth_client: Option<String>,
+    /// The provider's token endpoint
+    #[arg(long, value_name = "URL", requires = "oauth_client")]
+    oauth_url: Option<String>,
+    /// The scope of the token
+    #[arg(long, value_name = "SCOPE", default_value = "https://outlook.office365.com/.default")]
+    oauth_scope: String,
+    /// Send the test mail to this address [default: that of an admin]
+    #[arg(long, value_name = "ADDRESS")]
+    test: Option<String>,
+    /// Send no more mail
+    #[arg(long, conflicts_with_all = ["host", "from", "user", "test"])]
+    off: bool,
+}
+
+fn sender(typed: &str) -> Result<String, &'static str> {
+    is_sender(typed)
+        .then(|| typed.to_owned())
+        .ok_or("write an address, or a name and an address: Acme <chat@example.org>")
+}
+
+impl Arguments {
+    pub(super) async fn run(&self, team: &Team) -> Result<(), Failure> {
+        let Some((host, from)) = self.host.as_deref().zip(self.from.clone()) else {
+            return team
+                .change(MAIL, "The team has no mail server any more".into(), |settings| settings.mail = None)
+                .await;
+        };
+        let receiver = match &self.test {
+            Some(address) => Some(names::email(address)?.to_string()),
+            None => Admins::read(&team.operator.service()).await?.addresses().await?.into_iter().next(),
+        };
+        let server = self.server(host, from)?;
+        let mailer = Mailer::new(server.clone(), team.own.outgoing_policy()?.into()).map_err(Failure::new)?;
+        let tested = mail::test(&mailer, receiver.as_deref(), &team.own.gateway_url()).await;
+        tested.map_err(|fault| unchanged(with_flags(fault)))?;
+        match receiver {
+            Some(address) => say(format_args!("{} has taken a test mail for {address}.", server.host)),
+            None => {
+                say("The connection works. No admin has an address, so no mail was sent; --test ADDRESS sends one.")
+            }
+        }
+        let sentence = format!("All mail now goes through {}, from {}", server.host, server.from);
+        team.change(MAIL, sentence, |settings| settings.mail = Some(server.clone())).await
+    }
+
+    /// Providers often print the host with its port.
+    fn server(&self, typed: &str, from: String) -> Result<Server, Failure> {
+        let with_port = typed.split_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
+        let (host, port) = with_port.unwrap_or((typed, 0));
+        let port = self.port.unwrap_or(port);
+        let security = self.security.unwrap_or(if port == 465 { Security::Tls } else { Security::StartTls });
+        let sign_in = self.user.clone().map(|user| self.sign_in(user)).transpose()?;
+        Ok(Server { host: host.trim().to_owned(), port, security, sign_in, from })
+    }
+
+    fn sign_in(&self, user: String) -> Result<SignIn, Failure> {
+        let read = |what| secret::read(self.secret_file.as_deref(), what, "--secret-file");
+        let Some((id, url)) = self.oauth_client.clone().zip(self.oauth_url.clone()) else {
+            return Ok(SignIn::Password { user, password: read("the password for mail")? });
+        };
+        let client =
+            OAuthClient { url, id, secret: read("the secret of the client")?, scope: self.oauth_scope.clone() };
+        Ok(SignIn::OAuth { user, client })
+    }
+}
+
+fn with_flags(fault: Fault) -> Fault {
+    Fault { cause: FLAGS.iter().fold(fault.cause.clone(), |cause, (key, flag)| cause.replace(key, flag)), ..fault }
+}

@@ -1,0 +1,174 @@
+//! `lockstep set`: shows and changes the settings of the whole team. Each change is tested first, and told to all admins.
+
+mod backups;
+mod bucket;
+mod mail;
+
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::settings_file::SettingsFile;
+use crate::cli::common::terminal::{bytes, field, moment, print, safe};
+use crate::settings::{Settings, is_address};
+use clap::{Args, Subcommand};
+use lockstep_api::upkeep::Stored;
+use lockstep_api::upkeep::settings::{ALLOWED_HOSTS, TeamSettings};
+use lockstep_api::v1::machines::SettingsJson;
+use lockstep_chat::{Act, Label, PrepareOwnBot, RecordAct};
+use lockstep_console::output::{complain, say};
+use lockstep_outgoing::Secret;
+use lockstep_outgoing::http::Client;
+use serde_json::{Value, json};
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+use url::Url;
+
+const PATIENCE: Duration = Duration::from_secs(30);
+
+#[derive(Debug, Args)]
+#[command(mut_arg("config", |config| config.global(true)))]
+pub struct Arguments {
+    #[command(subcommand)]
+    what: Option<SetCommand>,
+    #[command(flatten)]
+    config: SettingsFile,
+    /// Print the settings as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(Debug, Subcommand)]
+enum SetCommand {
+    /// Send mail through this server
+    Mail(Box<mail::Arguments>),
+    /// Send an encrypted backup to a bucket or a folder each night
+    Backups(Box<backups::Arguments>),
+    /// Keep the files in a bucket, and not on the machines
+    Bucket(Box<bucket::Arguments>),
+    /// Call this address each minute, so that an outside service notices when all machines are down
+    Ping {
+        /// The address that the service has given you
+        #[arg(required_unless_present = "off")]
+        url: Option<String>,
+        /// Send no more pings
+        #[arg(long, conflicts_with = "url")]
+        off: bool,
+    },
+    /// Let pushes and apps reach these hosts, although they are private or have no TLS
+    AllowedHosts {
+        /// The whole list. Any user can then make the server post to them
+        #[arg(value_name = "HOST:PORT", required_unless_present = "off", value_delimiter = ',', value_parser = host)]
+        hosts: Vec<String>,
+        /// Allow none
+        #[arg(long, conflicts_with = "hosts")]
+        off: bool,
+    },
+}
+
+fn host(typed: &str) -> Result<String, &'static str> {
+    is_address(typed.trim())
+        .then(|| typed.trim().to_owned())
+        .ok_or("write a host with its port, such as ntfy.internal:80")
+}
+
+/// The cluster, and the settings of the machine on which the command runs.
+struct Team {
+    operator: Operator,
+    config: PathBuf,
+    own: Settings,
+}
+
+pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode, Failure> {
+    let config = config.find()?;
+    let team = Team { operator: Operator::new(&config, PATIENCE)?, own: Settings::load_any(&config)?.0, config };
+    team.operator.require_version(PrepareOwnBot::SINCE).await?;
+    match what {
+        None => team.show(json).await?,
+        Some(SetCommand::Mail(arguments)) => arguments.run(&team).await?,
+        Some(SetCommand::Backups(arguments)) => arguments.run(&team).await?,
+        Some(SetCommand::Bucket(arguments)) => arguments.run(&team).await?,
+        Some(SetCommand::Ping { url, .. }) => team.set_ping(url).await?,
+        Some(SetCommand::AllowedHosts { hosts, .. }) => {
+            let sentence = match hosts.join(", ").as_str() {
+                "" => "Pushes and apps may reach only public hosts now".to_owned(),
+                all => format!("Pushes and apps may now reach {all}"),
+            };
+            team.change(ALLOWED_HOSTS, sentence, |settings| settings.allowed_hosts.clone_from(&hosts)).await?;
+        }
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+impl Team {
+    /// The audit trail gets its entry first, so that no change is without one. `sentence` must hold no secret.
+    async fn change(&self, name: &str, sentence: String, change: impl Fn(&mut TeamSettings)) -> Result<(), Failure> {
+        self.operator.write(RecordAct { act: Act::SettingChange { name: Label::new(name)? }.into() }).await?;
+        let announced = |settings: &mut TeamSettings| {
+            change(settings);
+            settings.announce(sentence.clone());
+            Vec::from_iter(
+                settings.differing.iter().filter(|(_, names)| names.contains(name)).map(|(one, _)| one.clone()),
+            )
+        };
+        let differing = self.operator.service().change_vault(announced).await?;
+        say(format_args!("{}.", safe(&sentence)));
+        if !differing.is_empty() {
+            let gateways = safe(&differing.join(", "));
+            complain(format_args!(
+                "lockstep: warning: the own file of {gateways} has values for this, and they win there"
+            ));
+        }
+        Ok(())
+    }
+
+    async fn set_ping(&self, typed: Option<String>) -> Result<(), Failure> {
+        let Some(typed) = typed else {
+            return self
+                .change("ping", "No outside service gets a ping any more".into(), |settings| settings.ping = None)
+                .await;
+        };
+        let url = Url::parse(typed.trim()).ok().filter(|url| ["http", "https"].contains(&url.scheme()));
+        let url = url.ok_or_else(|| Failure::usage("write the whole address, with https://"))?;
+        let tested = Client::new(self.own.outgoing_policy()?.trusting(url.as_str()).into()).ping(url.as_str()).await;
+        tested.map_err(unchanged)?;
+        let sentence =
+            format!("{} now gets a ping each minute while the chat serves", url.host_str().unwrap_or_default());
+        self.change("ping", sentence, |settings| settings.ping = Some(Secret(url.to_string()))).await
+    }
+
+    async fn show(&self, json: bool) -> Result<(), Failure> {
+        let stored = Stored::read(&self.operator.service()).await?;
+        let answer = json!(SettingsJson::new(&stored));
+        let or_off = |name: &str| Some(field(&answer, name)).filter(|text| !text.is_empty()).unwrap_or("off".into());
+        let mut lines = vec![format!("mail: {}", or_off("mail_host"))];
+        lines.extend(answer["mail_from"].is_string().then(|| format!("  from {}", field(&answer, "mail_from"))));
+        lines.extend(backup_lines(&answer["backups"]));
+        let note = if answer["is_leaving_bucket"] == true { "; the files move back" } else { "" };
+        lines.push(format!("bucket: {}{note}", or_off("bucket")));
+        lines.extend(stored.bucket.settings.is_some().then(|| format!("  in the folder {}", stored.bucket.folder())));
+        lines.push(format!("ping: {}", or_off("ping_host")));
+        let hosts = &stored.settings.allowed_hosts;
+        lines.push(format!("allowed-hosts: {}", if hosts.is_empty() { "off".into() } else { safe(&hosts.join(", ")) }));
+        for (gateway, names) in &stored.settings.differing {
+            lines.push(safe(&format!("{gateway} has its own {}", Vec::from_iter(names.iter().cloned()).join(" and "))));
+        }
+        print(json, &answer, lines);
+        Ok(())
+    }
+}
+
+fn backup_lines(backups: &Value) -> Vec<String> {
+    let Some(made) = backups["made"].as_array() else { return vec!["backups: off".to_owned()] };
+    let [place, hour, months] = ["place", "hour", "months"].map(|name| field(backups, name));
+    let line = |one: &Value| {
+        let mark = if one["is_damaged"] == true { "  DAMAGED" } else { "" };
+        format!("  {} UTC  {}{mark}", moment(&field(one, "at")), bytes(one["bytes"].as_u64().unwrap_or_default()))
+    };
+    let head = format!("backups: {place}, each night at {hour}:00 UTC, for {months} months");
+    std::iter::once(head).chain(made.iter().map(line)).collect()
+}
+
+fn unchanged(failure: impl Into<Failure>) -> Failure {
+    let failure = failure.into();
+    Failure { text: format!("{}. Nothing was changed", failure.text), ..failure }
+}

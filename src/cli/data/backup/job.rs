@@ -1,0 +1,244 @@
+//! The nightly backup of `lockstep set backups`. Each gateway waits for its turn, and then works on a thread of its own.
+//!
+//! Not here: the turns (`lockstep_api::upkeep::backups`), and the objects (`lockstep_repository`).
+
+use super::Source;
+use super::files::Fetched;
+use crate::backup::Encoder;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::{bytes, safe};
+use crate::cli::common::{Failure, block_on};
+use crate::cli::data::repository::parts_of;
+use crate::settings::Settings;
+use futures_util::{StreamExt, TryStreamExt, stream};
+use lockstep_actors::gateway::GatewayHandle;
+use lockstep_actors::wall_clock::now;
+use lockstep_api::service::ClientService;
+use lockstep_api::upkeep::backups::Backups;
+use lockstep_api::upkeep::machines::live_gateways;
+use lockstep_api::upkeep::settings::{BackupPlan, TeamSettings};
+use lockstep_chat::{Act, Manifest, Piece, Trouble};
+use lockstep_console::output::say;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_repository::{Catalog, Error, PART_BYTES_MAX, Repository, Writer};
+use lockstep_setup::portable::Portable;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+use tokio::sync::oneshot;
+use tokio::time::sleep;
+
+const POLL: Duration = Duration::from_secs(2);
+const SAVE_INTERVAL: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_secs(30);
+const PARTS_AT_ONCE: usize = 4;
+/// The chat comes first, but the backup must not starve.
+const NICENESS: i32 = 10;
+/// The other gateways have had their turn after this time.
+const TURNS: Duration = Duration::from_secs(5);
+
+trait Save: AsyncFn(&Catalog) -> Result<(), Error> {}
+
+impl<F: AsyncFn(&Catalog) -> Result<(), Error>> Save for F {}
+
+#[derive(Clone)]
+struct Attempt {
+    id: u64,
+    plan: BackupPlan,
+    catalog: Catalog,
+    service: ClientService,
+    config: PathBuf,
+}
+
+/// Starts the job of a gateway. Needs an actix thread.
+pub fn start(service: &ClientService, settings: &Settings, config: &Path) {
+    if settings.outgoing.rehearsal {
+        return;
+    }
+    let (service, gateway, config) = (service.clone(), settings.gateway.name.clone(), config.to_owned());
+    actix_rt::spawn(async move {
+        loop {
+            sleep(POLL).await;
+            if let Ok(Some(attempt)) = claim(&service, &gateway, &config).await {
+                attempt.run().await;
+            }
+        }
+    });
+}
+
+async fn claim(service: &ClientService, gateway: &str, config: &Path) -> Result<Option<Attempt>, Failure> {
+    let read_plan = async || Ok::<_, Failure>(service.read_vault::<TeamSettings>().await?.backups);
+    let Some(plan) = read_plan().await? else { return Ok(None) };
+    let Some(cluster) = service.cluster_id().await else { return Ok(None) };
+    if !service.read_vault::<Backups>().await?.is_due(&plan, cluster, gateway, now()) {
+        return Ok(None);
+    }
+    let live = live_gateways(&service.cluster().await);
+    let id = u64::from_le_bytes(lockstep_setup::random()?);
+    let take = |backups: &mut Backups| {
+        let is_mine = backups.is_due(&plan, cluster, gateway, now()) && backups.claim((gateway, id), &live, now());
+        is_mine.then(|| backups.catalog_for(&plan, cluster, id))
+    };
+    let Some(catalog) = service.change_vault(take).await? else { return Ok(None) };
+    // The claim may answer the request of a later change. The next round then claims again.
+    let is_current = read_plan().await?.as_ref() == Some(&plan);
+    Ok(is_current.then(|| Attempt { id, plan, catalog, service: service.clone(), config: config.to_owned() }))
+}
+
+impl Attempt {
+    async fn run(self) {
+        let (sender, done) = oneshot::channel();
+        let attempt = self.clone();
+        let started = std::thread::Builder::new().name("backup".into()).spawn(move || {
+            let _ = rustix::process::setpriority_process(Some(rustix::thread::gettid()), NICENESS); // It is only a courtesy.
+            sender.send(block_on(attempt.make()))
+        });
+        let result = tokio::select! {
+            done = done => done.unwrap_or_else(|_| Err(Failure::new(format!("its thread has failed: {:?}", started.err())))),
+            () = self.until_claim_ends() => Err(Failure::new("it has made no progress for a long time, or was replaced")),
+        };
+        let place = &self.plan.place;
+        match &result {
+            Ok(_) => log::info!("the backup to {place} is complete"),
+            Err(failure) => log::warn!("the backup to {place} has failed: {failure}"),
+        }
+        let record = |backups: &mut Backups| match &result {
+            Ok((at, lost_files)) => backups.succeed(self.id, &self.plan, *at, *lost_files),
+            Err(failure) => {
+                backups.fail(self.id, Trouble { at: now(), host: place.to_string(), cause: failure.text.clone() })
+            }
+        };
+        while self.service.change_vault(record).await.is_err() {
+            sleep(POLL).await;
+        }
+    }
+
+    /// A thread that hangs in a share cannot be ended. It is left behind, and can save nothing without its claim.
+    async fn until_claim_ends(&self) {
+        while !self.service.read_vault::<Backups>().await.is_ok_and(|backups| !backups.is_held_by(self.id, now())) {
+            sleep(POLL).await;
+        }
+    }
+
+    /// Returns the time of the backup, and how many files it lacks.
+    async fn make(&self) -> Result<(Timestamp, u64), Failure> {
+        let policy = Settings::load_any(&self.config)?.0.outgoing_policy()?;
+        let repository = Repository::new(&self.plan.place, &policy)?;
+        let settings = serde_json::json!(Portable::of(&self.config)?);
+        let save = async |catalog: &Catalog| {
+            let saved = self.service.change_vault(|backups: &mut Backups| backups.save(self.id, catalog, now())).await;
+            saved.map_err(|_| Error::Unsaved)?.then_some(()).ok_or(Error::TakenOver)
+        };
+        let writer = Writer::begin(&repository, &self.plan.key, self.catalog.clone(), save).await?;
+        let source = Source::freeze_within(&self.config, PATIENCE, Act::Backup, false).await?;
+        let at = now();
+        let saving = async {
+            loop {
+                sleep(SAVE_INTERVAL).await;
+                writer.save_progress().await?;
+            }
+        };
+        let copied: Result<u64, Failure> = tokio::select! {
+            copied = source.during(copy(&source, &writer)) => copied,
+            failed = saving => failed,
+        };
+        if copied.is_err() {
+            let _ = writer.save_progress().await; // The first failure is the one to report.
+        }
+        let lost_files = copied?;
+        writer.finish((at.0 / 1_000_000).try_into().unwrap_or(i64::MAX), settings, self.plan.months.into()).await?;
+        source.announce(at).await;
+        Ok((at, lost_files))
+    }
+}
+
+/// Returns the number of the files that no replica has intact.
+async fn copy(source: &Source, writer: &Writer<'_, impl Save>) -> Result<u64, Failure> {
+    let manifests = copy_store(source, writer).await?;
+    let send = async |(name, pieces): (String, Vec<Piece>)| {
+        let is_whole = writer.reuse(&name).await? || send_part(source, writer, &name, &pieces).await?;
+        Ok::<_, Failure>(pieces.first().filter(|_| !is_whole).map(|piece| piece.copy.id))
+    };
+    let lost = stream::iter(manifests.iter().flat_map(parts_of)).map(send).buffer_unordered(PARTS_AT_ONCE);
+    Ok(lost.try_collect::<BTreeSet<_>>().await?.into_iter().flatten().count() as u64)
+}
+
+async fn copy_store(source: &Source, writer: &Writer<'_, impl Save>) -> Result<Vec<Manifest>, Failure> {
+    let failed = |error| Failure::new(format!("the store cannot be compressed: {error}"));
+    let mut encoder = Encoder::new(Vec::new(), &source.head(None), source.version, None, 0).map_err(failed)?;
+    let put = async |record| {
+        encoder.put(&record).map_err(failed)?;
+        while encoder.output().len() >= PART_BYTES_MAX {
+            let rest = encoder.output().split_off(PART_BYTES_MAX);
+            writer.add_to_store(&std::mem::replace(encoder.output(), rest)).await?;
+        }
+        Ok(())
+    };
+    let copied = source.pairs(put).await?;
+    for part in encoder.finish(copied.last, copied.content).map_err(failed)?.1.chunks(PART_BYTES_MAX) {
+        writer.add_to_store(part).await?;
+    }
+    Ok(copied.manifests)
+}
+
+/// Returns false if a piece is lost.
+async fn send_part(
+    source: &Source,
+    writer: &Writer<'_, impl Save>,
+    name: &str,
+    pieces: &[Piece],
+) -> Result<bool, Failure> {
+    let mut part = Vec::new();
+    for piece in pieces {
+        match source.fetch(*piece).await? {
+            Fetched::Bytes(bytes) => part.extend(bytes),
+            Fetched::Removed => return Ok(true),
+            // The messages must not go without a backup. The next one sends this part.
+            Fetched::Lost | Fetched::Unreachable(_) => return Ok(false),
+        }
+    }
+    Ok(writer.add(name, &part).await.map(|()| true)?)
+}
+
+pub async fn request_and_wait(operator: &Operator) -> Result<(), Failure> {
+    let service = operator.service();
+    let unset = || Failure::new("this team has no place for backups. Choose one with `lockstep set backups ADDRESS`");
+    let plan = service.read_vault::<TeamSettings>().await?.backups.ok_or_else(unset)?;
+    wait(operator, &plan, service.change_vault(Backups::request).await?).await
+}
+
+/// Waits until a gateway has answered this request, and prints the result.
+pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Result<(), Failure> {
+    say(format_args!("A backup to {} begins. It goes on if you press Ctrl-C.", plan.place));
+    let mut busy_at = Instant::now();
+    loop {
+        sleep(POLL / 4).await;
+        let backups: Backups = operator.service().read_vault().await?;
+        if let Some(made) = backups.made(plan).last().filter(|_| backups.served >= request) {
+            let [all, sent] = [made.bytes, made.sent_bytes].map(bytes);
+            say(format_args!("The backup is complete and checked. It has {all}, of which {sent} were new."));
+            return Ok(());
+        }
+        let live = live_gateways(&operator.gateway.cluster().await);
+        if backups.claim.as_ref().is_some_and(|claim| live.contains(&claim.gateway)) {
+            busy_at = Instant::now();
+            continue;
+        }
+        let have_all_failed = live.iter().all(|gateway| backups.failures.contains_key(gateway));
+        match backups.failure() {
+            Some((gateway, trouble)) if have_all_failed || busy_at.elapsed() > TURNS => {
+                let next = "Earlier backups are kept, and the server tries again every 10 minutes";
+                return Err(Failure::new(format!(
+                    "the backup has failed at {gateway}: {}. {next}",
+                    safe(&trouble.cause)
+                )));
+            }
+            None if busy_at.elapsed() > PATIENCE => {
+                return Err(Failure::new(
+                    "no gateway has begun the backup. It begins when one runs that is no rehearsal",
+                ));
+            }
+            Some(_) | None => {}
+        }
+    }
+}

@@ -1,0 +1,228 @@
+//! The flags that name a repository of backups, and the reading of one backup from it.
+
+use super::backup::{Put, manifests_in};
+use crate::backup::{Summary, read_from};
+use crate::cli::common::{Failure, block_on, secret};
+use clap::Args;
+use futures_util::{StreamExt, stream};
+use lockstep_chat::{Manifest, PIECE_BYTES, Packed, Piece};
+use lockstep_console::output::complain;
+use lockstep_console::typed_path;
+use lockstep_outgoing::Secret;
+use lockstep_outgoing::bucket::{Bucket, BucketAddress, BucketSettings};
+use lockstep_outgoing::http::Policy;
+use lockstep_protocol::backup::Record;
+use lockstep_repository::{BackupName, PART_BYTES_MAX, Place, Reader, RecoveryKey, Repository};
+use lockstep_setup::portable::Portable;
+use std::fs::File;
+use std::io::{Seek, Write};
+use std::path::{Path, PathBuf};
+
+const PIECES_PER_PART: usize = PART_BYTES_MAX / PIECE_BYTES as usize;
+const PARTS_AT_ONCE: usize = 4;
+
+/// A file lies in a repository in parts of several pieces. Returns the name and the pieces of each.
+pub fn parts_of(manifest: &Manifest) -> Vec<(String, Vec<Piece>)> {
+    let name = manifest.name().at(0);
+    let pieces = Vec::from_iter(manifest.pieces());
+    pieces
+        .chunks(PIECES_PER_PART)
+        .enumerate()
+        .map(|(number, part)| (format!("{name} {number}"), part.to_vec()))
+        .collect()
+}
+
+/// Whether an argument names a repository, and not a file.
+pub fn is_address(typed: &Path) -> bool {
+    is_url(typed) || typed.is_dir()
+}
+
+fn is_url(typed: &Path) -> bool {
+    typed.to_string_lossy().contains("://")
+}
+
+// The flags for a bucket. A doc comment would become the command's help.
+#[derive(Debug, Args)]
+pub struct Access {
+    /// For a bucket: the id of the access key [default: AWS_ACCESS_KEY_ID]
+    #[arg(long, value_name = "ID")]
+    access_key: Option<String>,
+    /// For a bucket: a file with the secret of the access key [default: AWS_SECRET_ACCESS_KEY, else it is asked for]
+    #[arg(long, value_name = "FILE", value_parser = typed_path())]
+    secret_file: Option<PathBuf>,
+    /// For a bucket: its region [default: taken from the address, or from the server]
+    #[arg(long)]
+    region: Option<String>,
+}
+
+impl Access {
+    pub async fn place(&self, typed: &Path, policy: &Policy) -> Result<Place, Failure> {
+        if !is_url(typed) {
+            let path = std::path::absolute(typed).ok().filter(|path| path.to_str().is_some());
+            let path = path.ok_or_else(|| Failure::usage("choose a folder whose path is UTF-8"))?;
+            return Ok(Place::Folder(path.components().collect()));
+        }
+        self.bucket(&typed.to_string_lossy(), policy).await.map(Place::Bucket)
+    }
+
+    pub async fn bucket(&self, typed: &str, policy: &Policy) -> Result<BucketSettings, Failure> {
+        let address = BucketAddress::parse(typed).map_err(Failure::usage)?;
+        let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
+        let key_id = self.access_key.clone().or_else(|| variable("AWS_ACCESS_KEY_ID"));
+        let key_id = key_id.ok_or_else(|| Failure::usage("a bucket needs credentials. Add --access-key ID"))?;
+        let secret = match variable("AWS_SECRET_ACCESS_KEY").filter(|_| self.secret_file.is_none()) {
+            Some(secret) => secret,
+            None => secret::read(self.secret_file.as_deref(), "the secret of the access key", "--secret-file")?.0,
+        };
+        let region = self.region.clone().unwrap_or_else(|| address.likely_region());
+        let mut settings =
+            BucketSettings { address, region, key_id: key_id.trim().into(), secret: Secret(secret.trim().into()) };
+        if self.region.is_none()
+            && let Some(wanted) = Bucket::new(&settings, policy).map_err(Failure::usage)?.wanted_region().await
+        {
+            settings.region = wanted;
+        }
+        Ok(settings)
+    }
+}
+
+// The flags that open a backup in a repository.
+#[derive(Debug, Args)]
+pub struct Opening {
+    /// For an address: a file with the recovery key [default: it is asked for]
+    #[arg(long, value_name = "FILE", value_parser = typed_path())]
+    key_file: Option<PathBuf>,
+    /// For an address: take the backup of this day in UTC, such as 2030-01-02 [default: the newest one]
+    #[arg(long, value_name = "DAY")]
+    at: Option<String>,
+    /// For an address: leave out the files whose parts are missing or damaged
+    #[arg(long)]
+    skip_damaged_files: bool,
+    #[command(flatten)]
+    access: Access,
+    /// For a bucket: also trust the authorities of this PEM file
+    #[arg(long, value_name = "FILE", value_parser = typed_path())]
+    trust: Option<PathBuf>,
+}
+
+/// One backup of a repository.
+pub struct Opened {
+    reader: Reader,
+    /// For errors.
+    title: PathBuf,
+    skips_damage: bool,
+}
+
+impl Opening {
+    pub async fn open(&self, address: &Path) -> Result<Opened, Failure> {
+        let authorities =
+            self.trust.as_deref().map(lockstep_net::tls::certificates).transpose().map_err(Failure::new)?;
+        let policy = Policy::new(Vec::new(), authorities.unwrap_or_default());
+        let place = self.access.place(address, &policy).await?;
+        let repository = Repository::new(&place, &policy)?;
+        let name = self.choose(repository.backups().await?, &place)?;
+        let text = secret::read(self.key_file.as_deref(), "the recovery key", "--key-file")?;
+        let key = RecoveryKey::find_in(&text.0);
+        let key = key.ok_or_else(|| {
+            Failure::usage("that is no recovery key. It begins with AGE-SECRET-KEY-1; look for a typing error")
+        })?;
+        let reader = Reader::open(repository, &name, key).await.map_err(with_other_day)?;
+        let skips_damage = self.skip_damaged_files;
+        if !skips_damage {
+            reader.require_all().await.map_err(with_other_day)?;
+        }
+        Ok(Opened { reader, title: format!("the backup of {} in {place}", name.time).into(), skips_damage })
+    }
+
+    fn choose(&self, all: Vec<BackupName>, place: &Place) -> Result<BackupName, Failure> {
+        let wanted = self.at.as_deref().unwrap_or_default().trim().replace(':', "-").replace(' ', "T");
+        let times = Vec::from_iter(all.iter().map(|name| name.time.as_str())).join(", ");
+        all.into_iter().rfind(|name| name.time.starts_with(&wanted)).ok_or_else(|| {
+            Failure::new(match times.as_str() {
+                "" => format!("{place} has no backup. Name the address that `lockstep set backups` was given"),
+                _ => format!("{place} has no backup of that day. It has {times}"),
+            })
+        })
+    }
+}
+
+fn with_other_day(error: lockstep_repository::Error) -> Failure {
+    let next =
+        if error.is_damage() { ". Try --skip-damaged-files, or choose an earlier backup with --at DAY" } else { "" };
+    Failure::new(format!("{}{next}", Failure::from(error)))
+}
+
+impl Opened {
+    /// The settings in the file of the machine that made the backup.
+    pub fn settings(&self) -> Result<Portable, Failure> {
+        let unknown = |_| Failure::new(format!("{} has settings of a later release", self.title.display()));
+        serde_json::from_value(self.reader.settings().clone()).map_err(unknown)
+    }
+
+    /// Decrypts the store into a file without a name, on the disk of `folder`.
+    pub async fn fetch_store(&self, folder: &Path) -> Result<File, Failure> {
+        let failed =
+            |error| Failure::new(format!("{}: {error}. The backup's store needs room there", folder.display()));
+        let mut file = tempfile::tempfile_in(folder).map_err(failed)?;
+        let mut number = 0;
+        while let Some(part) = self.reader.store_part(number).await.map_err(with_other_day)? {
+            file.write_all(&part).map_err(failed)?;
+            number += 1;
+        }
+        Ok(file)
+    }
+
+    pub fn read_store(
+        &self,
+        mut file: &File,
+        visit: impl FnMut(Record) -> Result<(), Failure>,
+    ) -> Result<Summary, Failure> {
+        file.rewind().map_err(|error| Failure::new(format!("{}: {error}", self.title.display())))?;
+        read_from(file, &self.title, visit)
+    }
+
+    /// Checks the store, and lists its files.
+    pub fn check_store(&self, file: &File) -> Result<(Summary, Vec<Manifest>), Failure> {
+        let mut manifests = Vec::new();
+        let summary = self.read_store(file, |record| manifests_in(&record).map(|found| manifests.extend(found)))?;
+        Ok((summary, manifests))
+    }
+
+    /// Compares each piece with its hash. A file that was lost before the backup only causes a warning.
+    pub async fn read_files(&self, manifests: &[Manifest], mut put: impl Put) -> Result<(), Failure> {
+        let parts =
+            manifests.iter().flat_map(|manifest| parts_of(manifest).into_iter().map(move |part| (manifest, part)));
+        let fetch =
+            async |(manifest, (name, pieces)): (_, (String, _))| (manifest, pieces, self.reader.part(&name).await);
+        let mut fetched = stream::iter(parts).map(fetch).buffered(PARTS_AT_ONCE);
+        let mut skipped = None;
+        while let Some((Manifest { id, hashes, .. }, pieces, part)) = fetched.next().await {
+            let (part, cause) = match part {
+                Err(error) if error.is_damage() && self.skips_damage => (None, error.to_string()),
+                part => (part.map_err(with_other_day)?, "it was unreadable when the backup was made".to_owned()),
+            };
+            let Some(part) = part.filter(|_| skipped != Some(id)) else {
+                if skipped.replace(id) != Some(id) {
+                    complain(format_args!("lockstep: WARNING: file {id} is left out: {cause}"));
+                }
+                continue;
+            };
+            let mut chunks = part.chunks(PIECE_BYTES as usize);
+            for piece in pieces {
+                let damaged = || Failure::new(format!("{} has wrong bytes for file {id}", self.title.display()));
+                let bytes = chunks.next().filter(|bytes| piece.matches(bytes)).ok_or_else(damaged)?;
+                put(Record::Piece(piece, Packed(bytes.to_vec()), piece.number as usize + 1 == hashes.len())).await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Decrypts all of one backup.
+pub fn check(address: &Path, opening: &Opening) -> Result<Summary, Failure> {
+    block_on(async {
+        let opened = opening.open(address).await?;
+        let (summary, manifests) = opened.check_store(&opened.fetch_store(&std::env::temp_dir()).await?)?;
+        opened.read_files(&manifests, async |_| Ok(())).await.map(|()| summary)
+    })
+}

@@ -1,0 +1,157 @@
+//! Fills a data directory from the records of a backup, without a running node.
+
+use crate::cli::common::Failure;
+use crate::settings::{Changes, Settings};
+use lockstep_actors::engine::{Engine, FaultPlan};
+use lockstep_actors::wall_clock;
+use lockstep_api::parse::names::fresh_key;
+use lockstep_api::service::files::bucket::BucketChoice;
+use lockstep_api::service::vault::Vaulted;
+use lockstep_chat::files::stored;
+use lockstep_chat::{Action, ChannelName, Manifest, Packed, ReadVault, SealFile, UserName, WriteVault, export};
+use lockstep_protocol::backup::Record;
+use lockstep_protocol::ids::{Hash, Incarnation, Index, TIMESTAMP_MAX, Timestamp, Voter, WriteId};
+use lockstep_protocol::log::{Batch, Entry};
+use lockstep_protocol::machine::Limits;
+use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
+use lockstep_protocol::storage::{Storage, StorageError, StorageEvent, StorageRequest};
+use lockstep_protocol::store;
+use std::path::Path;
+
+/// The manifest of the largest file has 64 KiB.
+const SEALS_PER_ENTRY: usize = 32;
+
+/// A data directory that is being filled.
+pub struct Installer {
+    pub storage: Storage<Engine>,
+    pub(super) incarnation: Incarnation,
+    writes: u64,
+}
+
+impl Installer {
+    /// Creates the storage of `voter` in `directory`, and begins to install a snapshot.
+    pub fn begin(directory: &Path, voter: Voter, incarnation: Incarnation, limits: &Limits) -> Result<Self, Failure> {
+        let engine = Engine::open(directory, FaultPlan::default()).map_err(StorageError::from)?;
+        let (mut storage, _) = Storage::open(engine, voter, incarnation, limits)?;
+        storage.perform(vec![StorageRequest::InstallBegin]).map_err(StorageError::from)?;
+        Ok(Self { storage, incarnation, writes: 0 })
+    }
+
+    /// Adds a record of a backup.
+    pub fn put(&mut self, record: Record) -> Result<(), Failure> {
+        match record {
+            Record::Pairs(pairs) => {
+                let pairs = pairs.iter().map(|(key, value)| (key.to_vec(), value.to_vec())).collect();
+                self.write(|write| StorageRequest::InstallChunk { write, pairs })
+            }
+            Record::Entries(entries) => self.write(|write| StorageRequest::WriteCommitted { write, entries }),
+            Record::Piece(piece, bytes, is_last) => {
+                let files = &self.storage.kv_mut().files;
+                let written = files.write(piece.copy.id, piece.number, &bytes.0);
+                written
+                    .and_then(|()| if is_last { files.rename_draft(&piece.copy) } else { Ok(()) })
+                    .map_err(files_failed)
+            }
+            Record::Head(_) | Record::End(_) => Ok(()),
+        }
+    }
+
+    /// Finishes the installation of a full backup.
+    pub fn end(&mut self, (index, hash): (Index, Hash)) -> Result<(), Failure> {
+        self.write(|write| StorageRequest::InstallEnd { write, index, hash })
+    }
+
+    /// If the backup's cluster has removed this node: an unused number, and the settings that take it.
+    pub(super) fn free_names(&mut self, settings: &Settings) -> Result<Option<(u32, Changes)>, Failure> {
+        let members = store::members(self.storage.kv_mut()).map_err(StorageError::from)?;
+        let numbers =
+            members.iter().filter_map(|one| one.peer.voter.process_name().rsplit('-').next()?.parse::<u32>().ok());
+        let (free, mut changes) = (numbers.max().unwrap_or(0).saturating_add(1), Changes::default());
+        changes.set("node.id", free);
+        if settings.witness_voter().is_some_and(|witness| members.has_left(&witness)) {
+            changes.set("gateway.name", format!("gateway-{free}"));
+        }
+        Ok(members.has_left(&settings.node_voter()).then_some((free, changes)))
+    }
+
+    pub(super) fn flush_files(&mut self) -> Result<(), Failure> {
+        self.storage.kv_mut().files.flush_all().map_err(files_failed)
+    }
+
+    /// Appends an entry to the log, as if the cluster had committed it.
+    pub(super) fn append(&mut self, batch: Batch) -> Result<(), Failure> {
+        let state = store::state(self.storage.kv_mut()).map_err(StorageError::from)?;
+        self.put(Record::Entries(vec![Entry::new(state.index.next(), state.hash, batch).into()]))
+    }
+
+    /// Appends an operator's write. Returns false if the cluster version of the backup does not know it.
+    pub(super) fn operate(&mut self, action: Action) -> Result<bool, Failure> {
+        let is_known = store::version(self.storage.kv_mut()).map_err(StorageError::from)? >= action.since();
+        if is_known {
+            self.operate_all([action])?;
+        }
+        Ok(is_known)
+    }
+
+    fn operate_all(&mut self, actions: impl IntoIterator<Item = Action>) -> Result<(), Failure> {
+        let state = store::state(self.storage.kv_mut()).map_err(StorageError::from)?;
+        let first = wall_clock::now().max(Timestamp(state.last_timestamp.0.saturating_add(1)));
+        let mut operations = Vec::new();
+        for (number, action) in (0..).zip(actions) {
+            let operation = Operation::new(ScopedKey::new(UserName::operator().as_str(), &fresh_key())?, action);
+            let at = Timestamp(first.0.saturating_add(number)).min(TIMESTAMP_MAX);
+            operations.push(LoggedOperation { operation, channel: ChannelName::accounts(), at });
+        }
+        self.append(Batch::Operations { operations, keys_at: state.keys_at, expire_keys_before: Timestamp(0) })
+    }
+
+    /// Changes a record of the vault, if the backup has it.
+    pub(super) fn change_vault<T: Vaulted>(&mut self, change: impl FnOnce(T) -> T) -> Result<(), Failure> {
+        let read = export::read(self.storage.kv_mut(), &ReadVault { name: T::NAME }).map_err(StorageError::from)?;
+        let Ok(Some(record)) = read else { return Ok(()) };
+        let old = serde_json::from_slice(&record.content.0)
+            .map_err(|_| Failure::new("a later release has made this backup"))?;
+        let content = Packed(serde_json::json!(change(old)).to_string().into_bytes());
+        self.operate(WriteVault { name: T::NAME, replaces: Some(record.written_at), content }.into()).map(drop)
+    }
+
+    /// The objects in the bucket belong to the former cluster, which may delete them. So the files move there anew.
+    pub(super) fn leave_former_bucket(&mut self) -> Result<(), Failure> {
+        let mut moved = Vec::new();
+        stored::for_each_moved(self.storage.kv_mut(), |manifest| moved.push(manifest)).map_err(StorageError::from)?;
+        for manifests in moved.chunks(SEALS_PER_ENTRY) {
+            for manifest in manifests {
+                self.storage.kv_mut().files.renew(&manifest.name()).map_err(files_failed)?;
+            }
+            // A file without a copy is then named as lost.
+            let seal = |manifest: &Manifest| SealFile {
+                manifest: manifest.clone().into(),
+                holders: Box::default(),
+                is_operator: true,
+            };
+            self.operate_all(manifests.iter().map(|manifest| seal(manifest).into()))?;
+        }
+        let series = u64::from_le_bytes(lockstep_setup::random()?);
+        self.change_vault(|choice: BucketChoice| BucketChoice { series, trouble: None, ..choice })
+    }
+
+    /// Performs a write, and checks that it is durable.
+    fn write(&mut self, request: impl FnOnce(WriteId) -> StorageRequest) -> Result<(), Failure> {
+        self.writes += 1;
+        let write = WriteId(self.writes);
+        let events = self.storage.perform(vec![request(write)]).map_err(StorageError::from)?;
+        // Without this, the engine would keep the whole store in its write buffers.
+        self.storage.kv_mut().tidy().map_err(StorageError::from)?;
+        let is_done =
+            |event: &StorageEvent| matches!(event, StorageEvent::Durable { write: done, .. } if *done == write);
+        if events.iter().any(is_done) {
+            Ok(())
+        } else {
+            Err(Failure::new("the backup is inconsistent; use another backup"))
+        }
+    }
+}
+
+fn files_failed(error: std::io::Error) -> Failure {
+    Failure::new(format!("the files cannot be written: {error}"))
+}

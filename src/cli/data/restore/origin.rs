@@ -1,0 +1,56 @@
+//! The two kinds of backups that a restore takes: files, and a backup in a repository.
+
+use super::Installer;
+use crate::backup::{Summary, read};
+use crate::cli::common::Failure;
+use crate::cli::data::backup::check_chain;
+use crate::cli::data::repository::Opened;
+use lockstep_chat::Manifest;
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+/// A backup whose store is whole.
+pub(super) enum Origin<'a> {
+    Files(&'a [PathBuf]),
+    Repository { opened: Box<Opened>, store: File, manifests: Vec<Manifest> },
+}
+
+impl<'a> Origin<'a> {
+    /// The store of a repository waits on the disk of `folder`.
+    pub async fn check(
+        files: &'a [PathBuf],
+        opened: Option<Opened>,
+        folder: &Path,
+    ) -> Result<(Self, Summary), Failure> {
+        let Some(opened) = opened else { return Ok((Self::Files(files), check_chain(files)?)) };
+        let store = opened.fetch_store(folder.ancestors().find(|above| above.exists()).unwrap_or(folder)).await?;
+        let (summary, manifests) = opened.check_store(&store)?;
+        Ok((Self::Repository { opened: opened.into(), store, manifests }, summary))
+    }
+
+    /// Backup files bring their files along.
+    pub fn install_store(&self, installer: &mut Installer) -> Result<(), Failure> {
+        let end = |installer: &mut Installer, Summary { head, end }| match head.since {
+            None => installer.end((end.index, end.hash)),
+            Some(_) => Ok(()),
+        };
+        match self {
+            Self::Files(files) => files.iter().try_for_each(|file| {
+                let summary = read(file, |record| installer.put(record))?;
+                end(installer, summary)
+            }),
+            Self::Repository { opened, store, .. } => {
+                let summary = opened.read_store(store, |record| installer.put(record))?;
+                end(installer, summary)
+            }
+        }
+    }
+
+    pub async fn install_files(&self, installer: &mut Installer) -> Result<(), Failure> {
+        if let Self::Repository { opened, manifests, .. } = self {
+            opened.read_files(manifests, async |record| installer.put(record)).await?;
+        }
+        installer.leave_former_bucket()?;
+        installer.flush_files()
+    }
+}

@@ -1,0 +1,143 @@
+//! Backups of `lockstep set backups` in a folder. `programs/buckets.rs` has those in a bucket.
+
+use crate::support::accounts::{Person, closed, operate};
+use crate::support::files::{MARK_BYTES, Uploader, found, noise};
+use crate::support::gate::{self, eventually};
+use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
+use crate::support::http::{Client, Request};
+use crate::support::process::{BINARY, Helper};
+use crate::support::site::Ended;
+use crate::support::small_disk::SmallDisk;
+use serde_json::{Value, json};
+use std::fs;
+use std::path::PathBuf;
+use std::process::Command;
+
+const MIB: usize = 1 << 20;
+const CHECK: &str = "backup check vault --key-file key";
+
+fn set_backups(cluster: &Cluster) {
+    let printed = operate(cluster, "set backups vault");
+    fs::write(cluster.path("key"), printed.is(0, &["AGE-SECRET-KEY-1", "complete and checked"])).expect("written");
+}
+
+/// The largest first.
+fn objects(cluster: &Cluster) -> Vec<PathBuf> {
+    let paths = |folder| fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    let mut all = Vec::from_iter(paths(cluster.path("vault/objects")).flat_map(paths));
+    all.sort_by_key(|path| std::cmp::Reverse(path.metadata().map_or(0, |file| file.len())));
+    all
+}
+
+fn machines(admin: &Person<'_>) -> Value {
+    admin.does("GET", "/v1/machines", &Value::Null)
+}
+
+#[test]
+fn a_file_is_sent_once_and_a_rehearsal_has_everything_without_writing_there() {
+    let (mut cluster, tokens) = closed(SMALL);
+    cluster.authorization = Some(tokens["admin"].clone());
+    let (uploader, mark) = (Uploader::of(&cluster), noise(MARK_BYTES));
+    let mut files = vec![uploader.post(MIB / 2)];
+    uploader.post_message(&json!({ "text": mark }));
+    operate(&cluster, "status").is(0, &["healthy, but it has no backup", "lockstep set backups"]);
+    operate(&cluster, "status --strict").is(1, &[]);
+    set_backups(&cluster);
+    files.push(uploader.post(1_000));
+    operate(&cluster, "backup --now").is(0, &["complete and checked"]);
+    let last = &machines(&Person(&cluster, &tokens["admin"]))["settings"]["backups"]["made"][0];
+    assert!(last["bytes"].as_u64() > Some(500_000) && last["sent_bytes"].as_u64() < Some(50_000), "{last}");
+    assert_eq!(Person(&cluster, &tokens["member"]).asks("GET", "/v1/machines", &Value::Null).status, 403);
+    assert_eq!(found(&cluster.path("vault"), &[&mark, &files[0].content]), "");
+    operate(&cluster, "status --strict").is(0, &[]);
+
+    cluster.kill_all();
+    let (before, port) = (objects(&cluster), gate::free_address());
+    let ports = format!("--listen {port} --address 127.251.{}.{}", port.port() / 250, port.port() % 250 + 1);
+    operate(&cluster, &format!("restore vault --key-file key --rehearsal --dir copy {ports}"))
+        .is(0, &["contacts nobody"]);
+    let mut serve = Command::new(BINARY);
+    serve.current_dir(cluster.path("")).args(["serve", "--dir", "copy"]).env("LOCKSTEP__DISK__RESERVE_BYTES", "0");
+    serve.env("LOCKSTEP__METRICS__LISTEN", gate::free_address().to_string());
+    let _server = Helper::start(serve, &[port]);
+    cluster.client_ports = vec![port];
+    Uploader::of(&cluster).downloads(&files);
+    let request = Request::new("GET", "/v1/channels/files/messages").with("Authorization", &tokens["member"]);
+    assert!(Client::new(port).send(&request).expect("an answer").json.to_string().contains(&mark));
+    assert_eq!(objects(&cluster), before);
+}
+
+#[test]
+#[ignore = "takes a minute, and needs root for the full disk"]
+fn each_fault_of_a_repository_is_named_and_costs_no_good_backup() {
+    let cluster = Cluster::ready(SMALL);
+    let folder = cluster.path("vault");
+    let disk = SmallDisk::mount(&folder, 64 << 20).expect("root");
+    let uploader = Uploader::of(&cluster);
+    uploader.post(MIB);
+    set_backups(&cluster);
+    let other = lockstep_repository::RecoveryKey::generate().text();
+    fs::write(cluster.path("other"), other).expect("written");
+    operate(&cluster, "backup check vault --key-file other").is(1, &["the recovery key does not open"]);
+    operate(&cluster, "backup check vault --key-file secret").is(2, &["that is no recovery key"]);
+    operate(&cluster, &format!("{CHECK} --at 2001-01-01")).is(1, &["has no backup of that day"]);
+
+    disk.fill();
+    operate(&cluster, "backup --now").is(1, &["is nearly full", "Earlier backups are kept"]);
+    operate(&cluster, "status --strict").is(1, &["its backups need care"]);
+    fs::remove_file(disk.ballast()).expect("removed");
+    fs::rename(folder.join("lockstep-backups.txt"), folder.join("away")).expect("renamed");
+    operate(&cluster, "backup --now").is(1, &["mount its disk or share"]);
+    fs::rename(folder.join("away"), folder.join("lockstep-backups.txt")).expect("renamed");
+    operate(&cluster, CHECK).is(0, &["the backup is whole"]);
+
+    let part = objects(&cluster).remove(0);
+    let mut bytes = fs::read(&part).expect("a part");
+    bytes[1_000] ^= 1;
+    fs::write(&part, bytes).expect("written");
+    operate(&cluster, CHECK).is(1, &["of the backup is damaged"]);
+    operate(&cluster, "restore vault --key-file key --dir copy").is(1, &["of the backup is damaged"]);
+    operate(&cluster, "serve --dir copy").is(1, &["has had data"]);
+    fs::remove_file(&part).expect("removed");
+    operate(&cluster, CHECK).is(1, &["of the backup is missing"]);
+    operate(&cluster, "restore vault --key-file key --dir copy --skip-damaged-files").is(0, &["is left out"]);
+    operate(&cluster, "backup --now").is(0, &[]);
+    operate(&cluster, CHECK).is(0, &["the backup is whole"]);
+}
+
+#[test]
+#[ignore = "takes half a minute"]
+fn another_gateway_finishes_the_backup_of_one_that_dies() {
+    let (mut cluster, tokens) = closed(TWO_GATEWAYS);
+    cluster.authorization = Some(tokens["admin"].clone());
+    set_backups(&cluster);
+    cluster.gateways[1].stop();
+    let before = objects(&cluster).len();
+    (0..12).for_each(|_| drop(Uploader::of(&cluster).post(4 * MIB)));
+    Person(&cluster, &tokens["admin"]).does("POST", "/v1/backups", &Value::Null);
+    eventually("the first parts", || (objects(&cluster).len() > before).then_some(()));
+    cluster.gateways[0].kill();
+    assert_eq!(
+        cluster.gateways[0].lines().matches("is complete").count()
+            + cluster.gateways[1].lines().matches("is complete").count(),
+        1
+    );
+
+    cluster.gateways[1].start();
+    let made = || machines(&Person(&cluster, &tokens["admin"]))["settings"]["backups"]["made"][0]["bytes"].as_u64();
+    eventually("the backup with the files", || made().filter(|bytes| *bytes > 48 * MIB as u64));
+    operate(&cluster, CHECK).is(0, &["the backup is whole"]);
+}
+
+#[test]
+#[ignore = "needs the package age"]
+fn the_program_age_opens_the_store_of_a_backup() {
+    let cluster = Cluster::ready(SMALL);
+    set_backups(&cluster);
+    let script = "grep -o 'AGE-SECRET[^ ]*' key >identity
+        for name in $(age -d -i identity vault/backups/* | python3 -c 'import json; print(*json.loads(input())[\"store\"])'); do
+          age -d -i identity vault/objects/*/$name
+        done >store.backup";
+    Ended::of(Command::new("sh").current_dir(cluster.path("")).args(["-ec", script])).is(0, &[]);
+    operate(&cluster, "backup check store.backup").is(0, &["is whole"]);
+}

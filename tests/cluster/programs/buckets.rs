@@ -1,0 +1,164 @@
+//! Backups and files in the buckets of a real Garage and a real SeaweedFS.
+
+use crate::support::accounts::operate;
+use crate::support::bucket::{Bucket, READER, SECRET, WRITER};
+use crate::support::files::{EDITS, MARK_BYTES, Uploader, found, noise, stored, wait_until_disks_have_only};
+use crate::support::gate;
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, DEMO, Plan, SMALL, SMALL_WITH_EDITS};
+use crate::support::http::{Client, Request};
+use serde_json::json;
+use std::fs;
+
+fn takes_backups(cluster: &Cluster, bucket: &Bucket) {
+    let (uploader, mark) = (Uploader::of(cluster), noise(MARK_BYTES));
+    let file = uploader.post(5 << 20);
+    uploader.post_message(&json!({ "text": mark }));
+    fs::write(cluster.path("right"), format!("{SECRET}\r\n")).expect("written");
+    let with = |key: &str, secret: &str| format!("{} --access-key {key} --secret-file {secret}", bucket.address);
+    for (flags, cause) in [
+        (with(&WRITER.replace('1', "9"), "right"), "does not know the access key"),
+        (with(WRITER, "secret"), "the secret does not belong to the access key"),
+        (with(READER, "right"), "may not write objects"),
+    ] {
+        operate(cluster, &format!("set backups {flags}")).is(1, &[cause, "Nothing was changed"]);
+    }
+    let printed = operate(cluster, &format!("set backups {}", with(WRITER, "right")));
+    fs::write(cluster.path("key"), printed.is(0, &["complete and checked"])).expect("written");
+    operate(cluster, "backup --now").is(0, &["complete and checked"]);
+    assert!(!operate(cluster, "set --json").is(0, &[&bucket.address]).contains(SECRET));
+    operate(cluster, &format!("backup check {} --key-file key", with(READER, "right"))).is(0, &["the backup is whole"]);
+    operate(cluster, &format!("restore {} --key-file key --rehearsal --dir copy", with(READER, "right"))).is(0, &[]);
+    assert_ne!(found(&cluster.path("copy"), &[&file.content]), "");
+    assert_eq!(found(&bucket.path(""), &[&mark, &file.content]), "");
+}
+
+#[test]
+#[ignore = "needs garage"]
+fn garage_takes_backups_and_its_refusals_are_explained() {
+    let cluster = Cluster::ready(SMALL);
+    let mut bucket = Bucket::garage(gate::free_address());
+    takes_backups(&cluster, &bucket);
+    let flags = format!("--access-key {WRITER} --secret-file right");
+    operate(&cluster, &format!("set backups {} {flags} --region north-1", bucket.address))
+        .is(1, &["the region is wrong; use garage"]);
+    operate(&cluster, &format!("set backups {}s {flags}", bucket.address)).is(1, &["the bucket does not exist"]);
+
+    bucket.administer("bucket set-quotas team --max-size 1M");
+    operate(&cluster, "backup --now").is(1, &["the bucket is full"]);
+    bucket.kill();
+    operate(&cluster, "backup --now").is(1, &["refused", "Earlier backups are kept"]);
+    Uploader::of(&cluster).post(1_000);
+    bucket.start();
+    operate(&cluster, &format!("backup check {} {flags} --key-file key", bucket.address))
+        .is(0, &["the backup is whole"]);
+}
+
+#[test]
+#[ignore = "needs seaweedfs and curl"]
+fn seaweedfs_takes_backups_and_its_refusals_are_explained() {
+    takes_backups(&Cluster::ready(SMALL), &Bucket::seaweed(gate::free_address()));
+}
+
+fn set_bucket(cluster: &Cluster, bucket: &Bucket) {
+    fs::write(cluster.path("right"), SECRET).expect("written");
+    operate(cluster, &format!("set bucket {} --access-key {WRITER} --secret-file right", bucket.address)).is(0, &[]);
+}
+
+fn takes_files(mut cluster: Cluster, mut bucket: Bucket) {
+    let uploader = Uploader::of(&cluster);
+    let mut files = Vec::from([2_500_000, 1_000, 1_000].map(|bytes| uploader.post(bytes)));
+    operate(&cluster, "backup before.backup").is(0, &[]);
+    set_bucket(&cluster, &bucket);
+    wait_until_disks_have_only(&mut cluster, &[]);
+    uploader.downloads(&files);
+    assert_eq!(bucket.objects().len(), 5);
+    operate(&cluster, &format!("set bucket {}/other --access-key {WRITER} --secret-file right", bucket.address))
+        .is(1, &["First move them back"]);
+    operate(&cluster, "backup since.backup --since before.backup").is(0, &["the changes after"]);
+    operate(&cluster, "backup moved.backup").is(0, &[]);
+    for (dir, backups) in [("a", "before.backup since.backup"), ("b", "moved.backup")] {
+        operate(&cluster, &format!("restore {backups} --rehearsal --dir {dir}")).is(0, &[]);
+        assert!(files.iter().all(|file| found(&cluster.path(dir), &[&file.content]).contains("-1\n")), "{backups}");
+    }
+    operate(&cluster, "export slack all.zip").is(0, &[]);
+    assert!(cluster.path("all.zip").metadata().expect("a file").len() > 1_500_000);
+    uploader.delete(&files.remove(2).message);
+    operate(&cluster, "erase").is(0, &[]);
+    assert_eq!(bucket.objects().len(), 4);
+
+    bucket.kill();
+    files.push(uploader.post(1_000));
+    uploader.downloads(&files[2..]);
+    let path = format!("/v1/files/{}", files[1].id);
+    assert_eq!(Client::new(cluster.client_ports[0]).send(&Request::new("GET", &path)).expect("an answer").status, 503);
+    eventually("the problem", || {
+        operate(&cluster, "status").text.contains("but the bucket for files fails").then_some(())
+    });
+    operate(&cluster, "set backups vault").is(0, &[]);
+    operate(&cluster, "status").is(0, &["The last backup lacks files"]);
+    operate(&cluster, "backup without.backup").is(1, &["the bucket for files fails"]);
+    bucket.start();
+    wait_until_disks_have_only(&mut cluster, &[]);
+    operate(&cluster, "set bucket --off").is(0, &["All files are on the machines"]);
+    wait_until_disks_have_only(&mut cluster, &files);
+    assert_eq!(bucket.objects(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs garage and curl"]
+fn garage_takes_files_and_gives_them_back() {
+    takes_files(Cluster::ready(SMALL_WITH_EDITS), Bucket::garage(gate::free_address()));
+}
+
+#[test]
+#[ignore = "needs seaweedfs and curl"]
+fn seaweedfs_takes_files_and_gives_them_back() {
+    takes_files(Cluster::ready(SMALL_WITH_EDITS), Bucket::seaweed(gate::free_address()));
+}
+
+/// Kills and restarts each process, and then the bucket. Before each kill, `progress` must change or have reached 0.
+fn kill_each(cluster: &mut Cluster, bucket: &mut Bucket, progress: impl Fn(&Cluster) -> usize) {
+    let mut interrupted = 0;
+    for turn in 0..6 {
+        let before = progress(cluster);
+        let left = eventually("some progress", || Some(progress(cluster)).filter(|left| *left < before || *left == 0));
+        interrupted += usize::from(left > 0);
+        let process = match turn {
+            0 | 1 => &mut cluster.gateways[turn as usize],
+            2..5 => cluster.node(5 - turn),
+            _ => {
+                bucket.kill();
+                bucket.start();
+                continue;
+            }
+        };
+        process.kill();
+        process.start();
+        eventually("a serving cluster", || operate(cluster, "set").code.filter(|code| *code == 0));
+    }
+    println!("{interrupted} of 6 kills came during the move");
+    assert!(interrupted > 0);
+}
+
+#[test]
+#[ignore = "needs garage and curl"]
+fn r36_each_process_is_killed_while_files_move_to_the_bucket_and_back() {
+    let mut cluster = Cluster::ready(Plan { settings: EDITS, ..DEMO });
+    let mut bucket = Bucket::garage(gate::free_address());
+    let uploader = Uploader::of(&cluster);
+    let files = Vec::from_iter((0..200).map(|number| uploader.post(if number % 10 == 0 { 1_500_000 } else { 20_000 })));
+    set_bucket(&cluster, &bucket);
+    kill_each(&mut cluster, &mut bucket, |cluster| stored(cluster, 1).len());
+    wait_until_disks_have_only(&mut cluster, &[]);
+    uploader.downloads(&files);
+
+    let mut off = std::process::Command::new(crate::support::process::BINARY);
+    off.args(["set", "bucket", "--off", "--config"]).arg(cluster.path("node-1.toml"));
+    let _off = crate::support::process::Program(off.spawn().expect("the binary starts"));
+    kill_each(&mut cluster, &mut bucket, |cluster| files.len().saturating_sub(stored(cluster, 1).len()));
+    eventually("the end", || operate(&cluster, "set").text.contains("bucket: off").then_some(()));
+    wait_until_disks_have_only(&mut cluster, &files);
+    uploader.downloads(&files);
+    assert_eq!(bucket.objects(), [""; 0]);
+}
