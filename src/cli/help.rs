@@ -22,7 +22,7 @@ pub struct Group {
 
 /// A test checks that each command that is not hidden is in exactly one group.
 pub const GROUPS: &[Group] = &[
-    Group { title: "Run a server", names: &["serve", "service", "join-code", "join", "set"] },
+    Group { title: "Run a server", names: &["serve", "service", "join-code", "join", "set", "renew"] },
     Group { title: "Start a cluster", names: &["demo", "init", "node", "gateway"] },
     Group { title: "Write messages", names: &["post", "edit", "delete", "react", "star"] },
     Group { title: "Read messages", names: &["inbox", "history", "replies", "search", "stars", "tail"] },

@@ -24,7 +24,7 @@ mod shell;
 use accounts::{app, audit, auth, retain, token, user, webhook};
 use chat::{channels, conversations, edit, history, inbox, post, react, replies, search, star, stars, tail};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use cluster::{health, init, mail, members, process, recover, set, shutdown, status, verify, why};
+use cluster::{health, init, mail, members, process, recover, renew, set, shutdown, status, verify, why};
 use common::{Failure, block_on};
 use data::{backup, erase, export, import, restore};
 use lab::{company, demo};
@@ -96,6 +96,8 @@ enum Command {
     Webhook(webhook::Webhook),
     /// Manage apps: bots with commands, buttons and stored events
     App(app::App),
+    /// Order a new certificate now, for example after a revocation
+    Renew(renew::Arguments),
     /// Show or change the team's mail, backups, bucket and ping
     ///
     /// These settings live in the cluster, and need no restart. Each change is tested first, and is told to all admins
@@ -240,6 +242,7 @@ fn run(command: Command) -> Result<ExitCode, Failure> {
         Command::Delete(arguments) => block_on(edit::delete(arguments)),
         Command::React(arguments) => block_on(react::run(arguments)),
         Command::Star(arguments) => block_on(star::run(arguments)),
+        Command::Renew(arguments) => block_on(renew::run(arguments)),
         Command::Mail(arguments) => block_on(mail::run(arguments)),
         Command::Set(arguments) => block_on(set::run(arguments)),
         Command::Inbox(arguments) => block_on(inbox::run(arguments)),

@@ -7,6 +7,7 @@ pub mod mail;
 pub mod members;
 pub mod process;
 pub mod recover;
+pub mod renew;
 pub mod set;
 pub mod shutdown;
 pub mod status;

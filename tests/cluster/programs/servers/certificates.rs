@@ -94,6 +94,17 @@ fn any_gateway_answers_the_challenge_and_the_certificate_outlasts_a_failed_order
 
 #[test]
 #[ignore = "needs root, and the packages of `.ci/full programs`"]
+fn an_operator_gets_a_new_certificate_before_its_time() {
+    isolated(|| {
+        let _authority = authority(NINETY_DAYS_S);
+        let _server = Server::ready(1, &format!("serve {ORDERING}"));
+        run("on 1 lockstep renew").is(0, &["for chat.example.com"]);
+        eventually("the new certificate", || shown(1).filter(|serial| issued().get(1) == Some(serial)));
+    });
+}
+
+#[test]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn the_old_name_outlasts_a_typo_and_then_sends_only_browsers_to_the_new_one() {
     isolated(|| {
         let _authority = authority(NINETY_DAYS_S);

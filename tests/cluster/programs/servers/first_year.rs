@@ -62,7 +62,7 @@ fn the_admin_hears_of_a_dead_machine_of_its_return_and_of_an_outage() {
     isolated(|| {
         let (mut servers, mailpit) = team();
         is_told_once(1, "All mail now goes through 10.0.0.100");
-        run("mkdir empty && cd empty && python3 -m http.server --bind 10.0.0.100 >/dev/null 2>../pings &");
+        run("mkdir empty; python3 -m http.server --bind 10.0.0.100 --directory empty &>pings &");
         until(&format!("on 3 {}", printed(FIRST_YEAR, "lockstep set ping")), "now gets a ping each minute");
 
         // The first gateway tells the admins, so another one must take over.

@@ -153,7 +153,11 @@ fn record(state: &mut State, ordered: &Result<Issued, Fault>) {
     (state.challenge, state.ordering) = (None, None);
     state.fault = ordered.as_ref().err().map(|fault| (fault.cause.clone(), now_s()));
     match ordered.as_ref().map_err(|fault| fault.next) {
-        Ok(issued) => (state.issued, state.failures) = (Some(issued.clone()), 0),
+        Ok(issued) => {
+            state.issued = Some(issued.clone());
+            state.failures = 0;
+            state.is_renewal_wanted = false;
+        }
         Err(Next::Retry(pause)) => state.not_before = now_s() + pause.as_secs(),
         Err(Next::Forget) => state.account = None,
         Err(Next::GiveUp) => {}

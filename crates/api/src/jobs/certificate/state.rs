@@ -45,6 +45,8 @@ pub(super) struct State {
     pub(super) account: Option<String>,
     pub(super) challenge: Option<String>,
     pub(super) issued: Option<Issued>,
+    /// An operator has asked for a new certificate before its time.
+    pub(super) is_renewal_wanted: bool,
     /// The gateway whose order is unfinished.
     pub(super) ordering: Option<String>,
     /// The beginnings of the latest orders, the newest first.
@@ -106,6 +108,17 @@ impl Certificates {
         self.issued_for(wanted).is_some_and(is_valid) && self.begin_order(wanted, gateway, now, false)
     }
 
+    /// Makes all certificates due, within the limits on orders. Returns their hosts.
+    pub fn ask_for_renewal(&mut self) -> Vec<String> {
+        let mut hosts = Vec::new();
+        for state in self.states.iter_mut().filter(|state| state.issued.is_some()) {
+            state.is_renewal_wanted = true;
+            state.failures = 0;
+            hosts.push(state.host.clone());
+        }
+        hosts
+    }
+
     pub(super) fn answer_to(self, token: &str) -> Option<String> {
         self.states
             .into_iter()
@@ -151,7 +164,7 @@ impl State {
     fn is_due(&self, gateway: &str, now: u64, is_restart: bool) -> bool {
         let is_fresh = self.issued.as_ref().is_some_and(|issued| {
             let is_plausible = issued.received_at <= now + DAY_S; // Otherwise the clock was ahead.
-            is_plausible && now.abs_diff(issued.received_at) < issued.renews_after_s()
+            is_plausible && !self.is_renewal_wanted && now.abs_diff(issued.received_at) < issued.renews_after_s()
         });
         let is_taken = self.ordering.as_ref().is_some_and(|other| other != gateway) && self.has_ordered(now, ORDER_S);
         let pause_s = PAUSES_S.iter().take(self.failures).next_back().copied().unwrap_or(0);

@@ -5,6 +5,7 @@ import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showClock, showDay, sleep } from "../../lib/time.js";
+import { loadCluster } from "../../store/connection.js";
 import { isAdmin } from "../../store/session.js";
 import { Details } from "../cluster/cluster.js";
 import { counted } from "../ui/pages.js";
@@ -71,6 +72,8 @@ function Machines() {
     })();
     return () => open.abort();
   }, []);
+  // The sidebar asks less often, and must not contradict this screen.
+  useEffect(() => void loadCluster(), [seen && summary(seen.list).headline]);
   if (seen === null) return h(Details, null);
   return h(
     Screen,
@@ -78,7 +81,8 @@ function Machines() {
       name: "machines",
       title: "Cluster",
       wide: true,
-      tabs: seen && h("p", { class: "view-number cut" }, `${counted(seen.list.machines.length, "machine")} · Live`),
+      tabs: seen &&
+        h("p", { class: "view-number machine-count cut" }, `${counted(seen.list.machines.length, "machine")} · Live`),
       tools: h("a", { class: "tool worded", href: "/cluster?details" }, "Technical details", icon("forward")),
     },
     seen ? h(Overview, seen) : h("p", { class: "muted late" }, "Asking the machines …"),

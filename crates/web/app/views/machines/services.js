@@ -64,7 +64,7 @@ function backup({ settings: { backups }, last_backup_at: lastAt }) {
     backups.is_running ? "now" : "each night"
   }.`;
   const action = !backups.is_running && button("Back up now", () => attempt(call("POST", "/v1/backups")));
-  return service("archive", "Last off-site backup", title, text, action);
+  return service("archive", "Last backup", title, text, action);
 }
 
 async function testMail() {

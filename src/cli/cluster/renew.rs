@@ -1,0 +1,33 @@
+//! `lockstep renew`: makes the gateways order their certificates now, for example after a revocation.
+
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::settings_file::SettingsFile;
+use crate::cli::common::terminal::safe;
+use clap::Args;
+use lockstep_api::jobs::certificate::Certificates;
+use lockstep_console::output::say;
+use std::collections::BTreeSet;
+use std::process::ExitCode;
+use std::time::Duration;
+
+const PATIENCE: Duration = Duration::from_secs(30);
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    #[command(flatten)]
+    config: SettingsFile,
+}
+
+pub async fn run(Arguments { config }: Arguments) -> Result<ExitCode, Failure> {
+    let service = Operator::new(&config.find()?, PATIENCE)?.service();
+    let hosts = BTreeSet::from_iter(service.change_vault(Certificates::ask_for_renewal).await?);
+    if hosts.is_empty() {
+        return Err(Failure::new(
+            "this cluster has ordered no certificate. To renew one of your own, see docs/run/tls.md",
+        ));
+    }
+    let hosts = safe(&Vec::from_iter(hosts).join(", "));
+    say(format_args!("A gateway now orders a new certificate for {hosts}. `lockstep status` names a failure."));
+    Ok(ExitCode::SUCCESS)
+}
