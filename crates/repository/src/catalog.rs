@@ -11,6 +11,8 @@ use std::collections::BTreeSet;
 
 const DAYS_KEPT: usize = 7;
 const WEEKS_KEPT: usize = 4;
+/// A backup before a risky step must outlast the backup after it.
+const LAST_KEPT: usize = 3;
 
 /// The year of a day, and the number of its day, week or month.
 type Period = fn(Date) -> (i16, i16);
@@ -70,7 +72,7 @@ impl Catalog {
     /// Keeps the last backup of each of the last 7 days, 4 weeks and `months` months. A damaged one displaces none, but
     /// stays by the same rule: one lost part of a file damages all backups, whose messages are still whole.
     pub(crate) fn thin_out(&mut self, months: usize) {
-        let mut kept = BTreeSet::new();
+        let mut kept = BTreeSet::from_iter(self.backups.iter().rev().take(LAST_KEPT).map(|made| made.number));
         let week = |day: Date| (day.iso_week_date().year(), day.iso_week_date().week().into());
         let periods: [(Period, usize); 3] = [
             (|day| (day.year(), day.day_of_year()), DAYS_KEPT),
@@ -107,7 +109,7 @@ mod tests {
 
     #[test]
     fn neither_a_wrong_clock_nor_damage_nor_repeats_displace_good_backups() {
-        assert_eq!(after([1, 2, 3, 9_000, 4, 4, 4, 4, 4, 4, 4], |_| false), [1, 2, 3, 9_000, 4]);
+        assert_eq!(after([1, 2, 3, 9_000, 4, 4, 4, 4, 4, 4, 4], |_| false), [1, 2, 3, 9_000, 4, 4, 4]);
         assert_eq!(after(1..30, |day| day > 3), [1, 2, 3, 10, 17, 23, 24, 25, 26, 27, 28, 29]);
     }
 }

@@ -30,6 +30,8 @@ pub struct Writer<'a, S> {
     parts: RefCell<List>,
     store: RefCell<Vec<Object>>,
     sent_bytes: Cell<u64>,
+    /// Whether `reuse` reads each part, and not only this backup's share.
+    pub checks_all: bool,
 }
 
 impl<'a, S: AsyncFn(&Catalog) -> Result<(), Error>> Writer<'a, S> {
@@ -60,6 +62,7 @@ impl<'a, S: AsyncFn(&Catalog) -> Result<(), Error>> Writer<'a, S> {
             parts: RefCell::default(),
             store: RefCell::default(),
             sent_bytes: Cell::new(0),
+            checks_all: false,
         };
         writer.earlier = writer.tidy().await?;
         Ok(writer)
@@ -74,7 +77,7 @@ impl<'a, S: AsyncFn(&Catalog) -> Result<(), Error>> Writer<'a, S> {
         let label = self.key.label(name);
         let Some(object) = self.earlier.get(&label) else { return Ok(false) };
         let [high, low, ..] = label;
-        if u64::from(u16::from_be_bytes([high, low])) % CHECK_PERIOD == self.number % CHECK_PERIOD {
+        if self.checks_all || u64::from(u16::from_be_bytes([high, low])) % CHECK_PERIOD == self.number % CHECK_PERIOD {
             let read = async || self.objects().get(&object.name()).await.map(drop);
             // The bytes may also have changed on their way.
             match if read().await.is_ok() { Ok(()) } else { read().await } {

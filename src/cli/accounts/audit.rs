@@ -9,6 +9,7 @@ use lockstep_api::call::parameters::Value as _;
 use lockstep_api::service::audit::Filter;
 use lockstep_api::v1::audit::{AuditList, Moment, Types};
 use lockstep_chat::UserName;
+use lockstep_console::output::complain;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -52,6 +53,11 @@ pub fn audit(arguments: &Audit) -> Result<ExitCode, Failure> {
         let limit = if *all { usize::MAX } else { *limit as usize };
         filter.find(None, limit, usize::MAX, async |page| operator.read(page).await).await
     })?;
+    if found.entries.is_empty() {
+        complain(
+            "lockstep: no entry fits. `lockstep user list` shows the handles, and `lockstep audit --json` the types",
+        );
+    }
     let page = json!(AuditList::from(&found));
     let mut lines = rows(&page["entries"], entry_line);
     lines.reverse();

@@ -144,6 +144,11 @@ async fn erase_user(target: &Target, handle: &str, is_confirmed: bool) -> Result
     let operator = target.operator()?;
     let account = account(&operator, handle).await?;
     let user = &account.user;
+    if *user == UserName::own_bot() {
+        return Err(Failure::new(format!(
+            "{user} is no person. Its messages are the admins' record of problems and changes"
+        )));
+    }
     if !is_confirmed {
         return Err(Failure::usage(format!(
             "this deletes all messages, files and reactions of {user} for good, also in other people's conversations. Add --yes"

@@ -15,7 +15,7 @@ use clap::Args;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle, NodePort};
 use lockstep_api::upkeep::alerts::Alerts;
 use lockstep_api::upkeep::chores::Chores;
-use lockstep_api::upkeep::machines::{self, Machine};
+use lockstep_api::upkeep::machines::{self, Machine, State};
 use lockstep_api::upkeep::settings::TeamSettings;
 use lockstep_console::output::say;
 use lockstep_peer::upkeep::Notice;
@@ -133,6 +133,14 @@ impl Operator {
             return Err(Failure::new(safe(&format!(
                 "{} has all copies of the data. First add another machine",
                 machine.title()
+            ))));
+        }
+        // A typing error must not take the last living copies.
+        let is_down = |machine: &Machine<'_>| machine.state() == State::Down;
+        if let Some(dead) = all.iter().find(|other| is_down(other)).filter(|_| !is_down(machine)) {
+            let (dead, typed) = (dead.title(), machine.title());
+            return Err(Failure::new(safe(&format!(
+                "{typed} runs, but {dead} does not answer. First start or remove that one"
             ))));
         }
         let gateways = machine.gateways.iter().map(|name| Voter::Witness(WitnessName::new(name)));

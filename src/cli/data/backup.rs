@@ -14,7 +14,6 @@ pub use source::{Put, Source};
 use super::repository::{self, Opening};
 use crate::backup::{BackupError, Summary, Writer, folder_of, read};
 use crate::cli::common::interruption::{INTERRUPTED, on_interruption};
-use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{moment, print};
 use crate::cli::common::{Failure, block_on};
@@ -50,6 +49,9 @@ pub struct Backup {
     /// Instead of a file, make the backup of `lockstep set backups` now, and wait for it
     #[arg(long, conflicts_with_all = ["file", "since", "level", "last_resort", "json"])]
     now: bool,
+    /// With --now: read all earlier parts back, and send the damaged ones again
+    #[arg(long, requires = "now", conflicts_with = "file")]
+    check_all: bool,
     /// Write only the changes since this earlier backup, if the log still has them
     #[arg(long, value_name = "EARLIER", value_parser = typed_path())]
     since: Option<PathBuf>,
@@ -89,7 +91,7 @@ impl From<BackupError> for Failure {
 
 /// Makes a backup, or checks one.
 pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
-    let Backup { what, file, now, since, level, config, last_resort, patience, json } = arguments;
+    let Backup { what, file, now, check_all, since, level, config, last_resort, patience, json } = arguments;
     if let Some(BackupCommand::Check { files, opening }) = what {
         let (summary, subject) = match &files[..] {
             [address] if repository::is_address(address) => {
@@ -103,7 +105,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     }
     let patience = Duration::from_secs(*patience);
     if *now {
-        block_on(async { job::request_and_wait(&Operator::new(&config.find()?, patience)?).await })?;
+        block_on(job::request_and_wait(&config.find()?, patience, *check_all))?;
         return Ok(ExitCode::SUCCESS);
     }
     let Some(file) = file else { return Err(Failure::usage("name the file to write")) };

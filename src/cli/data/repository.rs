@@ -147,8 +147,12 @@ impl Opening {
 }
 
 fn with_other_day(error: lockstep_repository::Error) -> Failure {
-    let next =
-        if error.is_damage() { ". Try --skip-damaged-files, or choose an earlier backup with --at DAY" } else { "" };
+    let next = if error.is_damage() {
+        ". Try --skip-damaged-files, or an earlier backup with --at DAY. If the cluster still runs, \
+         `lockstep backup --now --check-all` makes a whole one"
+    } else {
+        ""
+    };
     Failure::new(format!("{}{next}", Failure::from(error)))
 }
 

@@ -56,6 +56,7 @@ fn a_file_is_sent_once_and_a_rehearsal_has_everything_without_writing_there() {
     let ports = format!("--listen {port} --address 127.251.{}.{}", port.port() / 250, port.port() % 250 + 1);
     operate(&cluster, &format!("restore vault --key-file key --rehearsal --dir copy {ports}"))
         .is(0, &["contacts nobody"]);
+    operate(&cluster, "backup --now --config copy/lockstep.toml").is(1, &["this server is a rehearsal"]);
     let mut serve = Command::new(BINARY);
     serve.current_dir(cluster.path("")).args(["serve", "--dir", "copy"]).env("LOCKSTEP__DISK__RESERVE_BYTES", "0");
     serve.env("LOCKSTEP__METRICS__LISTEN", gate::free_address().to_string());
@@ -98,7 +99,9 @@ fn each_fault_of_a_repository_is_named_and_costs_no_good_backup() {
     operate(&cluster, CHECK).is(1, &["of the backup is damaged"]);
     operate(&cluster, "restore vault --key-file key --dir copy").is(1, &["of the backup is damaged"]);
     operate(&cluster, "serve --dir copy").is(1, &["has had data"]);
-    fs::remove_file(&part).expect("removed");
+    operate(&cluster, "backup --now --check-all").is(0, &[]);
+    operate(&cluster, CHECK).is(0, &["the backup is whole"]);
+    fs::remove_file(objects(&cluster).remove(0)).expect("removed");
     operate(&cluster, CHECK).is(1, &["of the backup is missing"]);
     operate(&cluster, "restore vault --key-file key --dir copy --skip-damaged-files").is(0, &["is left out"]);
     operate(&cluster, "backup --now").is(0, &[]);

@@ -95,7 +95,7 @@ fn takes_files(mut cluster: Cluster, mut bucket: Bucket) {
     eventually("the problem", || {
         operate(&cluster, "status").text.contains("but the bucket for files fails").then_some(())
     });
-    operate(&cluster, "set backups vault").is(0, &[]);
+    operate(&cluster, "set backups vault").is(1, &["has all messages, but lacks 2 files"]);
     operate(&cluster, "status").is(0, &["The last backup lacks files"]);
     operate(&cluster, "backup without.backup").is(1, &["the bucket for files fails"]);
     bucket.start();

@@ -120,7 +120,12 @@ impl Alerts {
             if !self.told.contains_key(id) {
                 let has_returned = self.ended.remove(id).is_some_and(|at| is_recent(&at));
                 self.told.insert(id.clone(), Told { cause: cause.clone(), has_returned });
-                self.send(if has_returned { "Problem again" } else { "Problem" }, format!("{cause}.\n{remedy}."), now);
+                let (title, end) = if has_returned {
+                    ("Problem again", " Its end is told after a calm hour.")
+                } else {
+                    ("Problem", "")
+                };
+                self.send(title, format!("{cause}.\n{remedy}.{end}"), now);
             }
         }
         let is_over = |id: &String, told: &mut Told| {

@@ -38,6 +38,8 @@ pub struct Backups {
     /// The number of the last request for a backup out of turn, and of the last one that was served.
     pub request: u64,
     pub served: u64,
+    /// The last request that wants all parts checked.
+    pub full_check: u64,
     /// The last nights with a success, in days since 1970. With only one, gateways whose clocks differ would never rest.
     nights: Vec<u64>,
     /// The files that the last backup lacks, because no replica had them.

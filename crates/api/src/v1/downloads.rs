@@ -95,9 +95,8 @@ pub(super) async fn content(
         response.insert_header((CONTENT_RANGE, format!("bytes {start}-{}/{}", end - 1, info.bytes)));
     }
     let range = range.unwrap_or(0..info.bytes);
-    let bytes = range.end - range.start;
-    let parts = parts(context.api.service.file(context.caller.if_authenticated()?, id), range).await?;
-    Ok(response.body(acceptor::keep_alive(SizedStream::new(bytes.into(), Box::pin(parts)))))
+    let parts = parts(context.api.service.file(context.caller.if_authenticated()?, id), range.clone()).await?;
+    Ok(response.body(acceptor::keep_alive(SizedStream::new(range.len() as u64, Box::pin(parts)))))
 }
 
 /// Proxies that compress an answer make its tag weak, so a weak tag counts, too.

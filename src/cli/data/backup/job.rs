@@ -46,6 +46,7 @@ struct Attempt {
     id: u64,
     plan: BackupPlan,
     catalog: Catalog,
+    checks_all: bool,
     service: ClientService,
     config: PathBuf,
 }
@@ -77,12 +78,19 @@ async fn claim(service: &ClientService, gateway: &str, config: &Path) -> Result<
     let id = u64::from_le_bytes(lockstep_setup::random()?);
     let take = |backups: &mut Backups| {
         let is_mine = backups.is_due(&plan, cluster, gateway, now()) && backups.claim((gateway, id), &live, now());
-        is_mine.then(|| backups.catalog_for(&plan, cluster, id))
+        is_mine.then(|| (backups.catalog_for(&plan, cluster, id), backups.full_check > backups.served))
     };
-    let Some(catalog) = service.change_vault(take).await? else { return Ok(None) };
+    let Some((catalog, checks_all)) = service.change_vault(take).await? else { return Ok(None) };
     // The claim may answer the request of a later change. The next round then claims again.
     let is_current = read_plan().await?.as_ref() == Some(&plan);
-    Ok(is_current.then(|| Attempt { id, plan, catalog, service: service.clone(), config: config.to_owned() }))
+    Ok(is_current.then(|| Attempt {
+        id,
+        plan,
+        catalog,
+        checks_all,
+        service: service.clone(),
+        config: config.to_owned(),
+    }))
 }
 
 impl Attempt {
@@ -129,7 +137,8 @@ impl Attempt {
             let saved = self.service.change_vault(|backups: &mut Backups| backups.save(self.id, catalog, now())).await;
             saved.map_err(|_| Error::Unsaved)?.then_some(()).ok_or(Error::TakenOver)
         };
-        let writer = Writer::begin(&repository, &self.plan.key, self.catalog.clone(), save).await?;
+        let mut writer = Writer::begin(&repository, &self.plan.key, self.catalog.clone(), save).await?;
+        writer.checks_all = self.checks_all;
         let source = Source::freeze_within(&self.config, PATIENCE, Act::Backup, false).await?;
         let at = now();
         let saving = async {
@@ -200,11 +209,22 @@ async fn send_part(
     Ok(writer.add(name, &part).await.map(|()| true)?)
 }
 
-pub async fn request_and_wait(operator: &Operator) -> Result<(), Failure> {
+pub async fn request_and_wait(config: &Path, patience: Duration, checks_all: bool) -> Result<(), Failure> {
+    if Settings::load_any(config)?.0.outgoing.rehearsal {
+        return Err(Failure::new("this server is a rehearsal, so it makes no backups (outgoing.rehearsal)"));
+    }
+    let operator = &Operator::new(config, patience)?;
     let service = operator.service();
     let unset = || Failure::new("this team has no place for backups. Choose one with `lockstep set backups ADDRESS`");
     let plan = service.read_vault::<TeamSettings>().await?.backups.ok_or_else(unset)?;
-    wait(operator, &plan, service.change_vault(Backups::request).await?).await
+    let request = |backups: &mut Backups| {
+        let number = backups.request();
+        if checks_all {
+            backups.full_check = number;
+        }
+        number
+    };
+    wait(operator, &plan, service.change_vault(request).await?).await
 }
 
 /// Waits until a gateway has answered this request, and prints the result.
@@ -215,6 +235,13 @@ pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Resul
         sleep(POLL / 4).await;
         let backups: Backups = operator.service().read_vault().await?;
         if let Some(made) = backups.made(plan).last().filter(|_| backups.served >= request) {
+            if backups.lost_files > 0 {
+                let next = "`lockstep status` names the cause";
+                return Err(Failure::new(format!(
+                    "the backup has all messages, but lacks {} files. {next}",
+                    backups.lost_files
+                )));
+            }
             let [all, sent] = [made.bytes, made.sent_bytes].map(bytes);
             say(format_args!("The backup is complete and checked. It has {all}, of which {sent} were new."));
             return Ok(());

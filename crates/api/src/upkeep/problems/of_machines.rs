@@ -14,9 +14,10 @@ const CERTIFICATE_NOTICE_S: u64 = 30 * 86_400;
 
 pub(super) fn all(report: &ClusterReport, machines: &[Machine<'_>]) -> Vec<Problem> {
     let mut all = Vec::from_iter(no_quorum(report));
+    let serves = all.is_empty();
     for machine in machines {
         let of_files = machine.reports.iter().flat_map(|node| files(node));
-        let found = down(machine).into_iter().chain(slow(machine)).chain(of_files);
+        let found = down(machine, serves).into_iter().chain(slow(machine)).chain(of_files);
         all.extend(found.map(|problem| problem.at(machine)));
     }
     all.extend(disks(report).map(|(_, problem)| problem));
@@ -41,14 +42,17 @@ fn no_quorum(report: &ClusterReport) -> Option<Problem> {
     Some(Problem::new(Kind::NoQuorum, "", format!("The chat takes no messages: {cause}"), remedy))
 }
 
-fn down(machine: &Machine<'_>) -> Option<Problem> {
+/// Only a cluster that serves can remove a machine.
+fn down(machine: &Machine<'_>, serves: bool) -> Option<Problem> {
     let silent = Some(machine.silent.join(", ")).filter(|names| !names.is_empty())?;
     let (cause, remedy) = if machine.silent.len() == machine.processes().len() {
-        let remedy = "Check its power, its network and its log. If it is lost for good, run";
-        (
-            format!("No answer from {}", machine.title()),
-            format!("{remedy} `lockstep remove --machine {}`", machine.host),
-        )
+        let way = if serves {
+            format!("run `lockstep remove --machine {}`", machine.host)
+        } else {
+            "see docs/run/repair.md".into()
+        };
+        let remedy = format!("Check its power, its network and its log. If it is lost for good, {way}");
+        (format!("No answer from {}", machine.title()), remedy)
     } else {
         (format!("No answer from {silent} on {}", machine.title()), "Read its log, and start it again".to_owned())
     };
