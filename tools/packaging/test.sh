@@ -11,7 +11,7 @@ cd "$(dirname "$0")/../.."
 source .ci/steps.sh
 
 image=lockstep-test-debian name="lockstep-package-$$" host=chat.example.test
-network=() servers=()
+network=() servers=() project="$PWD"
 trap 'kill "${servers[@]}" 2>/dev/null || true; docker rm --force "$name" >/dev/null; rm -rf --one-file-system "$scratch"' EXIT
 trap 'echo "FAILED in line $LINENO: $BASH_COMMAND" >&2; inside journalctl --unit lockstep --lines 30 --no-pager >&2' ERR
 
@@ -122,6 +122,7 @@ refused() {
 repository() {
   local key newer before address=http://127.0.0.1:8000
   newer="$scratch/lockstep_99.0.0_$(dpkg --print-architecture).deb"
+  cd "$project"
   key="$(signing_key)"
   APT_SIGNING_KEY="$key" tools/packaging/apt.sh "$scratch/apt" target/packages/*.deb
   "${network[@]}" python3 -m http.server --bind 127.0.0.1 --directory "$scratch/apt" 8000 >/dev/null 2>&1 &

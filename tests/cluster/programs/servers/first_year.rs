@@ -83,7 +83,7 @@ fn the_admin_hears_of_a_dead_machine_of_its_return_and_of_an_outage() {
         until("on 1 lockstep status", "replicas 1, 2, w");
         run("on 1 lockstep remove --machine 10.0.0.2").is(1, &["First start or remove that one"]);
         run("on 1 lockstep remove --machine 10.0.0.3").is(0, &["node 3", "gateway-3"]);
-        assert!(!run("on 1 lockstep status").is(0, &["Mail: sent by gateway-"]).contains("gateway-3"));
+        assert!(!run("on 1 lockstep status").is(0, &["Mail: sent by gateway-"]).contains("10.0.0.3"));
     });
 }
 

@@ -79,10 +79,11 @@ fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
 fn a_gateway_from_before_a_restore_does_not_claim_to_serve() {
     isolated(|| {
         let founder = Server::ready(1, &format!("serve {GIVEN}"));
+        // A restore removes the machines that the backup knows, so this one is older than they are.
+        run("on 1 lockstep backup monday.backup").is(0, &[]);
         let node = Server::ready(2, &format!("join {} --only node", code(1)));
         let gateway = Server::ready(3, &format!("join {} --only gateway", code(1)));
         until("on 1 lockstep status", "witnesses gateway-3");
-        run("on 1 lockstep backup monday.backup").is(0, &[]);
         for server in [gateway, node, founder] {
             server.kill();
         }
