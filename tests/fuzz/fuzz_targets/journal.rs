@@ -81,25 +81,22 @@ fn change(bytes: &mut Unstructured<'_>, journal: &mut Vec<u8>) -> arbitrary::Res
 
 fn check(folder: &Path, newest: &str, before: &[u8], is_whole: bool) {
     let path = folder.join(newest);
-    let found = match journal::renew(folder) {
-        Ok(found) => found,
+    let is_torn = match journal::renew(folder) {
+        Ok(is_torn) => is_torn,
         Err(TableError::Damaged { .. }) if !is_whole => return,
         Err(error) => panic!("{error}"),
     };
     let after = fs::read(&path).expect("it is there");
     assert!(before.starts_with(&after));
     let rest = &before[after.len()..];
-    match &found {
-        Some(torn) => {
-            assert!(rest.iter().any(|byte| *byte != 0));
-            assert_eq!(fs::read(torn).expect("it is kept"), before);
-        }
-        None => assert!(rest.iter().all(|byte| *byte == 0)),
+    assert_eq!(is_torn, rest.iter().any(|byte| *byte != 0));
+    if is_torn {
+        assert_eq!(fs::read(path.with_extension("torn")).expect("it is kept"), before);
     }
     if is_whole {
-        assert!(found.is_none() && after == before, "what was whole is not whole any more");
+        assert!(!is_torn && after == before, "what was whole is not whole any more");
     }
-    assert_eq!(journal::renew(folder), Ok(None));
+    assert_eq!(journal::renew(folder), Ok(false));
     assert_eq!(fs::read(&path).expect("it is there"), after);
 }
 
