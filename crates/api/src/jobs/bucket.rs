@@ -5,7 +5,7 @@
 use crate::error::Failure;
 use crate::service::ClientService;
 use crate::service::files::bucket::{BucketChoice, BucketError, FileBucket, Phase};
-use crate::upkeep::machines::live_gateways;
+use crate::upkeep::machines::is_first_gateway;
 use lockstep_chat::{Manifest, ReadManifests, Refusal};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
@@ -39,9 +39,7 @@ pub async fn run(service: &ClientService, gateway: &str) {
     loop {
         sleep(POLL).await;
         let Ok((choice, Some(chosen_at))) = service.read_with_time::<BucketChoice>().await else { continue };
-        if choice.settings.is_none()
-            || live_gateways(&*service.recent_cluster().await).first().is_none_or(|first| first != gateway)
-        {
+        if choice.settings.is_none() || !is_first_gateway(&*service.recent_cluster().await, gateway) {
             continue;
         }
         let trouble = match job.round(&choice, chosen_at).await {

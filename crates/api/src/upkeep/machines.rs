@@ -99,6 +99,11 @@ pub fn live_gateways(report: &ClusterReport) -> BTreeSet<String> {
     live.map(|gateway| gateway.name.clone()).collect()
 }
 
+/// Whether this is the live gateway with the first name. Two gateways may both believe so for a moment.
+pub fn is_first_gateway(report: &ClusterReport, gateway: &str) -> bool {
+    live_gateways(report).first().is_some_and(|first| first == gateway)
+}
+
 /// The names of the gateways and data nodes that run.
 pub fn live_processes(report: &ClusterReport) -> BTreeSet<String> {
     live_gateways(report).into_iter().chain(report.reports().map(|report| report.me.voter.process_name())).collect()

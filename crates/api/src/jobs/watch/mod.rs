@@ -11,7 +11,7 @@ use crate::state::ClientApi;
 use crate::upkeep::Stored;
 use crate::upkeep::alerts::{Alerts, ROUND, Sightings};
 use crate::upkeep::dns::TeamName;
-use crate::upkeep::machines::{self, live_gateways};
+use crate::upkeep::machines;
 use crate::upkeep::problems::{self, Kind, Problem};
 use crate::upkeep::settings::{ALLOWED_HOSTS, MAIL, TeamSettings};
 use admins::Admins;
@@ -50,7 +50,7 @@ impl Watch<'_> {
     }
 
     fn is_first(&self, report: &ClusterReport) -> bool {
-        live_gateways(report).first().is_some_and(|first| first == self.gateway)
+        machines::is_first_gateway(report, self.gateway)
     }
 
     async fn follow_settings(&self) {
