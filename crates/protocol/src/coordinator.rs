@@ -78,7 +78,7 @@ enum Phase {
 /// No entry is sent for votes while this many decided entries wait for acknowledgements.
 const COMMITTING_MAX: usize = 4;
 
-/// A post also stores the wall time if its id is more than this ahead of the wall clock.
+/// An operation also stores the wall time if its id is more than this ahead of the wall clock.
 const AHEAD_US_MAX: u64 = 1_000_000;
 
 /// How many decided entries of this view are kept for a replica with a gap. A larger gap sets it offline.

@@ -62,21 +62,31 @@ fn name(night: Date, cluster: ClusterId) -> String {
     format!("lockstep-{night}-{:.8}.backup", cluster.to_string())
 }
 
-/// Removes the oldest backups before `newest`. Files with other names stay.
+/// `None` for a file that is no nightly backup of this cluster.
+fn night_of(file: &Path, cluster: ClusterId) -> Option<Date> {
+    let found = file.file_name()?.to_str()?;
+    let night = found.trim_start_matches("lockstep-").get(.."2030-01-01".len())?.parse().ok()?;
+    (name(night, cluster) == found).then_some(night)
+}
+
+/// Keeps `newest` and the last backups before it. Files with other names stay.
+///
+/// A backup with a date after tomorrow goes first. A wrong clock has made it, and it must not stand in for that night.
 pub fn prune(settings: &BackupSettings, cluster: ClusterId, newest: &Path) -> io::Result<()> {
-    let mut older = Vec::new();
+    let Some(today) = night_of(newest, cluster) else { return Ok(()) };
+    let is_earlier = |night: &Date| *night < today || today.tomorrow().is_ok_and(|tomorrow| *night > tomorrow);
+    let mut earlier = Vec::new();
     for entry in fs::read_dir(&settings.dir)?.flatten() {
-        let found = entry.file_name().to_string_lossy().into_owned();
-        let night = found.trim_start_matches("lockstep-").get(.."2030-01-01".len()).unwrap_or_default().parse();
         let idle = || entry.metadata().ok()?.modified().ok()?.elapsed().ok();
-        if night.is_ok_and(|night| name(night, cluster) == found) && entry.path().as_path() < newest {
-            older.push(entry.path());
-        } else if found.starts_with("lockstep-unfinished-") && idle() > Some(ABANDONED_AFTER) {
+        let is_unfinished = entry.file_name().to_string_lossy().starts_with("lockstep-unfinished-");
+        if let Some(night) = night_of(&entry.path(), cluster).filter(is_earlier) {
+            earlier.push((night < today, entry.path()));
+        } else if is_unfinished && idle() > Some(ABANDONED_AFTER) {
             fs::remove_file(entry.path())?;
         }
     }
-    older.sort();
-    older.iter().rev().skip(settings.keep.saturating_sub(1)).try_for_each(fs::remove_file)
+    earlier.sort();
+    earlier.iter().rev().skip(settings.keep.saturating_sub(1)).try_for_each(|(_, file)| fs::remove_file(file))
 }
 
 #[cfg(test)]
@@ -93,6 +103,7 @@ mod tests {
             "2030-01-02-ffffffff",
             "2030-01-03-ffffffff",
             "2099-01-01-ffffffff",
+            "2030-01-04-ffffffff",
             "2020-01-01-0000abcd",
             "unfinished-x",
         ];
@@ -100,7 +111,12 @@ mod tests {
         all.iter().for_each(|file| fs::write(file, "").expect("written"));
         let at = |time: &str| current(&settings, cluster, time.parse().expect("a time"));
         assert_eq!([at("2030-01-03T02:59Z"), at("2030-01-03T03:00Z")], all[1..3]);
-        prune(&settings, cluster, &all[2]).expect("pruned");
-        assert_eq!(all.map(|file| file.exists()), [false, true, true, true, true, true]);
+        let left = |keep| {
+            prune(&BackupSettings { keep, ..settings.clone() }, cluster, &all[2]).expect("pruned");
+            all.each_ref().map(|file| file.exists())
+        };
+        assert_eq!(left(4), [true; 7]);
+        assert_eq!(left(3), [true, true, true, false, true, true, true], "a wrong clock made that one");
+        assert_eq!(left(2), [false, true, true, false, true, true, true]);
     }
 }

@@ -17,6 +17,7 @@ use lockstep_api::upkeep::alerts::Alerts;
 use lockstep_api::upkeep::chores::Chores;
 use lockstep_api::upkeep::machines::{self, Machine, State};
 use lockstep_api::upkeep::settings::TeamSettings;
+use lockstep_chat::{Act, Label};
 use lockstep_console::output::say;
 use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::ids::{Address, NodeId, ViewNumber, Voter, WitnessName};
@@ -165,7 +166,15 @@ impl Operator {
             return None;
         }
         self.notify(&report, &Notice::GatewayGone(name.clone())).await;
+        self.record_removal(&name).await;
         Some(Ok(format!("{name} had no vote; the cluster does not expect it any more")))
+    }
+
+    /// The removal stands even if the cluster cannot store its entry in the audit trail.
+    async fn record_removal(&self, process: &str) {
+        if let Ok(name) = Label::new(process) {
+            let _ = self.service().record_if_supported(Act::Removal { name }).await;
+        }
     }
 
     /// Returns whether the process had any. A cluster before version 10 has none.
@@ -183,6 +192,7 @@ impl Operator {
             return forgotten;
         }
         judge(answer)?;
+        self.record_removal(&voter.process_name()).await;
         let view =
             self.wait_until_out_of_view(&voter, "it is removed, and leaves as soon as another copy is there").await?;
         let rest = match (voter.node(), self.forget_chores(&voter.process_name()).await) {

@@ -42,6 +42,7 @@ pub struct Fake {
     /// If this is set, every secret stands for this token, and records of its use succeed.
     pub token: Mutex<Option<Token>>,
     pub sign_in: Mutex<SignInState>,
+    pub session_start: Mutex<Option<Timestamp>>,
     /// Prepared answers wait while a test holds this lock.
     pub gate: Arc<tokio::sync::Mutex<()>>,
 }
@@ -61,6 +62,9 @@ impl GatewayHandle for Fake {
             ClientCall::Read(Query::TeamName(_)) => Some(Found::TeamName(None)),
             ClientCall::Read(query) if matches!(query.split().1, Query::SignIn(_)) => {
                 Some(Found::SignIn(self.sign_in.lock().expect("a state").clone().into()))
+            }
+            ClientCall::Read(Query::SessionStart(_)) => {
+                Some(Found::SessionStart(self.session_start.lock().expect("a time").expect("the test has set it")))
             }
             ClientCall::Read(Query::ChannelKey(read)) => {
                 Some(Found::ChannelKey(ChannelKey { key: read.name.clone(), since: None }))

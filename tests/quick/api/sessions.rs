@@ -154,9 +154,13 @@ async fn an_old_session_of_single_sign_on_creates_no_token_and_sets_no_address()
         ("LOCKSTEP__GATEWAY__URL", "http://localhost"),
     ]);
     server.fake.sign_in.lock().expect("a state").is_connected = true;
-    store(&server, token(TokenKind::Browser, HOUR_US / 6, 0));
+    // After a wrong clock, the id of an old session can look recent, and its start can lie in the future.
+    store(&server, token(TokenKind::Browser, 0, 0));
     let headers = [COOKIE, ("Content-Type", "application/json")];
-    server.send("POST", "/v1/tokens", &headers, br#"{"name": "x"}"#).await.is_problem(403, "sign_in_needed");
+    for start_us in [now().0 + 60 * DAY_US, now().0 - HOUR_US / 6] {
+        *server.fake.session_start.lock().expect("a time") = Some(Timestamp(start_us));
+        server.send("POST", "/v1/tokens", &headers, br#"{"name": "x"}"#).await.is_problem(403, "sign_in_needed");
+    }
     for found in [Found::ChannelName(super::fake::channel_name()), Found::Password(None)] {
         server.will_answer(Answer::Read(found, READ_RECEIPT));
     }

@@ -69,6 +69,7 @@ impl Filter {
     fn admits(&self, AuditEntry { at, by, change, .. }: &AuditEntry) -> bool {
         self.user.as_ref().is_none_or(|user| by == user || change.user() == Some(user))
             && (self.types.is_empty() || self.types.iter().any(|name| name == change.name()))
+            && self.since.is_none_or(|since| *at >= since)
             && self.until.is_none_or(|until| *at < until)
     }
 
@@ -84,10 +85,11 @@ impl Filter {
         let unfiltered = u32::try_from(limit).ok().filter(|_| *self == Self::default());
         for _ in 0..reads_max {
             let page = read(ReadAudit { limit: unfiltered.unwrap_or(PAGE_MAX).min(PAGE_MAX), before: next }).await?;
+            // A wrong clock can misplace some entries, so only a whole page of older ones ends the search.
+            if self.since.is_some_and(|since| page.entries.iter().all(|entry| entry.at < since)) {
+                return Ok(Matches { entries, next: None });
+            }
             for entry in page.entries {
-                if self.since.is_some_and(|since| entry.at < since) {
-                    return Ok(Matches { entries, next: None });
-                }
                 if entries.len() == limit {
                     return Ok(Matches { entries, next });
                 }

@@ -182,7 +182,7 @@ impl ClientService {
 
     /// Records in the cluster that a token is in use. Skips password links, and tokens recorded within the last hour.
     async fn record_token_use(&self, token: TokenHash, known: &Token) {
-        let is_noted = known.used_at.is_some_and(|at| now().0.saturating_sub(at.0) < USE_PAUSE_US);
+        let is_noted = known.used_at.is_some_and(|at| now().0.abs_diff(at.0) < USE_PAUSE_US);
         if is_noted || known.kind == TokenKind::Link {
             return;
         }

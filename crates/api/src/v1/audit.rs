@@ -41,7 +41,7 @@ struct EntryJson<'a> {
 struct DetailsJson<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<Id>,
-    /// The name of a new token, or of a changed setting.
+    /// The name of a new token, of a changed setting, or of a removed process.
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -88,7 +88,9 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
             }
             AccountChange::Reported(Act::SignInPause { address, .. }) => json.address = Some(address.as_str()),
             AccountChange::Reported(Act::JoinCodeUse { address }) => json.address = Some(address.as_str()),
-            AccountChange::Reported(Act::SettingChange { name }) => json.name = Some(name.as_str()),
+            AccountChange::Reported(Act::SettingChange { name } | Act::Removal { name }) => {
+                json.name = Some(name.as_str())
+            }
             AccountChange::Reported(
                 Act::Backup | Act::Erase | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore,
             )

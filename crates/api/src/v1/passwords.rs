@@ -8,14 +8,14 @@ use super::sign_in::gate::{Offered, Pass, require_passwords};
 use crate::auth::passwords::{Attempt, Verdict};
 use crate::auth::{mail_keys, secrets};
 use crate::call::{Answered, Call, Context, Http, JsonBody, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
+use crate::error::{ApiError, Code, Failure};
 use crate::http::caller;
 use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AccountAttributes, By, ChangeEmail, EmailChange, Invalid, Password, Proof, ReadAccess, ReadPassword, ReadSignIn,
-    SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,
+    AccountAttributes, By, ChangeEmail, EmailChange, Invalid, Password, Proof, ReadAccess, ReadPassword,
+    ReadSessionStart, ReadSignIn, SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 use serde::Deserialize;
@@ -159,8 +159,11 @@ pub async fn confirm(context: &Context<'_>, password: Option<String>) -> Result<
     let session = service.valid_token(hash).await?;
     let state = sign_in::state(context, ReadSignIn::User(session.user.clone())).await?;
     if state.is_connected && !state.uses_password() {
-        let is_recent = now().0.saturating_sub(session.id.0) < RECENT_US;
-        return if is_recent { Ok(()) } else { Err(SignInRefusal::NotRecent.into()) };
+        let age_us = match service.read(ReadSessionStart { hash }).await {
+            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => now().0.saturating_sub(session.id.0),
+            start => now().0.abs_diff(start?.0),
+        };
+        return if age_us < RECENT_US { Ok(()) } else { Err(SignInRefusal::NotRecent.into()) };
     }
     check(context, &session.user, password.ok_or(ApiError::PasswordNeeded)?).await.map(drop)
 }

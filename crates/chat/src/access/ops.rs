@@ -61,6 +61,9 @@ impl Operation for CreateToken {
             for old in browsers.iter().skip(BROWSERS_MAX - 1) {
                 accounts::revoke(context.store, user, old.id)?;
             }
+            if context.wall != context.at {
+                context.store.put(keys::session_start(user, context.at), encode(&context.wall));
+            }
         }
         accounts::put_token(context.store, **token, &Token::new(user.clone(), context.at, (**kind).clone()));
         let change = AccountChange::TokenCreated { user: user.clone(), id: context.at, kind: (**kind).clone() };
@@ -97,7 +100,7 @@ impl Operation for RecordTokenUse {
         token.used_at = Some(context.at);
         context.store.put(keys::token(&self.token), encode(&token));
         if let Some(mut account) = accounts::find(context.store, &token.user)? {
-            account.seen_at = Some(context.at);
+            account.seen_at = Some(context.wall);
             accounts::put(context.store, &token.user, &account);
         }
         Ok(context.done())

@@ -92,6 +92,27 @@ impl Read for ReadToken {
     }
 }
 
+/// When the session with this hash began, by the primary's clock. For gateways.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadSessionStart {
+    pub hash: TokenHash,
+}
+
+impl Read for ReadSessionStart {
+    type Output = Timestamp;
+
+    const COST: Cost = Cost::Record;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        None
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Timestamp, Failure> {
+        let token = ReadToken { hash: self.hash }.answer(store, reader)?;
+        Ok(store.read(&keys::session_start(&token.user, token.id))?.unwrap_or(token.id))
+    }
+}
+
 /// The stored password of a user. For gateways.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadPassword {

@@ -36,7 +36,7 @@ pub struct AuditEntry {
 /// Adds an entry, and drops old ones.
 pub(crate) fn add(context: &mut Context<'_, '_, '_>, change: AccountChange) -> Result<()> {
     let keeps_young = context.has(Feature::FullAudit);
-    let Context { ref mut store, user: by, at, .. } = *context;
+    let Context { ref mut store, user: by, wall: at, .. } = *context;
     let number = store.read::<u64>(keys::LAST_AUDIT_NUMBER)?.unwrap_or_default() + 1;
     store.put(keys::LAST_AUDIT_NUMBER.to_vec(), encode(&number));
     store.put(keys::audit(number), encode(&AuditEntry { number, at, by: by.clone(), change }));
@@ -48,11 +48,14 @@ pub(crate) fn add(context: &mut Context<'_, '_, '_>, change: AccountChange) -> R
     Ok(())
 }
 
-/// Replaces the change of the recent entry with the timestamp `at`. Does nothing if too many entries have followed it.
-pub(crate) fn amend(store: &mut Overlay<'_>, at: Timestamp, change: AccountChange) -> Result<()> {
+/// Replaces the change of the recent entry about the new token `id`. Does nothing if too many entries have followed it.
+pub(crate) fn amend(store: &mut Overlay<'_>, id: Timestamp, change: AccountChange) -> Result<()> {
+    let is_meant = |entry: &AuditEntry| {
+        entry.at == id || matches!(entry.change, AccountChange::TokenCreated { id: created, .. } if created == id)
+    };
     let last = store.read::<u64>(keys::LAST_AUDIT_NUMBER)?.unwrap_or_default();
     for key in (last.saturating_sub(AMENDABLE)..=last).rev().map(keys::audit) {
-        if let Some(entry) = store.read::<AuditEntry>(&key)?.filter(|entry| entry.at == at) {
+        if let Some(entry) = store.read::<AuditEntry>(&key)?.filter(is_meant) {
             store.put(key, encode(&AuditEntry { change, ..entry }));
             break;
         }

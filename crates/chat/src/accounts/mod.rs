@@ -168,6 +168,10 @@ pub(crate) fn revoke(store: &mut Overlay<'_>, user: &UserName, id: Timestamp) ->
     let Some(hash) = store.read::<TokenHash>(&key)? else { return Ok(false) };
     store.delete(keys::token(&hash));
     store.delete(key);
+    let start = keys::session_start(user, id);
+    if store.has(&start)? {
+        store.delete(start);
+    }
     Ok(true)
 }
 

@@ -39,6 +39,8 @@ impl<'e> Applier<'e> {
         (user, at): (&'e UserName, Timestamp),
         action: &'e Action,
     ) -> Result<Outcome> {
+        let (action, wall) = action.untimed();
+        let wall = wall.unwrap_or(at);
         // An import uses several consecutive ids, which end at `at`. Even the first one must be new.
         let first = Timestamp(at.0.saturating_sub(action.id_count() - 1));
         let (version, is_newest) = (self.version, first > self.last);
@@ -47,7 +49,7 @@ impl<'e> Applier<'e> {
         let applied = access::check_role(store, user, action.right())
             .and_then(|()| action.check_limits(store, user, version))
             .and_then(|()| {
-                apply(action, &mut Context { store, messages, hints, events, user, at, version, is_newest })
+                apply(action, &mut Context { store, messages, hints, events, user, at, wall, version, is_newest })
             });
         Ok(Failure::separate_fatal(applied)?.unwrap_or(Outcome::Aborted))
     }

@@ -6,6 +6,7 @@
 pub(crate) mod apply;
 mod growth;
 pub(crate) mod outcome;
+mod timed;
 
 pub use crate::access::ops::*;
 pub use crate::accounts::join_link::{SetJoinLink, UseJoinLink};
@@ -40,6 +41,7 @@ pub use crate::unread::ops::*;
 pub use crate::vault::WriteVault;
 pub use growth::Growth;
 pub use outcome::{Outcome, WrittenMessage};
+pub use timed::Timed;
 
 use crate::inbox::mentions::Called;
 use crate::ops::outcome::Output;
@@ -246,6 +248,7 @@ operations! {
     EraseTraces since 11 unsimulated,
     EraseProfile since 11 unsimulated,
     MoveFile since 11 unsimulated,
+    Timed since 11 unsimulated,
 }
 
 #[cfg(feature = "sim")]
@@ -272,7 +275,7 @@ impl Action {
         }
     }
 
-    /// Adds what only the primary can log: whom a text calls, and `wall` as the time of a post that has none.
+    /// Adds what only the primary can log: whom a text calls, and `wall` as the time of an operation that has none.
     pub fn enrich(&mut self, version: u16, wall: Option<Timestamp>) {
         let (text, wall) = match &*self {
             Self::Post(post) if version >= RichPost::SINCE => (&post.text, wall),
@@ -282,7 +285,7 @@ impl Action {
                 *self = RichEdit { edit: edit.clone().into(), called }.into();
                 return;
             }
-            _ => return,
+            _ => return wall.filter(|_| version >= Timed::SINCE).into_iter().for_each(|wall| self.add_time(wall)),
         };
         let Called { users, is_everyone, is_for_active } = Called::by(text.as_str(), version);
         let mentions = (!users.is_empty()).then_some(PostPart::Mentions(users));

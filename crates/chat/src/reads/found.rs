@@ -147,6 +147,7 @@ pub enum Found {
     FileUsage(Box<FileUsage>),
     Piece(PiecePlace),
     Manifests(Vec<Manifest>),
+    SessionStart(Timestamp),
 }
 
 impl Found {
@@ -332,6 +333,7 @@ plain_answers! {
     FileUsage(Box<FileUsage>),
     Piece(PiecePlace),
     Manifests(Vec<Manifest>),
+    SessionStart(Timestamp),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

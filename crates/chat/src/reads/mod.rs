@@ -54,6 +54,7 @@ use crate::table::overlay::Overlay;
 use crate::types::caller::{Caller, Proof};
 use crate::types::model::{Page, Period};
 use crate::types::names::{ChannelName, UserName};
+use crate::types::nesting::wrapped;
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 use std::fmt::Debug;
@@ -64,20 +65,6 @@ pub trait TypedRead: Into<Query> + Clone {
 
     /// `None` if a faulty peer sent the answer to another kind of read.
     fn decode(found: Found) -> Option<Self::Answer>;
-}
-
-/// Decodes the query in a wrapper. Each wrapper costs a level of the stack, so their number has a limit.
-fn wrapped<'de, D: serde::Deserializer<'de>>(deserializer: D) -> std::result::Result<Box<Query>, D::Error> {
-    const WRAPPERS_MAX: u8 = 8;
-    thread_local!(static DEPTH: std::cell::Cell<u8> = const { std::cell::Cell::new(0) });
-    let depth = DEPTH.get();
-    if depth == WRAPPERS_MAX {
-        return Err(serde::de::Error::custom("a query has too many wrappers"));
-    }
-    DEPTH.set(depth + 1);
-    let query = Box::deserialize(deserializer);
-    DEPTH.set(depth);
-    query
 }
 
 /// The two wrappers stand between the reads, because their positions are their numbers.
@@ -249,6 +236,7 @@ reads! {
     FileUsage(ReadFileUsage) since 11 unsimulated,
     Piece(ReadPiece) since 11 unsimulated,
     Manifests(ReadManifests) since 11 unsimulated,
+    SessionStart(ReadSessionStart) since 11 unsimulated,
 }
 
 impl Query {

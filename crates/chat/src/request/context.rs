@@ -24,6 +24,8 @@ pub struct Context<'t, 'k, 'e> {
     pub user: &'e UserName,
     /// The timestamp of the operation. For a post, this is the message id.
     pub at: Timestamp,
+    /// The time that people see. It differs from `at` only while ids are ahead of the primary's clock.
+    pub wall: Timestamp,
     /// The cluster version.
     pub version: u16,
     /// Whether `at` is higher than all earlier timestamps. Only then may it become a message id. The primary

@@ -184,7 +184,7 @@ impl Visitor {
         let found = accounts::find(context.store, user)?;
         let mut account = found.clone().unwrap_or_else(|| Record::new(context.at, false));
         account.display_name = account.display_name.or_else(|| self.name.clone());
-        account.seen_at = Some(context.at);
+        account.seen_at = Some(context.wall);
         accounts::put(context.store, user, &account);
         if found.is_none() {
             audit::add_and_emit(context, AccountChange::Added { user: user.clone(), is_admin: false })?;

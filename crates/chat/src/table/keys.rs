@@ -80,6 +80,7 @@
 //! | `G` `r`, channel | the former record of a removed channel, which lists then need not skip |
 //! | `G` `h`, id | the manifest of a file whose bytes lie beside the store |
 //! | `G` `o`, id | the manifest of a file whose bytes lie in the team's bucket |
+//! | `G` `s`, user, id | when this session began, if that is not the time of its id |
 //! | `G` `e` | the timestamp of the last request to erase deleted data |
 //! | `J` id | a profile picture |
 //! | `y` | nothing: the cluster is closed |
@@ -536,6 +537,10 @@ pub(crate) fn token(hash: &TokenHash) -> Vec<u8> {
 
 pub(crate) fn token_of(user: &UserName, id: Timestamp) -> Vec<u8> {
     compose(b'q', &[user.as_str()], Some(newest_first(id)))
+}
+
+pub(crate) fn session_start(user: &UserName, id: Timestamp) -> Vec<u8> {
+    compose(b'G', &["s", user.as_str()], Some(id.0))
 }
 
 pub(crate) fn tokens_of(user: &UserName) -> KeyRange {

@@ -124,6 +124,10 @@ pub enum Act {
     PersonErase {
         user: UserName,
     },
+    /// An operator has removed the data node or the gateway with this name.
+    Removal {
+        name: Label,
+    },
 }
 
 impl Act {
@@ -134,7 +138,7 @@ impl Act {
             Self::SignIn { .. } | Self::SignInPause { .. } => 10,
             Self::Erase => Feature::Erasing.since(),
             Self::SettingChange { .. } | Self::PersonExport { .. } | Self::PersonErase { .. } => 11,
-            Self::JoinCode | Self::JoinCodeUse { .. } | Self::JoinCodesEnd => 11,
+            Self::JoinCode | Self::JoinCodeUse { .. } | Self::JoinCodesEnd | Self::Removal { .. } => 11,
         }
     }
 }
@@ -172,6 +176,7 @@ impl AccountChange {
             Self::Reported(Act::Restore) => "backup_restored",
             Self::Reported(Act::Erase) => "erase_started",
             Self::Reported(Act::SettingChange { .. }) => "setting_changed",
+            Self::Reported(Act::Removal { .. }) => "process_removed",
             Self::Reported(Act::JoinCode) => "join_code_created",
             Self::Reported(Act::JoinCodeUse { .. }) => "join_code_used",
             Self::Reported(Act::JoinCodesEnd) => "join_codes_ended",
@@ -188,7 +193,7 @@ impl AccountChange {
             Self::Closed
             | Self::JoinLinkSet { .. }
             | Self::RetentionSet { .. }
-            | Self::Reported(Act::Erase | Act::SettingChange { .. })
+            | Self::Reported(Act::Erase | Act::SettingChange { .. } | Act::Removal { .. })
             | Self::Reported(Act::JoinCode | Act::JoinCodeUse { .. } | Act::JoinCodesEnd)
             | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore) => None,
             Self::Reported(Act::SignInPause { user, .. }) | Self::SignIn { user, .. } => user.as_ref(),

@@ -9,6 +9,7 @@ pub mod index;
 pub mod manifest;
 pub mod model;
 pub mod names;
+pub(crate) mod nesting;
 pub mod notes;
 pub mod packed;
 pub mod page;

@@ -195,7 +195,7 @@ impl Oracle {
     pub fn apply(&mut self, index: Index, logged: &LoggedOperation) -> Option<Outcome> {
         let user = &logged.operation.owner.user;
         let done_if = |is_done| Some(if is_done { Outcome::Done(logged.at) } else { Outcome::Aborted });
-        match &logged.operation.action {
+        match logged.operation.action.untimed().0 {
             Action::Post(post) => self.post(index, logged, post, &[]),
             Action::RichPost(RichPost { post, with }) => self.post(index, logged, post, with),
             Action::Star(Star { id }) => self.star(index, *id, user, true),

@@ -54,6 +54,7 @@ export function wordsFor({ type, by, user: handle, channel: key, name, retention
     export_started: "Started an export",
     private_export_started: "Started an export with private conversations",
     setting_changed: `Changed the team's setting “${name}”`,
+    process_removed: `Removed ${name} from the cluster`,
     join_code_created: "Made a code for a new machine",
     join_code_used: "Gave all data to a new machine",
     join_codes_ended: "Ended all codes for new machines",
