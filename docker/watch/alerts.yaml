@@ -81,7 +81,8 @@ groups:
           summary: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of the disk is free; a node whose disk is full leaves the view."
 
       - alert: CertificateEnds
-        expr: lockstep_certificate_end_seconds < time() + 30 * 86400
+        # An ordered certificate may live only for days. The gateways know whether its renewal works.
+        expr: lockstep_certificate_end_seconds < time() + 30 * 86400 unless on() max(lockstep_problems{kind="certificate"}) == 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: the certificate that it shows {{ $labels.port }} ends at {{ $value | humanizeTimestamp }}."

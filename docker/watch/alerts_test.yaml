@@ -43,6 +43,19 @@ tests:
       - {eval_time: 9m, alertname: DiskNearlyFull, exp_alerts: []}
       - {eval_time: 9m, alertname: CertificateEnds, exp_alerts: []}
 
+  - name: a certificate for six days is renewed in time, and then its renewal fails
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_certificate_end_seconds{instance="gateway-1", port="clients"}', values: 518400x20}
+      - {series: 'lockstep_problems{instance="gateway-1", kind="certificate"}', values: 0x10 1x10}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: CertificateEnds, exp_alerts: []}
+      - eval_time: 15m
+        alertname: CertificateEnds
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: gateway-1, port: clients}
+            exp_annotations: {summary: "gateway-1: the certificate that it shows clients ends at 1970-01-07 00:00:00 +0000 UTC."}
+
   - name: nobody leads
     interval: 5s
     input_series:

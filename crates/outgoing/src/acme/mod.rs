@@ -1,7 +1,9 @@
 //! Orders one certificate by ACME (RFC 8555) with the challenge HTTP-01, and names the remedy for a failure.
 
+mod renewal;
 mod transport;
 
+pub use renewal::{Advice, advice};
 pub use transport::RETRY_AFTER_MAX_S;
 
 use crate::fault::{Fault, Next, Step};
@@ -38,20 +40,31 @@ pub async fn order(
     wanted: &Wanted,
     policy: &Policy,
     account: Option<&str>,
+    former_chain: Option<&str>,
     keep: impl AsyncFn(Keep),
 ) -> Result<(String, String), Fault> {
     policy.refuse_rehearsal(&wanted.host)?;
     let tls = policy.tls().map_err(|cause| Fault::new(&wanted.host, Step::Tls, cause))?;
-    let transport = Transport::new(&tls);
+    let transport = Transport::new(&tls, wanted);
     let ordered = async {
         let account = sign_in(wanted, transport.clone(), account, &keep).await?;
-        let hosts = [Identifier::Dns(wanted.host.clone())];
-        let mut order = account.new_order(&NewOrder::new(&hosts)).await.map_err(blame_account)?;
+        let mut order = begin(&account, wanted, former_chain).await.map_err(blame_account)?;
         prove(&mut order, &keep).await?;
         let key = order.finalize().await?;
         Ok((order.poll_certificate(&POLLING).await?, key))
     };
     ordered.await.map_err(|error| explain(wanted, &error, transport.retry_after()))
+}
+
+/// An order that names the former certificate is exempt from rate limits. An authority may refuse that name.
+async fn begin(account: &Account, wanted: &Wanted, former_chain: Option<&str>) -> Result<Order, Error> {
+    let hosts = [Identifier::Dns(wanted.host.clone())];
+    if let Some(former) = former_chain.and_then(|chain| renewal::identifier(chain).ok())
+        && let Ok(order) = account.new_order(&NewOrder::new(&hosts).replaces(former)).await
+    {
+        return Ok(order);
+    }
+    account.new_order(&NewOrder::new(&hosts)).await
 }
 
 /// Before any challenge, `unauthorized` means a deactivated account (RFC 8555, section 7.3.6).

@@ -2,11 +2,12 @@
 //!
 //! The operator has named the authority, so its address need not be public.
 
+use super::Wanted;
 use crate::http::seconds_to_wait;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::header::RETRY_AFTER;
-use http::{Method, Request, Uri};
+use http::{Request, Uri};
 use http_body_util::{BodyExt, Limited};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
@@ -26,13 +27,15 @@ pub const RETRY_AFTER_MAX_S: u64 = 7 * 86_400;
 #[derive(Clone)]
 pub(super) struct Transport {
     client: Client<HttpsConnector<HttpConnector>, BodyWrapper<Bytes>>,
+    directory: Option<Uri>,
     retry_after_s: Arc<AtomicU64>,
 }
 
 impl Transport {
-    pub(super) fn new(tls: &ClientConfig) -> Self {
+    pub(super) fn new(tls: &ClientConfig, wanted: &Wanted) -> Self {
         let connector = HttpsConnectorBuilder::new().with_tls_config(tls.clone()).https_only().enable_http1().build();
-        Self { client: Client::builder(TokioExecutor::new()).build(connector), retry_after_s: Arc::default() }
+        let client = Client::builder(TokioExecutor::new()).build(connector);
+        Self { client, directory: wanted.directory.parse().ok(), retry_after_s: Arc::default() }
     }
 
     /// The pause that the last answer asked for.
@@ -41,7 +44,7 @@ impl Transport {
     }
 
     async fn exchange(self, request: Request<BodyWrapper<Bytes>>) -> Result<BytesResponse, Error> {
-        let is_directory = request.method() == Method::GET;
+        let is_directory = Some(request.uri()) == self.directory.as_ref();
         let response = self.client.request(request).await.map_err(|error| Error::Other(error.into()))?;
         let (mut parts, body) = response.into_parts();
         // The library panics at a huge `Retry-After`, and at a `newNonce` that is no address.

@@ -105,6 +105,24 @@ fn an_operator_gets_a_new_certificate_before_its_time() {
 
 #[test]
 #[ignore = "needs root, and the packages of `.ci/full programs`"]
+fn the_authority_gets_a_new_certificate_before_its_time() {
+    isolated(|| {
+        let _authority = authority(NINETY_DAYS_S);
+        let mut command = Command::new("python3");
+        command.args(["-c", include_str!("renewal_advice.py")]);
+        let _advice = Helper::start(command, &["10.0.0.100:14001".parse().expect("an address")]);
+        Server::ready(1, &format!("serve {}", ORDERING.replace(":14000", ":14001"))).stop();
+        assert_eq!(issued().len(), 1);
+        // A gateway asks at its start, and then only after an hour.
+        let _server = Server::ready(1, "serve");
+        eventually("the new certificate", || shown(1).filter(|serial| issued().get(1) == Some(serial)));
+        run("on 1 lockstep status").is(0, &["Certificate: renewed by"]);
+        assert_eq!(issued().len(), 2, "the advice for the old one must not hold for the new one");
+    });
+}
+
+#[test]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
 fn the_old_name_outlasts_a_typo_and_then_sends_only_browsers_to_the_new_one() {
     isolated(|| {
         let _authority = authority(NINETY_DAYS_S);

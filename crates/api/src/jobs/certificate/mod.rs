@@ -6,6 +6,7 @@
 //!
 //! Not here: the talk with the authority (`lockstep_outgoing::acme`).
 
+mod advice;
 pub mod port;
 mod state;
 
@@ -13,6 +14,7 @@ pub use state::Certificates;
 
 use crate::state::ClientApi;
 use crate::upkeep::chores::{self, CERTIFICATE};
+use futures_util::future::join_all;
 use lockstep_actors::wall_clock::now_s;
 use lockstep_chat::Trouble;
 use lockstep_net::acceptor::tls::Tls;
@@ -45,6 +47,10 @@ pub struct Job<'a> {
 impl Job<'_> {
     /// Keeps the certificates of `tls` current, for as long as the gateway runs. Needs an actix thread.
     pub async fn run(&self, api: &ClientApi) {
+        tokio::join!(self.keep_current(api), join_all(self.own().map(|wanted| advice::follow(api, wanted))));
+    }
+
+    async fn keep_current(&self, api: &ClientApi) {
         let mut shown = BTreeMap::new();
         let mut reported = None;
         // The hosts whose first order since the start skips the back-off.
@@ -141,7 +147,8 @@ async fn order(api: &ClientApi, wanted: &Wanted, account: Option<&str>) -> Resul
         Keep::Account(account) => store(api, |all| all.state(wanted).account = Some(account.clone())).await,
         Keep::Challenge(answer) => store(api, |all| all.state(wanted).challenge = Some(answer.clone())).await,
     };
-    let (chain, key) = acme::order(wanted, &api.outgoing.policy, account, keep).await?;
+    let former = store(api, |all| all.ordered_for(wanted)).await.map(|(_, issued)| issued.chain);
+    let (chain, key) = acme::order(wanted, &api.outgoing.policy, account, former.as_deref(), keep).await?;
     let unusable = |reason| Fault::new(&wanted.host, Step::Answer, format!("{reason}; check `acme.directory`"));
     let validity = Certified::from_pem(&chain, &key).map_err(unusable)?.validity;
     let lifetime_s = validity.end.saturating_sub(validity.start);
@@ -157,6 +164,7 @@ fn record(state: &mut State, ordered: &Result<Issued, Fault>) {
             state.issued = Some(issued.clone());
             state.failures = 0;
             state.is_renewal_wanted = false;
+            state.advised_age_s = None;
         }
         Err(Next::Retry(pause)) => state.not_before = now_s() + pause.as_secs(),
         Err(Next::Forget) => state.account = None,

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 const HOUR_S: u64 = 3_600;
-const DAY_S: u64 = 24 * HOUR_S;
+pub(super) const DAY_S: u64 = 24 * HOUR_S;
 /// Let's Encrypt allows five failed proofs an hour for one host.
 const ORDERS_PER_HOUR_MAX: usize = 4;
 /// More than the limit, so that gateways with different clocks do not erase each other's orders.
@@ -18,7 +18,7 @@ const ORDERS_KEPT: usize = 4 * ORDERS_PER_HOUR_MAX;
 const ORDER_S: u64 = 300;
 /// The pause after each failure in a row. The last one repeats.
 const PAUSES_S: [u64; 7] = [60, 300, 900, 2_700, HOUR_S, 2 * HOUR_S, 4 * HOUR_S];
-/// `lockstep status` and the alert `CertificateEnds` warn at 30 days.
+/// Many monitors warn 30 days before the end.
 const MARGIN_S: u64 = 31 * DAY_S;
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,6 +47,8 @@ pub(super) struct State {
     pub(super) issued: Option<Issued>,
     /// An operator has asked for a new certificate before its time.
     pub(super) is_renewal_wanted: bool,
+    /// The age at which the authority wants `issued` renewed.
+    pub(super) advised_age_s: Option<u64>,
     /// The gateway whose order is unfinished.
     pub(super) ordering: Option<String>,
     /// The beginnings of the latest orders, the newest first.
@@ -108,6 +110,19 @@ impl Certificates {
         self.issued_for(wanted).is_some_and(is_valid) && self.begin_order(wanted, gateway, now, false)
     }
 
+    /// The account and the certificate that this authority has issued.
+    pub(super) fn ordered_for(&self, wanted: &Wanted) -> Option<(String, Issued)> {
+        let state = self.states.iter().find(|state| state.is_for(wanted))?;
+        state.account.clone().zip(state.issued.clone())
+    }
+
+    /// Does nothing if the certificate was replaced meanwhile.
+    pub(super) fn advise(&mut self, issued: &Issued, age_s: u64) {
+        for state in self.states.iter_mut().filter(|state| state.issued.as_ref() == Some(issued)) {
+            state.advised_age_s = Some(age_s);
+        }
+    }
+
     /// Makes all certificates due, within the limits on orders. Returns their hosts.
     pub fn ask_for_renewal(&mut self) -> Vec<String> {
         let mut hosts = Vec::new();
@@ -164,7 +179,8 @@ impl State {
     fn is_due(&self, gateway: &str, now: u64, is_restart: bool) -> bool {
         let is_fresh = self.issued.as_ref().is_some_and(|issued| {
             let is_plausible = issued.received_at <= now + DAY_S; // Otherwise the clock was ahead.
-            is_plausible && !self.is_renewal_wanted && now.abs_diff(issued.received_at) < issued.renews_after_s()
+            let age_s_max = issued.renews_after_s().min(self.advised_age_s.unwrap_or(u64::MAX));
+            is_plausible && !self.is_renewal_wanted && now.abs_diff(issued.received_at) < age_s_max
         });
         let is_taken = self.ordering.as_ref().is_some_and(|other| other != gateway) && self.has_ordered(now, ORDER_S);
         let pause_s = PAUSES_S.iter().take(self.failures).next_back().copied().unwrap_or(0);
@@ -211,6 +227,16 @@ mod tests {
     #[test]
     fn a_certificate_is_renewed_before_the_warning_about_its_end() {
         assert_eq!([360, 90, 45, 10].map(|days| orders(state(days), true)[0] / (24 * 60)), [240, 59, 14, 3]);
+    }
+
+    #[test]
+    fn the_authority_can_advance_the_renewal_of_the_present_certificate() {
+        let first_day = |lifetime_days, advised_day| {
+            let mut all = Certificates { states: vec![state(90)] };
+            all.advise(&state(lifetime_days).issued.expect("a certificate"), advised_day * DAY_S);
+            orders(all.states.remove(0), true)[0] / (24 * 60)
+        };
+        assert_eq!([first_day(90, 0), first_day(90, 20), first_day(90, 80), first_day(45, 0)], [0, 20, 59, 59]);
     }
 
     #[test]
