@@ -55,6 +55,8 @@ pub struct Policy {
     team_hosts: Arc<RwLock<Vec<String>>>,
     /// A rehearsal of a restore has the real team's data, and must reach none of its people or programs.
     is_rehearsal: bool,
+    /// Nobody waits for these transfers, so they must leave the link's queue to the chat.
+    is_background: bool,
     /// Trusted in addition to the machine's own authorities.
     pub(crate) authorities: Vec<CertificateDer<'static>>,
     tls: OnceLock<Result<Arc<ClientConfig>, String>>,
@@ -68,6 +70,11 @@ impl Policy {
     #[must_use]
     pub fn in_rehearsal(self, is_rehearsal: bool) -> Self {
         Self { is_rehearsal, ..self }
+    }
+
+    #[must_use]
+    pub fn in_background(&self) -> Self {
+        Self { is_background: true, ..self.with_exception(String::new()) }
     }
 
     pub fn is_rehearsal(&self) -> bool {
@@ -88,8 +95,13 @@ impl Policy {
     /// The same rules, with one more exception: `host:port`.
     pub fn with_exception(&self, host: String) -> Self {
         let allowed_hosts = self.exceptions().into_iter().chain([host]).collect();
-        Self { tls: self.tls().into(), ..Self::new(allowed_hosts, self.authorities.clone()) }
-            .in_rehearsal(self.is_rehearsal)
+        let Self { is_rehearsal, is_background, .. } = *self;
+        Self {
+            is_rehearsal,
+            is_background,
+            tls: self.tls().into(),
+            ..Self::new(allowed_hosts, self.authorities.clone())
+        }
     }
 
     /// The same rules, with an exception for an address that an operator has chosen.

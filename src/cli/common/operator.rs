@@ -85,6 +85,10 @@ impl Operator {
         self.team_name.as_ref()?.problem(report).await
     }
 
+    pub fn is_rehearsal(&self) -> bool {
+        self.policy.is_rehearsal()
+    }
+
     pub async fn warn_of_dns(&self, report: &ClusterReport) {
         if let Some(problem) = self.dns_problem(report).await {
             complain(format_args!("lockstep: warning: {problem}"));

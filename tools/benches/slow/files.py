@@ -17,13 +17,15 @@ from functools import partial
 from itertools import count
 from pathlib import Path
 
+from . import garage
 from .measure import Samples
-from .network import MACHINES, address, three_machines
+from .network import MACHINES, OUTSIDE, address, three_machines
 from .systems import CLIENT, Lockstep, wait_until
 
 MIB = 1 << 20
 SETTINGS = {"LOCKSTEP__FILES__MAX_FILE_BYTES": str(2048 * MIB), "LOCKSTEP__CHANNELS__EDIT": "true"}
 POST_EVERY_S = 0.05
+TWO_GIB = [512] * 2 + [8] * 128
 
 
 class Cluster(Lockstep):
@@ -33,7 +35,7 @@ class Cluster(Lockstep):
             return subprocess.Popen(inside, stdout=log, stderr=log, env=os.environ | SETTINGS)
 
     def shape(self, mbit: float) -> None:
-        for machine in MACHINES:
+        for machine in (*MACHINES, OUTSIDE):
             self.network.bits_per_s[machine] = mbit * 1e6
 
     def request(self, method: str, path: str, body: Iterator[bytes] | None = None, size: int = 0) -> http.client.HTTPResponse:
@@ -172,7 +174,7 @@ def join_apart(cluster: Cluster) -> str:
 
 def measure_join(cluster: Cluster) -> str:
     total_bytes = 2048 * MIB
-    for mib in [512] * 2 + [8] * 128:
+    for mib in TWO_GIB:
         cluster.share([cluster.upload(mib)[0]])
     cluster.shape(100)
     before, begun = cluster.traffic(1)[0], time.monotonic()
@@ -200,7 +202,7 @@ def measure_join(cluster: Cluster) -> str:
     )
 
 
-def backup(cluster: Cluster) -> str:
+def backup(cluster: Cluster, mbit: int, files_mib: list[int]) -> str:
     def operate(*arguments: str) -> str:
         command = [cluster.program, *arguments, "--config", str(cluster.folder / f"{CLIENT}.toml")]
         return subprocess.run(command, check=True, capture_output=True, text=True).stdout
@@ -211,14 +213,13 @@ def backup(cluster: Cluster) -> str:
         sent_bytes = json.loads(operate("set", "--json"))["backups"]["made"][0]["sent_bytes"]
         return f"{took_s:.0f} s, sent {sent_bytes / 1e6:.0f} MB, p99 of posts {posts.ms(0.99, 0)} ms, {posts.failed()} failed"
 
-    for mib in [512] * 2 + [8] * 128:
+    for mib in files_mib:
         cluster.share([cluster.upload(mib)[0]])
-    cluster.shape(100)
+    cluster.shape(mbit)
     with posting(cluster) as quiet:
         time.sleep(20)
-    # In memory, because a real repository has a disk of its own.
-    with tempfile.TemporaryDirectory(dir="/dev/shm") as folder:
-        first = night("set", "backups", folder)
+    with garage.bucket(cluster.network) as bucket:
+        first = night("set", "backups", *bucket)
         cluster.share([cluster.upload(10)[0]])
         second = night("backup", "--now")
     return f"p99 of posts without a backup {quiet.ms(0.99, 0)} ms; the first one: {first}; the second one: {second}"
@@ -283,7 +284,8 @@ ROWS: dict[str, Callable[[Cluster], str]] = {
     "large": large,
     "join": join,
     "join-apart": join_apart,
-    "backup": backup,
+    "backup-20": partial(backup, mbit=20, files_mib=[8] * 8),
+    "backup-100": partial(backup, mbit=100, files_mib=TWO_GIB),
     "many": many,
     "delete": delete,
 }

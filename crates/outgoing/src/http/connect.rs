@@ -11,17 +11,24 @@ use http::Uri;
 use hyper_rustls::MaybeHttpsStream;
 use hyper_util::rt::TokioIo;
 use lockstep_net::tls::server_name;
+use socket2::SockRef;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::task::{Context, Poll};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
 /// The next address is tried after this time without a connection.
 const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
+/// A connection in the background has this much in flight, and more for a longer round trip. Four such connections add
+/// about 40 ms to the queue of a link with 20 Mbit/s.
+const BACKGROUND_WINDOW_BYTES: f64 = 24_000.0;
+const BACKGROUND_BYTES_PER_S: f64 = 625_000.0;
+/// A slower handshake has lost a packet.
+const ROUND_TRIP_MAX: Duration = Duration::from_millis(200);
 
 type Stream = MaybeHttpsStream<TokioIo<TcpStream>>;
 
@@ -47,7 +54,7 @@ async fn connect(policy: Arc<Policy>, uri: Uri, handshake_max: Duration) -> Resu
     let has_tls = uri.scheme_str() != Some("http");
     let host = uri.host().unwrap_or_default();
     let port = uri.port_u16().unwrap_or(if has_tls { 443 } else { 80 });
-    let connected = race(policy.resolve(host, port).await?, connect_to).await;
+    let connected = race(policy.resolve(host, port).await?, |address| connect_to(address, policy.is_background)).await;
     let unreached = |error| Fault::new(host, Step::Connection, format!("cannot connect to port {port}: {error}"));
     let stream = TokioIo::new(connected.map_err(unreached)?);
     if !has_tls {
@@ -60,10 +67,24 @@ async fn connect(policy: Arc<Policy>, uri: Uri, handshake_max: Duration) -> Resu
     Ok(MaybeHttpsStream::Https(TokioIo::new(secured.map_err(|error| failed(error.to_string()))?)))
 }
 
-async fn connect_to(address: SocketAddr) -> io::Result<TcpStream> {
+async fn connect_to(address: SocketAddr, is_background: bool) -> io::Result<TcpStream> {
+    let begin = Instant::now();
     let stream = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await??;
     stream.set_nodelay(true)?;
+    // A machine's own addresses cross no link. Their segments would also be larger than the window.
+    if is_background && !address.ip().is_loopback() && stream.local_addr()?.ip() != address.ip() {
+        limit_window(&stream, begin.elapsed())?;
+    }
     Ok(stream)
+}
+
+/// TCP alone would fill the link's queue, and every post would wait in it.
+fn limit_window(stream: &TcpStream, round_trip: Duration) -> io::Result<()> {
+    let window_bytes = BACKGROUND_WINDOW_BYTES + BACKGROUND_BYTES_PER_S * round_trip.min(ROUND_TRIP_MAX).as_secs_f64();
+    let buffer_bytes = window_bytes as usize / 2; // Linux doubles it.
+    let socket = SockRef::from(stream);
+    socket.set_send_buffer_size(buffer_bytes)?;
+    socket.set_recv_buffer_size(buffer_bytes)
 }
 
 /// Keeps the resolver's order within IPv4 and within IPv6, and lets the two take turns.
@@ -111,6 +132,19 @@ mod tests {
         let connected = connect(Policy::new(vec![host], Vec::new()).into(), uri, Duration::from_millis(10));
         let ended = timeout(Duration::from_secs(60), connected).await.expect("an end");
         assert!(ended.is_err_and(|fault| fault.to_string().contains("does not answer")));
+    }
+
+    #[actix_rt::test]
+    async fn the_window_in_the_background_grows_with_the_round_trip() {
+        let server = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let stream = TcpStream::connect(server.local_addr().expect("an address")).await.expect("a connection");
+        for (round_trip_ms, window_bytes) in [(0, 24_000), (80, 74_000), (1_000, 149_000)] {
+            limit_window(&stream, Duration::from_millis(round_trip_ms)).expect("set");
+            let socket = SockRef::from(&stream);
+            let buffers = [socket.send_buffer_size(), socket.recv_buffer_size()].map(Result::ok);
+            assert_eq!(buffers, [Some(window_bytes); 2]);
+        }
+        assert!(Policy::default().in_background().trusting("https://a.example").is_background);
     }
 
     /// The attempts are mocks, and open no socket.

@@ -131,7 +131,7 @@ impl Attempt {
     /// Returns the time of the backup, and how many files it lacks.
     async fn make(&self) -> Result<(Timestamp, u64), Failure> {
         let policy = Settings::load_any(&self.config)?.0.outgoing_policy()?;
-        let repository = Repository::new(&self.plan.place, &policy)?;
+        let repository = Repository::new(&self.plan.place, &policy.in_background())?;
         let settings = serde_json::json!(Portable::of(&self.config)?);
         let save = async |catalog: &Catalog| {
             let saved = self.service.change_vault(|backups: &mut Backups| backups.save(self.id, catalog, now())).await;
@@ -139,7 +139,8 @@ impl Attempt {
         };
         let mut writer = Writer::begin(&repository, &self.plan.key, self.catalog.clone(), save).await?;
         writer.checks_all = self.checks_all;
-        let source = Source::freeze_within(&self.config, PATIENCE, Act::Backup, false).await?;
+        let mut source = Source::freeze_within(&self.config, PATIENCE, Act::Backup, false).await?;
+        source.is_background = true;
         let at = now();
         let saving = async {
             loop {
@@ -210,10 +211,10 @@ async fn send_part(
 }
 
 pub async fn request_and_wait(config: &Path, patience: Duration, checks_all: bool) -> Result<(), Failure> {
-    if Settings::load_any(config)?.0.outgoing.rehearsal {
+    let operator = &Operator::new(config, patience)?;
+    if operator.is_rehearsal() {
         return Err(Failure::new("this server is a rehearsal, so it makes no backups (outgoing.rehearsal)"));
     }
-    let operator = &Operator::new(config, patience)?;
     let service = operator.service();
     let unset = || Failure::new("this team has no place for backups. Choose one with `lockstep set backups ADDRESS`");
     let plan = service.read_vault::<TeamSettings>().await?.backups.ok_or_else(unset)?;
