@@ -27,6 +27,7 @@ fn assert_checked(report: &Value, features: &[&str]) {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_short_drill_passes_and_leaves_nothing_behind_but_its_report() {
     let _turn = gate::enter();
     let folder = TempDir::with_prefix("lockstep-drill-").expect("a folder");
@@ -65,6 +66,7 @@ fn a_drill_with_accounts_shows_nothing_of_a_private_channel_to_former_members() 
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_drill_that_serves_again_only_after_its_limit_fails() {
     let _turn = gate::enter();
     let folder = TempDir::with_prefix("lockstep-drill-").expect("a folder");

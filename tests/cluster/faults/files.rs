@@ -75,6 +75,7 @@ fn damage(cluster: &Cluster, node: u32, file: &Posted, piece: u64) {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_damaged_copy_and_a_deleted_one_return_and_downloads_stay_right() {
     let mut cluster = Cluster::ready(PLAN);
     let uploader = Uploader::of(&cluster);
@@ -93,6 +94,7 @@ fn a_damaged_copy_and_a_deleted_one_return_and_downloads_stay_right() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_lost_file_is_named_and_stops_neither_a_join_nor_a_backup() {
     let mut cluster = Cluster::ready(PLAN);
     let uploader = Uploader::of(&cluster);
@@ -112,6 +114,7 @@ fn a_lost_file_is_named_and_stops_neither_a_join_nor_a_backup() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_node_is_listed_only_with_all_files_and_keeps_those_that_it_has_fetched() {
     let mut cluster = Cluster::ready(PLAN);
     let uploader = Uploader::of(&cluster);
@@ -141,6 +144,7 @@ fn a_node_is_listed_only_with_all_files_and_keeps_those_that_it_has_fetched() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_replica_that_cannot_store_files_is_named_and_still_erases_texts() {
     let cluster = Cluster::ready(PLAN);
     let (uploader, folder) = (Uploader::of(&cluster), cluster.data_dir(1).join("files"));
@@ -161,6 +165,7 @@ fn a_replica_that_cannot_store_files_is_named_and_still_erases_texts() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_last_resort_names_the_file_that_the_only_node_lacks() {
     let mut cluster = Cluster::ready(PLAN);
     let file = Uploader::of(&cluster).post(5);

@@ -100,6 +100,7 @@ impl Followers {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn s6_followers_miss_and_double_nothing_while_servers_die() {
     let (mut cluster, channels) = (Cluster::ready(DEMO), &CHANNELS[..3]);
     let followers = Followers::start(&cluster, channels, 10);

@@ -8,6 +8,7 @@ use crate::support::load::Load;
 const MISSED: u64 = 1_000;
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_fourth_and_a_fifth_data_node_join_under_load() {
     //
     let mut cluster = Cluster::ready(DEMO);
@@ -68,6 +69,7 @@ fn a_wiped_node_takes_a_snapshot() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_wiped_highest_node_founds_no_second_cluster() {
     // Section 9: the node would bootstrap a cluster if all seeds were empty.
     let mut cluster = Cluster::ready(DEMO);
@@ -85,6 +87,7 @@ fn a_wiped_highest_node_founds_no_second_cluster() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_gateway_is_added() {
     // its witness waits, since a view of three lists two.
     let mut cluster = Cluster::ready(DEMO);

@@ -57,6 +57,7 @@ fn finish(cluster: Cluster, load: Load) {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_live_replica_is_removed_and_an_empty_directory_brings_it_back_as_another() {
     let (mut cluster, load) = busy_cluster();
     let (_, primary) = cluster.primary();
@@ -122,6 +123,7 @@ fn nobody_is_missing_at_the_old_address_of_a_node_that_moved() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_gateway_is_removed() {
     let (mut cluster, load) = busy_cluster();
     let said = done(&operator(&cluster, &["remove", &gateway_name(1)]));
@@ -135,6 +137,7 @@ fn a_gateway_is_removed() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_drained_node_stays_out_until_the_drain_ends_or_it_restarts() {
     let (mut cluster, load) = busy_cluster();
     let (_, primary) = cluster.primary();

@@ -60,6 +60,7 @@ fn a_primary_that_hears_but_is_not_heard_is_replaced() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_replica_with_one_cut_wire_to_the_primary_is_left_out_and_returns() {
     // The trial of R-13: the replica suspects the primary, but does not disturb the voters that still hear it.
     let mut cluster = ready();

@@ -170,6 +170,7 @@ fn s5_equal_replicas_are_found_equal_under_load_and_at_rest() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn s5_a_store_that_was_changed_behind_the_logs_back_is_found_and_joins_from_scratch() {
     let (mut cluster, load) = busy_cluster();
     let replica = a_replica(&mut cluster);

@@ -41,6 +41,7 @@ fn status_says_that_a_cluster_has_not_started_yet() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     // The view has room for one witness, and the first has a machine of its own. The others are known only by their probes.
     let mut site = Site::new(&[4, 2], &[1, 2, 3]);

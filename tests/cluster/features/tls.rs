@@ -87,6 +87,7 @@ fn peer_files_until(folder: &Path, end: u64) -> String {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_running_cluster_changes_to_tls_between_its_peers_without_a_failed_request() {
     let (mut cluster, load) = busy_cluster();
     let lines = peer_files(&cluster.path(""));

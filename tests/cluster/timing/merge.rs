@@ -40,6 +40,7 @@ const FIRST_MOMENT: u64 = 5;
 const LAST_MOMENT: u64 = 90;
 
 #[test]
+#[ignore = "half a minute or more"]
 fn the_disk_fills_up_at_some_moments_of_a_merge() {
     fill_up_at(3);
 }

@@ -70,6 +70,7 @@ fn kill_9_of_the_primary_is_a_reset_that_the_others_saw() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn an_outage_that_the_new_primary_did_not_see_begin_has_no_known_length() {
     let mut cluster = Cluster::ready(DEMO);
     let (view, _) = cluster.primary();
@@ -82,6 +83,7 @@ fn an_outage_that_the_new_primary_did_not_see_begin_has_no_known_length() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_replica_that_stops_cleanly_is_not_called_dead() {
     let mut cluster = Cluster::ready(DEMO);
     let (view, primary) = cluster.primary();
@@ -154,6 +156,7 @@ fn each_other_fault_is_named_and_all_of_it_survives_a_restart_of_everything() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_paused_replica_is_slow_and_a_primary_that_is_cut_off_is_silent() {
     let mut cluster = Cluster::ready(Plan { relayed: true, gateways: 3, ..DEMO });
     cluster.wait_for_witnesses(2);

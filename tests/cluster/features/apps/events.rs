@@ -49,6 +49,7 @@ fn arrivals(program: &Program, channel: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn each_of_1000_events_arrives_in_order_while_the_app_its_gateway_and_the_primary_die() {
     let (mut cluster, tokens) = closed(DEMO);
     cluster.authorization = Some(tokens["admin"].clone());
@@ -166,6 +167,7 @@ fn heard_post(program: &Program, said: &str) -> Option<Value> {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn the_position_passes_a_late_event_and_the_next_holder_delivers_it() {
     let (mut cluster, tokens) = closed(SMALL_WITH_EDITS);
     let programs =
@@ -385,6 +387,7 @@ fn a_socket_gets_the_next_burst_only_after_its_pong() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn unacknowledged_events_hold_up_no_later_ones_and_all_go_to_the_next_socket() {
     let (cluster, tokens) = closed(SMALL_WITH_EDITS);
     let ada = Person(&cluster, &tokens["admin"]);

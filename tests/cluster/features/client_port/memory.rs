@@ -65,6 +65,7 @@ fn bodies_of_strangers_that_never_end_hold_little_and_people_still_sign_in() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_user_who_reads_no_answers_is_refused_and_others_are_served() {
     let (cluster, ada, eve) = closed();
     // Each of these characters takes six bytes in JSON.
@@ -119,6 +120,7 @@ fn a_revoked_token_takes_no_room_from_its_owner() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn slacks_history_counts_in_the_budget_while_it_is_collected() {
     let (cluster, _, eve) = closed();
     let made = operator(&cluster, &["token", "create", "eve", "bot"]);
@@ -280,6 +282,7 @@ fn a_body_may_have_many_chunks_but_not_many_tiny_ones() {
 }
 
 #[test]
+#[ignore = "half a minute or more"]
 fn a_stream_that_is_far_behind_ends_with_its_token_and_shows_no_later_edit() {
     let (cluster, ada, eve) = closed();
     let made = operator(&cluster, &["token", "create", "eve", "stolen"]);

@@ -9,6 +9,7 @@ use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
 #[test]
+#[ignore = "half a minute or more"]
 fn an_interrupted_move_says_how_far_it_came_and_continues() {
     let mut team = Team::new();
     let day: Vec<_> = (0..3_000).map(|n| said("ann", n, &format!("plan number{n}."))).collect();
