@@ -56,7 +56,7 @@ impl Outgoing {
     pub fn follow_mail_server(&self, of_team: Option<&Server>) -> bool {
         let is_other = self.mailer.borrow().as_ref().map(|mailer| mailer.server()) != of_team;
         if is_other && !self.has_own_mailer && !self.policy.is_rehearsal() {
-            let mailer = of_team.map(|server| Mailer::new(server.clone(), self.policy.clone())).transpose();
+            let mailer = of_team.map(|server| Mailer::of_team(server.clone(), self.policy.clone())).transpose();
             self.mailer.send_replace(mailer.inspect_err(|why| log::warn!("mail: {why}")).ok().flatten().map(Arc::new));
         }
         is_other && self.has_own_mailer

@@ -24,6 +24,16 @@ const REFUSAL_PAUSE: Duration = Duration::from_secs(30);
 /// The enhanced status codes for a bad mailbox or domain (RFC 3463, RFC 7505).
 const UNKNOWN_RECEIVER: [&str; 5] = ["5.1.1 ", "5.1.2 ", "5.1.3 ", "5.1.6 ", "5.1.10 "];
 
+/// The keys of a machine's file, and their counterparts in `lockstep set mail`.
+const FLAGS: [(&str, &str); 6] = [
+    ("mail.host", "the host"),
+    ("mail.port", "--port"),
+    ("mail.security", "--security"),
+    ("mail.user", "--user"),
+    ("mail.password_file", "the password"),
+    ("mail.from", "--from"),
+];
+
 /// The texts may hold any character.
 pub struct Mail {
     pub to: String,
@@ -44,6 +54,7 @@ pub struct Mailer {
     token: oauth::Token,
     from: Mailbox,
     port: u16,
+    is_of_team: bool,
 }
 
 /// Some servers refuse a sender with a receiver's code. The library does not say which command failed.
@@ -73,7 +84,17 @@ impl Mailer {
         let name = ClientId::Domain(from.email.domain().to_owned());
         let transport =
             AsyncSmtpTransport::<Tokio1Executor>::builder_dangerous(host).port(port).tls(tls).hello_name(name);
-        Ok(Self { server, transport, policy, token: oauth::Token::default(), from, port })
+        Ok(Self { server, transport, policy, token: oauth::Token::default(), from, port, is_of_team: false })
+    }
+
+    /// Like `new`, but faults name the flags of `lockstep set mail`.
+    pub fn of_team(server: Server, policy: Arc<Policy>) -> Result<Self, String> {
+        Ok(Self { is_of_team: true, ..Self::new(server, policy)? })
+    }
+
+    fn advice(&self, with_keys: &str) -> String {
+        let flags = FLAGS.iter().filter(|_| self.is_of_team);
+        flags.fold(with_keys.to_owned(), |advice, (key, flag)| advice.replace(key, flag))
     }
 
     pub fn host(&self) -> &str {
@@ -137,7 +158,7 @@ impl Mailer {
         let Ok(result) = tokio::time::timeout(TIMEOUT, talk).await else {
             let seconds = TIMEOUT.as_secs();
             let cause = format!("port {} gave no answer in {seconds} s; check mail.port and mail.security", self.port);
-            return Err(Fault::new(self.host(), Step::Answer, cause));
+            return Err(Fault::new(self.host(), Step::Answer, self.advice(&cause)));
         };
         result.map(drop).map_err(|error| self.explain(&error))
     }
@@ -146,7 +167,7 @@ impl Mailer {
     fn explain(&self, error: &lettre::transport::smtp::Error) -> Fault {
         let (host, port) = (self.host(), self.port);
         let said = error.to_string();
-        let fault = |step, advice: &str| Fault::new(host, step, format!("{advice} ({said})"));
+        let fault = |step, advice: &str| Fault::new(host, step, format!("{} ({said})", self.advice(advice)));
         match error.status().map(u16::from) {
             // Exchange Online says so for a mailbox and for a whole tenant.
             Some(535) if said.contains("5.7.139") => fault(

@@ -134,8 +134,12 @@ impl Folder {
             Err(error) if error.kind() == ErrorKind::NotFound => true,
             Err(error) => return Err(self.unusable(&error)),
         };
+        let has = |name: &str| self.0.join(name).exists();
         let problem = match self.has_server() {
             _ if is_empty => return Ok(()),
+            false if has(AUTHORITY_KEY) && ![FOUNDED, "data", "witness"].into_iter().any(has) => {
+                "has the secrets of an interrupted set-up, and no data. Delete its files, and try again; a join needs a new code"
+            }
             true => "has a server already, which `lockstep serve` or `lockstep service install` starts",
             false => "is not empty",
         };

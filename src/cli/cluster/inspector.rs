@@ -11,7 +11,7 @@ use clap::Args;
 use futures_util::future::OptionFuture;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_actors::wall_clock::now;
-use lockstep_api::upkeep::{Stored, problems};
+use lockstep_api::upkeep::{Findings, Stored, problems};
 use lockstep_api::v1::cluster::change_json::ChangesJson;
 use lockstep_api::v1::cluster::state_json::ClusterJson;
 use lockstep_api::v1::jobs::{JobList, warnings};
@@ -68,7 +68,7 @@ impl Inspector {
     }
 
     /// The fields of `GET /v1/jobs` and `GET /v1/machines`. They are missing if the caller is no admin, or if the cluster
-    /// gives no answer at once. Only a machine of the cluster adds `dns_problem`.
+    /// gives no answer at once. Only a machine of the cluster adds `dns_problem` and `is_rehearsal`.
     pub async fn for_admins(&self, serves: bool) -> Vec<Value> {
         match self {
             Self::Gateways(_) if !serves => Vec::new(),
@@ -84,10 +84,11 @@ impl Inspector {
                 let (report, stored) = tokio::join!(operator.gateway.cluster(), read);
                 let dns = operator.dns_problem(&report).await;
                 let mut fields = Vec::from_iter(dns.as_ref().map(|problem| json!({ "dns_problem": problem })));
+                fields.extend(operator.is_rehearsal().then(|| json!({ "is_rehearsal": true })));
                 match stored {
                     Some(Ok(Ok((stored, warnings)))) => fields.extend([
                         json!(JobList::new(&stored, warnings, &report)),
-                        json!(MachineList::new(&report, &stored, dns, None)),
+                        json!(MachineList::new(&report, &stored, &Findings { dns, ..Findings::default() })),
                     ]),
                     _ => fields.push(json!({ "problems": problems::all(&report, None, dns, now()) })),
                 }

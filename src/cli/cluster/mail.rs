@@ -1,5 +1,5 @@
-//! `lockstep mail test`: sends one mail with a gateway's settings, and names what is wrong. Only the team's
-//! mail server needs a cluster.
+//! `lockstep mail test`: sends one mail with a gateway's settings, and names what is wrong. Without a quorum, a
+//! server uses its last copy of the team's settings.
 
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
@@ -12,6 +12,7 @@ use lockstep_api::upkeep::settings::TeamSettings;
 use lockstep_console::output::{self, complain};
 use lockstep_console::typed_path;
 use lockstep_outgoing::mail::{Mailer, Server};
+use lockstep_setup::folder::Folder;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
@@ -43,7 +44,7 @@ pub async fn run(Arguments { what: MailCommand::Test { address, config } }: Argu
     let outgoing = settings.outgoing()?;
     let mailer = match outgoing.mailer {
         Some(own) => own,
-        None => Mailer::new(team_server(&file).await?, outgoing.policy).map_err(Failure::new)?,
+        None => Mailer::of_team(team_server(&file).await?, outgoing.policy).map_err(Failure::new)?,
     };
     let url = settings.gateway_url();
     mail::test(&mailer, Some(address.as_str()), &url).await?;
@@ -67,6 +68,11 @@ async fn team_server(file: &Path) -> Result<Server, Failure> {
             file.display()
         ))
     };
-    let settings: TeamSettings = read.await.map_err(|_| off(" in this file, and the cluster does not answer"))?;
-    settings.mail.ok_or_else(|| off(""))
+    match read.await {
+        Ok(TeamSettings { mail, .. }) => mail.ok_or_else(|| off("")),
+        Err(_) => {
+            let kept = Folder::of(file).and_then(|folder| folder.kept_contacts()?.mail);
+            kept.ok_or_else(|| off(" in this file, and the cluster does not answer"))
+        }
+    }
 }

@@ -5,6 +5,7 @@ use lockstep_api::error::ApiError;
 use lockstep_api::service::files::bucket::BucketError;
 use lockstep_chat::Invalid;
 use lockstep_protocol::operation::OperationError;
+use std::path::Path;
 
 /// The error of a command, as a sentence for people.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -17,6 +18,15 @@ pub struct Failure {
 impl Failure {
     pub fn new(text: impl Into<String>) -> Self {
         Self { text: text.into(), exit_code: 1 }
+    }
+
+    /// Adds the folder and the remedy if its disk is full. The storage engine's errors have only a text.
+    pub fn writing_in(self, folder: &Path) -> Self {
+        if !self.text.contains("No space left on device") && !self.text.contains("StorageFull") {
+            return self;
+        }
+        let remedy = "Free some space there, or choose another place. The unfinished files are deleted";
+        Self::new(format!("the disk of {} is full. {remedy}", folder.display()))
     }
 
     /// A wrong or incomplete command line, which clap could not recognize.

@@ -105,7 +105,8 @@ pub(super) fn into_file<T>(
     let copy = folder.path().join("store");
     fs::create_dir(&copy).map_err(ExportError::File)?;
     let file = NamedTempFile::new_in(folder.path()).map_err(ExportError::File)?;
-    let written = write(&copy, file.reopen().map_err(ExportError::File)?, &stop)?;
+    let written = write(&copy, file.reopen().map_err(ExportError::File)?, &stop);
+    let written = written.map_err(|failure| failure.writing_in(folder_of(path)))?;
     file.persist_noclobber(path).map_err(|failed| match failed.error.kind() {
         ErrorKind::AlreadyExists => taken(),
         _ => ExportError::File(failed.error).into(),

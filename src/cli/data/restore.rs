@@ -97,24 +97,42 @@ impl Restore {
             None => refuse_used(directory, "stop its node, and move its files away")?,
         }
         let draft = directory.join(DRAFT);
-        let mut installer = fill(&settings, &draft, &origin)?;
-        if let Some((folder, (free, changes))) = server.as_ref().zip(installer.free_names(&settings)?) {
-            let taken = settings.node_voter();
-            complain(format_args!("lockstep: that cluster has removed {taken}, so this server is node {free}"));
-            folder.change_settings(&changes)?;
-            settings = Settings::load(Some(config), Role::Node)?;
-            drop(installer); // A data directory has its id from the beginning.
-            installer = fill(&settings, &draft, &origin)?;
-        }
-        origin.install_files(&mut installer).await?;
-        if server.is_some() {
-            forget_others(&mut installer, &settings)?;
-        }
-        let (cluster, is_signed_out) = found(installer, &settings, &last, self.sign_out)?;
+        let founded = self.found_in(&draft, (&mut settings, config), &origin, &last).await;
+        let (cluster, is_signed_out) = founded.map_err(|failure| {
+            let _ = remove(&draft); // The next restore tries again.
+            failure.writing_in(directory)
+        })?;
         move_into_place(&draft, directory, config)?;
         let differing = portable.map(|portable| differences(&portable, config)).transpose()?.flatten();
         self.report(&settings, config, &last, (cluster, is_signed_out), differing);
         Ok(ExitCode::SUCCESS)
+    }
+
+    /// Writes the new cluster's data into `draft`. A server may get other settings for that.
+    async fn found_in(
+        &self,
+        draft: &Path,
+        (settings, config): (&mut Settings, &Path),
+        origin: &Origin<'_>,
+        last: &Summary,
+    ) -> Result<(ClusterId, bool), Failure> {
+        let server = Folder::of(config);
+        let mut installer = fill(settings, draft, origin)?;
+        if let Some((folder, (free, changes))) = server.as_ref().zip(installer.free_names(settings)?) {
+            if !settings.outgoing.rehearsal {
+                let taken = settings.node_voter();
+                complain(format_args!("lockstep: that cluster has removed {taken}, so this server is node {free}"));
+            }
+            folder.change_settings(&changes)?;
+            *settings = Settings::load(Some(config), Role::Node)?;
+            drop(installer); // A data directory has its id from the beginning.
+            installer = fill(settings, draft, origin)?;
+        }
+        origin.install_files(&mut installer).await?;
+        if server.is_some() {
+            forget_others(&mut installer, settings)?;
+        }
+        found(installer, settings, last, self.sign_out)
     }
 
     /// On a machine without settings, first makes the folder of a server.

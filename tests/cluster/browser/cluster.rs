@@ -73,6 +73,14 @@ fn an_admin_sees_machines_and_the_remedy_for_a_dead_one() {
     site.operate(&["set", "backups", "vault"]).is(0, &[]);
     wait_for_words(&mut ada, "complete and checked");
     wait_for_words(&mut ada, "All is well. Lockstep runs on 3 machines.");
+    wait_for_words(&mut ada, "Every file has 3 copies");
+    let [mark, away] = ["vault/lockstep-backups.txt", "away"].map(|name| site.path(name));
+    std::fs::rename(&mark, &away).expect("renamed");
+    site.operate(&["backup", "--now"]).is(1, &[]);
+    ada.wait_for(".dot.warn");
+    std::fs::rename(&away, &mark).expect("renamed");
+    site.operate(&["backup", "--now"]).is(0, &[]);
+    ada.wait_for(".dot.ok");
     site.kill(&["node-2", "gateway-2"]);
     wait_for_words(&mut ada, "does not answer. Your team can work as usual.");
     wait_for_words(&mut ada, &format!("lockstep remove --machine {}", site.host(2)));

@@ -8,8 +8,10 @@ use crate::support::http::{Client, Request};
 use crate::support::process::{BINARY, Helper};
 use crate::support::site::Ended;
 use crate::support::small_disk::SmallDisk;
+use lockstep::settings::Settings;
 use serde_json::{Value, json};
 use std::fs;
+use std::net::TcpListener;
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -60,12 +62,19 @@ fn a_file_is_sent_once_and_a_rehearsal_has_everything_without_writing_there() {
     let mut serve = Command::new(BINARY);
     serve.current_dir(cluster.path("")).args(["serve", "--dir", "copy"]).env("LOCKSTEP__DISK__RESERVE_BYTES", "0");
     serve.env("LOCKSTEP__METRICS__LISTEN", gate::free_address().to_string());
+    let settings = |file| Settings::load_any(&cluster.path(file)).expect("settings").0;
+    let former = [settings("node-1.toml").node.listen, settings("gateway-1.toml").witness.listen].map(|address| {
+        let listener = TcpListener::bind(address).expect("a free port");
+        listener.set_nonblocking(true).map(|()| listener).expect("set")
+    });
     let _server = Helper::start(serve, &[port]);
+    operate(&cluster, "status --strict --config copy/lockstep.toml").is(0, &["This server is a rehearsal"]);
     cluster.client_ports = vec![port];
     Uploader::of(&cluster).downloads(&files);
     let request = Request::new("GET", "/v1/channels/files/messages").with("Authorization", &tokens["member"]);
     assert!(Client::new(port).send(&request).expect("an answer").json.to_string().contains(&mark));
     assert_eq!(objects(&cluster), before);
+    assert!(former.iter().all(|listener| listener.accept().is_err()), "the rehearsal has called the real cluster");
 }
 
 #[test]
@@ -106,6 +115,20 @@ fn each_fault_of_a_repository_is_named_and_costs_no_good_backup() {
     operate(&cluster, "restore vault --key-file key --dir copy --skip-damaged-files").is(0, &["is left out"]);
     operate(&cluster, "backup --now").is(0, &[]);
     operate(&cluster, CHECK).is(0, &["the backup is whole"]);
+}
+
+#[test]
+#[ignore = "needs root for the full disk"]
+fn a_full_disk_in_a_restore_or_an_export_is_named_and_freed() {
+    let cluster = Cluster::ready(SMALL);
+    (0..3).for_each(|_| drop(Uploader::of(&cluster).post(4 * MIB)));
+    set_backups(&cluster);
+    let folder = cluster.path("small");
+    let disk = SmallDisk::mount(&folder, 8 << 20).expect("root");
+    for command in ["restore vault --key-file key --rehearsal --dir small/copy", "export slack small/all.zip"] {
+        operate(&cluster, command).is(1, &["small", "is full. Free some space"]);
+        assert!(disk.used_bytes() < MIB as u64, "{command}");
+    }
 }
 
 #[test]

@@ -117,6 +117,27 @@ fn seaweedfs_takes_files_and_gives_them_back() {
     takes_files(Cluster::ready(SMALL_WITH_EDITS), Bucket::seaweed(gate::free_address()));
 }
 
+#[test]
+#[ignore = "needs garage and curl"]
+fn r36_a_lost_object_is_named_and_holds_up_no_other_file() {
+    let mut cluster = Cluster::ready(SMALL_WITH_EDITS);
+    let bucket = Bucket::garage(gate::free_address());
+    let uploader = Uploader::of(&cluster);
+    let files = [1_000, 1_000].map(|bytes| uploader.post(bytes));
+    set_bucket(&cluster, &bucket);
+    wait_until_disks_have_only(&mut cluster, &[]);
+    bucket.delete(&bucket.objects()[0]);
+    cluster.gateways[0].stop();
+    cluster.gateways[0].start();
+    let lost = format!("has lost or changed file {}", files[0].id);
+    eventually("the problem", || operate(&cluster, "status").text.contains(&lost).then_some(()));
+    operate(&cluster, "set bucket --off").is(1, &[&lost]);
+    wait_until_disks_have_only(&mut cluster, &files[1..]);
+    uploader.delete(&files[0].message);
+    eventually("the end", || operate(&cluster, "set").text.contains("bucket: off").then_some(()));
+    uploader.downloads(&files[1..]);
+}
+
 /// Kills and restarts each process, and then the bucket. Before each kill, `progress` must change or have reached 0.
 fn kill_each(cluster: &mut Cluster, bucket: &mut Bucket, progress: impl Fn(&Cluster) -> usize) {
     let mut interrupted = 0;

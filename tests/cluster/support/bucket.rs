@@ -130,19 +130,19 @@ impl Bucket {
         self.process = None;
     }
 
+    fn curl(key: &str, method: &str, address: &str) -> Ended {
+        let mut curl = Command::new("curl");
+        curl.args(["-sSf", "--noproxy", "*", "--aws-sigv4", "aws:amz:garage:s3", "--user", &format!("{key}:{SECRET}")]);
+        Ended::of(curl.args(["-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-X", method, address]))
+    }
+
+    pub fn delete(&self, name: &str) {
+        Self::curl(WRITER, "DELETE", &format!("{}/{name}", self.address)).is(0, &[]);
+    }
+
     /// The names of the first 1,000 objects, as curl sees them.
     pub fn objects(&self) -> Vec<String> {
-        let mut curl = Command::new("curl");
-        curl.args([
-            "-sSf",
-            "--noproxy",
-            "*",
-            "--aws-sigv4",
-            "aws:amz:garage:s3",
-            "--user",
-            &format!("{READER}:{SECRET}"),
-        ]);
-        let listing = Ended::of(curl.args(["-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", &self.address]));
+        let listing = Self::curl(READER, "GET", &self.address);
         let names =
             listing.is(0, &[]).split("<Key>").skip(1).filter_map(|rest| Some(rest.split_once('<')?.0.to_owned()));
         names.filter(|name| !name.ends_with('/')).collect()

@@ -51,7 +51,7 @@ pub struct ClientService {
     pub(crate) batcher: batcher::Batcher,
     recent: recent::RecentReport,
     cluster_id: Arc<OnceCell<ClusterId>>,
-    policy: Arc<Policy>,
+    pub(crate) policy: Arc<Policy>,
 }
 
 /// A data node of a fitting version never causes this.

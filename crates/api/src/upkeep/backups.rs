@@ -33,8 +33,10 @@ pub struct Backups {
     owner: (String, String),
     pub catalog: Catalog,
     pub claim: Option<Claim>,
-    /// The failures since the last success, by gateway.
+    /// The failures since the last success or request, by gateway.
     pub failures: BTreeMap<String, Trouble>,
+    /// The last failure with its gateway. Only a success ends it, and not a try that is still running.
+    pub problem: Option<(String, Trouble)>,
     /// The number of the last request for a backup out of turn, and of the last one that was served.
     pub request: u64,
     pub served: u64,
@@ -77,6 +79,11 @@ impl Backups {
     pub fn begin_again(&mut self) -> u64 {
         self.claim = None;
         self.request()
+    }
+
+    pub fn turn_off(&mut self) {
+        self.begin_again();
+        self.problem = None;
     }
 
     /// Whether this gateway should try a backup, unless another one does.
@@ -129,17 +136,19 @@ impl Backups {
             self.last_at = Some(at);
             self.lost_files = lost_files;
             self.failures.clear();
+            self.problem = None;
         }
     }
 
     /// A failure does not answer a request that came after the try had begun.
     pub fn fail(&mut self, id: u64, trouble: Trouble) {
         if let Some(claim) = self.claim.take_if(|claim| claim.id == id).filter(|claim| claim.request == self.request) {
+            self.problem = Some((claim.gateway.clone(), trouble.clone()));
             self.failures.insert(claim.gateway, trouble);
         }
     }
 
-    /// The newest failure since the last success, with its gateway.
+    /// The newest of `failures`, with its gateway.
     pub fn failure(&self) -> Option<(&String, &Trouble)> {
         self.failures.iter().max_by_key(|(_, trouble)| trouble.at)
     }
@@ -165,9 +174,12 @@ mod tests {
 
         state.fail(2, Trouble { at: now, host: String::new(), cause: String::new() });
         assert!(!state.is_due(&plan, ClusterId(1), "b", now) && state.is_due(&plan, ClusterId(1), "a", now));
+        state.request();
         assert!(state.claim(("a", 3), &live(&["a", "b"]), now));
+        assert!(state.problem.is_some(), "a try that runs has mended nothing");
         state.catalog_for(&plan, ClusterId(1), 1);
         state.succeed(3, &plan, now, 0);
+        assert_eq!(state.problem, None);
         let is_due = |hours| state.is_due(&plan, ClusterId(1), "b", Timestamp(hours * HOUR_US));
         assert_eq!([99, 122, 123, 50].map(is_due), [false, false, true, true], "also after a clock was set back");
     }

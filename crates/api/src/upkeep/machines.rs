@@ -70,6 +70,12 @@ impl Machine<'_> {
         }
     }
 
+    /// The time that the last flushes of its slowest data node took.
+    pub fn flush_us(&self) -> Option<u64> {
+        let processes = self.reports.iter().filter_map(|own| own.upkeep.as_ref()?.process.as_ref());
+        processes.map(|process| process.flush_us).filter(|us| *us > 0).max()
+    }
+
     /// The data nodes first.
     pub fn processes(&self) -> Vec<String> {
         self.nodes.iter().map(|id| Voter::Replica(*id).process_name()).chain(self.gateways.iter().cloned()).collect()

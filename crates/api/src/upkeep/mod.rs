@@ -1,7 +1,7 @@
 //! The things that an operator looks after. `docs/internals/problems.md` has the design.
 //!
-//! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`alerts`]), then [`machines`] and
-//! [`dns`], and last [`problems`], which judges them all.
+//! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`alerts`]), then [`machines`],
+//! [`flushes`] and [`dns`], and last [`problems`], which judges them all.
 //!
 //! Not here: the tasks that keep them current (`crate::jobs::watch`).
 
@@ -9,6 +9,7 @@ pub mod alerts;
 pub mod backups;
 pub mod chores;
 pub mod dns;
+pub mod flushes;
 pub mod machines;
 pub mod problems;
 pub mod settings;
@@ -19,6 +20,7 @@ use crate::service::files::bucket::BucketChoice;
 use alerts::Alerts;
 use backups::Backups;
 use chores::Chores;
+use flushes::Flushes;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_chat::{Job, JobName, ReadJobs};
 use lockstep_protocol::ids::Timestamp;
@@ -32,6 +34,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 #[derive(Default)]
 pub struct Stored {
     pub is_closed: bool,
+    /// A rehearsal reaches no service, so those have no problems.
+    pub is_rehearsal: bool,
     pub jobs: BTreeMap<JobName, Job>,
     pub chores: Chores,
     pub settings: TeamSettings,
@@ -50,7 +54,17 @@ impl Stored {
             service.read_vault_if_supported(),
             service.read_vault_if_supported(),
         )?;
-        Ok(Self { is_closed: service.refresh_is_closed().await, jobs, chores, settings, backups, alerts, bucket })
+        let is_closed = service.refresh_is_closed().await;
+        Ok(Self {
+            is_closed,
+            is_rehearsal: service.policy.is_rehearsal(),
+            jobs,
+            chores,
+            settings,
+            backups,
+            alerts,
+            bucket,
+        })
     }
 
     /// The data nodes have heard of the backups that were made before cluster version 11.
@@ -72,6 +86,7 @@ pub struct Findings {
     pub gateway: String,
     pub problems: Vec<Kind>,
     pub dns: Option<String>,
+    pub flushes: Flushes,
 }
 
 impl Watched {

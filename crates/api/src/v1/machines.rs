@@ -4,15 +4,15 @@ use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::json::Instant;
 use crate::service::files::bucket::Phase;
-use crate::upkeep::Stored;
 use crate::upkeep::backups::Backups;
 use crate::upkeep::machines::{self, Machine};
 use crate::upkeep::problems::{self, Problem};
 use crate::upkeep::settings::{BackupPlan, TeamSettings};
+use crate::upkeep::{Findings, Stored};
 use actix_web::http::Method;
 use lockstep_actors::gateway::{ClusterReport, NodeReport};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{ReadAccess, ReadJobs};
+use lockstep_chat::ReadAccess;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::Made;
 use serde::Serialize;
@@ -40,6 +40,8 @@ struct MachineJson {
     lacking_files: Option<u64>,
     /// The time that its last flushes took.
     flush_us: Option<u64>,
+    /// The highest `flush_us` in each of the last 24 periods of 2 minutes, the oldest first. 0 if it was not measured.
+    flush_history_us: Vec<u64>,
     running_s: Option<u64>,
     free_bytes: Option<u64>,
     disk_bytes: Option<u64>,
@@ -48,7 +50,7 @@ struct MachineJson {
 }
 
 impl MachineJson {
-    fn new(machine: Machine<'_>, report: &ClusterReport, here: Option<&str>) -> Self {
+    fn new(machine: Machine<'_>, report: &ClusterReport, findings: &Findings) -> Self {
         let worst =
             |value: &dyn Fn(&NodeReport) -> Option<u64>| machine.reports.iter().filter_map(|own| value(own)).max();
         let applied =
@@ -60,13 +62,14 @@ impl MachineJson {
         Self {
             state: machine.state().name(),
             leads: report.primary().is_some_and(|primary| machine.reports.iter().any(|own| own.me == primary.me)),
-            is_here: machine.gateways.iter().any(|name| Some(name.as_str()) == here),
+            is_here: machine.gateways.contains(&findings.gateway),
             people: machine.gateways.iter().filter_map(people).reduce(u32::saturating_add),
             lag: worst(&|own| Some(report.primary()?.status.applied.0.saturating_sub(applied(own).0))),
             lacking_files: worst(&|own| {
                 own.upkeep.as_ref()?.backlog.as_ref().map(|all| all.lacking_files + all.lost_files)
             }),
-            flush_us: worst(&|own| Some(own.upkeep.as_ref()?.process.as_ref()?.flush_us).filter(|us| *us > 0)),
+            flush_us: machine.flush_us(),
+            flush_history_us: findings.flushes.of(&machine.host, now()),
             running_s: worst(&|own| Some(own.upkeep.as_ref()?.process.as_ref()?.running_s)),
             free_bytes: worst(&|own| Some(own.disk?.free_bytes)),
             disk_bytes: worst(&|own| own.disk?.size_bytes),
@@ -167,12 +170,11 @@ pub struct MachineList {
 }
 
 impl MachineList {
-    /// `here` is the gateway that answers.
-    pub fn new(report: &ClusterReport, stored: &Stored, dns: Option<String>, here: Option<&str>) -> Self {
+    pub fn new(report: &ClusterReport, stored: &Stored, findings: &Findings) -> Self {
         let machines = machines::all(report, &stored.alerts.names).into_iter();
         Self {
-            machines: machines.map(|machine| MachineJson::new(machine, report, here)).collect(),
-            problems: problems::all(report, Some(stored), dns, now()),
+            machines: machines.map(|machine| MachineJson::new(machine, report, findings)).collect(),
+            problems: problems::all(report, Some(stored), findings.dns.clone(), now()),
             settings: SettingsJson::new(stored),
             last_backup_at: stored.last_backup_at(report).map(Instant),
         }
@@ -190,12 +192,11 @@ impl Call for ListMachines {
     type Answer<'a> = MachineList;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        context.read(ReadJobs).await?; // Only admins may read them.
+        context.require_admin().await?;
         let api = context.api;
         let stored = Stored::read(&api.service).await?;
         let report = api.service.recent_cluster().await;
-        let findings = api.watched.findings();
-        Reply::of(&MachineList::new(&report, &stored, findings.dns.clone(), Some(&findings.gateway)))
+        Reply::of(&MachineList::new(&report, &stored, &api.watched.findings()))
     }
 }
 
@@ -210,7 +211,7 @@ impl Call for RequestBackup {
     type Answer<'a> = SettingsJson;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        context.read(ReadJobs).await?; // Only admins may read them.
+        context.require_admin().await?;
         let service = &context.api.service;
         let settings: TeamSettings = service.read_vault().await?;
         let request = |backups: &mut Backups| {
@@ -242,7 +243,7 @@ impl Call for TestMail {
     type Answer<'a> = MailTest;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        context.read(ReadJobs).await?; // Only admins may read them.
+        context.require_admin().await?;
         let mailer = context.api.outgoing.mailer.borrow().clone().ok_or(ApiError::MailOff)?;
         let address = context.read(ReadAccess).await?.profile.and_then(|profile| profile.attributes.email);
         let sent_to = address.map(|address| address.to_string());

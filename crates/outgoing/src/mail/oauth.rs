@@ -55,3 +55,6 @@ async fn fetch(
     let life_s = json["expires_in"].as_u64().unwrap_or_default().min(LIFE_S_MAX);
     Ok((token.to_owned(), Instant::now() + Duration::from_secs(life_s / 2)))
 }
+
+#[cfg(test)]
+mod tests;

@@ -733,6 +733,7 @@
  * @typedef {{
  *   disk_bytes?: number | null,
  *   files_bytes?: number | null,
+ *   flush_history_us: Array<number>,
  *   flush_us?: number | null,
  *   free_bytes?: number | null,
  *   gateways: Array<string>,

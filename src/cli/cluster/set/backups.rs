@@ -48,7 +48,7 @@ impl Arguments {
         let service = team.operator.service();
         let Some(address) = &self.address else {
             team.change(NAME, "The team makes no more backups".into(), |settings| settings.backups = None).await?;
-            return Ok(service.change_vault(Backups::begin_again).await.map(drop)?);
+            return Ok(service.change_vault(Backups::turn_off).await?);
         };
         let policy = team.own.outgoing_policy()?;
         let place = self.access.place(address, &policy).await?;

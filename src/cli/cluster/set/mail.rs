@@ -9,19 +9,8 @@ use lockstep_api::parse::names;
 use lockstep_api::upkeep::settings::MAIL;
 use lockstep_console::output::say;
 use lockstep_console::typed_path;
-use lockstep_outgoing::Fault;
 use lockstep_outgoing::mail::{Mailer, OAuthClient, Security, Server, SignIn, is_sender};
 use std::path::PathBuf;
-
-/// The library's advice names the keys of a settings file.
-const FLAGS: [(&str, &str); 6] = [
-    ("mail.host", "the host"),
-    ("mail.port", "--port"),
-    ("mail.security", "--security"),
-    ("mail.user", "--user"),
-    ("mail.password_file", "the password"),
-    ("mail.from", "--from"),
-];
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -79,9 +68,9 @@ impl Arguments {
             None => Admins::read(&team.operator.service()).await?.addresses().await?.into_iter().next(),
         };
         let server = self.server(host, from)?;
-        let mailer = Mailer::new(server.clone(), team.own.outgoing_policy()?.into()).map_err(Failure::new)?;
+        let mailer = Mailer::of_team(server.clone(), team.own.outgoing_policy()?.into()).map_err(Failure::new)?;
         let tested = mail::test(&mailer, receiver.as_deref(), &team.own.gateway_url()).await;
-        tested.map_err(|fault| unchanged(with_flags(fault)))?;
+        tested.map_err(unchanged)?;
         match receiver {
             Some(address) => say(format_args!("{} has taken a test mail for {address}.", server.host)),
             None => {
@@ -111,8 +100,4 @@ impl Arguments {
             OAuthClient { url, id, secret: read("the secret of the client")?, scope: self.oauth_scope.clone() };
         Ok(SignIn::OAuth { user, client })
     }
-}
-
-fn with_flags(fault: Fault) -> Fault {
-    Fault { cause: FLAGS.iter().fold(fault.cause.clone(), |cause, (key, flag)| cause.replace(key, flag)), ..fault }
 }

@@ -12,6 +12,8 @@ use std::collections::BTreeMap;
 const PREPARED: &str = "WARNING: a stop is prepared, so the chat stops with the first machine. \
                         `lockstep prepare-stop --end` takes that back.";
 
+const REHEARSAL: &str = "This server is a rehearsal: it sends no mail, push or backup, and calls no app.";
+
 const TITLES: [&str; 7] = ["NODE", "ADDRESS", "STATE", "LOG END", "APPLIED", "LAG", "DISK"];
 
 /// The whole screen, line by line, for a terminal with this many columns.
@@ -74,6 +76,7 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
         lines.extend(next.map(|text| format!("Next: {text}.")));
         lines.extend(cluster["outlook"]["machines"]["text"].as_str().map(|text| format!("Machines: {}.", safe(text))));
     }
+    lines.extend((cluster["is_rehearsal"] == true).then(|| REHEARSAL.to_owned()));
     lines.extend(super::problems::lines(cluster));
     lines.extend(super::storage::backlogs(cluster));
     lines.extend(super::delays::lines(cluster));

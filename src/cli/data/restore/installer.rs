@@ -61,17 +61,22 @@ impl Installer {
         self.write(|write| StorageRequest::InstallEnd { write, index, hash })
     }
 
-    /// If the backup's cluster has removed this node: an unused number, and the settings that take it.
+    /// If this node needs another name: an unused number, and the settings that take it.
+    ///
+    /// A removed name cannot return. A rehearsal takes no former name, because it would call that name's former address.
     pub(super) fn free_names(&mut self, settings: &Settings) -> Result<Option<(u32, Changes)>, Failure> {
         let members = store::members(self.storage.kv_mut()).map_err(StorageError::from)?;
         let numbers =
             members.iter().filter_map(|one| one.peer.voter.process_name().rsplit('-').next()?.parse::<u32>().ok());
         let (free, mut changes) = (numbers.max().unwrap_or(0).saturating_add(1), Changes::default());
         changes.set("node.id", free);
-        if settings.witness_voter().is_some_and(|witness| members.has_left(&witness)) {
+        let is_rehearsal = settings.outgoing.rehearsal;
+        let is_taken = |voter: &Voter| members.has_left(voter) || (is_rehearsal && members.knows(voter));
+        let is_witness_taken = settings.witness_voter().as_ref().is_some_and(is_taken);
+        if is_witness_taken {
             changes.set("gateway.name", format!("gateway-{free}"));
         }
-        Ok(members.has_left(&settings.node_voter()).then_some((free, changes)))
+        Ok((is_taken(&settings.node_voter()) || (is_rehearsal && is_witness_taken)).then_some((free, changes)))
     }
 
     pub(super) fn flush_files(&mut self) -> Result<(), Failure> {

@@ -58,7 +58,7 @@ pub(super) async fn tell_of_long_wait(
     mut started: oneshot::Receiver<()>,
 ) {
     let Some(Contacts { mail: Some(server), addresses }) = folder.kept_contacts() else { return };
-    let mailer = settings.outgoing_policy().ok().and_then(|policy| Mailer::new(server, policy.into()).ok());
+    let mailer = settings.outgoing_policy().ok().and_then(|policy| Mailer::of_team(server, policy.into()).ok());
     let mut outage = Outage::new(&settings.gateway_url(), &settings.gateway.name);
     outage.addresses = addresses;
     loop {

@@ -69,6 +69,7 @@ fn the_admin_hears_of_a_dead_machine_of_its_return_and_of_an_outage() {
         run("ip link set cable-1 down").is(0, &[]);
         servers.remove(0).kill();
         is_told_once(2, "*Problem:* No answer from");
+        mailpit.wait_for(ADA, "Problem: No answer from");
         run("on 2 curl -s 127.0.0.1:7201/metrics").is(0, &["lockstep_problems{kind=\"down\"} 1"]);
         run("ip link set cable-1 up").is(0, &[]);
         servers.insert(0, Server::ready(1, "serve"));
@@ -78,11 +79,13 @@ fn the_admin_hears_of_a_dead_machine_of_its_return_and_of_an_outage() {
 
         run("ip link set cable-2 down && ip link set cable-3 down").is(0, &[]);
         mailpit.wait_for(ADA, "Problem: The chat takes no messages");
+        run(&format!("on 1 lockstep mail test {ADA}")).is(0, &["has taken the mail"]);
         run("ip link set cable-2 up").is(0, &[]);
         servers.remove(2).kill();
         until("on 1 lockstep status", "replicas 1, 2, w");
         run("on 1 lockstep remove --machine 10.0.0.2").is(1, &["First start or remove that one"]);
         run("on 1 lockstep remove --machine 10.0.0.3").is(0, &["node 3", "gateway-3"]);
+        run("on 1 lockstep audit --type process_removed").is(0, &["node-3"]);
         assert!(!run("on 1 lockstep status").is(0, &["Mail: sent by gateway-"]).contains("10.0.0.3"));
     });
 }

@@ -1,4 +1,4 @@
-//! Finds the admins, and writes to each in a direct conversation with the program's own bot. Push and mail follow from there.
+//! Finds the admins, and writes to each in a direct conversation with the program's own bot. Pushes follow from there.
 
 use crate::error::Failure;
 use crate::parse::names::{direct_name, fresh_key};

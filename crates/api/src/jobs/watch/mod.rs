@@ -118,6 +118,7 @@ impl Watch<'_> {
             let dns = self.api.watched.findings().dns.clone();
             let found = problems::all(&report, stored.as_ref(), dns, now());
             self.api.watched.findings().problems = found.iter().map(|problem| problem.kind).collect();
+            self.api.watched.findings().flushes.add_round(&machines::all(&report, &BTreeMap::new()), now());
             if stored.is_some() && contacts_at.is_none_or(|at: Instant| at.elapsed() >= ADMINS_POLL) {
                 contacts_at = self.keep_contacts(&mut outage).await.ok().map(|()| Instant::now());
             }
@@ -165,11 +166,16 @@ impl Watch<'_> {
             alerts.update(seen, now());
             alerts.outbox.clone()
         };
+        // The posts come first, because a mail server may hang.
+        let mut posts = Vec::new();
         for alert in self.service().change_vault(decide).await? {
-            // A full disk refuses the post.
-            if let Err(failure) = Admins::read(self.service()).await?.post(&alert).await {
-                let mailer = self.api.outgoing.mailer.borrow().clone();
-                outage.mail(&alert, mailer.as_deref()).await.then_some(()).ok_or(failure)?;
+            posts.push((Admins::read(self.service()).await?.post(&alert).await, alert));
+        }
+        let mailer = self.api.outgoing.mailer.borrow().clone();
+        for (posted, alert) in posts {
+            // A full disk refuses the post. The mail is enough then.
+            if !outage.mail(&alert, posted.is_ok(), mailer.as_deref()).await {
+                posted?;
             }
             self.service().change_vault(|alerts: &mut Alerts| alerts.outbox.retain(|other| *other != alert)).await?;
         }

@@ -1,4 +1,4 @@
-//! Mails the admins directly while nothing can be posted. The gateway has kept their addresses for this case.
+//! Mails alerts to the admins at once, also while nothing can be posted. The gateway has kept their addresses for that.
 
 use crate::jobs::mail::content::{self, Part};
 use crate::upkeep::alerts::{Alert, Alerts, Sightings};
@@ -49,7 +49,7 @@ impl Outage {
         self.seen.add_round(problems, Instant::now());
         self.alerts.update(&self.seen, now());
         while let Some(alert) = self.alerts.outbox.first().filter(|_| Instant::now() >= self.retry_at) {
-            if mailer.is_none() || self.addresses.is_empty() || self.mail(alert, mailer).await {
+            if mailer.is_none() || self.addresses.is_empty() || self.mail(alert, false, mailer).await {
                 self.alerts.outbox.remove(0);
             } else {
                 self.retry_at = Instant::now() + RETRY;
@@ -58,10 +58,16 @@ impl Outage {
     }
 
     /// Returns whether any admin has got the mail.
-    pub(super) async fn mail(&self, Alert { id, title, text }: &Alert, mailer: Option<&Mailer>) -> bool {
+    pub(super) async fn mail(
+        &self,
+        Alert { id, title, text }: &Alert,
+        is_posted: bool,
+        mailer: Option<&Mailer>,
+    ) -> bool {
         let Some(mailer) = mailer else { return false };
         let subject = format!("[Lockstep] {title}: {}", text.lines().next().unwrap_or_default());
-        let origin = format!("{} has sent this mail, because it could not post in the chat.", self.gateway);
+        let reason = if is_posted { "you are an admin" } else { "it could not post in the chat" };
+        let origin = format!("{} has sent this mail, because {reason}.", self.gateway);
         let parts = [
             Part::Paragraph(text.clone()),
             Part::Paragraph(origin),

@@ -98,7 +98,12 @@ pub fn all(report: &ClusterReport, stored: Option<&Stored>, dns: Option<String>,
     let machines = machines::all(report, &stored.map(|stored| stored.alerts.names.clone()).unwrap_or_default());
     let mut all = of_machines::all(report, &machines);
     all.extend(of_machines::certificates(report, stored.map(|stored| &stored.chores), now));
-    all.extend(stored.into_iter().flat_map(|stored| of_services::all(report, stored, now)));
+    all.extend(
+        stored
+            .filter(|stored| !stored.is_rehearsal)
+            .into_iter()
+            .flat_map(|stored| of_services::all(report, stored, now)),
+    );
     if let Some((cause, remedy)) = dns.as_deref().map(|text| text.rsplit_once(". ").unwrap_or((text, "Check the DNS")))
     {
         all.push(Problem::new(Kind::Dns, "", cause, remedy));

@@ -20,7 +20,7 @@ pub(super) fn all(report: &ClusterReport, machines: &[Machine<'_>]) -> Vec<Probl
         let found = down(machine, serves).into_iter().chain(slow(machine)).chain(of_files);
         all.extend(found.map(|problem| problem.at(machine)));
     }
-    all.extend(disks(report).map(|(_, problem)| problem));
+    all.extend(disks(report).map(|(_, problem)| with_full_machines(problem, machines)));
     all.extend(upgrade(report));
     all
 }
@@ -99,6 +99,16 @@ pub fn disks(report: &ClusterReport) -> Option<(Room, Problem)> {
         room,
         Problem::new(Kind::Disk, room.name(), format!("{disks} {state}"), "Free some space there, or add some"),
     ))
+}
+
+/// The number of a node does not tell an admin which machine to look at.
+fn with_full_machines(problem: Problem, machines: &[Machine<'_>]) -> Problem {
+    let is_filling = |machine: &&Machine<'_>| machine.reports.iter().any(|node| node.status.room != Room::Enough);
+    let titles = Vec::from_iter(machines.iter().filter(is_filling).map(Machine::title)).join(" and ");
+    if machines.len() == 1 || titles.is_empty() {
+        return problem;
+    }
+    Problem { remedy: format!("Free some space on {titles}, or add some"), ..problem }
 }
 
 fn files(report: &NodeReport) -> Vec<Problem> {

@@ -61,8 +61,8 @@ fn chores(stored: &Stored, live: &BTreeSet<String>) -> Vec<Problem> {
 fn backups(plan: &BackupPlan, Stored { backups, .. }: &Stored, now: Timestamp) -> Vec<Problem> {
     let place = &plan.place;
     let again = "`lockstep backup --now` tries again at once";
-    let failed = backups.failure().map(|(gateway, trouble)| {
-        let cause = format!("The backup to {place} has failed at {gateway}: {}", trouble.cause);
+    let failed = backups.problem.as_ref().map(|(gateway, trouble)| {
+        let cause = format!("The backup to {} has failed at {gateway}: {}", trouble.host, trouble.cause);
         Problem::new(Kind::Backup, "", cause, format!("Earlier backups are kept. {again}"))
     });
     let last_us = backups.made(plan).last().and_then(|made| u64::try_from(made.at().as_microsecond()).ok());

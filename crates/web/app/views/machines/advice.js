@@ -6,6 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { showClock, showDay } from "../../lib/time.js";
 import { openDialog } from "../ui/dialog.js";
 import { copy } from "../ui/form.js";
+import { FLUSH_US_MAX } from "./cards.js";
 /** @import { ClusterProblem, Machine, MachineList, ViewChange } from "../../api/types.js" */
 
 /** @type {Record<string, string>} */
@@ -44,6 +45,24 @@ const showReplacement = ({ name, host }) =>
     ...ADDING,
   ]);
 
+/** As in `flush_history_us`. */
+const PERIOD_MS = 120_000;
+
+/** The times of a machine's writes to its disk, if any was slow. @param {Machine} machine */
+function chart({ flush_history_us: times }) {
+  const longest = Math.max(...times);
+  const label = `Time to write to disk: up to ${Math.ceil(longest / 1_000).toLocaleString()} ms`;
+  const bar = (/** @type {number} */ us) =>
+    h("i", { class: us > FLUSH_US_MAX ? "warn" : us ? "measured" : null, style: { height: `${100 * us / longest}%` } });
+  const begin = new Date(Date.now() - times.length * PERIOD_MS).toISOString();
+  return longest > FLUSH_US_MAX && h(
+    "figure",
+    { class: "flushes" },
+    h("div", { role: "img", "aria-label": label, title: label }, times.map(bar)),
+    h("figcaption", { class: "meta" }, h("span", null, showClock(begin)), h("span", null, "Now")),
+  );
+}
+
 /** @param {{ problem: ClusterProblem, list: MachineList, changes: ViewChange[] }} props */
 export function Advice({ problem, list, changes }) {
   const machine = list.machines.find(({ host }) => host === problem.machine);
@@ -53,6 +72,7 @@ export function Advice({ problem, list, changes }) {
   const isOut = (/** @type {ViewChange} */ { replicas }) => machine?.nodes.some((node) => !replicas.includes(node));
   // The changes are the newest first, so this is the one that took the machine out.
   const since = changes[changes.findIndex((change) => !isOut(change)) - 1]?.at;
+  const flushes = problem.kind === "slow" && machine && chart(machine);
   const part = (/** @type {string} */ heading, /** @type {any[]} */ ...content) =>
     h("div", null, h("h4", null, heading), content);
   const report = () => copy(JSON.stringify(list, null, 2));
@@ -61,7 +81,8 @@ export function Advice({ problem, list, changes }) {
     { class: "box advice", "data-testid": "problem", "data-kind": problem.kind, "aria-label": title },
     h("h3", null, title),
     part("Why", h("p", null, withCode(`${sentence(problem.cause)}.`))),
-    since && part("Since when", h("p", null, `${showDay(since)}, ${showClock(since)}.`)),
+    (since || flushes) &&
+      part("Since when", since && h("p", null, `${showDay(since)}, ${showClock(since)}.`), flushes),
     part(
       "What to do",
       h("p", null, withCode(`${problem.remedy}.`)),

@@ -17,7 +17,7 @@ const STATES = {
   down: ["Down", "Does not answer"],
 };
 /** A slower disk is marked. */
-const FLUSH_US_MAX = 100_000;
+export const FLUSH_US_MAX = 100_000;
 
 /**
  * @template T

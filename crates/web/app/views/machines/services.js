@@ -1,4 +1,4 @@
-// The state of the backups and of mail, with their tests, and the hint for a team that has only one copy.
+// The state of files, backups and mail, with their tests, and the hint for a team that has only one copy.
 
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -10,6 +10,7 @@ import { session } from "../../store/session.js";
 import { showSize } from "../files/describe.js";
 import { attempt, toast } from "../ui/toast.js";
 import { ADDING, showSteps, withCode } from "./advice.js";
+import { fileCopies } from "./words.js";
 /** @import { MachineList, MailTest } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -93,13 +94,17 @@ function mail({ settings: { mail_host: host, mail_from: from } }) {
 }
 
 /** @param {MachineList} list */
-function bucket({ settings: { bucket: address, is_leaving_bucket: isLeaving }, problems }) {
+function files({ settings: { bucket: address, is_leaving_bucket: isLeaving }, problems, machines }) {
+  if (!address) {
+    const copies = fileCopies(machines);
+    return copies && service("file", "Files", copies.title, copies.text, null);
+  }
   const title = problems.some(({ kind }) => kind === "bucket")
     ? "The bucket fails"
     : isLeaving
     ? "Moving back to the machines"
     : "In a bucket";
-  return address && service("file", "Files", title, address, null);
+  return service("file", "Files", title, address, null);
 }
 
 /** @param {{ name: string }} props */
@@ -141,6 +146,6 @@ export function Services({ list }) {
   const isOnlyCopy = list.machines.length === 1 && list.problems.some(({ kind }) => kind === "no_backup");
   return [
     isOnlyCopy && h(Hint, { name: list.machines[0].name }),
-    h("div", { class: "services" }, !isOnlyCopy && backup(list), mail(list), bucket(list)),
+    h("div", { class: "services" }, files(list), !isOnlyCopy && backup(list), mail(list)),
   ];
 }

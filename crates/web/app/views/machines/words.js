@@ -54,6 +54,26 @@ export function summary({ machines, problems }) {
   return { level: "ok", headline: `All is well. Lockstep runs on ${count}.`, note: stored };
 }
 
+/**
+ * How many copies the files have, and who lacks some. Null for a single machine, and while nothing is measured.
+ * @param {Machine[]} machines
+ */
+export function fileCopies(machines) {
+  const stores = machines.filter(({ nodes }) => nodes.length);
+  const measured = stores.filter(({ lacking_files: count }) => typeof count === "number");
+  const whole = measured.filter(({ lacking_files: count }) => !count).length;
+  if (stores.length < 2 || !measured.length) return null;
+  if (whole === stores.length) return { title: `Every file has ${whole} copies`, text: "Each machine has them all." };
+  const lack = (/** @type {Machine} */ { name, lacking_files: count }) =>
+    count ? `${name} lacks ${counted(count, "file")}.` : count === 0 ? "" : `Nothing is known of ${name}.`;
+  return {
+    title: whole
+      ? `Every file has at least ${whole === 1 ? "one copy" : `${whole} copies`}`
+      : "No machine has all files",
+    text: stores.map(lack).filter(Boolean).join(" "),
+  };
+}
+
 /** @param {number} seconds */
 export function showSpan(seconds) {
   if (seconds >= 2 * 86_400) return counted(Math.floor(seconds / 86_400), "day");

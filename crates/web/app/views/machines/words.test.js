@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { eventOf, summary } from "./words.js";
+import { eventOf, fileCopies, summary } from "./words.js";
 
 const machines = (...states) =>
   states.map((state, place) => ({ name: "ABC"[place], host: place, nodes: [place + 1], state }));
@@ -24,4 +24,15 @@ test("a restart is no failover, and a witness is no event", () => {
     /^B stopped answering, and A took over/,
   );
   assert.equal(eventOf(change("set_offline", "gateway-1"), machines("healthy")), "");
+});
+
+test("only machines that are known to have all files count as copies", () => {
+  const told = (...counts) => {
+    const all = machines(...counts).map((machine) => ({ ...machine, lacking_files: machine.state }));
+    return Object.values(fileCopies(all) ?? {}).join(". ");
+  };
+  assert.equal(told(0), "");
+  assert.match(told(0, 0, 0), /^Every file has 3 copies/);
+  assert.equal(told(0, 14, null), "Every file has at least one copy. B lacks 14 files. Nothing is known of C.");
+  assert.match(told(1, 1), /^No machine has all files/);
 });

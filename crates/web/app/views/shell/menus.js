@@ -11,7 +11,7 @@ import { askToSignOut } from "../account/sign-out.js";
 import { Avatar } from "../ui/avatar.js";
 import { openMenu } from "../ui/menu.js";
 import { showKeys } from "./input.js";
-/** @import { health } from "../cluster/health.js" */
+/** @import { health } from "../machines/attention.js" */
 
 export const newMessage = async () => (await import("../people/direct.js")).openNewMessage();
 const setStatus = async () => (await import("../account/status.js")).openStatus();
@@ -19,7 +19,7 @@ const pause = () => import("../account/pause.js");
 const newChannel = async () => (await import("../channels/create.js")).openCreateChannel();
 
 const judge = signal(/** @type {{ health: typeof health } | null} */ (null));
-const loadJudge = async () => judge.value = await import("../cluster/health.js");
+const loadJudge = async () => judge.value = await import("../machines/attention.js");
 
 /** Without a connection, the page cannot know the cluster's state. Null for members, who could not mend anything. */
 export function clusterState() {
