@@ -188,7 +188,7 @@ fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
         Server::ready(3, "serve").stop();
         run("on 3 lockstep restore late.backup --replace").is(0, &["this server is node 5"]);
         let _restored = Server::ready(3, "serve");
-        run("on 3 lockstep status").is(1, &["primary 5"]);
+        run("on 3 lockstep status").is(0, &["primary 5"]);
     });
 }
 

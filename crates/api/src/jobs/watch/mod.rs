@@ -135,7 +135,7 @@ impl Watch<'_> {
                 Some(stored) => {
                     seen.add_round(&found, Instant::now());
                     if stored.is_closed && self.is_first(&report) {
-                        let _ = self.tell(&report, &stored, &seen, &outage).await; // The outbox keeps what is not sent.
+                        let _ = self.tell(&report, &stored, &seen, &mut outage).await; // The outbox keeps what is not sent.
                     }
                 }
             }
@@ -156,7 +156,7 @@ impl Watch<'_> {
         report: &ClusterReport,
         stored: &Stored,
         seen: &Sightings,
-        outage: &Outage,
+        outage: &mut Outage,
     ) -> Result<(), Failure> {
         let machines = machines::all(report, &stored.alerts.names);
         let named = machines.iter().filter(|machine| machines.len() > 1 && machine.name != machine.host);
@@ -170,6 +170,9 @@ impl Watch<'_> {
         let mut posts = Vec::new();
         for alert in self.service().change_vault(decide).await? {
             posts.push((Admins::read(self.service()).await?.post(&alert).await, alert));
+        }
+        if !posts.is_empty() {
+            self.keep_contacts(outage).await?; // The admins or the mail server may have changed just now.
         }
         let mailer = self.api.outgoing.mailer.borrow().clone();
         for (posted, alert) in posts {
