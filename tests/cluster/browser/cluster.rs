@@ -3,7 +3,7 @@
 use crate::support::browser::{Browser, LAPTOP};
 use crate::support::element::button;
 use crate::support::harness::{Cluster, DEMO};
-use crate::support::page::{accept, enter, picture_in_each_look, pictures};
+use crate::support::page::{accept, enter, picture_in_each_look, pictures, say};
 use crate::support::site::{STATUS, Site};
 
 const TOOLS: &str = r#"const all = (id) => [...document.querySelectorAll(`[data-testid=${id}]`)];
@@ -51,14 +51,31 @@ fn a_failover_is_replayed_and_the_last_node_is_a_warning() {
 fn admin_at_machines(site: &Site) -> Browser {
     site.wait_for(STATUS, 0, &[]);
     site.operate(&["auth", "on"]).is(0, &[]);
-    let added = site.operate(&["user", "add", "ada", "--admin", "--json"]);
-    let link = serde_json::Deserializer::from_str(added.is(0, &[])).into_iter().next().expect("JSON").expect("JSON");
-    let mut ada = Browser::start(LAPTOP);
-    ada.devtools("Security.setIgnoreCertificateErrors", &serde_json::json!({ "ignore": true }));
-    accept(&mut ada, &link, "ada");
+    let mut ada = newcomer(site, "ada", &["--admin"]);
     ada.open(&format!("https://{}:8080/cluster", site.host(1)));
     ada
 }
+
+fn newcomer(site: &Site, user: &str, flags: &[&str]) -> Browser {
+    let added = site.operate(&[&["user", "add", user, "--json"], flags].concat());
+    let link = serde_json::Deserializer::from_str(added.is(0, &[])).into_iter().next().expect("JSON").expect("JSON");
+    let mut browser = Browser::start(LAPTOP);
+    browser.devtools("Security.setIgnoreCertificateErrors", &serde_json::json!({ "ignore": true }));
+    accept(&mut browser, &link, user);
+    browser
+}
+
+/// Changes the answers about the machines, because no real disk here is slow for half an hour.
+const SLOW_DISK: &str = r#"const real = fetch;
+    window.fetch = async (url, options) => {
+        const answer = await real(url, options);
+        if (!url.endsWith("/v1/machines")) return answer;
+        const list = await answer.json();
+        const history = list.machines[2].flush_history_us.map((_, place) => place < 14 ? 2e3 : 6e5 + 1e4 * place);
+        Object.assign(list.machines[2], { state: "set_aside", flush_us: 83e4, flush_history_us: history, lacking_files: 14 });
+        list.problems.push({ id: "slow", kind: "slow", machine: list.machines[2].host, cause: "its disk is slow", remedy: "Replace it" });
+        return Response.json(list);
+    }"#;
 
 fn wait_for_words(browser: &mut Browser, words: &str) {
     browser.until(words, &format!(r#"return document.querySelector("main")?.innerText.includes({words:?})"#));
@@ -81,6 +98,10 @@ fn an_admin_sees_machines_and_the_remedy_for_a_dead_one() {
     std::fs::rename(&away, &mark).expect("renamed");
     site.operate(&["backup", "--now"]).is(0, &[]);
     ada.wait_for(".dot.ok");
+    ada.run(SLOW_DISK);
+    ada.until("ten slow periods", r#"return document.querySelectorAll(".flushes i.warn").length === 10"#);
+    picture_in_each_look(&mut ada, "machines-slow");
+    ada.reload();
     site.kill(&["node-2", "gateway-2"]);
     wait_for_words(&mut ada, "does not answer. Your team can work as usual.");
     wait_for_words(&mut ada, &format!("lockstep remove --machine {}", site.host(2)));
@@ -100,4 +121,14 @@ fn a_single_server_is_well_and_only_suggests_a_backup() {
     ada.wait_for("dialog .operator-steps");
     site.operate(&["set", "backups", "vault"]).is(0, &[]);
     ada.wait_for_no("[data-testid=second-copy]");
+
+    let post =
+        r#"{ method: "POST", headers: { "Content-Type": "application/json" }, body: '{"text": "Who has chairs?"}' }"#;
+    ada.run(&format!(r#"return fetch("/v1/channels/general/messages", {post}).then((answer) => answer.status)"#));
+    let mut bob = newcomer(&site, "bob", &[]);
+    bob.open(&format!("https://{}:8080/c/general", site.host(1)));
+    say(&mut bob, "I have four in the car.");
+    bob.wait_for(".receipt");
+    bob.wait_for_no(".warn");
+    picture_in_each_look(&mut bob, "machines-member");
 }

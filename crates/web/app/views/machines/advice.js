@@ -85,7 +85,7 @@ export function Advice({ problem, list, changes }) {
       part("Since when", since && h("p", null, `${showDay(since)}, ${showClock(since)}.`), flushes),
     part(
       "What to do",
-      h("p", null, withCode(`${problem.remedy}.`)),
+      h("p", null, withCode(problem.remedy.replace(/[^`]$/, "$&."))),
       h(
         "div",
         { class: "row" },
