@@ -47,7 +47,7 @@ const ANSWER_BYTES_MAX: usize = 1_024;
 const RETRY_AFTER_MAX_S: u64 = 3_600;
 
 /// The operator's rules for outgoing connections.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Policy {
     /// Each is `host:port`.
     allowed_hosts: Vec<String>,
@@ -72,9 +72,10 @@ impl Policy {
         Self { is_rehearsal, ..self }
     }
 
+    /// The same rules for slower transfers, so that the chat keeps its share of the link.
     #[must_use]
     pub fn in_background(&self) -> Self {
-        Self { is_background: true, ..self.with_exception(String::new()) }
+        Self { is_background: true, ..self.clone() }
     }
 
     pub fn is_rehearsal(&self) -> bool {
@@ -95,13 +96,7 @@ impl Policy {
     /// The same rules, with one more exception: `host:port`.
     pub fn with_exception(&self, host: String) -> Self {
         let allowed_hosts = self.exceptions().into_iter().chain([host]).collect();
-        let Self { is_rehearsal, is_background, .. } = *self;
-        Self {
-            is_rehearsal,
-            is_background,
-            tls: self.tls().into(),
-            ..Self::new(allowed_hosts, self.authorities.clone())
-        }
+        Self { allowed_hosts, tls: self.tls().into(), ..self.clone() }
     }
 
     /// The same rules, with an exception for an address that an operator has chosen.

@@ -42,7 +42,7 @@ pub struct Operator {
     pub mail_keys: MailKeys,
     pub patience: Duration,
     team_name: Option<TeamName>,
-    policy: Arc<Policy>,
+    pub policy: Arc<Policy>,
     /// Of many calls that wait together, only one asks for the cause, and prints it.
     has_told_of_wait: Cell<bool>,
 }

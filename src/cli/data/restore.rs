@@ -17,6 +17,7 @@ use crate::cli::common::terminal::print;
 use crate::cli::common::{Failure, block_on};
 use crate::settings::{Role, Settings};
 use clap::Args;
+use installer::NameConflict;
 use lockstep_actors::engine::Engine;
 use lockstep_api::upkeep::chores::Chores;
 use lockstep_chat::{Act, RecordAct};
@@ -118,11 +119,12 @@ impl Restore {
     ) -> Result<(ClusterId, bool), Failure> {
         let server = Folder::of(config);
         let mut installer = fill(settings, draft, origin)?;
-        if let Some((folder, (free, changes))) = server.as_ref().zip(installer.free_names(settings)?) {
-            if !settings.outgoing.rehearsal {
-                let taken = settings.node_voter();
-                complain(format_args!("lockstep: that cluster has removed {taken}, so this server is node {free}"));
-            }
+        if let Some(NameConflict { cause, free_id, changes }) = installer.name_conflict(settings)? {
+            let Some(folder) = &server else {
+                let next = format!("choose another node.id in the settings, such as {free_id}, and restore again");
+                return Err(Failure::new(format!("{cause}; {next}")));
+            };
+            complain(format_args!("lockstep: {cause}, so this server is node {free_id}"));
             folder.change_settings(&changes)?;
             *settings = Settings::load(Some(config), Role::Node)?;
             drop(installer); // A data directory has its id from the beginning.
@@ -295,12 +297,6 @@ fn found(
     last: &Summary,
     sign_out: bool,
 ) -> Result<(ClusterId, bool), Failure> {
-    if let Some((free, _)) = installer.free_names(settings)? {
-        let voter = settings.node_voter();
-        return Err(Failure::new(format!(
-            "{voter} was removed from that cluster for good; choose another node.id in the settings, such as {free}, and restore again"
-        )));
-    }
     // The entry is in the log from the start, so that no session works even for a moment.
     let is_signed_out = sign_out && installer.operate(RecordAct { act: Act::Restore.into() }.into())?;
     let view = first_view(settings, installer.incarnation, last)?;

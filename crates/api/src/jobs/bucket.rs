@@ -34,6 +34,7 @@ struct Job<'a> {
 
 /// Runs as long as the gateway. Needs an actix thread.
 pub async fn run(service: &ClientService, gateway: &str) {
+    let service = &service.clone().with_policy(service.policy.in_background().into());
     let mut job =
         Job { service, probe_at: Instant::now(), sweep_at: Instant::now(), unreadable: BTreeSet::new(), lacking: None };
     loop {
@@ -69,7 +70,7 @@ fn is_refused(result: &Result<(), BucketError>, refusal: Refusal) -> bool {
 impl Job<'_> {
     /// A phase ends only if the choice is still that of `chosen_at`. So no file has moved to the bucket meanwhile.
     async fn round(&mut self, choice: &BucketChoice, chosen_at: Timestamp) -> Result<(), BucketError> {
-        let bucket = self.service.bucket_in_background(choice)?;
+        let bucket = self.service.bucket(choice)?;
         let next = match choice.phase {
             Phase::Filling => {
                 let filled = self.fill(&bucket, chosen_at, choice.trouble.is_some()).await;

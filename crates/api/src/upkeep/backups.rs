@@ -33,8 +33,8 @@ pub struct Backups {
     owner: (String, String),
     pub catalog: Catalog,
     pub claim: Option<Claim>,
-    /// The failures since the last success or request, by gateway.
-    pub failures: BTreeMap<String, Trouble>,
+    /// The gateways that have failed since the last success or request.
+    pub failed_at: BTreeMap<String, Timestamp>,
     /// The last failure with its gateway. Only a success ends it, and not a try that is still running.
     pub problem: Option<(String, Trouble)>,
     /// The number of the last request for a backup out of turn, and of the last one that was served.
@@ -70,7 +70,7 @@ impl Backups {
 
     /// Asks for a backup now, also after a failure. Returns the number of the request.
     pub fn request(&mut self) -> u64 {
-        self.failures.clear();
+        self.failed_at.clear();
         self.request += 1;
         self.request
     }
@@ -90,7 +90,7 @@ impl Backups {
     pub fn is_due(&self, plan: &BackupPlan, cluster: ClusterId, gateway: &str, now: Timestamp) -> bool {
         let has_tonight = self.owner == owner(plan, cluster) && self.nights.contains(&night_of(plan, now));
         let is_owed = self.served < self.request || !has_tonight;
-        is_owed && self.failures.get(gateway).is_none_or(|failure| now.0.abs_diff(failure.at.0) >= RETRY_US)
+        is_owed && self.failed_at.get(gateway).is_none_or(|at| now.0.abs_diff(at.0) >= RETRY_US)
     }
 
     /// Returns whether the try with this random `id` has the claim now.
@@ -135,7 +135,7 @@ impl Backups {
             self.nights.truncate(NIGHTS_KEPT);
             self.last_at = Some(at);
             self.lost_files = lost_files;
-            self.failures.clear();
+            self.failed_at.clear();
             self.problem = None;
         }
     }
@@ -143,14 +143,14 @@ impl Backups {
     /// A failure does not answer a request that came after the try had begun.
     pub fn fail(&mut self, id: u64, trouble: Trouble) {
         if let Some(claim) = self.claim.take_if(|claim| claim.id == id).filter(|claim| claim.request == self.request) {
-            self.problem = Some((claim.gateway.clone(), trouble.clone()));
-            self.failures.insert(claim.gateway, trouble);
+            self.failed_at.insert(claim.gateway.clone(), trouble.at);
+            self.problem = Some((claim.gateway, trouble));
         }
     }
 
-    /// The newest of `failures`, with its gateway.
-    pub fn failure(&self) -> Option<(&String, &Trouble)> {
-        self.failures.iter().max_by_key(|(_, trouble)| trouble.at)
+    /// The problem, if a try since the last request has met it.
+    pub fn failure(&self) -> Option<&(String, Trouble)> {
+        self.problem.as_ref().filter(|_| !self.failed_at.is_empty())
     }
 }
 

@@ -121,7 +121,7 @@ impl BackupsJson {
             place: plan.place.to_string(),
             hour: plan.hour,
             months: plan.months,
-            is_running: state.claim.is_some() || (state.served < state.request && state.failures.is_empty()),
+            is_running: state.claim.is_some() || (state.served < state.request && state.failure().is_none()),
             made: state.made(plan).iter().rev().map(MadeJson::from).collect(),
         }
     }

@@ -120,8 +120,7 @@ impl Source {
     async fn open_bucket(&self) -> Result<Option<FileBucket>, BucketError> {
         let service = self.operator.service();
         let choice = if self.is_current { service.read_vault().await? } else { self.copied_choice.take() };
-        let open = || if self.is_background { service.bucket_in_background(&choice) } else { service.bucket(&choice) };
-        choice.settings.is_some().then(open).transpose()
+        choice.settings.is_some().then(|| service.bucket(&choice)).transpose()
     }
 
     /// Without a primary, only the copy itself can name the bucket.

@@ -130,8 +130,8 @@ impl Attempt {
 
     /// Returns the time of the backup, and how many files it lacks.
     async fn make(&self) -> Result<(Timestamp, u64), Failure> {
-        let policy = Settings::load_any(&self.config)?.0.outgoing_policy()?;
-        let repository = Repository::new(&self.plan.place, &policy.in_background())?;
+        let policy = Settings::load_any(&self.config)?.0.outgoing_policy()?.in_background();
+        let repository = Repository::new(&self.plan.place, &policy)?;
         let settings = serde_json::json!(Portable::of(&self.config)?);
         let save = async |catalog: &Catalog| {
             let saved = self.service.change_vault(|backups: &mut Backups| backups.save(self.id, catalog, now())).await;
@@ -140,7 +140,7 @@ impl Attempt {
         let mut writer = Writer::begin(&repository, &self.plan.key, self.catalog.clone(), save).await?;
         writer.checks_all = self.checks_all;
         let mut source = Source::freeze_within(&self.config, PATIENCE, Act::Backup, false).await?;
-        source.is_background = true;
+        source.operator.policy = policy.into();
         let at = now();
         let saving = async {
             loop {
@@ -252,7 +252,7 @@ pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Resul
             busy_at = Instant::now();
             continue;
         }
-        let have_all_failed = live.iter().all(|gateway| backups.failures.contains_key(gateway));
+        let have_all_failed = live.iter().all(|gateway| backups.failed_at.contains_key(gateway));
         match backups.failure() {
             Some((gateway, trouble)) if have_all_failed || busy_at.elapsed() > TURNS => {
                 let next = "Earlier backups are kept, and the server tries again every 10 minutes";

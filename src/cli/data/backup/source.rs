@@ -60,8 +60,6 @@ pub struct Source {
     pub(super) version: u16,
     /// Whether the snapshot has all writes that were confirmed before the command began.
     pub(super) is_current: bool,
-    /// Whether nobody waits for the copy.
-    pub(super) is_background: bool,
     pub(super) bucket: OnceCell<Option<FileBucket>>,
     pub(super) bucket_fault: std::cell::OnceCell<String>,
     pub(super) copied_choice: RefCell<BucketChoice>,
@@ -121,7 +119,6 @@ impl Source {
                         others,
                         version,
                         is_current,
-                        is_background: false,
                         bucket,
                         bucket_fault,
                         copied_choice,

@@ -21,6 +21,15 @@ use std::path::Path;
 /// The manifest of the largest file has 64 KiB.
 const SEALS_PER_ENTRY: usize = 32;
 
+/// The settings have a name that the restored cluster cannot use.
+pub(super) struct NameConflict {
+    pub(super) cause: String,
+    /// No process of the former cluster had this number.
+    pub(super) free_id: u32,
+    /// They end the conflict.
+    pub(super) changes: Changes,
+}
+
 /// A data directory that is being filled.
 pub struct Installer {
     pub storage: Storage<Engine>,
@@ -61,22 +70,28 @@ impl Installer {
         self.write(|write| StorageRequest::InstallEnd { write, index, hash })
     }
 
-    /// If this node needs another name: an unused number, and the settings that take it.
-    ///
     /// A removed name cannot return. A rehearsal takes no former name, because it would call that name's former address.
-    pub(super) fn free_names(&mut self, settings: &Settings) -> Result<Option<(u32, Changes)>, Failure> {
+    pub(super) fn name_conflict(&mut self, settings: &Settings) -> Result<Option<NameConflict>, Failure> {
         let members = store::members(self.storage.kv_mut()).map_err(StorageError::from)?;
-        let numbers =
-            members.iter().filter_map(|one| one.peer.voter.process_name().rsplit('-').next()?.parse::<u32>().ok());
-        let (free, mut changes) = (numbers.max().unwrap_or(0).saturating_add(1), Changes::default());
-        changes.set("node.id", free);
         let is_rehearsal = settings.outgoing.rehearsal;
         let is_taken = |voter: &Voter| members.has_left(voter) || (is_rehearsal && members.knows(voter));
-        let is_witness_taken = settings.witness_voter().as_ref().is_some_and(is_taken);
-        if is_witness_taken {
-            changes.set("gateway.name", format!("gateway-{free}"));
+        let node = Some(settings.node_voter()).filter(is_taken);
+        let witness = settings.witness_voter().filter(is_taken);
+        let cause = match (node, &witness) {
+            (Some(node), _) if !is_rehearsal => format!("{node} was removed from that cluster for good"),
+            (Some(node), _) => format!("a rehearsal cannot be {node} of the real cluster"),
+            (None, Some(witness)) if is_rehearsal => format!("a rehearsal cannot be {witness} of the real cluster"),
+            (None, _) => return Ok(None),
+        };
+        let names = members.iter().map(|member| member.peer.voter.process_name());
+        let numbers = names.filter_map(|name| name.rsplit('-').next()?.parse::<u32>().ok());
+        let free_id = numbers.max().unwrap_or(0).saturating_add(1);
+        let mut changes = Changes::default();
+        changes.set("node.id", free_id);
+        if witness.is_some() {
+            changes.set("gateway.name", format!("gateway-{free_id}"));
         }
-        Ok((is_taken(&settings.node_voter()) || (is_rehearsal && is_witness_taken)).then_some((free, changes)))
+        Ok(Some(NameConflict { cause, free_id, changes }))
     }
 
     pub(super) fn flush_files(&mut self) -> Result<(), Failure> {

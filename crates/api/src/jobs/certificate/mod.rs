@@ -57,8 +57,7 @@ impl Job<'_> {
         let mut restarted = BTreeSet::from_iter(self.own().map(|wanted| wanted.host));
         loop {
             let look = |all: &mut Certificates| {
-                let begun =
-                    self.begin_order(all, &restarted).map(|wanted| (all.state(&wanted).account.clone(), wanted));
+                let begun = self.begin_order(all, &restarted).map(|wanted| (Kept::of(all, &wanted), wanted));
                 let fault = self.own().find_map(|wanted| all.fault_of(&wanted).map(|it| (wanted.host, it)));
                 (begun, all.issued_by_host(self.wanted), fault)
             };
@@ -71,9 +70,9 @@ impl Job<'_> {
                 self.show(api, host, issued);
             }
             shown = issued;
-            if let Some((account, wanted)) = begun {
+            if let Some((kept, wanted)) = begun {
                 log::info!("certificate: ordering one for {} at {}", wanted.host, wanted.directory);
-                let ordered = order(api, &wanted, account.as_deref()).await;
+                let ordered = order(api, &wanted, kept).await;
                 if let Some(fault) = ordered.as_ref().err().filter(|_| self.former_hosts.contains(&wanted.host)) {
                     log::warn!(
                         "certificate: the order for the former name {} has failed: {}",
@@ -142,13 +141,25 @@ async fn store<R>(api: &ClientApi, change: impl Fn(&mut Certificates) -> R) -> R
     }
 }
 
-async fn order(api: &ClientApi, wanted: &Wanted, account: Option<&str>) -> Result<Issued, Fault> {
+/// The parts of earlier orders that a new one uses.
+struct Kept {
+    account: Option<String>,
+    chain: Option<String>,
+}
+
+impl Kept {
+    fn of(all: &mut Certificates, wanted: &Wanted) -> Self {
+        let chain = all.ordered_for(wanted).map(|(_, issued)| issued.chain);
+        Self { account: all.state(wanted).account.clone(), chain }
+    }
+}
+
+async fn order(api: &ClientApi, wanted: &Wanted, Kept { account, chain }: Kept) -> Result<Issued, Fault> {
     let keep = async |kept: Keep| match kept {
         Keep::Account(account) => store(api, |all| all.state(wanted).account = Some(account.clone())).await,
         Keep::Challenge(answer) => store(api, |all| all.state(wanted).challenge = Some(answer.clone())).await,
     };
-    let former = store(api, |all| all.ordered_for(wanted)).await.map(|(_, issued)| issued.chain);
-    let (chain, key) = acme::order(wanted, &api.outgoing.policy, account, former.as_deref(), keep).await?;
+    let (chain, key) = acme::order(wanted, &api.outgoing.policy, account.as_deref(), chain.as_deref(), keep).await?;
     let unusable = |reason| Fault::new(&wanted.host, Step::Answer, format!("{reason}; check `acme.directory`"));
     let validity = Certified::from_pem(&chain, &key).map_err(unusable)?.validity;
     let lifetime_s = validity.end.saturating_sub(validity.start);

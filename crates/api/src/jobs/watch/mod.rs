@@ -120,7 +120,8 @@ impl Watch<'_> {
             self.api.watched.findings().problems = found.iter().map(|problem| problem.kind).collect();
             self.api.watched.findings().flushes.add_round(&machines::all(&report, &BTreeMap::new()), now());
             if stored.is_some() && contacts_at.is_none_or(|at: Instant| at.elapsed() >= ADMINS_POLL) {
-                contacts_at = self.keep_contacts(&mut outage).await.ok().map(|()| Instant::now());
+                let kept = async { self.keep_contacts(&Admins::read(self.service()).await?, &mut outage).await };
+                contacts_at = kept.await.ok().map(|()| Instant::now());
             }
             let has_bot = report.primary().is_some_and(|primary| primary.cluster_version >= PrepareOwnBot::SINCE);
             let has_quorum = found.iter().all(|problem| problem.kind != Kind::NoQuorum);
@@ -142,10 +143,9 @@ impl Watch<'_> {
         }
     }
 
-    async fn keep_contacts(&self, outage: &mut Outage) -> Result<(), Failure> {
+    async fn keep_contacts(&self, admins: &Admins<'_>, outage: &mut Outage) -> Result<(), Failure> {
         let mail = self.api.outgoing.mailer.borrow().as_ref().map(|mailer| mailer.server().clone());
-        let addresses =
-            if mail.is_some() { Admins::read(self.service()).await?.addresses().await? } else { Vec::new() };
+        let addresses = if mail.is_some() { admins.addresses().await? } else { Vec::new() };
         outage.addresses.clone_from(&addresses);
         (self.keep)(&Contacts { mail, addresses });
         Ok(())
@@ -166,14 +166,17 @@ impl Watch<'_> {
             alerts.update(seen, now());
             alerts.outbox.clone()
         };
+        let outbox = self.service().change_vault(decide).await?;
+        if outbox.is_empty() {
+            return Ok(());
+        }
+        let admins = Admins::read(self.service()).await?;
         // The posts come first, because a mail server may hang.
         let mut posts = Vec::new();
-        for alert in self.service().change_vault(decide).await? {
-            posts.push((Admins::read(self.service()).await?.post(&alert).await, alert));
+        for alert in outbox {
+            posts.push((admins.post(&alert).await, alert));
         }
-        if !posts.is_empty() {
-            self.keep_contacts(outage).await?; // The admins or the mail server may have changed just now.
-        }
+        self.keep_contacts(&admins, outage).await?; // The admins or the mail server may have changed just now.
         let mailer = self.api.outgoing.mailer.borrow().clone();
         for (posted, alert) in posts {
             // A full disk refuses the post. The mail is enough then.

@@ -13,7 +13,6 @@ use lockstep_chat::{
 };
 use lockstep_outgoing::Fault;
 use lockstep_outgoing::bucket::{Bucket, BucketSettings};
-use lockstep_outgoing::http::Policy;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
@@ -83,22 +82,13 @@ pub struct FileBucket {
 impl ClientService {
     /// Makes no connection.
     pub fn bucket(&self, choice: &BucketChoice) -> Result<FileBucket, BucketError> {
-        self.bucket_with(choice, &self.policy)
-    }
-
-    /// Slower, so that the chat keeps its share of the link.
-    pub fn bucket_in_background(&self, choice: &BucketChoice) -> Result<FileBucket, BucketError> {
-        self.bucket_with(choice, &self.policy.in_background())
+        let settings = choice.settings.as_ref().ok_or_else(|| BucketError::Bucket("the team has no bucket".into()))?;
+        let bucket = Bucket::new(settings, &self.policy).map_err(BucketError::Bucket)?;
+        Ok(FileBucket { service: self.clone(), bucket, folder: choice.folder() })
     }
 
     pub async fn present_bucket(&self) -> Result<FileBucket, BucketError> {
         self.bucket(&self.read_vault().await?)
-    }
-
-    fn bucket_with(&self, choice: &BucketChoice, policy: &Policy) -> Result<FileBucket, BucketError> {
-        let settings = choice.settings.as_ref().ok_or_else(|| BucketError::Bucket("the team has no bucket".into()))?;
-        let bucket = Bucket::new(settings, policy).map_err(BucketError::Bucket)?;
-        Ok(FileBucket { service: self.clone(), bucket, folder: choice.folder() })
     }
 }
 

@@ -20,7 +20,7 @@ pub(super) fn all(report: &ClusterReport, machines: &[Machine<'_>]) -> Vec<Probl
         let found = down(machine, serves).into_iter().chain(slow(machine)).chain(of_files);
         all.extend(found.map(|problem| problem.at(machine)));
     }
-    all.extend(disks(report).map(|(_, problem)| with_full_machines(problem, machines)));
+    all.extend(disks(report, machines).map(|(_, problem)| problem));
     all.extend(upgrade(report));
     all
 }
@@ -78,7 +78,7 @@ fn slow(machine: &Machine<'_>) -> Option<Problem> {
 }
 
 /// Also returns the room of the whole cluster. Each worse state is a new problem, so the admins hear of it.
-pub fn disks(report: &ClusterReport) -> Option<(Room, Problem)> {
+pub fn disks(report: &ClusterReport, machines: &[Machine<'_>]) -> Option<(Room, Problem)> {
     let is_replica = |node: &&NodeReport| report.view.as_ref().is_some_and(|view| view.lists_replica(&node.me));
     let is_filling = |node: &&NodeReport| node.status.room != Room::Enough;
     let mut ids = Vec::from_iter(report.reports().filter(is_filling).filter_map(|node| node.me.voter.node()));
@@ -95,20 +95,12 @@ pub fn disks(report: &ClusterReport) -> Option<(Room, Problem)> {
         Room::NoFiles => "nearly full, so uploads are refused",
         Room::NoTexts => "full, so messages and uploads are refused",
     };
-    Some((
-        room,
-        Problem::new(Kind::Disk, room.name(), format!("{disks} {state}"), "Free some space there, or add some"),
-    ))
-}
-
-/// The number of a node does not tell an admin which machine to look at.
-fn with_full_machines(problem: Problem, machines: &[Machine<'_>]) -> Problem {
-    let is_filling = |machine: &&Machine<'_>| machine.reports.iter().any(|node| node.status.room != Room::Enough);
-    let titles = Vec::from_iter(machines.iter().filter(is_filling).map(Machine::title)).join(" and ");
-    if machines.len() == 1 || titles.is_empty() {
-        return problem;
-    }
-    Problem { remedy: format!("Free some space on {titles}, or add some"), ..problem }
+    // The number of a node does not tell an admin which machine to look at.
+    let filling = machines.iter().filter(|machine| machine.reports.iter().any(is_filling));
+    let titles = Vec::from_iter(filling.map(Machine::title)).join(" and ");
+    let place = if machines.len() == 1 || titles.is_empty() { "there".to_owned() } else { format!("on {titles}") };
+    let remedy = format!("Free some space {place}, or add some");
+    Some((room, Problem::new(Kind::Disk, room.name(), format!("{disks} {state}"), remedy)))
 }
 
 fn files(report: &NodeReport) -> Vec<Problem> {

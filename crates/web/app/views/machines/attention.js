@@ -2,7 +2,6 @@
 
 import { ask } from "../../api/client.js";
 import { signal } from "../../lib/signal.js";
-import { sleep } from "../../lib/time.js";
 import { isAdmin } from "../../store/session.js";
 import { health as ofCluster } from "../cluster/health.js";
 /** @import { Cluster, ClusterProblem } from "../../api/types.js" */
@@ -12,16 +11,24 @@ const problems = signal(/** @type {ClusterProblem[]} */ ([]));
 const PAUSE_MS = 5_000;
 /** @type {Cluster | undefined} */
 let askedFor;
+let pause = 0;
 let isBusy = false;
+
+/** Takes a fresh list of problems. The next call waits, so an open screen that brings its own list causes none. @param {ClusterProblem[]} all */
+export function take(all) {
+  problems.value = all.filter(({ kind }) => kind !== "no_backup");
+  isBusy = true;
+  clearTimeout(pause);
+  pause = setTimeout(() => {
+    isBusy = false;
+    problems.value = [...problems.peek()]; // Its readers call `health` again, perhaps with a newer state.
+  }, PAUSE_MS);
+}
 
 async function load() {
   isBusy = true;
   const answer = await ask("GET", "/v1/machines").catch(() => null);
-  const all = /** @type {ClusterProblem[]} */ (answer?.body.problems ?? []);
-  problems.value = all.filter(({ kind }) => kind !== "no_backup");
-  await sleep(PAUSE_MS);
-  isBusy = false;
-  problems.value = [...problems.peek()]; // Its readers call `health` again, perhaps with a newer state.
+  take(answer?.body.problems ?? []);
 }
 
 /** Asks for the problems when the cluster has a new state. @param {Cluster} cluster */

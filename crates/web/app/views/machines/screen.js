@@ -11,6 +11,7 @@ import { Details } from "../cluster/cluster.js";
 import { counted } from "../ui/pages.js";
 import { Screen } from "../ui/screen.js";
 import { Advice } from "./advice.js";
+import { take } from "./attention.js";
 import { Cards } from "./cards.js";
 import { Services } from "./services.js";
 import { eventOf, summary } from "./words.js";
@@ -29,7 +30,9 @@ async function look(signal) {
   const ask = (/** @type {string} */ path) =>
     askOverHttp("GET", path, { signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]) }).catch(() => null);
   const [machines, changes] = await Promise.all([ask("/v1/machines"), ask("/v1/cluster/changes?limit=30")]);
-  return machines?.status === 200 ? { list: machines.body, changes: changes?.body.changes ?? [] } : null;
+  if (machines?.status !== 200) return null;
+  take(machines.body.problems);
+  return { list: machines.body, changes: changes?.body.changes ?? [] };
 }
 
 /** @param {Seen} props */
