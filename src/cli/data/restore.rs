@@ -355,9 +355,10 @@ mod tests {
         let mut writer = Writer::create(&files[1], &head, NEWEST, None).expect("a file");
         writer.put(&Record::Entries(vec![removal.clone().into()])).expect("written");
         writer.finish((removal.index, removal.hash), None).expect("written");
-        let last = check_chain(&files).expect("the backups follow each other");
-        let installer = fill(&settings, &folder.path().join(DRAFT), &Origin::Files(&files)).expect("filled");
-        let refused = found(installer, &settings, &last, false).expect_err("node 1 was removed");
-        assert!(refused.to_string().contains("choose another node.id"), "{refused}");
+        check_chain(&files).expect("the backups follow each other");
+        let mut installer = fill(&settings, &folder.path().join(DRAFT), &Origin::Files(&files)).expect("filled");
+        let conflict = installer.name_conflict(&settings).expect("the members").expect("node 1 was removed");
+        assert!(conflict.cause.ends_with("was removed from that cluster for good"), "{}", conflict.cause);
+        assert!(conflict.free_id > settings.node.id, "{}", conflict.free_id);
     }
 }
