@@ -17,6 +17,7 @@ use lockstep_api::jobs::watch::outage::Contacts;
 use lockstep_api::jobs::{self, certificate, retention};
 use lockstep_api::limits::request::ClientLimits;
 use lockstep_api::parse::names::fresh_key;
+use lockstep_api::provisioning::ldap;
 use lockstep_api::server::listener as client_server;
 use lockstep_api::server::listener::ClientServer;
 use lockstep_api::server::waiting;
@@ -176,6 +177,7 @@ pub(crate) fn start(
         });
     }
     actix_rt::spawn(retention::run(service.clone()));
+    actix_rt::spawn(jobs::timers::run(service.clone()));
     actix_rt::spawn(api.signals.clone().run(api.gateway.clone()));
     actix_rt::spawn(lockstep_slack::apps::deliver_events(api.clone(), holder.clone()));
     actix_rt::spawn(async move { jobs::send_out(&api, &holder).await });
@@ -191,7 +193,7 @@ async fn watch(api: Arc<ClientApi>, GatewayPlan { name, team_name, folder, .. }:
         }
     };
     let watch = Watch { api: &api, gateway: &name, team_name, keep: &keep };
-    tokio::join!(watch.run(), jobs::bucket::run(&api.service, &name));
+    tokio::join!(watch.run(), jobs::bucket::run(&api.service, &name), ldap::run(&api.service, &name));
 }
 
 pub fn team_name(settings: &Settings) -> Option<TeamName> {
@@ -258,7 +260,11 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing:
         machine_url: settings.machine_url(),
         files_bytes_max: settings.files.max_bytes,
         file_bytes_max: settings.files.max_file_bytes,
-        rules: ChannelPolicy { creates: settings.channels.create_on_post, edits: settings.channels.edit },
+        rules: ChannelPolicy {
+            creates: settings.channels.create_on_post,
+            edits: settings.channels.edit,
+            invites_apps: settings.channels.invite_apps,
+        },
         outgoing,
     };
     ClientApi::new(handle, options)

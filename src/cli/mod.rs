@@ -21,7 +21,7 @@ mod lab;
 mod server;
 mod shell;
 
-use accounts::{app, audit, auth, retain, token, user, webhook};
+use accounts::{app, audit, auth, group, retain, token, user, webhook};
 use chat::{channels, conversations, edit, history, inbox, post, react, replies, search, star, stars, tail};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use cluster::{health, init, mail, members, process, recover, renew, set, shutdown, status, verify, why};
@@ -90,6 +90,8 @@ enum Command {
     Auth(auth::Auth),
     /// Manage users: add, list, disable, reset, export, erase
     User(user::User),
+    /// Manage groups of people: add, list, change, remove
+    Group(group::Arguments),
     /// Manage the tokens of a user: create, list, revoke
     Token(token::Token),
     /// Create a URL to which programs post, such as build servers
@@ -216,6 +218,7 @@ fn run(command: Command) -> Result<ExitCode, Failure> {
         Command::Upgrade(arguments) => members::upgrade(&arguments),
         Command::Auth(arguments) => auth::auth(&arguments),
         Command::User(arguments) => user::user(&arguments),
+        Command::Group(arguments) => group::run(&arguments),
         Command::Token(arguments) => token::token(&arguments),
         Command::Webhook(arguments) => webhook::run(&arguments),
         Command::App(arguments) => app::run(&arguments),

@@ -186,6 +186,8 @@ pub struct ProcessFacts {
     pub running_s: u64,
     /// The time that the last flushes took. 0 before the first one.
     pub flush_us: u64,
+    /// Timers are due by the median of these.
+    pub wall_clock: Option<Timestamp>,
 }
 
 /// A gateway's last probe of a node.

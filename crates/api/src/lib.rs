@@ -16,6 +16,7 @@
 //! | [`state`] | the state that all requests share |
 //! | [`upkeep`] | the team's settings, its backups, its machines and their problems |
 //! | [`outgoing`] | the settings and keys for pushes and mails |
+//! | [`provisioning`] | people and groups from SCIM, LDAP and the provider's claim |
 //! | [`events`] | the feed, and its subscribers |
 //! | [`signals`] | presence and typing, which are never stored |
 //! | [`service`] | typed reads and writes |
@@ -35,6 +36,7 @@ pub mod json;
 pub mod limits;
 pub mod outgoing;
 pub mod parse;
+pub mod provisioning;
 pub mod server;
 pub mod service;
 pub mod signals;

@@ -134,13 +134,17 @@ fn message_bytes(message: &Message, notes: &[Note]) -> usize {
 
 /// The users whose inbox a post, an edit or a deletion may change, sorted: those whom the message names, and those who
 /// follow or followed its thread. For a restored channel, its members. Some of them may not read the event.
-/// With `only`, it looks up that user alone.
+/// The key of a mentioned group stands for its members. With `only`, it looks up that user alone.
 pub fn concerned(kv: &dyn ReadKv, event: &Event, only: Option<&UserName>) -> Result<Vec<UserName>> {
     let (store, channel, mut users) = (Overlay::new(kv), event.change.channel(), Vec::new());
     if let (Some(id), Change::MessagePosted { .. } | Change::MessageEdited { .. } | Change::MessageDeleted { .. }) =
         (event.message(), &event.change)
     {
         users.extend(inbox::mentions::named_by(&store, (channel, id))?.into_iter().flatten());
+        match only {
+            Some(user) => users.extend(inbox::group_mentions::reaches(&store, user, id)?.then(|| user.clone())),
+            None => users.extend(inbox::group_mentions::named_by(&store, id)?),
+        }
         if let Some((thread, _)) = notes::thread(&notes::of(&store, channel, id)?) {
             let followers = inbox::keys::participants(thread);
             match only {
@@ -222,6 +226,7 @@ impl<'k> Subjects<'k> {
             }
             Change::Account(_)
             | Change::TeamChanged
+            | Change::GroupChanged { .. }
             | Change::InboxChanged { .. }
             | Change::PreferencesChanged { .. } => Subject::Account,
         }))

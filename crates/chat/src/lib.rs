@@ -16,7 +16,7 @@
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
 //! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`push`], [`mail`], [`sign_in`],
-//!    [`apps`].
+//!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
 //! 4. Features that find something: [`inbox`], [`alerts`], [`unread`], [`search`], [`directory`].
 //! 5. Whole messages: [`messages`], [`imports`], [`retention`], [`erasure`].
@@ -41,13 +41,17 @@ pub mod erasure;
 pub mod events;
 pub mod export;
 pub mod files;
+pub mod groups;
+pub mod guests;
 pub mod imports;
 pub mod inbox;
 pub mod jobs;
+pub mod leavers;
 pub mod mail;
 pub mod messages;
 pub mod ops;
 mod prelude;
+pub mod provisioning;
 pub mod push;
 pub mod reactions;
 pub mod reads;
@@ -62,6 +66,7 @@ pub mod team;
 #[cfg(test)]
 mod testing;
 pub mod threads;
+pub mod timers;
 pub mod types;
 pub mod unread;
 pub mod vault;

@@ -42,7 +42,12 @@ impl View {
             wish.has_file.then(|| fields::HAS_FILE.to_owned()),
         ];
         let filters = filters.into_iter().flatten().map(|term| Condition { terms: [term].into(), prefix: None });
-        filters.chain(wish.phrases.iter().flat_map(|phrase| tokens(phrase)).take(TOKENS_MAX).map(of_token)).collect()
+        let reach =
+            wish.only.iter().map(|all| Condition { terms: all.iter().map(fields::channel).collect(), prefix: None });
+        filters
+            .chain(reach)
+            .chain(wish.phrases.iter().flat_map(|phrase| tokens(phrase)).take(TOKENS_MAX).map(of_token))
+            .collect()
     }
 }
 

@@ -7,6 +7,7 @@ mod addresses;
 pub mod bucket;
 mod fault;
 pub mod http;
+pub mod ldap;
 pub mod mail;
 pub mod openid;
 pub mod options;

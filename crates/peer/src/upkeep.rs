@@ -129,6 +129,7 @@ impl UpkeepRecord {
             host_name: nix::sys::utsname::uname().map(|all| all.nodename().display().to_string()).unwrap_or_default(),
             running_s: self.started_at.elapsed().as_secs(),
             flush_us: storage.recent_flush_us.load(Ordering::Relaxed),
+            wall_clock: Some(lockstep_actors::wall_clock::now()),
         }
     }
 

@@ -171,7 +171,7 @@ fn validate_one(
     if let Some(verdict) = answers::known(store, operation)? {
         return Ok(verdict);
     }
-    if let Some(channel) = action.known_valid(hints) {
+    if let Some(channel) = action.known_valid(hints, &owner.user) {
         return Ok(Verdict::Valid(channel.clone()));
     }
     Ok(match Failure::separate_fatal(action.validate(store, &owner.user, version))? {

@@ -55,7 +55,9 @@ impl Plan {
         folder.require_empty()?;
         let Authority { certificate, key, .. } = Authority::new(&[])?;
         let secret = data_encoding::HEXLOWER.encode(&random::<SECRET_BYTES>()?);
-        Ok(Self::fresh(folder, Signer { certificate, key }, &secret, (1, None)))
+        let mut plan = Self::fresh(folder, Signer { certificate, key }, &secret, (1, None));
+        plan.changes.set("channels.invite_apps", true);
+        Ok(plan)
     }
 
     /// Takes the settings of another machine, with copies of their files.

@@ -60,7 +60,10 @@ fn special(command: &str, label: &str) -> Option<Span> {
         (name @ ("here" | "channel" | "everyone" | "group"), None) => {
             Some(Span::new(SpanKind::Group, format!("@{name}"), name))
         }
-        ("subteam", Some(id)) if !id.is_empty() => Some(Span::new(SpanKind::Group, signed('@', label, "group"), id)),
+        ("subteam", Some(id)) if !id.is_empty() => Some(match ids::name('S', id) {
+            Some(key) => Span::new(SpanKind::Mention, signed('@', label, &key), &key),
+            None => Span::new(SpanKind::Group, signed('@', label, "group"), id),
+        }),
         ("date", Some(seconds))
             if (1..=11).contains(&seconds.len()) && seconds.bytes().all(|byte| byte.is_ascii_digit()) =>
         {

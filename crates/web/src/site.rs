@@ -103,10 +103,12 @@ fn built(name: &str, sources: &Sources, joined: &Joined, version: &str) -> Resul
 /// The worker keeps what the page needs without a network. It keeps the highlighter's languages after their first use.
 fn worker(source: &str, sources: &Sources, joined: &Joined, version: &str) -> String {
     let is_late_module = |name: &str| name.ends_with(".js") && !joined.paths.contains(name) && name != WORKER;
+    let is_late_sheet =
+        |name: &str| name.ends_with(".css") && !text(sources, STYLE).is_some_and(|it| it.contains(name));
     let is_needed = |name: &&str| {
         [ENTRY, STYLE].contains(name)
             || [".json", ".svg", ".woff2"].iter().any(|end| name.ends_with(end))
-            || is_late_module(name) && !name.starts_with("vendor/")
+            || (is_late_module(name) || is_late_sheet(name)) && !name.starts_with("vendor/")
     };
     let files: Vec<_> = sources.keys().map(String::as_str).filter(is_needed).collect();
     source.replace("{version}", version).replace("{files}", &files.join(" ")).replace("{screens}", &SCREENS.join(" "))

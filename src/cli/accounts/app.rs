@@ -6,11 +6,14 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{field, moment, print};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
-use lockstep_chat::{AppChange, AppSecrets, ChangeApp, ReadAccess, ReadApps, UserName};
+use lockstep_api::json::accounts::ReachJson;
+use lockstep_chat::{
+    Action, AppChange, AppSecrets, ChangeApp, LimitApp, ReachChange, ReadAccess, ReadApps, SetReach, UserName,
+};
 use lockstep_console::output::complain;
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::operation::Answer;
-use lockstep_slack::apps::admin::AppJson;
+use lockstep_slack::apps::admin::{AppJson, is_limited, reaches};
 use lockstep_slack::apps::app::{App as KnownApp, Credentials, NO_TOKEN};
 use lockstep_slack::apps::manifest::Draft;
 use lockstep_slack::apps::settings::{Command, Settings};
@@ -83,6 +86,9 @@ struct Flags {
     /// Send no events, for an app that only has commands
     #[arg(long, conflicts_with = "event")]
     no_events: bool,
+    /// `invited` sees only the conversations that it is added to, and `team` also all public channels
+    #[arg(long, value_parser = ["invited", "team"])]
+    reach: Option<String>,
 }
 
 impl Flags {
@@ -113,6 +119,10 @@ impl Flags {
         Ok(draft)
     }
 
+    fn reach(&self) -> Option<ReachJson> {
+        self.reach.as_ref().map(|reach| if reach == "team" { ReachJson::Team } else { ReachJson::Invited })
+    }
+
     /// An address that an admin has set stays as it is.
     async fn allow_own_urls(&self, operator: &Operator, name: &UserName, settings: &Settings) {
         let are_own = settings.url.is_some() && (self.url.is_some() || self.manifest.is_some());
@@ -136,10 +146,14 @@ pub fn run(App { what, target }: &App) -> Result<ExitCode, Failure> {
     let (answer, lines) = block_on(async {
         let operator = &target.operator()?;
         match what {
-            AppCommand::Add { name, flags } => add(operator, name.as_deref(), flags).await,
+            AppCommand::Add { name, flags } => {
+                add(operator, name.as_deref(), flags, target.settings()?.channels.invite_apps).await
+            }
             AppCommand::List => {
+                let apps = operator.read(ReadApps::All).await?;
+                let reaches = reaches(&operator.service(), &apps).await?;
                 let all = Vec::from_iter(
-                    operator.read(ReadApps::All).await?.into_iter().map(|app| json!(AppJson::from(app))),
+                    apps.into_iter().zip(reaches).map(|(app, reach)| json!(AppJson::from(app).with_reach(reach))),
                 );
                 Ok((json!({ "apps": all }), all.iter().map(line).collect()))
             }
@@ -149,13 +163,19 @@ pub fn run(App { what, target }: &App) -> Result<ExitCode, Failure> {
                 let output =
                     change(operator, &name, AppChange::Set(settings.clone().stored(&name)?), "is changed").await?;
                 flags.allow_own_urls(operator, &name, &settings).await;
+                if let Some(reach) = flags.reach() {
+                    let change = if reach == ReachJson::Team { ReachChange::Team } else { ReachChange::Invited };
+                    operator.write(SetReach { user: name, change: change.into() }).await?;
+                }
                 Ok(output)
             }
             AppCommand::Allow(app) => {
                 let (name, settings) = app.find(operator).await?;
                 allow(operator, &name, &settings).await
             }
-            AppCommand::Renew(app) => with_secrets(operator, &app.find(operator).await?.0, AppChange::Renew).await,
+            AppCommand::Renew(app) => {
+                with_secrets(operator, &app.find(operator).await?.0, AppChange::Renew, false).await
+            }
             AppCommand::Remove(app) => {
                 change(operator, &app.find(operator).await?.0, AppChange::Remove, "is removed").await
             }
@@ -179,15 +199,19 @@ async fn allow(operator: &Operator, name: &UserName, settings: &Settings) -> Res
     change(operator, name, AppChange::Allow(urls), &result).await
 }
 
-async fn add(operator: &Operator, name: Option<&str>, flags: &Flags) -> Result<Output, Failure> {
+async fn add(operator: &Operator, name: Option<&str>, flags: &Flags, invites: bool) -> Result<Output, Failure> {
     let draft = flags.draft(Settings::default())?;
+    let mut warnings = Vec::new();
+    let is_limited = is_limited(flags.reach(), invites, &mut warnings)?;
+    warnings.iter().for_each(|warning| complain(format_args!("lockstep: {warning}")));
     let name = draft.name(name)?;
     let settings = draft.settings.clone().stored(&name)?;
     let position = match operator.ask(ReadAccess.into()).await? {
         Answer::Read(_, receipt) => Position::after_entry(receipt.view, receipt.index).to_string(),
         answer => return Err(refusal(answer)),
     };
-    let output = with_secrets(operator, &name, |secrets| AppChange::Add { settings, secrets, position }).await?;
+    let output =
+        with_secrets(operator, &name, |secrets| AppChange::Add { settings, secrets, position }, is_limited).await?;
     flags.allow_own_urls(operator, &name, &draft.settings).await;
     Ok(output)
 }
@@ -196,10 +220,12 @@ async fn with_secrets(
     operator: &Operator,
     name: &UserName,
     make: impl FnOnce(AppSecrets) -> AppChange,
+    is_limited: bool,
 ) -> Result<Output, Failure> {
     let (shown, secrets) =
         Credentials::generate(&operator.url_for_links().await).map_err(|error| Failure::new(error.detail()))?;
-    operator.write(ChangeApp { name: name.clone(), change: make(secrets).into() }).await?;
+    let change = ChangeApp { name: name.clone(), change: make(secrets).into() };
+    operator.write(if is_limited { Action::from(LimitApp { change: change.into() }) } else { change.into() }).await?;
     let mut answer = json!(shown);
     answer["name"] = json!(name);
     let names = ["bot_token", "app_token", "signing_secret", "verification_token", "api_url"];
@@ -218,6 +244,7 @@ fn line(app: &Value) -> String {
         let address = if command["url"].is_string() { format!(" ({})", field(command, "url")) } else { String::new() };
         field(command, "command") + &address
     }));
+    parts.extend((app["reach"] == "invited").then(|| "(only where invited)".to_owned()));
     if app["active"] == false {
         parts.push(format!("STOPPED: {NO_TOKEN}"));
     } else if let Some(at) = trouble["at"].as_str() {

@@ -8,8 +8,9 @@ use crate::cli::common::operator::Operator;
 use lockstep_api::auth::{mail_keys, secrets};
 use lockstep_api::service::webhook_account::refuse_handle;
 use lockstep_chat::{
-    AccountAttribute, AccountKind, Action, AddUser, ChangeEmail, ChangeUser, EmailAddress, EmailChange, JobName, Label,
-    LinkKind, MailInvitation, Nonce, ReadJobs, SetAccountAttribute, TokenHash, UserChange, UserName,
+    AccountAttribute, AccountKind, Action, AddGuest, AddUser, ChangeEmail, ChangeUser, EmailAddress, EmailChange,
+    GuestAccess, JobName, Label, LinkKind, MailInvitation, Nonce, ReadJobs, SetAccountAttribute, TokenHash, UserChange,
+    UserName,
 };
 use lockstep_console::output::complain;
 use serde_json::json;
@@ -81,10 +82,18 @@ pub async fn add_bot(
 pub async fn add_user(
     operator: &Operator,
     (user, is_admin): (UserName, bool),
+    guest: Option<GuestAccess>,
     (name, email): (Option<Label>, Option<EmailAddress>),
 ) -> Result<Output, Failure> {
     refuse_handle(&user)?;
-    let link = Link::create(operator, &user, |link| AddUser { user: user.clone(), is_admin, link }).await?;
+    let add = |link| {
+        let add = AddUser { user: user.clone(), is_admin, link };
+        match guest {
+            Some(access) => Action::from(AddGuest { add: add.into(), access: access.into() }),
+            None => add.into(),
+        }
+    };
+    let link = Link::create(operator, &user, add).await?;
     let complete = async |lack: &str, action: Action| {
         let warn = |failure: &Failure| {
             complain(format_args!("lockstep: {user} has no {lack} yet; set it with `lockstep user change`: {failure}"));

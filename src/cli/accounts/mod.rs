@@ -6,7 +6,10 @@
 pub mod app;
 pub mod audit;
 pub mod auth;
+pub mod group;
+mod guests;
 pub mod invitations;
+mod leavers;
 mod lines;
 pub mod lookup;
 pub mod private_channels;

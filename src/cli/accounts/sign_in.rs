@@ -2,12 +2,15 @@
 
 use super::target::{Output, Target};
 use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use clap::{Args, Subcommand};
 use lockstep_api::parse::names;
+use lockstep_api::provisioning::release;
+use lockstep_api::upkeep::directory::{Directory, SignOnOptions};
 use lockstep_api::v1::sign_in::sign_in_rules::RulesJson;
 use lockstep_api::v1::sign_in::single_sign_on::{CALLBACK, discover};
-use lockstep_chat::{ChangeSignIn, Concealed, Label, PasswordUse, Provider, ReadSignIn, SignInRules};
+use lockstep_chat::{ChangeSignIn, Concealed, Label, PasswordUse, Provider, ReadSignIn, SignInRules, Source};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_outgoing::openid::issuer_url;
@@ -70,6 +73,12 @@ pub struct Sso {
     /// Count an address as verified if the provider does not say. Its users must be unable to change theirs
     #[arg(long)]
     trust_addresses: bool,
+    /// Count an address as verified even if the provider denies it, as Authentik does. The same condition holds
+    #[arg(long)]
+    ignore_verification: bool,
+    /// At each sign-in, follow the person's groups whose names begin with the prefix. Without a prefix, follow all
+    #[arg(long, value_name = "PREFIX", num_args = 0..=1, require_equals = true, default_missing_value = "")]
+    sync_groups: Option<String>,
     /// Do not contact the provider from this machine
     #[arg(long)]
     unchecked: bool,
@@ -133,6 +142,32 @@ fn shown(rules: &SignInRules, redirect: &str) -> Output {
     (answer, sso.iter().chain(&rest).map(|line| safe(line)).collect())
 }
 
+impl Command {
+    /// `None` if the command leaves them as they are.
+    fn options(&self) -> Option<SignOnOptions> {
+        match self {
+            Self::Sso(sso) => Some(SignOnOptions {
+                group_prefix: sso.sync_groups.clone(),
+                ignores_verification: sso.ignore_verification,
+            }),
+            Self::SsoOff => Some(SignOnOptions::default()),
+            Self::Show | Self::Passwords { .. } | Self::SecondFactor { .. } => None,
+        }
+    }
+}
+
+/// Groups that no longer follow the provider pass to the admins.
+async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), Failure> {
+    let service = operator.service();
+    if service.read_vault_if_supported::<Directory>().await?.sign_on != options {
+        service.change_vault(|directory: &mut Directory| directory.sign_on = options.clone()).await?;
+        if options.group_prefix.is_none() {
+            release(&service, Source::Provider).await?;
+        }
+    }
+    Ok(())
+}
+
 pub async fn run(command: &Command, target: &Target) -> Result<Output, Failure> {
     let operator = &target.operator()?;
     if !operator.is_closed().await? {
@@ -149,6 +184,9 @@ pub async fn run(command: &Command, target: &Target) -> Result<Output, Failure> 
     let client =
         |rules: &SignInRules| rules.provider.as_ref().map(|one| format!("{} at {}", one.client_id, one.issuer));
     let client_before = client(&operator.read(ReadSignIn::Rules).await?.rules);
+    if let Some(options) = command.options() {
+        set_options(operator, options).await?;
+    }
     if let Some(change) = change {
         operator.write(change).await?;
     }

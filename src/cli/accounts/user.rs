@@ -1,6 +1,8 @@
 //! `lockstep user`: adds, lists, changes, disables, exports and erases accounts.
 
+use super::guests::GuestFlags;
 use super::invitations::{Link, add_bot, add_user, set_email};
+use super::leavers::disable_user;
 use super::lines::{rows, seen};
 use super::lookup::{account, active, all_profiles};
 use super::private_channels;
@@ -13,8 +15,8 @@ use clap::{Args, Subcommand};
 use lockstep_api::parse::names;
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
-    AccountPage, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, DisableUser, EraseProfile,
-    FactorChange, Label, UserChange, UserName,
+    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, EraseProfile, FactorChange,
+    Label, ReachChange, SetReach, UnblockUser, UserChange, UserName,
 };
 use lockstep_console::typed_path;
 use lockstep_protocol::operation::OperationError;
@@ -34,6 +36,8 @@ pub struct User {
 enum UserCommand {
     #[command(flatten)]
     Manage(Manage),
+    #[command(flatten)]
+    Access(Access),
     /// Write a zip with a user's account, messages, files and reactions, also those in private conversations
     Export {
         /// The handle
@@ -73,10 +77,15 @@ enum Manage {
         /// The user's address. It counts as confirmed, and the link is mailed there
         #[arg(long, value_name = "ADDRESS")]
         email: Option<String>,
+        /// The user sees only the conversations that they are added to, and the people in these
+        #[arg(long, conflicts_with_all = ["admin", "bot"])]
+        guest: bool,
+        #[command(flatten)]
+        flags: GuestFlags,
     },
     /// List the users
     List,
-    /// Disable a user until `reset`, and end all sessions. Messages stay
+    /// End the access and the role of a user, and list the secrets that the user knows. Messages stay
     Disable {
         /// The handle
         handle: String,
@@ -120,12 +129,34 @@ enum Manage {
     Channels,
 }
 
+#[derive(Debug, Subcommand)]
+enum Access {
+    /// Make a user a guest, who sees only their own conversations, or set a guest's channels and last day anew
+    Guest {
+        /// The handle
+        handle: String,
+        #[command(flatten)]
+        flags: GuestFlags,
+    },
+    /// Make a guest a member
+    Member {
+        /// The handle
+        handle: String,
+    },
+    /// Let the company's directory decide again whether a disabled user has access
+    Unblock {
+        /// The handle
+        handle: String,
+    },
+}
+
 pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
     let User { what, target } = arguments;
     let (answer, lines) = match what {
         UserCommand::Export { handle, file } => export_user(target, handle, file)?,
         UserCommand::Erase { handle, yes } => block_on(erase_user(target, handle, *yes))?,
         UserCommand::Manage(what) => manage(what, target)?,
+        UserCommand::Access(what) => block_on(set_access(target, what))?,
     };
     print(target.json, &answer, lines);
     Ok(ExitCode::SUCCESS)
@@ -176,13 +207,16 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, Failure> {
     block_on(async {
         let operator = &target.operator()?;
         match what {
-            Manage::Add { handle, admin, earlier, bot, .. } => {
+            Manage::Add { guest: false, flags, .. } if !flags.is_empty() => {
+                Err(Failure::usage("--channels and --until need --guest"))
+            }
+            Manage::Add { handle, admin, earlier, bot, guest, flags, .. } => {
                 let handle = handle.trim_start_matches('@');
                 let user = if *earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
                 if *bot {
                     return add_bot(operator, (user, *admin), name).await;
                 }
-                add_user(operator, (user, *admin), (name, address)).await
+                add_user(operator, (user, *admin), guest.then(|| flags.access()).transpose()?, (name, address)).await
             }
             Manage::Reset { handle, mail } => {
                 let user = account(operator, handle).await?.user;
@@ -241,20 +275,29 @@ async fn reset_factor(operator: &Operator, user: UserName) -> Result<Output, Fai
     Ok((json!({ "handle": user.as_str() }), vec![format!("{user} has no second factor now, and is signed out")]))
 }
 
-async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, Failure> {
-    let channels = private_channels::all(operator).await?.unwrap_or_default();
-    operator.write(DisableUser { user: user.clone() }).await?;
-    let left = private_channels::left_behind(&channels, &user);
-    let listed: Vec<_> = left.iter().map(|(listed, _)| listed.channel.name.as_str()).collect();
-    let mut lines = vec![format!("{user} is signed out everywhere; `reset` takes it back")];
-    lines.extend(left.iter().map(|(listed, reason)| private_channels::warning(listed, reason)));
-    Ok((json!({ "handle": user.as_str(), "disabled": true, "channels_left_behind": listed }), lines))
+async fn set_access(target: &Target, what: &Access) -> Result<Output, Failure> {
+    let operator = target.operator()?;
+    let (Access::Guest { handle, .. } | Access::Member { handle } | Access::Unblock { handle }) = what;
+    let user = account(&operator, handle).await?.user;
+    let (action, result): (Action, _) = match what {
+        Access::Guest { flags, .. } => return super::guests::make_guest(&operator, user, flags).await,
+        Access::Member { .. } => {
+            let set = SetReach { user: user.clone(), change: ReachChange::Team.into() };
+            (set.into(), "sees all public channels and all people")
+        }
+        Access::Unblock { .. } => (UnblockUser { user: user.clone() }.into(), "follows the company's directory again"),
+    };
+    operator.write(action).await?;
+    Ok((json!({ "handle": user.as_str() }), vec![format!("{user} {result}")]))
 }
 
 fn user_line(user: &Value) -> String {
     let mut signs = Vec::new();
     if user["admin"] == true {
         signs.push("admin");
+    }
+    if user["reach"] == "guest" {
+        signs.push("guest");
     }
     if user["disabled"] == true {
         signs.push("disabled");
@@ -264,7 +307,8 @@ fn user_line(user: &Value) -> String {
         signs.push("has no password yet");
     }
     let seen = seen("last seen", &user["seen_at"]);
-    let about = [field(user, "handle"), field(user, "display_name"), signs.join(", "), seen];
+    let until = user["ends_at"].as_str().map(|at| format!("until {}", moment(at))).unwrap_or_default();
+    let about = [field(user, "handle"), field(user, "display_name"), signs.join(", "), until, seen];
     let about: Vec<_> = about.into_iter().filter(|text| !text.is_empty()).collect();
     format!("{}  {}", moment(&field(user, "added_at")), about.join("  "))
 }

@@ -2,6 +2,7 @@
 
 use super::terminal::safe;
 use lockstep_api::error::ApiError;
+use lockstep_api::provisioning::ldap::SyncError;
 use lockstep_api::service::files::bucket::BucketError;
 use lockstep_chat::Invalid;
 use lockstep_protocol::operation::OperationError;
@@ -50,6 +51,18 @@ impl From<lockstep_lab::Failure> for Failure {
 impl From<lockstep_console::NoSignals> for Failure {
     fn from(error: lockstep_console::NoSignals) -> Self {
         Self::new(error.to_string())
+    }
+}
+
+impl From<ApiError> for Failure {
+    fn from(error: ApiError) -> Self {
+        Self::new(error.detail())
+    }
+}
+
+impl From<SyncError> for Failure {
+    fn from(error: SyncError) -> Self {
+        if let SyncError::Cluster(failure) = error { failure.into() } else { Self::new(safe(&error.to_string())) }
     }
 }
 

@@ -23,7 +23,7 @@ use crate::cli::common::terminal::{print, safe};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
 use cluster::{CALLS_AT_ONCE, Cluster, at_once};
-use lockstep_chat::{Act, ChannelName, DisableUser, IMPORT_ITEMS_MAX, RecordImport};
+use lockstep_chat::{Act, ChannelName, DisableUser, IMPORT_ITEMS_MAX, ImportGuests, ImportPeople, RecordImport};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_slack::archive::remote::FILE_HOST;
@@ -82,7 +82,7 @@ struct Slack {
     /// Give a person, named by handle or id at Slack, this new or existing account. May be repeated
     #[arg(long, value_name = "SLACK=HANDLE", value_parser = pair)]
     user: Vec<(String, String)>,
-    /// Confirm that the accounts here belong to the people with the same handles at Slack. Admins need --user
+    /// Confirm that the accounts here belong to the people with the same addresses or handles at Slack. Admins need --user
     #[arg(long)]
     match_handles: bool,
     /// Import a public channel into this new or existing public channel. May be repeated
@@ -179,6 +179,9 @@ async fn people_and_conversations(
         cluster.write(DisableUser { user }).await?;
         phase.advance(1);
     }
+    for guests in walk.people.guests.chunks(IMPORT_ITEMS_MAX) {
+        cluster.write(ImportGuests(ImportPeople { people: guests.to_vec() })).await?;
+    }
     for people in people.chunks(IMPORT_ITEMS_MAX) {
         writer.people(people).await?;
         phase.advance(people.len());
@@ -191,9 +194,11 @@ async fn people_and_conversations(
         .await?;
     for target in moving {
         writer.conversation(target, walk.as_of).await?;
+        writer.archive(&target.to_archive).await?;
         for former in &target.former {
             writer.move_messages(former, &target.channel).await?;
         }
+        writer.archive(&target.to_archive).await?;
         phase.advance(1);
     }
     Ok(())

@@ -40,6 +40,8 @@ const SCREENS: &[(&str, &str)] = &[
     ("/setup?step=slack", "[data-testid=secret]"),
     ("/setup?step=fresh", ".admin-setup .admin-lead + .admin-lead"),
     ("/admin/people", "[data-testid=user]"),
+    ("/admin/groups", "[data-testid=group]"),
+    ("/admin/channels", "[data-testid=channel]"),
     ("/admin/webhooks", "[data-testid=webhook]"),
     ("/admin/team", "[data-testid=default-channels]"),
     ("/admin/sign-in", "[data-testid=factor-rule]"),
@@ -78,6 +80,8 @@ fn axe_finds_nothing_on_any_screen() {
     assert_eq!(cluster.insist(&Request::with_body("POST", "/v1/channels/general/messages", &first)).status, 201);
     operator(&cluster, &["webhook", "create", "general"]);
     operator(&cluster, &["auth", "on"]);
+    operator(&cluster, &["user", "add", "nora", "--guest", "--channels", "general"]);
+    operator(&cluster, &["group", "add", "leads", "--add", "ada"]);
     let mut audit = Audit::start();
     let url = format!("http://{}/c/general", cluster.client_ports[0]);
     for address in [link["link"].as_str().expect("a link"), &url] {

@@ -8,9 +8,8 @@ use crate::support::http::Request;
 use crate::support::page::{PASSWORD, accept, picture_in_each_look};
 use serde_json::json;
 
-/// Gives the password, and returns the secret of the dialog that follows.
+/// Returns the secret of the next dialog, and closes it.
 fn secret(browser: &mut Browser) -> String {
-    browser.fill("[data-testid=own-password] [name=password]", PASSWORD);
     let shown = browser.wait_for("dialog [data-testid=secret]");
     browser.click(button("Done"));
     shown
@@ -23,18 +22,22 @@ fn act_on(browser: &mut Browser, row: &str, action: &str) {
 
 fn manage_people(ada: &mut Browser) {
     let maria = "[data-testid=user][data-handle=maria]";
+    ada.click(button("Invite people"));
+    ada.click(button("Invite a member"));
     ada.fill("[data-testid=invite] [name=handle]", "Maria");
+    // The page remembers the password for the later steps.
+    ada.fill("[data-testid=own-password] [name=password]", PASSWORD);
     assert!(secret(ada).contains("/invite#maria/"));
     ada.wait_for(css(maria).showing("Invited"));
     picture_in_each_look(ada, "admin-people");
     act_on(ada, maria, "Make admin");
-    ada.fill("[data-testid=own-password] [name=password]", PASSWORD);
-    ada.wait_for(css(maria).showing("Admin"));
+    let role = css(&format!("{maria} .tag.good"));
+    ada.wait_for(role.clone());
     act_on(ada, maria, "End admin role");
-    ada.wait_for(css(maria).showing("Member"));
+    ada.wait_for_no(role);
     act_on(ada, maria, "Remove");
     ada.wait_for(css("[data-testid=confirm]").showing("Remove maria?"));
-    ada.click(button("Remove"));
+    ada.click(button("Remove person"));
     ada.wait_for(css(maria).showing("Removed"));
     act_on(ada, maria, "Invite again");
     assert!(secret(ada).contains("/invite#maria/"));
@@ -61,7 +64,7 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
     ada.wait_for(css("[data-testid=toasts]").showing("default channels"));
     picture_in_each_look(&mut ada, "admin-team");
 
-    ada.click(named("main a", "People"));
+    ada.click("main a[href='/admin/people']");
     manage_people(&mut ada);
     let members = ada.run(r#"return fetch("/v1/channels/alerts/members").then((answer) => answer.json())"#);
     assert_eq!(members["members"], json!(["maria"]));

@@ -106,6 +106,16 @@ fn an_admin_pastes_the_manifest(ada: &mut Audit) -> String {
     ada.browser.fill(field("own-password", "password"), PASSWORD);
     let variables = text(&mut ada.browser, "secret");
     ada.check(&["press('Done')"], "[data-testid=app-command]");
+    // A new app sees only the channels that a member has added it to.
+    for handle in ["ada", "approvals"] {
+        let add = format!(
+            r#"return fetch("/v1/channels/general/members", {{ method: "POST", body: '{{"handle":"{handle}"}}',
+                headers: {{ "Content-Type": "application/json" }} }})
+                .then((answer) => answer.json())"#
+        );
+        let answer = ada.browser.run(&add);
+        assert!(answer["code"].is_null(), "{handle}: {answer}");
+    }
     variables
 }
 

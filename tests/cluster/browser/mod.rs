@@ -13,6 +13,7 @@ mod composer;
 mod conversation;
 mod engines;
 mod files;
+mod guests;
 mod import_export;
 mod journeys;
 mod messages;

@@ -5,6 +5,7 @@ mod deleted_files;
 mod fetched_files;
 mod files;
 mod memory;
+mod people;
 
 use crate::support::accounts::{closed, lockstep, operator};
 use crate::support::harness::{Cluster, SMALL};
@@ -289,7 +290,7 @@ fn a_newer_archive_changes_people_and_messages() {
     let day = json!([said("ben", 1, "one"), said("ann", 2, "two"), said("ann", 3, "three")]);
     let first = export(&team, "first", [person("ben"), person("cleo")], day);
     let report = team.import(&first, &[], 0);
-    assert!(team.accounts()["gus"], "a guest is disabled");
+    assert!(!team.accounts()["gus"], "a guest keeps the access");
     assert_eq!((&report["guests"], &report["admins"]), (&json!(["gus"]), &json!(["ann"])));
     let two = format!("/v1/messages/{}", text(&team.messages("ann", "general")[1], "id"));
     assert_eq!(team.send("ann", Request::with_body("PATCH", &two, &json!({ "text": "edited here" }))).status, 200);

@@ -54,7 +54,7 @@ fn code(address: SocketAddr, request: &str) -> (u16, String) {
 }
 
 /// The path and the body of a call, from the examples of its parameters and its body.
-fn asked(route: &Route) -> (String, String) {
+pub(super) fn asked(route: &Route) -> (String, String) {
     let Some(call) = route.call() else {
         let (method, body) = match route.spec.method {
             Method::POST => ("chat.postMessage", r#"{"channel": "general", "text": "hi"}"#),

@@ -9,4 +9,5 @@ mod import_export;
 mod inbox;
 mod messages;
 mod page;
+mod people;
 mod push;

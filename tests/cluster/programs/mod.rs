@@ -2,6 +2,7 @@
 
 mod buckets;
 mod clients;
+mod directories;
 mod firefox_push;
 mod frameworks;
 mod installed;

@@ -23,6 +23,7 @@ pub mod relay;
 pub mod samples;
 pub mod site;
 pub mod slack;
+pub mod slapd;
 pub mod small_disk;
 pub mod streams;
 pub mod team;

@@ -78,16 +78,16 @@ impl Wire {
         (head[0], read(length))
     }
 
+    /// Null for a frame that is no JSON.
+    pub fn next_json(&mut self) -> Value {
+        let (first, payload) = self.frame();
+        assert_ne!(first, CLOSE, "closed with {payload:?}");
+        serde_json::from_slice(&payload).unwrap_or_default()
+    }
+
     /// The next message of this type.
     pub fn hear(&mut self, kind: &str) -> Value {
-        loop {
-            let (first, payload) = self.frame();
-            assert_ne!(first, CLOSE, "closed with {payload:?} before {kind}");
-            let json: Value = serde_json::from_slice(&payload).unwrap_or_default();
-            if json["type"] == kind {
-                return json;
-            }
-        }
+        std::iter::repeat_with(|| self.next_json()).find(|json| json["type"] == kind).unwrap_or_default()
     }
 
     /// Reads until the gateway closes the socket.

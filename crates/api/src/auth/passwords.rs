@@ -45,6 +45,8 @@ pub struct Passwords {
     /// The checks of one address wait for each other, and so do the new passwords of one user. So they hold up the others
     /// by one hash at most.
     queues: Arc<[Semaphore; QUEUES]>,
+    /// A silent LDAP server must not hold up the admins' own passwords.
+    remote_queues: Arc<[Semaphore; QUEUES]>,
     throttle: Arc<Mutex<LoginThrottle>>,
 }
 
@@ -69,8 +71,9 @@ pub enum Verdict {
 
 impl Default for Passwords {
     fn default() -> Self {
-        let queues = Arc::new(std::array::from_fn(|_| Semaphore::new(1)));
-        Self { threads: Arc::new(Semaphore::new(PASSWORD_HASHES_MAX)), queues, throttle: Arc::default() }
+        let queues = || Arc::new(std::array::from_fn(|_| Semaphore::new(1)));
+        let threads = Arc::new(Semaphore::new(PASSWORD_HASHES_MAX));
+        Self { threads, queues: queues(), remote_queues: queues(), throttle: Arc::default() }
     }
 }
 
@@ -101,17 +104,42 @@ impl Passwords {
         self.compute(queue_of(login.address), move || passwords.judge(&login, &attempt)).await?
     }
 
+    /// Like `check`, for a password that another server knows. `ask` gives `None` for a wrong one. Needs an actix thread.
+    pub async fn check_elsewhere<T: 'static>(
+        &self,
+        (user, address): (&UserName, Option<IpAddr>),
+        ask: impl Future<Output = Result<Option<T>, ApiError>> + 'static,
+    ) -> Result<(Verdict, Option<T>), ApiError> {
+        let login = LoginKey { user: user.as_str().to_ascii_lowercase(), address: address.map(subscriber) };
+        self.refuse_during_pause(&login)?;
+        let passwords = self.clone();
+        // A task counts the try, so neither a burst nor a client that disconnects can outrun the count.
+        let task = actix_rt::spawn(async move {
+            let _turn = passwords.remote_queues[queue_of(login.address)].acquire().await;
+            passwords.refuse_during_pause(&login)?;
+            let found = ask.await?;
+            Ok((passwords.count(&login, found.is_some(), ("an unknown user", address)), found))
+        });
+        task.await.map_err(|_| FAILED)?
+    }
+
     fn judge(&self, login: &LoginKey, attempt: &Attempt) -> Result<Verdict, ApiError> {
         self.refuse_during_pause(login)?;
-        if spellings(&attempt.typed).iter().any(|password| is_right(password, attempt.stored.as_ref())) {
-            self.throttle().right(login, Instant::now());
-            return Ok(Verdict::Right);
-        }
-        // `docs/run/proxy.md` has a filter for this line. An unknown handle is left out, because it may be a password.
+        let is_right = spellings(&attempt.typed).iter().any(|password| is_right(password, attempt.stored.as_ref()));
+        // An unknown handle is left out of the log, because it may be a password.
         let user = if attempt.stored.is_some() { attempt.user.as_str() } else { "an unknown user" };
-        let address = attempt.address.map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
+        Ok(self.count(login, is_right, (user, attempt.address)))
+    }
+
+    fn count(&self, login: &LoginKey, is_right: bool, (user, address): (&str, Option<IpAddr>)) -> Verdict {
+        if is_right {
+            self.throttle().right(login, Instant::now());
+            return Verdict::Right;
+        }
+        // `docs/run/proxy.md` has a filter for this line.
+        let address = address.map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
         log::warn!("wrong password from {address} for {user}");
-        Ok(Verdict::Wrong { begins_pauses: self.throttle().wrong(login, Instant::now()) })
+        Verdict::Wrong { begins_pauses: self.throttle().wrong(login, Instant::now()) }
     }
 
     fn refuse_during_pause(&self, login: &LoginKey) -> Result<(), ApiError> {

@@ -149,3 +149,9 @@ impl Body for web::Payload {
         None
     }
 }
+
+/// The one change of a patch that allows only one at a time.
+pub fn only_one<B: JsonBody, T>(changes: impl IntoIterator<Item = Option<T>>) -> Result<T, ApiError> {
+    let mut sent = changes.into_iter().flatten();
+    sent.next().filter(|_| sent.next().is_none()).ok_or_else(|| malformed::<B>("one field at a time"))
+}

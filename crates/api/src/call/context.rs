@@ -9,7 +9,7 @@ use crate::service::pages::Reading;
 use crate::service::{Asked, Caller};
 use crate::state::ClientApi;
 use actix_web::web;
-use lockstep_chat::{By, ChannelName, CheckWriter, Proof, ReadAudit, TypedRead, TypedWrite, UserName};
+use lockstep_chat::{By, ChannelName, CheckWriter, Proof, ReadAccess, ReadAudit, TypedRead, TypedWrite, UserName};
 use lockstep_protocol::operation::Receipt;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -103,6 +103,16 @@ impl<'a> Context<'a> {
     pub async fn fetch_if_supported<R: TypedRead>(&self, read: R) -> Result<Option<Reading<Asked<R>>>, ApiError> {
         let reading = self.api.service.fetch_if_supported(self.caller.attach_if_authenticated(read)?).await?;
         Ok(reading.inspect(|reading| self.keep(reading.receipt())))
+    }
+
+    /// Like `read`. A cluster version that lacks the read also lacks its data, so the answer is then the default.
+    pub async fn read_if_supported<R: TypedRead<Answer: Default>>(&self, read: R) -> Result<R::Answer, ApiError> {
+        Ok(self.fetch_if_supported(read).await?.map(Reading::answer).transpose()?.unwrap_or_default())
+    }
+
+    /// Whether the caller is a guest. It also checks the caller's token.
+    pub async fn is_guest(&self) -> Result<bool, ApiError> {
+        Ok(self.read_own(ReadAccess).await?.is_guest())
     }
 
     /// Like `read`, but equal requests at the same time also share their JSON. See [`Reply::shared`].

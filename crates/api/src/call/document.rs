@@ -169,6 +169,7 @@ const COMMON: &[Code] = &[
     Code::InvalidArgument,
     Code::Unauthenticated,
     Code::TokenTooWeak,
+    Code::Restricted,
     Code::ForeignOrigin,
     Code::ForeignHost,
     Code::NotFound,

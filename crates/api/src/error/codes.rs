@@ -45,6 +45,8 @@ codes! {
     CodeNeeded: FORBIDDEN, "code_needed", "Send a one-time code or a recovery code in `one_time_code`.";
     WrongCode: FORBIDDEN, "wrong_code", "The one-time code or the recovery code is wrong, or was used already.";
     SecondFactorNeeded: FORBIDDEN, "second_factor_needed", "The team requires a second factor. Send `factor_secret` and `one_time_code`.";
+    Restricted: FORBIDDEN, "restricted", "A guest, or an app that sees only its own conversations, may not do this.";
+    ChannelReadOnly: FORBIDDEN, "channel_read_only", "Only admins and apps post to this channel.";
     SsoRefused: FORBIDDEN, "sso_refused", "This sign-in at the provider opens no account. `detail` has the reason.";
     NotFound: NOT_FOUND, "not_found", "No call has this path.";
     ChannelNotFound: NOT_FOUND, "channel_not_found", "The channel does not exist, or the caller may not see it.";
@@ -55,6 +57,7 @@ codes! {
     PictureNotFound: NOT_FOUND, "picture_not_found", "The picture was replaced or removed. Read the account again.";
     DeviceNotFound: NOT_FOUND, "device_not_found", "The caller has no such device. Its session may have ended.";
     AppNotFound: NOT_FOUND, "app_not_found", "No app has this name, or its bot is disabled.";
+    GroupNotFound: NOT_FOUND, "group_not_found", "There is no group with this handle.";
     UnknownCommand: NOT_FOUND, "unknown_command", "No app has this command. Nothing was posted.";
     MethodNotAllowed: METHOD_NOT_ALLOWED, "method_not_allowed", "The header `Allow` lists the methods of this path.";
     RequestTimeout: REQUEST_TIMEOUT, "request_timeout", "The body did not come in time.";
@@ -66,6 +69,9 @@ codes! {
     HandleReserved: CONFLICT, "handle_reserved", "`operator` stands for the command line. Choose another handle.";
     NameTaken: CONFLICT, "name_taken", "Another channel has or had this name. Choose another one.";
     EmailTaken: CONFLICT, "email_taken", "Another account has this e-mail address.";
+    AccountState: CONFLICT, "account_state", "This does not fit a guest, a bot or a person. `detail` has the next step.";
+    ManagedByDirectory: CONFLICT, "managed_by_directory", "The company's directory decides this. Change it there.";
+    GroupConflict: CONFLICT, "group_conflict", "The team has too many groups, or the group too many former handles.";
     AppConflict: CONFLICT, "app_conflict", "Another app has this name or command, or the team has 100 apps.";
     AppNotConnected: CONFLICT, "app_not_connected", "The app has no socket, or its address cannot be reached.";
     AppTimeout: CONFLICT, "app_timeout", "The app did not answer within 3 s. It may have acted.";
@@ -106,6 +112,7 @@ codes! {
     SecondFactorState: UNPROCESSABLE_ENTITY, "second_factor_state", "The account has a second factor already, or has none to change.";
     SsoOff: UNPROCESSABLE_ENTITY, "sso_off", "The team has no provider, or the caller's account is not connected to it.";
     ProviderFailed: FAILED_DEPENDENCY, "provider_failed", "The provider cannot be reached, or its answer is invalid.";
+    DirectoryFailed: FAILED_DEPENDENCY, "directory_failed", "The LDAP server has failed, or its list is not used. `detail` has the cause.";
     TooManyRequests: TOO_MANY_REQUESTS, "too_many_requests",
         "This client sends too many requests. Try again after `Retry-After` seconds.";
     TooManyTries: TOO_MANY_REQUESTS, "too_many_tries",

@@ -10,7 +10,7 @@ pub use codes::Code;
 use actix_web::http::StatusCode;
 use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::{HttpResponse, ResponseError};
-use lockstep_chat::{Invalid, Refusal, SignInRefusal};
+use lockstep_chat::{Invalid, PeopleRefusal, Refusal, SignInRefusal};
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use serde::Serialize;
 use std::borrow::Cow;
@@ -38,6 +38,10 @@ pub enum Failure {
 
 impl Failure {
     /// Whether the caller must sign in, or send another token.
+    pub fn is_upgrade_unfinished(&self) -> bool {
+        matches!(self, Self::Operation(OperationError::UpgradeUnfinished))
+    }
+
     pub fn is_unauthenticated(&self) -> bool {
         matches!(self, Self::Operation(OperationError::Refused(Refusal::Unauthenticated)))
     }
@@ -91,6 +95,9 @@ pub enum ApiError {
     PasswordNeeded,
     /// The provider for single sign-on failed, for this reason.
     ProviderFailed(String),
+    /// The provider has let the person in, and the team does not. The text names the claim.
+    NotAdmitted(String),
+    DirectoryFailed(String),
     /// There were too many wrong passwords recently. The caller must wait for `seconds`.
     TooManyTries {
         seconds: u64,
@@ -137,7 +144,7 @@ impl ApiError {
     }
 
     /// The code and the title.
-    fn row(&self) -> (Code, &'static str) {
+    pub(crate) fn row(&self) -> (Code, &'static str) {
         match self {
             Self::Malformed(_) => (Code::Malformed, "The request cannot be read"),
             Self::InvalidArgument(_) => (Code::InvalidArgument, "A part of the request is not what it must be"),
@@ -151,6 +158,8 @@ impl ApiError {
             Self::UnsupportedMediaType(_) => (Code::UnsupportedMediaType, "The body's media type is not supported"),
             Self::ForeignOrigin => (Code::ForeignOrigin, "A page of another website may not do this"),
             Self::ForeignHost => (Code::ForeignHost, "This gateway has another name"),
+            Self::NotAdmitted(_) => (Code::SsoRefused, "The sign-in is refused"),
+            Self::DirectoryFailed(_) => (Code::DirectoryFailed, "The company's directory has failed"),
             Self::ProviderFailed(_) => (Code::ProviderFailed, "Single sign-on failed"),
             Self::PasswordNeeded => (Code::PasswordNeeded, "This needs your password"),
             Self::TooManyStreams { .. } => (Code::TooManyStreams, "Too many clients follow events here"),
@@ -175,7 +184,7 @@ impl ApiError {
 
     pub fn detail(&self) -> String {
         match self {
-            Self::Malformed(reason) | Self::Interaction(_, reason) => reason.clone(),
+            Self::Malformed(reason) | Self::Interaction(_, reason) | Self::NotAdmitted(reason) | Self::DirectoryFailed(reason) => reason.clone(),
             Self::InvalidArgument(invalid) => invalid.reason.clone(),
             Self::NotFound => "no call of the API has this path".to_owned(),
             Self::MethodNotAllowed { allow } => format!("allowed here: {allow}"),
@@ -309,6 +318,7 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::ChannelNotEmpty(_) => Code::ChannelNotEmpty,
         Refusal::Unauthenticated => Code::Unauthenticated,
         Refusal::SignIn(refusal) => sign_in_code(refusal),
+        Refusal::People(refusal) => people_code(refusal),
         Refusal::AdminNeeded => Code::AdminNeeded,
         Refusal::TokenTooWeak => Code::TokenTooWeak,
         Refusal::UserNotFound(_) => Code::UserNotFound,
@@ -350,6 +360,19 @@ fn refusal_code(refusal: &Refusal) -> Code {
     }
 }
 
+fn people_code(refusal: &PeopleRefusal) -> Code {
+    use PeopleRefusal as No;
+    match refusal {
+        No::Restricted => Code::Restricted,
+        No::ReadOnly(_) => Code::ChannelReadOnly,
+        No::GuestAsAdmin(_) | No::AccessEnded(_) | No::NoPerson(_) | No::NoBot(_) => Code::AccountState,
+        No::Managed(_) => Code::ManagedByDirectory,
+        No::GroupNotFound(_) => Code::GroupNotFound,
+        No::HandleTaken(_) => Code::UserExists,
+        No::TooManyGroups | No::Duplicate => Code::GroupConflict,
+    }
+}
+
 fn sign_in_code(refusal: &SignInRefusal) -> Code {
     use SignInRefusal as No;
     match refusal {
@@ -362,6 +385,7 @@ fn sign_in_code(refusal: &SignInRefusal) -> Code {
         | No::Invited
         | No::AddressTaken
         | No::OtherAccount(_)
+        | No::NoGuest
         | No::Stale => Code::SsoRefused,
         No::NotRecent => Code::SignInNeeded,
         No::CodeNeeded => Code::CodeNeeded,
@@ -422,6 +446,12 @@ impl From<Failure> for ApiError {
             Failure::Operation(error) => Self::Operation { error, key: None },
             Failure::Internal(reason) => Self::Internal(reason),
         }
+    }
+}
+
+impl From<PeopleRefusal> for ApiError {
+    fn from(refusal: PeopleRefusal) -> Self {
+        Failure::Operation(Refusal::People(refusal).into()).into()
     }
 }
 

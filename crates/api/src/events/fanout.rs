@@ -151,7 +151,8 @@ impl Fanout {
 fn can_wait(change: &Change, topic: Topic<'_>) -> bool {
     matches!(
         (change, topic),
-        (Change::ConversationRead { .. }, _) | (Change::UserChanged { .. } | Change::TeamChanged, Topic::Team)
+        (Change::ConversationRead { .. }, _)
+            | (Change::UserChanged { .. } | Change::TeamChanged | Change::GroupChanged { .. }, Topic::Team)
     )
 }
 

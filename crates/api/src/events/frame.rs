@@ -53,6 +53,9 @@ pub struct EventJson<'a> {
     /// The user who was added or removed.
     #[serde(skip_serializing_if = "Option::is_none")]
     member: Option<&'a str>,
+    /// The first handle of the group that changed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    group: Option<&'a str>,
     /// The reaction that was added or removed.
     #[serde(skip_serializing_if = "Option::is_none")]
     reaction: Option<&'a str>,
@@ -153,6 +156,7 @@ impl Encoded {
             for_you: false,
             channel_created: matches!(change, Change::MessagePosted { is_first: true, .. }),
             channel,
+            group: if let Change::GroupChanged { group } = change { Some(group.as_str()) } else { None },
             member: match change {
                 Change::MemberAdded { member, .. } | Change::MemberRemoved { member, .. } => Some(member.as_str()),
                 _ => None,

@@ -27,7 +27,7 @@ use crate::service::Caller;
 use crate::service::{BROKEN_PEER, ClientService};
 use fanout::{Fanout, StreamId};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
-use lockstep_chat::{Proof, ReadAccess, ReadJoined, ReadMemberships, TypedRead, UserName};
+use lockstep_chat::{Proof, ReadAccess, ReadJoined, ReadMemberships, ReadVisibility, TypedRead, UserName, Visibility};
 use lockstep_protocol::feed::{Buffer, BufferLimits, Change, Consumer, Feed, Follower, Heard, Position};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
 use lockstep_protocol::operation::{Answer, OperationError};
@@ -195,14 +195,20 @@ impl Shared {
             return Ok(Joined::default());
         }
         let user = names::user(caller.user.as_deref())?;
-        let (all, as_of) = match self.ask(caller.asks_as(&user, ReadMemberships { user: user.clone() }), entry).await {
-            Err(error) if error.is_upgrade_unfinished() && !needs_inbox => {
-                let (all, as_of) = self.ask(caller.asks_as(&user, ReadJoined { user: user.clone() }), entry).await?;
-                (all.into_iter().map(|one| one.conversation.channel.name).collect(), as_of)
-            }
-            answered => answered?,
-        };
-        Ok(Joined::new(user, all, as_of))
+        match self.ask(caller.asks_as(&user, ReadVisibility), entry).await {
+            Err(error) if error.is_upgrade_unfinished() => {}
+            answered => return answered.map(|(visibility, as_of)| Joined::new(user, *visibility, as_of)),
+        }
+        let (channels, as_of) =
+            match self.ask(caller.asks_as(&user, ReadMemberships { user: user.clone() }), entry).await {
+                Err(error) if error.is_upgrade_unfinished() && !needs_inbox => {
+                    let (all, as_of) =
+                        self.ask(caller.asks_as(&user, ReadJoined { user: user.clone() }), entry).await?;
+                    (all.into_iter().map(|one| one.conversation.channel.name).collect(), as_of)
+                }
+                answered => answered?,
+            };
+        Ok(Joined::new(user, Visibility { channels, ..Visibility::default() }, as_of))
     }
 
     /// Queries the primary until its answer includes `entry`. A replica may report an entry just before the primary

@@ -2,8 +2,8 @@
 
 use super::fanout::{Topic, members_of};
 use super::{Frame, StreamItem};
-use lockstep_chat::{ChannelName, UserName};
-use lockstep_protocol::feed::{ACCOUNTS, Change, Consumer, FeedEvent, Memberships};
+use lockstep_chat::{ChannelName, Reach, UserName, Visibility};
+use lockstep_protocol::feed::{ACCOUNTS, Change, Consumer, FeedEvent, Memberships, Subject};
 use lockstep_protocol::ids::Index;
 use std::collections::BTreeSet;
 
@@ -25,13 +25,30 @@ pub(super) struct Joined {
     user: Option<UserName>,
     private: Memberships,
     public: BTreeSet<ChannelName>,
+    is_limited: bool,
+    groups: Vec<UserName>,
+    /// The people whom a guest knows.
+    people: Option<BTreeSet<UserName>>,
     as_of: Index,
 }
 
 impl Joined {
-    pub(super) fn new(user: UserName, all: Vec<ChannelName>, as_of: Index) -> Self {
-        let public = all.iter().filter(|channel| !channel.is_private()).cloned().collect();
-        Self { user: Some(user.clone()), private: Memberships::new(user, all.into_iter(), as_of), public, as_of }
+    pub(super) fn new(
+        user: UserName,
+        Visibility { reach, channels, groups, people }: Visibility,
+        as_of: Index,
+    ) -> Self {
+        let public = channels.iter().filter(|channel| !channel.is_private()).cloned().collect();
+        let is_limited = reach != Reach::Team;
+        let private = match is_limited {
+            true => Memberships::limited(user.clone(), channels.into_iter(), as_of),
+            false => Memberships::new(user.clone(), channels.into_iter(), as_of),
+        };
+        Self { user: Some(user), private, public, is_limited, groups, people, as_of }
+    }
+
+    pub(super) fn is_limited(&self) -> bool {
+        self.is_limited
     }
 }
 
@@ -63,6 +80,14 @@ impl Scope {
         self.joined.private.has(channel)
     }
 
+    pub(super) fn knows(&self, user: &UserName) -> bool {
+        self.joined.people.as_ref().is_none_or(|people| people.contains(user))
+    }
+
+    fn is_guest(&self) -> bool {
+        self.joined.people.is_some()
+    }
+
     pub(super) fn is_in_public(&self, channel: &ChannelName) -> bool {
         self.joined.public.contains(channel)
     }
@@ -75,7 +100,12 @@ impl Scope {
         let private = self.joined.private.channels().filter(|_| self.is_joined() || self.wants_all());
         let channels =
             self.joined.public.iter().filter(|_| self.is_joined()).chain(private).chain(&self.wanted.channels);
-        channels.map(Topic::Channel).chain(self.wants_all().then_some(Topic::AllPublic)).chain([Topic::Team])
+        let groups = self.joined.groups.iter().map(|group| Topic::User(group.as_str()));
+        channels
+            .map(Topic::Channel)
+            .chain(groups)
+            .chain(self.wants_all().then_some(Topic::AllPublic))
+            .chain([Topic::Team])
     }
 
     pub(super) fn consumer(&self) -> Consumer {
@@ -86,22 +116,53 @@ impl Scope {
     }
 
     fn is_among(&self, one: &FeedEvent) -> bool {
-        self.joined.user.as_ref().is_some_and(|user| one.concerned.binary_search(user).is_ok())
+        self.joined.user.iter().chain(&self.joined.groups).any(|name| one.concerned.binary_search(name).is_ok())
     }
 
     /// Whether the user's list must be read again after this event. A restored channel has no events for its members.
     pub(super) fn is_outdated_by(&self, one: &FeedEvent) -> bool {
         let is_restored = match &one.event.change {
             Change::ConversationOpened { channel, .. } => self.may_see(channel),
-            change => change.creates_channel() && self.is_joined() && self.is_among(one),
+            change => change.creates_channel() && (self.is_joined() || self.joined.is_limited) && self.is_among(one),
         };
-        is_restored && one.id.index > self.joined.as_of
+        let change = &one.event.change;
+        let changes_people = self.is_guest()
+            && (!members_of(change).is_empty() || matches!(change, Change::ChannelRemoved { .. }))
+            && (self.may_see(change.channel()) || self.is_own(change));
+        (is_restored || changes_people) && one.id.index > self.joined.as_of
+    }
+
+    fn is_own(&self, change: &Change) -> bool {
+        self.joined.user.as_ref().is_some_and(|user| members_of(change).contains(user))
+    }
+
+    /// The event as a client with a limited reach may see it.
+    fn censor(&self, frame: &Frame, is_removed: bool) -> Option<Frame> {
+        let one = frame.feed_event();
+        match &one.event.change {
+            Change::UserChanged { user } if !self.knows(user) => return None,
+            Change::GroupChanged { .. } if self.is_guest() => return None,
+            _ => {}
+        }
+        let hides_actor = one.event.message().is_none() && !self.knows(&one.event.user);
+        if !hides_actor && !is_removed {
+            return Some(frame.clone());
+        }
+        let mut shown = one.clone();
+        if hides_actor {
+            shown.event.user = UserName::operator();
+        }
+        // The subject is the channel of now, whose topic may be later than the removal.
+        if let Some(described) = one.subject.channel().filter(|_| is_removed) {
+            shown.subject = Subject::Channel(described.channel);
+        }
+        Some(Frame::of(shown))
     }
 
     /// The item for the client, if it gets one. Events must be passed in log order.
     pub(super) fn pass(&mut self, frame: &Frame) -> Option<StreamItem> {
         let (one, change, channel) = (frame.feed_event(), frame.change(), frame.channel());
-        let is_own = self.joined.user.as_ref().is_some_and(|user| members_of(change).contains(user));
+        let is_own = self.is_own(change);
         let is_removed = is_own && matches!(change, Change::MemberRemoved { .. });
         if is_own && one.id.index > self.joined.as_of {
             self.has_changed = true;
@@ -109,16 +170,17 @@ impl Scope {
             self.joined.public.extend((!is_removed && !channel.is_private()).then(|| channel.clone()));
         }
         // A client that was away must learn of its removal, although the list no longer has the conversation.
-        let may_see = self.joined.private.admits(one.id.index, change) || (is_removed && self.is_joined());
+        let is_told = is_removed && (self.is_joined() || self.joined.is_limited);
+        let may_see = self.joined.private.admits(one.id.index, change) || is_told;
         if !may_see || change.account().is_some() {
             return None;
         }
+        let frame = if self.joined.is_limited { self.censor(frame, is_removed)? } else { frame.clone() };
         if self.is_joined() && one.event.message().is_some() && self.is_among(one) {
-            return Some(StreamItem::ForYou(frame.clone()));
+            return Some(StreamItem::ForYou(frame));
         }
         let is_for_user = is_own || channel.is_private() || change.only_for().is_some() || *channel == *ACCOUNTS;
         let is_joined = self.is_joined() && (is_for_user || self.joined.public.contains(channel) || self.is_among(one));
-        (is_joined || self.wants_all() || self.wanted.channels.contains(channel))
-            .then(|| StreamItem::Event(frame.clone()))
+        (is_joined || self.wants_all() || self.wanted.channels.contains(channel)).then_some(StreamItem::Event(frame))
     }
 }

@@ -64,7 +64,7 @@ pub struct Subscription {
     /// The caller could still read after this entry.
     allowed_at: Index,
     /// The pending result of `is_still_allowed`, with its entry.
-    allowed: Option<(Index, JoinHandle<bool>)>,
+    allowed: Option<(Index, JoinHandle<Option<Joined>>)>,
     /// The fetch of `read`, until its events are passed on. A busy socket cancels `read` often, and must not restart it.
     fetch: Option<Shared<BoxFuture<'static, Option<Feed>>>>,
     /// The fetch lacks a channel that the client has named since.
@@ -163,6 +163,7 @@ impl Subscription {
             Ok(()) = self.news.changed(), if self.follower.place().is_none() || self.unchecked_start.is_some() => {}
             Some(Some(notice)) = signal => match &notice {
                 Notice::Typing { channel, .. } if !self.scope.may_see(channel) => {}
+                Notice::Typing { user, .. } | Notice::Presence { user, .. } if !self.scope.knows(user) => {}
                 Notice::Typing { .. } | Notice::Presence { .. } | Notice::OfApp { .. } | Notice::AppsChanged => items.push(StreamItem::Signal(notice)),
             },
             () = sleep_until(keep_alive.into()) => {}
@@ -272,13 +273,16 @@ impl Subscription {
             let (entry, check) = self.allowed.get_or_insert_with(|| {
                 let shared = shared.clone();
                 let caller = caller.clone();
-                (entry, actix_rt::spawn(async move { shared.check(&caller, entry).await.is_some() }))
+                (entry, actix_rt::spawn(async move { shared.check(&caller, entry).await }))
             });
             let entry = *entry;
-            let is_allowed = check.await.unwrap_or(false);
+            let joined = check.await.unwrap_or_default();
             self.allowed = None;
-            if !is_allowed {
-                return false;
+            match joined {
+                None => return false,
+                // A new guest must not get the backlog of the channels that the guest has lost.
+                Some(joined) if joined.is_limited() => self.scope.set_joined(joined),
+                Some(_) => {}
             }
             self.allowed_at = entry;
         }

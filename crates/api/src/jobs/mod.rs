@@ -9,6 +9,7 @@ pub mod push;
 mod quiet;
 pub mod retention;
 mod retries;
+pub mod timers;
 pub mod watch;
 
 use crate::state::ClientApi;

@@ -2,7 +2,7 @@
 
 use crate::json::Instant;
 use jiff::tz::TimeZone;
-use lockstep_chat::{AccountAttributes, AccountKind, Invalid, Label, QuietHours};
+use lockstep_chat::{AccountAttributes, AccountKind, Invalid, Label, QuietHours, Reach};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -24,6 +24,26 @@ impl From<KindJson> for AccountKind {
     }
 }
 
+/// `team` sees all public channels. An app that is `invited`, and a `guest`, see only their own conversations.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+#[schema(as = Reach)]
+pub enum ReachJson {
+    Team,
+    Invited,
+    Guest,
+}
+
+impl From<Reach> for ReachJson {
+    fn from(reach: Reach) -> Self {
+        match reach {
+            Reach::Team => Self::Team,
+            Reach::Invited => Self::Invited,
+            Reach::Guest => Self::Guest,
+        }
+    }
+}
+
 /// Each attribute is left out unless it is set.
 #[derive(Debug, Default, Serialize, ToSchema)]
 #[schema(as = AccountAttributes)]
@@ -37,6 +57,12 @@ pub struct AttributesJson {
     /// A short text beside the name.
     #[serde(skip_serializing_if = "Option::is_none")]
     status: Option<String>,
+    /// An account without it reaches the whole team.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reach: Option<ReachJson>,
+    /// When the access of a guest ends, or has ended.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ends_at: Option<Instant>,
     /// Only the user sees this field and the following ones. The time may have passed.
     #[serde(skip_serializing_if = "Option::is_none")]
     paused_until: Option<Instant>,
@@ -99,8 +125,19 @@ pub fn picture_path(id: Timestamp) -> String {
 
 impl From<&AccountAttributes> for AttributesJson {
     fn from(attributes: &AccountAttributes) -> Self {
-        let AccountAttributes { kind, picture, status, paused_until, quiet_hours, email, new_email, missed_mail } =
-            attributes;
+        let AccountAttributes {
+            kind,
+            picture,
+            status,
+            paused_until,
+            quiet_hours,
+            email,
+            new_email,
+            missed_mail,
+            reach,
+            ends_at,
+            signed_on_at: _,
+        } = attributes;
         let kind = kind.map(|kind| match kind {
             AccountKind::Person => KindJson::Person,
             AccountKind::Bot => KindJson::Bot,
@@ -109,6 +146,8 @@ impl From<&AccountAttributes> for AttributesJson {
             kind,
             picture: picture.map(picture_path),
             status: status.as_ref().map(Label::to_string),
+            reach: reach.map(Into::into),
+            ends_at: ends_at.map(Instant),
             paused_until: paused_until.map(Instant),
             quiet_hours: quiet_hours.as_ref().map(QuietHoursJson::from),
             email: email.as_ref().map(ToString::to_string),

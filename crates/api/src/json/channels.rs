@@ -25,6 +25,9 @@ pub struct ChannelJson<'a> {
     purpose: Option<&'a str>,
     #[serde(skip_serializing_if = "Not::not")]
     archived: bool,
+    /// Only admins and apps post.
+    #[serde(skip_serializing_if = "Not::not")]
+    read_only: bool,
     /// How long messages are kept, if not for ever.
     #[serde(skip_serializing_if = "Option::is_none")]
     retention_days: Option<u64>,
@@ -34,7 +37,8 @@ impl<'a> From<&'a DescribedChannel> for ChannelJson<'a> {
     fn from(described: &'a DescribedChannel) -> Self {
         let purpose = described.attributes.purpose.as_ref().map(Purpose::as_str);
         let current_name = described.attributes.name.as_ref().map(ChannelName::as_str);
-        Self { purpose, current_name, ..Self::of(&described.channel, described.details.as_ref()) }
+        let read_only = described.attributes.read_only.is_some();
+        Self { purpose, current_name, read_only, ..Self::of(&described.channel, described.details.as_ref()) }
     }
 }
 
@@ -48,6 +52,7 @@ impl<'a> ChannelJson<'a> {
             topic: details.and_then(|details| details.topic.as_ref()).map(Topic::as_str),
             purpose: None,
             current_name: None,
+            read_only: false,
             archived: details.is_some_and(|details| details.is_archived),
             retention_days: details.and_then(retention_days),
         }

@@ -5,7 +5,8 @@ use crate::error::{ApiError, Failure};
 use crate::limits::key::ClientKey;
 use crate::parse::names;
 use lockstep_chat::{
-    By, Caller as QueryCaller, Found, Proof, Query, ReadAccess, Refusal, TokenHash, TokenKind, TypedRead, UserName,
+    By, Caller as QueryCaller, Found, PeopleRefusal, Proof, Query, ReadAccess, Refusal, TokenHash, TokenKind,
+    TypedRead, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 use std::borrow::Cow;
@@ -102,11 +103,12 @@ impl ClientService {
         }
     }
 
-    /// Checks that the caller may see the cluster's state. A closed cluster requires a proof. If no primary answers
-    /// within `TIMEOUT`, a sign-in proxy's user or any cached token is enough, even a revoked token.
+    /// Checks that the caller may see the cluster's state. A closed cluster requires a proof, and no guest may. If no
+    /// primary answers within `TIMEOUT`, a sign-in proxy's user or any cached token is enough, even a revoked token.
     pub async fn may_see_cluster(&self, caller: &Caller<'_>) -> Result<(), ApiError> {
         let asked = tokio::time::timeout(TIMEOUT, self.read(caller.attach_or_anonymous(ReadAccess)?)).await;
         let is_known = match asked {
+            Ok(Ok(access)) if access.is_guest() => return Err(PeopleRefusal::Restricted.into()),
             Ok(Ok(_)) => return Ok(()),
             Ok(Err(failure @ Failure::Operation(OperationError::Refused(_)))) => return Err(failure.into()),
             Ok(Err(_)) | Err(_) => match caller.proof {

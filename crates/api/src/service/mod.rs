@@ -7,6 +7,7 @@ pub mod audit;
 mod batcher;
 mod caller;
 pub mod files;
+pub mod groups;
 pub mod operator;
 pub mod pages;
 pub mod positions;

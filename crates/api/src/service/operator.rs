@@ -41,4 +41,13 @@ impl ClientService {
         let receipt = reading.receipt();
         Ok((reading.answer()?, receipt))
     }
+
+    /// A cluster version that lacks the read also lacks its data, so the answer is then the default.
+    pub async fn read_as_operator_if_supported<R: TypedRead<Answer: Default>>(
+        &self,
+        read: R,
+    ) -> Result<R::Answer, Failure> {
+        let answer = self.read_as_operator(read).await;
+        answer.or_else(|failure| if failure.is_upgrade_unfinished() { Ok(Default::default()) } else { Err(failure) })
+    }
 }

@@ -1,6 +1,6 @@
 //! The things that an operator looks after. `docs/internals/problems.md` has the design.
 //!
-//! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`alerts`]), then [`machines`],
+//! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`directory`], [`alerts`]), then [`machines`],
 //! [`flushes`] and [`dns`], and last [`problems`], which judges them all.
 //!
 //! Not here: the tasks that keep them current (`crate::jobs::watch`).
@@ -8,6 +8,7 @@
 pub mod alerts;
 pub mod backups;
 pub mod chores;
+pub mod directory;
 pub mod dns;
 pub mod flushes;
 pub mod machines;
@@ -17,6 +18,7 @@ pub mod settings;
 use crate::error::Failure;
 use crate::service::ClientService;
 use crate::service::files::bucket::BucketChoice;
+use crate::upkeep::directory::Directory;
 use alerts::Alerts;
 use backups::Backups;
 use chores::Chores;
@@ -42,13 +44,15 @@ pub struct Stored {
     pub backups: Backups,
     pub alerts: Alerts,
     pub bucket: BucketChoice,
+    pub directory: Directory,
 }
 
 impl Stored {
     pub async fn read(service: &ClientService) -> Result<Self, Failure> {
-        let (jobs, chores, settings, backups, alerts, bucket) = tokio::try_join!(
+        let (jobs, chores, settings, backups, alerts, bucket, directory) = tokio::try_join!(
             service.read_as_operator(ReadJobs),
             service.read_vault(),
+            service.read_vault_if_supported(),
             service.read_vault_if_supported(),
             service.read_vault_if_supported(),
             service.read_vault_if_supported(),
@@ -64,6 +68,7 @@ impl Stored {
             backups,
             alerts,
             bucket,
+            directory,
         })
     }
 

@@ -29,7 +29,7 @@ struct EntryJson<'a> {
     by: &'a str,
     /// Such as `user_added`.
     r#type: &'a str,
-    /// The user that the entry is about.
+    /// The user or the group that the entry is about.
     user: Option<&'a str>,
     #[serde(flatten)]
     details: DetailsJson<'a>,
@@ -109,6 +109,7 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
             | AccountChange::Disabled { .. }
             | AccountChange::PasswordSet { .. }
             | AccountChange::SignIn { .. }
+            | AccountChange::People { .. }
             | AccountChange::RoleChanged { .. } => {}
         }
         json

@@ -1,7 +1,7 @@
 //! Creates, reads, changes and removes channels.
 
 use super::paging::Place;
-use crate::call::bodies::{malformed, present};
+use crate::call::bodies::{only_one, present};
 use crate::call::values::{Cursor, Limit};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
@@ -159,6 +159,8 @@ pub(super) struct ChannelPatch {
     /// Renames a public channel. Its earlier names keep working.
     #[schema(max_length = 80)]
     name: Option<String>,
+    /// Only admins and apps post to a read-only channel. Only an admin may change this.
+    read_only: Option<bool>,
 }
 
 impl JsonBody for ChannelPatch {
@@ -195,22 +197,19 @@ enum Edit {
 
 impl ChannelPatch {
     fn edit(self, channel: &ChannelName) -> Result<Edit, ApiError> {
-        Ok(match (self.title, self.topic, self.purpose, self.archived, self.name) {
-            (Some(title), None, None, None, None) => {
-                Edit::Change(ChannelChange::Title(names::line("title", title.as_deref(), Label::new)?))
-            }
-            (None, Some(topic), None, None, None) => {
-                Edit::Change(ChannelChange::Topic(names::line("topic", topic.as_deref(), Topic::new)?))
-            }
-            (None, None, Some(purpose), None, None) => {
-                Edit::Attribute(ChannelAttribute::Purpose(names::line("purpose", purpose.as_deref(), Purpose::new)?))
-            }
-            (None, None, None, Some(is_archived), None) => Edit::Change(ChannelChange::Archived(is_archived)),
-            (None, None, None, None, Some(name)) => {
-                Edit::Attribute(ChannelAttribute::Name(Some(new_name(channel, &name)?)))
-            }
-            _ => return Err(malformed::<Self>("one field at a time")),
-        })
+        let title = self.title.map(|title| names::line("title", title.as_deref(), Label::new)).transpose()?;
+        let topic = self.topic.map(|topic| names::line("topic", topic.as_deref(), Topic::new)).transpose()?;
+        let purpose =
+            self.purpose.map(|purpose| names::line("purpose", purpose.as_deref(), Purpose::new)).transpose()?;
+        let name = self.name.map(|name| new_name(channel, &name)).transpose()?;
+        only_one::<Self, _>([
+            title.map(ChannelChange::Title).map(Edit::Change),
+            topic.map(ChannelChange::Topic).map(Edit::Change),
+            self.archived.map(ChannelChange::Archived).map(Edit::Change),
+            purpose.map(ChannelAttribute::Purpose).map(Edit::Attribute),
+            name.map(|name| Edit::Attribute(ChannelAttribute::Name(Some(name)))),
+            self.read_only.map(|is_on| Edit::Attribute(ChannelAttribute::ReadOnly(is_on.then_some(())))),
+        ])
     }
 }
 

@@ -60,6 +60,9 @@ struct ConversationJson<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     purpose: Option<&'a str>,
     archived: bool,
+    /// Only admins and apps post.
+    #[serde(skip_serializing_if = "Not::not")]
+    read_only: bool,
     retention_days: Option<u64>,
     /// The members of a direct conversation.
     members: Vec<&'a str>,
@@ -82,6 +85,7 @@ impl<'a> ConversationJson<'a> {
             topic: details.topic.as_ref().map(Topic::as_str),
             purpose: listed.attributes.purpose.as_ref().map(Purpose::as_str),
             archived: details.is_archived,
+            read_only: listed.attributes.read_only.is_some(),
             retention_days: retention_days(details),
             members: members.iter().map(UserName::as_str).collect(),
             newest: newest.map(Id),

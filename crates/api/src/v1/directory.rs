@@ -10,8 +10,8 @@ use crate::json::channels::ChannelJson;
 use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_chat::{
-    ChannelName, FindChannels, FindUsers, Invalid, LOOKUP_NAMES_MAX, Label, Matches, UserFilter, UserName, Window,
-    slack,
+    ChannelFacts, ChannelName, FindChannels, FindUsers, FoundChannel, FoundUser, Invalid, LOOKUP_NAMES_MAX, Label,
+    Matches, PersonFacts, ReadChannelFacts, ReadPersonFacts, TypedRead, UserFilter, UserName, Window, slack,
 };
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -81,7 +81,8 @@ struct Archived(Option<bool>);
 
 choice!(Archived: "active" => Self(Some(false)), "archived" => Self(Some(true)), "all" => Self(None));
 choice!(UserFilter: "active" => Self::Active, "admins" => Self::Admins, "bots" => Self::Bots,
-    "without_password" => Self::WithoutPassword, "disabled" => Self::Disabled, "all" => Self::All);
+    "without_password" => Self::WithoutPassword, "disabled" => Self::Disabled, "guests" => Self::Guests,
+    "members" => Self::NoGuests, "all" => Self::All);
 
 fn window(limit: Limit, cursor: &Cursor) -> Result<Window, Invalid> {
     Ok(Window { skip: cursor.decode(|text| text.parse().ok())?.unwrap_or(0), limit: limit.0 })
@@ -115,6 +116,8 @@ parameters! {
         show: Option<UserFilter>,
         /// The members of this channel come first.
         channel: Option<ChannelName>,
+        /// For admins: `true` adds `details` to the first 100 accounts.
+        details: Option<bool>,
         /// The most accounts on the page.
         limit: Limit,
         /// The `next` of the previous page.
@@ -134,6 +137,37 @@ struct FoundUserJson<'a> {
     /// For admins: the end of the invitation of a user without a password. It may be in the past.
     #[serde(skip_serializing_if = "Option::is_none")]
     invitation_expires_at: Option<Instant>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    details: Option<UserDetailsJson<'a>>,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = UserDetails)]
+struct UserDetailsJson<'a> {
+    /// `admin`, `scim` or `ldap`. Only that source changes the name and the address.
+    source: &'static str,
+    /// An admin has ended the access, whatever the directory says.
+    blocked: bool,
+    /// The provider's allowed domains and groups do not apply to this person.
+    exempt: bool,
+    groups: Vec<&'a str>,
+    /// For a guest or an invited app: its channels that the caller can see.
+    channels: Vec<&'a str>,
+    /// The number of its other channels.
+    hidden_channels: u32,
+}
+
+impl<'a> From<&'a PersonFacts> for UserDetailsJson<'a> {
+    fn from(facts: &'a PersonFacts) -> Self {
+        Self {
+            source: facts.source.name(),
+            blocked: facts.is_blocked,
+            exempt: facts.is_exempt,
+            groups: facts.groups.iter().map(UserName::as_str).collect(),
+            channels: facts.channels.iter().map(ChannelName::as_str).collect(),
+            hidden_channels: facts.hidden_channels,
+        }
+    }
 }
 
 #[derive(Serialize, ToSchema)]
@@ -143,9 +177,29 @@ pub(super) struct FoundUsers<'a> {
     place: PlaceJson,
 }
 
+impl<'a> FoundUserJson<'a> {
+    fn of(found: &'a FoundUser, has_channel: bool, facts: Option<&'a PersonFacts>) -> Self {
+        Self {
+            user: (&found.profile).into(),
+            slack_id: slack::user_id(found.profile.account.user.as_str()),
+            member: has_channel.then_some(found.is_member),
+            invitation_expires_at: found.link_expires_at.map(Instant),
+            details: facts.map(Into::into),
+        }
+    }
+}
+
+async fn details<R: TypedRead<Answer: Default>>(
+    context: &Context<'_>,
+    is_wanted: Option<bool>,
+    read: R,
+) -> Result<R::Answer, ApiError> {
+    if is_wanted == Some(true) { context.read_if_supported(read).await } else { Ok(Default::default()) }
+}
+
 impl Call for Users {
-    const SPEC: Spec =
-        Spec::new("find_users", Method::GET, "/v1/directory/users", Rights::Read).errors(&[Code::ChannelNotFound]);
+    const SPEC: Spec = Spec::new("find_users", Method::GET, "/v1/directory/users", Rights::Read)
+        .errors(&[Code::ChannelNotFound, Code::AdminNeeded]);
     type Body = ();
     type Answer<'a> = FoundUsers<'a>;
 
@@ -155,12 +209,10 @@ impl Call for Users {
             self.names.map(|names| names.parsed(|name| slack::user_of(name).or_else(|| UserName::new(name).ok())));
         let filter = self.show.unwrap_or(if names.is_some() { UserFilter::All } else { UserFilter::Active });
         let matches = context.read(FindUsers { words: self.q.0, names, filter, channel: self.channel, window }).await?;
-        let users = matches.found.iter().map(|found| FoundUserJson {
-            user: (&found.profile).into(),
-            slack_id: slack::user_id(found.profile.account.user.as_str()),
-            member: has_channel.then_some(found.is_member),
-            invitation_expires_at: found.link_expires_at.map(Instant),
-        });
+        let users = matches.found.iter().map(|found| found.profile.account.user.clone()).collect();
+        let facts = details(context, self.details, ReadPersonFacts { users }).await?;
+        let users =
+            matches.found.iter().enumerate().map(|(at, one)| FoundUserJson::of(one, has_channel, facts.get(at)));
         Reply::of(&FoundUsers { users: users.collect(), place: PlaceJson::of(window, &matches) })
     }
 }
@@ -174,6 +226,8 @@ parameters! {
         names: Option<Names>,
         /// The default is `active`, or `all` with `names`.
         show: Option<Archived>,
+        /// `true` adds `details` to the first 100 channels.
+        details: Option<bool>,
         /// The most channels on the page.
         limit: Limit,
         /// The `next` of the previous page.
@@ -190,6 +244,33 @@ struct FoundChannelJson<'a> {
     member_count: usize,
     /// Whether the caller is a member.
     joined: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    details: Option<ChannelDetailsJson<'a>>,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = ChannelDetails)]
+struct ChannelDetailsJson<'a> {
+    /// The members who are guests.
+    guests: Vec<&'a str>,
+    last_post_at: Option<Instant>,
+}
+
+impl<'a> FoundChannelJson<'a> {
+    fn of(found: &'a FoundChannel, facts: &'a [ChannelFacts]) -> Self {
+        let name = &found.described.channel.name;
+        let details = facts.iter().find(|facts| facts.channel == *name).map(|facts| ChannelDetailsJson {
+            guests: facts.guests.iter().map(UserName::as_str).collect(),
+            last_post_at: facts.last_post_at.map(Instant),
+        });
+        Self {
+            channel: (&found.described).into(),
+            slack_id: slack::channel_id(name),
+            member_count: found.member_count,
+            joined: found.is_joined,
+            details,
+        }
+    }
 }
 
 #[derive(Serialize, ToSchema)]
@@ -210,12 +291,9 @@ impl Call for Channels {
             self.names.map(|all| all.parsed(|name| slack::channel_of(name).or_else(|| names::channel(name).ok())));
         let is_archived = self.show.map_or(names.is_none().then_some(false), |show| show.0);
         let matches = context.read(FindChannels { words: self.q.0, names, is_archived, user, window }).await?;
-        let channels = matches.found.iter().map(|found| FoundChannelJson {
-            channel: (&found.described).into(),
-            slack_id: slack::channel_id(&found.described.channel.name),
-            member_count: found.member_count,
-            joined: found.is_joined,
-        });
+        let channels = matches.found.iter().map(|found| found.described.channel.name.clone()).collect();
+        let facts = details(context, self.details, ReadChannelFacts { channels }).await?;
+        let channels = matches.found.iter().map(|found| FoundChannelJson::of(found, &facts));
         Reply::of(&FoundChannels { channels: channels.collect(), place: PlaceJson::of(window, &matches) })
     }
 }

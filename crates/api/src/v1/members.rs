@@ -5,7 +5,7 @@ use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parame
 use crate::error::{ApiError, Code};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{AddMember, ChannelName, ReadMembers, Refusal, RemoveMember, UserName};
+use lockstep_chat::{AddMember, ChannelName, MemberPage, ReadMembers, Refusal, RemoveMember, UserName};
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -30,6 +30,13 @@ pub(super) struct MemberList<'a> {
     has_more: bool,
 }
 
+impl<'a> From<&'a MemberPage> for MemberList<'a> {
+    fn from(page: &'a MemberPage) -> Self {
+        let members = Vec::from_iter(page.members.iter().map(UserName::as_str));
+        Self { next: members.last().copied().filter(|_| page.has_more), members, has_more: page.has_more }
+    }
+}
+
 impl Call for ListMembers {
     const SPEC: Spec = Spec::new("members", Method::GET, "/v1/channels/{channel}/members", Rights::Read)
         .errors(&[Code::ChannelNotFound]);
@@ -39,12 +46,7 @@ impl Call for ListMembers {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let after = self.cursor.decode(|text| UserName::new(text).ok())?;
         let page = context.read(ReadMembers { channel: self.channel, limit: self.limit.0, after }).await?;
-        let members: Vec<_> = page.members.iter().map(UserName::as_str).collect();
-        Reply::of(&MemberList {
-            next: members.last().copied().filter(|_| page.has_more),
-            members,
-            has_more: page.has_more,
-        })
+        Reply::of(&MemberList::from(&page))
     }
 }
 

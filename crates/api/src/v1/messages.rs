@@ -116,6 +116,7 @@ impl Call for PostMessage {
         .errors(&[
             Code::ChannelNotFound,
             Code::ChannelArchived,
+            Code::ChannelReadOnly,
             Code::MessageNotFound,
             Code::ThreadElsewhere,
             Code::FileNotFound,
@@ -156,6 +157,7 @@ impl Call for Edit {
             Code::EditedMeanwhile,
             Code::MessageDeleted,
             Code::ChannelArchived,
+            Code::ChannelReadOnly,
         ])
         .answer_bytes(MESSAGE_BYTES)
         .for_any_site();

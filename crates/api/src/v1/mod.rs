@@ -4,18 +4,22 @@ pub mod audit;
 mod channels;
 mod closing;
 pub mod cluster;
+pub mod company;
 pub mod conversations;
 mod devices;
 mod directory;
 mod downloads;
 mod email;
 mod events;
+pub mod groups;
+pub mod guests;
 mod health;
 mod inbox;
 mod invitation_lists;
 mod invitations;
 pub mod jobs;
 mod join_link;
+pub mod leavers;
 mod limits;
 mod machine_names;
 pub mod machines;
@@ -112,6 +116,7 @@ pub fn routes() -> Vec<Route> {
     all.extend(operation_routes());
     all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
     all.extend(notification_routes().into_iter().chain(invitation_routes()));
+    all.extend(people_routes().into_iter().chain(crate::provisioning::scim::routes()));
     all
 }
 
@@ -123,6 +128,24 @@ fn operation_routes() -> Vec<Route> {
         Route::of::<health::Readyz>(),
         Route::of::<health::Metrics>(),
         Route::of::<openapi::GetDocument>(),
+    ]
+}
+
+fn people_routes() -> Vec<Route> {
+    vec![
+        Route::of::<groups::ListGroups>(),
+        Route::of::<groups::ListMembers>(),
+        Route::of::<groups::Create>(),
+        Route::of::<groups::Change>(),
+        Route::of::<groups::Remove>(),
+        Route::of::<guests::Invite>(),
+        Route::of::<guests::SetAccess>(),
+        Route::of::<leavers::GetRemoval>(),
+        Route::of::<leavers::EndSessions>(),
+        Route::of::<leavers::Unblock>(),
+        Route::of::<company::GetDirectory>(),
+        Route::of::<company::Sync>(),
+        Route::of::<passwords::CheckLink>(),
     ]
 }
 

@@ -5,20 +5,21 @@
 use super::session::{SignedIn, begin};
 use super::sign_in;
 use super::sign_in::gate::{Offered, Pass, require_passwords};
+use super::sign_in::logins;
 use crate::auth::passwords::{Attempt, Verdict};
 use crate::auth::{mail_keys, secrets};
-use crate::call::{Answered, Call, Context, Http, JsonBody, Rights, Spec, parameters};
+use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code, Failure};
 use crate::http::caller;
 use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AccountAttributes, By, ChangeEmail, EmailChange, Invalid, Password, Proof, ReadAccess, ReadPassword,
+    AccountAttributes, By, ChangeEmail, EmailChange, Invalid, Password, PeopleRefusal, Proof, ReadAccess, ReadPassword,
     ReadSessionStart, ReadSignIn, SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,
 };
 use lockstep_protocol::operation::OperationError;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// For this time after its start, a session of single sign-on may do what others need their password for.
@@ -50,6 +51,7 @@ impl JsonBody for NewPassword {
 impl Call for ChangePassword {
     const SPEC: Spec = Spec::new("set_password", Method::POST, "/v1/password", Rights::Everybody).errors(&[
         Code::DeadLink,
+        Code::ManagedByDirectory,
         Code::WrongPassword,
         Code::TooManyTries,
         Code::PasswordsOff,
@@ -63,7 +65,7 @@ impl Call for ChangePassword {
     async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
         require_passwords(context).await?;
         let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };
-        let (user, checked) = match (body.secret, body.old) {
+        let (user, (password, pass)) = match (body.secret, body.old) {
             (Some(secret), _) => use_link(context, &secret, &body.password, offered).await?,
             (None, Some(old)) => {
                 let user = names::user(caller::of(context.api, &request).await?.user.as_deref())?;
@@ -73,7 +75,7 @@ impl Call for ChangePassword {
                 return Err(Invalid::new("old", "is missing: the current password, or a link's secret").into());
             }
         };
-        begin(context, &request, user, checked).await
+        begin(context, &request, user, (Some(password), pass)).await
     }
 }
 
@@ -84,7 +86,8 @@ async fn replace(
     new: &str,
     offered: Offered<'_>,
 ) -> Result<(Password, Pass), ApiError> {
-    let old = check_for_session(context, &user, old).await?;
+    let (_, old) = check_for_session(context, &user, old).await?;
+    let old = old.ok_or_else(|| PeopleRefusal::Managed(user.clone()))?;
     let password = context.api.passwords.hash(&user, new).await?;
     let pass = Pass::check(context, &user, offered).await?;
     let set = SetPassword { old: old.clone(), password: password.clone() };
@@ -147,6 +150,41 @@ pub(super) async fn user_of_link(context: &Context<'_>, secret: &str) -> Result<
     if is_usable { Ok(token.user) } else { Err(ApiError::DeadLink) }
 }
 
+parameters! {
+    /// Names the account of a password link, so that its page can greet the person.
+    pub(super) struct CheckLink {}
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct LinkSecret {
+    secret: String,
+}
+
+impl JsonBody for LinkSecret {
+    const EXAMPLE: &str = r#"{"secret": "lst_..."}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct LinkOwner {
+    handle: String,
+    display_name: Option<String>,
+}
+
+impl Call for CheckLink {
+    const SPEC: Spec = Spec::new("check_link", Method::POST, "/v1/password/link", Rights::Everybody)
+        .errors(&[Code::DeadLink])
+        .answer_bytes(0);
+    type Body = LinkSecret;
+    type Answer<'a> = LinkOwner;
+
+    async fn handle(self, context: &Context<'_>, LinkSecret { secret }: LinkSecret) -> Answered<Self> {
+        let user = user_of_link(context, &secret).await?;
+        let profile = context.api.service.read(By::trusted(&user, ReadAccess)).await?.profile;
+        let display_name = profile.and_then(|profile| profile.account.display_name).map(|name| name.to_string());
+        Reply::of(&LinkOwner { handle: user.to_string(), display_name })
+    }
+}
+
 /// Requires the password if the caller is a browser's session. Otherwise a minute at somebody's browser would be enough
 /// for lasting access. Programs and the users of a sign-in proxy have no password to give.
 pub async fn confirm(context: &Context<'_>, password: Option<String>) -> Result<(), ApiError> {
@@ -165,7 +203,7 @@ pub async fn confirm(context: &Context<'_>, password: Option<String>) -> Result<
         };
         return if age_us < RECENT_US { Ok(()) } else { Err(SignInRefusal::NotRecent.into()) };
     }
-    check(context, &session.user, password.ok_or(ApiError::PasswordNeeded)?).await.map(drop)
+    check(context, &session.user, password.ok_or(ApiError::PasswordNeeded)?).await
 }
 
 /// Like `confirm`, but does not ask for a password that would not help.
@@ -181,19 +219,35 @@ pub(super) async fn stored(context: &Context<'_>, user: &UserName) -> Result<Opt
     Ok(context.api.service.read(ReadPassword { user: user.clone() }).await?)
 }
 
-/// Checks a password, and returns its stored hash.
-pub(super) async fn check(context: &Context<'_>, user: &UserName, typed: String) -> Result<Password, ApiError> {
-    compare(context, user, typed, stored(context, user).await?).await
+/// Checks the password of a user who is signed in.
+pub(super) async fn check(context: &Context<'_>, user: &UserName, typed: String) -> Result<(), ApiError> {
+    let stored = stored(context, user).await?;
+    if stored.is_none() && logins::listing(context, user).await?.is_some() {
+        let found = logins::check(context, user, &typed).await?;
+        return if found.as_ref() == Some(user) { Ok(()) } else { Err(ApiError::WrongPassword) };
+    }
+    compare(context, user, typed, stored).await.map(drop)
 }
 
+/// Returns the account, and its stored hash unless the password is that of LDAP.
+///
 /// A password that may begin no session counts as wrong. So the answer shows neither that it is right, nor who is an admin.
 pub(super) async fn check_for_session(
     context: &Context<'_>,
     user: &UserName,
     typed: String,
-) -> Result<Password, ApiError> {
+) -> Result<(UserName, Option<Password>), ApiError> {
     let is_allowed = sign_in::state(context, ReadSignIn::User(user.clone())).await?.allows_password();
-    compare(context, user, typed, stored(context, user).await?.filter(|_| is_allowed)).await
+    let stored = stored(context, user).await?;
+    if stored.is_none()
+        && is_allowed
+        && let Some(found) = logins::check(context, user, &typed).await?
+    {
+        let is_active =
+            sign_in::state(context, ReadSignIn::User(found.clone())).await?.account.is_some_and(|one| !one.is_disabled);
+        return if is_active { Ok((found, None)) } else { Err(ApiError::WrongPassword) };
+    }
+    Ok((user.clone(), Some(compare(context, user, typed, stored.filter(|_| is_allowed)).await?)))
 }
 
 async fn compare(

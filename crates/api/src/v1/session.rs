@@ -8,6 +8,7 @@
 use super::passwords::{check_for_session, stored};
 use super::sign_in;
 use super::sign_in::gate::{Offered, Pass, require_passwords};
+use super::sign_in::logins::account_meant;
 use super::sign_in::sign_in_rules::RulesJson;
 use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
@@ -154,6 +155,7 @@ parameters! {
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct Credentials {
+    /// With a password, also the account's e-mail address, or its login of LDAP.
     handle: String,
     /// An open cluster also believes a handle without a password.
     password: Option<String>,
@@ -175,47 +177,42 @@ impl Call for SignIn {
         Code::CodeNeeded,
         Code::WrongCode,
         Code::SecondFactorNeeded,
+        Code::DirectoryFailed,
     ]);
     type Body = Http<Credentials>;
     type Answer<'a> = SignedIn<'a>;
 
     async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
-        let user = names::handle(&body.handle)?;
         let Some(password) = body.password else {
+            let user = names::handle(&body.handle)?;
             if access(context, &Caller::default()).await?.is_some_and(|access| access.is_closed) {
                 return Err(Invalid::new("password", "is missing, and this cluster asks for it").into());
             }
             revoke_session(context, &request).await?;
             return signed_in(context, Some(&user), Identity::User(user.as_str()));
         };
+        let user = account_meant(context, &body.handle).await?;
         require_passwords(context).await?;
-        let user = account_meant(context, user).await?;
-        let checked = check_for_session(context, &user, password).await?;
+        let (user, checked) = check_for_session(context, &user, password).await?;
         let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };
         let pass = Pass::check(context, &user, offered).await?;
         begin(context, &request, user, (checked, pass)).await
     }
 }
 
-/// `Ada` means `ada`, unless `Ada` has a password. Such an account keeps a name from the time of the open cluster.
-async fn account_meant(context: &Context<'_>, typed: UserName) -> Result<UserName, ApiError> {
-    let lower = UserName::new(&typed.as_str().to_ascii_lowercase())?;
-    Ok(if lower != typed && stored(context, &typed).await?.is_some() { typed } else { lower })
-}
-
 /// Begins the session of a user whose password was checked. The password is read again after the token is created, so a
-/// concurrent password change also ends this session.
+/// concurrent password change also ends this session. `checked` is `None` for a password of LDAP.
 pub(super) async fn begin<C>(
     context: &Context<'_>,
     request: &HttpRequest,
     user: UserName,
-    (checked, pass): (Password, Pass),
+    (checked, pass): (Option<Password>, Pass),
 ) -> Answered<C>
 where
     C: for<'a> Call<Answer<'a> = SignedIn<'a>>,
 {
     let (token, id) = create(context, request, &user).await?;
-    let is_current = stored(context, &user).await? == Some(checked);
+    let is_current = stored(context, &user).await? == checked;
     let finished = if is_current { pass.finish(context, &user, id).await } else { Err(ApiError::WrongPassword) };
     if finished.is_err() {
         // Nobody learns the token, and the change that came first may have revoked it.

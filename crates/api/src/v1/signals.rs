@@ -8,9 +8,10 @@ use crate::error::{ApiError, Code};
 use crate::parse::names;
 use crate::signals::{ClientId, Interest};
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{ChannelName, Invalid, UserName};
+use lockstep_chat::{ChannelName, Invalid, ReadKnownPeople, UserName};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use utoipa::ToSchema;
 use utoipa::openapi::schema::ObjectBuilder;
 
@@ -83,6 +84,14 @@ pub(super) struct Presence {
     active: Vec<String>,
 }
 
+/// `None` for everybody. It also checks that the caller may write.
+async fn known_people(context: &Context<'_>) -> Result<Option<BTreeSet<UserName>>, ApiError> {
+    match context.read_own(ReadKnownPeople).await {
+        Err(error) if error.is_upgrade_unfinished() => context.check_writer(None).await.map(|_| None),
+        known => known,
+    }
+}
+
 impl Call for SetClient {
     const SPEC: Spec = Spec::new("set_client", Method::PUT, "/v1/me/clients/{client}", Rights::All).answer_bytes(0);
     type Body = ClientState;
@@ -93,10 +102,11 @@ impl Call for SetClient {
         let signals = &context.api.signals;
         context.caller.require_proof()?;
         context.api.service.batcher.wait(&context.me()?).await;
-        context.check_writer(None).await?;
+        let known = known_people(context).await?;
         signals.update(&context.me()?, self.client, &interest);
+        let people = interest.people.iter().filter(|user| known.as_ref().is_none_or(|known| known.contains(user)));
         Reply::of(&Presence {
-            active: interest.people.iter().filter(|user| signals.is_active(user)).map(UserName::to_string).collect(),
+            active: people.filter(|user| signals.is_active(user)).map(UserName::to_string).collect(),
         })
     }
 }

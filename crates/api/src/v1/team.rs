@@ -1,11 +1,11 @@
 //! The team's settings. `GET /v1/session` also has the name.
 
-use crate::call::bodies::{malformed, present};
+use crate::call::bodies::{only_one, present};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::parse::names;
 use actix_web::http::Method;
-use lockstep_chat::{ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadTeam, TeamChange};
+use lockstep_chat::{ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadMailTextHidden, ReadTeam, TeamChange};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -17,12 +17,20 @@ pub(super) struct TeamJson {
     default_channels: Vec<String>,
     /// Whether pushes show the author, the conversation and the text.
     push_text: bool,
+    /// The same for the mails about missed messages.
+    mail_text: bool,
 }
 
 async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
     let team = context.read(ReadTeam).await?;
+    let mail_text = !context.read_if_supported(ReadMailTextHidden).await?;
     let default_channels = team.default_channels.iter().map(ToString::to_string).collect();
-    Ok(TeamJson { name: team.name.map(|name| name.to_string()), default_channels, push_text: !team.hides_push_text })
+    Ok(TeamJson {
+        name: team.name.map(|name| name.to_string()),
+        default_channels,
+        push_text: !team.hides_push_text,
+        mail_text,
+    })
 }
 
 parameters! {
@@ -55,6 +63,8 @@ pub(super) struct TeamPatch {
     default_channels: Option<Vec<String>>,
     /// With false, a push says only that a message came.
     push_text: Option<bool>,
+    /// With false, a mail says only that messages came.
+    mail_text: Option<bool>,
 }
 
 impl JsonBody for TeamPatch {
@@ -76,12 +86,13 @@ impl Call for Change {
     type Answer<'a> = TeamJson;
 
     async fn handle(self, context: &Context<'_>, patch: TeamPatch) -> Answered<Self> {
-        let change = match (patch.name, patch.default_channels, patch.push_text) {
-            (Some(name), None, None) => TeamChange::Name(names::line("name", name.as_deref(), Label::new)?),
-            (None, Some(all), None) => default_channels(&all)?,
-            (None, None, Some(has_text)) => TeamChange::HidesPushText(!has_text),
-            _ => return Err(malformed::<TeamPatch>("one field at a time")),
-        };
+        let name = patch.name.map(|name| names::line("name", name.as_deref(), Label::new)).transpose()?;
+        let change = only_one::<TeamPatch, _>([
+            name.map(TeamChange::Name),
+            patch.default_channels.as_deref().map(default_channels).transpose()?,
+            patch.push_text.map(|has_text| TeamChange::HidesPushText(!has_text)),
+            patch.mail_text.map(|has_text| TeamChange::HidesMailText(!has_text)),
+        ])?;
         context.write(ChangeTeam { change: change.into() }).await?;
         Reply::of(&read(context).await?)
     }

@@ -165,6 +165,8 @@ impl Call for Link {
         .statuses(&[StatusCode::CREATED])
         .errors(&[
             Code::UserNotFound,
+            Code::AccountState,
+            Code::ManagedByDirectory,
             Code::PasswordNeeded,
             Code::SignInNeeded,
             Code::WrongPassword,
@@ -184,7 +186,7 @@ impl Call for Link {
 }
 
 parameters! {
-    /// Signs a user out everywhere, until there is a new link.
+    /// Ends the access of a user, and an admin's role. It blocks a person whom the company's directory manages.
     pub(super) struct Disable {
         /// The user's handle.
         handle: UserName,
@@ -283,6 +285,8 @@ impl Call for Change {
         .errors(&[
             Code::UserNotFound,
             Code::LastAdmin,
+            Code::AccountState,
+            Code::ManagedByDirectory,
             Code::PasswordNeeded,
             Code::SignInNeeded,
             Code::WrongPassword,
@@ -308,6 +312,8 @@ impl Call for ChangeMe {
             Code::UserNotFound,
             Code::AdminNeeded,
             Code::LastAdmin,
+            Code::AccountState,
+            Code::ManagedByDirectory,
             Code::PasswordNeeded,
             Code::SignInNeeded,
             Code::WrongPassword,

@@ -12,7 +12,7 @@ use crate::json::{Id, Instant};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    AddMember, Caller, CreateToken, ReadChannel, ReadWebhooks, RevokeToken, Token, TokenKind, UserName,
+    AddMember, Caller, CreateToken, ReadChannel, ReadTokenMakers, ReadWebhooks, RevokeToken, Token, TokenKind, UserName,
 };
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -26,15 +26,24 @@ struct WebhookJson<'a> {
     user: &'a str,
     channel: &'a str,
     created_at: Instant,
+    /// The user who got its address. Null for a webhook from before release 0.4.0, or of the user's own account.
+    created_by: Option<&'a str>,
     /// The last use, to about an hour.
     used_at: Option<Instant>,
 }
 
 impl<'a> WebhookJson<'a> {
-    fn of(Token { user, id, kind, used_at }: &'a Token) -> Option<Self> {
+    fn of((Token { user, id, kind, used_at }, maker): (&'a Token, Option<&'a UserName>)) -> Option<Self> {
         let TokenKind::Webhook { channel } = kind else { return None };
         let (user, channel) = (user.as_str(), channel.as_str());
-        Some(Self { id: Id(*id), user, channel, created_at: Instant(*id), used_at: used_at.map(Instant) })
+        Some(Self {
+            id: Id(*id),
+            user,
+            channel,
+            created_at: Instant(*id),
+            created_by: maker.map(UserName::as_str),
+            used_at: used_at.map(Instant),
+        })
     }
 }
 
@@ -78,7 +87,10 @@ impl Call for ListWebhooks {
         let has_more = tokens.len() > self.limit.0 as usize;
         tokens.truncate(self.limit.0 as usize);
         let next = tokens.last().filter(|_| has_more).map(|last| Id(last.id));
-        Reply::of(&WebhookList { webhooks: tokens.iter().filter_map(WebhookJson::of).collect(), next, has_more })
+        let ids = tokens.iter().map(|token| (token.user.clone(), token.id)).collect();
+        let makers = context.read_if_supported(ReadTokenMakers { tokens: ids }).await?;
+        let all = tokens.iter().enumerate().map(|(at, token)| (token, makers.get(at).and_then(Option::as_ref)));
+        Reply::of(&WebhookList { webhooks: all.filter_map(WebhookJson::of).collect(), next, has_more })
     }
 }
 

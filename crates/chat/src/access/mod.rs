@@ -1,4 +1,5 @@
 //! Permissions. The primary checks them first, for each read and each write.
+//! The conversations and people that a caller then sees are in `request/reach.rs`.
 //!
 //! A cluster is open until its operator closes it. An open cluster accepts every name without a proof. But changes to
 //! tokens, passwords and accounts always need a proof, because they stay valid after the cluster is closed.

@@ -1,6 +1,6 @@
 //! Create a token, record its use, and revoke it.
 
-use crate::accounts::{self, Token, audit};
+use crate::accounts::{self, audit};
 use crate::channels::conversations;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
@@ -65,7 +65,7 @@ impl Operation for CreateToken {
                 context.store.put(keys::session_start(user, context.at), encode(&context.wall));
             }
         }
-        accounts::put_token(context.store, **token, &Token::new(user.clone(), context.at, (**kind).clone()));
+        accounts::put_new_token(context, user, **token, (**kind).clone());
         let change = AccountChange::TokenCreated { user: user.clone(), id: context.at, kind: (**kind).clone() };
         audit::add_and_emit(context, change)
     }

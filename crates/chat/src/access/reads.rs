@@ -12,6 +12,7 @@ use crate::table::overlay::{Overlay, decode};
 use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, Password, UserName};
+use crate::types::people::Reach;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -24,6 +25,17 @@ pub struct Access {
     pub is_closed: bool,
     /// The caller's own account, with all its attributes.
     pub profile: Option<Profile>,
+}
+
+impl Access {
+    /// The caller's.
+    pub fn reach(&self) -> Reach {
+        self.profile.as_ref().and_then(|profile| profile.attributes.reach).unwrap_or_default()
+    }
+
+    pub fn is_guest(&self) -> bool {
+        self.reach() == Reach::Guest
+    }
 }
 
 /// Whether callers must authenticate. If the query has a caller, the caller is checked as for any other read.
@@ -65,7 +77,7 @@ impl Read for CheckWriter {
         let key = renames::key_of(store, &self.channel)?;
         if key != ChannelName::accounts() {
             let is_visible = channels::find(store, &key)?.is_some() && reader.may_see(store, &key)?;
-            require(is_visible, Refusal::ChannelNotFound(key.clone()))?;
+            require(is_visible, Refusal::ChannelNotFound(self.channel.clone()))?;
             conversations::require_unarchived(store, &key)?;
         }
         Ok(key)

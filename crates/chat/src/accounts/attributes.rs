@@ -7,6 +7,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
 use crate::types::names::{EmailAddress, Label, UserName};
+use crate::types::people::Reach;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -31,6 +32,12 @@ crate::types::attributes::attributes! {
     NewEmail(new_email: EmailAddress) since 10,
     /// Whether the user wants mails about missed messages. The default is yes.
     MissedMail(missed_mail: bool) since 10,
+    /// Shows a limited reach. `guests::set_reach` writes it together with the record that the rule reads.
+    Reach(reach: Reach) since 11,
+    /// When the access of a guest ends, or has ended.
+    EndsAt(ends_at: Timestamp) since 11,
+    /// The last sign-in at the provider of single sign-on.
+    SignedOnAt(signed_on_at: Timestamp) since 11,
 }
 
 /// The hours of each day in which the user gets no notification. They may span midnight.
@@ -61,7 +68,8 @@ pub(crate) struct Rules {
 impl AccountAttribute {
     pub(crate) fn rules(&self) -> Rules {
         match self {
-            Self::Kind(_) => Rules { needs_admin: true, is_public: true },
+            Self::Kind(_) | Self::Reach(_) | Self::EndsAt(_) => Rules { needs_admin: true, is_public: true },
+            Self::SignedOnAt(_) => Rules { needs_admin: true, is_public: false },
             Self::Picture(_) | Self::Status(_) => Rules { needs_admin: false, is_public: true },
             Self::PausedUntil(_) | Self::QuietHours(_) | Self::Email(_) | Self::NewEmail(_) | Self::MissedMail(_) => {
                 Rules { needs_admin: false, is_public: false }
@@ -72,11 +80,17 @@ impl AccountAttribute {
     /// Whether the attribute changes together with other records, so that `SetAccountAttribute` must not set it.
     pub(crate) fn has_own_operation(&self) -> bool {
         matches!(self, Self::Picture(_) | Self::Email(_) | Self::NewEmail(_))
+            || matches!(self, Self::Reach(_) | Self::EndsAt(_) | Self::SignedOnAt(_))
     }
 }
 
 pub(crate) fn of(store: &Overlay<'_>, user: &UserName) -> Result<AccountAttributes> {
     Ok(store.read(&keys::account_attributes(user))?.unwrap_or_default())
+}
+
+/// The account of webhooks counts, whatever kind an admin has given it.
+pub(crate) fn is_bot(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    Ok(*user == UserName::webhook() || of(store, user)?.kind == Some(AccountKind::Bot))
 }
 
 /// Only the user learns of a change of a private attribute.

@@ -13,11 +13,13 @@ pub mod own_bot;
 pub mod pictures;
 pub mod reads;
 
+use crate::request::context::Context;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::feature::Feature;
 use crate::types::names::{Label, Password, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -25,6 +27,9 @@ use serde::{Deserialize, Serialize};
 
 /// How long a password link is valid.
 const LINK_LIFETIME_US: u64 = 7 * 24 * 3_600 * 1_000_000;
+
+/// A taken handle gets a number up to this one.
+const NUMBER_MAX: u32 = 9_999;
 
 /// A token, without its secret.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,6 +126,22 @@ pub(crate) fn find_active(store: &Overlay<'_>, user: &UserName) -> Result<Option
     Ok(find(store, user)?.filter(|account| !account.is_disabled))
 }
 
+/// People and groups share one set of handles, because a mention names either.
+pub(crate) fn is_taken(store: &Overlay<'_>, handle: &UserName) -> Result<bool> {
+    Ok(store.has(&keys::account(handle))? || store.has(&keys::group_handle(handle))?)
+}
+
+/// The wish, or the wish with the lowest free number. The wish must leave room for four digits.
+pub(crate) fn free_handle(store: &Overlay<'_>, wish: &UserName) -> Result<UserName, Failure> {
+    let numbered = (2..=NUMBER_MAX).filter_map(|number| UserName::handle(&format!("{wish}{number}")).ok());
+    for handle in std::iter::once(wish.clone()).chain(numbered) {
+        if !handle.is_keyword() && !is_taken(store, &handle)? {
+            return Ok(handle);
+        }
+    }
+    Err(Refusal::UserExists(wish.clone()).into())
+}
+
 pub(crate) fn require_known(store: &Overlay<'_>, user: &UserName) -> Result<Record, Failure> {
     find(store, user)?.ok_or_else(|| Refusal::UserNotFound(user.clone()).into())
 }
@@ -140,6 +161,10 @@ pub(crate) fn may_manage(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
 
 pub(crate) fn is_admin(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     Ok(find_active(store, user)?.is_some_and(|account| account.is_admin))
+}
+
+pub(crate) fn is_last_admin(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    Ok(is_admin(store, user)? && !has_other_admin(store, user)?)
 }
 
 /// Disabled admins do not count.
@@ -162,15 +187,24 @@ pub(crate) fn put_token(store: &mut Overlay<'_>, hash: TokenHash, token: &Token)
     store.put(keys::token_of(&token.user, token.id), encode(&hash));
 }
 
+/// Stores a token whose secret the caller sees. The removal of the caller then names it.
+pub(crate) fn put_new_token(context: &mut Context<'_, '_, '_>, user: &UserName, hash: TokenHash, kind: TokenKind) {
+    if context.has(Feature::People) && context.user != user {
+        context.store.put(keys::token_maker(user, context.at), encode(context.user));
+    }
+    put_token(context.store, hash, &Token::new(user.clone(), context.at, kind));
+}
+
 /// Returns false if the token does not exist.
 pub(crate) fn revoke(store: &mut Overlay<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
     let key = keys::token_of(user, id);
     let Some(hash) = store.read::<TokenHash>(&key)? else { return Ok(false) };
     store.delete(keys::token(&hash));
     store.delete(key);
-    let start = keys::session_start(user, id);
-    if store.has(&start)? {
-        store.delete(start);
+    for key in [keys::session_start(user, id), keys::token_maker(user, id)] {
+        if store.has(&key)? {
+            store.delete(key);
+        }
     }
     Ok(true)
 }

@@ -2,15 +2,15 @@
 //! reaches it. An account has at most one.
 
 use crate::accounts;
-use crate::accounts::attributes::{self, AccountAttribute};
+use crate::accounts::attributes::{self, AccountAttribute, AccountAttributes};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
-use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::table::{keys, scan};
 use crate::types::names::{ChannelName, MimeType, UserName};
 use crate::types::packed::Packed;
 use crate::types::refusal::Refusal;
@@ -83,7 +83,13 @@ impl Read for ReadPicture {
 
     const COST: Cost = Cost::Page;
 
-    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Picture, Failure> {
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Picture, Failure> {
+        if let Some(known) = reader.known_people(store)? {
+            // The record of a picture does not name its owner.
+            let keys = Vec::from_iter(known.iter().map(keys::account_attributes));
+            let mut all = scan::each::<AccountAttributes>(store.kv(), &keys)?.into_iter().flatten();
+            require(all.any(|one| one.picture == Some(self.id)), Refusal::PictureNotFound(self.id))?;
+        }
         Ok(store.read(&keys::picture(self.id))?.ok_or(Refusal::PictureNotFound(self.id))?)
     }
 }

@@ -9,6 +9,7 @@ use crate::table::failure::Failure;
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::{keys, scan};
+use crate::types::model::PAGE_MAX;
 use crate::types::names::UserName;
 use serde::{Deserialize, Serialize};
 
@@ -31,7 +32,14 @@ impl Read for ReadAccounts {
 
     const COST: Cost = Cost::Page;
 
-    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<AccountPage, Failure> {
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<AccountPage, Failure> {
+        if let Some(known) = reader.known_people(store)? {
+            let mut rest = known.iter().filter(|user| Some(*user) > self.after.as_ref());
+            let users = rest.by_ref().take(self.limit.clamp(1, PAGE_MAX) as usize);
+            let profiles = users.filter_map(|user| Profile::find(store, user).transpose());
+            let profiles = profiles.map(|profile| profile.map(Profile::public)).collect::<Result<_>>()?;
+            return Ok(AccountPage { profiles, has_more: rest.next().is_some() });
+        }
         let (range, page) = (keys::accounts(self.after.as_ref()), (self.limit, Direction::Forward));
         let (accounts, has_more) = scan::page(store.kv(), &range, page, |key, value| {
             Ok(decode::<accounts::Record>(key, value)?.named(keys::name_of(key, 0, UserName::new)?))

@@ -1,6 +1,8 @@
 //! Lists the receivers whom a message may concern. `news.rs` decides for each of them.
 
 use crate::accounts::attributes::{AccountKind, Profile};
+use crate::groups;
+use crate::inbox::group_mentions;
 use crate::inbox::{self, mentions};
 use crate::jobs::{JobName, Receiver};
 use crate::push;
@@ -13,16 +15,17 @@ use crate::table::{keys, scan};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 pub const GROUPS_MAX: usize = 50;
-/// A read examines this many users of each group. A message names fewer.
+/// A read examines this many users of each group.
 pub(super) const USERS_MAX: usize = 100;
 
 /// A set of users.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename = "Circle")] // The fixtures of release 3 list it under this name.
 pub enum RecipientGroup {
-    /// The users whom a message mentions.
+    /// The users whom a message mentions, also through a group.
     Named(ChannelName, Timestamp),
     Members(ChannelName),
     /// The users who follow or followed a thread.
@@ -37,7 +40,14 @@ impl RecipientGroup {
     fn users(&self, store: &Overlay<'_>, after: Option<&UserName>) -> Result<Vec<UserName>> {
         let (kv, page) = (store.kv(), (USERS_MAX, Direction::Forward));
         match self {
-            Self::Named(channel, id) => Ok(mentions::named_by(store, (channel, *id))?.unwrap_or_default()),
+            Self::Named(channel, id) => {
+                let named = mentions::named_by(store, (channel, *id))?.into_iter().flatten();
+                let mut users = BTreeSet::from_iter(named.filter(|user| Some(user) > after));
+                for group in group_mentions::named_by(store, *id)? {
+                    users.extend(groups::members(store, &group, after, USERS_MAX)?);
+                }
+                Ok(users.into_iter().take(USERS_MAX).collect())
+            }
             Self::Members(channel) => {
                 scan::take(kv, &keys::members(channel, after), page, |key, _| keys::member_of(key))
             }

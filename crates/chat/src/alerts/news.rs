@@ -74,15 +74,16 @@ pub struct ReadNews {
     pub until: Timestamp,
 }
 
-fn name_of(store: &Overlay<'_>, user: &UserName) -> Result<String> {
-    let name = accounts::find(store, user)?.and_then(|account| account.display_name);
+fn name_of(store: &Overlay<'_>, reader: &UserName, user: &UserName) -> Result<String> {
+    let is_known = Reader::user(reader).knows(store, user)?;
+    let name = accounts::find(store, user)?.and_then(|account| account.display_name).filter(|_| is_known);
     Ok(name.map_or_else(|| user.to_string(), |name| name.to_string()))
 }
 
 fn title(store: &Overlay<'_>, channel: &ChannelName, reader: &UserName) -> Result<String> {
     if channel.is_direct() {
         let members = scan::all(store.kv(), &keys::members(channel, None), |key, _| keys::member_of(key))?;
-        let others = members.iter().filter(|member| *member != reader).map(|member| name_of(store, member));
+        let others = members.iter().filter(|member| *member != reader).map(|member| name_of(store, reader, member));
         return Ok(others.collect::<Result<Vec<_>>>()?.join(", "));
     }
     let title = conversations::details(store, channel)?.title.filter(|_| channel.is_private());
@@ -90,13 +91,13 @@ fn title(store: &Overlay<'_>, channel: &ChannelName, reader: &UserName) -> Resul
     Ok(format!("#{}", title.as_ref().map_or(name.as_str(), |title| title.as_str())))
 }
 
-fn excerpt(store: &Overlay<'_>, item: &Item, arrived_at: Timestamp) -> Result<Excerpt> {
+fn excerpt(store: &Overlay<'_>, reader: &UserName, item: &Item, arrived_at: Timestamp) -> Result<Excerpt> {
     let message = blocks::read(store, &item.channel, item.id)?;
     let stored = message.text.as_str();
     let (head, rest) = stored.split_at(stored.floor_char_boundary(PARSED_BYTES_MAX));
     let (parts, mut names) = (lockstep_text::parse(head), BTreeMap::new());
     for user in parts.mentions().into_iter().filter_map(|handle| UserName::new(handle).ok()) {
-        names.insert(user.to_string(), name_of(store, &user)?);
+        names.insert(user.to_string(), name_of(store, reader, &user)?);
     }
     let mut text = parts.plain_with_names(|handle| names.get(handle).map(String::as_str));
     if let Some((end, _)) = text.char_indices().nth(EXCERPT_CHARS_MAX) {
@@ -104,7 +105,7 @@ fn excerpt(store: &Overlay<'_>, item: &Item, arrived_at: Timestamp) -> Result<Ex
     } else if !rest.is_empty() {
         text.push('…');
     }
-    let (author, thread) = (name_of(store, &message.user)?, item.thread.map(|(thread, _)| thread));
+    let (author, thread) = (name_of(store, reader, &message.user)?, item.thread.map(|(thread, _)| thread));
     Ok(Excerpt { id: item.id, arrived_at, thread, reason: item.reason, author, text })
 }
 
@@ -131,7 +132,7 @@ impl ReadNews {
         grouped.sort_by_key(|(_, items)| std::cmp::Reverse(items.keys().next_back().copied()));
         let describe = |(channel, items): (ChannelName, BTreeMap<Timestamp, Item>)| {
             let shown = items.iter().skip(items.len().saturating_sub(shown_max));
-            let excerpts = shown.map(|(at, item)| excerpt(store, item, *at)).collect::<Result<_>>()?;
+            let excerpts = shown.map(|(at, item)| excerpt(store, user, item, *at)).collect::<Result<_>>()?;
             Ok(Missed { title: title(store, &channel, user)?, channel, excerpts, has_more: items.len() > shown_max })
         };
         grouped.into_iter().take(CONVERSATIONS_MAX).map(describe).collect()

@@ -78,6 +78,10 @@ fn progress_key(name: &UserName) -> Vec<u8> {
     compose(b'S', &["app-progress", name.as_str()], None)
 }
 
+pub(crate) fn exists(store: &Overlay<'_>, name: &UserName) -> Result<bool> {
+    store.has(&key(name))
+}
+
 fn all(store: &Overlay<'_>) -> Result<Vec<AppRecord>> {
     let pairs = store.pairs(&under(&compose(b'S', &["app"], None), None))?;
     pairs.into_iter().map(|(key, value)| decode(&key, &value)).collect()

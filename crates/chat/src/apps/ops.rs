@@ -1,7 +1,7 @@
 //! Add, change and remove an app, and store how far its events have come.
 
 use crate::accounts::attributes::{self, AccountAttribute, AccountKind};
-use crate::accounts::{self, Record, Token, audit};
+use crate::accounts::{self, Record, audit};
 use crate::apps::{self, AppProgress, AppRecord, AppSettings, key, late, progress_key};
 use crate::jobs::{self, JobName};
 use crate::request::context::Context;
@@ -106,7 +106,7 @@ impl ChangeApp {
 
     fn add_token(&self, context: &mut Context<'_, '_, '_>, settings: &AppSettings, secrets: &AppSecrets) {
         let kind = TokenKind::Program { name: settings.title.clone(), scope: Scope::All };
-        accounts::put_token(context.store, secrets.token, &Token::new(self.name.clone(), context.at, kind));
+        accounts::put_new_token(context, &self.name, secrets.token, kind);
     }
 
     fn revoke_tokens(&self, store: &mut Overlay<'_>) -> Result<()> {

@@ -18,6 +18,8 @@ crate::types::attributes::attributes! {
     NamedAt(named_at: Timestamp) since 10,
     TopicSet(topic_set: Setter) since 10,
     PurposeSet(purpose_set: Setter) since 10,
+    /// Only admins and bots post.
+    ReadOnly(read_only: ()) since 11,
 }
 
 /// The user who set a text, and the time.
@@ -28,7 +30,7 @@ impl ChannelAttribute {
         match self {
             Self::Purpose(_) => Some(ChannelEdit::Purpose),
             Self::Name(_) => Some(ChannelEdit::Name),
-            Self::NamedAt(_) | Self::TopicSet(_) | Self::PurposeSet(_) => None,
+            Self::NamedAt(_) | Self::TopicSet(_) | Self::PurposeSet(_) | Self::ReadOnly(_) => None,
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The members of conversations, and the titles and topics of channels.
 //!
 //! - Only members see a private channel or a direct conversation. For other users, it does not exist.
-//! - All users see a public channel. Membership only puts the channel into the user's list.
+//! - Most users see every public channel (`request/reach.rs`). For them, membership only puts it into their list.
 //!
 //! `memberships.rs` changes the members.
 
@@ -14,6 +14,7 @@ use crate::table::{keys, scan};
 use crate::types::events::ChannelEdit;
 use crate::types::model::Channel;
 use crate::types::names::{ChannelName, Label, Topic, UserName};
+use crate::types::people::PeopleRefusal;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use crate::{accounts, channels};
@@ -125,6 +126,13 @@ pub(crate) fn require_unarchived(store: &Overlay<'_>, channel: &ChannelName) -> 
 pub(crate) fn require_writable(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<(), Failure> {
     require_visible(store, channel, user)?;
     require_unarchived(store, channel)
+}
+
+/// Refuses a post of a person who is no admin to a read-only channel. Returns whether the channel is read-only.
+pub(crate) fn check_read_only(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<bool, Failure> {
+    let is_read_only = !channel.is_direct() && attributes(store, channel)?.read_only.is_some();
+    let may_post = !is_read_only || accounts::is_admin(store, user)? || accounts::attributes::is_bot(store, user)?;
+    require(may_post, PeopleRefusal::ReadOnly(channel.clone()).into()).map(|()| is_read_only)
 }
 
 /// A page of members, by name.

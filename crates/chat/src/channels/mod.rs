@@ -91,7 +91,9 @@ fn restore(context: &mut Context<'_, '_, '_>, name: &ChannelName, user: &UserNam
 
 /// The conversation, if it exists and the reader may see it.
 pub(crate) fn require_visible(store: &Overlay<'_>, reader: Reader<'_>, name: &ChannelName) -> Result<Channel, Failure> {
-    require(reader.may_see(store, name)?, Refusal::ChannelNotFound(name.clone()))?;
+    // A limited reader is a member under the key, and `require_known` then names that key.
+    let may_see = reader.may_see(store, name)? || reader.may_see(store, &renames::key_of(store, name)?)?;
+    require(may_see, Refusal::ChannelNotFound(name.clone()))?;
     require_known(store, name)
 }
 

@@ -9,7 +9,7 @@ use crate::table::keys;
 use crate::table::kv::{Direction, ReadKv, Result, Table};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan::{self, Capacity};
-use crate::types::model::Channel;
+use crate::types::model::{Channel, PAGE_MAX};
 use crate::types::names::{ChannelName, UserName};
 use crate::{accounts, channels};
 use serde::{Deserialize, Serialize};
@@ -62,11 +62,20 @@ pub struct ChannelPage {
     pub has_more: bool,
 }
 
-/// The public channels, by name.
+/// The public channels that the reader may see, by name.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadChannels {
     pub limit: u32,
     pub after: Option<ChannelName>,
+}
+
+impl ReadChannels {
+    fn among(&self, store: &Overlay<'_>, names: &[ChannelName]) -> Result<(Vec<Channel>, bool)> {
+        let names = names.iter().filter(|name| !name.is_private() && Some(*name) > self.after.as_ref());
+        let mut rest = names.filter_map(|name| channels::find(store, name).transpose());
+        let page = rest.by_ref().take(self.limit.clamp(1, PAGE_MAX) as usize).collect::<Result<_>>()?;
+        Ok((page, rest.next().is_some()))
+    }
 }
 
 impl Read for ReadChannels {
@@ -74,8 +83,11 @@ impl Read for ReadChannels {
 
     const COST: Cost = Cost::Page;
 
-    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ChannelPage, Failure> {
-        let (channels, has_more) = public_channels(store.kv(), self.limit, self.after.as_ref())?;
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<ChannelPage, Failure> {
+        let (channels, has_more) = match reader.limited_to(store)? {
+            Some(own) => self.among(store, &own)?,
+            None => public_channels(store.kv(), self.limit, self.after.as_ref())?,
+        };
         let each = |key: fn(&ChannelName) -> Vec<u8>| Vec::from_iter(channels.iter().map(|channel| key(&channel.name)));
         let details = scan::each(store.kv(), &each(keys::details))?;
         let attributes = scan::each(store.kv(), &each(keys::channel_attributes))?;

@@ -3,10 +3,12 @@
 //! There is no index. A search reads all accounts or channels page by page, and keeps only the best ones in memory.
 
 mod channels;
+mod overview;
 mod references;
 mod users;
 
 pub use channels::*;
+pub use overview::*;
 pub use references::*;
 pub use users::*;
 

@@ -55,7 +55,9 @@ impl Referred {
             if attributes::of(store, user)?.kind == Some(AccountKind::Bot) && accounts::is_closed(store)?);
         let address = self.address.as_ref().filter(|_| sees_addresses);
         let owner = address.map_or(Ok(None), |address| mail::addresses::owner(store, address))?;
-        for user in self.users.iter().take(REFERENCES_MAX).chain(&owner) {
+        let known = reader.known_people(store)?;
+        let is_known = |user: &&UserName| known.as_ref().is_none_or(|known| known.contains(*user));
+        for user in self.users.iter().take(REFERENCES_MAX).chain(&owner).filter(is_known) {
             let Some(mut profile) = Profile::find(store, user)? else { continue };
             let email = profile.attributes.email.take().filter(|_| sees_addresses);
             found.users.entry(user.clone()).or_insert(profile.public()).attributes.email = email;
@@ -112,8 +114,10 @@ impl Read for ReadReferences {
         self.0.add_users(store, reader, &mut found)?;
         self.0.add_threads(store, reader, &mut found)?;
         for name in self.0.channels.iter().take(REFERENCES_MAX).filter(|name| !name.is_private()) {
-            let channel = channels::find(store, &renames::key_of(store, name)?)?;
-            found.channels.extend(channel.map(|channel| (name.clone(), channel.name)));
+            let key = renames::key_of(store, name)?;
+            if channels::find(store, &key)?.is_some() && reader.may_see(store, &key)? {
+                found.channels.insert(name.clone(), key);
+            }
         }
         Ok(found)
     }

@@ -9,8 +9,10 @@ use crate::request::read::{Cost, Read, Reader};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::types::feature::Feature;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::people::Reach;
 use crate::types::time::Timestamp;
 use lockstep_text::fold;
 use serde::{Deserialize, Serialize};
@@ -26,6 +28,9 @@ pub enum UserFilter {
     Disabled,
     /// People who have not set a password yet.
     WithoutPassword,
+    /// From cluster version 11 on, as the next one. Disabled accounts count, too.
+    Guests,
+    NoGuests,
 }
 
 impl UserFilter {
@@ -38,6 +43,8 @@ impl UserFilter {
             Self::Bots => is_bot,
             Self::Disabled => account.is_disabled,
             Self::WithoutPassword => !(account.has_password || account.is_disabled || is_bot),
+            Self::Guests => attributes.reach == Some(Reach::Guest),
+            Self::NoGuests => attributes.reach != Some(Reach::Guest),
         }
     }
 }
@@ -68,10 +75,16 @@ impl FindUsers {
     fn visit_candidates(
         &self,
         store: &Overlay<'_>,
+        reader: Reader<'_>,
         mut visit: impl FnMut(Profile) -> Result<()>,
     ) -> Result<(), Failure> {
-        if let Some(names) = &self.names {
-            for name in BTreeSet::from_iter(names.iter().take(LOOKUP_NAMES_MAX)) {
+        let named = self.names.as_ref().map(|names| BTreeSet::from_iter(names.iter().take(LOOKUP_NAMES_MAX).cloned()));
+        let candidates = match (named, reader.known_people(store)?) {
+            (Some(named), Some(known)) => Some(&named & &known),
+            (named, known) => named.or(known),
+        };
+        if let Some(names) = candidates {
+            for name in &names {
                 Profile::find(store, name)?.map(Profile::public).map(&mut visit).transpose()?;
             }
             return Ok(());
@@ -95,12 +108,16 @@ impl Read for FindUsers {
         if self.names.is_some() { Cost::Scan } else { Self::COST }
     }
 
+    fn content_since(&self) -> u16 {
+        if matches!(self.filter, UserFilter::Guests | UserFilter::NoGuests) { Feature::People.since() } else { 0 }
+    }
+
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Matches<FoundUser>, Failure> {
         if let Some(channel) = &self.channel {
             channels::require_visible(store, reader, channel)?;
         }
         let (words, mut best) = (Words::of(self.words.as_ref()), Best::of(self.window));
-        self.visit_candidates(store, |profile| {
+        self.visit_candidates(store, reader, |profile| {
             let user = &profile.account.user;
             let shown = fold(profile.account.display_name.as_ref().map_or(user.as_str(), Label::as_str));
             let names = [shown, fold(user.as_str())];

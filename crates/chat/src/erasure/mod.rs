@@ -3,11 +3,12 @@
 //! The handle stays with the disabled account, so that nobody inherits its conversations, and in the audit trail. A removed
 //! address stays, too, because it keeps single sign-on from giving the person a new account.
 
-use crate::accounts::attributes::{self, AccountAttribute, AccountAttributes};
+use crate::accounts::attributes::{self, AccountAttributes};
 use crate::files::uploads;
 use crate::imports::records::{self, ImportedPerson};
 use crate::mail::addresses;
 use crate::messages::ops::remove_content;
+use crate::provisioning;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::right::Right;
@@ -145,10 +146,12 @@ impl Operation for EraseProfile {
         let store = &mut *context.store;
         let known = attributes::of(store, user)?;
         known.picture.into_iter().for_each(|id| store.delete(keys::picture(id)));
-        let kept = AccountAttributes::from_iter([AccountAttribute::Kind(known.kind)]);
+        let kept =
+            AccountAttributes { kind: known.kind, reach: known.reach, ends_at: known.ends_at, ..Default::default() };
         store.set(keys::account_attributes(user), (!kept.is_empty()).then(|| encode(&kept)));
         addresses::forget(store, user)?;
         sign_in::forget(store, user);
+        provisioning::forget(store, user)?;
         push::put(store, user, &[]);
         uploads::own(store, user)?.into_iter().try_for_each(|(id, _)| files::remove(store, id))?;
         forget_imported(store, user)?;

@@ -67,6 +67,11 @@ pub(crate) fn person(source: &Label) -> Vec<u8> {
     compose(b'I', &["p", source.as_str()], None)
 }
 
+/// Marks an account whose person an import has seen as a guest. From cluster version 11 on.
+pub(crate) fn guest(user: &UserName) -> Vec<u8> {
+    compose(b'I', &["g", user.as_str()], None)
+}
+
 pub(crate) fn progress(channel: &ChannelName) -> Vec<u8> {
     compose(b'I', &["s", channel.as_str()], None)
 }

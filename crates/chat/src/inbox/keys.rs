@@ -10,6 +10,8 @@
 //! | `f` user, thread | the user's `Follow` |
 //! | `g` thread, user | nothing: the user has a record `f` |
 //! | `l` channel, user | nothing: the user has chosen `Level::All` |
+//! | `m` group, channel, id | nothing: the message mentions the group |
+//! | `n` id | the author of the message, and the groups that it mentions |
 //! | `o` user, time | a followed thread, under the time of its last activity |
 //! | `s` user, id | nothing: the user has saved the message |
 //! | `t` thread | the thread's `Followers` |
@@ -84,10 +86,30 @@ pub(super) fn next_watched(
     user: &UserName,
     after: Option<&ChannelName>,
 ) -> Result<Option<ChannelName>> {
-    let rest =
-        under(&compose(b'N', &["u", user.as_str()], None), after.map(|last| watched(user, last).key(Timestamp(0))));
+    next_channel(kv, ("u", user), after.map(|last| watched(user, last)))
+}
+
+pub(super) fn of_group(group: &UserName, channel: &ChannelName) -> List {
+    List(compose(b'N', &["m", group.as_str(), channel.as_str()], None))
+}
+
+/// The next conversation in which the group was mentioned.
+pub(super) fn next_of_group(
+    kv: &dyn ReadKv,
+    group: &UserName,
+    after: Option<&ChannelName>,
+) -> Result<Option<ChannelName>> {
+    next_channel(kv, ("m", group), after.map(|last| of_group(group, last)))
+}
+
+fn next_channel(kv: &dyn ReadKv, (kind, owner): (&str, &UserName), after: Option<List>) -> Result<Option<ChannelName>> {
+    let rest = under(&compose(b'N', &[kind, owner.as_str()], None), after.map(|last| last.key(Timestamp(0))));
     let names = |key: &[u8]| key.len().saturating_sub(size_of::<u64>());
     scan::first(kv, &rest, Direction::Forward, |key, _| name_of(&key[..names(key)], 2, ChannelName::new))
+}
+
+pub(super) fn groups_of(id: Timestamp) -> Vec<u8> {
+    compose(b'N', &["n"], Some(id.0))
 }
 
 pub(super) fn choice(user: &UserName, channel: &ChannelName) -> Vec<u8> {

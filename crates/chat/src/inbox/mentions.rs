@@ -6,7 +6,9 @@ use super::marks::{self, Pending};
 use crate::accounts;
 use crate::channels::conversations;
 use crate::channels::memberships::JOINED_MAX;
+use crate::inbox::group_mentions::{self, Joined};
 use crate::request::context::Context;
+use crate::request::read::Reader;
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes, scan};
@@ -119,12 +121,13 @@ pub(crate) fn named_by(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Re
     store.read(&keys::mentioned_by(channel, id))
 }
 
-/// Those of the users who can read the caller's message.
+/// Those of the users whom the caller knows, and who can read the caller's message.
 fn readers(context: &Context<'_, '_, '_>, channel: &ChannelName, users: &[UserName]) -> Result<Vec<UserName>> {
     let (is_open, mut readers) = (!accounts::is_closed(context.store)?, Vec::new());
     for user in users.iter().filter(|user| *user != context.user) {
         let is_there = is_open || accounts::find_active(context.store, user)?.is_some();
-        if is_there && conversations::may_see(context.store, channel, user)? {
+        let is_known = is_there && Reader::user(context.user).knows(context.store, user)?;
+        if is_known && conversations::may_see(context.store, channel, user)? {
             readers.push(user.clone());
         }
     }
@@ -141,7 +144,7 @@ pub(crate) fn put(context: &mut Context<'_, '_, '_>, channel: &ChannelName, user
     if context.has(Feature::Inbox) && !readers.is_empty() {
         context.store.put(keys::mentioned_by(channel, context.at), encode(&readers));
     }
-    Ok(())
+    group_mentions::set(context, (channel, context.at), users)
 }
 
 fn forget(store: &mut Overlay<'_>, user: &UserName, (channel, id): MessageKey<'_>) -> Result<()> {
@@ -174,7 +177,7 @@ pub(super) fn replace(
     }
     // Also an empty list is stored, because it ends the old mentions, which cannot be found from here.
     context.store.put(keys::mentioned_by(message.0, message.1), encode(&named));
-    Ok(added)
+    group_mentions::set(context, message, users).map(|()| added)
 }
 
 /// Removes the mentions of a message. Those from before `Feature::Inbox` cannot be found, and stay.
@@ -183,7 +186,7 @@ pub(super) fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> 
         users.iter().try_for_each(|user| forget(store, user, (channel, id)))?;
         store.delete(keys::mentioned_by(channel, id));
     }
-    Ok(())
+    group_mentions::remove(store, (channel, id))
 }
 
 /// Keeps the old mentions in hidden replies new, when a conversation's position moves from `from` to `to`.
@@ -256,6 +259,21 @@ fn counts(store: &Overlay<'_>, user: &UserName, (channel, id): MessageKey<'_>) -
     let is_edited = notes.iter().any(|note| matches!(note, Note::EditedAt(_)));
     let is_named = !is_edited || named_by(store, (channel, id))?.is_none_or(|named| named.contains(user));
     Ok(is_named && !notes::is_deleted(&notes) && !follow.is_some_and(|follow| follow.covers(id)))
+}
+
+/// Adds the messages after this one that mention the user only through one of these groups.
+pub(crate) fn add_unread_of_groups(
+    store: &Overlay<'_>,
+    (user, channel): (&UserName, &ChannelName),
+    (groups, after): (&[Joined], Option<Timestamp>),
+    mut count: u32,
+) -> Result<u32> {
+    for id in group_mentions::between(store, (user, channel), groups, (after, None))? {
+        let thread = notes::thread(&notes::of(store, channel, id)?);
+        let follow = thread.map(|(thread, _)| follows::of(store, user, thread)).transpose()?.unwrap_or_default();
+        count += u32::from(!follow.covers(id) && stored(store, user, (channel, id))?.is_none());
+    }
+    Ok(count.min(COUNTED_MAX))
 }
 
 /// How many messages after this one mention a user.

@@ -6,6 +6,7 @@
 pub(crate) mod arrivals;
 pub mod choices;
 pub(crate) mod follows;
+pub(crate) mod group_mentions;
 pub(crate) mod keys;
 pub(crate) mod marks;
 pub mod mentions;

@@ -5,6 +5,7 @@ use super::marks::{self, Pending};
 use super::mentions::{self, Call, Stored};
 use super::{follows, keys};
 use crate::channels::memberships;
+use crate::inbox::group_mentions;
 use crate::table::keys::{imported, read_position};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
@@ -134,7 +135,7 @@ impl<'a> Standing<'a> {
             Some(Stored::Current) => true,
             Some(Stored::Old) => is_pending || !is_passed,
             None => false,
-        };
+        } || group_mentions::reaches(store, user, id)?;
         if is_mention || choice.level == Level::Mute || id <= choice.unmuted_at {
             return Ok(is_mention.then_some(Reason::Mention));
         }

@@ -7,6 +7,7 @@ use super::rules::{Item, Standing};
 use super::{follows, mentions};
 use crate::channels::conversations;
 use crate::channels::memberships::JOINED_MAX;
+use crate::inbox::group_mentions::{self, Joined};
 use crate::table::blocks;
 use crate::table::keys::{all_joined, id_of, name_of, read_position, replies};
 use crate::table::kv::{Direction, KeyRange, Result};
@@ -89,19 +90,25 @@ pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) 
     };
     collector.pending()?;
     let mut mentioned = mentions::Places::of(store.kv(), user)?;
-    let all = conversations_of(store, user, &collector.wanted)?;
+    let of_groups = group_mentions::places(store, user)?;
+    let mut all = conversations_of(store, user, &collector.wanted)?;
+    for channel in of_groups.keys().filter(|channel| collector.wanted.covers(channel)) {
+        all.entry(channel.clone()).or_default();
+    }
     let own =
         |key: fn(&UserName, &ChannelName) -> Vec<u8>| Vec::from_iter(all.keys().map(|channel| key(user, channel)));
     let (positions, choices) =
         (scan::each(store.kv(), &own(read_position))?, scan::each::<Choice>(store.kv(), &own(keys::choice))?);
     for (((channel, may_watch), read), choice) in all.into_iter().zip(positions).zip(choices) {
-        if !may_watch && choice.is_none() && !mentioned.has(&channel)? && newest_call(store, &channel)? <= read {
+        let groups = of_groups.get(&channel).map_or(&[][..], Vec::as_slice);
+        let has_mentions = mentioned.has(&channel)? || !groups.is_empty();
+        if !may_watch && choice.is_none() && !has_mentions && newest_call(store, &channel)? <= read {
             continue;
         }
         let standing = Standing::with(store, user, channel, (read.unwrap_or_default(), choice.unwrap_or_default()))?;
-        if standing.joined_at.is_some() || !standing.channel.is_private() {
+        if standing.joined_at.is_some() || conversations::may_see(store, &standing.channel, user)? {
             let watched = if may_watch { collector.watched(&standing.channel)? } else { Some(Vec::new()) };
-            collector.conversation(&standing, watched.as_deref(), mentioned.has(&standing.channel)?)?;
+            collector.conversation(&standing, watched.as_deref(), (has_mentions, groups))?;
         }
     }
     Ok(collector.found)
@@ -170,13 +177,21 @@ impl Collector<'_> {
         Ok(Some(all))
     }
 
-    fn conversation(&mut self, standing: &Standing<'_>, watched: Option<&[Watched]>, has_mentions: bool) -> Result<()> {
+    fn conversation(
+        &mut self,
+        standing: &Standing<'_>,
+        watched: Option<&[Watched]>,
+        (has_mentions, groups): (bool, &[Joined]),
+    ) -> Result<()> {
         let (user, Standing { channel, read, choice, .. }) = (self.user, standing);
         // A mention in a hidden reply can lie before the conversation's position. Its thread is then watched.
         let first_unread =
             watched.map_or(Timestamp(0), |all| all.iter().fold(*read, |first, (_, after)| first.min(*after)));
         if has_mentions {
             self.index(standing, first_unread, |page| crate::table::keys::mentions(user, channel, page))?;
+        }
+        for (group, joined_at) in groups {
+            self.index(standing, first_unread.max(*joined_at), |page| keys::of_group(group, channel).range(page))?;
         }
         if choice.level != Level::default() && standing.joined_at.is_some() {
             self.found.levels.insert(channel.clone(), choice.level);

@@ -5,6 +5,7 @@ use crate::accounts::attributes::{self, AccountAttribute, Profile};
 use crate::accounts::{self, audit};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys::{compose, under};
@@ -12,6 +13,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::caller::TokenKind;
+use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, EmailAddress, UserName};
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
@@ -65,6 +67,50 @@ fn put(context: &mut Context<'_, '_, '_>, user: &UserName, new: Option<&EmailAdd
     }
     links::end_reset(context.store, user)?;
     attributes::set(context, user, [AccountAttribute::Email(new.cloned()), AccountAttribute::NewEmail(None)])
+}
+
+/// The account that has this address, or that was invited at it. For gateways, which let people sign in with it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadAddressOwner {
+    pub address: EmailAddress,
+}
+
+impl Read for ReadAddressOwner {
+    type Output = Option<UserName>;
+
+    const COST: Cost = Cost::Record;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Option<UserName>, Failure> {
+        Ok(owner(store, &self.address)?.or(invitee(store, &self.address)?))
+    }
+}
+
+/// The confirmed addresses of these users, by which an import matches people. Only the first `PAGE_MAX` count.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadAddresses {
+    pub users: Vec<UserName>,
+}
+
+impl Read for ReadAddresses {
+    type Output = Vec<(UserName, EmailAddress)>;
+
+    const COST: Cost = Cost::Page;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        let mut all = Vec::new();
+        for user in self.users.iter().take(PAGE_MAX as usize) {
+            all.extend(attributes::of(store, user)?.email.map(|address| (user.clone(), address)));
+        }
+        Ok(all)
+    }
 }
 
 /// Stored in the log: add new variants at the end.

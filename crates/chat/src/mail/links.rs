@@ -166,7 +166,7 @@ pub struct RequestReset {
 
 impl RequestReset {
     /// The user, and the address as the account spells it.
-    fn account(&self, store: &Overlay<'_>) -> Result<(UserName, EmailAddress), Failure> {
+    pub(crate) fn account(&self, store: &Overlay<'_>) -> Result<(UserName, EmailAddress), Failure> {
         let unknown = || Refusal::NoEmail(UserName::anonymous());
         let user = addresses::owner(store, &self.address)?.ok_or_else(unknown)?;
         require(accounts::require_active(store, &user)?.password.is_some(), unknown())?;

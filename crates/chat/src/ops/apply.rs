@@ -1,10 +1,12 @@
 //! Applies the operations of one log entry. The result depends only on the table and the operations, so all replicas
 //! agree.
 
+use crate::accounts::UserChange;
+use crate::groups::roles;
 use crate::inbox::arrivals;
 use crate::mail::addresses;
 use crate::ops::outcome::Outcome;
-use crate::ops::{Action, PostPart};
+use crate::ops::{Action, AppChange, PostPart, rules};
 use crate::request::context::Context;
 use crate::table::blocks::{NewMessages, Segment};
 use crate::table::failure::Failure;
@@ -15,7 +17,7 @@ use crate::types::events::Event;
 use crate::types::feature::Feature;
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
-use crate::{access, sign_in, team};
+use crate::{access, leavers, provisioning, team};
 
 /// Applies the operations of one log entry in order.
 pub struct Applier<'e> {
@@ -47,6 +49,7 @@ impl<'e> Applier<'e> {
         self.last = self.last.max(at);
         let (messages, events) = (&mut self.messages, &mut self.events);
         let applied = access::check_role(store, user, action.right())
+            .and_then(|()| rules::check(action, store, user, version))
             .and_then(|()| action.check_limits(store, user, version))
             .and_then(|()| {
                 apply(action, &mut Context { store, messages, hints, events, user, at, wall, version, is_newest })
@@ -66,13 +69,20 @@ fn apply<'e>(action: &'e Action, context: &mut Context<'_, '_, 'e>) -> Result<Ou
     match action {
         Action::UseJoinLink(_) => team::welcome(context, context.user)?,
         Action::AddUser(added) => team::welcome(context, &added.user)?,
-        // A thief may have set the address, and could ask for a password there.
-        Action::DisableUser(disabled) if context.has(Feature::AccountRecovery) => {
-            sign_in::disable(context.store, &disabled.user)?;
-            addresses::set(context, &disabled.user, None)?;
-        }
+        Action::DisableUser(disabled) => provisioning::block(context.store, &disabled.user)?,
         Action::CreatePasswordLink(link) if context.has(Feature::AccountRecovery) => {
-            addresses::end_proposal(context, &link.user)?
+            addresses::end_proposal(context, &link.user)?;
+            provisioning::after_link(context, &link.user)?;
+        }
+        Action::ChangeUser(changed)
+            if context.has(Feature::People) && matches!(*changed.change, UserChange::Admin(_)) =>
+        {
+            roles::forget_admin(context.store, &changed.user);
+        }
+        Action::ChangeApp(app)
+            if context.has(Feature::People) && matches!(*app.change, AppChange::Renew(_) | AppChange::Remove) =>
+        {
+            leavers::close_bot(context, &app.name)?;
         }
         Action::Post(post) if context.has(Feature::Inbox) && post.channel.is_direct() => {
             arrivals::posted(context, &post.channel, None)?;

@@ -26,8 +26,8 @@ impl Action {
             // Only jobs and operators send these. A job that cannot save its progress would repeat its deliveries.
             Self::SaveProgress(_) | Self::SaveAppProgress(_) | Self::SaveLateEvents(_) => Growth::Little,
             Self::WriteVault(_) | Self::UndoImport(_) | Self::EraseTraces(_) => Growth::Little,
-            // The provider decides the size of a sign-in.
-            Self::SignOn(_) => Growth::Little,
+            // The provider decides the size of a sign-in. A full disk must not keep a leaver in the team.
+            Self::SignOn(_) | Self::FollowClaim(_) | Self::ChangePeople(_) => Growth::Little,
             _ if encode(self).len() > LITTLE_BYTES_MAX => Growth::Text,
             _ => Growth::Little,
         }

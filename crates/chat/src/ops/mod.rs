@@ -6,6 +6,7 @@
 pub(crate) mod apply;
 mod growth;
 pub(crate) mod outcome;
+mod rules;
 mod timed;
 
 pub use crate::access::ops::*;
@@ -22,12 +23,16 @@ pub use crate::erasure::{EraseProfile, EraseTraces, TRACES_MAX, Traces};
 pub use crate::files::bucket::MoveFile;
 pub use crate::files::ops::*;
 pub use crate::files::seal::SealFile;
+pub use crate::groups::ops::*;
+pub use crate::guests::{AddGuest, GUEST_CHANNELS_MAX, GuestAccess, LimitApp, ReachChange, SetReach};
 pub use crate::imports::ops::*;
 pub use crate::inbox::ops::*;
 pub use crate::jobs::{SaveProgress, TakeLease};
+pub use crate::leavers::{DisableUser, FireTimer};
 pub use crate::mail::addresses::ChangeEmail;
 pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
+pub use crate::provisioning::ops::*;
 pub use crate::push::{AddDevice, ProposePushKey, RemoveDevice};
 pub use crate::reactions::ops::*;
 pub use crate::request::operation::Done;
@@ -128,6 +133,7 @@ macro_rules! operations {
 
             /// Validates the operation before it is logged, and returns the channel to lock.
             pub fn validate(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
+                rules::check(self, store, user, version)?;
                 let channel = match self { $(Self::$operation(operation) => operation.validate(store, user)),* }?;
                 self.check_limits(store, user, version).map(|()| channel)
             }
@@ -249,6 +255,16 @@ operations! {
     EraseProfile since 11 unsimulated,
     MoveFile since 11 unsimulated,
     Timed since 11 unsimulated,
+    SetReach since 11 unsimulated,
+    AddGuest since 11 unsimulated,
+    LimitApp since 11 unsimulated,
+    FireTimer since 11 unsimulated,
+    AddGroup since 11 unsimulated,
+    ChangeGroup since 11 unsimulated,
+    FollowClaim since 11 unsimulated,
+    ChangePeople since 11 unsimulated,
+    UnblockUser since 11 unsimulated,
+    ImportGuests since 11 unsimulated,
 }
 
 #[cfg(feature = "sim")]
@@ -306,9 +322,9 @@ impl Action {
     }
 
     /// The channel of an action that the hints know to be valid. `None` means unknown.
-    pub fn known_valid(&self, hints: &Hints) -> Option<&ChannelName> {
+    pub fn known_valid(&self, hints: &Hints, user: &UserName) -> Option<&ChannelName> {
         let Self::Post(post) = self else { return None };
-        hints.has_channel(&post.channel).then_some(&post.channel)
+        hints.allows_post(&post.channel, user).then_some(&post.channel)
     }
 
     /// Compares the clients' requests, and ignores data that a gateway or the primary added.

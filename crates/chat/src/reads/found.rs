@@ -18,18 +18,21 @@ use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
 use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, MemberPage};
 use crate::channels::renames::ChannelKey;
-use crate::directory::{FoundChannel, FoundUser, Matches, References};
+use crate::directory::{ChannelFacts, FoundChannel, FoundUser, Matches, PersonFacts, References};
 use crate::files::reads::{FilePlace, FileState};
 use crate::files::seal::PiecePlace;
 use crate::files::usage::FileUsage;
+use crate::groups::reads::{FoundGroup, Visibility};
 use crate::imports::reads::ImportAnswer;
 use crate::inbox::reads::{Summary, ThreadState};
 use crate::inbox::rules::Reason;
 use crate::jobs::{Job, JobName, Receiver, Waiting};
+use crate::leavers::reads::Leaving;
 use crate::mail::invitees::Invitee;
 use crate::mail::links::LinkMail;
 use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 use crate::messages::history;
+use crate::provisioning::Listing;
 use crate::push::{Device, PushKey};
 use crate::request::read::{Annotated, Selection};
 use crate::search::ranked::{Hits, Ranked, Resume};
@@ -37,16 +40,17 @@ use crate::sign_in::SignInState;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::team::Team;
+use crate::timers::Timer;
 use crate::types::manifest::Manifest;
 use crate::types::model::{Channel, Message};
-use crate::types::names::{ChannelName, Label, Password, UserName};
+use crate::types::names::{ChannelName, EmailAddress, Label, Password, UserName};
 use crate::types::notes::{File, Notes};
 use crate::types::packed::Packed;
 use crate::types::page::Messages;
 use crate::types::time::Timestamp;
 use crate::vault::VaultRecord;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The answer to a read. Sent between processes: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -148,6 +152,18 @@ pub enum Found {
     Piece(PiecePlace),
     Manifests(Vec<Manifest>),
     SessionStart(Timestamp),
+    Groups(Vec<FoundGroup>),
+    Visibility(Box<Visibility>),
+    KnownPeople(Option<BTreeSet<UserName>>),
+    Timers(Vec<Timer>),
+    Leaving(Box<Leaving>),
+    TokenMakers(Vec<Option<UserName>>),
+    Listings(Vec<Listing>),
+    PersonFacts(Vec<PersonFacts>),
+    ChannelFacts(Vec<ChannelFacts>),
+    Flag(bool),
+    User(Option<UserName>),
+    Addresses(Vec<(UserName, EmailAddress)>),
 }
 
 impl Found {
@@ -334,6 +350,18 @@ plain_answers! {
     Piece(PiecePlace),
     Manifests(Vec<Manifest>),
     SessionStart(Timestamp),
+    Groups(Vec<FoundGroup>),
+    Visibility(Box<Visibility>),
+    KnownPeople(Option<BTreeSet<UserName>>),
+    Timers(Vec<Timer>),
+    Leaving(Box<Leaving>),
+    TokenMakers(Vec<Option<UserName>>),
+    Listings(Vec<Listing>),
+    PersonFacts(Vec<PersonFacts>),
+    ChannelFacts(Vec<ChannelFacts>),
+    Flag(bool),
+    User(Option<UserName>),
+    Addresses(Vec<(UserName, EmailAddress)>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

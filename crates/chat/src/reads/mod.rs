@@ -23,13 +23,17 @@ pub use crate::files::bucket::ReadManifests;
 pub use crate::files::reads::*;
 pub use crate::files::seal::{PiecePlace, ReadPiece};
 pub use crate::files::usage::{FileSum, FileUsage, ReadFileUsage};
+pub use crate::groups::reads::*;
 pub use crate::imports::reads::*;
 pub use crate::inbox::reads::*;
 pub use crate::jobs::{ReadJobs, ReadWaiting};
+pub use crate::leavers::reads::*;
+pub use crate::mail::addresses::{ReadAddressOwner, ReadAddresses};
 pub use crate::mail::invitees::ReadInvitee;
 pub use crate::mail::links::ReadLinkMails;
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 pub use crate::messages::reads::*;
+pub use crate::provisioning::reads::*;
 pub use crate::push::{ReadDevices, ReadPushKey};
 pub use crate::request::read::{Annotated, Cost};
 pub use crate::retention::reads::*;
@@ -37,8 +41,9 @@ pub use crate::search::ranked::{Hits, Resume};
 pub use crate::search::reads::*;
 pub use crate::sign_in::ReadSignIn;
 pub use crate::stars::reads::*;
-pub use crate::team::{ReadTeam, ReadTeamName};
+pub use crate::team::{ReadMailTextHidden, ReadTeam, ReadTeamName};
 pub use crate::threads::reads::*;
+pub use crate::timers::ReadTimers;
 pub use crate::unread::reads::*;
 pub use crate::vault::ReadVault;
 pub use found::{AttributeLists, Found};
@@ -237,6 +242,19 @@ reads! {
     Piece(ReadPiece) since 11 unsimulated,
     Manifests(ReadManifests) since 11 unsimulated,
     SessionStart(ReadSessionStart) since 11 unsimulated,
+    Groups(ReadGroups) since 11 unsimulated,
+    GroupMembers(ReadGroupMembers) since 11 unsimulated,
+    Visibility(ReadVisibility) since 11 unsimulated,
+    KnownPeople(ReadKnownPeople) since 11 unsimulated,
+    Timers(ReadTimers) since 11 unsimulated,
+    Leaving(ReadLeaving) since 11 unsimulated,
+    TokenMakers(ReadTokenMakers) since 11 unsimulated,
+    Listings(ReadListings) since 11 unsimulated,
+    PersonFacts(ReadPersonFacts) since 11 unsimulated,
+    ChannelFacts(ReadChannelFacts) since 11 unsimulated,
+    MailTextHidden(ReadMailTextHidden) since 11 unsimulated,
+    AddressOwner(ReadAddressOwner) since 11 unsimulated,
+    Addresses(ReadAddresses) since 11 unsimulated,
 }
 
 impl Query {

@@ -6,9 +6,11 @@ use crate::table::failure::{Failure, require};
 use crate::table::hints::Hints;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::types::audit::AccountChange;
 use crate::types::events::{Change, Event};
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::people::PeopleAct;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 
@@ -53,6 +55,11 @@ impl Context<'_, '_, '_> {
         if self.has(Feature::Events) {
             self.events.push(Event { at: self.at, user: self.user.clone(), change });
         }
+    }
+
+    /// Makes the user's streams read their rights again.
+    pub(crate) fn emit_rights_of(&mut self, user: &UserName) {
+        self.emit(Change::Account(AccountChange::People { user: user.clone(), act: PeopleAct::RightsChanged }));
     }
 
     /// The newest message of a channel, including the posts of this entry.

@@ -2,5 +2,6 @@
 
 pub mod context;
 pub mod operation;
+pub mod reach;
 pub mod read;
 pub mod right;

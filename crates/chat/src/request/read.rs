@@ -1,14 +1,14 @@
-//! The trait of all reads, and the reader, who decides which conversations a read may show.
+//! The trait of all reads, and their common results.
+
+pub use crate::request::reach::Reader;
 
 use crate::request::right::Right;
-use crate::table::blocks::{self, BlockRef};
-use crate::table::failure::{Failure, require};
+use crate::table::failure::Failure;
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::Overlay;
 use crate::table::{keys, scan};
 use crate::types::model::Page;
 use crate::types::names::{ChannelName, UserName};
-use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use std::collections::BTreeMap;
 
@@ -96,35 +96,4 @@ impl Selection {
 pub struct Annotated<P, T> {
     pub page: P,
     pub by_id: BTreeMap<Timestamp, T>,
-}
-
-/// Decides which conversations a caller may see.
-#[derive(Clone, Copy)]
-pub enum Reader<'a> {
-    /// `None` for a caller without a proof, who sees only public channels.
-    User(Option<&'a UserName>),
-    /// Sees every conversation, as an export does. The calling code must restrict access.
-    Unrestricted,
-}
-
-impl<'a> Reader<'a> {
-    pub(crate) fn user(user: &'a UserName) -> Self {
-        Self::User(Some(user))
-    }
-
-    /// Does not check that the conversation exists.
-    pub(crate) fn may_see(self, store: &Overlay<'_>, channel: &ChannelName) -> Result<bool> {
-        match self {
-            Self::User(None) => Ok(!channel.is_private()),
-            Self::User(Some(user)) => Ok(!channel.is_private() || store.has(&keys::member(channel, user))?),
-            Self::Unrestricted => Ok(true),
-        }
-    }
-
-    /// The block of a message, if the message exists and the reader may see it.
-    pub(crate) fn require_message(self, store: &Overlay<'_>, id: Timestamp) -> Result<BlockRef, Failure> {
-        let block = blocks::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
-        require(self.may_see(store, &block.channel)?, Refusal::MessageNotFound(id))?;
-        Ok(block)
-    }
 }

@@ -1,6 +1,7 @@
 //! Decides whether one message matches a search. It compares what people see, and not the stored markup.
 
 use crate::accounts;
+use crate::request::reach::Reader;
 use crate::search::Term;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
@@ -23,6 +24,7 @@ const BETWEEN: &str = "\0";
 
 pub(super) struct Matcher<'m> {
     store: &'m Overlay<'m>,
+    reader: Reader<'m>,
     pub(super) author: Vec<&'m UserName>,
     /// Folded again, because a gateway of an earlier release folds less.
     pub(super) phrases: Vec<String>,
@@ -35,9 +37,9 @@ pub(super) struct Matcher<'m> {
 }
 
 impl<'m> Matcher<'m> {
-    pub(super) fn new(store: &'m Overlay<'m>, terms: &'m [Term]) -> Self {
+    pub(super) fn new(store: &'m Overlay<'m>, reader: Reader<'m>, terms: &'m [Term]) -> Self {
         let (author, phrases, excluded, names) = Default::default();
-        let mut matcher = Self { store, author, phrases, excluded, has_file: false, names, work: 0 };
+        let mut matcher = Self { store, reader, author, phrases, excluded, has_file: false, names, work: 0 };
         for term in terms {
             match term {
                 Term::Words(words) => matcher.phrases.push(fold(words)),
@@ -55,7 +57,7 @@ impl<'m> Matcher<'m> {
         self.has_file || !self.phrases.is_empty()
     }
 
-    /// The text as people see it. Mentioned people have both their handles and their display names.
+    /// The text as people see it. Mentioned people have their handles, and their display names if the reader knows them.
     fn seen<'t>(&mut self, text: &'t str) -> Result<Cow<'t, str>> {
         if !has_markup(text) {
             return Ok(text.into());
@@ -69,7 +71,8 @@ impl<'m> Matcher<'m> {
             {
                 self.work += LOOKUP_WORK;
                 let name = accounts::find(self.store, &user)?.and_then(|account| account.display_name);
-                self.names.insert((*handle).to_owned(), name);
+                let is_known = name.is_some() && self.reader.knows(self.store, &user)?;
+                self.names.insert((*handle).to_owned(), name.filter(|_| is_known));
             }
         }
         let name_of = |handle: &str| self.names.get(handle)?.as_ref().map(Label::as_str);
@@ -135,7 +138,7 @@ mod tests {
         let change = UserChange::DisplayName(Label::new(&"\u{fdfa}".repeat(80)).ok()).into();
         cluster.by("eve", ChangeUser { user: user("eve"), change }).expect("renamed");
         let (store, text) = (Overlay::new(&cluster.disk), "@eve ".repeat(8_000));
-        let seen = Matcher::new(&store, &[]).seen(&text).expect("reads").len();
+        let seen = Matcher::new(&store, Reader::Unrestricted, &[]).seen(&text).expect("reads").len();
         assert!((2 * text.len()..3 * text.len()).contains(&seen), "{seen} bytes");
     }
 }

@@ -171,6 +171,7 @@ impl<'b> Best<'b> {
             channel: walk.channel,
             has_file: walk.matcher.has_file,
             private: if walk.channel.is_some() { None } else { private_of(walk.store, reader)? },
+            only: reader.limited_to(walk.store)?,
             renamed,
             before: self.before,
             from: Rank::first_at(self.read.period.after.unwrap_or_default()),

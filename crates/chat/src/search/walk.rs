@@ -68,7 +68,7 @@ impl<'w> Walk<'w> {
         terms: &'w [Term],
         period: Period,
     ) -> Result<Self, Failure> {
-        let (channel, matcher) = (channel_of(terms), Matcher::new(store, terms));
+        let (channel, matcher) = (channel_of(terms), Matcher::new(store, reader, terms));
         channel.map(|name| channels::require_visible(store, reader, name)).transpose()?;
         Ok(Self { store, channel, matcher, reader, channels: BTreeMap::new(), after: None, period })
     }

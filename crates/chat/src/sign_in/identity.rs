@@ -5,12 +5,15 @@
 
 use super::rules::{self, SignInRules};
 use super::{address, ensure, factor, key, record};
+use crate::accounts::attributes::AccountAttribute;
 use crate::accounts::{self, Record, attributes, audit};
 use crate::mail::{addresses, links};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::reach;
 use crate::request::right::Right;
-use crate::table::failure::Failure;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::team;
@@ -19,12 +22,10 @@ use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::events::Change;
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
+use crate::types::people::PeopleRefusal;
 use crate::types::refusal::Refusal;
 use crate::types::sign_in::{SignInAct, SignInRefusal};
 use serde::{Deserialize, Serialize};
-
-/// A taken handle gets a number up to this one.
-const NUMBER_MAX: u32 = 9_999;
 
 /// A hash of the claims `iss` and `sub`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -35,6 +36,7 @@ struct Identity {
     issuer: String,
     subject: SubjectHash,
     /// The person came with an admin's link from outside the allowed domains and groups, which therefore do not apply.
+    /// From cluster version 11 on, only a guest gets this exemption, and it ends with a sign-in from inside.
     is_guest: bool,
     /// The person came with a link or a session. Without domains and groups, only these people get in.
     is_vouched: bool,
@@ -64,6 +66,28 @@ pub(super) fn suspend(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
         store.put(key("u", user.as_str()), encode(&Identity { is_suspended: true, ..identity }));
     }
     Ok(())
+}
+
+/// For a person whom the company's directory has brought back.
+pub(crate) fn resume(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    if let Some(identity) = find(store, user)? {
+        store.put(key("u", user.as_str()), encode(&Identity { is_suspended: false, ..identity }));
+    }
+    Ok(())
+}
+
+/// The person of the provider then gets an account of their own.
+pub(crate) fn disconnect(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    if let Some(identity) = find(store, user)? {
+        store.delete(subject_key(&identity.subject));
+        store.delete(key("u", user.as_str()));
+    }
+    Ok(())
+}
+
+/// Whether the allowed domains and groups do not apply to the user.
+pub(crate) fn is_exempt(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    Ok(find(store, user)?.is_some_and(|identity| identity.is_guest && !identity.is_suspended))
 }
 
 /// A person whose ID token a gateway has checked.
@@ -105,7 +129,7 @@ impl Visitor {
             SignInRefusal::PasswordsOff,
         )?;
         let is_invited = token.kind == TokenKind::Link && !is_reset;
-        let is_guest = find(store, &token.user)?.is_some_and(|identity| identity.is_guest && !identity.is_suspended);
+        let is_guest = is_exempt(store, &token.user)?;
         ensure(is_invited || is_guest || !self.is_outside(rules), self.not_allowed()).map(|()| token.user)
     }
 
@@ -129,7 +153,7 @@ impl Visitor {
         if let Some(identity) = known {
             return ensure(!identity.is_suspended, SignInRefusal::Removed).map(|()| None);
         }
-        self.claimed(store, &rules)?.map_or_else(|| self.free_handle(store), Ok).map(Some)
+        self.claimed(store, &rules)?.map_or_else(|| accounts::free_handle(store, &self.handle), Ok).map(Some)
     }
 
     /// The account with the person's address.
@@ -154,16 +178,6 @@ impl Visitor {
         // Otherwise the mailbox alone would open the account.
         ensure(factor::find(store, &user)?.is_none(), SignInRefusal::Protected)?;
         Ok(Some(user))
-    }
-
-    fn free_handle(&self, store: &Overlay<'_>) -> Result<UserName, Failure> {
-        let numbered = (2..=NUMBER_MAX).filter_map(|number| UserName::handle(&format!("{}{number}", self.handle)).ok());
-        for handle in std::iter::once(self.handle.clone()).chain(numbered) {
-            if !handle.is_keyword() && accounts::find(store, &handle)?.is_none() {
-                return Ok(handle);
-            }
-        }
-        Err(Refusal::UserExists(self.handle.clone()).into())
     }
 
     /// A link replaces the password, which may be stolen. The owner also notices if somebody else used the link.
@@ -230,6 +244,27 @@ pub struct SignOn {
     pub visitor: Box<Visitor>,
 }
 
+impl SignOn {
+    /// The rules of `Feature::People`: nobody enters a bot's account, and only a guest gets a new exemption.
+    pub(crate) fn check_account(&self, store: &Overlay<'_>) -> Result<(), Failure> {
+        let visitor = &self.visitor;
+        let connected = visitor.account(store)?;
+        if let Some(user) = connected.as_ref().filter(|_| visitor.voucher.is_some()) {
+            let is_outside = visitor.is_outside(&rules::stored(store)?);
+            ensure(!is_outside || reach::is_guest(store, user)? || is_exempt(store, user)?, SignInRefusal::NoGuest)?;
+        }
+        let Some(user) = connected.or(owner(store, &visitor.subject)?) else { return Ok(()) };
+        require(!attributes::is_bot(store, &user)?, PeopleRefusal::NoPerson(user).into())
+    }
+
+    fn note_sign_in(&self, context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
+        if let Some(identity) = find(context.store, user)?.filter(|one| one.is_guest && self.visitor.is_allowed) {
+            context.store.put(key("u", user.as_str()), encode(&Identity { is_guest: false, ..identity }));
+        }
+        attributes::set(context, user, [AccountAttribute::SignedOnAt(Some(context.wall))])
+    }
+}
+
 impl Operation for SignOn {
     type Output = Done;
 
@@ -256,7 +291,11 @@ impl Operation for SignOn {
         if context.has(Feature::ProviderAddress)
             && let Some(user) = owner(context.store, &self.visitor.subject)?
         {
-            address::follow(context, &user, &self.visitor, connected.is_none())?;
+            // The company's directory decides the address of its people.
+            if !context.store.has(&keys::listing(&user))? {
+                address::follow(context, &user, &self.visitor, connected.is_none())?;
+            }
+            self.note_sign_in(context, &user)?;
         }
         Ok(context.done())
     }

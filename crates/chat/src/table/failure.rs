@@ -1,6 +1,7 @@
 //! The error of a check, an operation or a query. One type lets `?` pass on both refusals and storage errors.
 
 use crate::table::kv::{Result, TableError};
+use crate::types::people::PeopleRefusal;
 use crate::types::refusal::Refusal;
 
 #[derive(Debug, thiserror::Error)]
@@ -11,6 +12,12 @@ pub enum Failure {
     /// The node shuts down.
     #[error(transparent)]
     Table(#[from] TableError),
+}
+
+impl From<PeopleRefusal> for Failure {
+    fn from(refusal: PeopleRefusal) -> Self {
+        Refusal::from(refusal).into()
+    }
 }
 
 impl Failure {

@@ -2,7 +2,7 @@
 //!
 //! Replicas may have different hints. So hints must affect only speed, never the contents of the store.
 
-use crate::types::names::ChannelName;
+use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use std::collections::BTreeSet;
 
@@ -12,19 +12,23 @@ const CHANNELS_MAX: usize = 10_000;
 /// The cache of one store. It is empty when the store is opened.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Hints {
-    /// Public channels that exist and are not archived. A post to them is not validated again.
+    /// Public channels that exist, and are neither archived nor read-only.
     channels: BTreeSet<ChannelName>,
+    /// Users who reach all public channels. Their posts to `channels` are not validated again.
+    users: BTreeSet<UserName>,
     /// The last segment, and channels that are known to have messages in it.
     segment: (Timestamp, BTreeSet<ChannelName>),
 }
 
 impl Hints {
-    /// Records that the channel exists, or that the current entry creates it.
-    pub(crate) fn saw_channel(&mut self, name: &ChannelName) {
-        if self.channels.len() >= CHANNELS_MAX {
+    /// Records that all users of the full reach may post to the channel, and that this user is one of them.
+    pub(crate) fn saw_post(&mut self, channel: &ChannelName, user: &UserName) {
+        if self.channels.len().max(self.users.len()) >= CHANNELS_MAX {
             self.channels.clear();
+            self.users.clear();
         }
-        self.channels.insert(name.clone());
+        self.channels.insert(channel.clone());
+        self.users.insert(user.clone());
     }
 
     /// Records that the channel has messages in this segment. Returns true if this was not known yet.
@@ -40,9 +44,13 @@ impl Hints {
         self.channels.remove(name);
     }
 
+    pub(crate) fn forget_user(&mut self, user: &UserName) {
+        self.users.remove(user);
+    }
+
     /// False means unknown.
-    pub(crate) fn has_channel(&self, name: &ChannelName) -> bool {
-        self.channels.contains(name)
+    pub(crate) fn allows_post(&self, channel: &ChannelName, user: &UserName) -> bool {
+        self.channels.contains(channel) && self.users.contains(user)
     }
 }
 
@@ -54,9 +62,16 @@ mod tests {
     fn seen_channels_are_cached_up_to_a_limit() {
         let name = |n: u32| ChannelName::new(&format!("c{n}")).expect("a name");
         let mut hints = Hints::default();
-        (0..10_000).for_each(|n| hints.saw_channel(&name(n)));
-        assert!((0..10_000).all(|n| hints.has_channel(&name(n))) && !hints.has_channel(&name(10_000)));
-        hints.saw_channel(&name(10_000));
-        assert!(hints.has_channel(&name(10_000)) && !hints.has_channel(&name(0)), "it begins anew");
+        (0..10_000).for_each(|n| hints.saw_post(&name(n), &UserName::anonymous()));
+        assert!(
+            (0..10_000).all(|n| hints.allows_post(&name(n), &UserName::anonymous()))
+                && !hints.allows_post(&name(10_000), &UserName::anonymous())
+        );
+        hints.saw_post(&name(10_000), &UserName::anonymous());
+        assert!(
+            hints.allows_post(&name(10_000), &UserName::anonymous())
+                && !hints.allows_post(&name(0), &UserName::anonymous()),
+            "it begins anew"
+        );
     }
 }

@@ -82,6 +82,12 @@
 //! | `G` `o`, id | the manifest of a file whose bytes lie in the team's bucket |
 //! | `G` `s`, user, id | when this session began, if that is not the time of its id |
 //! | `G` `e` | the timestamp of the last request to erase deleted data |
+//! | `G` `m` | nothing: mails have no texts of messages |
+//! | `G` `reach`, user | the user's `Reach`, unless it is the whole team (`request/reach.rs`) |
+//! | `G` `k`, user, id | the user who has made this token of another account |
+//! | `G` `group` | groups and their members: `groups/mod.rs` |
+//! | `G` `listed` | the people of the company's directory: `provisioning/mod.rs` |
+//! | `S` `timer`, time, task | a timer that waits (`timers`) |
 //! | `J` id | a profile picture |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |
@@ -505,6 +511,7 @@ pub(crate) fn picture(id: Timestamp) -> Vec<u8> {
 
 pub(crate) const TEAM: &[u8] = b"G";
 pub(crate) const JOIN_LINK: &[u8] = b"Gi\0";
+pub(crate) const MAIL_TEXT_HIDDEN: &[u8] = b"Gm\0";
 
 pub(crate) fn name_taken(name: &ChannelName) -> Vec<u8> {
     compose(b'G', &["t", name.as_str()], None)
@@ -541,6 +548,27 @@ pub(crate) fn token_of(user: &UserName, id: Timestamp) -> Vec<u8> {
 
 pub(crate) fn session_start(user: &UserName, id: Timestamp) -> Vec<u8> {
     compose(b'G', &["s", user.as_str()], Some(id.0))
+}
+
+pub(crate) fn token_maker(user: &UserName, id: Timestamp) -> Vec<u8> {
+    compose(b'G', &["k", user.as_str()], Some(id.0))
+}
+
+pub(crate) fn reach(user: &UserName) -> Vec<u8> {
+    compose(b'G', &["reach", user.as_str()], None)
+}
+
+pub(crate) fn all_reaches() -> KeyRange {
+    under(&compose(b'G', &["reach"], None), None)
+}
+
+pub(crate) fn listing(user: &UserName) -> Vec<u8> {
+    compose(b'G', &["listed", "p", user.as_str()], None)
+}
+
+/// Holds the key of the group that has or had this handle.
+pub(crate) fn group_handle(handle: &UserName) -> Vec<u8> {
+    compose(b'G', &["group", "h", handle.as_str()], None)
 }
 
 pub(crate) fn tokens_of(user: &UserName) -> KeyRange {

@@ -1,7 +1,7 @@
-//! The settings of the whole team: its name, the channels that new accounts are in, and the content of pushes.
+//! The settings of the whole team: its name, the channels that new accounts are in, and the content of pushes and mails.
 
-use crate::channels::ops::admit;
-use crate::channels::{self, conversations, renames};
+use crate::channels::ops::admit_at_end;
+use crate::channels::{self, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::read::{Cost, Read, Reader};
@@ -11,6 +11,7 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
@@ -37,6 +38,8 @@ pub enum TeamChange {
     /// Any name of each channel. Only the first `DEFAULT_CHANNELS_MAX` count.
     DefaultChannels(Vec<ChannelName>),
     HidesPushText(bool),
+    /// From cluster version 11 on.
+    HidesMailText(bool),
 }
 
 /// Idempotent. Existing accounts keep their channels.
@@ -52,6 +55,7 @@ impl ChangeTeam {
         match &*self.change {
             TeamChange::Name(name) => team.name.clone_from(name),
             TeamChange::HidesPushText(hides) => team.hides_push_text = *hides,
+            TeamChange::HidesMailText(_) => {}
             TeamChange::DefaultChannels(names) => {
                 team.default_channels.clear();
                 for name in names.iter().take(DEFAULT_CHANNELS_MAX) {
@@ -69,6 +73,10 @@ impl ChangeTeam {
 impl Operation for ChangeTeam {
     type Output = Done;
 
+    fn content_since(&self) -> u16 {
+        if matches!(*self.change, TeamChange::HidesMailText(_)) { Feature::People.since() } else { 0 }
+    }
+
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"ChangeTeam", self)
     }
@@ -82,6 +90,10 @@ impl Operation for ChangeTeam {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        if let TeamChange::HidesMailText(hides) = *self.change {
+            context.store.set(keys::MAIL_TEXT_HIDDEN.to_vec(), hides.then(Vec::new));
+            context.emit(Change::TeamChanged);
+        }
         let team = self.changed(context.store)?;
         if team != stored(context.store)? {
             context.store.put(keys::TEAM.to_vec(), encode(&team));
@@ -102,12 +114,7 @@ fn current(store: &Overlay<'_>) -> Result<Team> {
 
 /// Adds a new account to the default channels that are not archived.
 pub(crate) fn welcome(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
-    for channel in current(context.store)?.default_channels {
-        if !conversations::details(context.store, &channel)?.is_archived {
-            admit(context, &channel, user)?;
-        }
-    }
-    Ok(())
+    stored(context.store)?.default_channels.iter().try_for_each(|channel| admit_at_end(context, channel, user))
 }
 
 /// All settings of the team.
@@ -119,8 +126,26 @@ impl Read for ReadTeam {
 
     const COST: Cost = Cost::Record;
 
-    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Team, Failure> {
-        Ok(current(store)?)
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Team, Failure> {
+        let mut team = current(store)?;
+        if let Some(own) = reader.limited_to(store)? {
+            team.default_channels.retain(|channel| own.contains(channel));
+        }
+        Ok(team)
+    }
+}
+
+/// Whether mails say only that messages came. `Team` cannot gain a field, because release 3 has fixed its form.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadMailTextHidden;
+
+impl Read for ReadMailTextHidden {
+    type Output = bool;
+
+    const COST: Cost = Cost::Record;
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<bool, Failure> {
+        Ok(store.has(keys::MAIL_TEXT_HIDDEN)?)
     }
 }
 

@@ -220,3 +220,23 @@ pub(crate) fn filled(n: u64) -> Cluster {
     }
     cluster
 }
+
+pub(crate) fn make_guest(name: &str, channels: &[&str], ends_at: Option<u64>) -> SetReach {
+    let channels = Some(channels.iter().map(|name| channel(name)).collect());
+    SetReach {
+        user: user(name),
+        change: ReachChange::Guest(GuestAccess { ends_at: ends_at.map(Timestamp), channels }).into(),
+    }
+}
+
+pub(crate) fn add_group(handle: &str) -> AddGroup {
+    AddGroup { group: NewGroup { handle: user(handle), title: None, origin: GroupOrigin::admin() }.into() }
+}
+
+pub(crate) fn change_group(handle: &str, change: GroupChange) -> ChangeGroup {
+    ChangeGroup { group: user(handle), source: Source::Admin, change: change.into() }
+}
+
+pub(crate) fn profile(cluster: &Cluster, name: &str) -> Profile {
+    Profile::find(&crate::Overlay::new(&cluster.disk), &user(name)).expect("reads").expect("an account")
+}

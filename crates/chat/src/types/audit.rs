@@ -3,6 +3,7 @@
 use crate::types::caller::TokenKind;
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::people::PeopleAct;
 use crate::types::sign_in::SignInAct;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -82,6 +83,11 @@ pub enum AccountChange {
     AppRemoved {
         user: UserName,
     },
+    /// For an act about a group, `user` is the group's key.
+    People {
+        user: UserName,
+        act: PeopleAct,
+    },
 }
 
 /// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
@@ -155,6 +161,7 @@ impl AccountChange {
             Self::Linked { .. } => "link_created",
             Self::Disabled { .. } => "user_disabled",
             Self::SignIn { act, .. } => act.name(),
+            Self::People { act, .. } => act.name(),
             Self::PasswordSet { .. } => "password_set",
             Self::TokenCreated { kind: TokenKind::Browser, .. } => "signed_in",
             Self::TokenCreated { .. } => "token_created",
@@ -202,6 +209,7 @@ impl AccountChange {
             | Self::AppAdded { user }
             | Self::AppChanged { user }
             | Self::AppRemoved { user }
+            | Self::People { user, .. }
             | Self::EmailChanged { user }
             | Self::ResetRequested { user }
             | Self::Disabled { user }

@@ -123,6 +123,10 @@ pub enum Change {
         channel: ChannelName,
         edit: ChannelEdit,
     },
+    /// A group was added or removed, or its settings or members changed.
+    GroupChanged {
+        group: UserName,
+    },
 }
 
 /// Stored on disk: add new variants at the end.
@@ -189,6 +193,7 @@ impl Change {
             Self::ConversationClosed { is_closed: true, .. } => "conversation_closed",
             Self::ConversationClosed { is_closed: false, .. } => "conversation_reopened",
             Self::TeamChanged => "team_changed",
+            Self::GroupChanged { .. } => "group_changed",
             Self::InboxChanged { .. } => "inbox_changed",
             Self::PreferencesChanged { .. } => "preferences_changed",
         }
@@ -215,6 +220,7 @@ impl Change {
             Self::Account(_)
             | Self::UserChanged { .. }
             | Self::TeamChanged
+            | Self::GroupChanged { .. }
             | Self::InboxChanged { .. }
             | Self::PreferencesChanged { .. } => &ACCOUNTS,
         }

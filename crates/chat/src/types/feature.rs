@@ -42,6 +42,8 @@ pub enum Feature {
     Manifests,
     /// An operator can make all data nodes erase deleted data.
     Erasing,
+    /// The rules of `ops/rules.rs` hold, a removal ends a role and devices, and a token records who has made it.
+    People,
 }
 
 impl Feature {
@@ -62,7 +64,7 @@ impl Feature {
             | Self::EditsReplaceBlocks
             | Self::SharedEntryCount
             | Self::SearchRevisions => 10,
-            Self::ProviderAddress | Self::Manifests | Self::Erasing => 11,
+            Self::ProviderAddress | Self::Manifests | Self::Erasing | Self::People => 11,
         }
     }
 

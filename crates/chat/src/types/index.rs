@@ -42,6 +42,8 @@ pub struct Wish<'w> {
     pub has_file: bool,
     /// The private conversations that the reader may see. `None` for all.
     pub private: Option<Vec<ChannelName>>,
+    /// The only conversations that the reader may see, if the reach is limited.
+    pub only: Option<Vec<ChannelName>>,
     /// The users whose display names the index does not know yet.
     pub renamed: Vec<UserName>,
     /// Exclusive.

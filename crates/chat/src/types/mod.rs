@@ -13,6 +13,7 @@ pub(crate) mod nesting;
 pub mod notes;
 pub mod packed;
 pub mod page;
+pub mod people;
 pub mod refusal;
 pub mod sign_in;
 pub mod slack;

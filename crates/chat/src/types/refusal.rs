@@ -2,6 +2,7 @@
 
 use crate::types::model::STARS_MAX;
 use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::people::PeopleRefusal;
 use crate::types::sign_in::SignInRefusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -132,6 +133,14 @@ pub enum Refusal {
         "no data node or bucket that answers has an intact copy of file {0}; try again later, or see `lockstep status`"
     )]
     FileUnreadable(Timestamp),
+    #[error("{0}")]
+    People(PeopleRefusal),
+}
+
+impl From<PeopleRefusal> for Refusal {
+    fn from(refusal: PeopleRefusal) -> Self {
+        Self::People(refusal)
+    }
 }
 
 impl Refusal {
@@ -144,6 +153,7 @@ impl Refusal {
             Self::ChannelNotEmpty(_) => "channel_not_empty",
             Self::Unauthenticated => "unauthenticated",
             Self::SignIn(refusal) => refusal.code(),
+            Self::People(refusal) => refusal.code(),
             Self::AdminNeeded => "admin_needed",
             Self::TokenTooWeak => "token_too_weak",
             Self::UserNotFound(_) => "user_not_found",

@@ -80,6 +80,10 @@ pub enum SignInRefusal {
     HasFactor,
     #[error("an account was made for your address; open your invitation link, or connect the account in its settings")]
     Invited,
+    #[error(
+        "you are in no domain or group that this team allows; ask an admin to add you to one, or to invite you as a guest"
+    )]
+    NoGuest,
 }
 
 impl SignInRefusal {
@@ -93,6 +97,7 @@ impl SignInRefusal {
             | Self::Removed
             | Self::Protected
             | Self::Invited
+            | Self::NoGuest
             | Self::AddressTaken
             | Self::OtherAccount(_)
             | Self::Stale => "sso_refused",

@@ -25,6 +25,14 @@ pub fn user_of(id: &str) -> Option<UserName> {
     UserName::new(&name('U', id)?).ok()
 }
 
+pub fn group_id(key: &UserName) -> String {
+    id('S', key.as_str())
+}
+
+pub fn group_of(id: &str) -> Option<UserName> {
+    UserName::new(&name('S', id)?).ok()
+}
+
 /// The id of a program that posts under the user's name.
 pub fn bot_id(user: &str) -> String {
     id('B', user)

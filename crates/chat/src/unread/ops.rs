@@ -1,7 +1,7 @@
 //! Record how far a user has read a conversation.
 
 use crate::channels::conversations;
-use crate::inbox::mentions;
+use crate::inbox::{group_mentions, mentions};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
 use crate::table::failure::Failure;
@@ -44,6 +44,9 @@ impl Operation for MarkRead {
         if before != Some(*id) {
             if context.has(Feature::Inbox) {
                 mentions::keep_old_replies(context.store, (context.user, channel), (before, *id))?;
+            }
+            if context.has(Feature::People) {
+                group_mentions::follow_passed_replies(context.store, (context.user, channel), (before, *id))?;
             }
             context.store.put(key, encode(id));
             context.emit(Change::ConversationRead { channel: channel.clone(), reader: context.user.clone(), id: *id });

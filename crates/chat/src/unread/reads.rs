@@ -4,6 +4,7 @@ use crate::channels::attributes::ChannelAttributes;
 use crate::channels::conversations::{self, Conversation, Details};
 use crate::channels::memberships::{self, JOINED_MAX};
 use crate::channels::reads::ListedConversation;
+use crate::inbox::group_mentions;
 use crate::inbox::mentions;
 use crate::inbox::reads::own;
 use crate::request::read::{Cost, Read, Reader};
@@ -58,10 +59,14 @@ fn head(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Head>> {
 fn describe(store: &Overlay<'_>, user: &UserName, names: Vec<ChannelName>) -> Result<Vec<ListedConversation>> {
     let (kv, mut listed, mut mentioned) = (store.kv(), Vec::new(), mentions::Places::of(store.kv(), user)?);
     let positions = scan::each(kv, &Vec::from_iter(names.iter().map(|name| keys::read_position(user, name))))?;
+    let of_groups = group_mentions::places(store, user)?;
     for (name, read) in names.into_iter().zip(positions) {
         let Some((channel, details, attributes, members)) = head(store, &name)? else { continue };
         let newest = threads::recall_newest(store, &name)?;
-        let mentions = if mentioned.has(&name)? { mentions::count_unread(kv, user, &name, read)? } else { 0 };
+        let mut mentions = if mentioned.has(&name)? { mentions::count_unread(kv, user, &name, read)? } else { 0 };
+        if let Some(groups) = of_groups.get(&name) {
+            mentions = mentions::add_unread_of_groups(store, (user, &name), (groups, read), mentions)?;
+        }
         let conversation = Conversation { channel, details, members, newest, read, mentions };
         listed.push(ListedConversation { conversation, attributes });
     }

@@ -33,13 +33,15 @@ pub enum VaultName {
     Alerts,
     /// The bucket for files.
     Bucket,
+    /// The settings and the state of SCIM, LDAP, and the provider's groups.
+    Directory,
 }
 
 impl VaultName {
     fn since(self) -> u16 {
         match self {
             Self::Certificate | Self::JoinCodes | Self::Chores => 10,
-            Self::Settings | Self::Backups | Self::Alerts | Self::Bucket => 11,
+            Self::Settings | Self::Backups | Self::Alerts | Self::Bucket | Self::Directory => 11,
         }
     }
 

@@ -1,11 +1,6 @@
 //! The claims about a person, in the spellings of different providers.
 
-use data_encoding::BASE64URL_NOPAD;
 use serde_json::{Map, Value};
-use std::time::UNIX_EPOCH;
-
-/// How far the provider's clock may be ahead.
-const SKEW_S: f64 = 300.0;
 
 /// Microsoft Entra sends the second claim instead of the first.
 const VERIFIED: [&str; 2] = ["email_verified", "xms_edov"];
@@ -14,11 +9,6 @@ const VERIFIED: [&str; 2] = ["email_verified", "xms_edov"];
 pub struct Claims(pub Map<String, Value>);
 
 impl Claims {
-    pub(super) fn of_checked_token(token: &str) -> Option<Self> {
-        let payload = BASE64URL_NOPAD.decode(token.split('.').nth(1)?.as_bytes()).ok()?;
-        Some(Self(serde_json::from_slice(&payload).ok()?)).filter(|claims| claims.text("sub").is_some())
-    }
-
     /// Adds the missing claims from the UserInfo endpoint. `None` if the answer is not about this person.
     pub(super) fn add(&mut self, json: &str) -> Option<()> {
         let mut more =
@@ -33,10 +23,16 @@ impl Claims {
         Some(())
     }
 
-    /// The library does not check `nbf` (RFC 7519, section 4.1.5).
-    pub(super) fn is_early(&self) -> bool {
-        let latest = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs_f64() + SKEW_S;
-        self.has("nbf") && self.0.get("nbf").and_then(Value::as_f64).is_none_or(|start| start > latest)
+    /// A time, in seconds since 1970. Auth0 sends some as texts of RFC 3339.
+    pub(super) fn seconds(&self, name: &str) -> Option<f64> {
+        let of_text = || self.text(name)?.parse::<jiff::Timestamp>().ok().map(|at| at.as_duration().as_secs_f64());
+        self.0.get(name)?.as_f64().or_else(of_text)
+    }
+
+    /// Whether the provider has left the claim out for its size. Entra does so above 200 groups.
+    pub fn has_overflown(&self, name: &str) -> bool {
+        let is_elsewhere = self.0.get("_claim_names").is_some_and(|names| names.get(name).is_some());
+        !self.has(name) && (is_elsewhere || self.has("hasgroups"))
     }
 
     pub fn has(&self, name: &str) -> bool {
@@ -47,10 +43,12 @@ impl Claims {
         self.0.get(name)?.as_str().filter(|text| !text.is_empty())
     }
 
-    /// A single text counts as a list of one.
+    /// A single text counts as a list of one. Zitadel sends its roles as the keys of an object.
     pub fn list(&self, name: &str) -> impl Iterator<Item = &str> {
-        let items = self.0.get(name).and_then(Value::as_array).into_iter().flatten();
-        items.filter_map(Value::as_str).chain(self.text(name))
+        let items = self.0.get(name).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
+        let keys =
+            self.0.get(name).filter(|_| name != "aud").and_then(Value::as_object).into_iter().flat_map(Map::keys);
+        items.chain(keys.map(String::as_str)).chain(self.text(name))
     }
 
     /// `None` if the provider says nothing about the address.

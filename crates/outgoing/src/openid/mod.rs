@@ -3,26 +3,24 @@
 //! Each step reads the provider's metadata and keys anew. So a new key counts at once, and no step depends on a gateway.
 
 mod claims;
+mod token;
 
 pub use claims::Claims;
 
 use crate::fault::{Fault, Step};
 use crate::http::{self, Method, Policy};
-use data_encoding::BASE64URL_NOPAD;
+use data_encoding::{BASE64, BASE64URL_NOPAD};
 use openidconnect::core::{CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreProviderMetadata};
 use openidconnect::{
-    AuthType, AuthorizationCode, ClientId, ClientSecret, CsrfToken, EndpointMaybeSet, EndpointNotSet, EndpointSet,
-    HttpRequest, HttpResponse, IssuerUrl, Nonce, OAuth2TokenResponse, PkceCodeChallenge, PkceCodeVerifier, RedirectUrl,
-    Scope, TokenResponse,
+    ClientId, CsrfToken, HttpRequest, HttpResponse, IssuerUrl, Nonce, PkceCodeChallenge, PkceCodeVerifier, RedirectUrl,
+    Scope,
 };
+use serde_json::Value;
 use std::error::Error;
-use url::{Host, Url};
+use url::{Host, Url, form_urlencoded};
 
 /// Enough for a token with a few thousand groups.
 const ANSWER_BYTES_MAX: usize = 512 << 10;
-
-type Discovered =
-    CoreClient<EndpointSet, EndpointNotSet, EndpointNotSet, EndpointNotSet, EndpointMaybeSet, EndpointMaybeSet>;
 
 /// Lockstep's entry at the provider.
 pub struct Registration<'a> {
@@ -83,7 +81,20 @@ async fn send(http: &http::Client, request: HttpRequest) -> Result<HttpResponse,
 pub struct OpenId {
     host: String,
     http: http::Client,
-    client: Discovered,
+    metadata: CoreProviderMetadata,
+    client_id: String,
+    client_secret: String,
+}
+
+/// The result of a sign-in at the provider.
+pub struct Redeemed {
+    pub claims: Claims,
+    /// Why the UserInfo endpoint has added nothing. The claims of the ID token may be enough.
+    pub user_info_fault: Option<Fault>,
+}
+
+fn form_encoded(text: &str) -> String {
+    form_urlencoded::byte_serialize(text.as_bytes()).collect()
 }
 
 impl OpenId {
@@ -91,76 +102,102 @@ impl OpenId {
     pub async fn discover(policy: &Policy, registration: Registration<'_>) -> Result<Self, Fault> {
         let url = issuer_url(registration.issuer)?;
         let host = url.host_str().unwrap_or_default().to_owned();
-        let exception = format!("{host}:{}", url.port_or_known_default().unwrap_or_default());
-        let http = http::Client::new(policy.with_exception(exception).into());
+        let http = http::Client::new(policy.trusting(url.as_str()).into());
         let step = "the issuer has no valid OpenID configuration";
         let issuer = IssuerUrl::new(registration.issuer.to_owned()).map_err(|error| fault(&host, step, &error))?;
         let metadata = CoreProviderMetadata::discover_async(issuer, &|request| send(&http, request)).await;
-        let metadata = metadata.map_err(|error| fault(&host, step, &error))?;
+        let metadata = metadata.map_err(|error| match fault(&host, step, &error) {
+            fault if fault.cause.contains("missing field `keys`") => {
+                Fault::new(&host, Step::SignIn, "the provider has no signing key; choose one there")
+            }
+            fault => fault,
+        })?;
         // The page opens this address, so it must not be a script.
         if !["https", url.scheme()].contains(&metadata.authorization_endpoint().url().scheme()) {
             return Err(Fault::new(&host, Step::SignIn, "its authorization endpoint must begin with https://"));
         }
-        let methods = metadata.token_endpoint_auth_methods_supported();
-        let takes_basic = methods.is_none_or(|all| all.contains(&CoreClientAuthMethod::ClientSecretBasic));
-        let id = ClientId::new(registration.client_id.to_owned());
-        let secret = ClientSecret::new(registration.client_secret.to_owned());
-        let client = CoreClient::from_provider_metadata(metadata, id, Some(secret)).set_auth_type(if takes_basic {
-            AuthType::BasicAuth
-        } else {
-            AuthType::RequestBody
-        });
-        Ok(Self { host, http, client })
+        let Registration { client_id, client_secret, .. } = registration;
+        Ok(Self { host, http, metadata, client_id: client_id.to_owned(), client_secret: client_secret.to_owned() })
     }
 
-    fn client_for(&self, attempt: &Attempt) -> Result<Discovered, Fault> {
-        let redirect = RedirectUrl::new(attempt.redirect.clone());
-        let redirect = redirect.map_err(|error| fault(&self.host, "the setting gateway.url is invalid", &error))?;
-        Ok(self.client.clone().set_redirect_uri(redirect))
+    fn fault(&self, cause: impl std::fmt::Display) -> Fault {
+        Fault::new(&self.host, Step::SignIn, cause)
     }
 
     /// The address at which the person signs in. `scopes` are added to `openid`, `email` and `profile`.
     pub fn address(&self, attempt: &Attempt, scopes: &[String]) -> Result<String, Fault> {
         let state = CsrfToken::new(attempt.state.clone());
         let nonce = Nonce::new(attempt.nonce.clone());
-        let (url, ..) = self
-            .client_for(attempt)?
-            .authorize_url(CoreAuthenticationFlow::AuthorizationCode, || state, || nonce)
-            .add_scopes(["email", "profile"].map(str::to_owned).iter().chain(scopes).cloned().map(Scope::new))
-            .set_pkce_challenge(PkceCodeChallenge::from_code_verifier_sha256(&attempt.verifier()))
-            .url();
+        let redirect = RedirectUrl::new(attempt.redirect.clone());
+        let redirect = redirect.map_err(|error| fault(&self.host, "the setting gateway.url is invalid", &error))?;
+        let (url, ..) =
+            CoreClient::from_provider_metadata(self.metadata.clone(), ClientId::new(self.client_id.clone()), None)
+                .set_redirect_uri(redirect)
+                .authorize_url(CoreAuthenticationFlow::AuthorizationCode, || state, || nonce)
+                .add_scopes(["email", "profile"].map(str::to_owned).iter().chain(scopes).cloned().map(Scope::new))
+                .set_pkce_challenge(PkceCodeChallenge::from_code_verifier_sha256(&attempt.verifier()))
+                .url();
         Ok(url.into())
     }
 
-    /// Redeems the code, and checks the ID token's signature, issuer, audience, nonce and times. If the token lacks one
-    /// of the `wanted` claims, it also asks the UserInfo endpoint.
-    pub async fn redeem(&self, attempt: &Attempt, code: String, wanted: &[&str]) -> Result<Claims, Fault> {
-        let client = self.client_for(attempt)?;
-        let host = &self.host;
-        let request = client.exchange_code(AuthorizationCode::new(code));
-        let request = request.map_err(|error| fault(host, "it has no token endpoint", &error))?;
-        let http = |request| send(&self.http, request);
-        let tokens = request.set_pkce_verifier(attempt.verifier()).request_async(&http).await;
-        let tokens = tokens.map_err(|error| fault(host, "it refused the code or the client's secret", &error))?;
-        let missing = || Fault::new(host, Step::SignIn, "its answer has no ID token with a subject");
-        let token = tokens.id_token().ok_or_else(missing)?;
-        let checked = token.claims(&client.id_token_verifier(), &Nonce::new(attempt.nonce.clone()));
-        checked.map_err(|error| fault(host, "its ID token is invalid", &error))?;
-        let mut claims = Claims::of_checked_token(&token.to_string()).ok_or_else(missing)?;
-        if claims.is_early() {
-            return Err(Fault::new(
-                host,
-                Step::SignIn,
-                "its ID token is not valid yet; check the clocks of both sides",
-            ));
+    /// `None` if the id and the secret go into the body. Some providers do not decode the header, as RFC 6749 asks.
+    fn basic_header(&self) -> Option<String> {
+        let methods = self.metadata.token_endpoint_auth_methods_supported();
+        let offers = |method| methods.is_some_and(|all| all.contains(&method));
+        let encoded = format!("{}:{}", form_encoded(&self.client_id), form_encoded(&self.client_secret));
+        let is_plain = encoded == format!("{}:{}", self.client_id, self.client_secret);
+        let takes_basic = methods.is_none() || offers(CoreClientAuthMethod::ClientSecretBasic);
+        (takes_basic && (is_plain || !offers(CoreClientAuthMethod::ClientSecretPost)))
+            .then(|| format!("Basic {}", BASE64.encode(encoded.as_bytes())))
+    }
+
+    /// The library's own request would refuse an answer for a field that we do not use.
+    async fn tokens(&self, attempt: &Attempt, code: &str) -> Result<Value, Fault> {
+        let url = self.metadata.token_endpoint().ok_or_else(|| self.fault("it has no token endpoint"))?;
+        let basic = self.basic_header();
+        let mut form = form_urlencoded::Serializer::new(String::new());
+        form.append_pair("grant_type", "authorization_code").append_pair("code", code);
+        form.append_pair("code_verifier", attempt.verifier().secret()).append_pair("redirect_uri", &attempt.redirect);
+        if basic.is_none() {
+            form.append_pair("client_id", &self.client_id).append_pair("client_secret", &self.client_secret);
         }
-        if let Some(url) = client.user_info_url().filter(|_| !wanted.iter().all(|name| claims.has(name))) {
-            let bearer = format!("Bearer {}", tokens.access_token().secret());
-            let headers = [("authorization", bearer.as_str()), ("accept", "application/json")];
-            let answer = self.http.send((Method::GET, url.as_str()), &headers, Vec::new(), ANSWER_BYTES_MAX).await?;
-            let unusable = format!("its UserInfo endpoint sent no JSON about this person (status {})", answer.status);
-            claims.add(&answer.text).ok_or_else(|| Fault::new(host, Step::SignIn, unusable))?;
+        let mut headers = vec![("accept", "application/json"), ("content-type", "application/x-www-form-urlencoded")];
+        headers.extend(basic.as_deref().map(|basic| ("authorization", basic)));
+        let answer =
+            self.http.send((Method::POST, url.as_str()), &headers, form.finish().into(), ANSWER_BYTES_MAX).await?;
+        let json: Value = serde_json::from_str(&answer.text).unwrap_or_default();
+        if answer.status == 200 && json.get("error").is_none() {
+            return Ok(json);
         }
-        Ok(claims)
+        let said = Vec::from_iter(["error", "error_description"].iter().filter_map(|name| json[name].as_str()));
+        let said = if said.is_empty() { format!("status {}", answer.status) } else { said.join(": ") };
+        Err(self.fault(format!("it refused the code or the client's secret ({said})")))
+    }
+
+    /// Redeems the code, and checks the ID token. Unless `is_enough` holds for it, it also asks the UserInfo endpoint.
+    pub async fn redeem(
+        &self,
+        attempt: &Attempt,
+        code: &str,
+        is_enough: impl Fn(&Claims) -> bool,
+    ) -> Result<Redeemed, Fault> {
+        let tokens = self.tokens(attempt, code).await?;
+        let token =
+            tokens["id_token"].as_str().ok_or_else(|| self.fault("its answer has no ID token with a subject"))?;
+        let checked = self.check(token, &attempt.nonce);
+        let mut claims = checked.map_err(|cause| self.fault(format!("its ID token is invalid: {cause}")))?;
+        let user_info_fault = match self.metadata.userinfo_endpoint().filter(|_| !is_enough(&claims)) {
+            Some(url) => self.add_user_info(&mut claims, url, tokens["access_token"].as_str()).await.err(),
+            None => None,
+        };
+        Ok(Redeemed { claims, user_info_fault })
+    }
+
+    async fn add_user_info(&self, claims: &mut Claims, url: &str, access_token: Option<&str>) -> Result<(), Fault> {
+        let bearer = format!("Bearer {}", access_token.ok_or_else(|| self.fault("its answer has no access token"))?);
+        let headers = [("authorization", bearer.as_str()), ("accept", "application/json")];
+        let answer = self.http.send((Method::GET, url), &headers, Vec::new(), ANSWER_BYTES_MAX).await?;
+        let unusable = format!("its UserInfo endpoint sent no JSON about this person (status {})", answer.status);
+        claims.add(&answer.text).ok_or_else(|| self.fault(unusable))
     }
 }

@@ -1,19 +1,21 @@
-//! Tracks the private conversations whose events a client may see.
+//! Tracks the conversations whose events a client may see only as a member.
 //!
 //! Memberships are read when the client begins to follow, and again after a change of its account. Membership events
 //! update them in log order. So a user sees nothing that was posted after the user's removal.
 
 use super::Change;
 use crate::ids::Index;
+use lockstep_chat::events::ACCOUNTS;
 use lockstep_chat::{ChannelName, UserName};
 use std::collections::BTreeSet;
 
-/// The private conversations of one client.
+/// The private conversations of one client. For a client with a limited reach, also the public ones.
 #[derive(Clone, Debug, Default)]
 pub struct Memberships {
     /// `None` for a caller that has not authenticated (`Proof::Claimed`).
     user: Option<UserName>,
     channels: BTreeSet<ChannelName>,
+    is_limited: bool,
     /// `channels` already includes all changes up to this entry.
     as_of: Index,
 }
@@ -21,7 +23,21 @@ pub struct Memberships {
 impl Memberships {
     /// `channels` are the user's conversations after entry `as_of`. Public ones are ignored.
     pub fn new(user: UserName, channels: impl Iterator<Item = ChannelName>, as_of: Index) -> Self {
-        Self { user: Some(user), channels: channels.filter(ChannelName::is_private).collect(), as_of }
+        Self {
+            user: Some(user),
+            channels: channels.filter(ChannelName::is_private).collect(),
+            is_limited: false,
+            as_of,
+        }
+    }
+
+    /// For a user who sees no other public channel.
+    pub fn limited(user: UserName, channels: impl Iterator<Item = ChannelName>, as_of: Index) -> Self {
+        Self { user: Some(user), channels: channels.collect(), is_limited: true, as_of }
+    }
+
+    fn is_open(&self, channel: &ChannelName) -> bool {
+        !channel.is_private() && (!self.is_limited || *channel == *ACCOUNTS)
     }
 
     pub fn channels(&self) -> impl Iterator<Item = &ChannelName> {
@@ -30,7 +46,7 @@ impl Memberships {
 
     /// Whether the client may see this conversation, as of the last event that was passed.
     pub fn has(&self, channel: &ChannelName) -> bool {
-        !channel.is_private() || self.channels.contains(channel)
+        self.is_open(channel) || self.channels.contains(channel)
     }
 
     /// Whether the client may see this event. Only one user sees a personal event, also in a public channel.
@@ -41,7 +57,7 @@ impl Memberships {
             return false;
         }
         let channel = change.channel();
-        let Some(user) = self.user.as_ref().filter(|_| channel.is_private()) else { return !channel.is_private() };
+        let Some(user) = self.user.as_ref().filter(|_| !self.is_open(channel)) else { return self.is_open(channel) };
         let (is_added, is_removed) = match change {
             Change::ConversationOpened { members, .. } => (members.contains(user), false),
             Change::MemberAdded { member, .. } => (member == user, false),

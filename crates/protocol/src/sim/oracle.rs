@@ -367,7 +367,10 @@ impl Oracle {
         let (ChangeChannel { channel, change }, user) = (asked, &logged.operation.owner.user);
         let needs_operator = matches!(**change, ChannelChange::Retention(_));
         // Clients change only private conversations, and their creator is the admin.
-        let may = self.access.sees(channel, user, index) && self.access.manages(user, index);
+        let is_for_members = matches!(**change, ChannelChange::Topic(_))
+            && Feature::People.is_in(self.version)
+            && !self.access.details(channel, index).is_archived;
+        let may = self.access.sees(channel, user, index) && (is_for_members || self.access.manages(user, index));
         let is_possible = self.has_channel(channel, index) && (needs_operator || may);
         if !is_possible {
             return Outcome::Aborted;

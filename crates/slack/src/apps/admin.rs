@@ -9,9 +9,14 @@ use futures_util::future::join_all;
 use lockstep_api::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_api::error::{ApiError, Code};
 use lockstep_api::json::Instant;
+use lockstep_api::json::accounts::ReachJson;
+use lockstep_api::service::ClientService;
 use lockstep_api::v1::passwords::confirm;
 use lockstep_api::v1::tokens::is_stored;
-use lockstep_chat::{AppChange, AppSecrets, ChangeApp, Invalid, ReadApps, StoredApp, UserName};
+use lockstep_chat::{
+    AppChange, AppSecrets, ChangeApp, FindUsers, Invalid, LimitApp, PAGE_MAX, ReadApps, StoredApp, UserFilter,
+    UserName, Window,
+};
 use lockstep_protocol::feed::Position;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -85,6 +90,10 @@ pub struct AppJson {
     created_at: Instant,
     /// False if its token is revoked, or its bot is disabled. It then gets no events, commands or clicks.
     active: bool,
+    /// `invited` if it sees only the conversations that it was added to. `PUT /v1/users/{handle}/access` changes it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = ReachJson, required)]
+    reach: Option<ReachJson>,
     /// Its open sockets, at all gateways.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = usize, required)]
@@ -105,6 +114,7 @@ impl From<StoredApp> for AppJson {
             active: is_active,
             settings: App::from(record).settings,
             sockets: None,
+            reach: None,
             trouble: progress.trouble.map(|trouble| AppTrouble { at: Instant(trouble.at), cause: trouble.cause }),
             gap_at: progress.gap_at.map(Instant),
             given_up: progress.given_up.map(|(count, last)| GivenUpEvents {
@@ -116,8 +126,36 @@ impl From<StoredApp> for AppJson {
     }
 }
 
-fn shown(context: &Context<'_>, app: StoredApp) -> AppJson {
-    AppJson { sockets: Some(context.api.signals.sockets_of(&app.record.name).len()), ..app.into() }
+impl AppJson {
+    #[must_use]
+    pub fn with_reach(self, reach: ReachJson) -> Self {
+        Self { reach: Some(reach), ..self }
+    }
+}
+
+/// The reach of each of these apps, in their order.
+pub async fn reaches(service: &ClientService, apps: &[StoredApp]) -> Result<Vec<ReachJson>, ApiError> {
+    let names = Some(apps.iter().map(|app| app.record.name.clone()).collect());
+    let find = FindUsers {
+        words: None,
+        names,
+        filter: UserFilter::All,
+        channel: None,
+        window: Window { skip: 0, limit: PAGE_MAX },
+    };
+    let bots = service.read_as_operator(find).await?.found;
+    let reach =
+        |app: &StoredApp| bots.iter().find(|bot| bot.profile.account.user == app.record.name)?.profile.attributes.reach;
+    Ok(apps.iter().map(|app| reach(app).unwrap_or_default().into()).collect())
+}
+
+async fn shown(context: &Context<'_>, apps: Vec<StoredApp>) -> Result<Vec<AppJson>, ApiError> {
+    let reaches = reaches(&context.api.service, &apps).await?;
+    let json = |(app, reach): (StoredApp, ReachJson)| {
+        let sockets = Some(context.api.signals.sockets_of(&app.record.name).len());
+        AppJson { sockets, reach: Some(reach), ..app.into() }
+    };
+    Ok(apps.into_iter().zip(reaches).map(json).collect())
 }
 
 #[derive(Serialize, ToSchema)]
@@ -133,7 +171,7 @@ impl Call for List {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.require_admin().await?;
         let all = context.api.service.read_as_operator(ReadApps::All).await?;
-        Reply::of(&AppList { apps: all.into_iter().map(|app| shown(context, app)).collect() })
+        Reply::of(&AppList { apps: shown(context, all).await? })
     }
 }
 
@@ -145,6 +183,8 @@ pub(super) struct AppDraft {
     /// The text of a Slack app manifest, in JSON or YAML. It takes the place of `settings`.
     manifest: Option<String>,
     settings: Option<Settings>,
+    /// Only for a new app: `invited` or `team`. The default is the gateway's setting `channels.invite_apps`.
+    reach: Option<ReachJson>,
     /// The caller's own password. Only a browser's session needs it.
     password: Option<String>,
 }
@@ -186,10 +226,11 @@ async fn find(context: &Context<'_>, name: &UserName) -> Result<StoredApp, ApiEr
 async fn change(
     context: &Context<'_>,
     name: UserName,
-    change: AppChange,
+    (change, is_limited): (AppChange, bool),
     mut warnings: Vec<String>,
 ) -> Result<ChangedApp, ApiError> {
-    context.write(ChangeApp { name: name.clone(), change: change.into() }).await?;
+    let change = ChangeApp { name: name.clone(), change: change.into() };
+    if is_limited { context.write(LimitApp { change: change.into() }).await } else { context.write(change).await }?;
     let stored = find(context, &name).await?;
     let app = App::from(stored.record.clone());
     warnings.extend(app.settings.warning());
@@ -197,13 +238,13 @@ async fn change(
     if join_all(BTreeSet::from_iter(app.settings.urls()).into_iter().map(check)).await.contains(&true) {
         warnings.push(format!("An address gets no requests yet: {}.", endpoint::not_allowed(&app)));
     }
-    Ok(ChangedApp { app: shown(context, stored), warnings })
+    Ok(ChangedApp { app: shown(context, vec![stored]).await?.pop().ok_or_else(|| not_found(&name))?, warnings })
 }
 
 async fn change_with_secrets(
     context: &Context<'_>,
     name: UserName,
-    make: impl FnOnce(AppSecrets) -> AppChange,
+    make: impl FnOnce(AppSecrets) -> (AppChange, bool),
     warnings: Vec<String>,
 ) -> Result<CreatedApp, ApiError> {
     let (credentials, secrets) = Credentials::generate(&context.api.url)?;
@@ -217,6 +258,20 @@ async fn change_with_secrets(
     Ok(CreatedApp { changed, credentials })
 }
 
+/// Whether a new app sees only the conversations that it is added to.
+pub fn is_limited(reach: Option<ReachJson>, by_default: bool, warnings: &mut Vec<String>) -> Result<bool, Invalid> {
+    match reach {
+        Some(ReachJson::Guest) => Err(Invalid::new("reach", "is `invited` or `team` for an app")),
+        Some(reach) => Ok(reach == ReachJson::Invited),
+        None => {
+            let warning =
+                "The app hears all public channels. With the reach `invited`, it hears only those that it is added to.";
+            warnings.extend((!by_default).then(|| warning.to_owned()));
+            Ok(by_default)
+        }
+    }
+}
+
 impl Call for Create {
     const SPEC: Spec = Spec::new("create_app", Method::POST, "/v1/apps", Rights::Admin)
         .statuses(&[StatusCode::CREATED])
@@ -228,11 +283,13 @@ impl Call for Create {
         context.require_admin().await?;
         let receipt = context.receipt().ok_or(ApiError::Internal("a read has no receipt"))?;
         let position = Position::after_entry(receipt.view, receipt.index).to_string();
-        let draft = if body.manifest.is_none() && body.settings.is_none() { Draft::default() } else { body.read()? };
+        let mut draft =
+            if body.manifest.is_none() && body.settings.is_none() { Draft::default() } else { body.read()? };
         let name = draft.name(body.name.as_deref())?;
         let settings = draft.settings.stored(&name)?;
+        let is_limited = is_limited(body.reach, context.api.rules.invites_apps, &mut draft.warnings)?;
         confirm(context, body.password).await?;
-        let add = |secrets| AppChange::Add { settings, secrets, position };
+        let add = |secrets| (AppChange::Add { settings, secrets, position }, is_limited);
         Reply::of(&change_with_secrets(context, name, add, draft.warnings).await?)
     }
 }
@@ -247,10 +304,13 @@ impl Call for Change {
         if body.name.as_ref().is_some_and(|name| name != self.app.as_str()) {
             return Err(Invalid::new("name", "an app keeps its name; change its title instead").into());
         }
+        if body.reach.is_some() {
+            return Err(Invalid::new("reach", "is only for a new app; use PUT /v1/users/{handle}/access").into());
+        }
         let draft = body.read()?;
         let settings = draft.settings.stored(&self.app)?;
         confirm(context, body.password).await?;
-        Reply::of(&change(context, self.app, AppChange::Set(settings), draft.warnings).await?)
+        Reply::of(&change(context, self.app, (AppChange::Set(settings), false), draft.warnings).await?)
     }
 }
 
@@ -273,7 +333,9 @@ impl Call for Renew {
     async fn handle(self, context: &Context<'_>, body: Self::Body) -> Answered<Self> {
         context.require_admin().await?;
         confirm(context, body.and_then(|body| body.password)).await?;
-        Reply::of(&change_with_secrets(context, self.app, AppChange::Renew, Vec::new()).await?)
+        Reply::of(
+            &change_with_secrets(context, self.app, |secrets| (AppChange::Renew(secrets), false), Vec::new()).await?,
+        )
     }
 }
 

@@ -10,6 +10,8 @@ use std::collections::HashMap;
 pub struct Ids {
     pub users: HashMap<String, UserName>,
     pub channels: HashMap<String, ChannelName>,
+    /// The keys of our groups, by handle. An export lists no groups, so only the label of a mention names one.
+    pub groups: HashMap<String, UserName>,
 }
 
 /// The parameters that carry a token in an address.
@@ -54,7 +56,10 @@ impl Ids {
             let channel = self.channels.get(id).map(|channel| format!("<#{}{bar}{label}>", slack::channel_id(channel)));
             return channel.unwrap_or_else(|| format!("#{}", if label.is_empty() { id } else { label }));
         }
-        format!("<{inner}>")
+        match self.groups.get(label.trim_start_matches('@')).filter(|_| target.starts_with("!subteam^")) {
+            Some(key) => format!("<!subteam^{}|{label}>", slack::group_id(key)),
+            None => format!("<{inner}>"),
+        }
     }
 }
 
@@ -96,7 +101,11 @@ mod tests {
     fn ids_become_ours_and_everything_else_stays() {
         let user = UserName::new("ann").expect("a name");
         let channel = ChannelName::new("random").expect("a name");
-        let ids = Ids { users: [("U1".to_owned(), user)].into(), channels: [("C2".to_owned(), channel)].into() };
+        let groups = [("ops".to_owned(), UserName::new("on-call").expect("a name"))].into();
+        let ids =
+            Ids { users: [("U1".to_owned(), user)].into(), channels: [("C2".to_owned(), channel)].into(), groups };
+        let mention = format!("<!subteam^{}|@ops> <!subteam^S2|@hr>", slack::group_id(&ids.groups["ops"]));
+        assert_eq!(ids.translate_ids("<!subteam^S1|@ops> <!subteam^S2|@hr>"), mention);
         for (theirs, ours) in [
             (
                 "<@U1|ann> see <#C2|random> &lt;b&gt; &amp;lt;",

@@ -1,14 +1,16 @@
 //! The users of an archive, and the authors that only its messages name. Finds an account for each of them.
 //!
-//! A person is known by the id at Slack. An existing account goes to a person only if the operator has confirmed that.
+//! A person is known by the id at Slack. An equal address, or else an equal handle, proposes an existing account. It goes
+//! to the person only if the operator has confirmed that.
 
 use super::names::Names;
+use super::report::Addresses;
 use super::walk::Walk;
 use super::{OURS, text};
 use crate::methods::TEAM;
 use lockstep_chat::{Account, EmailAddress, ImportedPerson, LABEL_CHARS_MAX, Label, UserName};
 use serde_json::Value;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// The id of the author of deleted messages.
 const NOBODY: &str = "deleted";
@@ -19,9 +21,15 @@ pub struct Directory {
     /// The people of earlier imports, by source.
     pub imported: BTreeMap<Label, ImportedPerson>,
     pub accounts: BTreeMap<UserName, Account>,
+    /// The confirmed addresses of the accounts. Empty before cluster version 11.
+    pub addresses: BTreeMap<UserName, EmailAddress>,
+    /// The accounts of guests. `None` if the cluster is open, or older than version 11.
+    pub guests: Option<BTreeSet<UserName>>,
+    /// The key of each group, by its handle.
+    pub groups: HashMap<String, UserName>,
     /// The accounts that the operator has chosen, by handle or id at Slack.
     pub chosen: BTreeMap<String, UserName>,
-    /// Whether a person gets the existing account with the same handle, unless it is an admin's.
+    /// Whether a person gets the proposed account, unless it is an admin's or has another address.
     pub matches_handles: bool,
     /// Whether the workspace was imported before cluster version 10, which stored no ids of people.
     pub has_import_without_ids: bool,
@@ -38,6 +46,8 @@ pub struct People {
     bots: HashMap<String, UserName>,
     /// New and changed people that this run has not sent to the cluster yet.
     pub new: Vec<ImportedPerson>,
+    /// The people who come as guests. They are sent first.
+    pub guests: Vec<ImportedPerson>,
     /// Existing accounts that the import disables.
     pub leavers: Vec<UserName>,
     /// The people whom the operator gives another account now: the id at Slack, the old account and the new one.
@@ -63,6 +73,10 @@ fn display_name(name: &str, user: &UserName) -> Option<Label> {
     label(name).filter(|name| name.as_str() != user.as_str())
 }
 
+fn folded(address: &str) -> String {
+    address.trim().to_ascii_lowercase()
+}
+
 impl Walk {
     /// The name under which the cluster remembers a person.
     fn source_of(&self, id: &str) -> Option<Label> {
@@ -77,25 +91,53 @@ impl Walk {
         // Exports of different clusters share the workspace `TEAM`, so the operator must judge their equal handles.
         let known = directory.imported.values().filter(|person| person.source.as_str().starts_with(&prefix));
         let known = known.filter(|_| self.report.workspace != TEAM).map(|person| &person.user);
-        for user in known.chain(directory.chosen.values()).chain(&[UserName::operator(), UserName::webhook()]) {
-            self.people.names.reserve(user.as_str());
+        let mut taken = BTreeSet::from_iter(known.chain(directory.chosen.values()).cloned());
+        taken.extend([UserName::operator(), UserName::webhook()]);
+        let owners = self.owners_of_addresses(&directory, &taken);
+        for name in
+            taken.iter().chain(owners.values()).map(UserName::as_str).chain(directory.groups.keys().map(String::as_str))
+        {
+            self.people.names.reserve(name);
         }
+        self.ids.groups.clone_from(&directory.groups);
+        self.report.has_guests = directory.guests.is_some();
         self.people.directory = directory;
         for record in &std::mem::take(&mut self.users) {
             let id = text(record, "id");
             // Our exports list the operator as the creator of channels.
             let is_operator = self.report.workspace == TEAM && text(record, "name") == UserName::operator().as_str();
             if !id.is_empty() && !is_operator && !self.ids.users.contains_key(id) {
-                let added = self.add_listed(record);
+                let added = self.add_listed(record, owners.get(id));
                 self.people.bots.extend(record["profile"]["bot_id"].as_str().map(str::to_owned).zip(added));
             }
         }
     }
 
-    fn add_listed(&mut self, record: &Value) -> Option<UserName> {
+    /// For each undecided person, by the id at Slack: the free account that has the person's address.
+    fn owners_of_addresses(&self, directory: &Directory, taken: &BTreeSet<UserName>) -> HashMap<String, UserName> {
+        let free = directory.addresses.iter().filter(|(user, _)| !taken.contains(*user));
+        let mut owners =
+            HashMap::<_, _>::from_iter(free.map(|(user, address)| (folded(address.as_str()), user.clone())));
+        let is_undecided = |record: &&Value| {
+            let is_chosen = ["id", "name"].iter().any(|field| directory.chosen.contains_key(text(record, field)));
+            !is_chosen && self.source_of_listed(record).is_some_and(|source| !directory.imported.contains_key(&source))
+        };
+        // The company may have given a leaver's address to somebody else.
+        let present = self.users.iter().filter(is_undecided).filter(|record| record["deleted"] != true);
+        let with_owner = |record: &Value| {
+            Some((text(record, "id").to_owned(), owners.remove(&folded(text(&record["profile"], "email")))?))
+        };
+        present.filter_map(with_owner).collect()
+    }
+
+    fn source_of_listed(&self, record: &Value) -> Option<Label> {
+        self.source_of(&format!("{}{}", text(record, "id"), text(&record[OURS], "added_at")))
+    }
+
+    fn add_listed(&mut self, record: &Value, owner: Option<&UserName>) -> Option<UserName> {
         let (id, handle, profile) = (text(record, "id"), text(record, "name"), &record["profile"]);
         let name = first(&[text(profile, "display_name"), text(profile, "real_name"), text(record, "real_name")]);
-        let source = self.source_of(&format!("{id}{}", text(&record[OURS], "added_at")))?;
+        let source = self.source_of_listed(record)?;
         let People { directory, names, .. } = &mut self.people;
         let known = directory.imported.get(&source).map(|known| known.user.clone());
         let chosen = directory.chosen.get(id).or(directory.chosen.get(handle)).cloned();
@@ -104,11 +146,12 @@ impl Walk {
         let is_for_webhooks = handle == UserName::webhook().as_str() && text(profile, "email").is_empty();
         let is_free = |_: &UserName| self.report.workspace == TEAM && (is_for_webhooks || names.reserve(handle));
         let ours = || UserName::new(handle).ok().filter(is_free);
-        let user = match chosen.or(known.clone()).or_else(ours) {
+        let user = match chosen.or(known.clone()).or(owner.cloned()).or_else(ours) {
             Some(user) => user,
             None => names.handle(first(&[handle, name]), id).ok()?,
         };
-        let is_guest = record["is_restricted"] == true || record["is_ultra_restricted"] == true;
+        // A stranger comes from another company, through Slack Connect.
+        let is_guest = ["is_restricted", "is_ultra_restricted", "is_stranger"].iter().any(|mark| record[mark] == true);
         let has_left = record["deleted"] == true;
         let email = EmailAddress::new(text(profile, "email").trim()).ok();
         let (email, former_email) = if has_left { (None, email) } else { (email, None) };
@@ -116,7 +159,7 @@ impl Walk {
             source,
             name: display_name(name, &user),
             user,
-            is_disabled: has_left || is_guest,
+            is_disabled: has_left || (is_guest && directory.guests.is_none()),
             email,
             former_email,
         };
@@ -125,6 +168,7 @@ impl Walk {
             self.people.reassigned.extend(known.map(|old| (id.to_owned(), old, person.user.clone())));
         }
         self.disable_account(&person, has_left);
+        self.follow_reach(&person, is_guest);
         let is_admin = ["is_admin", "is_owner", "is_primary_owner"].iter().any(|role| record[role] == true);
         self.report.guests.extend((is_guest && !has_left).then(|| person.user.to_string()));
         self.report.admins.extend((is_admin && !has_left).then(|| person.user.to_string()));
@@ -135,9 +179,19 @@ impl Walk {
     fn match_account(&mut self, person: &ImportedPerson, is_chosen: bool) {
         let directory = &self.people.directory;
         let Some(account) = directory.accounts.get(&person.user) else { return };
-        let list = if is_chosen || directory.matches_handles && !account.is_admin {
+        let here = directory.addresses.get(&person.user);
+        let pair = here.zip(person.email.as_ref().or(person.former_email.as_ref()));
+        let pair =
+            pair.map(|(here, slack)| Addresses { here: here.as_str().to_owned(), slack: slack.as_str().to_owned() });
+        let differs = pair.as_ref().is_some_and(|pair| !pair.are_equal());
+        self.report.addresses.extend(pair.map(|pair| (person.user.to_string(), pair)));
+        let list = if is_chosen || directory.matches_handles && !account.is_admin && !differs {
             &mut self.report.matched_users
-        } else if directory.has_import_without_ids && !account.is_admin && account.display_name == person.name {
+        } else if directory.has_import_without_ids
+            && !account.is_admin
+            && !differs
+            && account.display_name == person.name
+        {
             &mut self.report.earlier_handles
         } else {
             &mut self.report.taken_handles
@@ -145,7 +199,28 @@ impl Walk {
         list.push(person.user.to_string());
     }
 
-    /// Disables the existing account of a new leaver or guest. That happens once, so an admin can enable it again.
+    /// A guest at Slack becomes a guest here. Only the operator limits an account in use, or gives a guest more.
+    fn follow_reach(&mut self, person: &ImportedPerson, is_guest: bool) {
+        let (directory, user) = (&self.people.directory, &person.user);
+        let Some(is_guest_here) = directory.guests.as_ref().map(|guests| guests.contains(user)) else { return };
+        if directory.is_outdated && directory.imported.contains_key(&person.source) {
+            return;
+        }
+        let is_in_use = directory.accounts.get(user).is_some_and(|account| account.is_admin || account.was_used());
+        let note = match (is_guest, is_guest_here) {
+            _ if person.is_disabled => None,
+            (true, false) if is_in_use => Some(("a guest at Slack, and a member here", "guest")),
+            (false, true) => Some(("a member at Slack, and a guest here", "member")),
+            _ => None,
+        };
+        self.report.notes.extend(note.map(|(standing, command)| {
+            format!("@{user} is {standing}; `lockstep user {command} {user}` changes that")
+        }));
+        self.people.guests.extend(is_guest.then(|| person.clone()));
+    }
+
+    /// Disables the existing account of a new leaver, and of a new guest in a cluster without guests. That happens once,
+    /// so an admin can enable it again.
     fn disable_account(&mut self, person: &ImportedPerson, has_left: bool) {
         let (directory, user) = (&self.people.directory, &person.user);
         let Some(account) = directory.accounts.get(user).filter(|account| !account.is_disabled) else { return };

@@ -18,6 +18,24 @@ pub struct Loss {
     pub places: Vec<String>,
 }
 
+/// The confirmed address of an account, and the address of the person who would get it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Addresses {
+    pub here: String,
+    pub slack: String,
+}
+
+impl Addresses {
+    pub fn are_equal(&self) -> bool {
+        self.here.eq_ignore_ascii_case(&self.slack)
+    }
+
+    fn describe(&self) -> String {
+        let Self { here, slack } = self;
+        if self.are_equal() { format!(" (both have {here})") } else { format!(" ({here} here, but {slack} at Slack)") }
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Report {
     pub workspace: String,
@@ -55,9 +73,14 @@ pub struct Report {
     pub taken_handles: Vec<String>,
     /// Like `taken_handles`, for accounts that look as if an earlier release had imported them.
     pub earlier_handles: Vec<String>,
+    /// For the accounts in the last three lists, where both sides have an address.
+    pub addresses: BTreeMap<String, Addresses>,
     /// Existing accounts that the import disables.
     pub disabled_users: Vec<String>,
     pub guests: Vec<String>,
+    /// Whether the cluster can have guests. Otherwise their accounts are disabled.
+    #[serde(skip)]
+    pub has_guests: bool,
     /// The admins and owners at Slack.
     pub admins: Vec<String>,
     pub channels: u64,
@@ -168,7 +191,8 @@ impl Report {
         let taken = self.taken_handles.iter().map(|user| {
             let theirs = self.renamed.iter().find(|(_, ours)| ours.strip_prefix('@') == Some(user));
             let theirs = theirs.map_or(user.as_str(), |(theirs, _)| theirs.trim_start_matches('@'));
-            format!("@{user}: --user {theirs}={user} if it is the same person, and else --user {theirs}=NEW-HANDLE")
+            let addresses = self.addresses.get(user).map(Addresses::describe).unwrap_or_default();
+            format!("@{user}{addresses}: --user {theirs}={user} if it is the same person, and else --user {theirs}=NEW-HANDLE")
         });
         let title = "These handles have accounts here, which would get the messages and the private conversations:";
         let mut lines = section(title, taken);
@@ -204,7 +228,13 @@ impl Report {
         lines.extend(section("Other names here:", renamed));
         lines.extend(handles("These accounts existed, and get the messages of their people:", &self.matched_users));
         lines.extend(handles("Accounts of leavers and guests that are disabled now:", &self.disabled_users));
-        lines.extend(handles("Guests at Slack. An enabled account reads every public channel:", &self.guests));
+        let title = match self.has_guests {
+            true => "Guests at Slack. As guests here, they see only their conversations:",
+            false => {
+                "Guests at Slack. Guests need a closed cluster of version 11. Enabled, they read every public channel:"
+            }
+        };
+        lines.extend(handles(title, &self.guests));
         lines.extend(handles("Admins and owners at Slack. The import makes nobody an admin:", &self.admins));
         lines.extend(section("Please check:", self.notes.iter().cloned()));
         if self.workspace != crate::methods::TEAM {

@@ -140,6 +140,7 @@ impl EventRenderer<'_> {
         let (kind, name) = match &self.event.change {
             Change::Account(AccountChange::Added { user, .. }) => ("team_join", user),
             Change::UserChanged { user } => ("user_change", user),
+            Change::Account(AccountChange::People { .. }) => return None, // `UserChanged` follows a visible change.
             change => ("user_change", change.account()?.user()?),
         };
         let profile = self.view.known.users.get(name).cloned().or_else(|| subject.profile())?;

@@ -6,7 +6,7 @@ use super::content::current;
 use super::links::compact;
 use lockstep_chat::{
     AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Label, Note, Profile,
-    Purpose, Reaction, Setter, Topic, UserName, slack,
+    Purpose, Reach, Reaction, Setter, Topic, UserName, slack,
 };
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Map, Value, json};
@@ -226,9 +226,10 @@ pub fn user(name: &UserName, profile: Option<&Profile>) -> Value {
         "tz_offset": 0,
         "profile": user_profile(shown, profile),
     });
-    for flag in ["is_app_user", "is_owner", "is_primary_owner", "is_restricted", "is_ultra_restricted"] {
+    for flag in ["is_app_user", "is_owner", "is_primary_owner", "is_ultra_restricted"] {
         json[flag] = json!(false);
     }
+    json["is_restricted"] = json!(profile.is_some_and(|profile| profile.attributes.reach == Some(Reach::Guest)));
     json
 }
 

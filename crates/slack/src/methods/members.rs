@@ -119,10 +119,13 @@ impl SlackRequest<'_> {
         if user == self.me && !self.is_bot().await? {
             return self.channels(None).await;
         }
-        self.read_own(ReadAccess).await?;
+        let unknown = || SlackError::because("user_not_found", "no active user has this id");
+        if self.read_own(ReadAccess).await?.is_guest() && self.account(&user).await?.is_none() {
+            return Err(unknown());
+        }
         let read = By::trusted(&user, ReadMemberships { user: user.clone() });
         let joined = self.api.service.read(read).await.map_err(|failure| match failure.is_unauthenticated() {
-            true => SlackError::because("user_not_found", "no active user has this id"),
+            true => unknown(),
             false => failure.into(),
         })?;
         self.channels(Some(joined.iter().map(slack::channel_id).collect())).await

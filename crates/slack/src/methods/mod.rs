@@ -23,6 +23,7 @@ mod discord;
 pub(crate) mod envelopes;
 pub mod events;
 mod files;
+mod groups;
 mod history;
 pub mod json;
 pub(crate) mod links;

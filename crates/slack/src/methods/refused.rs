@@ -3,7 +3,7 @@
 use actix_web::HttpResponse;
 use actix_web::http::header::RETRY_AFTER;
 use lockstep_api::error::{ApiError, Failure, brief};
-use lockstep_chat::{Invalid, Refusal};
+use lockstep_chat::{Invalid, PeopleRefusal, Refusal};
 use lockstep_protocol::operation::OperationError;
 use serde_json::json;
 
@@ -62,7 +62,12 @@ fn code_of_operation(error: &OperationError) -> &'static str {
         OperationError::TooManyStars { .. } => "too_many_stars",
         OperationError::Refused(refusal) => match refusal {
             Refusal::Unauthenticated => "invalid_auth",
-            Refusal::AdminNeeded | Refusal::ClusterOpen => "restricted_action",
+            Refusal::AdminNeeded | Refusal::ClusterOpen | Refusal::People(PeopleRefusal::Restricted) => {
+                "restricted_action"
+            }
+            Refusal::People(PeopleRefusal::ReadOnly(_)) => "restricted_action_read_only_channel",
+            Refusal::People(PeopleRefusal::GroupNotFound(_)) => "no_such_subteam",
+            Refusal::People(PeopleRefusal::HandleTaken(_)) => "handle_already_exists",
             Refusal::TooManyNames => "invalid_arguments",
             Refusal::TokenTooWeak => "missing_scope",
             Refusal::ChannelArchived(_) => "is_archived",

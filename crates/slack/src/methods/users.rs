@@ -48,7 +48,7 @@ impl SlackRequest<'_> {
         }
     }
 
-    async fn account(&self, name: &UserName) -> Result<Option<Profile>, SlackError> {
+    pub(super) async fn account(&self, name: &UserName) -> Result<Option<Profile>, SlackError> {
         let page = self.read(page_of_account(name)).await?;
         Ok(page.profiles.into_iter().find(|profile| profile.account.user == *name))
     }

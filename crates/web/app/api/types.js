@@ -10,12 +10,14 @@
 /**
  * @typedef {{
  *   email?: string | null,
+ *   ends_at?: Instant | null,
  *   kind?: AccountKind | null,
  *   missed_mail?: boolean | null,
  *   new_email?: string | null,
  *   paused_until?: Instant | null,
  *   picture?: string | null,
  *   quiet_hours?: QuietHours | null,
+ *   reach?: Reach | null,
  *   status?: string | null,
  * }} AccountAttributes
  */
@@ -31,6 +33,7 @@
  *   gap_at?: Instant | null,
  *   given_up?: GivenUpEvents | null,
  *   name: string,
+ *   reach: Reach,
  *   settings: AppSettings,
  *   sockets: number,
  *   trouble?: AppTrouble | null,
@@ -69,6 +72,7 @@
  *   manifest?: string | null,
  *   name?: string | null,
  *   password?: string | null,
+ *   reach?: Reach | null,
  *   settings?: AppSettings | null,
  * }} AppDraft
  */
@@ -220,6 +224,13 @@
  */
 
 /**
+ * @typedef {{
+ *   handle: string,
+ *   reach: Reach,
+ * }} ChangedAccess
+ */
+
+/**
  * @typedef {AccountAttributes & {
  *   display_name?: string | null,
  *   handle: string,
@@ -260,10 +271,18 @@
  *   current_name?: string | null,
  *   name: string,
  *   purpose?: string | null,
+ *   read_only?: boolean,
  *   retention_days?: number | null,
  *   title?: string | null,
  *   topic?: string | null,
  * }} Channel
+ */
+
+/**
+ * @typedef {{
+ *   guests: Array<string>,
+ *   last_post_at?: Instant | null,
+ * }} ChannelDetails
  */
 
 /**
@@ -279,6 +298,7 @@
  *   archived?: boolean | null,
  *   name?: string | null,
  *   purpose?: string | null,
+ *   read_only?: boolean | null,
  *   title?: string | null,
  *   topic?: string | null,
  * }} ChannelPatch
@@ -371,6 +391,7 @@
  *   newest?: Id | null,
  *   purpose?: string | null,
  *   read?: Id | null,
+ *   read_only?: boolean,
  *   retention_days?: number | null,
  *   topic?: string | null,
  * }} Conversation
@@ -455,10 +476,27 @@
 
 /**
  * @typedef {{
+ *   sources: Array<DirectorySource>,
+ * }} Directory
+ */
+
+/**
+ * @typedef {{
  *   has_more: boolean,
  *   next?: string | null,
  *   total: number,
  * }} DirectoryPlace
+ */
+
+/**
+ * @typedef {{
+ *   changed_at?: Instant | null,
+ *   groups: number,
+ *   host?: string | null,
+ *   people: number,
+ *   problem?: string | null,
+ *   source: string,
+ * }} DirectorySource
  */
 
 /**
@@ -507,11 +545,18 @@
 
 /**
  * @typedef {{
+ *   ended: number,
+ * }} EndedSessions
+ */
+
+/**
+ * @typedef {{
  *   account?: ChangedAccount | null,
  *   at: Instant,
  *   channel?: Channel | null,
  *   channel_created?: boolean,
  *   for_you?: boolean,
+ *   group?: string | null,
  *   id: string,
  *   member?: string | null,
  *   message?: Message | null,
@@ -550,6 +595,7 @@
 
 /**
  * @typedef {Channel & {
+ *   details?: ChannelDetails | null,
  *   joined: boolean,
  *   member_count: number,
  *   slack_id: string,
@@ -564,6 +610,7 @@
 
 /**
  * @typedef {User & {
+ *   details?: UserDetails | null,
  *   invitation_expires_at?: Instant | null,
  *   member?: boolean | null,
  *   slack_id: string,
@@ -589,6 +636,42 @@
  *   cause: string,
  *   count: number,
  * }} GivenUpEvents
+ */
+
+/**
+ * @typedef {{
+ *   channels: Array<string>,
+ *   handle: string,
+ *   joined: boolean,
+ *   key: string,
+ *   member_count: number,
+ *   role?: GroupRole | null,
+ *   slack_id: string,
+ *   source: string,
+ *   title?: string | null,
+ * }} Group
+ */
+
+/**
+ * @typedef {{
+ *   groups: Array<Group>,
+ * }} GroupList
+ */
+
+/**
+ * @typedef {{
+ *   add?: Array<string>,
+ *   channels?: Array<string> | null,
+ *   handle?: string | null,
+ *   password?: string | null,
+ *   remove?: Array<string>,
+ *   role?: GroupRole | null,
+ *   title?: string | null,
+ * }} GroupPatch
+ */
+
+/**
+ * @typedef {"admin" | "guest"} GroupRole
  */
 
 /**
@@ -696,6 +779,18 @@
  */
 
 /**
+ * @typedef {{
+ *   certain: boolean,
+ *   channel?: string | null,
+ *   id: Id,
+ *   kind: string,
+ *   name?: string | null,
+ *   used_at?: Instant | null,
+ *   user: string,
+ * }} KnownSecret
+ */
+
+/**
  * @typedef {"all" | "mentions" | "mute"} Level
  */
 
@@ -704,6 +799,19 @@
  *   file_bytes_max: number,
  *   files_max: number,
  * }} Limits
+ */
+
+/**
+ * @typedef {{
+ *   display_name?: string | null,
+ *   handle: string,
+ * }} LinkOwner
+ */
+
+/**
+ * @typedef {{
+ *   secret: string,
+ * }} LinkSecret
  */
 
 /**
@@ -862,6 +970,15 @@
 
 /**
  * @typedef {{
+ *   channels?: Array<string> | null,
+ *   ends_at?: string | null,
+ *   password?: string | null,
+ *   reach: Reach,
+ * }} NewAccess
+ */
+
+/**
+ * @typedef {{
  *   members?: Array<string>,
  *   title?: string | null,
  * }} NewConversation
@@ -888,6 +1005,16 @@
  *   one_time_code: string,
  *   password: string,
  * }} NewFactor
+ */
+
+/**
+ * @typedef {{
+ *   channels: Array<string>,
+ *   email?: string | null,
+ *   ends_at?: string | null,
+ *   handle?: string | null,
+ *   password?: string | null,
+ * }} NewGuest
  */
 
 /**
@@ -1045,6 +1172,7 @@
 
 /**
  * @typedef {{
+ *   ldap?: boolean,
  *   password: boolean,
  *   recovery_codes_left: number,
  *   second_factor: boolean,
@@ -1105,7 +1233,7 @@
  */
 
 /**
- * @typedef {"no_quorum" | "down" | "slow" | "disk" | "files" | "bucket" | "backup" | "no_backup" | "certificate" | "mail" | "app" | "dns" | "upgrade" | "settings"} ProblemKind
+ * @typedef {"no_quorum" | "down" | "slow" | "disk" | "files" | "bucket" | "backup" | "no_backup" | "certificate" | "mail" | "directory" | "app" | "dns" | "upgrade" | "settings"} ProblemKind
  */
 
 /**
@@ -1152,6 +1280,10 @@
  */
 
 /**
+ * @typedef {"team" | "invited" | "guest"} Reach
+ */
+
+/**
  * @typedef {{
  *   count: number,
  *   name: string,
@@ -1184,6 +1316,20 @@
 
 /**
  * @typedef {{
+ *   admin: boolean,
+ *   devices: Array<string>,
+ *   invitations: Array<string>,
+ *   join_link: boolean,
+ *   mail: boolean,
+ *   secrets: Array<KnownSecret>,
+ *   sessions: number,
+ *   tokens: Array<string>,
+ *   webhooks: number,
+ * }} Removal
+ */
+
+/**
+ * @typedef {{
  *   name: string,
  *   removed: boolean,
  * }} RemovedApp
@@ -1199,6 +1345,13 @@
  * @typedef {{
  *   removed: boolean,
  * }} RemovedFactor
+ */
+
+/**
+ * @typedef {{
+ *   handle: string,
+ *   removed: boolean,
+ * }} RemovedGroup
  */
 
 /**
@@ -1327,6 +1480,7 @@
 /**
  * @typedef {{
  *   default_channels: Array<string>,
+ *   mail_text: boolean,
  *   name?: string | null,
  *   push_text: boolean,
  * }} Team
@@ -1335,6 +1489,7 @@
 /**
  * @typedef {{
  *   default_channels?: Array<string> | null,
+ *   mail_text?: boolean | null,
  *   name?: string | null,
  *   push_text?: boolean | null,
  * }} TeamPatch
@@ -1412,6 +1567,18 @@
 
 /**
  * @typedef {{
+ *   handle: string,
+ * }} UnblockedUser
+ */
+
+/**
+ * @typedef {{
+ *   password?: string | null,
+ * }} Unblocking
+ */
+
+/**
+ * @typedef {{
  *   file: Attachment,
  * }} UploadedFile
  */
@@ -1438,6 +1605,17 @@
  *   has_password: boolean,
  *   seen_at?: Instant | null,
  * }} User
+ */
+
+/**
+ * @typedef {{
+ *   blocked: boolean,
+ *   channels: Array<string>,
+ *   exempt: boolean,
+ *   groups: Array<string>,
+ *   hidden_channels: number,
+ *   source: string,
+ * }} UserDetails
  */
 
 /**
@@ -1509,6 +1687,7 @@
  * @typedef {{
  *   channel: string,
  *   created_at: Instant,
+ *   created_by?: string | null,
  *   id: Id,
  *   used_at?: Instant | null,
  *   user: string,

@@ -31,6 +31,9 @@ export function showDay(at) {
   return new Date(at).getFullYear() === new Date().getFullYear() ? showWeekday(at) : showDate(at);
 }
 
+/** An end at midnight belongs to the day before. @param {string} end */
+export const lastMoment = (end) => Date.parse(end) - 1;
+
 /** The time if it was today, else the day. @param {Moment} at */
 export const showSince = (at) => (isSameDay(at, Date.now()) ? showClock(at) : showDay(at));
 

@@ -15,7 +15,15 @@ import { me } from "./session.js";
 /** @typedef {{ channels: Channel[], total: number, next?: string | null, has_more: boolean }} ChannelPage */
 
 /** Answers leave out what is not set. */
-const UNSET = { title: null, topic: null, purpose: null, archived: false, retention_days: null, current_name: null };
+const UNSET = {
+  title: null,
+  topic: null,
+  purpose: null,
+  archived: false,
+  read_only: false,
+  retention_days: null,
+  current_name: null,
+};
 
 /** @type {Table<Channel>} */
 export const channels = new Table();
@@ -88,7 +96,7 @@ export const iconOf = (key) => (isDirect(key) ? "person" : isPrivate(key) ? "loc
 
 /**
  * Searches public channels.
- * @param {{ q?: string, show?: string, limit?: number, cursor?: string | null }} query
+ * @param {{ q?: string, show?: string, details?: boolean, limit?: number, cursor?: string | null }} query
  * @param {AbortSignal} [signal]
  */
 export async function searchChannels(query, signal) {

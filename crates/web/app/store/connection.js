@@ -2,6 +2,7 @@
 
 import { ask } from "../api/client.js";
 import { signal } from "../lib/signal.js";
+import { isGuest } from "./session.js";
 /** @import { Status } from "../api/socket.js" */
 /** @import { Cluster, Gateway } from "../api/types.js" */
 
@@ -21,6 +22,7 @@ export function hearCluster(next) {
 }
 
 export async function loadCluster() {
+  if (isGuest()) return;
   const answer = await ask("GET", "/v1/cluster?recent=true").catch(() => null);
   if (answer?.body.nodes) hearCluster(answer.body);
 }

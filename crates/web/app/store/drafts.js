@@ -1,8 +1,8 @@
 // Unsent text and files. Each conversation and each thread has its own draft, which the browser keeps.
 
 import { signal, Table } from "../lib/signal.js";
-import { names, onOtherTab, read, write } from "./keep.js";
-import { me } from "./session.js";
+import { moveToTab, names, onOtherTab, read, takeFromTab, write } from "./keep.js";
+import { me, session } from "./session.js";
 
 /** @typedef {{ channel: string, thread?: string | null }} Place */
 /** `files` are records that JSON can hold. @typedef {{ text: string, files: any[] }} Draft */
@@ -57,6 +57,22 @@ export function setDraft(place, fields) {
   if (!next.text) save();
 }
 
+/** The conversations in which the user has a draft, also in a thread. */
+export const draftedChannels = () => ownPlaces().map(({ channel }) => channel);
+
+/** Removes the drafts of a conversation and of its threads. @param {string} key */
+export function dropDrafts(key) {
+  for (const place of ownPlaces()) if (place.channel === key) setDraft(place, { text: "", files: [] });
+}
+
+/** @returns {Place[]} */
+const ownPlaces = () =>
+  drafts.keys().flatMap((name) => {
+    const own = nameOf({ channel: "" });
+    const [channel, thread] = name.slice(own.length).split(":");
+    return name.startsWith(own) && isFilled(/** @type {Draft} */ (drafts.peek(name))) ? { channel, thread } : [];
+  });
+
 function save() {
   for (const name of unsaved) {
     const { text, files } = /** @type {Draft} */ (drafts.peek(name));
@@ -76,3 +92,10 @@ function loadIfDraft(stored) {
 
 names().forEach(loadIfDraft);
 onOtherTab(loadIfDraft);
+
+// The server does not say whether a session has expired or its account was removed. So drafts wait in this tab for the
+// next sign-in, and end with the tab.
+session.subscribe(() => {
+  if (me()) takeFromTab(nameOf({ channel: "" })).forEach(loadIfDraft);
+  else if (session.peek()?.cluster === "closed") moveToTab("draft:");
+});

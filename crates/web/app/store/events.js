@@ -11,12 +11,22 @@ import {
   reloadChannel,
 } from "./channels.js";
 import { resets } from "./connection.js";
+import { dropDrafts } from "./drafts.js";
+import { loadGroupsSoon } from "./groups.js";
 import { loadInbox, skipUnread, summary } from "./inbox.js";
-import { isJoined, isJoinedCurrent, isUnreadKnown, loadJoined, reloadJoined, setJoined } from "./joined.js";
+import {
+  isJoined,
+  isJoinedCurrent,
+  isUnreadKnown,
+  loadJoined,
+  needsMembership,
+  reloadJoined,
+  setJoined,
+} from "./joined.js";
 import { mayBeForMe, mentionsMe } from "./mentions.js";
 import { hearOfChange, hearOfReply, isInChannel } from "./messages.js";
-import { learnPerson, refreshPeople } from "./people.js";
-import { isShared, loadSession, loadTeam, me, restart } from "./session.js";
+import { learnPerson, refreshPeople, refreshPerson, UNSET } from "./people.js";
+import { isGuest, isShared, loadSession, loadTeam, me, restart } from "./session.js";
 import { endTyping } from "./signals.js";
 import { addMessage, dropTimelines, resetTimelines } from "./timelines.js";
 import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead, mayGoBack } from "./unread.js";
@@ -62,7 +72,7 @@ function hearMember({ type, member }, key) {
   const isOwn = member === me() && isShared();
   if (isOwn && type === "member_removed") {
     setJoined(key, false);
-    if (isPrivate(key)) return dropTimelines(key);
+    if (needsMembership(key)) return [dropDrafts, dropTimelines].forEach((drop) => drop(key));
   }
   if (isOwn || isDirect(key)) loadJoined();
   if (isOwn && isPrivate(key)) resetTimelines(key);
@@ -117,9 +127,14 @@ export function hearEvent(event) {
     hearOfChange(message.id, message);
     if (message.thread && type === "message_deleted") hearOfChange(message.thread);
   } else if (account) {
-    learnPerson({ display_name: null, picture: undefined, kind: undefined, status: undefined, ...account });
+    learnPerson({ display_name: null, ...UNSET, ...account });
+    // The event does not say whether the account is removed.
+    refreshPerson(account.handle);
+    // Without a primary, the session would not tell of a new guest.
+    if (account.handle === me()) (isGuest() === (account.reach === "guest") ? loadSession : restart)();
   } else if (type === "preferences_changed") loadSession();
   else if (type === "team_changed") loadTeam();
+  else if (type === "group_changed") loadGroupsSoon();
   else if (channel) hearChannel(event, channel);
   if (changesInbox(event)) loadInbox();
   for (const hear of [...listeners]) guarded(() => hear(event));

@@ -4,8 +4,9 @@ import { call, channelApi, getOrNull, withQuery } from "../api/client.js";
 import { computed, signal } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { channels, isDirect, isPrivate, learnChannel, patchChannel, titleOf } from "./channels.js";
+import { draftedChannels, dropDrafts } from "./drafts.js";
 import { read, write } from "./keep.js";
-import { isShared, me } from "./session.js";
+import { isGuest, isShared, me } from "./session.js";
 import { findNewest, learnUnread } from "./unread.js";
 /** @import { OwnConversations } from "../api/types.js" */
 
@@ -23,6 +24,9 @@ let listed = new Set();
 
 /** Right after a join, the page knows nothing of a channel's earlier messages. @param {string} key */
 export const isUnreadKnown = (key) => isJoined(key) && (listed.has(key) || !isShared());
+
+/** Whether the user can read a conversation only as its member. @param {string} key */
+export const needsMembership = (key) => isPrivate(key) || isGuest();
 
 const keptName = () => `joined:${me()}`;
 /** Counts the user's own changes, so that an older answer does not undo one. */
@@ -62,15 +66,20 @@ export const loadJoined = coalesced(async () => {
     for (const key of joined.value) findNewest(key).then((exists) => exists || setJoined(key, false));
     return;
   }
-  const before = changes;
+  const [before, drafted] = [changes, draftedChannels()];
   const answer = await readJoined();
   if (before !== changes) loadJoined();
   for (const { newest, read, mentions, ...conversation } of answer?.conversations ?? []) {
-    learnChannel({ closed: false, ...conversation });
+    // This list does not say which channels are read-only.
+    learnChannel({ closed: false, read_only: channels.peek(conversation.name)?.read_only, ...conversation });
     learnUnread(conversation.name, { newest, read, mentions });
   }
   listed = new Set(answer?.conversations.map(({ name }) => name));
-  if (answer && before === changes) joined.value = listed;
+  if (answer && before === changes) {
+    joined.value = listed;
+    // The membership may have ended while the page was closed.
+    drafted.filter((key) => !listed.has(key) && !isDirect(key) && needsMembership(key)).forEach(dropDrafts);
+  }
   isJoinedKnown.value = true;
   // The browser kept these until the cluster was closed.
   const earlier = read(keptName(), /** @type {string[]} */ ([]));

@@ -40,6 +40,26 @@ export function names() {
   }
 }
 
+/** Returns the names. @param {() => Storage[]} storages the source and the target @param {string} start of the names */
+function move(storages, start) {
+  try {
+    const [source, target] = storages();
+    return Object.keys(source).filter((key) => key.startsWith(PREFIX + start)).map((key) => {
+      // A value in the local storage is the newer one.
+      if (target === sessionStorage || !target.getItem(key)) target.setItem(key, source[key]);
+      source.removeItem(key);
+      return key.slice(PREFIX.length);
+    });
+  } catch {
+    return [];
+  }
+}
+
+/** Moves values into the storage that ends with this tab. @param {string} start of their names */
+export const moveToTab = (start) => move(() => [localStorage, sessionStorage], start);
+/** Undoes `moveToTab`, and returns the names. @param {string} start */
+export const takeFromTab = (start) => move(() => [sessionStorage, localStorage], start);
+
 /** Ends all writing, so that a tab which is about to close brings nothing back. */
 export function seal() {
   isSealed = true;

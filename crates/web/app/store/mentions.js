@@ -1,14 +1,15 @@
 // Decides whether a message mentions the user, and whether it can be in the user's inbox.
 
-import { mentions } from "../text/plain.js";
+import { mentioned } from "../text/plain.js";
 import { isDirect } from "./channels.js";
 import { connection } from "./connection.js";
+import { meansMe } from "./groups.js";
 import { levelOf } from "./inbox.js";
 import { me } from "./session.js";
 /** @import { Event, Message } from "../api/types.js" */
 
 /** @param {{ text: string }} message */
-export const mentionsMe = ({ text }) => mentions(text, me());
+export const mentionsMe = ({ text }) => mentioned(text).some(meansMe);
 
 /** The cluster decides. This only saves a read for most messages. @param {Message} message @param {Event} event */
 export const mayBeForMe = ({ user, channel, thread, text }, { for_you }) =>

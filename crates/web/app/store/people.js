@@ -3,10 +3,14 @@
 import { get, withQuery } from "../api/client.js";
 import { Table } from "../lib/signal.js";
 import { batched } from "./batch.js";
+import { isShared } from "./session.js";
 /** @import { User } from "../api/types.js" */
 
 /** @typedef {Partial<User> & { handle: string, picture?: string | null, slack_id?: string, member?: boolean }} Person */
 /** @typedef {{ users: Person[], total: number, next?: string | null, has_more: boolean }} PeoplePage */
+
+/** Answers and events leave out what is not set. */
+export const UNSET = { picture: undefined, kind: undefined, status: undefined, reach: undefined, ends_at: undefined };
 
 /** By handle. @type {Table<Person>} */
 export const people = new Table();
@@ -34,10 +38,10 @@ export function learnPerson(fields) {
   if (next.slack_id) handles.set(next.slack_id, next.handle);
 }
 
-/** An answer leaves out a picture that was removed. @param {Person} user */
+/** @param {Person} user */
 function learnWhole({ member: _, ...user }) {
   batch.have(user.handle);
-  learnPerson({ picture: undefined, kind: undefined, status: undefined, ...user });
+  learnPerson({ ...UNSET, ...user });
 }
 
 /** A person who has an account or has written. Undefined also while the server is asked. @param {string} name a handle or a Slack id */
@@ -52,13 +56,24 @@ export const person = (handle) => findPerson(handle) ?? { handle };
 /** @param {string} handle */
 export const nameOf = (handle) => person(handle).display_name || handle;
 
+/** @param {string} handle */
+export const isGuestAccount = (handle) => person(handle).reach === "guest";
+
+/** Why a person reads no messages, or "". @param {Person} user */
+export const absenceOf = ({ disabled, has_password, seen_at, kind }) =>
+  disabled
+    ? "Was removed"
+    : isShared() && has_password === false && !seen_at && kind !== "bot"
+    ? "Has not joined yet"
+    : "";
+
 /** An open cluster has authors without an account. @param {string} handle */
 export function noteAuthor(handle) {
   if (!people.peek(handle)) people.set(handle, { handle });
 }
 
 /**
- * @param {{ q?: string, names?: string, channel?: string, show?: string, limit?: number, cursor?: string | null }} query
+ * @param {{ q?: string, names?: string, channel?: string, show?: string, details?: boolean, limit?: number, cursor?: string | null }} query
  * @param {AbortSignal} [signal]
  */
 export async function searchPeople(query, signal) {
@@ -81,6 +96,12 @@ async function searchAccounts({ q = "", names, show }) {
     words.every((word) => `${handle} ${display_name ?? ""}`.toLowerCase().includes(word));
   const users = all.filter(names ? ({ handle }) => names.split(",").includes(handle) : isFound);
   return { users, total: users.length, has_more: false };
+}
+
+/** Asks for a person again if they are on the screen, or when they are shown next. @param {string} handle */
+export function refreshPerson(handle) {
+  batch.forget(handle);
+  if (people.isWatched(handle)) batch.want(handle);
 }
 
 /** After missed events: asks again for the people on the screen now, and for others when they are shown. */

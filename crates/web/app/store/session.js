@@ -16,6 +16,7 @@ export const session = signal(/** @type {Session | null} */ (null));
 /** The user's handle, or "" before the sign-in. After that it never changes: another user gets a new page. */
 export const me = () => session.value?.user ?? "";
 export const isAdmin = () => session.value?.admin ?? false;
+export const isGuest = () => session.value?.reach === "guest";
 export const teamName = () => session.value?.team || "Lockstep";
 /** Whether the cluster keeps memberships and read positions. In an open one, anybody could use the same name. */
 export const isShared = () => session.value?.cluster === "closed" && session.value.account;
@@ -56,7 +57,12 @@ export async function loadSession() {
     tried();
     if (next) {
       const old = session.peek();
-      if (old?.user && (old.user !== next.user || old.cluster !== next.cluster)) return restart();
+      // Without a primary, the answer has no position, and says nothing of the account.
+      if (!position && old?.user === next.user) next.reach ??= old?.reach;
+      // A new guest must not keep what the page has read for the member.
+      const isOther = old?.user !== next.user || old?.cluster !== next.cluster ||
+        isGuest() !== (next.reach === "guest");
+      if (old?.user && isOther) return restart();
       setSession(next);
       if (!next.user) return;
       write(SIGNED_IN, true);

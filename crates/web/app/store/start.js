@@ -7,6 +7,7 @@ import { APP_SIGNALS, refreshApps } from "./apps.js";
 import { refreshChannel } from "./channels.js";
 import { connection, isPageOld, loadCluster } from "./connection.js";
 import { hearEvent, hearReset, onEvent } from "./events.js";
+import { loadGroups, loadGroupsSoon } from "./groups.js";
 import { loadInbox, summary } from "./inbox.js";
 import { isJoined, joined, reloadJoined } from "./joined.js";
 import { named } from "./named.js";
@@ -42,7 +43,7 @@ function connect(version) {
   const line = socket = new Socket({
     event: hearEvent,
     signal: (news) => (APP_SIGNALS[news.type] ?? hearSignal)(news),
-    reset: hearReset,
+    reset: () => [loadSession(), loadGroupsSoon(), hearReset()],
     gap: (key) => isJoined(key) || resetTimelines(key),
     signedOut: () => link.onUnauthorized(),
     status(status) {
@@ -52,6 +53,8 @@ function connect(version) {
       // Another tab has signed in as somebody else.
       if (user && user !== me()) return restart();
       openGate();
+      // The session was read while the cluster had no primary.
+      if (isShared() && !sessionPosition()) loadSession();
       isPageOld.value = Boolean(page) && page !== version;
       // After the death of a gateway, thousands of pages come back at once.
       setTimeout(
@@ -98,6 +101,7 @@ export function startStore(version) {
     tried.then(() => connect(version));
     loadInbox();
     loadPositions();
+    loadGroups();
     reloadJoined();
     resumeOutbox();
     keepSnapshots();

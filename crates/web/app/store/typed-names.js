@@ -3,6 +3,7 @@
 import { ANSWER_MS, ApiError } from "../api/client.js";
 import { isOfWord, letterAt } from "../text/letters.js";
 import { typedNames, withUsernames } from "../text/typed-names.js";
+import { groups } from "./groups.js";
 import { notify } from "./notice.js";
 import { people, searchPeople } from "./people.js";
 import { isShared } from "./session.js";
@@ -40,7 +41,7 @@ async function lookUp(text, signal) {
 export async function resolveNames(typed, signal) {
   // After a refusal, the people that the page knows must do.
   await lookUp(typed, signal).catch(() => {});
-  const { text, unknown, ambiguous: [first] } = withUsernames(typed, people.values());
+  const { text, unknown, ambiguous: [first] } = withUsernames(typed, [...people.values(), ...groups.peek()]);
   const problem = first &&
     `Several people are called ${first.name}: ${signed(first.handles)}. Write the username of the one you mean.`;
   return { text, unknown, problem };

@@ -46,7 +46,10 @@ function channel(id, label) {
 function special(command, label) {
   const [name, value = ""] = command.split("^", 2);
   if (/^(?:here|channel|everyone|group)$/.test(command)) return span("group", `@${name}`, name);
-  if (name === "subteam" && value) return span("group", signed("@", label || "group"), value);
+  if (name === "subteam" && value) {
+    const key = value[0] === "S" && slackName(value);
+    return span(key ? "mention" : "group", signed("@", label || key || "group"), key || value);
+  }
   return name === "date" && /^\d{1,11}$/.test(value) ? span("date", label || value, value) : null;
 }
 

@@ -2,6 +2,7 @@
 
 mod backups;
 mod bucket;
+mod directory;
 mod mail;
 
 use crate::cli::common::Failure;
@@ -12,6 +13,7 @@ use crate::settings::{Settings, is_address};
 use clap::{Args, Subcommand};
 use lockstep_api::upkeep::Stored;
 use lockstep_api::upkeep::settings::{ALLOWED_HOSTS, TeamSettings};
+use lockstep_api::v1::company::DirectoryJson;
 use lockstep_api::v1::machines::SettingsJson;
 use lockstep_chat::{Act, Label, PrepareOwnBot, RecordAct};
 use lockstep_console::output::{complain, say};
@@ -45,6 +47,14 @@ enum SetCommand {
     Backups(Box<backups::Arguments>),
     /// Keep the files in a bucket, and not on the machines
     Bucket(Box<bucket::Arguments>),
+    /// Take people, groups and passwords from this LDAP server
+    Ldap(Box<directory::LdapArguments>),
+    /// Print a new token with which the company's directory manages people and groups. It replaces an earlier one
+    Scim {
+        /// End the token. The admins then manage these people and groups
+        #[arg(long)]
+        off: bool,
+    },
     /// Call this address each minute, so that an outside service notices when all machines are down
     Ping {
         /// The address that the service has given you
@@ -87,6 +97,8 @@ pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode
         Some(SetCommand::Mail(arguments)) => arguments.run(&team).await?,
         Some(SetCommand::Backups(arguments)) => arguments.run(&team).await?,
         Some(SetCommand::Bucket(arguments)) => arguments.run(&team).await?,
+        Some(SetCommand::Ldap(arguments)) => arguments.run(&team).await?,
+        Some(SetCommand::Scim { off }) => directory::set_scim(&team, !off).await?,
         Some(SetCommand::Ping { url, .. }) => team.set_ping(url).await?,
         Some(SetCommand::AllowedHosts { hosts, .. }) => {
             let sentence = match hosts.join(", ").as_str() {
@@ -138,7 +150,8 @@ impl Team {
 
     async fn show(&self, json: bool) -> Result<(), Failure> {
         let stored = Stored::read(&self.operator.service()).await?;
-        let answer = json!(SettingsJson::new(&stored));
+        let mut answer = json!(SettingsJson::new(&stored));
+        answer["directory"] = json!(DirectoryJson::read(&self.operator.service()).await?);
         let or_off = |name: &str| Some(field(&answer, name)).filter(|text| !text.is_empty()).unwrap_or("off".into());
         let mut lines = vec![format!("mail: {}", or_off("mail_host"))];
         lines.extend(answer["mail_from"].is_string().then(|| format!("  from {}", field(&answer, "mail_from"))));
@@ -147,6 +160,7 @@ impl Team {
         lines.push(format!("bucket: {}{note}", or_off("bucket")));
         lines.extend(stored.bucket.settings.is_some().then(|| format!("  in the folder {}", stored.bucket.folder())));
         lines.push(format!("ping: {}", or_off("ping_host")));
+        lines.extend(directory::lines(&answer["directory"]));
         let hosts = &stored.settings.allowed_hosts;
         lines.push(format!("allowed-hosts: {}", if hosts.is_empty() { "off".into() } else { safe(&hosts.join(", ")) }));
         for (gateway, names) in &stored.settings.differing {

@@ -7,9 +7,10 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::gateway::ClientCall;
 use lockstep_api::service::{ClientService, operator as as_operator};
 use lockstep_chat::{
-    Account, Act, Action, ChannelName, EMPTIED, FILE_BYTES_DEFAULT, File, IMPORT_ITEMS_MAX, ImportAnswer, ImportLink,
-    ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, Outcome, PAGE_MAX,
-    ReadAccess, ReadAccounts, ReadChannelKey, ReadImports, ReadPiece, Refusal, TypedRead, UserName,
+    Act, Action, ChannelName, EMPTIED, EmailAddress, FILE_BYTES_DEFAULT, File, FoundGroup, IMPORT_ITEMS_MAX,
+    ImportAnswer, ImportLink, ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson,
+    ListedFile, Outcome, PAGE_MAX, Profile, ReadAccess, ReadAccounts, ReadAddresses, ReadChannelKey, ReadGroups,
+    ReadImports, ReadPiece, ReadWebhooks, Refusal, TokenKind, TypedRead, UserName,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Answer, OperationError};
@@ -185,14 +186,48 @@ impl Cluster {
         Ok(self.read(ReadAccess).await?.is_none_or(|access| access.is_closed))
     }
 
-    pub async fn accounts(&self) -> Result<BTreeMap<UserName, Account>, Failure> {
-        let mut all = BTreeMap::<UserName, Account>::new();
+    pub async fn profiles(&self) -> Result<Vec<Profile>, Failure> {
+        let mut all = Vec::<Profile>::new();
         loop {
-            let read = ReadAccounts { limit: PAGE_MAX, after: all.keys().next_back().cloned() };
+            let read = ReadAccounts { limit: PAGE_MAX, after: all.last().map(|last| last.account.user.clone()) };
             let Some(page) = self.read(read).await? else { return Ok(all) };
-            all.extend(page.profiles.into_iter().map(|profile| (profile.account.user.clone(), profile.account)));
+            all.extend(page.profiles);
             if !page.has_more {
                 return Ok(all);
+            }
+        }
+    }
+
+    /// Whether the cluster's version knows guests, groups and the read of addresses.
+    pub async fn knows_guests(&self) -> Result<bool, Failure> {
+        let Some(operator) = &self.operator else { return Ok(true) };
+        let answer = operator.ask(ReadAddresses { users: Vec::new() }.into()).await?;
+        Ok(answer != Answer::Failed(OperationError::UpgradeUnfinished))
+    }
+
+    pub async fn addresses(&self, users: &[UserName]) -> Result<BTreeMap<UserName, EmailAddress>, Failure> {
+        let mut all = BTreeMap::new();
+        for users in users.chunks(PAGE_MAX as usize) {
+            all.extend(self.read(ReadAddresses { users: users.to_vec() }).await?.unwrap_or_default());
+        }
+        Ok(all)
+    }
+
+    pub async fn groups(&self) -> Result<Vec<FoundGroup>, Failure> {
+        Ok(self.read(ReadGroups::All).await?.unwrap_or_default())
+    }
+
+    /// The ids of the webhooks that post to a channel.
+    pub async fn webhooks(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, Failure> {
+        let kind = TokenKind::Webhook { channel: channel.clone() };
+        let mut ids = Vec::new();
+        let mut before = None;
+        loop {
+            let page = self.read(ReadWebhooks { limit: PAGE_MAX, before }).await?.unwrap_or_default();
+            ids.extend(page.iter().filter(|token| token.kind == kind).map(|token| token.id));
+            before = page.last().map(|last| last.id);
+            if page.len() < PAGE_MAX as usize {
+                return Ok(ids);
             }
         }
     }

@@ -32,6 +32,8 @@ pub struct Target {
     pub needs_write: bool,
     /// The conversations whose imported messages move to this one.
     pub former: Vec<ChannelName>,
+    /// The public ones of them whose webhooks would go on to post what is private now.
+    pub to_archive: Vec<ChannelName>,
     /// Whether the channel has another source, which gives it up.
     pub is_taken_over: bool,
     /// The retention period that it takes over from `former`.
@@ -138,8 +140,22 @@ impl<'a> Planner<'a> {
         if let Some(retention_us) = former.filter_map(|link| link.retention_us).min() {
             self.carry_retention(&mut target, retention_us);
         }
+        self.stop_webhooks(&mut target).await?;
         self.describe(source, &target);
         Ok(Some(target))
+    }
+
+    async fn stop_webhooks(&mut self, target: &mut Target) -> Result<(), Failure> {
+        for old in target.former.iter().filter(|old| target.channel.is_private() && !old.is_private()) {
+            let ids = Vec::from_iter(self.cluster.webhooks(old).await?.iter().map(Timestamp::to_string));
+            if !ids.is_empty() {
+                let note =
+                    format!("#{old} is archived, because these webhooks would post in public: {}", ids.join(", "));
+                self.report.notes.push(format!("{note}. Replace them with webhooks of the private channel"));
+                target.to_archive.push(old.clone());
+            }
+        }
+        Ok(())
     }
 
     /// A public target may have messages of its own, which the period would remove. So the operator decides there.
@@ -234,6 +250,7 @@ impl<'a> Planner<'a> {
             leaving,
             needs_write,
             former: Vec::new(),
+            to_archive: Vec::new(),
             is_taken_over: false,
             retention_us: None,
         })
@@ -261,7 +278,16 @@ impl<'a> Planner<'a> {
         };
         let origin = titled(source, &channel);
         let (leaving, former) = (Vec::new(), Vec::new());
-        Ok(Target { channel, origin, leaving, needs_write: true, former, is_taken_over, retention_us: None })
+        Ok(Target {
+            channel,
+            origin,
+            leaving,
+            needs_write: true,
+            former,
+            to_archive: Vec::new(),
+            is_taken_over,
+            retention_us: None,
+        })
     }
 
     /// Fails if the channel still has messages of that other source.
@@ -296,7 +322,7 @@ impl<'a> Planner<'a> {
         Ok(name)
     }
 
-    fn describe(&mut self, source: &Source, Target { channel, former, .. }: &Target) {
+    fn describe(&mut self, source: &Source, Target { channel, former, to_archive, .. }: &Target) {
         self.report.channels += 1;
         self.report.private += u64::from(channel.is_private());
         let name = match channel.is_private() {
@@ -312,6 +338,7 @@ impl<'a> Planner<'a> {
             self.report.changes.push(match old.is_private() && channel.is_private() {
                 true => format!("the imported messages of {} move to a conversation of these members", source.title),
                 false if old.is_private() => format!("the imported messages of {} move to {name}", source.title),
+                false if to_archive.contains(old) => format!("the imported messages of #{old} move to {name}"),
                 false => format!(
                     "the imported messages of #{old} move to {name}; webhooks and bots of #{old} still post in public"
                 ),

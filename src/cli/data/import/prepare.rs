@@ -5,7 +5,7 @@ use super::plan::{Planner, Target, split};
 use super::progress::Phase;
 use super::{Slack, reassign};
 use crate::cli::common::Failure;
-use lockstep_chat::{ChannelName, ImportLink, ImportedArchive, UserName};
+use lockstep_chat::{ChannelName, FoundGroup, ImportLink, ImportedArchive, Reach, UserName};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_slack::archive::channels::{self, Kind, Source};
 use lockstep_slack::archive::files::Files;
@@ -117,8 +117,25 @@ fn archive_record(walk: &Walk, Slack { archive, .. }: &Slack) -> Option<Imported
     Some(ImportedArchive { workspace: label(&walk.report.workspace)?, name, as_of: walk.as_of })
 }
 
+/// The accounts and the groups of the cluster.
+async fn accounts(cluster: &Cluster) -> Result<Directory, Failure> {
+    let profiles = cluster.profiles().await?;
+    let mut directory = Directory::default();
+    if cluster.knows_guests().await? {
+        let guests = profiles.iter().filter(|profile| profile.attributes.reach == Some(Reach::Guest));
+        directory.guests = cluster.is_closed().await?.then(|| guests.map(|guest| guest.account.user.clone()).collect());
+        let users = Vec::from_iter(profiles.iter().map(|profile| profile.account.user.clone()));
+        directory.addresses = cluster.addresses(&users).await?;
+        for FoundGroup { group, .. } in cluster.groups().await? {
+            directory.groups.extend(group.handles().map(|handle| (handle.to_string(), group.key.clone())));
+        }
+    }
+    directory.accounts = profiles.into_iter().map(|profile| (profile.account.user.clone(), profile.account)).collect();
+    Ok(directory)
+}
+
 async fn directory(cluster: &Cluster, walk: &Walk, arguments: &Slack) -> Result<Directory, Failure> {
-    let (accounts, mut chosen) = (cluster.accounts().await?, BTreeMap::new());
+    let mut directory = accounts(cluster).await?;
     for (theirs, ours) in &arguments.user {
         let wrong = |problem: &str| Failure::new(format!("--user {theirs}={ours}: {problem}"));
         if !walk.lists_user(theirs) {
@@ -127,12 +144,15 @@ async fn directory(cluster: &Cluster, walk: &Walk, arguments: &Slack) -> Result<
         if [UserName::operator(), UserName::webhook()].iter().any(|reserved| reserved.as_str() == ours) {
             return Err(wrong("this handle is reserved; choose another one"));
         }
-        let existing = UserName::new(ours).ok().filter(|user| accounts.contains_key(user));
+        let existing = UserName::new(ours).ok().filter(|user| directory.accounts.contains_key(user));
         let user = existing.map_or_else(|| UserName::handle(ours), Ok).map_err(|invalid| wrong(&invalid.reason))?;
-        chosen.insert(theirs.clone(), user);
+        if directory.groups.contains_key(user.as_str()) {
+            return Err(wrong("a group has this handle; choose another one"));
+        }
+        directory.chosen.insert(theirs.clone(), user);
     }
     let imported = cluster.people().await?.into_iter().map(|person| (person.source.clone(), person)).collect();
-    Ok(Directory { imported, accounts, chosen, matches_handles: arguments.match_handles, ..Directory::default() })
+    Ok(Directory { imported, matches_handles: arguments.match_handles, ..directory })
 }
 
 /// Takes the handle at Slack, or else the one here.

@@ -8,10 +8,10 @@ use crate::cli::common::Failure;
 use lockstep_api::parse::file_type::kind_of;
 use lockstep_api::parse::media_type::MediaType;
 use lockstep_chat::{
-    ChangeChannel, ChannelChange, ChannelName, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import, ImportAnswer,
-    ImportConversation, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage, ImportedPart,
-    ImportedPerson, ListedFile, MarkImportRead, Origin, Outcome, Refusal, ReleaseImport, SourceChange, Text,
-    UpdateImported, UserName,
+    ChangeChannel, ChannelChange, ChannelName, CreateChannel, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import,
+    ImportAnswer, ImportConversation, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage,
+    ImportedPart, ImportedPerson, ListedFile, MarkImportRead, Origin, Outcome, Refusal, ReleaseImport, SourceChange,
+    Text, UpdateImported, UserName,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
@@ -75,6 +75,16 @@ impl<'c> Writer<'c> {
     pub async fn people(&self, people: &[ImportedPerson]) -> Result<(), Failure> {
         for people in people.chunks(IMPORT_ITEMS_MAX) {
             self.cluster.write(ImportPeople { people: people.to_vec() }).await?;
+        }
+        Ok(())
+    }
+
+    /// Creates each channel first, because a move may have removed it. A webhook's post would bring it back.
+    pub async fn archive(&self, channels: &[ChannelName]) -> Result<(), Failure> {
+        for channel in channels {
+            self.cluster.write(CreateChannel { channel: channel.clone() }).await?;
+            let change = ChannelChange::Archived(true).into();
+            self.cluster.write(ChangeChannel { channel: channel.clone(), change }).await?;
         }
         Ok(())
     }

@@ -48,7 +48,10 @@ fn an_account_that_a_person_has_gets_no_webhook_and_status_names_the_remedy() {
     operator(&cluster, &["user", "add", "webhook", "--bot"]);
     let warns = || command(&cluster, None, &["status"]).1.contains("WARNING: a person has the account `webhook`");
     assert!(!warns());
-    operator(&cluster, &["user", "change", "webhook", "--email", "w@example.org"]);
+    assert!(
+        !command(&cluster, None, &["user", "change", "webhook", "--email", "w@example.org"]).0,
+        "a bot has no address"
+    );
     for change in [json!({ "admin": true }), json!({ "kind": "person" })] {
         ada.does("PATCH", "/v1/users/webhook", &change);
     }

@@ -43,7 +43,7 @@ fn glewlwyd_signs_in_with_the_callback_at_another_gateway() {
     browser.open(&first);
     fail_with_an_unverified_address(browser);
 
-    set_provider(&cluster, &provider.issuer, "--domain example.org --trust-addresses");
+    set_provider(&cluster, &provider.issuer, "--domain example.org --trust-addresses --sync-groups=chat-");
     browser.open(&format!("{first}/c/general"));
     browser.click(button("Continue with Acme"));
     browser.until("the provider", "return location.hostname === 'localhost'");
@@ -53,6 +53,8 @@ fn glewlwyd_signs_in_with_the_callback_at_another_gateway() {
     assert_eq!(browser.run("return location.href"), format!("{second}/c/general"));
     assert_eq!(browser.run("return fetch('/v1/session').then((one) => one.json())")["user"], "bob");
     browser.wait_for(css("body").showing("Bob Builder"));
+    let groups = "return fetch('/v1/groups').then((one) => one.json()).then(({ groups }) => groups.map((one) => [one.handle, one.member_count]))";
+    assert_eq!(browser.run(groups), serde_json::json!([["ops", 1], ["site-crew", 1]]));
     renew_an_old_session(browser, &second);
 
     run(&cluster, "user disable bob");

@@ -56,11 +56,12 @@ fn plugin(issuer: &str, folder: &Path) -> Value {
         "auth-type-code-enabled": true, "auth-type-refresh-enabled": true, "allowed-scope": SCOPES,
         "pkce-allowed": true, "pkce-required": true, "subject-type": "public",
         "name-claim": "mandatory", "email-claim": "mandatory",
+        "claims": [{ "name": "groups", "user-property": "groups", "type": "string", "mandatory": true, "on-demand": false, "scope": [] }],
     }})
 }
 
 impl Glewlwyd {
-    /// Has the user `robert`, with the address bob@example.org.
+    /// Has the user `robert`, with the address bob@example.org and three groups.
     pub fn start(redirects: &[String]) -> Self {
         let (address, folder) = (gate::free_address(), TempDir::new().expect("a folder"));
         output(Command::new("sh").args(["-ec", PREPARE]).current_dir(&folder));
@@ -91,6 +92,12 @@ impl Glewlwyd {
         for scope in &SCOPES[1..] {
             send(&admin, "POST", "/api/scope/", json!({ "name": scope, "password_required": true }));
         }
+        let groups =
+            json!({ "multiple": true, "read": true, "write": true, "profile-read": true, "profile-write": false });
+        let parameters = json!({ "use-glewlwyd-connection": true, "data-format": { "groups": groups } });
+        let users = json!({ "module": "database", "name": "database", "order_rank": 0, "parameters": parameters });
+        send(&admin, "PUT", "/api/mod/user/database", users);
+        send(&admin, "PUT", "/api/mod/user/database/reset", json!({}));
         send(&admin, "POST", "/api/mod/plugin/", plugin(&self.issuer, self.folder.path()));
         let client = json!({
             "client_id": "lockstep", "confidential": true, "password": CLIENT_SECRET, "redirect_uri": redirects,
@@ -99,7 +106,7 @@ impl Glewlwyd {
         send(&admin, "POST", "/api/client/", client);
         let user = json!({
             "username": "robert", "name": "Bob Builder", "email": "bob@example.org", "password": PASSWORD,
-            "scope": ["g_profile", "openid", "email", "profile"],
+            "scope": ["g_profile", "openid", "email", "profile"], "groups": ["chat-Site Crew", "chat-ops", "payroll"],
         });
         send(&admin, "POST", "/api/user/", user);
         send(&sign_in("robert", PASSWORD), "PUT", "/api/auth/grant/lockstep", json!({ "scope": SCOPES.join(" ") }));

@@ -54,7 +54,7 @@ fn a_wrong_token_signs_nobody_in() {
         is_refused(
             &finish(cluster, begin(cluster, (&provider.issuer, key), none, none)),
             "provider_failed",
-            "Signature",
+            "signature",
         );
     }
     let (own, answer) = signed(none);
@@ -81,7 +81,17 @@ fn a_domain_a_group_or_an_invitation_lets_a_person_in() {
     assert_eq!(sign_on(none, &reserved).json["user"], "webhook2");
     let guest = json!({ "sub": "guest", "email": "ada@example.net", "groups": ["other"] });
     is_refused(&sign_on(none, &guest), "sso_refused", "no domain or group");
-    assert_eq!(sign_on(&json!({ "secret": link_secret(cluster, "ada") }), &guest).json["user"], "ada");
+    is_refused(&sign_on(none, &guest), "sso_refused", "the claim `groups` has no allowed group");
+    is_refused(&sign_on(&json!({ "secret": link_secret(cluster, "bob") }), &guest), "sso_refused", "as a guest");
+    run(cluster, "user guest bob");
+    assert_eq!(sign_on(&json!({ "secret": link_secret(cluster, "bob") }), &guest).json["user"], "bob");
+    let mut inside = guest.clone();
+    inside["groups"] = json!(["staff"]);
+    assert_eq!(
+        [&guest, &inside, &guest].map(|claims| sign_on(none, claims).status),
+        [200, 200, 403],
+        "the exemption ends"
+    );
 
     let leaver = json!({ "id": "U1", "team_id": "T1", "name": "lee", "deleted": true, "profile": { "email": "Lee@example.org" } });
     let export = crate::support::samples::archive(
@@ -93,6 +103,24 @@ fn a_domain_a_group_or_an_invitation_lets_a_person_in() {
         &sign_on(none, &json!({ "sub": "lee", "email": "lee@example.org", "groups": [] })),
         "sso_refused",
         "was removed",
+    );
+}
+
+#[test]
+fn odd_claims_do_no_harm_and_the_groups_follow_the_claim() {
+    let (cluster, provider, none) = (&team(), Provider::start(), &json!({}));
+    set_provider(cluster, &provider.issuer, "--anyone --sync-groups=chat-");
+    let sign_on =
+        |changes: &Value| finish(cluster, begin(cluster, (&provider.issuer, Some(&provider.key)), none, changes));
+    let odd = json!({ "aud": ["lockstep", "2839"], "azp": "lockstep", "amr": "pwd", "locale": {}, "groups": ["chat-ops", "hr"] });
+    assert_eq!(sign_on(&odd).json["user"], "bob");
+    assert_eq!(run(cluster, "group members ops")["members"], json!(["bob"]));
+    is_refused(&sign_on(&json!({ "azp": "other" })), "provider_failed", "`azp`");
+    assert_eq!(sign_on(&json!({ "groups": ["chat-dev"] })).json["user"], "bob");
+    let groups = run(cluster, "group list")["groups"].take();
+    assert_eq!(
+        [0, 1].map(|at| format!("{} {}", groups[at]["handle"], groups[at]["member_count"])),
+        [r#""dev" 1"#, r#""ops" 0"#]
     );
 }
 

@@ -119,6 +119,9 @@ fn compare(place: &str, old: &Value, new: &Value, missing: &mut Vec<String>) {
                 }
             }
         }
+        // A later release may warn of more.
+        (Value::Array(old), Value::Array(new))
+            if place == "body.warnings" && old.iter().all(|one| new.contains(one)) => {}
         (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
             let pairs = old.iter().zip(new).enumerate();
             pairs.for_each(|(at, (old, new))| compare(&format!("{place}[{at}]"), old, new, missing));
@@ -126,6 +129,8 @@ fn compare(place: &str, old: &Value, new: &Value, missing: &mut Vec<String>) {
         (old, new) if old == new => {}
         // Later releases record more in the audit trail, such as backups. So its entries may have higher numbers.
         (Value::Number(old), Value::Number(new)) if is_audit_number(place) && new.as_u64() > old.as_u64() => {}
+        // Release 3 gave a newcomer the whole history of a default channel as unread.
+        (Value::Null, Value::String(_)) if place.starts_with("body.conversations[") && place.ends_with("].read") => {}
         // The texts of an error are for people, and may change.
         (Value::String(_), Value::String(_)) if FOR_PEOPLE.contains(&place) => {}
         (old, new) => missing.push(format!("{place} was {old} and is {new}")),

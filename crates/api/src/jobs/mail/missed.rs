@@ -2,11 +2,13 @@
 
 use super::CONNECTIONS_MAX;
 use super::content::{self, Part};
+use crate::error::Failure;
 use crate::jobs::alerts::{Delivered, Medium, ReceiverTask, Span};
 use crate::jobs::quiet::is_quiet;
+use crate::service::ClientService;
 use crate::state::ClientApi;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Missed, News, Receiver};
+use lockstep_chat::{Missed, News, Profile, ReadListings, ReadMailTextHidden, ReadSignIn, Receiver};
 use lockstep_outgoing::Fault;
 use lockstep_outgoing::mail::{Mail, Mailer};
 use lockstep_outgoing::options::MailTiming;
@@ -16,6 +18,7 @@ use tokio::sync::Semaphore;
 
 /// How often the job asks whether a pause or quiet hours have ended.
 const QUIET_POLL: Duration = Duration::from_secs(300);
+const RETRY: Duration = Duration::from_secs(1);
 const CONVERSATIONS_MAX: usize = 20;
 
 pub(super) struct MissedMail<'a> {
@@ -51,19 +54,43 @@ impl Medium for MissedMail<'_> {
         let Some(due) = task.news(span).await.filter(|news| !news.missed.is_empty()) else {
             return Ok(Delivered::Nothing);
         };
+        let service = &task.lease.api.service;
+        let Ok((is_admitted, hides_text)) = tokio::try_join!(
+            is_admitted(service, &due.profile),
+            service.read_as_operator_if_supported(ReadMailTextHidden),
+        ) else {
+            return Ok(Delivered::Later(RETRY));
+        };
+        if !is_admitted {
+            return Ok(Delivered::Nothing);
+        }
         if is_quiet(&due.profile.attributes, now()) {
             return Ok(Delivered::Later(QUIET_POLL.min(self.timing.delay)));
         }
         let _connection = self.connections.acquire().await;
         // The mail also takes the younger items. Otherwise they would wait for the whole interval.
         task.widen(span);
-        let Some(mail) = task.news(span).await.and_then(|news| compose(task.lease.api, &news)) else {
+        let Some(mail) = task.news(span).await.and_then(|news| compose(task.lease.api, &news, hides_text)) else {
             return Ok(Delivered::Nothing);
         };
         self.mailer.send(mail).await?;
         task.lease.record_success(self.mailer.host());
         Ok(Delivered::Sent)
     }
+}
+
+/// The provider may no longer admit a person. So their mails end when a session from their last sign-in would have ended.
+async fn is_admitted(service: &ClientService, Profile { account, attributes }: &Profile) -> Result<bool, Failure> {
+    let lifetime_us = service.tokens.lifetime_s().saturating_mul(1_000_000);
+    let last = attributes.signed_on_at.or(account.seen_at);
+    if last.is_none_or(|at| now().0.saturating_sub(at.0) <= lifetime_us) {
+        return Ok(true);
+    }
+    let state = service.sign_in_state(ReadSignIn::User(account.user.clone())).await?;
+    // SCIM and LDAP say when a person leaves.
+    let is_listed =
+        !service.read_as_operator_if_supported(ReadListings::OfUser(account.user.clone())).await?.is_empty();
+    Ok(!state.is_connected || state.uses_password() || is_listed)
 }
 
 fn subject(first: &Missed, others: usize) -> String {
@@ -77,12 +104,18 @@ fn subject(first: &Missed, others: usize) -> String {
 }
 
 /// `None` without a new item.
-fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News) -> Option<Mail> {
+fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News, hides_text: bool) -> Option<Mail> {
     let url = &api.url;
     let team = team.name.as_ref().map_or("Lockstep", |name| name.as_str());
-    let subject = format!("[{team}] {}", subject(missed.first()?, missed.len() - 1));
-    let mut parts = vec![Part::Paragraph(format!("You have not seen these messages in {team} yet."))];
-    for Missed { channel, title, excerpts, has_more } in missed.iter().take(CONVERSATIONS_MAX) {
+    let (subject, lead, shown) = match (missed.first()?, hides_text) {
+        (_, true) => ("New messages".to_owned(), format!("You have new messages in {team}."), &[][..]),
+        (first, false) => {
+            (subject(first, missed.len() - 1), format!("You have not seen these messages in {team} yet."), &missed[..])
+        }
+    };
+    let subject = format!("[{team}] {subject}");
+    let mut parts = vec![Part::Paragraph(lead)];
+    for Missed { channel, title, excerpts, has_more } in shown.iter().take(CONVERSATIONS_MAX) {
         parts.push(Part::Heading(title.clone()));
         parts.extend(has_more.then(|| Part::Paragraph("Your inbox has earlier ones, too.".to_owned())));
         parts.extend(excerpts.iter().map(|item| Part::Message {
@@ -91,7 +124,7 @@ fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News) -> Option
             link: format!("{url}/c/{channel}/{}", item.id),
         }));
     }
-    if missed.len() > CONVERSATIONS_MAX {
+    if shown.len() > CONVERSATIONS_MAX {
         parts.push(Part::Paragraph("Your inbox has further conversations.".to_owned()));
     }
     let code = api.outgoing.mail_keys.unsubscribe_code(&profile.account.user);

@@ -29,6 +29,7 @@ pub enum Kind {
     NoBackup,
     Certificate,
     Mail,
+    Directory,
     App,
     Dns,
     Upgrade,
@@ -48,6 +49,7 @@ impl Kind {
         "no_backup",
         "certificate",
         "mail",
+        "directory",
         "app",
         "dns",
         "upgrade",
@@ -59,7 +61,7 @@ impl Kind {
         let seconds = match self {
             Self::Down | Self::Slow | Self::Disk | Self::Files | Self::Backup | Self::Certificate => 20,
             Self::NoQuorum | Self::Bucket | Self::Mail => 50,
-            Self::App | Self::Dns => 600,
+            Self::Directory | Self::App | Self::Dns => 600,
             Self::Upgrade | Self::NoBackup => 6 * 3_600,
             Self::Settings => return None,
         };

@@ -5,6 +5,7 @@ use crate::json::instant;
 use crate::service::files::bucket::BucketChoice;
 use crate::upkeep::Stored;
 use crate::upkeep::chores::{BACKUP, CERTIFICATE};
+use crate::upkeep::directory::Ldap;
 use crate::upkeep::machines::{live_gateways, live_processes};
 use crate::upkeep::settings::{BackupPlan, MAIL};
 use lockstep_actors::gateway::ClusterReport;
@@ -29,6 +30,7 @@ pub(super) fn all(report: &ClusterReport, stored: &Stored, now: Timestamp) -> Ve
     }
     all.extend(bucket(&stored.bucket));
     all.extend(mail(stored, &live));
+    all.extend(stored.directory.ldap.as_ref().and_then(ldap));
     all.extend(stored.jobs.get(&JobName::Apps).and_then(|job| job.progress.trouble.as_ref()).map(app));
     all.extend(settings(stored, &live_gateways(report)));
     all
@@ -122,6 +124,11 @@ fn mail(stored: &Stored, live: &BTreeSet<String>) -> Option<Problem> {
     let Trouble { host, cause, .. } = job.progress.trouble.as_ref().filter(|_| job.progress.retrying > 0)?;
     let remedy = "Mend that, or change the server with `lockstep set mail`. The mails wait for a day";
     Some(Problem::new(Kind::Mail, "job", format!("Mail through {host} fails: {cause}"), remedy))
+}
+
+fn ldap(Ldap { problem, .. }: &Ldap) -> Option<Problem> {
+    let cause = format!("The team does not follow LDAP, so leavers keep their access: {}", problem.as_ref()?);
+    Some(Problem::new(Kind::Directory, "", cause, "`lockstep set ldap --sync` tries again at once"))
 }
 
 fn app(Trouble { host, cause, .. }: &Trouble) -> Problem {

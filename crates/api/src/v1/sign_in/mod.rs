@@ -4,6 +4,7 @@
 
 mod codes;
 pub(super) mod gate;
+pub(super) mod logins;
 mod second_factor;
 pub mod sign_in_rules;
 pub mod single_sign_on;

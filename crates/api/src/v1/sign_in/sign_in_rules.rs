@@ -1,6 +1,6 @@
 //! The team's rules for the sign-in, and the caller's own ways in. `GET /v1/session` also has the rules.
 
-use super::{own_state, state};
+use super::{logins, own_state, state};
 use crate::call::bodies::malformed;
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::Code;
@@ -40,6 +40,9 @@ parameters! {
 pub(super) struct OwnSignIn {
     /// Whether the account has a password, and the team allows it.
     password: bool,
+    /// Whether that password is the one of the company's directory. It cannot be changed here.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    ldap: bool,
     /// Whether the account is connected to the provider.
     sso: bool,
     second_factor: bool,
@@ -53,8 +56,11 @@ impl Call for GetOwn {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let state = own_state(context).await?;
+        let has_own = state.account.as_ref().is_some_and(|account| account.has_password);
+        let ldap = !has_own && logins::listing(context, &context.me()?).await?.is_some();
         Reply::of(&OwnSignIn {
-            password: state.uses_password(),
+            password: state.uses_password() || (ldap && state.allows_password()),
+            ldap,
             sso: state.is_connected,
             second_factor: state.factor.is_some(),
             recovery_codes_left: state.factor.map_or(0, |factor| factor.recovery.len()),

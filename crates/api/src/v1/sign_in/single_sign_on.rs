@@ -3,24 +3,29 @@
 //! The provider sends the browser back to the page `/sso`, which makes the second call. So that call comes from our own
 //! site, and the cookie can be `SameSite=Strict`.
 
-use super::{gate, state, visitors};
+use super::visitors::Reading;
+use super::{gate, state};
 use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::Failure;
 use crate::error::{ApiError, Code};
 use crate::http::caller;
 use crate::http::cookies::{self, Identity};
 use crate::limits::key::subscriber;
+use crate::upkeep::directory::Directory;
 use crate::v1::passwords::{check, user_of_link};
 use crate::v1::session;
 use actix_web::HttpRequest;
 use actix_web::http::Method;
 use data_encoding::HEXLOWER;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Invalid, Provider, ReadSignIn, SignInRefusal, SignOn, TokenHash, UserName};
+use lockstep_chat::{FollowClaim, Invalid, Provider, ReadSignIn, Refusal, SignInRefusal, SignOn, TokenHash, UserName};
 use lockstep_outgoing::Fault;
 use lockstep_outgoing::http::Policy;
 use lockstep_outgoing::openid::{Attempt, OpenId, Registration};
+use lockstep_outgoing::openid::{Claims, Redeemed};
 use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use std::time::Instant;
 use utoipa::ToSchema;
@@ -183,14 +188,48 @@ pub(super) struct SignedOn<'a> {
     next: &'a str,
 }
 
-async fn account(context: &Context<'_>, begun: &Begun, code: String) -> Result<UserName, ApiError> {
-    let (provider, client) = contact(context).await?;
-    let claims = client.redeem(&begun.attempt(), code, &visitors::wanted_claims(&provider)).await.map_err(failed)?;
-    let visitor = visitors::of(&provider, &claims, begun.voucher)?;
+fn not_admitted(reason: String) -> ApiError {
+    log::warn!("single sign-on refused a person: {reason}");
+    ApiError::NotAdmitted(reason)
+}
+
+/// Adds the claims that are the cause of a refusal.
+fn explained(failure: Failure, reading: &Reading<'_>) -> ApiError {
+    use SignInRefusal::{NoGuest, NotAllowed, Unverified};
+    match failure {
+        Failure::Operation(OperationError::Refused(Refusal::SignIn(refusal @ (NotAllowed | Unverified | NoGuest)))) => {
+            let causes = String::from_iter(reading.causes().iter().map(|cause| format!(". Cause: {cause}")));
+            not_admitted(format!("{refusal}{causes}"))
+        }
+        failure => failure.into(),
+    }
+}
+
+async fn account(context: &Context<'_>, begun: &Begun, code: &str) -> Result<UserName, ApiError> {
+    let service = &context.api.service;
+    let (provider, client) = &contact(context).await?;
+    let options = &service.read_vault_if_supported::<Directory>().await?.sign_on;
+    let is_complete = |claims: &Claims| Reading { provider, options, claims }.is_complete();
+    let Redeemed { claims, user_info_fault } =
+        client.redeem(&begun.attempt(), code, is_complete).await.map_err(failed)?;
+    let reading = Reading { provider, options, claims: &claims };
+    if let Some(fault) = user_info_fault.filter(|_| !reading.is_enough()) {
+        return Err(failed(fault));
+    }
+    let groups = reading.groups().map_err(not_admitted)?;
+    let visitor = reading.visitor(begun.voucher);
     let read = ReadSignIn::Subject(visitor.subject);
-    context.api.service.write_as_operator(SignOn { visitor: visitor.into() }).await?;
+    service
+        .write_as_operator(SignOn { visitor: visitor.into() })
+        .await
+        .map_err(|failure| explained(failure, &reading))?;
     let state = state(context, read).await?;
-    Ok(state.account.filter(|_| state.is_connected).ok_or(SignInRefusal::Removed)?.user)
+    let user = state.account.filter(|_| state.is_connected).ok_or(SignInRefusal::Removed)?.user;
+    // This comes before the session, because a group may make the person a guest.
+    if let Some(groups) = groups {
+        service.write_as_operator(FollowClaim { user: user.clone(), groups: groups.into() }).await?;
+    }
+    Ok(user)
 }
 
 impl Call for Finish {
@@ -207,7 +246,7 @@ impl Call for Finish {
         let (api, cookie) = (context.api, cookies::sign_on(context.api, request.headers()));
         let begun = cookie.and_then(|cookie| api.outgoing.mail_keys.open::<Begun>(PURPOSE, &cookie));
         let begun = begun.filter(|begun| begun.fits(&body.state, now())).ok_or(SignInRefusal::Stale)?;
-        let user = account(context, &begun, body.code).await?;
+        let user = account(context, &begun, &body.code).await?;
         let (token, id) = session::create(context, &request, &user).await?;
         api.service.report_sign_in(&user, id, context.address).await;
         let mut cookies = cookies::set(api, Identity::Token(&token));

@@ -1,92 +1,130 @@
 //! Reads a person out of the provider's claims, and applies the allowed domains and groups.
 
 use crate::parse::names;
-use lockstep_chat::{Invalid, LABEL_CHARS_MAX, Label, Provider, SubjectHash, TokenHash, UserName, Visitor};
+use crate::provisioning::{label, new_group, wished_handle};
+use crate::upkeep::directory::SignOnOptions;
+use lockstep_chat::{CLAIMED_GROUPS_MAX, EmailAddress, NewGroup, Provider, Source, SubjectHash, TokenHash, Visitor};
 use lockstep_outgoing::openid::Claims;
+use std::collections::BTreeSet;
 
 /// A private Google account can have a company's address, and keeps it for ever. Only managed accounts have `hd`.
 const GOOGLE: &str = "https://accounts.google.com";
+const GROUP_BYTES_MAX: usize = 256;
 
-/// The claims that are worth a further request.
-pub(super) fn wanted_claims(provider: &Provider) -> Vec<&str> {
-    ["email"].into_iter().chain((!provider.groups.is_empty()).then_some(provider.groups_claim.as_str())).collect()
+/// The team's rules for one person's claims.
+pub(super) struct Reading<'a> {
+    pub(super) provider: &'a Provider,
+    pub(super) options: &'a SignOnOptions,
+    pub(super) claims: &'a Claims,
 }
 
-fn display_name(text: &str) -> Option<Label> {
-    Label::new(String::from_iter(text.chars().filter(|sign| !sign.is_control()).take(LABEL_CHARS_MAX)).trim()).ok()
-}
+impl Reading<'_> {
+    fn address(&self) -> Option<EmailAddress> {
+        self.claims.text("email").and_then(|text| names::email(text).ok())
+    }
 
-pub(super) fn of(provider: &Provider, claims: &Claims, voucher: Option<TokenHash>) -> Result<Visitor, Invalid> {
-    let address = claims.text("email").and_then(|text| names::email(text).ok());
-    let is_managed = provider.issuer != GOOGLE || claims.has("hd");
-    let is_owned = is_managed || address.as_ref().is_some_and(|one| one.as_str().ends_with("@gmail.com"));
-    let is_verified = is_owned && claims.is_verified().unwrap_or(provider.trusts_addresses);
-    let domain = address.as_ref().filter(|_| is_verified && is_managed).and_then(|one| one.as_str().rsplit('@').next());
-    let is_allowed = provider.allows_anyone
-        || provider.domains.iter().any(|allowed| Some(allowed.as_str()) == domain)
-        || claims.list(&provider.groups_claim).any(|group| provider.groups.iter().any(|allowed| allowed == group));
-    let subject = format!("{}\0{}", provider.issuer, claims.text("sub").unwrap_or_default());
-    let wish = ["preferred_username", "email", "name"].iter().find_map(|name| names::guess_handle(claims.text(name)?));
-    let handle = match wish {
-        // The store numbers the other reserved handles.
-        Some(handle) if handle == UserName::webhook() => UserName::handle("webhook2")?,
-        Some(handle) => handle,
-        None => UserName::handle("user")?,
-    };
-    Ok(Visitor {
-        issuer: provider.issuer.clone(),
-        subject: SubjectHash(*blake3::hash(subject.as_bytes()).as_bytes()),
-        address,
-        is_verified,
-        is_allowed,
-        handle,
-        name: claims.text("name").and_then(display_name),
-        voucher,
-    })
-}
+    fn is_managed(&self) -> bool {
+        self.provider.issuer != GOOGLE || self.claims.has("hd")
+    }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use lockstep_chat::Concealed;
-    use serde_json::json;
+    fn is_verified(&self) -> bool {
+        let is_owned = self.is_managed() || self.address().is_some_and(|one| one.as_str().ends_with("@gmail.com"));
+        is_owned
+            && (self.options.ignores_verification
+                || self.claims.is_verified().unwrap_or(self.provider.trusts_addresses))
+    }
 
-    #[test]
-    fn a_domain_counts_only_for_a_verified_address_that_the_company_manages() {
-        let provider = Provider {
-            name: Label::new("Google").expect("a name"),
-            issuer: GOOGLE.to_owned(),
-            client_id: String::new(),
-            client_secret: Concealed(String::new()),
-            scopes: Vec::new(),
-            domains: vec!["acme.org".to_owned()],
-            groups: vec!["chat".to_owned()],
-            groups_claim: "roles".to_owned(),
-            allows_anyone: false,
-            trusts_addresses: true,
-        };
-        for (claims, is_allowed) in [
-            (json!({ "email": "a@ACME.org", "hd": "acme.org" }), true),
-            (json!({ "email": "a@acme.org", "hd": "acme.org", "email_verified": "false" }), false),
-            (json!({ "email": "a@acme.org", "hd": "acme.org", "xms_edov": false }), false),
-            (json!({ "email": "a@acme.org", "email_verified": true }), false),
-            (json!({ "email": "a@notacme.org", "hd": "notacme.org" }), false),
-            (json!({ "roles": "chat" }), true),
-            (json!({ "roles": [7, "chatter"], "groups": ["chat"] }), false),
-        ] {
-            let visitor = of(&provider, &Claims(claims.as_object().expect("an object").clone()), None);
-            assert_eq!(visitor.expect("a visitor").is_allowed, is_allowed, "{claims}");
-        }
-        for (address, is_verified) in [("a@acme.org", false), ("a@gmail.com", true)] {
-            let claims = Claims([("email".to_owned(), json!(address))].into_iter().collect());
-            assert_eq!(of(&provider, &claims, None).expect("a visitor").is_verified, is_verified);
+    fn domain(&self) -> Option<String> {
+        Some(self.address()?.as_str().rsplit('@').next()?.to_owned())
+    }
+
+    fn is_allowed(&self) -> bool {
+        let Provider { allows_anyone, domains, groups, groups_claim, .. } = self.provider;
+        *allows_anyone
+            || self.domain().is_some_and(|domain| self.is_verified() && self.is_managed() && domains.contains(&domain))
+            || self.claims.list(groups_claim).any(|group| groups.iter().any(|allowed| allowed == group))
+    }
+
+    fn lacks_groups(&self) -> bool {
+        let are_used = !self.provider.groups.is_empty() || self.options.group_prefix.is_some();
+        are_used && !self.claims.has(&self.provider.groups_claim)
+    }
+
+    /// Whether the UserInfo endpoint can add nothing that counts. Okta says only there that an address is verified.
+    pub(super) fn is_complete(&self) -> bool {
+        let is_decided = self.claims.is_verified().is_some() || self.options.ignores_verification;
+        self.claims.has("email") && is_decided && !self.lacks_groups()
+    }
+
+    /// Whether the sign-in may go on although that endpoint has failed. A missing address could split a person in two.
+    pub(super) fn is_enough(&self) -> bool {
+        self.claims.has("email") && self.is_allowed() && !(self.options.group_prefix.is_some() && self.lacks_groups())
+    }
+
+    pub(super) fn visitor(&self, voucher: Option<TokenHash>) -> Visitor {
+        let subject = format!("{}\0{}", self.provider.issuer, self.claims.text("sub").unwrap_or_default());
+        let texts = ["preferred_username", "email", "name"].into_iter().filter_map(|name| self.claims.text(name));
+        Visitor {
+            issuer: self.provider.issuer.clone(),
+            subject: SubjectHash(*blake3::hash(subject.as_bytes()).as_bytes()),
+            address: self.address(),
+            is_verified: self.is_verified(),
+            is_allowed: self.is_allowed(),
+            handle: wished_handle(texts, "user"),
+            name: self.claims.text("name").and_then(label),
+            voucher,
         }
     }
 
-    #[test]
-    fn a_handle_keeps_the_letters_that_it_may_have() {
-        let handles =
-            ["Zoë O'Neil", "_Ada@acme.org", "李 明"].map(|text| names::guess_handle(text).map(|one| one.to_string()));
-        assert_eq!(handles, [Some("zoe.oneil".to_owned()), Some("ada".to_owned()), None]);
+    /// `None` if the team does not follow the claim. Many providers leave an empty claim out.
+    ///
+    /// # Errors
+    /// The list is not whole. A missing group might be one of guests, so the sign-in must not go on.
+    pub(super) fn groups(&self) -> Result<Option<Vec<NewGroup>>, String> {
+        let Some(prefix) = &self.options.group_prefix else { return Ok(None) };
+        let claim = &self.provider.groups_claim;
+        let names = self.claims.list(claim).filter(|name| name.starts_with(prefix) && name.len() <= GROUP_BYTES_MAX);
+        let names = BTreeSet::from_iter(names);
+        if self.claims.has_overflown(claim) || names.len() > CLAIMED_GROUPS_MAX {
+            return Err(self.overflow());
+        }
+        let shown = |name: &str| Some(&name[prefix.len()..]).filter(|rest| !rest.is_empty()).unwrap_or(name).to_owned();
+        Ok(Some(names.into_iter().map(|name| new_group(Source::Provider, name.to_owned(), &shown(name))).collect()))
+    }
+
+    fn overflow(&self) -> String {
+        let next = "an admin can let it send only the groups assigned to the application";
+        format!("you are in too many groups for the provider's claim `{}`; {next}", self.provider.groups_claim)
+    }
+
+    fn address_cause(&self) -> String {
+        match (self.domain(), self.claims.is_verified()) {
+            (None, _) => "the provider sent no address in the claim `email`".to_owned(),
+            (Some(_), _) if !self.is_managed() => "the provider sent no claim `hd`, so this is a private Google account".to_owned(),
+            (Some(domain), _) if self.is_verified() => format!("the claim `email` has the domain {domain}"),
+            (Some(_), Some(_)) => "the claim `email_verified` is false; if the provider never verifies, an operator adds --ignore-verification".to_owned(),
+            (Some(_), None) => "the provider sent no claim `email_verified`; if users cannot change their address there, an operator adds --trust-addresses".to_owned(),
+        }
+    }
+
+    fn groups_cause(&self) -> String {
+        let claim = &self.provider.groups_claim;
+        if self.claims.has_overflown(claim) {
+            self.overflow()
+        } else if self.claims.has(claim) {
+            format!("the claim `{claim}` has no allowed group")
+        } else {
+            format!("the provider sent no claim `{claim}`; if it needs a scope for that, an operator adds --scope")
+        }
+    }
+
+    /// The claims that have kept the person out, for the person and for the admin who gets the question.
+    pub(super) fn causes(&self) -> Vec<String> {
+        let needs_address = !self.provider.domains.is_empty() || (self.address().is_some() && !self.is_verified());
+        let causes = [
+            needs_address.then(|| self.address_cause()),
+            (!self.provider.groups.is_empty()).then(|| self.groups_cause()),
+        ];
+        causes.into_iter().flatten().collect()
     }
 }

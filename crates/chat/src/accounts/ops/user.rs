@@ -1,4 +1,4 @@
-//! Add, change and disable accounts, and make the cluster require them.
+//! Add and change accounts, and make the cluster require them.
 
 use crate::accounts::{self, Record, UserChange, audit, links};
 use crate::request::context::Context;
@@ -209,55 +209,22 @@ impl Operation for ChangeUser {
                 account.display_name.clone_from(name);
                 context.emit(Change::UserChanged { user });
             }
-            UserChange::Admin(is_admin) => {
-                account.is_admin = is_admin;
-                if !is_admin {
-                    links::revoke_made_by(context, &user)?;
-                }
-                audit::add_and_emit(context, AccountChange::RoleChanged { user, is_admin })?;
-            }
+            UserChange::Admin(is_admin) => return set_admin(context, &user, is_admin),
         }
         accounts::put(context.store, &self.user, &account);
         Ok(context.done())
     }
 }
 
-/// Removes the user's password, all tokens, and the links that the user made. Messages and stars stay.
-/// A new password link enables the account again.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct DisableUser {
-    pub user: UserName,
-}
-
-impl Operation for DisableUser {
-    type Output = Done;
-
-    const MAY_REVOKE_OWN_TOKEN: bool = true;
-
-    fn request_identity(&self) -> Vec<u8> {
-        [b"d", self.user.as_str().as_bytes()].concat()
+/// The links that an admin has made end with the role.
+pub(crate) fn set_admin(context: &mut Context<'_, '_, '_>, user: &UserName, is_admin: bool) -> Result<Done, Failure> {
+    let mut account = accounts::require_known(context.store, user)?;
+    account.is_admin = is_admin;
+    accounts::put(context.store, user, &account);
+    if !is_admin {
+        links::revoke_made_by(context, user)?;
     }
-
-    fn right(&self) -> Right<'_> {
-        Right::Admin
-    }
-
-    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        let account = accounts::require_known(store, &self.user)?;
-        let is_last = account.is_admin && !accounts::has_other_admin(store, &self.user)?;
-        if is_last { Err(Refusal::LastAdmin(self.user.clone()).into()) } else { Ok(ChannelName::accounts()) }
-    }
-
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        // An operation before this one may have disabled the other admins.
-        self.validate(context.store, context.user)?;
-        let mut account = accounts::require_known(context.store, &self.user)?;
-        (account.is_disabled, account.password) = (true, None);
-        accounts::put(context.store, &self.user, &account);
-        accounts::revoke_all(context.store, &self.user, |_| true)?;
-        links::revoke_made_by(context, &self.user)?;
-        audit::add_and_emit(context, AccountChange::Disabled { user: self.user.clone() })
-    }
+    audit::add_and_emit(context, AccountChange::RoleChanged { user: user.clone(), is_admin })
 }
 
 /// From now on, callers must authenticate.

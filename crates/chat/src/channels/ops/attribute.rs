@@ -4,12 +4,14 @@ use crate::channels::attributes::ChannelAttribute;
 use crate::channels::{conversations, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::table::failure::Failure;
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
 /// In a closed cluster, this needs the creator, or an admin who may read the conversation. Idempotent.
@@ -31,11 +33,17 @@ impl Operation for SetChannelAttribute {
         whole_request(b"SetChannelAttribute", self)
     }
 
+    fn right(&self) -> Right<'_> {
+        if matches!(*self.attribute, ChannelAttribute::ReadOnly(_)) { Right::Admin } else { Right::Write }
+    }
+
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         conversations::require_changeable(store, &self.channel, user)?;
         if let ChannelAttribute::Name(Some(name)) = &*self.attribute {
             renames::require_free(store, name, &self.channel)?;
         }
+        let is_read_only = matches!(*self.attribute, ChannelAttribute::ReadOnly(_));
+        require(!(is_read_only && self.channel.is_direct()), Refusal::MembersFixed)?;
         Ok(self.channel.clone())
     }
 
@@ -57,6 +65,7 @@ impl Operation for SetChannelAttribute {
                 attributes.purpose_set = purpose.as_ref().map(|_| (context.user.clone(), context.at).into());
             }
             conversations::put_attributes(context.store, &channel, &attributes);
+            context.hints.forget_channel(&channel); // The channel may be read-only now.
             context.emit(Change::of_channel(channel, self.attribute.edit()));
         }
         Ok(context.done())

@@ -120,7 +120,8 @@ impl Operation for OpenConversation {
     }
 }
 
-/// Changes the details of a channel. In a closed cluster, this needs its creator, or an admin who may read it.
+/// Changes the details of a channel. In a closed cluster, this needs its creator, or an admin who may read it. A member
+/// may also set the topic, unless the channel is read-only.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ChangeChannel {
     pub channel: ChannelName,
@@ -132,6 +133,17 @@ impl ChangeChannel {
     /// Whether the change needs an operator. An operator need not be a member.
     fn needs_operator(&self) -> bool {
         matches!(*self.change, ChannelChange::Retention(_))
+    }
+
+    pub(crate) fn is_topic(&self) -> bool {
+        matches!(*self.change, ChannelChange::Topic(_))
+    }
+
+    fn is_for_members(&self, store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+        Ok(self.is_topic()
+            && conversations::is_member(store, &self.channel, user)?
+            && conversations::attributes(store, &self.channel)?.read_only.is_none()
+            && !conversations::details(store, &self.channel)?.is_archived)
     }
 }
 
@@ -147,7 +159,7 @@ impl Operation for ChangeChannel {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        if self.needs_operator() {
+        if self.needs_operator() || self.is_for_members(store, user)? {
             channels::require_known(store, &self.channel)?;
         } else {
             conversations::require_changeable(store, &self.channel, user)?;

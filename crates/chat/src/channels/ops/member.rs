@@ -4,6 +4,7 @@ use crate::accounts::audit;
 use crate::channels::{conversations, memberships};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
+use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -13,6 +14,7 @@ use crate::types::audit::AccountChange;
 use crate::types::events::Change;
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::people::Reach;
 use crate::types::refusal::Refusal;
 use crate::{accounts, channels};
 use serde::{Deserialize, Serialize};
@@ -118,10 +120,7 @@ impl Operation for RemoveMember {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let Self { channel, member } = self;
         self.validate(context.store, context.user)?;
-        if conversations::is_member(context.store, channel, member)? {
-            memberships::remove_member(context.store, channel, member)?;
-            context.emit(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });
-        }
+        dismiss(context, channel, member)?;
         Ok(context.done())
     }
 }
@@ -143,4 +142,36 @@ pub(crate) fn admit(
         context.emit(Change::MemberAdded { channel: channel.clone(), member: member.clone() });
     }
     Ok(context.done())
+}
+
+/// Adds a member to a default channel, unless it is gone or archived. Its history does not count as unread.
+pub(crate) fn admit_at_end(
+    context: &mut Context<'_, '_, '_>,
+    channel: &ChannelName,
+    member: &UserName,
+) -> Result<(), Failure> {
+    if channels::find(context.store, channel)?.is_none() || conversations::details(context.store, channel)?.is_archived
+    {
+        return Ok(());
+    }
+    if context.has(Feature::People)
+        && !conversations::is_member(context.store, channel, member)?
+        && let Some(last) = context.last_message(channel)?
+    {
+        context.store.put(keys::read_position(member, channel), encode(&last));
+    }
+    admit(context, channel, member).map(drop)
+}
+
+/// Removing somebody who is no member is not an error.
+pub(crate) fn dismiss(context: &mut Context<'_, '_, '_>, channel: &ChannelName, member: &UserName) -> Result<()> {
+    if conversations::is_member(context.store, channel, member)? {
+        memberships::remove_member(context.store, channel, member)?;
+        context.emit(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });
+        if reach::of(context.store, member)? != Reach::Team {
+            // A stream that is behind would otherwise show later edits of this public channel.
+            context.emit_rights_of(member);
+        }
+    }
+    Ok(())
 }

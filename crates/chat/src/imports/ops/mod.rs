@@ -2,10 +2,12 @@
 
 mod import;
 mod import_file;
+mod import_guests;
 mod reimport;
 mod undo_import;
 
 pub use import::*;
 pub use import_file::*;
+pub use import_guests::*;
 pub use reimport::*;
 pub use undo_import::*;

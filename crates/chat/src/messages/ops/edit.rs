@@ -106,6 +106,7 @@ impl EditMessage {
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         require(message.author == *user, Refusal::NotAuthor(self.id))?;
         conversations::require_unarchived(store, &message.block.channel)?;
+        conversations::check_read_only(store, &message.block.channel, user)?;
         let edited_at =
             message.notes.iter().find_map(|note| if let Note::EditedAt(at) = note { Some(*at) } else { None });
         require(

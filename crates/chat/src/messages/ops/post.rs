@@ -4,6 +4,7 @@ use crate::channels;
 use crate::channels::{conversations, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, channel_request};
+use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
@@ -13,6 +14,7 @@ use crate::types::feature::Feature;
 use crate::types::model::Message;
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::notes::Note;
+use crate::types::people::Reach;
 use serde::{Deserialize, Serialize};
 
 /// The result of a post.
@@ -31,6 +33,21 @@ pub struct Post {
     /// Whether to create a missing channel. It comes from the gateway's setting `channels.create_on_post`, so
     /// `request_identity` omits it.
     pub create_channel: bool,
+}
+
+impl Post {
+    /// Returns whether the post is allowed regardless of memberships and roles, which may change.
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<bool, Failure> {
+        let is_in_reach = !self.channel.is_private() && reach::of(store, user)? == Reach::Team;
+        // A public channel need not exist if the post creates it.
+        if self.create_channel && is_in_reach {
+            renames::require_key(store, &self.channel)?;
+        } else {
+            conversations::require_visible(store, &self.channel, user)?;
+        }
+        conversations::require_unarchived(store, &self.channel)?;
+        Ok(!conversations::check_read_only(store, &self.channel, user)? && is_in_reach)
+    }
 }
 
 impl Operation for Post {
@@ -53,31 +70,23 @@ impl Operation for Post {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        // A public channel need not exist if the post creates it.
-        if !self.create_channel || self.channel.is_private() {
-            conversations::require_visible(store, &self.channel, user)?;
-        } else {
-            renames::require_key(store, &self.channel)?;
-        }
-        conversations::require_unarchived(store, &self.channel)?;
-        Ok(self.channel.clone())
+        self.check(store, user).map(|_| self.channel.clone())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<PostedMessage, Failure> {
         context.require_newest()?;
         let Self { channel, text, create_channel } = self;
         let mut is_first = false;
-        if !context.hints.has_channel(channel) {
+        if !context.hints.allows_post(channel, context.user) {
             // A replica that runs the first release does not check for private or archived channels. It gets the same
             // result, because neither exists before cluster version 9.
-            self.validate(context.store, context.user)?;
+            let is_open_to_all = self.check(context.store, context.user)?;
             if *create_channel && !channel.is_private() {
                 let (_, created) = channels::find_or_create(context, channel, context.user)?;
                 is_first = created && context.has(Feature::FirstMessage);
             }
-            // Never cache a private channel, because its members may change.
-            if !channel.is_private() {
-                context.hints.saw_channel(channel);
+            if is_open_to_all {
+                context.hints.saw_post(channel, context.user);
             }
         }
         context.emit(Change::MessagePosted { channel: channel.clone(), is_first });

@@ -5,7 +5,8 @@ use crate::apps::app::{App, read_as};
 use crate::methods::refused::SlackError;
 use crate::methods::{envelopes, events};
 use lockstep_api::state::ClientApi;
-use lockstep_chat::{ChannelName, ReadApps, ReadJobs, ReadJoinTimes};
+use lockstep_chat::events::ACCOUNTS;
+use lockstep_chat::{ChannelName, Reach, ReadAccess, ReadApps, ReadJobs, ReadJoinTimes};
 use lockstep_protocol::feed::{Change, FeedEvent};
 use lockstep_protocol::ids::{Index, Timestamp};
 use std::cell::Cell;
@@ -16,8 +17,19 @@ use std::time::Duration;
 const PRIMARY_POLL: Duration = Duration::from_millis(25);
 const APP_POLL: Duration = Duration::from_millis(500);
 
-/// When the bot joined each of its private conversations.
-type JoinTimes = BTreeMap<ChannelName, Timestamp>;
+/// When the bot joined each conversation for which it needs an invitation.
+#[derive(Default)]
+pub(super) struct JoinTimes {
+    /// Whether public channels need one, too.
+    is_limited: bool,
+    since: BTreeMap<ChannelName, Timestamp>,
+}
+
+impl JoinTimes {
+    fn is_open(&self, channel: &ChannelName) -> bool {
+        !channel.is_private() && (!self.is_limited || *channel == *ACCOUNTS)
+    }
+}
 
 pub(super) struct Listener<'a> {
     api: &'a ClientApi,
@@ -58,21 +70,24 @@ impl<'a> Listener<'a> {
     }
 
     pub(super) async fn join_times(&self, changes: &[FeedEvent]) -> Result<JoinTimes, SlackError> {
-        if let Some(last) = changes.last().filter(|_| changes.iter().any(|one| one.event.change.channel().is_private()))
-        {
+        if let Some(last) = changes.last() {
             self.await_primary(last.id.index).await?;
         }
         self.read_join_times(changes).await
     }
 
     async fn read_join_times(&self, changes: &[FeedEvent]) -> Result<JoinTimes, SlackError> {
-        let all = changes.iter().map(|change| change.event.change.channel());
-        let channels = BTreeSet::from_iter(all.filter(|one| one.is_private()).cloned());
-        if channels.is_empty() {
-            return Ok(JoinTimes::new());
-        }
         let user = self.app.name();
-        Ok(read_as(self.api, user, ReadJoinTimes { user: user.clone(), channels }).await?)
+        let mut times = JoinTimes::default();
+        let all = || changes.iter().map(|change| change.event.change.channel());
+        if all().any(|channel| !channel.is_private() && *channel != *ACCOUNTS) {
+            times.is_limited = read_as(self.api, user, ReadAccess).await?.reach() != Reach::Team;
+        }
+        let channels = BTreeSet::from_iter(all().filter(|channel| !times.is_open(channel)).cloned());
+        if !channels.is_empty() {
+            times.since = read_as(self.api, user, ReadJoinTimes { user: user.clone(), channels }).await?;
+        }
+        Ok(times)
     }
 
     /// A change from before the bot's invitation was passed over at first. It must not follow later ones on a second reading.
@@ -80,7 +95,7 @@ impl<'a> Listener<'a> {
         let event = &change.event;
         let channel = change.event.change.channel();
         let is_own_removal = matches!(&event.change, Change::MemberRemoved { member, .. } if member == self.app.name());
-        let may_read = !channel.is_private() || joined.get(channel).is_some_and(|since| *since <= event.at);
+        let may_read = joined.is_open(channel) || joined.since.get(channel).is_some_and(|since| *since <= event.at);
         let wants_any = self.app.settings.events.as_ref().is_none_or(|all| !all.is_empty());
         wants_any && (may_read || is_own_removal)
     }

@@ -21,7 +21,7 @@ use lockstep_api::error::{ApiError, Code};
 use lockstep_api::parse::json_guard;
 use lockstep_api::signals::{ClientId, Serial};
 use lockstep_api::state::ClientApi;
-use lockstep_chat::{Invalid, ReadAccess, ReadApps, UserName, slack};
+use lockstep_chat::{Invalid, PeopleRefusal, ReadApps, UserName, slack};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -34,7 +34,7 @@ const DOMAIN: &str = "lockstep";
 const QUOTA_BYTES: usize = 8 << 10;
 
 parameters! {
-    /// Lists the apps with their commands and shortcuts.
+    /// Lists the apps with their commands and shortcuts. A guest has none.
     pub(super) struct ListCommands {}
 
     /// Sends a command, a click, a shortcut or a view to its app, and waits up to 3 s. A repeated request acts again.
@@ -61,7 +61,9 @@ impl Call for ListCommands {
     type Answer<'a> = CommandList;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        context.read_own(ReadAccess).await?;
+        if context.is_guest().await? {
+            return Reply::of(&CommandList { apps: Vec::new() });
+        }
         let offer = |App { record, mut settings }| {
             settings.set_url(None);
             AppOffer {
@@ -119,6 +121,15 @@ impl JsonBody for Interaction {
     const EXAMPLE: &str = r#"{"client": "5f3a9c", "type": "command", "channel": "general", "text": "/deploy web"}"#;
 }
 
+impl Interaction {
+    /// An app may answer with anything that it knows. So a guest uses only what an app has put before the guest.
+    async fn check_caller(&self, context: &Context<'_>) -> Result<(), ApiError> {
+        context.check_writer(None).await?;
+        let picks_app = matches!(self.r#type, InteractionKind::Command | InteractionKind::Shortcut);
+        if picks_app && context.is_guest().await? { Err(PeopleRefusal::Restricted.into()) } else { Ok(()) }
+    }
+}
+
 /// Empty, or with `options`, `option_groups`, `errors`, or `view_action` and `view`.
 #[derive(Serialize, ToSchema)]
 #[schema(value_type = Object)]
@@ -143,7 +154,7 @@ impl Call for Interact {
     async fn handle(self, context: &Context<'_>, sent: Interaction) -> Answered<Self> {
         let (api, user, client) = (context.api, context.me()?, ClientId::parse("client", &sent.client)?);
         context.caller.require_proof()?;
-        context.check_writer(None).await?;
+        sent.check_caller(context).await?;
         let trees = [&sent.action, &sent.values].into_iter().flatten().map(|json| json_guard::tree_bytes(json.get()));
         let mut claim = api.memory.budget(responses::holder(&user)).claim(0);
         claim.try_set(trees.sum())?;

@@ -4,6 +4,7 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { searchChannels, titleOf } from "../../store/channels.js";
 import { isJoined, leave } from "../../store/joined.js";
+import { isGuest } from "../../store/session.js";
 import { joinChannel } from "../channels/actions.js";
 import { openDialog } from "../ui/dialog.js";
 import { attempt } from "../ui/toast.js";
@@ -25,6 +26,7 @@ const chip = (key) =>
   );
 
 export async function offerChannels() {
+  if (isGuest()) return;
   const all = (await searchChannels({ limit: 200 }).catch(() => null))?.channels ?? [];
   const offered = all.sort((a, b) => (b.member_count ?? 0) - (a.member_count ?? 0)).slice(0, OFFERED_MAX);
   if (offered.every(({ joined }) => joined)) return;

@@ -66,15 +66,29 @@ async function saveProfile(name, picture) {
 const suggestedHandle = (name) =>
   name.trim().split(/\s/)[0].normalize("NFD").toLowerCase().replace(/[^a-z0-9-]/g, "").slice(0, 40);
 
+/** The name that the link's account has already, or "". @param {string} [secret] */
+function useKnownName(secret) {
+  const [name, setName] = useState("");
+  useEffect(() => {
+    if (!secret) return;
+    const asked = askOverHttp("POST", "/v1/password/link", { body: { secret } });
+    asked.then(({ body }) => setName(body.display_name ?? ""), () => {});
+  }, [secret]);
+  return name;
+}
+
 /** With the `code` of a join link, the person chooses a username. @param {{ handle?: string, secret?: string, code?: string }} props */
 export function Join({ handle: given, secret, code }) {
-  const [name, setName] = useState("");
+  const [typed, setName] = useState(/** @type {string | null} */ (null));
+  const known = useKnownName(secret);
+  const name = typed ?? known;
+  const newName = name.trim() === known ? "" : name.trim();
   const [chosen, setChosen] = useState(given);
   const handle = chosen ?? suggestedHandle(name);
   const [picture, setPicture] = useState(/** @type {Blob | null} */ (null));
   useFocus("[name=display_name]");
   const send = (/** @type {Record<string, string>} */ { password }) =>
-    setPassword(code ? { code, handle, password } : { secret, password }, () => saveProfile(name.trim(), picture))
+    setPassword(code ? { code, handle, password } : { secret, password }, () => saveProfile(newName, picture))
       .catch((error) => {
         if (error.code !== "user_exists") throw error;
         const taken = "This username is taken. If it is yours, sign in, or ask an admin for your own link.";
@@ -87,7 +101,7 @@ export function Join({ handle: given, secret, code }) {
   };
   const avatar = {
     class: `avatar l hue-${hue(handle)}`,
-    "data-letters": initials(name.trim() || handle),
+    "data-letters": initials(name.trim() || known || handle),
     "aria-hidden": true,
   };
   const onInput = (/** @type {any} */ event) => setName(event.target.value);
@@ -98,6 +112,8 @@ export function Join({ handle: given, secret, code }) {
       note: code && ["Do you have an account? ", h("a", { class: "link", href: "/" }, "Sign in")],
       text: code
         ? "Say who you are, and choose a password."
+        : known
+        ? `Hello, ${known}. Choose a password.`
         : "Choose a password. If you are new here, also say who you are.",
       wide: true,
     },

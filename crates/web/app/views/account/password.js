@@ -10,6 +10,10 @@ import { offerNewSignIn } from "./single-sign-on.js";
 /** @import { Answer } from "../../api/client.js" */
 /** @import { Props } from "../../lib/dom.js" */
 
+/** Sends the request again, with this password. @typedef {(password: string) => Promise<Answer>} Repeat */
+
+const CANCELLED = { code: "cancelled", detail: "Nothing was done, because this needs your password." };
+
 /** Password managers store the password under this name. @param {string} handle */
 export const username = (handle) =>
   h("input", { name: "handle", value: handle, autocomplete: "username", readonly: true, hidden: true });
@@ -29,24 +33,31 @@ export const passwordField = (label, autocomplete, more) =>
 
 export const PASSWORD_RULE = "At least 10 characters. Several words are easy to remember.";
 
-/**
- * Gives the last answer, also a refusal. It rejects if the first request has no answer.
- * @param {string} method @param {string} path @param {object} [body]
- * @returns {Promise<Answer>}
- */
-export async function askWithPassword(method, path, body) {
-  const first = await askOverHttp(method, path, { body });
-  if (first.body.code === "sign_in_needed") await offerNewSignIn();
-  if (first.body.code !== "password_needed") return first;
-  /** @type {Answer} */
-  let last = {
-    status: first.status,
-    body: { code: "cancelled", detail: "Nothing was done, because this needs your password." },
-  };
+/** The time for which `askAsAdmin` reuses a typed password. Using it does not extend the time. */
+const REMEMBER_MS = 5 * 60_000;
+
+/** Only in this tab's memory. @type {{ password: string, until: number } | null} */
+let remembered = null;
+let forgetting = 0;
+
+/** @param {string} password */
+function remember(password) {
+  // Timers stand still while the computer sleeps, so `until` decides.
+  remembered = { password, until: Date.now() + REMEMBER_MS };
+  clearTimeout(forgetting);
+  forgetting = setTimeout(() => remembered = null, REMEMBER_MS);
+}
+
+/** @param {Answer} answer */
+const isRefused = ({ body }) => ["wrong_password", "too_many_tries"].includes(body.code);
+
+/** Stays open after a wrong password. Null if the user cancels. @param {Repeat} repeat */
+async function askInDialog(repeat) {
+  let last = /** @type {Answer | null} */ (null);
   await openDialog({ title: "Confirm your password", testid: "password-needed", class: "narrow" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { password }) => {
-      const answer = await askWithCode(method, path, { ...body, password }).catch(() => null);
-      if (!answer || ["wrong_password", "too_many_tries"].includes(answer.body.code)) return answer;
+      const answer = await repeat(password).catch(() => null);
+      if (!answer || isRefused(answer)) return answer;
       last = answer;
       close();
     };
@@ -55,3 +66,34 @@ export async function askWithPassword(method, path, body) {
   }).closed;
   return last;
 }
+
+/** @param {Repeat} repeat */
+async function askUnlessRemembered(repeat) {
+  const answer = remembered && Date.now() < remembered.until && await repeat(remembered.password);
+  if (answer && !isRefused(answer)) return answer;
+  remembered = null;
+  return askInDialog(async (password) => {
+    const answer = await repeat(password);
+    if (answer.status < 300) remember(password);
+    return answer;
+  });
+}
+
+/**
+ * Gives the last answer, also a refusal. It rejects if a request outside the dialog has no answer.
+ * @param {string} method @param {string} path @param {object} [body]
+ * @returns {Promise<Answer>}
+ */
+export async function askWithPassword(method, path, body, confirm = askInDialog) {
+  const first = await askOverHttp(method, path, { body });
+  if (first.body.code === "sign_in_needed") await offerNewSignIn();
+  if (first.body.code !== "password_needed") return first;
+  const last = await confirm((password) => askWithCode(method, path, { ...body, password }));
+  return last ?? { status: first.status, body: CANCELLED };
+}
+
+/**
+ * Like `askWithPassword`, but it remembers the password, because an admin makes several changes in a row.
+ * @param {string} method @param {string} path @param {object} [body]
+ */
+export const askAsAdmin = (method, path, body) => askWithPassword(method, path, body, askUnlessRemembered);

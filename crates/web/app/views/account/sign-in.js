@@ -14,7 +14,8 @@ import { Welcome } from "./welcome.js";
 /** The server's sentence says "handle", which the page calls a username. @param {Record<string, string>} fields */
 async function send(fields) {
   const answer = await askWithCode("POST", "/v1/session", fields).catch(() => null);
-  if (answer?.body.code === "wrong_password") throw new Error("The username or the password is wrong.");
+  const typed = fields.handle.indexOf("@") > 0 ? "address" : "username";
+  if (answer?.body.code === "wrong_password") throw new Error(`The ${typed} or the password is wrong.`);
   if (answer?.status !== 200) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
   await loadSession();
 }
@@ -63,7 +64,7 @@ function Credentials({ forget }) {
       Form,
       { testid: "signin", action: "Sign in", large: true, send },
       h(Field, {
-        label: "Username",
+        label: isClosed ? "Username or e-mail address" : "Username",
         name: "handle",
         hint: !isClosed && "Others see this name beside your messages.",
         required: true,

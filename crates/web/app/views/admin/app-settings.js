@@ -2,7 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { askWithPassword } from "../account/password.js";
+import { askAsAdmin } from "../account/password.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Check, Field, Form } from "../ui/form.js";
 import { isDone, toast } from "../ui/toast.js";
@@ -62,9 +62,7 @@ const KINDS = [{
 
 /** @param {AppProps} props @param {object} change */
 async function save({ app, reload }, change) {
-  const answer = await askWithPassword("PUT", appPath(app), { settings: { ...app.settings, ...change } }).catch(() =>
-    null
-  );
+  const answer = await askAsAdmin("PUT", appPath(app), { settings: { ...app.settings, ...change } }).catch(() => null);
   if (answer?.status === 200) {
     await reload();
     toast(["The app is saved.", ...answer.body.warnings].join(" "));

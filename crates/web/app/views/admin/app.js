@@ -5,13 +5,13 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { showSince } from "../../lib/time.js";
 import { go } from "../../store/router.js";
-import { askWithPassword } from "../account/password.js";
+import { askAsAdmin } from "../account/password.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Form, Problem, Secret } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt, isDone, toast } from "../ui/toast.js";
 import { appPath, AppSettings } from "./app-settings.js";
-import { done, Lead } from "./parts.js";
+import { done, Lead, userPath } from "./parts.js";
 /** @import { App, GivenUpEvents } from "../../api/types.js" */
 /** @import { AppProps } from "./app-settings.js" */
 
@@ -47,11 +47,11 @@ export function appState({ active, settings, sockets, trouble }) {
 const notes = (warnings = []) => warnings.map((text) => h("p", { class: "problem admin-note" }, icon("info"), text));
 
 /** @param {Record<string, any>} answer */
-export function showCredentials(answer) {
+export function showCredentials(answer, title = "Tokens and secret") {
   const secret = CREDENTIALS.map((name) => `SLACK_${name.toUpperCase()}=${answer[name]}`).join("\n");
   const label = "Start the app with these variables. You cannot see them again.";
-  openDialog(
-    { title: "Tokens and secret", testid: "new-secret", class: "admin-credentials" },
+  return openDialog(
+    { title, testid: "new-secret", class: "admin-credentials" },
     (close) => [h(Secret, { label, secret }), notes(answer.warnings), done(close)],
   );
 }
@@ -60,7 +60,7 @@ export function showCredentials(answer) {
 const replaceManifest = ({ app, reload }) =>
   openDialog({ title: "Update from a manifest" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { manifest }) => {
-      const answer = await askWithPassword("PUT", appPath(app), { manifest });
+      const answer = await askAsAdmin("PUT", appPath(app), { manifest });
       if (answer.status !== 200) return answer;
       close();
       reload();
@@ -76,7 +76,7 @@ const replaceManifest = ({ app, reload }) =>
 async function renew({ app }) {
   const text = "The old ones stop working at once. The app works again when you start it with the new ones.";
   if (!await confirmed({ title: "Replace the tokens and the secret?", text, action: "Replace", danger: true })) return;
-  const answer = await askWithPassword("POST", `${appPath(app)}/secrets`, {}).catch(() => null);
+  const answer = await askAsAdmin("POST", `${appPath(app)}/secrets`, {}).catch(() => null);
   if (isDone(answer)) showCredentials(answer?.body);
 }
 
@@ -88,6 +88,12 @@ async function remove({ app, reload }) {
   toast("The app is removed.");
   go("/admin/apps");
   reload();
+}
+
+/** @param {AppProps} props */
+async function toggleReach({ app, reload }) {
+  const reach = app.reach === "invited" ? "team" : "invited";
+  if (isDone(await askAsAdmin("PUT", `${userPath(app.name)}/access`, { reach }).catch(() => null))) reload();
 }
 
 /** @param {AppProps} props */
@@ -107,6 +113,7 @@ function givenUpNote({ count, at, cause }) {
 export function AppDetails(props) {
   const { name, active, settings: { title, description }, trouble, gap_at, given_up } = props.app;
   const label = "App actions";
+  const isLimited = props.app.reach === "invited";
   const openActions = (/** @type {any} */ event) =>
     openMenu(event.currentTarget, {
       label,
@@ -114,6 +121,11 @@ export function AppDetails(props) {
       items: [
         { label: "Update from a manifest", icon: "file", run: () => replaceManifest(props) },
         { label: "New tokens and secret", icon: "key", run: () => renew(props) },
+        {
+          label: isLimited ? "Allow all public channels" : "Limit to its channels",
+          icon: "hash",
+          run: () => toggleReach(props),
+        },
         "-",
         { label: "Remove", icon: "delete", danger: true, run: () => remove(props) },
       ],
@@ -122,7 +134,13 @@ export function AppDetails(props) {
     h("p", null, h("a", { class: "tool worded", href: "/admin/apps" }, icon("back"), "All apps")),
     h(
       Lead,
-      { icon: "bolt", title: title || name, text: [`@${name}`, description].filter(Boolean).join(" · ") },
+      {
+        icon: "bolt",
+        title: title || name,
+        text: [`@${name}`, description, isLimited ? "Sees only its channels" : "Sees all public channels"].filter(
+          Boolean,
+        ).join(" · "),
+      },
       appState(props.app),
       h("button", { type: "button", class: "button end", onClick: () => attempt(check(props)) }, "Test"),
       h("button", { type: "button", class: "tool", "aria-label": label, onClick: openActions }, icon("more")),

@@ -5,7 +5,7 @@ import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { go, route } from "../../store/router.js";
-import { askWithPassword } from "../account/password.js";
+import { askAsAdmin } from "../account/password.js";
 import { Avatar } from "../ui/avatar.js";
 import { openDialog } from "../ui/dialog.js";
 import { Check, Field, Form } from "../ui/form.js";
@@ -19,9 +19,9 @@ import { AdminTable, column, Lead } from "./parts.js";
 /** @param {{ close: () => void, onCreated: () => Promise<void> }} props */
 function NewApp({ close, onCreated }) {
   const [hasManifest, setHasManifest] = useState(true);
-  const send = async (/** @type {Record<string, string>} */ { name, title, manifest }) => {
-    const body = { name: name.trim() || undefined, ...hasManifest ? { manifest } : { settings: { title } } };
-    const answer = await askWithPassword("POST", "/v1/apps", body);
+  const send = async (/** @type {Record<string, string>} */ { name, title, manifest, reach }) => {
+    const body = { name: name.trim() || undefined, reach, ...hasManifest ? { manifest } : { settings: { title } } };
+    const answer = await askAsAdmin("POST", "/v1/apps", body);
     if (answer.status !== 201) return answer;
     onCreated();
     go(`/admin/apps/${encodeURIComponent(answer.body.app.name)}`);
@@ -41,6 +41,18 @@ function NewApp({ close, onCreated }) {
     ),
     hasManifest ? manifestField() : h(Field, { label: "Name", name: "title", required: true, maxlength: 80 }),
     h(Field, { label: "Username (optional)", name: "name", icon: "at", autocapitalize: "none", hint }),
+    h(
+      "div",
+      { class: "app-choices", role: "radiogroup", "aria-label": "Channels that the app sees" },
+      h(Check, {
+        type: "radio",
+        name: "reach",
+        value: "invited",
+        label: "Sees only channels that it is added to",
+        defaultChecked: true,
+      }),
+      h(Check, { type: "radio", name: "reach", value: "team", label: "Sees all public channels" }),
+    ),
   );
 }
 

@@ -19,10 +19,11 @@ const OPERATOR = "operator";
 const KINDS = {
   "All actions": "",
   "Admin roles": "admin_made,admin_ended",
-  "People": "user_added,user_disabled,member_admitted,email_changed,join_link_created,join_link_ended",
+  "People": "user_added,user_disabled,user_enabled,member_admitted,email_changed,join_link_created,join_link_ended",
+  "Guests and groups": "guest_set,access_widened,group_added,group_changed,group_removed",
   "Sign-ins": "signed_in,sign_in_paused,recovery_code_used,second_factor_paused",
   "Passwords": "link_created,password_set,password_mail_requested,second_factor_added,second_factor_removed",
-  "Tokens and apps": "token_created,token_revoked,app_added,app_changed,app_removed",
+  "Tokens and apps": "token_created,token_revoked,app_added,app_changed,app_limited,app_removed",
   "Exports and backups": "export_started,private_export_started,user_export_started,backup_started,backup_restored",
   "Deletions": "message_deleted,retention_set,erase_started,user_erase_started",
   "Settings and machines": "setting_changed,sso_set,sso_removed,join_code_created,join_code_used,join_codes_ended",

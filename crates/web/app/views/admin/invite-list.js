@@ -6,7 +6,7 @@ import { useId, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { searchPeople } from "../../store/people.js";
 import { session } from "../../store/session.js";
-import { askWithPassword } from "../account/password.js";
+import { askAsAdmin } from "../account/password.js";
 import { openDialog } from "../ui/dialog.js";
 import { useFocus } from "../ui/focus.js";
 import { copy, Form, Problem } from "../ui/form.js";
@@ -120,7 +120,7 @@ function Steps({ close }) {
     );
   }
   const send = async () => {
-    const answer = await askWithPassword("POST", "/v1/invitations", { list });
+    const answer = await askAsAdmin("POST", "/v1/invitations", { list });
     if (answer.status === 200) setPeople(answer.body.people);
     return answer;
   };
@@ -135,12 +135,5 @@ function Steps({ close }) {
   return h(Form, { ...form, cancel: () => setPeople(null) }, h(Rows, { people }));
 }
 
-/** @param {() => void} [onClosed] */
-export const inviteListButton = (onClosed) => {
-  const open = () => openDialog({ title: "Invite from a list", testid: "invite-list" }, (close) => h(Steps, { close }));
-  return h(
-    "button",
-    { type: "button", class: "button", onClick: () => open().closed.then(onClosed) },
-    "Invite from a list",
-  );
-};
+export const inviteList = () =>
+  openDialog({ title: "Invite from a list", testid: "invite-list" }, (close) => h(Steps, { close })).closed;

@@ -5,7 +5,7 @@ import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showClock, showDate } from "../../lib/time.js";
-import { askWithPassword } from "../account/password.js";
+import { askAsAdmin } from "../account/password.js";
 import { rules } from "../account/single-sign-on.js";
 import { openDialog } from "../ui/dialog.js";
 import { copy, Field, Form } from "../ui/form.js";
@@ -28,7 +28,7 @@ function describe(link) {
 const openCreate = (onMade) =>
   openDialog({ title: "New join link", testid: "new-join-link", class: "narrow" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { days, max_uses }) => {
-      const answer = await askWithPassword("POST", PATH, { days: Number(days), max_uses: Number(max_uses) });
+      const answer = await askAsAdmin("POST", PATH, { days: Number(days), max_uses: Number(max_uses) });
       if (answer.status !== 200) return answer;
       onMade(answer.body.link);
       close();
@@ -47,10 +47,9 @@ const openCreate = (onMade) =>
     );
   });
 
-/** It reads the link again when `accounts` changes, because a removal ends it. @param {{ accounts?: string }} props */
-export function JoinLink({ accounts }) {
+export function JoinLink() {
   const [link, setLink] = useState(/** @type {Link | null} */ (null));
-  useEffect(() => void getOrNull(PATH).then((answer) => setLink(answer?.link ?? null)), [accounts]);
+  useEffect(() => void getOrNull(PATH).then((answer) => setLink(answer?.link ?? null)), []);
   if (rules().passwords !== "on") return null;
   const create = () => void openCreate(setLink);
   const end = async () => void (await attempt(call("DELETE", PATH)) && setLink(null));

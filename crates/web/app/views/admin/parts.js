@@ -3,9 +3,11 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { iconOf, searchChannels, titleOf } from "../../store/channels.js";
+import { nameOf } from "../../store/people.js";
 import { openDialog } from "../ui/dialog.js";
 import { Secret } from "../ui/form.js";
 import { counted } from "../ui/pages.js";
+/** @import { FoundUser, Invitation } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 
@@ -16,6 +18,29 @@ export const column = (label, classes) => h("th", { scope: "col", class: classes
 
 export const actionsColumn = () =>
   h("th", { scope: "col", class: "actions" }, h("span", { class: "unseen" }, "Actions"));
+
+/** @param {string} name @param {(anchor: HTMLElement) => unknown} open opens the row's menu */
+export function actionsCell(name, open) {
+  const onClick = (/** @type {any} */ event) => open(event.currentTarget);
+  const button = {
+    type: "button",
+    class: "tool",
+    "aria-label": `Actions for ${name}`,
+    "aria-haspopup": "menu",
+    onClick,
+  };
+  return h("td", { class: "actions" }, h("button", button, icon("more")));
+}
+
+/** @param {string} handle */
+export const userPath = (handle) => `/v1/users/${encodeURIComponent(handle)}`;
+
+/** @param {FoundUser} user */
+export const isOfDirectory = ({ details }) => (details?.source ?? "admin") !== "admin";
+
+/** @param {string} [source] */
+export const managerOf = (source = "admin") =>
+  source === "admin" ? "Admins" : h("span", { class: "row" }, icon("company", "s"), "Directory");
 
 /** @param {{ label: string, columns: Child[], children?: Child }} props */
 export const AdminTable = ({ label, columns, children }) =>
@@ -61,3 +86,13 @@ export const showSecret = ({ title, label, secret }) =>
       : h("p", { role: "alert" }, "The link was created, but the server cannot show it again. Create another one."),
     done(close),
   ]);
+
+/** @param {Invitation} invitation @param {boolean} [isReset] */
+export function showLink({ handle, link, mailed, mail_error }, isReset) {
+  const problem = mail_error ? `No mail was sent: ${mail_error}. ` : "";
+  const next = mailed
+    ? `A mail with this link is on its way to ${nameOf(handle)}.`
+    : `Send this link to ${nameOf(handle)}.`;
+  const label = `${problem}${next} It works once, within a week. You cannot see it again.`;
+  showSecret({ title: isReset ? "Password link" : "Invitation link", label, secret: link ?? null });
+}

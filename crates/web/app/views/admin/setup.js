@@ -2,13 +2,18 @@
 
 import { call, channelApi, get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { searchChannels } from "../../store/channels.js";
 import { join } from "../../store/joined.js";
+import { searchPeople } from "../../store/people.js";
 import { go, route } from "../../store/router.js";
 import { isAdmin, loadTeam, me, session, teamName } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
 import { Check, Field, Form, Secret } from "../ui/form.js";
+import { counted, usePages } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
-import { inviteListButton } from "./invite-list.js";
+import { useWatch } from "../ui/watch.js";
+import { inviteList } from "./invite-list.js";
 import { JoinLink } from "./join-link.js";
 import { Lead } from "./parts.js";
 
@@ -66,14 +71,40 @@ const finish = () =>
   h("div", { class: "buttons" }, h("a", { class: "button primary", href: "/" }, `Open ${teamName()}`));
 
 /** @param {string} text */
-const personal = (text) => h(Lead, { icon: "people", title: "Personal invitations", text }, inviteListButton());
+const personal = (text) =>
+  h(
+    Lead,
+    { icon: "people", title: "Personal invitations", text },
+    h("button", { type: "button", class: "button", onClick: inviteList }, "Invite from a list"),
+  );
 
 const invite = () => [
   h(Head, { title: "Invite your team", text: "You also find this under Admin." }),
-  h(JoinLink, {}),
+  h(JoinLink, null),
   personal("Paste names or e-mail addresses."),
   finish(),
 ];
+
+/** The cluster does not record the end of an import, so this shows what has arrived. */
+function Imported() {
+  const list = usePages("", async (_, signal) => {
+    const [channels, people] = await Promise.all([
+      searchChannels({ show: "all", limit: 1 }, signal),
+      searchPeople({ show: "without_password", limit: 1 }, signal),
+    ]);
+    return { items: [channels.total, people.total] };
+  });
+  useWatch(() => false, list.reload, { polls: true });
+  const [channels = 0, people = 0] = list.items;
+  const result = `The team now has ${counted(channels, "public channel")}, and ${
+    counted(people, "person", "people")
+  } to invite.`;
+  return h(
+    "p",
+    { class: "row admin-imported", role: "status", "data-testid": "imported" },
+    channels ? [icon("ok"), result] : [icon("clock"), "Nothing is imported yet. The result appears here."],
+  );
+}
 
 const fromSlack = () => [
   h(Head, {
@@ -85,6 +116,7 @@ const fromSlack = () => [
     label: "2. Run this on the server, with your username at Slack in the place of YOU. Add --dry-run for a preview.",
     secret: `sudo lockstep import slack export.zip --fetch-files --user YOU=${me()}`,
   }),
+  h(Imported, null),
   h("p", null, "3. Invite the people into their imported accounts."),
   personal("Choose “Add imported people”."),
   finish(),

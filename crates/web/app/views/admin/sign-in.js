@@ -4,10 +4,11 @@ import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { loadSession } from "../../store/session.js";
 import { setting } from "../account/parts.js";
-import { askWithPassword } from "../account/password.js";
+import { askAsAdmin } from "../account/password.js";
 import { rules } from "../account/single-sign-on.js";
 import { Check, Form } from "../ui/form.js";
 import { toast } from "../ui/toast.js";
+import { CompanyDirectory } from "./directory.js";
 
 const PASSWORDS = [
   ["on", "Everyone", "People choose between a password and single sign-on."],
@@ -17,7 +18,7 @@ const PASSWORDS = [
 
 /** @param {object} change */
 async function save(change) {
-  const answer = await askWithPassword("PATCH", "/v1/team/sign-in", change).catch(() => null);
+  const answer = await askAsAdmin("PATCH", "/v1/team/sign-in", change).catch(() => null);
   if (answer?.status !== 200) return answer;
   toast("The rule is saved.");
   await loadSession();
@@ -55,6 +56,7 @@ export function SignInRules() {
       h("p", null, status, h("code", null, "lockstep auth sso"), "."),
     ),
     provider && setting("Passwords", "The people who may sign in with one.", h(Passwords, null)),
+    setting("Company directory", "It adds and removes people and groups.", h(CompanyDirectory, null)),
     setting("Second factor", "A one-time code for each sign-in with a password.", h(SecondFactor, null)),
   ];
 }

@@ -3,13 +3,10 @@
 import { call, get, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
-import { icon } from "../../lib/icons.js";
-import { labelOf } from "../../store/channels.js";
 import { loadTeam } from "../../store/session.js";
-import { Combobox } from "../ui/combobox.js";
 import { Check, Field, Form, Problem } from "../ui/form.js";
 import { attempt, toast } from "../ui/toast.js";
-import { channelLine, matchChannels } from "./parts.js";
+import { ChannelPicker } from "./channel-picker.js";
 /** @import { Team as Settings } from "../../api/types.js" */
 
 /** @param {{ name: string }} props */
@@ -34,40 +31,34 @@ function DefaultChannels({ saved }) {
     await call("PATCH", "/v1/team", { default_channels: chosen });
     toast("The default channels are saved.");
   };
-  const chip = (/** @type {string} */ key) => {
-    const remove = (/** @type {any} */ event) => {
-      event.currentTarget.parentElement.querySelector("input").focus();
-      setChosen(chosen.filter((other) => other !== key));
-    };
-    const button = { key, type: "button", class: "pick admin-pick", "aria-label": `Remove ${labelOf(key)}` };
-    return h("button", { ...button, onClick: remove }, channelLine(key), icon("close", "s"));
-  };
   return h(
     Form,
     { testid: "default-channels", action: "Save channels", send },
-    h(Combobox, {
-      label: "Default channels",
-      name: "channel",
-      placeholder: "Add a channel",
-      hidden: chosen,
-      find: matchChannels,
-      onPick: (key) => setChosen([...chosen, key]),
-      onErase: () => setChosen(chosen.slice(0, -1)),
-    }, chosen.length > 0 && chosen.map(chip)),
+    h(ChannelPicker, { label: "Default channels", chosen, onChange: setChosen }),
     h("p", { class: "meta" }, "New people begin in these public channels. Existing accounts keep their channels."),
   );
 }
 
-/** @param {{ saved: boolean }} props */
-function PushText({ saved }) {
+const PUSH_TEXT = {
+  name: "push_text",
+  label: "Show names and texts in pushes",
+  hint:
+    "Pushes are encrypted on their way, but a locked screen may show them. Without this, they say only “New message”.",
+};
+const MAIL_TEXT = {
+  name: "mail_text",
+  label: "Show names and texts in mails",
+  hint: "Mail servers can read and keep them. Without this, a mail says only that messages came.",
+};
+
+/** @param {{ name: string, label: string, hint: string, saved: boolean }} props */
+function Switch({ name, label, hint, saved }) {
   const [checked, setChecked] = useState(saved);
   const onChange = async () => {
     setChecked(!checked);
-    if (!await attempt(call("PATCH", "/v1/team", { push_text: !checked }))) setChecked(checked);
+    if (!await attempt(call("PATCH", "/v1/team", { [name]: !checked }))) setChecked(checked);
   };
-  const hint =
-    "Pushes are encrypted on their way, but a locked screen may show them. Without this, they say only “New message”.";
-  return h(Check, { name: "push_text", label: "Show names and texts in pushes", hint, checked, onChange });
+  return h(Check, { name, label, hint, checked, onChange });
 }
 
 export function Team() {
@@ -84,6 +75,7 @@ export function Team() {
     { class: "admin-team" },
     h(Name, { name: team.name ?? "" }),
     h(DefaultChannels, { saved: team.default_channels }),
-    h(PushText, { saved: team.push_text }),
+    h(Switch, { ...PUSH_TEXT, saved: team.push_text }),
+    h(Switch, { ...MAIL_TEXT, saved: team.mail_text }),
   );
 }

@@ -5,34 +5,25 @@ import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showDay } from "../../lib/time.js";
-import { channels, isDirect, isPrivate, labelOf, titleOf } from "../../store/channels.js";
+import { isPrivate, labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
-import { fold } from "../../text/found.js";
-import { askWithPassword } from "../account/password.js";
+import { askAsAdmin } from "../account/password.js";
 import { Combobox } from "../ui/combobox.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { attempt, toast } from "../ui/toast.js";
-import { actionsColumn, AdminTable, channelLine, column, Lead, matchChannels, showSecret } from "./parts.js";
+import { matchWithPrivate } from "./channel-picker.js";
+import { actionsColumn, AdminTable, channelLine, column, Lead, showSecret } from "./parts.js";
 /** @import { Webhook, WebhookList } from "../../api/types.js" */
-
-/** The server finds only public channels, so the admin's private ones come from the store. @type {typeof matchChannels} */
-async function matchTargets(typed, signal) {
-  const fits = (/** @type {string} */ key) =>
-    isPrivate(key) && !isDirect(key) && channels.peek(key)?.title && !channels.peek(key)?.archived &&
-    fold(titleOf(key)).includes(fold(typed));
-  const own = [...channels.keys()].filter(fits).map((value) => ({ value, content: [channelLine(value)] }));
-  return [...await matchChannels(typed, signal), ...own];
-}
 
 /** @param {{ close: () => void, onCreated: () => void }} props */
 function NewWebhook({ close, onCreated }) {
   const [channel, setChannel] = useState("");
   const send = async () => {
     if (!channel) throw new Error("Choose a channel from the list first.");
-    const answer = await askWithPassword("POST", "/v1/webhooks", { channel });
+    const answer = await askAsAdmin("POST", "/v1/webhooks", { channel });
     if (answer.status === 201) {
       close();
       onCreated();
@@ -50,7 +41,7 @@ function NewWebhook({ close, onCreated }) {
     { testid: "new-webhook", action: "Create", cancel: close, send },
     h(
       Combobox,
-      { ...field, autofocus: true, find: matchTargets, onPick: setChannel, onErase: () => setChannel("") },
+      { ...field, autofocus: true, find: matchWithPrivate, onPick: setChannel, onErase: () => setChannel("") },
       channel && h("span", { class: "pick admin-pick" }, channelLine(channel)),
     ),
     h("p", { class: "meta" }, note),
@@ -58,7 +49,7 @@ function NewWebhook({ close, onCreated }) {
 }
 
 /** @param {{ webhook: Webhook, onChange: () => void }} props */
-function Row({ webhook: { id, user, channel, created_at, used_at }, onChange }) {
+function Row({ webhook: { id, user, channel, created_at, created_by, used_at }, onChange }) {
   const revoke = async () => {
     const title = `Revoke the webhook for ${labelOf(channel)}?`;
     const text = "Programs that use its address can no longer post. Their messages stay.";
@@ -71,6 +62,7 @@ function Row({ webhook: { id, user, channel, created_at, used_at }, onChange }) 
     { "data-testid": "webhook", "data-id": id },
     h("td", null, channelLine(channel)),
     h("td", { class: "wide-only cut" }, h("bdi", null, nameOf(user))),
+    h("td", { class: "wide-only cut" }, created_by ? h("bdi", null, nameOf(created_by)) : "–"),
     h("td", { class: "wide-only" }, showDay(created_at)),
     h("td", null, used_at ? showDay(used_at) : "Never"),
     h("td", { class: "actions" }, h("button", { type: "button", class: "button s", onClick: revoke }, "Revoke")),
@@ -88,6 +80,7 @@ export function Webhooks() {
   const columns = [
     column("Channel"),
     column("Posts as", "short wide-only"),
+    column("Created by", "short wide-only"),
     column("Created", "short wide-only"),
     column("Last used", "short"),
     actionsColumn(),

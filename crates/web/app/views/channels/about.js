@@ -13,7 +13,7 @@ import { Field, Form } from "../ui/form.js";
 import { isPhone } from "../ui/layer.js";
 import { changeChannel, leaveChannel, setArchived } from "./actions.js";
 import { channelName } from "./names.js";
-import { mayChange } from "./rights.js";
+import { mayChange, maySetTopic } from "./rights.js";
 
 /** The channel's texts as the form shows them. @param {string} key @returns {Record<string, string>} */
 function textsOf(key) {
@@ -42,9 +42,16 @@ function Describe({ name: key, close }) {
     const onInput = (/** @type {any} */ event) => setEdits({ ...edits, [name]: event.target.value });
     return h(Field, { label, name, value: edits[name] ?? texts[name], onInput, maxlength: 80, ...more });
   };
+  const form = { testid: "describe", action: "Save", cancel: close, send };
+  const topic = field("Topic", "topic", {
+    maxlength: 250,
+    autofocus: !isPhone(),
+    placeholder: "What is going on right now?",
+  });
+  if (!mayChange(key)) return [facts(key, false), h(Form, form, topic)];
   return h(
     Form,
-    { testid: "describe", action: "Save", cancel: close, send },
+    form,
     isPrivate(key)
       ? field("Name", "title", { icon: "lock", required: true, hint: "Bots that post by this name need the new one." })
       : h(
@@ -58,13 +65,13 @@ function Describe({ name: key, close }) {
         }),
         field("Title (optional)", "title", { hint: "Shown in place of the name." }),
       ),
-    field("Topic", "topic", { maxlength: 250, autofocus: !isPhone(), placeholder: "What is going on right now?" }),
+    topic,
     field("Description", "purpose", { maxlength: 250, placeholder: "What is this channel for?" }),
   );
 }
 
 /** @param {string} key */
-function facts(key) {
+function facts(key, hasTopic = true) {
   const { current_name, topic, purpose } = channel(key);
   const fact = (/** @type {string} */ label, /** @type {string | null | undefined} */ text) =>
     h(
@@ -77,7 +84,7 @@ function facts(key) {
     "dl",
     null,
     !isPrivate(key) && h("div", null, h("dt", { class: "label" }, "Name"), h("dd", null, `#${current_name ?? key}`)),
-    fact("Topic", topic),
+    hasTopic && fact("Topic", topic),
     fact("Description", purpose),
   );
 }
@@ -91,7 +98,7 @@ export function About({ name: key, close }) {
     onClick: async () => await run() && close(),
   });
   return [
-    mayChange(key) ? h(Describe, { name: key, close }) : facts(key),
+    maySetTopic(key) ? h(Describe, { name: key, close }) : facts(key),
     h(
       "footer",
       null,
@@ -101,7 +108,7 @@ export function About({ name: key, close }) {
         created_by && created_at &&
           ["Created by ", h("bdi", null, nameOf(created_by)), ` on ${showDate(created_at)}. `],
         retention_days && `Messages are deleted after ${retention_days} days. `,
-        !mayChange(key) && "Its creator and admins can change this channel.",
+        !mayChange(key) && "Its creator and admins can rename this channel.",
       ),
       isJoined(key) && h("button", button(() => leaveChannel(key)), icon("leave"), "Leave channel"),
       mayChange(key) &&

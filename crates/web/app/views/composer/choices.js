@@ -9,12 +9,13 @@ import { icon } from "../../lib/icons.js";
 import { Table } from "../../lib/signal.js";
 import { apps, loadApps } from "../../store/apps.js";
 import { channels, isDirect, isPrivate, searchChannels } from "../../store/channels.js";
+import { findGroup, groups } from "../../store/groups.js";
 import { isJoined } from "../../store/joined.js";
 import { peekMessage } from "../../store/messages.js";
 import { people, searchPeople } from "../../store/people.js";
 import { isShared, me } from "../../store/session.js";
 import { timelineOf } from "../../store/timelines.js";
-import { Avatar } from "../ui/avatar.js";
+import { Avatar, guestMark } from "../ui/avatar.js";
 import { commandChoices } from "./commands.js";
 import { MATCH, ranked } from "./rank.js";
 
@@ -70,9 +71,15 @@ function personChoices(typed, channel) {
     const nearness = handle === me() ? -1 : Number(isMember ?? false) + (recency.get(handle) ?? 0);
     return { name: handle, title: display_name ?? "", isMember, nearness };
   });
+  for (const { handle, title } of groups.value) {
+    candidates.push({ name: handle, title: title ?? "", isMember: undefined, nearness: 0 });
+  }
   return ranked(candidates, typed).slice(0, SHOWN_MAX).map(({ name, title, match, isMember }) => {
     const note = isMember === false && (isShared() || members) && h("span", { class: "meta" }, "Not in channel");
-    const content = [h(Avatar, { handle: name, size: "xs" }), words(title || name, title && `@${name}`), note];
+    const group = findGroup(name);
+    const content = group
+      ? [icon("people"), words(`@${name}`, title), h("span", { class: "meta" }, `Group of ${group.member_count}`)]
+      : [h(Avatar, { handle: name, size: "xs" }), words(title || name, title && `@${name}`), guestMark(name), note];
     return { name, text: `@${name}`, match, content };
   });
 }

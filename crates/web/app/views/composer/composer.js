@@ -3,12 +3,13 @@
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { channel as channelOf, isDirect, labelOf } from "../../store/channels.js";
+import { channel as channelOf, isDirect, labelOf, partnersOf } from "../../store/channels.js";
 import { draft, setDraft } from "../../store/drafts.js";
 import { kept } from "../../store/keep.js";
 import { send } from "../../store/outbox.js";
-import { nameOf } from "../../store/people.js";
+import { nameOf, person } from "../../store/people.js";
 import { channelPath } from "../../store/router.js";
+import { isAdmin, isGuest } from "../../store/session.js";
 import { tellTyping } from "../../store/signals.js";
 import { escape, typed } from "../../text/escape.js";
 import { ownText } from "../cards/content.js";
@@ -30,7 +31,16 @@ import { emojiButton, insert, keepSelection } from "./tools.js";
  * @typedef {Place & { onSent?: () => void, onDone?: (text: string) => void, onUp?: () => void }} Props
  */
 
-const ARCHIVED = "This channel is archived. Nobody can write here.";
+/** Why the user cannot write in a conversation, or nothing. @param {string} key */
+export function closureOf(key) {
+  const { archived, read_only } = channelOf(key);
+  if (archived) return "This channel is archived. Nobody can write here.";
+  if (read_only && !isAdmin()) return "This channel is read-only. Only admins can write here.";
+  const [partner, other] = isDirect(key) ? partnersOf(key) : [];
+  if (partner && !other && person(partner).disabled) {
+    return `${nameOf(partner)} was removed, and reads no new messages.`;
+  }
+}
 
 const showsFormats = kept("formats", false);
 
@@ -110,7 +120,7 @@ async function openMore(button, field) {
       { label: "Attach files", icon: "attach", run: () => files?.click() },
       { label: "Mention somebody", icon: "at", run: mention },
       { label: formats, icon: "format", run: toggle },
-      { label: "Commands and shortcuts", icon: "slash", run: () => showCommands(button, field) },
+      !isGuest() && { label: "Commands and shortcuts", icon: "slash", run: () => showCommands(button, field) },
     ],
   });
 }
@@ -129,7 +139,8 @@ function buttons(place, field) {
     !place.thread && [tool("Code block", "code", code, wide), h("span", { class: "divider wide-only" })],
     emojiButton(field),
     tool("Mention somebody", "at", () => insert(field, "@"), wide),
-    !place.thread && tool("Commands and shortcuts", "slash", (event) => showCommands(event.currentTarget, field), wide),
+    !place.thread && !isGuest() &&
+    tool("Commands and shortcuts", "slash", (event) => showCommands(event.currentTarget, field), wide),
   ];
 }
 
@@ -164,9 +175,10 @@ function Box({ channel, thread, onSent, onDone, onUp }) {
     return () => fields.delete(keyOf(place));
   }, []);
   const { text } = draft(place);
-  const isArchived = Boolean(channelOf(channel).archived);
+  const closure = closureOf(channel);
+  const isClosed = Boolean(closure);
   const [files, problem] = [filesOf(place), lengthProblem(text)];
-  const canSend = !isArchived && !problem && files.isReady && Boolean(text.trim() || !files.isEmpty);
+  const canSend = !isClosed && !problem && files.isReady && Boolean(text.trim() || !files.isEmpty);
   const submit = async () => {
     if (!canSend) return;
     const outcome = commandOf(text) ? await runCommand(place) : "message";
@@ -185,35 +197,42 @@ function Box({ channel, thread, onSent, onDone, onUp }) {
     channel,
     label,
     value: text,
-    hasCommands: true,
-    // The draft in an archived channel can still be copied.
-    attributes: { "data-testid": "composer", placeholder: label, readonly: isArchived },
+    hasCommands: !isGuest(),
+    // The draft in a closed composer can still be copied.
+    attributes: { "data-testid": "composer", placeholder: label, readonly: isClosed },
     onText: (next) => {
       setDraft(place, { text: next });
       forgetFailure(place);
       if (next.length > text.length && !next.startsWith("/")) tellTyping(place);
     },
     onSubmit: submit,
-    onKey: (event) => leave(event, isArchived ? undefined : onUp),
-    onPaste: (event) => isArchived || pasteFiles(place, event),
+    onKey: (event) => leave(event, isClosed ? undefined : onUp),
+    onPaste: (event) => isClosed || pasteFiles(place, event),
   });
-  const rest = isArchived ? h("p", { class: "row", "data-testid": "archived" }, icon("archive"), ARCHIVED) : [
-    h(
-      "div",
-      { class: "tools" },
-      buttons(place, field),
-      thread && alsoBox(channel, broadcast, setBroadcast),
-      tool("Send", "send", submit, { class: "tool send", disabled: !canSend }),
-    ),
-    showsFormats.value && h(Formats, { field }),
-    h("div", { class: "attached" }, h(Tray, { place })),
-    h(CommandLine, { place }),
-    h("p", { class: "problem-line", role: "status" }, problem || commandFailure(place)),
-  ];
+  const rest = isClosed
+    ? h(
+      "p",
+      { class: "row", "data-testid": "archived" },
+      icon(channelOf(channel).archived ? "archive" : "lock"),
+      closure,
+    )
+    : [
+      h(
+        "div",
+        { class: "tools" },
+        buttons(place, field),
+        thread && alsoBox(channel, broadcast, setBroadcast),
+        tool("Send", "send", submit, { class: "tool send", disabled: !canSend }),
+      ),
+      showsFormats.value && h(Formats, { field }),
+      h("div", { class: "attached" }, h(Tray, { place })),
+      h(CommandLine, { place }),
+      h("p", { class: "problem-line", role: "status" }, problem || commandFailure(place)),
+    ];
   return h(
     "div",
     { class: "write" },
-    h("div", { class: isArchived ? "composer archived" : "composer" }, input, rest),
+    h("div", { class: isClosed ? "composer archived" : "composer" }, input, rest),
     h(Typing, { place }),
   );
 }

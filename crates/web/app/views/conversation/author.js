@@ -4,7 +4,7 @@ import { h } from "../../lib/dom.js";
 import { showClock, showWhole } from "../../lib/time.js";
 import { emojiOf } from "../../emoji/emoji.js";
 import { nameOf, person } from "../../store/people.js";
-import { Avatar } from "../ui/avatar.js";
+import { Avatar, guestMark } from "../ui/avatar.js";
 /** @import { Child } from "../../lib/dom.js" */
 
 /** @typedef {{ user: string, posted_at: string, extras?: any }} Authored */
@@ -59,6 +59,7 @@ export function MessageHead({ message, children }) {
     null,
     alias ? h("bdi", { class: "author cut", "data-testid": "alias" }, alias) : account,
     isApp(message) && h("span", { class: "tag", "data-testid": "bot" }, "App"),
+    guestMark(user),
     alias && user !== WEBHOOKS && account,
     children ?? h(Clock, { at: message.posted_at }),
   );

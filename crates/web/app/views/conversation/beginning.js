@@ -7,7 +7,7 @@ import { channel, iconOf, isDirect, isPrivate, labelOf, partnersOf, titleOf } fr
 import { isJoined } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
 import { isAdmin, isShared, me, session } from "../../store/session.js";
-import { mayChange } from "../channels/rights.js";
+import { mayAddPeople, maySetTopic } from "../channels/rights.js";
 import { Line } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
 import { addPeople, showDetails } from "./ways.js";
@@ -43,7 +43,7 @@ function storyOf(key) {
 function ofChannel(key) {
   const { purpose, topic, archived } = channel(key);
   const steps = archived || !isJoined(key) ? [] : [
-    isShared() &&
+    mayAddPeople(key) &&
     h(
       "button",
       {
@@ -54,7 +54,7 @@ function ofChannel(key) {
       icon("people"),
       "Add people",
     ),
-    !topic && mayChange(key) &&
+    !topic && maySetTopic(key) &&
     h("button", { type: "button", class: "button", onClick: () => showDetails(key) }, icon("edit"), "Set a topic"),
     isShared() && isAdmin() && h("a", { class: "button", href: "/admin/apps" }, icon("pulse"), "Connect an app"),
   ];

@@ -5,18 +5,19 @@ import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { effect } from "../../lib/signal.js";
 import { canEdit } from "../../store/actions.js";
-import { channel, labelOf } from "../../store/channels.js";
+import { labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
 import { summary } from "../../store/inbox.js";
 import { isJoinedKnown } from "../../store/joined.js";
 import { isInChannel, message as messageOf, peekMessage } from "../../store/messages.js";
 import { channelPath, replace } from "../../store/router.js";
-import { Composer, focusComposer } from "../composer/composer.js";
+import { closureOf, Composer, focusComposer } from "../composer/composer.js";
 import { isTouch } from "../composer/field.js";
 import { dropZone } from "../files/drafts.js";
 import { Missing } from "../shell/missing.js";
 import { edit, openThread } from "./actions.js";
 import { Follow } from "./follow.js";
+import { GuestLine } from "./guests.js";
 import { Header } from "./header.js";
 import { List } from "./list.js";
 import { AddOffer, JoinOffer } from "./offers.js";
@@ -42,12 +43,13 @@ function parts(reader, isReady) {
     isReady ? h(List, { key: reader.target ?? "", reader }) : h("div", { class: "scroll" }),
     h(AddOffer, { place }),
     !place.thread && h(JoinOffer, { place }),
+    h(GuestLine, { channel: place.channel }),
     h(Composer, { ...place, onSent: () => reader.toEnd(), onUp: () => editLast(reader) }),
   ];
 }
 
 /** @param {Reader} reader */
-const dropsOf = ({ place }) => (channel(place.channel).archived ? {} : dropZone(place));
+const dropsOf = ({ place }) => (closureOf(place.channel) ? {} : dropZone(place));
 
 /** A closed list forgets that it was missing, so this remembers it until news of the conversation comes. @param {Reader} reader */
 function useIsMissing({ timeline }) {

@@ -4,12 +4,13 @@ import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { channel, iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
-import { person } from "../../store/people.js";
+import { absenceOf, person, refreshPerson } from "../../store/people.js";
 import { isShared } from "../../store/session.js";
+import { unread } from "../../store/unread.js";
 import { Face } from "../people/presence.js";
 import { BackButton } from "../shell/back.js";
 import { Line } from "../text/text.js";
-import { Avatar } from "../ui/avatar.js";
+import { Avatar, guestMark } from "../ui/avatar.js";
 import { findMembers, membersOf } from "./faces.js";
 import { showDetails, starsPath } from "./ways.js";
 import { counted } from "./words.js";
@@ -36,12 +37,22 @@ function Names({ channel: key }) {
   const sign = partners.length === 1 ? h(Face, { handle: partners[0], size: "xs" }) : icon(iconOf(key));
   // People type the name of a public channel, so it is shown if the title differs.
   const address = !isPrivate(key) && titleOf(key) !== (name ?? key) && `#${name ?? key}`;
-  const status = partners.length === 1 && person(partners[0]).status;
+  const partner = partners.length === 1 && person(partners[0]);
+  // No event tells that a person has joined, or was removed.
+  useEffect(() => void (partner && refreshPerson(partner.handle)), [partners[0], unread.get(key)?.newest]);
+  const status = partner && (absenceOf(partner) || partner.status);
   const notes = [status, address, days && `Messages are kept for ${counted(days, "day")}`].filter(Boolean).join(" · ");
   return h(
     "div",
     { class: "names" },
-    h("h1", { class: "cut" }, sign, h("bdi", null, titleOf(key)), archived && h("span", { class: "tag" }, "Archived")),
+    h(
+      "h1",
+      { class: "cut" },
+      sign,
+      h("bdi", null, titleOf(key)),
+      archived && h("span", { class: "tag" }, "Archived"),
+      partner && guestMark(partner.handle),
+    ),
     topic && h("p", { class: "topic cut", title: topic, "data-testid": "topic" }, h(Line, { text: topic })),
     notes && h("p", { class: topic ? "topic cut wide-only" : "topic cut" }, notes),
   );

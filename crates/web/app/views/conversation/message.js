@@ -6,10 +6,10 @@ import { icon } from "../../lib/icons.js";
 import { showClock, showWhole } from "../../lib/time.js";
 import { cluster } from "../../store/connection.js";
 import { hasUnsavedEdit } from "../../store/edits.js";
+import { mentionsMe } from "../../store/mentions.js";
 import { message as messageOf } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { me } from "../../store/session.js";
-import { mentions } from "../../text/plain.js";
 import { Cards, hasCards } from "../cards/content.js";
 import { focusComposer } from "../composer/composer.js";
 import { Editor } from "../composer/editor.js";
@@ -130,7 +130,7 @@ function plainParts(message) {
 /** @param {Message} message @param {Props} props */
 function partsOf(message, props) {
   try {
-    const isForYou = message.user !== me() && mentions(message.text, me());
+    const isForYou = message.user !== me() && mentionsMe(message);
     return { isForYou, label: labelOf(message), body: body(message, props) };
   } catch (error) {
     reportError(error);

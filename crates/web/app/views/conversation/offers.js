@@ -4,13 +4,14 @@ import { call, channelApi, getOrNull, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { channel, isDirect, isPrivate, labelOf } from "../../store/channels.js";
+import { channel, isPrivate, labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
 import { isJoined, isJoinedKnown, join } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
-import { isShared, me } from "../../store/session.js";
+import { me } from "../../store/session.js";
 import { skipUnread } from "../../store/inbox.js";
 import { mentioned } from "../../text/plain.js";
+import { mayAddPeople } from "../channels/rights.js";
 import { focusComposer } from "../composer/composer.js";
 import { attempt, toast } from "../ui/toast.js";
 import { listed } from "./words.js";
@@ -57,7 +58,7 @@ export function AddOffer({ place }) {
   const [absent, setAbsent] = useState(/** @type {string[]} */ ([]));
   useEffect(() =>
     onEvent(async ({ type, message }) => {
-      if (type !== "message_posted" || message?.user !== me() || !isShared() || isDirect(key)) return;
+      if (type !== "message_posted" || message?.user !== me() || !mayAddPeople(key)) return;
       if (message.channel !== key || (message.thread ?? undefined) !== place.thread) return;
       const found = await findAbsent(key, message.text);
       if (found.length) setAbsent(found);

@@ -3,8 +3,8 @@
 import { withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { showDate } from "../../lib/time.js";
-import { nameOf, person } from "../../store/people.js";
+import { lastMoment, showDate } from "../../lib/time.js";
+import { absenceOf, nameOf, person } from "../../store/people.js";
 import { isShared, me, teamName } from "../../store/session.js";
 import { openPopover } from "../ui/popover.js";
 import { openDirect } from "./direct.js";
@@ -12,8 +12,11 @@ import { Face } from "./presence.js";
 /** @import { Person } from "../../store/people.js" */
 
 /** Nothing for an ordinary member. @param {Person} user */
-export const roleOf = ({ disabled, kind, admin }) =>
-  disabled ? "Deactivated" : kind === "bot" ? "App" : admin ? "Admin" : "";
+export function roleOf(user) {
+  const { kind, admin, reach } = user;
+  const role = kind === "bot" ? "App" : admin ? "Admin" : reach === "guest" ? "Guest" : "";
+  return [role, absenceOf(user)].filter(Boolean).join(" · ");
+}
 
 /** @param {string} handle */
 function card(handle) {
@@ -35,6 +38,7 @@ function card(handle) {
       null,
       user.status && h("li", { class: "row" }, icon("smile"), h("bdi", null, user.status)),
       h("li", { class: "row" }, icon("at"), h("bdi", null, handle)),
+      user.ends_at && h("li", { class: "row" }, icon("clock"), `Access until ${showDate(lastMoment(user.ends_at))}`),
       user.added_at && h("li", { class: "row" }, icon("date"), `In ${teamName()} since ${showDate(user.added_at)}`),
     ),
     h(

@@ -5,7 +5,7 @@ import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { summary } from "../../store/inbox.js";
 import { openChannel, route } from "../../store/router.js";
-import { me, session } from "../../store/session.js";
+import { isGuest, me, session } from "../../store/session.js";
 import { Announcer } from "./announcer.js";
 import { allNew, isSidebarOpen, newText, openSidebar } from "./back.js";
 import { ConnectionBar } from "./connection.js";
@@ -50,7 +50,7 @@ function Dock() {
       !summary.value && count,
     ),
     summary.value && [link("inbox", "inbox", "Inbox"), link("threads", "thread", "Threads")],
-    link("channels", "hash", "Channels"),
+    !isGuest() && link("channels", "hash", "Channels"),
     link("people", "people", "People"),
     link("stars", "star", "Starred"),
   );

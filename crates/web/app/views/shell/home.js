@@ -4,22 +4,25 @@ import { channelApi, getOrNull } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useLayoutEffect } from "../../lib/hooks.js";
 import { findChannel } from "../../store/channels.js";
+import { skipUnread } from "../../store/inbox.js";
 import { isJoined, isJoinedKnown, join, sections } from "../../store/joined.js";
 import { read, write } from "../../store/keep.js";
 import { channelPath, replace, route } from "../../store/router.js";
-import { isAdmin, me, session } from "../../store/session.js";
+import { isAdmin, isGuest, me, session } from "../../store/session.js";
 
 const keptName = () => `last:${me()}`;
 
 /** A newcomer begins in #general. Without that channel, the list of channels offers to create one. */
 async function firstPlace() {
+  if (isGuest()) return "/inbox";
   /** @type {import("../../store/channels.js").ChannelPage | null} */
   const page = await getOrNull("/v1/channels?limit=100");
   if (page?.channels.length === 0 && isAdmin() && !session.peek()?.team) return "/setup";
   const general = page?.channels.find(({ name }) => name === "general") ??
     (page?.has_more ? (await getOrNull(channelApi("general")))?.channel : null);
   if (!general || general.archived) return "/channels";
-  join("general").catch(() => {});
+  // The history before the user came is not unread.
+  await join("general").then(() => skipUnread("general")).catch(() => {});
   return channelPath("general");
 }
 

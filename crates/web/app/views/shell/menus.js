@@ -6,7 +6,7 @@ import { signal } from "../../lib/signal.js";
 import { cluster, connection } from "../../store/connection.js";
 import { nameOf, person } from "../../store/people.js";
 import { isPaused } from "../../store/quiet.js";
-import { isAdmin, isShared, me, session, teamName } from "../../store/session.js";
+import { isAdmin, isGuest, isShared, me, session, teamName } from "../../store/session.js";
 import { askToSignOut } from "../account/sign-out.js";
 import { Avatar } from "../ui/avatar.js";
 import { openMenu } from "../ui/menu.js";
@@ -62,7 +62,7 @@ export function openOwnMenu(anchor) {
       { label: "Keyboard shortcuts", icon: "keyboard", run: showKeys },
       "-",
       isAdmin() && { label: "Admin", icon: "shield", href: "/admin" },
-      {
+      !isGuest() && {
         label: "Cluster",
         icon: "node",
         href: "/cluster",
@@ -81,7 +81,7 @@ export const openTeamMenu = (anchor) =>
     label: teamName(),
     items: [
       { label: "People", icon: "people", href: "/people" },
-      { label: "Browse channels", icon: "globe", href: "/channels" },
+      !isGuest() && { label: "Browse channels", icon: "globe", href: "/channels" },
       "-",
       isAdmin() && { label: "Invite people", icon: "plus", href: "/admin/people" },
       isAdmin() && { label: "Team settings", icon: "shield", href: "/admin/team" },

@@ -1,6 +1,7 @@
 // The screens for a place that cannot be shown.
 
 import { h } from "../../lib/dom.js";
+import { isGuest } from "../../store/session.js";
 import { Empty, Screen } from "../ui/screen.js";
 
 /** A conversation that the user may not read looks like one that does not exist. */
@@ -15,7 +16,7 @@ export const Missing = () =>
         title: "Nothing here",
         text: "This conversation or message does not exist, or you cannot read it.",
       },
-      h("a", { class: "button primary", href: "/channels" }, "Browse channels"),
+      !isGuest() && h("a", { class: "button primary", href: "/channels" }, "Browse channels"),
     ),
   );
 

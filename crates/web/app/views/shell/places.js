@@ -5,9 +5,9 @@ import { icon } from "../../lib/icons.js";
 import { channels, isDirect, isPrivate, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
 import { countIn } from "../../store/inbox.js";
 import { isJoined, joined, openConversation, sections, setClosed } from "../../store/joined.js";
-import { searchPeople } from "../../store/people.js";
+import { absenceOf, searchPeople } from "../../store/people.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
-import { isAdmin, isShared } from "../../store/session.js";
+import { isAdmin, isGuest, isShared } from "../../store/session.js";
 import { hasUnread } from "../../store/unread.js";
 import { Avatar } from "../ui/avatar.js";
 import { attempt } from "../ui/toast.js";
@@ -53,18 +53,19 @@ function conversation(key) {
 }
 
 /** @param {import("../../store/people.js").Person} person @returns {Place} */
-const someone = ({ handle, display_name }) => ({
+const someone = ({ handle, display_name, ...user }) => ({
   id: `@${handle}`,
   sign: h(Avatar, { handle, size: "xs" }),
   title: display_name || handle,
-  note: Boolean(display_name) && handle,
+  note: [display_name && handle, user.reach === "guest" && "Guest", absenceOf({ handle, ...user })].filter(Boolean)
+    .join(" · "),
   names: [handle, display_name || handle],
   begin: () => openConversation([handle]),
 });
 
 /** @returns {Place[]} */
 const screens = () =>
-  SCREENS.filter(([, path]) => path !== "/admin" || isAdmin())
+  SCREENS.filter(([, path]) => path === "/admin" ? isAdmin() : !isGuest() || !["/channels", "/cluster"].includes(path))
     .map(([title, path, sign]) => ({ id: path, sign: icon(sign), title, names: [title], open: () => go(path) }));
 
 /** Other channels and people. A part that the server refuses is left out. @param {string} typed @param {AbortSignal} signal */

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { signal } from "../../lib/signal.js";
+import { isGuest } from "../../store/session.js";
 import { Conversation } from "../conversation/conversation.js";
 import { Missing, Unloaded } from "./missing.js";
 /** @import { Component } from "../../lib/dom.js" */
@@ -23,19 +24,34 @@ function onDemand(load) {
   };
 }
 
+/** Also resolves after a failure, because a screen works without its sheet. @param {string} name a folder of `views` */
+const loadSheet = (name) =>
+  new Promise((resolve) => {
+    const href = new URL(`../${name}/${name}.css`, import.meta.url).href;
+    document.head.append(
+      Object.assign(document.createElement("link"), { rel: "stylesheet", href, onload: resolve, onerror: resolve }),
+    );
+  });
+
+/** For a screen whose style sheets are no part of the first load. @param {string[]} sheets @param {() => Promise<Screen>} load */
+const withSheets = (sheets, load) => onDemand(async () => (await Promise.all([load(), ...sheets.map(loadSheet)]))[0]);
+
 export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ SignIn }) => SignIn));
 export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
 export const JoinTeam = onDemand(() => import("../account/join.js").then(({ JoinTeam }) => JoinTeam));
 export const Unsubscribe = onDemand(() => import("../account/unsubscribe.js").then(({ Unsubscribe }) => Unsubscribe));
-const Admin = onDemand(() => import("../admin/index.js").then(({ Admin }) => Admin));
+const Admin = withSheets(["admin"], () => import("../admin/index.js").then(({ Admin }) => Admin));
 
 /** @type {Record<string, Screen>} */
 const SCREENS = {
   c: Conversation,
-  cluster: onDemand(() => import("../machines/screen.js").then(({ ClusterScreen }) => ClusterScreen)),
+  cluster: withSheets(
+    ["cluster", "machines"],
+    () => import("../machines/screen.js").then(({ ClusterScreen }) => ClusterScreen),
+  ),
   invite: Invitation,
   join: Invitation,
-  setup: onDemand(() => import("../admin/setup.js").then(({ Setup }) => Setup)),
+  setup: withSheets(["admin"], () => import("../admin/setup.js").then(({ Setup }) => Setup)),
   admin: Admin,
   users: Admin,
   inbox: onDemand(() => import("../inbox/inbox.js").then(({ Inbox }) => Inbox)),
@@ -48,4 +64,7 @@ const SCREENS = {
 };
 
 /** @param {string} name */
-export const screenOf = (name) => (Object.hasOwn(SCREENS, name) ? SCREENS[name] : Missing);
+const isHiddenScreen = (name) => isGuest() && ["channels", "cluster"].includes(name);
+
+/** @param {string} name */
+export const screenOf = (name) => (Object.hasOwn(SCREENS, name) && !isHiddenScreen(name) ? SCREENS[name] : Missing);

@@ -6,7 +6,7 @@ import { iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/ch
 import { hasDraft } from "../../store/drafts.js";
 import { countIn, levelOf } from "../../store/inbox.js";
 import { setClosed } from "../../store/joined.js";
-import { nameOf } from "../../store/people.js";
+import { isGuestAccount, nameOf } from "../../store/people.js";
 import { channelPath, go, openChannel, route } from "../../store/router.js";
 import { Face } from "../people/presence.js";
 import { attempt } from "../ui/toast.js";
@@ -40,7 +40,9 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
   const [title, isUnread, mentions] = [titleOf(key), isBold(key), countIn(key)];
   const isMuted = levelOf(key) === "mute";
   const isDrafted = !isOpen && hasDraft({ channel: key });
+  const hasGuest = isDirect(key) && partnersOf(key).some(isGuestAccount);
   const notes = [
+    hasGuest && "guest",
     isPrivate(key) && !isDirect(key) && "private",
     isUnread && "unread",
     mentions && newText(mentions),
@@ -60,6 +62,7 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
     },
     signOf(key),
     h("span", { class: "cut" }, h("bdi", null, shortTitleOf(key))),
+    hasGuest && h("span", { class: "meta guest" }, "Guest"),
     isDrafted && icon("edit", "s"),
     isMuted && icon("mute", "s"),
     badge(mentions),

@@ -9,7 +9,7 @@ import { nameOf, person } from "../../store/people.js";
 import { folded } from "../../store/preferences.js";
 import { isPaused } from "../../store/quiet.js";
 import { openChannel } from "../../store/router.js";
-import { isShared, me, session, teamName } from "../../store/session.js";
+import { isGuest, isShared, me, session, teamName } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
 import { isBold, isSidebarOpen } from "./back.js";
 import { HiddenUnread } from "./hidden.js";
@@ -138,9 +138,13 @@ export const Sidebar = memo(() => {
           h(InboxRows),
           h(ScreenRow, { screen: "stars", sign: "star", label: "Starred" }),
           h(ScreenRow, { screen: "people", sign: "people", label: "People" }),
-          h(ScreenRow, { screen: "channels", sign: "globe", label: "Browse channels" }),
+          !isGuest() && h(ScreenRow, { screen: "channels", sign: "globe", label: "Browse channels" }),
         ),
-        h(Section, { name: "channels", title: "Channels" }, add("Add a channel", menuButton(openChannelsMenu))),
+        h(
+          Section,
+          { name: "channels", title: "Channels" },
+          !isGuest() && add("Add a channel", menuButton(openChannelsMenu)),
+        ),
         isShared() &&
           h(Section, { name: "direct", title: "Direct messages" }, add("Write to somebody", { onClick: newMessage })),
       ),

@@ -5,7 +5,7 @@
 import { emojiOf } from "../../emoji/emoji.js";
 import { h } from "../../lib/dom.js";
 import { showWhole } from "../../lib/time.js";
-import { me } from "../../store/session.js";
+import { findGroup, meansMe } from "../../store/groups.js";
 import { hits } from "../../text/found.js";
 import { BOLD, ITALIC, STRUCK } from "../../text/parts.js";
 import { channelName, personName } from "./known.js";
@@ -60,9 +60,10 @@ export function marked(texts, words) {
  */
 function pill({ kind, target }, content, { inert }) {
   const isPerson = kind === "mention";
-  if (!(isPerson ? personName(target) : channelName(target))) return h("bdi", null, content);
-  const props = { class: isPerson && target === me() ? "mention you" : "mention", dir: "auto" };
-  if (inert) return h("span", props, content);
+  const isGroup = isPerson && findGroup(target);
+  if (!isGroup && !(isPerson ? personName(target) : channelName(target))) return h("bdi", null, content);
+  const props = { class: isPerson && meansMe(target) ? "mention you" : "mention", dir: "auto" };
+  if (inert || isGroup) return h("span", props, content);
   if (!isPerson) return h("a", { ...props, href: `/c/${encodeURIComponent(target)}` }, content);
   /** @param {Event} event */
   const onClick = async ({ currentTarget }) => {

@@ -6,7 +6,7 @@
 import { emojiOf } from "../../emoji/emoji.js";
 import { h, memo } from "../../lib/dom.js";
 import { useErrorBoundary, useMemo, useState } from "../../lib/hooks.js";
-import { me } from "../../store/session.js";
+import { meansMe } from "../../store/groups.js";
 import { partsOf } from "../../text/parse.js";
 import { span } from "../../text/parts.js";
 import { markerOf } from "../../text/plain.js";
@@ -54,7 +54,7 @@ function layout(text) {
 
 /** @param {Block[]} blocks */
 const mentionsMe = (blocks) =>
-  blocks.some(({ spans }) => spans.some(({ kind, target }) => kind === "mention" && target === me()));
+  blocks.some(({ spans }) => spans.some(({ kind, target }) => kind === "mention" && meansMe(target)));
 
 /**
  * A message's text. A long one is folded. `after` stands at the end of the last line, and is no part of the text.

@@ -4,7 +4,7 @@ import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { person } from "../../store/people.js";
+import { isGuestAccount, person } from "../../store/people.js";
 import { hue, initials } from "./initials.js";
 /** @import { Child } from "../../lib/dom.js" */
 
@@ -27,3 +27,7 @@ export function Avatar({ handle, size, app, name, children }) {
     image || (isApp && (children || icon("pulse"))),
   );
 }
+
+/** @param {string} handle */
+export const guestMark = (handle) =>
+  isGuestAccount(handle) && h("span", { class: "tag guest", "data-testid": "guest" }, "Guest");

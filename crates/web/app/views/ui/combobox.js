@@ -20,10 +20,11 @@ import { usePages } from "./pages.js";
  * @param {() => void} [props.onErase] for Backspace in the empty field
  * @param {(typed: string) => string} [props.advise] gives a better reason for an empty list than "No matches"
  * @param {boolean} [props.autofocus]
+ * @param {boolean} [props.quiet] shows the list only during a search, or after an arrow key
  * @param {Child} [props.children] stand in the field, before the text
  */
 export function Combobox(
-  { label, name, placeholder, find, onPick, hidden = [], onErase, advise, autofocus, children },
+  { label, name, placeholder, find, onPick, hidden = [], onErase, advise, autofocus, quiet, children },
 ) {
   const id = useId();
   const [typed, setTyped] = useState("");
@@ -32,7 +33,8 @@ export function Combobox(
   const [isPicking, setPicking] = useState(false);
   const wanted = typed.trim();
   const list = usePages(wanted, async (_, signal) => ({ items: await find(wanted, signal) }));
-  const matches = list.items.filter(({ value }) => !hidden.includes(value));
+  const isListing = !quiet || active >= 0;
+  const matches = isListing ? list.items.filter(({ value }) => !hidden.includes(value)) : [];
   const type = (/** @type {string} */ text) => {
     setTyped(text);
     setActive(text.trim() ? 0 : -1);
@@ -77,7 +79,7 @@ export function Combobox(
   const missed = list.isCurrent ? advise?.(wanted) || wanted && `No matches for “${wanted}”` : "";
   return h(
     "div",
-    { class: "field" },
+    { class: quiet ? "field quiet" : "field" },
     h("label", { class: "label", for: id }, label),
     h("div", { class: "input picks" }, children || icon("search"), input),
     h(Matches, { id, label, matches, active, pick, error: list.error, missed }),

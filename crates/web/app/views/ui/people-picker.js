@@ -2,8 +2,8 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { nameOf, searchPeople } from "../../store/people.js";
-import { Avatar } from "./avatar.js";
+import { absenceOf, nameOf, person, searchPeople } from "../../store/people.js";
+import { Avatar, guestMark } from "./avatar.js";
 import { Combobox } from "./combobox.js";
 
 const MATCHES_MAX = 20;
@@ -17,6 +17,8 @@ export const personLine = (handle) => [
     h("b", null, h("bdi", null, nameOf(handle))),
     nameOf(handle) !== handle && [" ", h("bdi", { class: "muted" }, handle)],
   ),
+  guestMark(handle),
+  absenceOf(person(handle)) && h("span", { class: "meta absence" }, absenceOf(person(handle))),
 ];
 
 /**
@@ -33,9 +35,9 @@ export async function matchPeople(typed, signal, channel) {
 /**
  * With `max` people chosen, a further one takes the place of the last.
  * @param {{ label: string, chosen: string[], onChange: (handles: string[]) => void, exclude?: string[], max?: number,
- *   channel?: string, autofocus?: boolean }} props
+ *   channel?: string, autofocus?: boolean, quiet?: boolean }} props
  */
-export function PeoplePicker({ label, chosen, onChange, exclude = [], max = Infinity, channel, autofocus }) {
+export function PeoplePicker({ label, chosen, onChange, exclude = [], max = Infinity, channel, autofocus, quiet }) {
   const pick = (/** @type {string} */ handle) => {
     const remove = (/** @type {any} */ event) => {
       event.currentTarget.parentElement.querySelector("input").focus();
@@ -52,8 +54,9 @@ export function PeoplePicker({ label, chosen, onChange, exclude = [], max = Infi
   return h(Combobox, {
     label,
     name: "person",
-    placeholder: chosen.length ? "" : "Type a name",
+    placeholder: chosen.length ? (quiet ? "Add…" : "") : "Type a name",
     autofocus,
+    quiet,
     hidden: [...chosen, ...exclude],
     find: (typed, signal) => matchPeople(typed, signal, channel),
     onPick: (handle) => onChange([...chosen.slice(0, max - 1), handle]),

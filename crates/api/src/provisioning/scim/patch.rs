@@ -1,0 +1,190 @@
+//! Applies the operations of a PATCH to a resource (section 3.5.2 of RFC 7644), with the habits of Entra and Okta.
+
+use super::Error;
+use super::filter::Filter;
+use super::schema::{Attribute, Kind, Type, field, find, without_urn};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+/// Each operation may look at all members of a group.
+const OPERATIONS_MAX: usize = 1_000;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Verb {
+    Add,
+    Replace,
+    Remove,
+}
+
+/// Such as `emails[type eq "work"].value`.
+struct Path {
+    attribute: Attribute,
+    filter: Option<Filter>,
+    part: Option<Attribute>,
+}
+
+impl Path {
+    /// `None` for an attribute that Lockstep does not keep.
+    fn parse(kind: Kind, text: &str) -> Result<Option<Self>, Error> {
+        let text = without_urn(text.trim());
+        let (name, filter, part) = match text.split_once('[') {
+            Some((name, rest)) => {
+                let (filter, part) =
+                    rest.rsplit_once(']').ok_or_else(|| Error::bad("invalidPath", "the path lacks a ]"))?;
+                (name, Some(Filter::parse(filter)?), part.strip_prefix('.'))
+            }
+            None => text.split_once('.').map_or((text, None, None), |(name, part)| (name, None, Some(part))),
+        };
+        let Some(attribute) = find(kind.attributes(), name) else { return Ok(None) };
+        let part = match (part, attribute.1) {
+            (None, _) => None,
+            (Some(part), Type::Object(parts) | Type::List(parts)) => match find(parts, part) {
+                None => return Ok(None),
+                known => known,
+            },
+            (Some(_), Type::Text | Type::Flag) => {
+                return Err(Error::bad("invalidPath", format!("`{name}` has no parts")));
+            }
+        };
+        Ok(Some(Self { attribute, filter, part }))
+    }
+
+    fn apply(&self, resource: &mut Value, verb: Verb, value: &Value) -> Result<(), Error> {
+        let (name, kind) = self.attribute;
+        match kind {
+            Type::List(parts) if self.filter.is_some() || self.part.is_some() => {
+                self.change_items(&mut resource[name], Type::Object(parts), verb, value)
+            }
+            Type::List(_) => change_list(&mut resource[name], verb, kind.normalize(name, value)?, value.is_null()),
+            Type::Text | Type::Flag | Type::Object(_) => self.change_one(&mut resource[name], kind, verb, value),
+        }
+    }
+
+    /// An object keeps the parts that the value does not name.
+    fn change_one(&self, target: &mut Value, kind: Type, verb: Verb, value: &Value) -> Result<(), Error> {
+        let value = if verb == Verb::Remove { &Value::Null } else { value };
+        match (self.part, kind.normalize(self.attribute.0, if self.part.is_some() { &Value::Null } else { value })?) {
+            (Some((name, part)), _) => target[name] = part.normalize(name, value)?,
+            (None, Value::Object(parts)) => parts.into_iter().for_each(|(name, part)| target[name] = part),
+            (None, value) => *target = value,
+        }
+        Ok(())
+    }
+
+    /// Entra sets an item that does not exist yet, so a filter without a match adds one.
+    fn change_items(&self, list: &mut Value, item: Type, verb: Verb, value: &Value) -> Result<(), Error> {
+        let mut items = take_items(list);
+        let fits = |item: &Value| self.filter.as_ref().is_none_or(|filter| filter.matches(item));
+        if verb == Verb::Remove && self.part.is_none() {
+            items.retain(|item| !fits(item));
+        } else {
+            if verb != Verb::Remove && !items.iter().any(fits) {
+                let required = |name| self.filter.as_ref().and_then(|filter| filter.requires(name));
+                items.push(
+                    json!({ "type": required("type"), "value": required("value"), "primary": required("primary") }),
+                );
+            }
+            items.iter_mut().filter(|one| fits(one)).try_for_each(|one| self.change_one(one, item, verb, value))?;
+        }
+        *list = items.into();
+        Ok(())
+    }
+}
+
+fn take_items(list: &mut Value) -> Vec<Value> {
+    if let Value::Array(items) = list.take() { items } else { Vec::new() }
+}
+
+/// Entra removes one member by naming it in the value. Only a removal without any value empties the list.
+fn change_list(list: &mut Value, verb: Verb, mut given: Value, has_no_value: bool) -> Result<(), Error> {
+    let mut items = take_items(list);
+    let given = take_items(&mut given);
+    let named = BTreeSet::from_iter(given.iter().filter_map(|item| item["value"].as_str()));
+    let is_emptied = verb == Verb::Replace || (verb == Verb::Remove && has_no_value);
+    items.retain(|item| !is_emptied && !item["value"].as_str().is_some_and(|value| named.contains(value)));
+    if verb != Verb::Remove {
+        items.extend(given);
+    }
+    *list = items.into();
+    Ok(())
+}
+
+fn apply_one(kind: Kind, resource: &mut Value, operation: &Value) -> Result<(), Error> {
+    let verb = match field(operation, "op").as_str().unwrap_or_default().to_ascii_lowercase().as_str() {
+        "add" => Verb::Add,
+        "replace" => Verb::Replace,
+        "remove" => Verb::Remove,
+        _ => return Err(Error::bad("invalidSyntax", "`op` is one of add, replace and remove")),
+    };
+    let value = field(operation, "value");
+    let targets = match (field(operation, "path").as_str().filter(|path| !path.is_empty()), value.as_object()) {
+        (Some(path), _) => vec![(path, value)],
+        (None, Some(all)) if verb != Verb::Remove => all.iter().map(|(path, value)| (path.as_str(), value)).collect(),
+        (None, _) => return Err(Error::bad("noTarget", "the operation needs a `path`, or an object as its `value`")),
+    };
+    for (path, value) in targets {
+        let Some(path) = Path::parse(kind, path)? else { continue };
+        let (required, _) = kind.attributes()[0];
+        if verb == Verb::Remove && path.attribute.0 == required {
+            return Err(Error::bad("mutability", format!("`{required}` is required; replace it instead")));
+        }
+        path.apply(resource, verb, value)?;
+    }
+    Ok(())
+}
+
+pub(super) fn apply(kind: Kind, mut resource: Value, request: &Value) -> Result<Value, Error> {
+    let operations = field(request, "Operations").as_array().filter(|all| all.len() <= OPERATIONS_MAX);
+    let operations =
+        operations.ok_or_else(|| Error::bad("invalidSyntax", "`Operations` must be a list of at most 1,000"))?;
+    operations.iter().try_for_each(|operation| apply_one(kind, &mut resource, operation))?;
+    Ok(resource)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn patched(kind: Kind, resource: &Value, operations: Value) -> Value {
+        let changed = apply(kind, resource.clone(), &json!({ "Operations": operations }));
+        kind.normalize(&changed.expect("applies")).expect("a resource")
+    }
+
+    #[test]
+    fn the_habits_of_entra_and_okta_change_a_user() {
+        let ada = json!({ "userName": "ada", "active": true, "name": { "givenName": "Ada", "familyName": "Byron" } });
+        let entra = json!([
+            { "op": "Replace", "path": "active", "value": "False" },
+            { "op": "Add", "path": "emails[type eq \"work\"].value", "value": "ada@x.org" },
+            { "op": "Replace", "value": { "name.familyName": "Lovelace" } },
+            { "op": "Add", "path": "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User:department", "value": "R" },
+            { "op": "Add", "path": "addresses[type eq \"work\"].locality", "value": "London" },
+        ]);
+        let name = json!({ "givenName": "Ada", "familyName": "Lovelace" });
+        let emails = json!([{ "type": "work", "value": "ada@x.org" }]);
+        assert_eq!(
+            patched(Kind::User, &ada, entra),
+            json!({ "userName": "ada", "active": false, "name": name, "emails": emails })
+        );
+        assert_eq!(
+            patched(Kind::User, &ada, json!([{ "op": "replace", "value": { "active": false } }]))["active"],
+            false
+        );
+    }
+
+    #[test]
+    fn a_removal_takes_only_the_named_members() {
+        let group = json!({ "displayName": "G", "members": [{ "value": "a" }, { "value": "b" }] });
+        for (operation, left) in [
+            (
+                json!({ "op": "Remove", "path": "members", "value": [{ "$ref": null, "value": "a" }] }),
+                json!([{ "value": "b" }]),
+            ),
+            (json!({ "op": "remove", "path": "members[value eq \"b\"]" }), json!([{ "value": "a" }])),
+            (json!({ "op": "remove", "path": "members", "value": [] }), group["members"].clone()),
+            (json!({ "op": "remove", "path": "members" }), Value::Null),
+        ] {
+            assert_eq!(patched(Kind::Group, &group, json!([operation]))["members"], left, "{operation}");
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! Shows what the removal of a person would end. It also ends a person's sessions, and an admin's block.
+//!
+//! Not here: the removal itself (`users.rs`).
+
+use super::passwords::confirm_admin;
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::Code;
+use crate::json::{Id, Instant};
+use actix_web::http::Method;
+use lockstep_chat::{
+    KnownSecret, Label, Leaving, Proof, ReadLeaving, ReadTokens, RevokeToken, TokenKind, UnblockUser, UserName,
+};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+parameters! {
+    /// Lists what the removal of a user would end, and the secrets of other accounts that the user has seen.
+    pub(super) struct GetRemoval {
+        /// The user's handle.
+        handle: UserName,
+    }
+
+    /// Signs a user out of all browsers. The user can sign in again.
+    pub(super) struct EndSessions {
+        /// The user's handle.
+        handle: UserName,
+    }
+
+    /// Lets the company's directory decide again whether a removed user has access.
+    pub(super) struct Unblock {
+        /// The user's handle.
+        handle: UserName,
+    }
+}
+
+/// A secret that outlasts the removal. Replace it, or revoke it.
+#[derive(Serialize, ToSchema)]
+#[schema(as = KnownSecret)]
+struct SecretJson<'a> {
+    /// `webhook`, `app` or `token`.
+    kind: &'static str,
+    /// The account under which it acts. For an app, also its name.
+    user: &'a str,
+    id: Id,
+    /// The name of an app or a token.
+    name: Option<&'a str>,
+    /// The channel of a webhook.
+    channel: Option<&'a str>,
+    used_at: Option<Instant>,
+    /// False for a secret from before release 0.4.0, which any admin may have made.
+    certain: bool,
+}
+
+impl<'a> From<&'a KnownSecret> for SecretJson<'a> {
+    fn from(KnownSecret { token, is_of_app, is_certain }: &'a KnownSecret) -> Self {
+        let (kind, name, channel) = match &token.kind {
+            TokenKind::Webhook { channel } => ("webhook", None, Some(channel.as_str())),
+            TokenKind::Program { name, .. } => (if *is_of_app { "app" } else { "token" }, Some(name.as_str()), None),
+            TokenKind::Link | TokenKind::Browser => ("token", None, None),
+        };
+        let used_at = token.used_at.map(Instant);
+        Self { kind, user: token.user.as_str(), id: Id(token.id), name, channel, used_at, certain: *is_certain }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub struct Removal<'a> {
+    /// The role ends.
+    admin: bool,
+    /// The number of browsers that are signed in.
+    sessions: usize,
+    /// The names of the user's own tokens.
+    tokens: Vec<&'a str>,
+    /// The number of the user's own webhooks.
+    webhooks: usize,
+    /// The names of the devices that get pushes.
+    devices: Vec<&'a str>,
+    /// Whether the user has an address for mails.
+    mail: bool,
+    /// The users whose open invitations this user has made. These links end.
+    invitations: Vec<&'a str>,
+    /// Whether the team's join link ends.
+    join_link: bool,
+    secrets: Vec<SecretJson<'a>>,
+}
+
+impl<'a> From<&'a Leaving> for Removal<'a> {
+    fn from(leaving: &'a Leaving) -> Self {
+        let kinds = || leaving.tokens.iter().map(|token| &token.kind);
+        let name =
+            |kind: &'a TokenKind| if let TokenKind::Program { name, .. } = kind { Some(name.as_str()) } else { None };
+        Self {
+            admin: leaving.is_admin,
+            sessions: kinds().filter(|kind| **kind == TokenKind::Browser).count(),
+            tokens: kinds().filter_map(name).collect(),
+            webhooks: kinds().filter(|kind| matches!(kind, TokenKind::Webhook { .. })).count(),
+            devices: leaving.devices.iter().map(Label::as_str).collect(),
+            mail: leaving.gets_mail,
+            invitations: leaving.invited.iter().map(UserName::as_str).collect(),
+            join_link: leaving.ends_join_link,
+            secrets: leaving.secrets.iter().map(SecretJson::from).collect(),
+        }
+    }
+}
+
+impl Call for GetRemoval {
+    const SPEC: Spec =
+        Spec::new("removal", Method::GET, "/v1/users/{handle}/removal", Rights::Admin).errors(&[Code::UserNotFound]);
+    type Body = ();
+    type Answer<'a> = Removal<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&Removal::from(&*context.read(ReadLeaving { user: self.handle }).await?))
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct EndedSessions {
+    ended: usize,
+}
+
+impl Call for EndSessions {
+    const SPEC: Spec = Spec::new("end_sessions", Method::DELETE, "/v1/users/{handle}/sessions", Rights::Admin)
+        .errors(&[Code::TokenNotFound])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = EndedSessions;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.require_admin().await?;
+        let mut sessions = context.read(ReadTokens { user: self.handle.clone() }).await?;
+        sessions.retain(|token| token.kind == TokenKind::Browser);
+        let admin = context.me()?;
+        for session in &sessions {
+            // The admin's own session may be among them, so the gateway vouches for the admin.
+            let revoke = RevokeToken { user: self.handle.clone(), id: session.id };
+            context.write_as((admin.clone(), Proof::Gateway), None, revoke).await?;
+        }
+        Reply::of(&EndedSessions { ended: sessions.len() })
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Unblocking {
+    /// The caller's own password. Only a browser's session needs it.
+    password: Option<String>,
+}
+
+impl JsonBody for Unblocking {
+    const EXAMPLE: &str = "{}";
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct UnblockedUser<'a> {
+    handle: &'a str,
+}
+
+impl Call for Unblock {
+    const SPEC: Spec = Spec::new("unblock_user", Method::POST, "/v1/users/{handle}/unblock", Rights::Admin)
+        .errors(&[
+            Code::UserNotFound,
+            Code::AccountState,
+            Code::PasswordNeeded,
+            Code::SignInNeeded,
+            Code::WrongPassword,
+            Code::TooManyTries,
+        ])
+        .answer_bytes(0);
+    type Body = Option<Unblocking>;
+    type Answer<'a> = UnblockedUser<'a>;
+
+    async fn handle(self, context: &Context<'_>, body: Option<Unblocking>) -> Answered<Self> {
+        confirm_admin(context, body.and_then(|body| body.password)).await?;
+        context.write(UnblockUser { user: self.handle.clone() }).await?;
+        Reply::of(&UnblockedUser { handle: self.handle.as_str() })
+    }
+}

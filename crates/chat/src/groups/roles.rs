@@ -1,0 +1,80 @@
+//! Gives the members of a group its role and its default channels.
+//!
+//! A member of a group of guests becomes a guest, and leaves the public channels that no such group has. Leaving the group
+//! never makes a guest a member, because that would open all public channels. A guest gets no admin's role, and no
+//! channel of another kind of group. An admin's role that came from a group ends with the last such group. No group
+//! takes the role from the last admin.
+
+use super::{Group, GroupRole, key, records_of};
+use crate::accounts::ops::set_admin;
+use crate::accounts::{self, attributes};
+use crate::channels::memberships;
+use crate::channels::ops::admit_at_end;
+use crate::guests;
+use crate::request::context::Context;
+use crate::request::reach;
+use crate::table::failure::Failure;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::names::UserName;
+use crate::types::people::Reach;
+
+/// Runs for a new member, and for all members after a change of the role or the channels.
+pub(super) fn give(context: &mut Context<'_, '_, '_>, group: &Group, user: &UserName) -> Result<(), Failure> {
+    if accounts::find_active(context.store, user)?.is_none() || attributes::is_bot(context.store, user)? {
+        return Ok(());
+    }
+    match group.role {
+        Some(GroupRole::Guest) => make_guest(context, user)?,
+        Some(GroupRole::Admin) => settle_admin(context, user)?,
+        None => {}
+    }
+    if group.role == Some(GroupRole::Guest) || !reach::is_guest(context.store, user)? {
+        for channel in &group.channels {
+            if Failure::separate_fatal(memberships::require_room(context.store, channel, user, user))?.is_ok() {
+                admit_at_end(context, channel, user)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// For a person whose access begins again. The groups may have changed meanwhile.
+pub(crate) fn give_all(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    let mut all = records_of(context.store, user)?;
+    all.sort_by_key(|group| group.role != Some(GroupRole::Guest));
+    all.iter().try_for_each(|group| give(context, group, user))
+}
+
+/// The last admin stays an admin.
+pub(crate) fn make_guest(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    if reach::is_guest(context.store, user)? || accounts::is_last_admin(context.store, user)? {
+        return Ok(());
+    }
+    guests::set_reach(context, user, (Reach::Guest, None))?;
+    let of_guests = records_of(context.store, user)?.into_iter().filter(|group| group.role == Some(GroupRole::Guest));
+    let kept = Vec::from_iter(of_guests.flat_map(|group| group.channels));
+    Ok(guests::leave_channels(context, user, |_, channel| Ok(!channel.is_private() && !kept.contains(channel)))?)
+}
+
+pub(super) fn settle_admin(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    let Some(account) = accounts::find_active(context.store, user)? else { return Ok(()) };
+    let is_given = reach::of(context.store, user)? == Reach::Team
+        && !attributes::is_bot(context.store, user)?
+        && records_of(context.store, user)?.iter().any(|group| group.role == Some(GroupRole::Admin));
+    if is_given && !account.is_admin {
+        context.store.put(key("a", &[user]), Vec::new());
+        set_admin(context, user, true)?;
+    } else if !is_given && context.store.has(&key("a", &[user]))? {
+        forget_admin(context.store, user);
+        if account.is_admin && accounts::has_other_admin(context.store, user)? {
+            set_admin(context, user, false)?;
+        }
+    }
+    Ok(())
+}
+
+/// The user's role no longer depends on a group, for example after an admin has set it.
+pub(crate) fn forget_admin(store: &mut Overlay<'_>, user: &UserName) {
+    store.delete(key("a", &[user]));
+}

@@ -1,0 +1,70 @@
+//! Mentions, roles and handles of groups.
+
+use crate::testing::prelude::*;
+
+/// bob is in the group `ops`.
+fn team() -> Cluster {
+    let mut cluster = Cluster::team(11);
+    cluster.by("ada", add_group("ops")).expect("added");
+    cluster.by("ada", change_group("ops", GroupChange::Join(vec![user("bob")]))).expect("joined");
+    cluster
+}
+
+fn mention(cluster: &mut Cluster, handle: &str, more: Option<PostPart>) -> Timestamp {
+    let parts = [PostPart::Mentions(vec![user(handle)])].into_iter().chain(more).collect();
+    cluster.by("ada", rich_post("general", "look", parts)).expect("posted").message().expect("a message").id
+}
+
+fn inbox(cluster: &Cluster, name: &str) -> Vec<Timestamp> {
+    let items = cluster.read(name, ReadSummary { user: user(name) }).expect("a summary").items;
+    items.into_iter().filter(|item| item.reason == Reason::Mention).map(|item| item.id).collect()
+}
+
+#[test]
+fn a_mention_reaches_the_members_of_its_time_who_may_read_it() {
+    let mut cluster = team();
+    let first = mention(&mut cluster, "ops", None);
+    assert_eq!(cluster.count(b'M'), 0, "no member has a record");
+    cluster.by("ada", change_group("ops", GroupChange::Join(vec![user("eve"), user("ada")]))).expect("joined");
+    cluster.by("ada", change_group("ops", GroupChange::Handle(user("sre")))).expect("renamed");
+    let second = mention(&mut cluster, "ops", None);
+    assert_eq!(["bob", "eve", "ada"].map(|name| inbox(&cluster, name)), [vec![second, first], vec![second], vec![]]);
+    cluster.by("ada", make_guest("eve", &[], None)).expect("a guest");
+    cluster.by("ada", DeleteMessage { id: first }).expect("deleted");
+    assert_eq!(["bob", "eve"].map(|name| inbox(&cluster, name)), [vec![second], vec![]]);
+}
+
+#[test]
+fn a_mention_in_a_hidden_reply_stays_new_until_its_thread_is_read() {
+    let mut cluster = team();
+    let thread = mention(&mut cluster, "eve", None);
+    let reply = mention(&mut cluster, "ops", Some(PostPart::Reply { to: thread, is_shown: false }));
+    let last = mention(&mut cluster, "ops", None);
+    cluster.by("bob", MarkRead { channel: channel("general"), id: last }).expect("read");
+    assert_eq!(inbox(&cluster, "bob"), [reply]);
+    cluster.by("bob", MarkThreadRead { thread, id: reply }).expect("read");
+    assert_eq!(inbox(&cluster, "bob"), []);
+}
+
+#[test]
+fn an_admins_role_ends_with_the_group_and_a_guest_stays_a_guest() {
+    let mut cluster = team();
+    let give = |cluster: &mut Cluster, role| {
+        cluster.by("ada", change_group("ops", GroupChange::Role(role))).expect("set");
+        cluster.by("ada", change_group("ops", GroupChange::Renew(vec![user("bob")]))).expect("renewed");
+        let Profile { account, attributes } = profile(cluster, "bob");
+        (account.is_admin, attributes.reach)
+    };
+    assert_eq!(give(&mut cluster, Some(GroupRole::Admin)), (true, None));
+    assert_eq!(give(&mut cluster, None), (false, None));
+    assert_eq!(give(&mut cluster, Some(GroupRole::Guest)), (false, Some(Reach::Guest)));
+    assert_eq!(give(&mut cluster, Some(GroupRole::Admin)), (false, Some(Reach::Guest)));
+}
+
+#[test]
+fn people_and_groups_share_their_handles() {
+    let mut cluster = team();
+    assert_eq!(cluster.by("ada", add_group("bob")), refused(PeopleRefusal::HandleTaken(user("bob")).into()));
+    let add = AddUser { user: user("ops"), is_admin: false, link: token(9).into() };
+    assert_eq!(cluster.by("ada", add), refused(PeopleRefusal::HandleTaken(user("ops")).into()));
+}

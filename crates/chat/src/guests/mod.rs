@@ -1,0 +1,245 @@
+//! Limits an account to the conversations to which it was invited: a person as a guest, or an app.
+//!
+//! `request/reach.rs` says what such an account sees, and `ops/rules.rs` what it may not do.
+
+use crate::accounts::attributes::{self, AccountAttribute};
+use crate::accounts::ops::{AddUser, set_admin};
+use crate::accounts::{self, audit, join_link};
+use crate::apps::ops::ChangeApp;
+use crate::channels::ops::{admit_at_end, dismiss};
+use crate::channels::{self, conversations, renames};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::reach::{self, Reader};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::timers::{Task, Timer};
+use crate::types::audit::AccountChange;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::people::{PeopleAct, PeopleRefusal, Reach};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+pub const GUEST_CHANNELS_MAX: usize = 100;
+
+fn timer(user: &UserName, due_at: Timestamp) -> Timer {
+    Timer { due_at, task: Task::EndAccess(user.clone()) }
+}
+
+/// Whether the user is a guest whose date has passed.
+pub(crate) fn has_ended(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    let Some(ends_at) = attributes::of(store, user)?.ends_at else { return Ok(false) };
+    Ok(!timer(user, ends_at).is_waiting(store)?)
+}
+
+/// A member who becomes a guest loses the admin's role. The join link ends, because it makes members.
+pub(crate) fn set_reach(
+    context: &mut Context<'_, '_, '_>,
+    user: &UserName,
+    (reach, ends_at): (Reach, Option<Timestamp>),
+) -> Result<Done, Failure> {
+    let account = accounts::require_known(context.store, user)?;
+    if reach != Reach::Team && account.is_admin {
+        set_admin(context, user, false)?;
+    }
+    let was_used = account.named(user.clone()).was_used();
+    if reach == Reach::Guest && was_used && !reach::is_guest(context.store, user)? {
+        join_link::end(context)?;
+    }
+    if let Some(former) = attributes::of(context.store, user)?.ends_at {
+        timer(user, former).cancel(context.store);
+    }
+    if let Some(ends_at) = ends_at {
+        timer(user, ends_at).start(context.store);
+    }
+    let limited = (reach != Reach::Team).then_some(reach);
+    context.store.set(keys::reach(user), limited.as_ref().map(encode));
+    context.hints.forget_user(user);
+    // Streams must learn of the new reach before they pass on any further event.
+    let done =
+        audit::add_and_emit(context, AccountChange::People { user: user.clone(), act: PeopleAct::ReachSet(reach) });
+    attributes::set(context, user, [AccountAttribute::Reach(limited), AccountAttribute::EndsAt(ends_at)])?;
+    done
+}
+
+/// Takes the user out of the chosen channels. Direct conversations stay.
+pub(crate) fn leave_channels(
+    context: &mut Context<'_, '_, '_>,
+    user: &UserName,
+    is_chosen: impl Fn(&Overlay<'_>, &ChannelName) -> Result<bool>,
+) -> Result<()> {
+    for channel in reach::conversations(context.store, user)? {
+        if !channel.is_direct() && is_chosen(context.store, &channel)? {
+            dismiss(context, &channel, user)?;
+        }
+    }
+    Ok(())
+}
+
+/// The channels and the end of a guest.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct GuestAccess {
+    /// `None` for no end.
+    pub ends_at: Option<Timestamp>,
+    /// Any name of each channel. `None` keeps the present ones. Only the first `GUEST_CHANNELS_MAX` count.
+    ///
+    /// A member who becomes a guest leaves all other channels. A guest also keeps those that the caller cannot see.
+    pub channels: Option<Vec<ChannelName>>,
+}
+
+impl GuestAccess {
+    /// The keys of the channels. A private one needs a caller who is in it.
+    fn keys(&self, store: &Overlay<'_>, caller: &UserName) -> Result<Vec<ChannelName>, Failure> {
+        accounts::require_closed(store)?;
+        let key = |name: &ChannelName| {
+            require(!name.is_direct(), Refusal::MembersFixed)?;
+            let key = channels::require_visible(store, Reader::user(caller), &renames::key_of(store, name)?)?.name;
+            Ok(key)
+        };
+        self.channels.iter().flatten().take(GUEST_CHANNELS_MAX).map(key).collect()
+    }
+
+    fn grant(&self, context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<Done, Failure> {
+        let (caller, keys) = (context.user, self.keys(context.store, context.user)?);
+        let was_guest = reach::is_guest(context.store, user)?;
+        let done = set_reach(context, user, (Reach::Guest, self.ends_at))?;
+        if self.channels.is_some() {
+            let decides = |store: &Overlay<'_>, channel: &ChannelName| {
+                Ok(!keys.contains(channel) && (!was_guest || conversations::may_see(store, channel, caller)?))
+            };
+            leave_channels(context, user, decides)?;
+        }
+        keys.iter().try_for_each(|channel| admit_at_end(context, channel, user))?;
+        Ok(done)
+    }
+}
+
+/// Stored in the log: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum ReachChange {
+    Team,
+    /// For a bot. It keeps its conversations.
+    Invited,
+    Guest(GuestAccess),
+}
+
+/// Idempotent. The account may be disabled, so that an admin can give a former guest a new date.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct SetReach {
+    pub user: UserName,
+    /// Boxed to keep `Action` small.
+    pub change: Box<ReachChange>,
+}
+
+impl Operation for SetReach {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"SetReach", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Admin
+    }
+
+    fn validate(&self, store: &Overlay<'_>, caller: &UserName) -> Validated {
+        let user = &self.user;
+        accounts::require_known(store, user)?;
+        require(!user.is_reserved(), Refusal::HandleReserved(user.clone()))?;
+        let is_bot = attributes::is_bot(store, user)?;
+        match &*self.change {
+            ReachChange::Team => return Ok(ChannelName::accounts()),
+            ReachChange::Invited => require(is_bot, PeopleRefusal::NoBot(user.clone()).into())?,
+            ReachChange::Guest(access) => {
+                require(!is_bot, PeopleRefusal::NoPerson(user.clone()).into())?;
+                access.keys(store, caller)?;
+            }
+        }
+        accounts::require_closed(store)?;
+        require(!accounts::is_last_admin(store, user)?, Refusal::LastAdmin(user.clone()))?;
+        Ok(ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        match &*self.change {
+            ReachChange::Team => set_reach(context, &self.user, (Reach::Team, None)),
+            ReachChange::Invited => set_reach(context, &self.user, (Reach::Invited, None)),
+            ReachChange::Guest(access) => access.grant(context, &self.user),
+        }
+    }
+}
+
+/// Adds an account that is a guest from its first moment. So it never joins the team's default channels.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct AddGuest {
+    /// Boxed to keep `Action` small.
+    pub add: Box<AddUser>,
+    pub access: Box<GuestAccess>,
+}
+
+impl Operation for AddGuest {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"AddGuest", &(&self.add.user, &self.access))
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Admin
+    }
+
+    fn validate(&self, store: &Overlay<'_>, caller: &UserName) -> Validated {
+        require(!self.add.is_admin, PeopleRefusal::GuestAsAdmin(self.add.user.clone()).into())?;
+        self.access.keys(store, caller)?;
+        self.add.check_limits(store, caller)?;
+        self.add.validate(store, caller)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        self.add.apply(context)?;
+        self.access.grant(context, &self.add.user)
+    }
+}
+
+/// Adds or changes an app, and limits it in the same step. So a new app hears nothing before its first invitation.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct LimitApp {
+    /// Boxed to keep `Action` small.
+    pub change: Box<ChangeApp>,
+}
+
+impl Operation for LimitApp {
+    type Output = Done;
+
+    fn text_bytes(&self) -> usize {
+        self.change.text_bytes()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        [&b"LimitApp"[..], &self.change.request_identity()].concat()
+    }
+
+    fn right(&self) -> Right<'_> {
+        self.change.right()
+    }
+
+    fn validate(&self, store: &Overlay<'_>, caller: &UserName) -> Validated {
+        accounts::require_closed(store)?;
+        self.change.validate(store, caller)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        self.change.apply(context)?;
+        set_reach(context, &self.change.name, (Reach::Invited, None))
+    }
+}
+
+#[cfg(test)]
+mod tests;

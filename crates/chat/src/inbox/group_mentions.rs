@@ -1,0 +1,133 @@
+//! The mentions of groups. A mention costs two records, whatever the size of the group.
+//!
+//! It counts for the members who had joined before it, and who may read the message. Each read of an inbox merges the
+//! records of the user's groups. A hidden reply outlasts the conversation's read position, so a member follows its thread
+//! from the moment at which that position passes it.
+
+use super::{follows, keys};
+use crate::channels::memberships::JOINED_MAX;
+use crate::request::context::Context;
+use crate::request::reach;
+use crate::table::keys::id_of;
+use crate::table::kv::{Direction, Result};
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{notes, scan};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
+use crate::{accounts, groups};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The most mentions of one group that a move of a read position, or a count, examines.
+const EXAMINED_MAX: usize = 200;
+
+/// A group of a user, and the time at which the user joined it.
+pub(crate) type Joined = (UserName, Timestamp);
+
+#[derive(Serialize, Deserialize)]
+struct Mentioned {
+    author: UserName,
+    groups: Vec<UserName>,
+}
+
+/// Lets the caller's message mention the groups among these handles. A guest's message mentions none.
+pub(crate) fn set(
+    context: &mut Context<'_, '_, '_>,
+    (channel, id): (&ChannelName, Timestamp),
+    handles: &[UserName],
+) -> Result<()> {
+    remove(context.store, (channel, id))?;
+    let mut found = Vec::new();
+    for handle in handles {
+        if let Some(group) = groups::key_of(context.store, handle)?
+            && accounts::find(context.store, handle)?.is_none()
+            && !found.contains(&group)
+        {
+            found.push(group);
+        }
+    }
+    if !found.is_empty() && !reach::is_guest(context.store, context.user)? {
+        found.iter().for_each(|group| context.store.put(keys::of_group(group, channel).key(id), Vec::new()));
+        context.store.put(keys::groups_of(id), encode(&Mentioned { author: context.user.clone(), groups: found }));
+    }
+    Ok(())
+}
+
+pub(super) fn remove(store: &mut Overlay<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<()> {
+    if let Some(Mentioned { groups, .. }) = store.read(&keys::groups_of(id))? {
+        groups.iter().for_each(|group| store.delete(keys::of_group(group, channel).key(id)));
+        store.delete(keys::groups_of(id));
+    }
+    Ok(())
+}
+
+/// The keys of the groups that a message mentions.
+pub(crate) fn named_by(store: &Overlay<'_>, id: Timestamp) -> Result<Vec<UserName>> {
+    Ok(store.read::<Mentioned>(&keys::groups_of(id))?.map(|mentioned| mentioned.groups).unwrap_or_default())
+}
+
+/// Does not check that the user may read the message.
+pub(crate) fn reaches(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
+    let mentioned = store.read::<Mentioned>(&keys::groups_of(id))?.filter(|mentioned| mentioned.author != *user);
+    for group in mentioned.iter().flat_map(|mentioned| &mentioned.groups) {
+        if groups::joined_at(store, group, user)?.is_some_and(|joined_at| joined_at < id) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// The conversations in which a group of the user was ever mentioned, each with these groups. Up to `JOINED_MAX` pairs.
+pub(crate) fn places(store: &Overlay<'_>, user: &UserName) -> Result<BTreeMap<ChannelName, Vec<Joined>>> {
+    let mut places = BTreeMap::<_, Vec<_>>::new();
+    let mut room = JOINED_MAX;
+    for joined in groups::of_user(store, user)? {
+        let mut last = None;
+        while room > 0
+            && let Some(channel) = keys::next_of_group(store.kv(), &joined.0, last.as_ref())?
+        {
+            places.entry(channel.clone()).or_default().push(joined.clone());
+            last = Some(channel);
+            room -= 1;
+        }
+    }
+    Ok(places)
+}
+
+/// The newest messages between two ids, both exclusive, that mention the user through one of these groups.
+pub(crate) fn between(
+    store: &Overlay<'_>,
+    (user, channel): (&UserName, &ChannelName),
+    groups: &[Joined],
+    (after, before): (Option<Timestamp>, Option<Timestamp>),
+) -> Result<Vec<Timestamp>> {
+    let mut ids = Vec::new();
+    for (group, joined_at) in groups {
+        let range = keys::of_group(group, channel).range(&keys::between(after.max(Some(*joined_at)), before));
+        for id in scan::take(store.kv(), &range, (EXAMINED_MAX, Direction::Forward), |key, _| id_of(key))? {
+            ids.extend(reaches(store, user, id)?.then_some(id));
+        }
+    }
+    ids.sort();
+    ids.dedup();
+    Ok(ids)
+}
+
+/// Runs when a conversation's position moves from `from` to `to`.
+pub(crate) fn follow_passed_replies(
+    store: &mut Overlay<'_>,
+    (user, channel): (&UserName, &ChannelName),
+    (from, to): (Option<Timestamp>, Timestamp),
+) -> Result<()> {
+    let bounds = (from, to.0.checked_add(1).map(Timestamp));
+    for id in between(store, (user, channel), &groups::of_user(store, user)?, bounds)? {
+        let Some((thread, false)) = notes::thread(&notes::of(store, channel, id)?) else { continue };
+        let follow = follows::of(store, user, thread)?;
+        if !follow.covers(id) && follow.new_after().is_none_or(|after| after >= id) {
+            follows::wake(store, user, (channel, thread), id.max(follow.active_at))?;
+            follows::change(store, (user, thread), |follow| follow.after = Some(Timestamp(id.0 - 1)))?;
+            follows::settle(store, user, (channel, thread))?;
+        }
+    }
+    Ok(())
+}

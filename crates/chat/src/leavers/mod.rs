@@ -1,0 +1,137 @@
+//! Ends a person's access. An admin, a guest's date and the company's directory all use [`end_access`].
+//!
+//! Messages, files and memberships of conversations stay. A new password link enables the account again, without its role.
+
+pub mod reads;
+
+use crate::accounts::attributes;
+use crate::accounts::{self, audit, links};
+use crate::groups::{self, roles};
+use crate::mail::addresses;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::reach;
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::timers::{Task, Timer};
+use crate::types::audit::AccountChange;
+use crate::types::caller::TokenKind;
+use crate::types::feature::Feature;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::people::Source;
+use crate::types::refusal::Refusal;
+use crate::{push, sign_in};
+use serde::{Deserialize, Serialize};
+
+/// Ends the password, all tokens, the role, devices, mails, and the links that the user has made or may know.
+pub(crate) fn end_access(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<Done, Failure> {
+    let mut account = accounts::require_known(context.store, user)?;
+    account.is_disabled = true;
+    account.password = None;
+    account.is_admin &= !context.has(Feature::People);
+    accounts::put(context.store, user, &account);
+    accounts::revoke_all(context.store, user, |_| true)?;
+    // A guest has made no link, and has never had the present join link.
+    if !reach::is_guest(context.store, user)? {
+        links::revoke_made_by(context, user)?;
+    }
+    let done = audit::add_and_emit(context, AccountChange::Disabled { user: user.clone() })?;
+    if context.has(Feature::AccountRecovery) {
+        end_recovery(context, user)?;
+    }
+    if context.has(Feature::People) {
+        push::put(context.store, user, &[]);
+        roles::forget_admin(context.store, user);
+        groups::leave(context, user, |source| matches!(source, Source::Admin | Source::Provider))?;
+    }
+    Ok(done)
+}
+
+/// A thief may have set the address, the second factor or the identity at the provider.
+fn end_recovery(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
+    sign_in::disable(context.store, user)?;
+    addresses::set(context, user, None)
+}
+
+/// Runs after an app got new secrets, or was removed. Its former token may have opened other ways into the bot's account.
+pub(crate) fn close_bot(context: &mut Context<'_, '_, '_>, bot: &UserName) -> Result<(), Failure> {
+    let mut account = accounts::require_known(context.store, bot)?;
+    account.password = None;
+    accounts::put(context.store, bot, &account);
+    accounts::revoke_all(context.store, bot, |kind| !matches!(kind, TokenKind::Program { .. }))?;
+    push::put(context.store, bot, &[]);
+    sign_in::identity::disconnect(context.store, bot)?;
+    Ok(addresses::set(context, bot, None)?)
+}
+
+/// Ends the access of a user. It also blocks a person whom the company's directory still lists.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct DisableUser {
+    pub user: UserName,
+}
+
+impl Operation for DisableUser {
+    type Output = Done;
+
+    const MAY_REVOKE_OWN_TOKEN: bool = true;
+
+    fn request_identity(&self) -> Vec<u8> {
+        [b"d", self.user.as_str().as_bytes()].concat()
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Admin
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        let account = accounts::require_known(store, &self.user)?;
+        let is_last = account.is_admin && !accounts::has_other_admin(store, &self.user)?;
+        if is_last { Err(Refusal::LastAdmin(self.user.clone()).into()) } else { Ok(ChannelName::accounts()) }
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        // An operation before this one may have disabled the other admins.
+        self.validate(context.store, context.user)?;
+        end_access(context, &self.user)
+    }
+}
+
+/// Carries out a timer's task, once. The gateway decides that the timer is due.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct FireTimer {
+    /// Boxed to keep `Action` small.
+    pub timer: Box<Timer>,
+}
+
+impl Operation for FireTimer {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"FireTimer", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        require(self.timer.is_waiting(store)?, Refusal::LeaseLost).map(|()| ChannelName::accounts())
+    }
+
+    /// A task must not refuse, because its timer would then fire for ever.
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        self.timer.cancel(context.store);
+        let Task::EndAccess(user) = &self.timer.task;
+        let is_due = attributes::of(context.store, user)?.ends_at == Some(self.timer.due_at);
+        if is_due && accounts::find_active(context.store, user)?.is_some() {
+            end_access(context, user)?;
+        }
+        Ok(context.done())
+    }
+}
+
+#[cfg(test)]
+mod tests;

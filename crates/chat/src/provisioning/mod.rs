@@ -1,0 +1,157 @@
+//! The people whom the company's directory lists, through SCIM or LDAP.
+//!
+//! A person is matched by the stable id, then by a confirmed address, and never by a name. The account then follows the
+//! *listing*: its name, its address, and whether it has access. An admin's block and a guest's passed date win over the
+//! listing. Even the last admin loses access, because an operator can always make another one.
+//!
+//! | key, after `G` `listed` | value |
+//! | --- | --- |
+//! | `p`, user | the user's listing |
+//! | `i` or `l`, source, hash | the user with this stable id, or with this login in lower case |
+
+pub mod ops;
+pub mod reads;
+
+use crate::accounts::attributes;
+use crate::accounts::{self, audit};
+use crate::groups::roles;
+use crate::mail::addresses;
+use crate::request::context::Context;
+use crate::table::failure::{Failure, require};
+use crate::table::keys::{self, compose};
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::audit::AccountChange;
+use crate::types::events::Change;
+use crate::types::names::{EmailAddress, Label, UserName};
+use crate::types::people::{PeopleAct, PeopleRefusal, Source};
+use crate::{guests, leavers, sign_in};
+use serde::{Deserialize, Serialize};
+
+/// A person as the directory has them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Person {
+    /// It never passes to another person. Empty if the source has none.
+    pub id: String,
+    /// The name with which the person signs in there.
+    pub login: String,
+    pub name: Option<Label>,
+    pub address: Option<EmailAddress>,
+    pub is_active: bool,
+    /// Further data that the source wants back. Only gateways understand it.
+    pub data: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Listing {
+    pub user: UserName,
+    pub source: Source,
+    pub person: Person,
+    /// An admin has ended the access.
+    pub is_blocked: bool,
+}
+
+fn index_key(kind: &str, source: Source, text: &str) -> Vec<u8> {
+    [&compose(b'G', &["listed", kind, source.name()], None)[..], blake3::hash(text.as_bytes()).as_bytes()].concat()
+}
+
+fn id_key(source: Source, id: &str) -> Vec<u8> {
+    index_key("i", source, id)
+}
+
+fn login_key(source: Source, login: &str) -> Vec<u8> {
+    index_key("l", source, &login.to_lowercase())
+}
+
+pub(crate) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Listing>> {
+    store.read(&keys::listing(user))
+}
+
+/// Refuses a change that only the directory may make. `is_decided` tells whether the listing decides this matter.
+pub(crate) fn require_free(
+    store: &Overlay<'_>,
+    user: &UserName,
+    is_decided: impl Fn(&Listing) -> bool,
+) -> Result<(), Failure> {
+    require(!find(store, user)?.as_ref().is_some_and(is_decided), PeopleRefusal::Managed(user.clone()).into())
+}
+
+/// Runs after an admin's removal. The directory must not bring the person back.
+pub(crate) fn block(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    find(store, user)?.map_or(Ok(()), |listing| Listing { is_blocked: true, ..listing }.put(store))
+}
+
+/// Runs after a password link, which has enabled the account. A group may have made the person a guest meanwhile.
+pub(crate) fn after_link(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    let Some(listing) = find(context.store, user)?.filter(|listing| listing.is_blocked) else { return Ok(()) };
+    Listing { is_blocked: false, ..listing }.put(context.store)?;
+    roles::give_all(context, user)
+}
+
+/// Removes the user's listing, if there is one. The account stays as it is.
+pub(crate) fn forget(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    let Some(listing) = find(store, user)? else { return Ok(()) };
+    for index in listing.index_keys() {
+        // In LDAP, another person may have got the login since.
+        if store.read::<UserName>(&index)?.as_ref() == Some(user) {
+            store.delete(index);
+        }
+    }
+    store.delete(keys::listing(user));
+    Ok(())
+}
+
+impl Listing {
+    fn index_keys(&self) -> Vec<Vec<u8>> {
+        let id = (!self.person.id.is_empty()).then(|| id_key(self.source, &self.person.id));
+        id.into_iter().chain([login_key(self.source, &self.person.login)]).collect()
+    }
+
+    fn put(&self, store: &mut Overlay<'_>) -> Result<()> {
+        forget(store, &self.user)?;
+        self.index_keys().into_iter().for_each(|index| store.put(index, encode(&self.user)));
+        store.put(keys::listing(&self.user), encode(self));
+        Ok(())
+    }
+
+    /// Makes the account agree with this listing.
+    fn impose(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
+        let user = &self.user;
+        let mut account = accounts::require_known(context.store, user)?;
+        if self.person.name.is_some() && account.display_name != self.person.name {
+            account.display_name.clone_from(&self.person.name);
+            accounts::put(context.store, user, &account);
+            context.emit(Change::UserChanged { user: user.clone() });
+        }
+        let has_access = self.person.is_active && !self.is_blocked && !guests::has_ended(context.store, user)?;
+        match (has_access, account.is_disabled) {
+            (false, false) => return leavers::end_access(context, user).map(drop),
+            (false, true) => return Ok(()),
+            (true, true) => {
+                account.is_disabled = false;
+                accounts::put(context.store, user, &account);
+                audit::add_and_emit(context, AccountChange::People { user: user.clone(), act: PeopleAct::Enabled })?;
+                context.emit(Change::UserChanged { user: user.clone() });
+                sign_in::identity::resume(context.store, user)?;
+                roles::give_all(context, user)?;
+            }
+            (true, false) => {}
+        }
+        Ok(self.impose_address(context)?)
+    }
+
+    /// If another account has the address, this one has none. Its former address may get a new owner.
+    fn impose_address(&self, context: &mut Context<'_, '_, '_>) -> Result<()> {
+        let Some(address) = &self.person.address else { return Ok(()) };
+        let owner = addresses::owner(context.store, address)?;
+        let wanted = owner.is_none_or(|owner| owner == self.user).then_some(address);
+        if attributes::of(context.store, &self.user)?.email.as_ref() != wanted {
+            addresses::set(context, &self.user, wanted)?;
+            audit::add(context, AccountChange::EmailChanged { user: self.user.clone() })?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,54 @@
+//! Read the listings of the company's directory. For gateways and operators.
+
+use super::{Listing, find, id_key, login_key};
+use crate::request::read::{Cost, Read, Reader};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::keys::{self, compose, under};
+use crate::table::kv::{Direction, Result};
+use crate::table::overlay::{Overlay, decode};
+use crate::table::scan;
+use crate::types::model::PAGE_MAX;
+use crate::types::names::UserName;
+use crate::types::people::Source;
+use serde::{Deserialize, Serialize};
+
+/// Sent between processes: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum ReadListings {
+    /// A page of all sources, by user. An empty page is the end.
+    After(Option<UserName>),
+    OfUser(UserName),
+    WithId(Source, String),
+    WithLogin(Source, String),
+}
+
+impl Read for ReadListings {
+    type Output = Vec<Listing>;
+
+    const COST: Cost = Cost::Scan;
+
+    fn cost(&self) -> Cost {
+        if matches!(self, Self::After(_)) { Self::COST } else { Cost::Record }
+    }
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        let user = match self {
+            Self::After(after) => {
+                let range = under(&compose(b'G', &["listed", "p"], None), after.as_ref().map(keys::listing));
+                return Ok(scan::page(store.kv(), &range, (PAGE_MAX, Direction::Forward), |key, value| {
+                    decode(key, value)
+                })?
+                .0);
+            }
+            Self::OfUser(user) => Some(user.clone()),
+            Self::WithId(source, id) => store.read(&id_key(*source, id))?,
+            Self::WithLogin(source, login) => store.read(&login_key(*source, login))?,
+        };
+        Ok(Vec::from_iter(user.map(|user| find(store, &user)).transpose()?.flatten()))
+    }
+}

@@ -1,0 +1,102 @@
+//! The one rule for what a caller sees. Every read, write and stream asks it.
+//!
+//! A member of a conversation sees it. An account with [`Reach::Team`] also sees all public channels. A guest knows only
+//! the members of the guest's conversations, and every other account knows all people. A thing that a caller may not see gets
+//! the same refusal as something that does not exist.
+
+use crate::table::blocks::{self, BlockRef};
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::table::{keys, scan};
+use crate::types::events::ACCOUNTS;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::people::Reach;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use std::collections::BTreeSet;
+
+pub(crate) fn of(store: &Overlay<'_>, user: &UserName) -> Result<Reach> {
+    Ok(store.read(&keys::reach(user))?.unwrap_or_default())
+}
+
+pub(crate) fn is_guest(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    Ok(of(store, user)? == Reach::Guest)
+}
+
+/// The caller of a read, or of a write that reads.
+#[derive(Clone, Copy)]
+pub enum Reader<'a> {
+    /// `None` for a caller without a proof, who sees only public channels. No limited account exists in an open cluster.
+    User(Option<&'a UserName>),
+    /// Sees every conversation, as an export does. The calling code must restrict access.
+    Unrestricted,
+}
+
+impl<'a> Reader<'a> {
+    pub(crate) fn user(user: &'a UserName) -> Self {
+        Self::User(Some(user))
+    }
+
+    pub(crate) fn reach(self, store: &Overlay<'_>) -> Result<Reach> {
+        if let Self::User(Some(user)) = self { of(store, user) } else { Ok(Reach::Team) }
+    }
+
+    /// Does not check that the conversation exists. Files without a conversation belong to `ACCOUNTS`.
+    pub(crate) fn may_see(self, store: &Overlay<'_>, channel: &ChannelName) -> Result<bool> {
+        match self {
+            Self::User(None) => Ok(!channel.is_private()),
+            Self::User(Some(user)) => {
+                let is_open = !channel.is_private() && (of(store, user)? == Reach::Team || *channel == *ACCOUNTS);
+                Ok(is_open || store.has(&keys::member(channel, user))?)
+            }
+            Self::Unrestricted => Ok(true),
+        }
+    }
+
+    /// The block of a message, if the message exists and the reader may see it.
+    pub(crate) fn require_message(self, store: &Overlay<'_>, id: Timestamp) -> Result<BlockRef, Failure> {
+        let block = blocks::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
+        require(self.may_see(store, &block.channel)?, Refusal::MessageNotFound(id))?;
+        Ok(block)
+    }
+
+    /// All conversations that the reader sees, by key. `None` if the reader also sees all public channels.
+    pub(crate) fn limited_to(self, store: &Overlay<'_>) -> Result<Option<Vec<ChannelName>>> {
+        match self {
+            Self::User(Some(user)) if of(store, user)? != Reach::Team => conversations(store, user).map(Some),
+            Self::User(_) | Self::Unrestricted => Ok(None),
+        }
+    }
+
+    /// All people whom the reader knows. `None` if the reader knows everybody.
+    pub(crate) fn known_people(self, store: &Overlay<'_>) -> Result<Option<BTreeSet<UserName>>> {
+        let Some(guest) = self.as_guest(store)? else { return Ok(None) };
+        let mut people = BTreeSet::from([guest.clone()]);
+        for channel in conversations(store, guest)? {
+            people.extend(scan::all(store.kv(), &keys::members(&channel, None), |key, _| keys::member_of(key))?);
+        }
+        Ok(Some(people))
+    }
+
+    /// Does not check that the account exists. Unlike `known_people`, it also sees the changes of the current entry.
+    pub(crate) fn knows(self, store: &Overlay<'_>, other: &UserName) -> Result<bool> {
+        let Some(guest) = self.as_guest(store)?.filter(|guest| *guest != other) else { return Ok(true) };
+        for channel in conversations(store, guest)? {
+            if store.has(&keys::member(&channel, other))? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    fn as_guest(self, store: &Overlay<'_>) -> Result<Option<&'a UserName>> {
+        let Self::User(Some(user)) = self else { return Ok(None) };
+        Ok(is_guest(store, user)?.then_some(user))
+    }
+}
+
+/// The conversations in a user's list, by key.
+pub(crate) fn conversations(store: &Overlay<'_>, user: &UserName) -> Result<Vec<ChannelName>> {
+    store.pairs(&keys::all_joined(user))?.keys().map(|key| keys::name_of(key, 2, ChannelName::new)).collect()
+}

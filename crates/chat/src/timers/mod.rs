@@ -1,0 +1,67 @@
+//! Timers: work that is due at a time of the wall clock.
+//!
+//! A timer is a record in the store. A gateway proposes `FireTimer` when one is due, and its apply removes the record. So
+//! a timer survives every failover, and fires once, also if two gateways propose it.
+
+use crate::request::read::{Cost, Read, Reader};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::keys::{compose, under};
+use crate::table::kv::{Direction, Result};
+use crate::table::overlay::{Overlay, decode, encode};
+use crate::table::scan;
+use crate::types::names::UserName;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+const READ_MAX: usize = 100;
+
+/// Stored: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Task {
+    /// Ends the access of a guest.
+    EndAccess(UserName),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Timer {
+    pub due_at: Timestamp,
+    pub task: Task,
+}
+
+impl Timer {
+    fn key(&self) -> Vec<u8> {
+        [compose(b'S', &["timer"], Some(self.due_at.0)), encode(&self.task)].concat()
+    }
+
+    pub(crate) fn is_waiting(&self, store: &Overlay<'_>) -> Result<bool> {
+        store.has(&self.key())
+    }
+
+    pub(crate) fn start(&self, store: &mut Overlay<'_>) {
+        store.put(self.key(), encode(self));
+    }
+
+    pub(crate) fn cancel(&self, store: &mut Overlay<'_>) {
+        store.delete(self.key());
+    }
+}
+
+/// The next timers, the earliest first. For gateways.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadTimers;
+
+impl Read for ReadTimers {
+    type Output = Vec<Timer>;
+
+    const COST: Cost = Cost::Page;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Timer>, Failure> {
+        let all = under(&compose(b'S', &["timer"], None), None);
+        Ok(scan::take(store.kv(), &all, (READ_MAX, Direction::Forward), |key, value| decode(key, value))?)
+    }
+}

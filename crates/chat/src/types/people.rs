@@ -1,0 +1,110 @@
+//! The terms of guests, groups and the company's directory, with their refusals and audit entries.
+
+use crate::types::names::{ChannelName, UserName};
+use serde::{Deserialize, Serialize};
+
+/// The conversations and people that an account sees. `request/reach.rs` has the rule. Stored: add new variants at the end.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Reach {
+    /// All public channels, the account's own conversations, and all people.
+    #[default]
+    Team,
+    /// An app that sees only the conversations to which it was invited.
+    Invited,
+    /// A person who sees only the conversations to which they were invited, and the people in these.
+    Guest,
+}
+
+/// The origin of a person or a group. Only that source changes the record. Stored: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Source {
+    Admin,
+    /// The claim of the provider of single sign-on.
+    Provider,
+    Scim,
+    Ldap,
+}
+
+impl Source {
+    /// A stable name for programs and keys.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Admin => "admin",
+            Self::Provider => "sso",
+            Self::Scim => "scim",
+            Self::Ldap => "ldap",
+        }
+    }
+}
+
+/// Sent between processes: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
+pub enum PeopleRefusal {
+    #[error("this account is limited to the conversations to which it was invited; ask a member to do this")]
+    Restricted,
+    #[error("channel {0} is read-only, so only admins and apps post there; write in another channel")]
+    ReadOnly(ChannelName),
+    #[error("{0} is a guest, and a guest cannot be an admin; make this user a member first")]
+    GuestAsAdmin(UserName),
+    #[error("the access of the guest {0} has ended; set a later date first")]
+    AccessEnded(UserName),
+    #[error("{0} is a bot's account, and this is only for people; use a person's account")]
+    NoPerson(UserName),
+    #[error("{0} is a person's account, and this is only for bots; make the person a guest instead")]
+    NoBot(UserName),
+    #[error("the company's directory manages {0}; make this change there")]
+    Managed(UserName),
+    #[error("there is no group {0}")]
+    GroupNotFound(UserName),
+    #[error("a person or a group has or had the handle {0}; choose another handle")]
+    HandleTaken(UserName),
+    #[error("a team has at most 2,000 groups, and a group at most 20 former handles; remove a group first")]
+    TooManyGroups,
+    #[error("another record of the directory has this name or id; change that one, or choose another name")]
+    Duplicate,
+}
+
+impl PeopleRefusal {
+    /// A stable name for programs.
+    pub fn code(&self) -> &'static str {
+        match self {
+            Self::Restricted => "restricted",
+            Self::ReadOnly(_) => "channel_read_only",
+            Self::GuestAsAdmin(_) | Self::AccessEnded(_) | Self::NoPerson(_) | Self::NoBot(_) => "account_state",
+            Self::Managed(_) => "managed_by_directory",
+            Self::GroupNotFound(_) => "group_not_found",
+            Self::HandleTaken(_) => "user_exists",
+            Self::TooManyGroups | Self::Duplicate => "group_conflict",
+        }
+    }
+}
+
+/// Stored: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PeopleAct {
+    /// Also for a guest's new channels or new date.
+    ReachSet(Reach),
+    /// The directory has brought a removed person back, or an admin has ended a block.
+    Enabled,
+    /// Only gateways get it, as an event: the user's groups or conversations have changed.
+    RightsChanged,
+    GroupAdded,
+    GroupChanged,
+    GroupRemoved,
+}
+
+impl PeopleAct {
+    /// A stable name for programs.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::ReachSet(Reach::Team) => "access_widened",
+            Self::ReachSet(Reach::Invited) => "app_limited",
+            Self::ReachSet(Reach::Guest) => "guest_set",
+            Self::Enabled => "user_enabled",
+            Self::RightsChanged => "rights_changed",
+            Self::GroupAdded => "group_added",
+            Self::GroupChanged => "group_changed",
+            Self::GroupRemoved => "group_removed",
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! The client of LDAP: reads people and groups, and checks a password. Every connection uses TLS.
+//!
+//! A list is whole or an error. So a server's size limit, or a broken connection, can remove nobody.
+
+mod ber;
+mod entry;
+mod wire;
+
+pub use entry::{LdapGroup, LdapPerson};
+
+use crate::Secret;
+use crate::fault::{Fault, Step};
+use crate::http::Policy;
+use entry::Entry;
+use ldap3::ldap_escape;
+use lockstep_net::tls::server_name;
+use serde::{Deserialize, Serialize};
+use tokio::io::BufReader;
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
+use tokio_rustls::rustls::pki_types::CertificateDer;
+use tokio_rustls::rustls::pki_types::pem::PemObject;
+use url::Url;
+use wire::{PATIENCE, Scope, Wire, WireError};
+
+/// They fit OpenLDAP, 389 Directory Server and Active Directory.
+pub const PEOPLE_FILTER: &str = "(|(objectClass=inetOrgPerson)(&(objectCategory=person)(objectClass=user)))";
+pub const GROUPS_FILTER: &str =
+    "(|(objectClass=groupOfNames)(objectClass=groupOfUniqueNames)(objectClass=posixGroup)(objectClass=group))";
+
+const PORT: u16 = 389;
+const TLS_PORT: u16 = 636;
+const INVALID_CREDENTIALS: u32 = 49;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Server {
+    /// With `ldap://`, the connection begins with StartTLS.
+    pub url: String,
+    /// Certificates in PEM, which count beside the machine's own authorities.
+    pub authority: Option<String>,
+    /// The account that reads the directory.
+    pub bind_dn: String,
+    pub password: Secret,
+    pub base: String,
+    pub people_filter: String,
+    /// The default is `sAMAccountName`, or else `uid`.
+    pub login_attribute: Option<String>,
+    /// `None` reads no groups.
+    pub groups_filter: Option<String>,
+    pub groups_base: Option<String>,
+}
+
+impl Server {
+    pub fn host(&self) -> String {
+        Url::parse(&self.url).ok().and_then(|url| Some(url.host_str()?.to_owned())).unwrap_or_default()
+    }
+
+    fn logins(&self) -> Vec<&str> {
+        self.login_attribute.as_deref().map_or_else(|| vec!["sAMAccountName", "uid"], |name| vec![name])
+    }
+
+    fn fault(&self, error: &WireError, step: Step) -> Fault {
+        let cause = match error {
+            WireError::Refused { code, .. } => match *code {
+                3 | 4 | 11 => "the server has cut the list at its limit; raise the limit for this account".to_owned(),
+                32 => "the base is unknown, or hidden from this account; check --base and --groups-base".to_owned(),
+                INVALID_CREDENTIALS => "the server refuses the account; check --bind-dn and its password".to_owned(),
+                _ if step == Step::Connection => format!("the server refuses StartTLS ({error}); try ldaps://"),
+                _ => format!("the server refuses the request ({error})"),
+            },
+            other => other.to_string(),
+        };
+        Fault::new(&self.host(), step, cause)
+    }
+
+    /// A connection on which the handshake of TLS comes next.
+    async fn open(&self) -> Result<TcpStream, WireError> {
+        let url = Url::parse(&self.url).map_err(std::io::Error::other)?;
+        let has_tls = url.scheme() == "ldaps";
+        let address = format!("{}:{}", self.host(), url.port().unwrap_or(if has_tls { TLS_PORT } else { PORT }));
+        let stream = timeout(PATIENCE, TcpStream::connect(address)).await.map_err(|_| WireError::Silent)??;
+        stream.set_nodelay(true)?;
+        let mut wire = Wire::new(stream);
+        if !has_tls {
+            wire.start_tls().await?;
+        }
+        Ok(wire.stream)
+    }
+
+    async fn secure(&self, stream: TcpStream, policy: &Policy) -> Result<TlsStream<TcpStream>, String> {
+        let pem = self.authority.as_deref().unwrap_or_default().as_bytes();
+        let authorities = CertificateDer::pem_slice_iter(pem).flatten().chain(policy.authorities.iter().cloned());
+        let connector = TlsConnector::from(Policy::new(Vec::new(), authorities.collect()).tls()?);
+        let name = server_name(&self.host()).map_err(|error| error.to_string())?;
+        let secured = timeout(PATIENCE, connector.connect(name, stream)).await;
+        secured.map_err(|_| WireError::Silent.to_string())?.map_err(|error| match error.to_string() {
+            cause if cause.contains("certificate") => {
+                format!(
+                    "its certificate is not accepted ({cause}); check the host, or name its authority with --authority"
+                )
+            }
+            cause => format!("TLS has failed ({cause}); check whether the port needs ldap:// or ldaps://"),
+        })
+    }
+}
+
+/// A connection, signed in as the reading account.
+pub struct Ldap<'a> {
+    server: &'a Server,
+    wire: Wire<BufReader<TlsStream<TcpStream>>>,
+}
+
+impl<'a> Ldap<'a> {
+    /// The operator chose the server, so its host may be private.
+    pub async fn connect(server: &'a Server, policy: &Policy) -> Result<Self, Fault> {
+        let host = server.host();
+        policy.refuse_rehearsal(&host)?;
+        let stream = server.open().await.map_err(|error| server.fault(&error, Step::Connection))?;
+        let stream = server.secure(stream, policy).await.map_err(|cause| Fault::new(&host, Step::Tls, cause))?;
+        let mut wire = Wire::new(BufReader::new(stream));
+        wire.bind(&server.bind_dn, &server.password.0).await.map_err(|error| server.fault(&error, Step::SignIn))?;
+        Ok(Self { server, wire })
+    }
+
+    async fn search(&mut self, place: (&str, Scope), filter: &str, names: Vec<&str>) -> Result<Vec<Entry>, Fault> {
+        self.wire.search(place, filter, &names).await.map_err(|error| self.server.fault(&error, Step::Answer))
+    }
+
+    async fn people_with(&mut self, filter: &str) -> Result<Vec<LdapPerson>, Fault> {
+        let server = self.server;
+        let names = LdapPerson::ATTRIBUTES.into_iter().chain(entry::IDS).chain(server.logins()).collect();
+        let entries = self.search((&server.base, Scope::Subtree), filter, names).await?;
+        let people = entries.iter().filter_map(|entry| LdapPerson::of(entry, &server.logins()).transpose());
+        people.collect::<Result<_, _>>().map_err(|cause| Fault::new(&server.host(), Step::Answer, cause))
+    }
+
+    /// Leaves out the entries without a login.
+    pub async fn people(&mut self) -> Result<Vec<LdapPerson>, Fault> {
+        self.people_with(&self.server.people_filter).await
+    }
+
+    pub async fn groups(&mut self) -> Result<Vec<LdapGroup>, Fault> {
+        let server = self.server;
+        let Some(filter) = &server.groups_filter else { return Ok(Vec::new()) };
+        let base = server.groups_base.as_ref().unwrap_or(&server.base);
+        let names = LdapGroup::ATTRIBUTES.into_iter().chain(entry::IDS).collect();
+        let mut groups = Vec::new();
+        for mut entry in self.search((base, Scope::Subtree), filter, names).await? {
+            // Active Directory sends the members of a large group in ranges.
+            while let Some(range) = entry.next_range() {
+                let more = self.search((&entry.dn, Scope::Base), "(objectClass=*)", vec![&range]).await?.pop();
+                let cut = || Fault::new(&server.host(), Step::Answer, format!("the members of {} are cut", entry.dn));
+                let more = more.filter(|more| entry.is_continued_by(more)).ok_or_else(cut)?;
+                entry.append(more);
+            }
+            groups.push(LdapGroup::of(&entry).map_err(|cause| Fault::new(&server.host(), Step::Answer, cause))?);
+        }
+        Ok(groups)
+    }
+
+    /// The one active person with this login or address, if the password is theirs.
+    pub async fn sign_in(mut self, login: &str, password: &str) -> Result<Option<LdapPerson>, Fault> {
+        // A bind without a password succeeds as an anonymous one (RFC 4513, section 5.1.2). Some servers cut at a zero.
+        if password.trim().is_empty() || password.contains('\0') {
+            return Ok(None);
+        }
+        let server = self.server;
+        let names = server.logins().into_iter().chain(["mail"]);
+        let tests = String::from_iter(names.map(|name| format!("({name}={})", ldap_escape(login))));
+        let mut found = self.people_with(&format!("(&{}(|{tests}))", server.people_filter)).await?;
+        let Some(person) = found.pop().filter(|person| found.is_empty() && person.is_active) else { return Ok(None) };
+        match self.wire.bind(&person.dn, password).await {
+            Ok(()) => Ok(Some(person)),
+            Err(WireError::Refused { .. }) => Ok(None),
+            Err(error) => Err(server.fault(&error, Step::SignIn)),
+        }
+    }
+}

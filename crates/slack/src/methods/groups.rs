@@ -1,0 +1,126 @@
+//! `usergroups.*`: groups of people. Only an admin's token changes them.
+
+use super::conversations::users_of;
+use super::refused::SlackError;
+use super::request::{self, SlackRequest};
+use super::table::Answer;
+use lockstep_api::error::ApiError;
+use lockstep_api::parse::names;
+use lockstep_api::provisioning::new_group;
+use lockstep_api::service::groups::GroupEditor;
+use lockstep_api::v1::groups::handle;
+use lockstep_chat::slack::{self, TEAM};
+use lockstep_chat::{
+    AddGroup, Caller, Group, GroupChange, GroupOrigin, Label, NewGroup, PeopleRefusal, ReadGroups, Source, UserName,
+};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+const SECOND_US: u64 = 1_000_000;
+
+fn ids(users: &[UserName]) -> Value {
+    users.iter().map(|user| slack::user_id(user.as_str())).collect()
+}
+
+fn group_json(group: &Group) -> Value {
+    let created_s = group.created_at.0 / SECOND_US;
+    json!({
+        "id": slack::group_id(&group.key), "team_id": TEAM, "is_usergroup": true,
+        "name": group.title.as_ref().map_or(group.handle.as_str(), Label::as_str), "description": "",
+        "handle": group.handle.as_str(), "is_external": group.origin.source != Source::Admin,
+        "date_create": created_s, "date_update": created_s, "date_delete": 0, "auto_type": null,
+        "prefs": { "channels": Vec::from_iter(group.channels.iter().map(slack::channel_id)), "groups": [] },
+        "user_count": group.member_count,
+    })
+}
+
+impl SlackRequest<'_> {
+    fn editor(&self, group: &UserName) -> GroupEditor<'_> {
+        let caller = Caller { user: self.me.clone(), proof: self.caller.proof };
+        GroupEditor { service: &self.api.service, caller, source: Source::Admin, group: group.clone() }
+    }
+
+    async fn find_group(&self, key: UserName) -> Result<Group, SlackError> {
+        let found = self.read_own(ReadGroups::Named(key.clone())).await?.pop();
+        Ok(found.ok_or_else(|| ApiError::from(PeopleRefusal::GroupNotFound(key)))?.group)
+    }
+
+    async fn named_group(&self) -> Result<Group, SlackError> {
+        let key = slack::group_of(self.parameters.needed("usergroup")?);
+        self.find_group(key.ok_or_else(|| SlackError::because("no_such_subteam", "no group has this id"))?).await
+    }
+
+    pub async fn groups(&self) -> Answer {
+        let all = match self.read_own(ReadGroups::All).await {
+            Err(refused) if refused.is_upgrade_unfinished || refused.code == "missing_scope" => Vec::new(),
+            all => all?,
+        };
+        let mut claim = self.budget.claim(0);
+        let mut groups = Vec::new();
+        for found in all {
+            let mut json = group_json(&found.group);
+            if self.parameters.is_true("include_users") {
+                claim.try_set(claim.bytes() + found.group.member_count as usize * 2 * size_of::<Value>())?;
+                json["users"] = ids(&self.editor(&found.group.key).members().await?);
+            }
+            groups.push(json);
+        }
+        Ok(json!({ "usergroups": groups }))
+    }
+
+    pub async fn group_members(&self) -> Answer {
+        Ok(json!({ "users": ids(&self.editor(&self.named_group().await?.key).members().await?) }))
+    }
+
+    fn title(&self) -> Result<Option<Label>, SlackError> {
+        Ok(names::line("name", self.parameters.text("name"), Label::new)?)
+    }
+
+    fn default_channels(&self) -> Result<Option<GroupChange>, SlackError> {
+        let names =
+            self.parameters.text("channels").unwrap_or_default().split(',').filter(|name| !name.trim().is_empty());
+        let channels = names.map(request::channel).collect::<Result<_, _>>()?;
+        Ok(self.parameters.0.contains_key("channels").then_some(GroupChange::Channels(channels)))
+    }
+
+    async fn change_group(&self, key: UserName, changes: impl IntoIterator<Item = Option<GroupChange>>) -> Answer {
+        for change in changes.into_iter().flatten() {
+            self.editor(&key).change(change).await?;
+        }
+        Ok(json!({ "usergroup": group_json(&self.find_group(key).await?) }))
+    }
+
+    pub async fn create_group(&self) -> Answer {
+        let guessed = new_group(Source::Admin, String::new(), self.parameters.needed("name")?).handle;
+        let handle = self.parameters.text("handle").map_or(Ok(guessed), handle)?;
+        let channels = self.default_channels()?;
+        let group = NewGroup { handle: handle.clone(), title: self.title()?, origin: GroupOrigin::admin() };
+        self.write(AddGroup { group: group.into() }).await?;
+        self.change_group(handle, [channels]).await
+    }
+
+    pub async fn update_group(&self) -> Answer {
+        let handle = self.parameters.text("handle").map(handle).transpose()?.map(GroupChange::Handle);
+        let title = self.title()?.map(|title| GroupChange::Describe(Some(title), String::new()));
+        self.change_group(self.named_group().await?.key, [handle, title, self.default_channels()?]).await
+    }
+
+    /// Lockstep keeps no disabled group, so this removes it.
+    pub async fn remove_group(&self) -> Answer {
+        let group = self.named_group().await?;
+        self.editor(&group.key).change(GroupChange::Remove).await?;
+        let mut json = group_json(&group);
+        json["date_delete"] = json!(lockstep_actors::wall_clock::now().0 / SECOND_US);
+        Ok(json!({ "usergroup": json }))
+    }
+
+    pub async fn set_group_members(&self) -> Answer {
+        let key = self.named_group().await?.key;
+        let wanted = BTreeSet::from_iter(users_of(self.parameters.needed("users")?)?);
+        let editor = self.editor(&key);
+        editor.set_members(&editor.members().await?, &wanted).await?;
+        let mut answer = self.change_group(key, []).await?;
+        answer["usergroup"]["users"] = ids(&editor.members().await?);
+        Ok(answer)
+    }
+}

@@ -1,0 +1,26 @@
+// The team's groups of people. The page loads all, because a team has few. A guest sees none.
+
+import { getOrNull } from "../api/client.js";
+import { signal } from "../lib/signal.js";
+import { isGuest, isShared, me } from "./session.js";
+/** @import { Group } from "../api/types.js" */
+
+/** A sync with the company's directory causes many events. */
+const PAUSE_MS = 1_000;
+
+export const groups = signal(/** @type {Group[]} */ ([]));
+let timer = 0;
+
+export async function loadGroups() {
+  timer = 0;
+  const next = isShared() && !isGuest() && (await getOrNull("/v1/groups"))?.groups;
+  if (next && JSON.stringify(next) !== JSON.stringify(groups.peek())) groups.value = next;
+}
+
+export const loadGroupsSoon = () => timer ||= setTimeout(loadGroups, PAUSE_MS);
+
+/** @param {string} name the present handle, or the first one */
+export const findGroup = (name) => groups.value.find(({ key, handle }) => name === handle || name === key);
+
+/** Whether a mention of this name reaches the user. @param {string} name */
+export const meansMe = (name) => name === me() || Boolean(findGroup(name)?.joined);

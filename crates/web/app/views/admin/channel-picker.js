@@ -1,0 +1,39 @@
+// Chooses several channels by their names.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { channels, isDirect, isPrivate, labelOf, titleOf } from "../../store/channels.js";
+import { fold } from "../../text/found.js";
+import { Combobox } from "../ui/combobox.js";
+import { channelLine, matchChannels } from "./parts.js";
+
+/** The server finds only public channels, so the admin's private ones come from the store. @type {typeof matchChannels} */
+export async function matchWithPrivate(typed, signal) {
+  const fits = (/** @type {string} */ key) =>
+    isPrivate(key) && !isDirect(key) && channels.peek(key)?.title && !channels.peek(key)?.archived &&
+    fold(titleOf(key)).includes(fold(typed));
+  const own = [...channels.keys()].filter(fits).map((value) => ({ value, content: [channelLine(value)] }));
+  return [...await matchChannels(typed, signal), ...own];
+}
+
+/** @param {{ label: string, chosen: string[], onChange: (keys: string[]) => void, find?: typeof matchChannels }} props */
+export function ChannelPicker({ label, chosen, onChange, find = matchChannels }) {
+  const chip = (/** @type {string} */ key) => {
+    const remove = (/** @type {any} */ event) => {
+      event.currentTarget.parentElement.querySelector("input").focus();
+      onChange(chosen.filter((other) => other !== key));
+    };
+    const button = { key, type: "button", class: "pick admin-pick", "aria-label": `Remove ${labelOf(key)}` };
+    return h("button", { ...button, onClick: remove }, channelLine(key), icon("close", "s"));
+  };
+  return h(Combobox, {
+    label,
+    name: "channel",
+    placeholder: chosen.length ? "Add…" : "None. Type a name to add one",
+    quiet: true,
+    hidden: chosen,
+    find,
+    onPick: (key) => onChange([...chosen, key]),
+    onErase: () => onChange(chosen.slice(0, -1)),
+  }, chosen.length > 0 && chosen.map(chip));
+}

@@ -1,0 +1,117 @@
+// The tab with the public channels. An admin makes them read-only here, or archives them.
+
+import { getOrNull } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { showDay } from "../../lib/time.js";
+import { channel, labelOf, searchChannels } from "../../store/channels.js";
+import { channelPath } from "../../store/router.js";
+import { changeChannel, setArchived } from "../channels/actions.js";
+import { openCreateChannel } from "../channels/create.js";
+import { openDetails } from "../channels/details.js";
+import { Filter } from "../ui/form.js";
+import { openMenu } from "../ui/menu.js";
+import { counted, More, usePages } from "../ui/pages.js";
+import { Empty } from "../ui/screen.js";
+import { attempt, toast } from "../ui/toast.js";
+import { actionsCell, actionsColumn, AdminTable, channelLine, column } from "./parts.js";
+/** @import { FoundChannel } from "../../api/types.js" */
+
+const PAGE_ROWS = 50;
+
+/** @param {{ name: string }} props */
+function ReadOnly({ name: key }) {
+  const [guess, setGuess] = useState(/** @type {boolean | null} */ (null));
+  const { read_only = false, archived } = channel(key);
+  const checked = guess ?? read_only;
+  const onChange = async () => {
+    setGuess(!checked);
+    const isSaved = await attempt(changeChannel(key, { read_only: !checked }));
+    if (isSaved) toast(`${checked ? "Everybody" : "Only admins and apps"} can write in ${labelOf(key)}.`);
+    setGuess(null);
+  };
+  return h("input", {
+    type: "checkbox",
+    role: "switch",
+    "aria-label": `${labelOf(key)} is read-only`,
+    checked,
+    disabled: archived,
+    onChange,
+  });
+}
+
+/** @param {{ found: FoundChannel, isDefault: boolean }} props */
+function Row({ found: { name: key, member_count, details }, isDefault }) {
+  const { archived } = channel(key);
+  const guests = details?.guests.length;
+  const open = (/** @type {HTMLElement} */ anchor) =>
+    openMenu(anchor, {
+      label: `Actions for ${labelOf(key)}`,
+      align: "end",
+      items: [
+        { label: "Details", icon: "settings", run: () => openDetails(key) },
+        { label: "Members", icon: "people", run: () => openDetails(key, "members") },
+        "-",
+        { label: archived ? "Unarchive" : "Archive", icon: "archive", run: () => setArchived(key, !archived) },
+      ],
+    });
+  return h(
+    "tr",
+    { "data-testid": "channel", "data-name": key },
+    h(
+      "td",
+      null,
+      h(
+        "a",
+        { class: "row", href: channelPath(key) },
+        channelLine(key),
+        isDefault && h("span", { class: "tag" }, "Default"),
+        archived && h("span", { class: "tag" }, "Archived"),
+      ),
+    ),
+    h("td", { class: "wide-only" }, member_count.toLocaleString(), guests ? `, with ${counted(guests, "guest")}` : ""),
+    h("td", { class: "wide-only" }, details?.last_post_at ? showDay(details.last_post_at) : "Never"),
+    h("td", null, h(ReadOnly, { name: key })),
+    actionsCell(labelOf(key), open),
+  );
+}
+
+export function Channels() {
+  const [typed, onInput] = useState("");
+  const [defaults, setDefaults] = useState(/** @type {string[]} */ ([]));
+  useEffect(() => void getOrNull("/v1/team").then((team) => setDefaults(team?.default_channels ?? [])), []);
+  const q = typed.trim();
+  const list = usePages(q, async (cursor, signal) => {
+    const { channels, next } = await searchChannels(
+      { q, show: "all", details: true, limit: PAGE_ROWS, cursor },
+      signal,
+    );
+    return { items: /** @type {FoundChannel[]} */ (channels), next };
+  });
+  const columns = [
+    column("Name"),
+    column("People", "seen wide-only"),
+    column("Last message", "seen wide-only"),
+    column("Read-only", "flag"),
+    actionsColumn(),
+  ];
+  const rows = list.items.map((found) => h(Row, { key: found.name, found, isDefault: defaults.includes(found.name) }));
+  return [
+    h(
+      "div",
+      { class: "row admin-filters" },
+      h(Filter, { label: "Filter by name", class: "s", value: typed, onInput }),
+      h("p", { class: "meta grow" }, "Private channels are not listed."),
+      h(
+        "button",
+        { type: "button", class: "button primary end", onClick: openCreateChannel },
+        icon("plus"),
+        "New channel",
+      ),
+    ),
+    rows.length > 0 && h(AdminTable, { label: "Channels", columns }, rows),
+    list.isEmpty && h(Empty, { icon: "hash", title: q ? "No channel matches" : "No channels yet" }),
+    h(More, { list }),
+  ];
+}

@@ -1,0 +1,132 @@
+// The dialogs that invite a guest, and that set a guest's channels and end.
+
+import { get } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
+import { lastMoment } from "../../lib/time.js";
+import { nameOf } from "../../store/people.js";
+import { session } from "../../store/session.js";
+import { askAsAdmin } from "../account/password.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
+import { Field, Form } from "../ui/form.js";
+import { counted } from "../ui/pages.js";
+import { isDone, toast } from "../ui/toast.js";
+import { ACCESS_DAYS, dayOf, endOf } from "./access-end.js";
+import { ChannelPicker, matchWithPrivate } from "./channel-picker.js";
+import { distinct, endSecrets, secretsField } from "./known-secrets.js";
+import { showLink, userPath } from "./parts.js";
+/** @import { FoundUser, KnownSecret, Removal } from "../../api/types.js" */
+
+const ABOUT = "A guest reads the whole history of the chosen channels, and sees no others.";
+const NO_CHANNEL = "Choose at least one channel from the list.";
+
+/** @param {string} value */
+const endField = (value) =>
+  h(Field, {
+    label: "Access ends",
+    name: "ends_at",
+    type: "date",
+    value,
+    min: dayOf(Date.now()),
+    hint: "Clear it for no end.",
+  });
+
+/** @param {string[]} chosen @param {(keys: string[]) => void} onChange */
+const channelsField = (chosen, onChange) =>
+  h(ChannelPicker, { label: "Channels", chosen, onChange, find: matchWithPrivate });
+
+/** @param {{ close: () => void }} props */
+function NewGuest({ close }) {
+  const [channels, setChannels] = useState(/** @type {string[]} */ ([]));
+  const send = async (/** @type {Record<string, string>} */ { email, handle, ends_at }) => {
+    if (!channels.length) throw new Error(NO_CHANNEL);
+    const who = { email: email?.trim(), handle: handle?.toLowerCase() };
+    const answer = await askAsAdmin("POST", "/v1/guests", { ...who, channels, ends_at: endOf(ends_at) });
+    if (answer.status !== 201) return answer;
+    close();
+    showLink(answer.body);
+  };
+  const who = session.value?.mail
+    ? { label: "E-mail address", name: "email", inputmode: "email" }
+    : { label: "Username", name: "handle", maxlength: 41 };
+  return h(
+    Form,
+    { testid: "new-guest", action: "Invite", cancel: close, send, blame: { user_exists: who.name } },
+    h("p", { class: "muted" }, ABOUT),
+    h(
+      "div",
+      { class: "halves" },
+      h(Field, { ...who, required: true, autocapitalize: "none" }),
+      endField(dayOf(Date.now(), ACCESS_DAYS)),
+    ),
+    channelsField(channels, setChannels),
+  );
+}
+
+export const inviteGuest = () =>
+  openDialog({ title: "Invite a guest", class: "admin-dialog" }, (close) => h(NewGuest, { close })).closed;
+
+/** @param {FoundUser} user @param {object} access */
+const setAccess = ({ handle }, access) => askAsAdmin("PUT", `${userPath(handle)}/access`, access);
+
+/** @param {{ user: FoundUser, secrets: KnownSecret[], close: () => void }} props */
+function Access({ user, secrets, close }) {
+  const isGuest = user.reach === "guest";
+  const [channels, setChannels] = useState(isGuest ? user.details?.channels ?? [] : []);
+  const lastDay = user.ends_at ? dayOf(lastMoment(user.ends_at)) : "";
+  const hidden = isGuest ? user.details?.hidden_channels ?? 0 : 0;
+  const send = async (/** @type {Record<string, string>} */ { ends_at, ...ticked }) => {
+    if (!channels.length && !isGuest) throw new Error(NO_CHANNEL);
+    // The end may have been set in another time zone.
+    const end = ends_at === lastDay ? user.ends_at : endOf(ends_at);
+    const answer = await setAccess(user, { reach: "guest", channels, ends_at: end });
+    if (answer.status !== 200) return answer;
+    close();
+    toast(isGuest ? "The access is saved." : `${nameOf(user.handle)} is now a guest.`);
+    await endSecrets(secrets.filter(({ id }) => ticked[id]));
+  };
+  return h(
+    Form,
+    { testid: "guest-access", action: isGuest ? "Save" : "Make guest", cancel: close, send },
+    h("p", { class: "muted" }, ABOUT, !isGuest && ` ${nameOf(user.handle)} leaves all other channels.`),
+    channelsField(channels, setChannels),
+    hidden > 0 &&
+      h("p", { class: "meta" }, `The guest also stays in ${counted(hidden, "conversation")} that you cannot see.`),
+    endField(isGuest ? lastDay : dayOf(Date.now(), ACCESS_DAYS)),
+    secrets.length > 0 && secretsField(secrets, nameOf(user.handle)),
+  );
+}
+
+/** Also makes a member a guest. @param {FoundUser} user */
+export async function changeGuest(user) {
+  /** @type {Removal | null} */
+  const removal = user.reach === "guest" ? null : await get(`${userPath(user.handle)}/removal`);
+  const secrets = distinct(removal?.secrets ?? []);
+  const title = user.reach === "guest" ? `Access of ${nameOf(user.handle)}` : `Make ${nameOf(user.handle)} a guest`;
+  return openDialog({ title, class: "admin-dialog" }, (close) => h(Access, { user, secrets, close })).closed;
+}
+
+/** @param {FoundUser} user */
+export const extendGuest = (user) =>
+  openDialog({ title: `Extend the access of ${nameOf(user.handle)}`, class: "narrow" }, (close) => {
+    const send = async (/** @type {Record<string, string>} */ { ends_at }) => {
+      const answer = await setAccess(user, { reach: "guest", ends_at: endOf(ends_at) });
+      if (answer.status !== 200) return answer;
+      close();
+      toast("The access is saved.");
+    };
+    const from = Math.max(Date.now(), user.ends_at ? lastMoment(user.ends_at) : 0);
+    return h(
+      Form,
+      { testid: "extend-guest", action: "Extend", cancel: close, send },
+      endField(dayOf(from, ACCESS_DAYS)),
+    );
+  }).closed;
+
+/** @param {FoundUser} user */
+export async function makeMember(user) {
+  const name = nameOf(user.handle);
+  const text = "A member can read all public channels, and sees all people. The access has no end.";
+  if (!await confirmed({ title: `Make ${name} a member?`, text, action: "Make member" })) return;
+  if (isDone(await setAccess(user, { reach: "team" }).catch(() => null))) toast(`${name} is now a member.`);
+}

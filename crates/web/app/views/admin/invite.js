@@ -1,0 +1,58 @@
+// The button "Invite people", with the ways into the team.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { session } from "../../store/session.js";
+import { askAsAdmin } from "../account/password.js";
+import { rules } from "../account/single-sign-on.js";
+import { openDialog } from "../ui/dialog.js";
+import { Check, Field, Form } from "../ui/form.js";
+import { openMenu } from "../ui/menu.js";
+import { inviteGuest } from "./guests.js";
+import { inviteList } from "./invite-list.js";
+import { JoinLink } from "./join-link.js";
+import { done, showLink } from "./parts.js";
+
+/** @param {{ close: () => void }} props */
+function NewMember({ close }) {
+  const send = async (/** @type {Record<string, string>} */ { handle, email, admin }) => {
+    // Usernames have no capitals, and the sign-in accepts them all the same.
+    const body = { handle: handle.toLowerCase(), admin: admin === "on", email: email?.trim() || undefined };
+    const answer = await askAsAdmin("POST", "/v1/users", body);
+    if (answer.status !== 201) return answer;
+    close();
+    showLink(answer.body);
+  };
+  const handle = { name: "handle", placeholder: "maria", maxlength: 41, autocapitalize: "none", required: true };
+  return h(
+    Form,
+    { testid: "invite", action: "Invite", cancel: close, send, blame: { user_exists: "handle" } },
+    h("p", { class: "muted" }, "You get a link at which the person chooses a password."),
+    h(Field, { label: "Username", icon: "at", ...handle }),
+    session.value?.mail && h(Field, { label: "E-mail address (optional)", name: "email", inputmode: "email" }),
+    h(Check, { label: "Admin", name: "admin", hint: "Admins manage the team’s people, apps and settings." }),
+  );
+}
+
+const inviteMember = () => openDialog({ title: "Invite a member" }, (close) => h(NewMember, { close })).closed;
+
+const showJoinLink = () =>
+  openDialog({ title: "Invite with one link" }, (close) => [h(JoinLink, null), done(close)]).closed;
+
+/** @param {() => void} onInvited */
+export function inviteButton(onInvited) {
+  const run = (/** @type {() => Promise<unknown>} */ invite) => () => invite().then(onInvited);
+  const onClick = (/** @type {any} */ event) =>
+    openMenu(event.currentTarget, {
+      label: "Invite people",
+      align: "end",
+      items: [
+        { label: "Invite a member", icon: "person", run: run(inviteMember) },
+        { label: "Invite a guest", icon: "eye", run: run(inviteGuest) },
+        { label: "Invite from a list", icon: "list", run: run(inviteList) },
+        rules().passwords === "on" && { label: "Join link", icon: "link", run: showJoinLink },
+      ],
+    });
+  const button = { type: "button", class: "button primary end", "aria-haspopup": "menu", onClick };
+  return h("button", button, icon("plus"), "Invite people");
+}

@@ -1,0 +1,68 @@
+// The secrets that a person has seen. A dialog lists them when the person is removed or becomes a guest.
+
+import { call, reasonOf, withQuery } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { showSince } from "../../lib/time.js";
+import { labelOf } from "../../store/channels.js";
+import { nameOf } from "../../store/people.js";
+import { askAsAdmin } from "../account/password.js";
+import { openDialog } from "../ui/dialog.js";
+import { Check } from "../ui/form.js";
+import { counted } from "../ui/pages.js";
+import { problem } from "../ui/toast.js";
+import { showCredentials } from "./app.js";
+import { done } from "./parts.js";
+/** @import { KnownSecret } from "../../api/types.js" */
+
+/** @param {KnownSecret} secret */
+function titleOf({ kind, user, name, channel }) {
+  if (kind === "app") return `${nameOf(user)}: tokens and secret`;
+  return channel ? `Webhook for ${labelOf(channel)}` : `${nameOf(user)}: token${name ? ` “${name}”` : ""}`;
+}
+
+/** @param {KnownSecret} secret */
+function secretBox(secret) {
+  const hint = [
+    secret.kind === "app" ? "It is replaced." : "It is revoked.",
+    secret.used_at ? `Last used: ${showSince(secret.used_at)}.` : "Never used.",
+    !secret.certain && "Any admin may have made it.",
+  ].filter(Boolean).join(" ");
+  return h(Check, { name: secret.id, label: titleOf(secret), hint, defaultChecked: secret.certain });
+}
+
+/** @param {KnownSecret[]} secrets @param {string} name */
+export const secretsField = (secrets, name) =>
+  h(
+    "section",
+    { class: "admin-secrets" },
+    h("h3", null, `${counted(secrets.length, "secret")} that ${name} knows`),
+    h("p", { class: "meta" }, "A ticked secret stops working. You get the new secrets of an app in the next step."),
+    secrets.map(secretBox),
+  );
+
+/** It throws if the secret still works. @param {KnownSecret} secret */
+async function endSecret({ kind, user, id }) {
+  // This call revokes any token of another account.
+  if (kind !== "app") return await call("DELETE", withQuery(`/v1/webhooks/${id}`, { user }));
+  const answer = await askAsAdmin("POST", `/v1/apps/${encodeURIComponent(user)}/secrets`, {});
+  if (answer.status !== 200) throw new Error(problem(answer));
+  await showCredentials(answer.body, `New secrets of ${nameOf(user)}`).closed;
+}
+
+/** Apps come last, because their renewal ends their other tokens. A failure stops no other secret. @param {KnownSecret[]} secrets */
+export async function endSecrets(secrets) {
+  /** @type {string[]} */
+  const failures = [];
+  for (const secret of secrets.toSorted((a, b) => Number(a.kind === "app") - Number(b.kind === "app"))) {
+    await endSecret(secret).catch((error) => failures.push(`${titleOf(secret)}. ${reasonOf(error)}`));
+  }
+  if (!failures.length) return;
+  const lines = failures.map((text) => h("p", null, text));
+  openDialog({ title: "These secrets may still work", testid: "kept-secrets" }, (close) => [lines, done(close)]);
+}
+
+/** One renewal replaces all tokens of an app, so an app needs one row. @param {KnownSecret[]} secrets */
+export const distinct = (secrets) =>
+  secrets.filter((one) =>
+    one.kind !== "app" || one === secrets.find(({ kind, user }) => kind === "app" && user === one.user)
+  );

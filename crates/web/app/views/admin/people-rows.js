@@ -1,0 +1,120 @@
+// The tables of guests and of members.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { lastMoment, showDate, showDay } from "../../lib/time.js";
+import { labelOf } from "../../store/channels.js";
+import { findGroup } from "../../store/groups.js";
+import { nameOf } from "../../store/people.js";
+import { me } from "../../store/session.js";
+import { Avatar } from "../ui/avatar.js";
+import { counted } from "../ui/pages.js";
+import { daysUntil } from "./access-end.js";
+import { makeLink, openAccountMenu } from "./account-actions.js";
+import { extendGuest } from "./guests.js";
+import { actionsCell, actionsColumn, AdminTable, column, managerOf } from "./parts.js";
+import { statusOf } from "./status.js";
+/** @import { FoundUser } from "../../api/types.js" */
+/** @import { Child } from "../../lib/dom.js" */
+
+/** @typedef {{ users: FoundUser[], onChange: () => void }} Props */
+
+/** An end within this many days is bold, and has the button "Extend". */
+const SOON_DAYS = 7;
+
+/** @param {FoundUser} user */
+const roleOf = ({ admin, kind }) =>
+  admin
+    ? h("span", { class: "tag good" }, icon("shield", "s"), "Admin")
+    : kind === "bot" && h("span", { class: "tag" }, "App");
+
+/** @param {FoundUser} user */
+function nameCell(user) {
+  const { handle, disabled } = user;
+  const names = [
+    h("b", { class: disabled ? "cut removed" : "cut" }, h("bdi", null, nameOf(handle))),
+    h("span", { class: "muted cut" }, h("bdi", null, `@${handle}`), handle === me() && " · you"),
+  ];
+  const parts = [h(Avatar, { handle, size: "s" }), h("span", { class: "names" }, names)];
+  return h("td", null, h("span", { class: "row" }, parts, h("span", { class: "wide-only" }, roleOf(user))));
+}
+
+/** The last visit of an active account, and otherwise its state. @param {FoundUser} user @param {() => void} onChange */
+function seenCell(user, onChange) {
+  const { label, action, isPending } = statusOf(user, Date.now());
+  const link = { type: "button", class: "link wide-only", onClick: () => makeLink(user).then(onChange) };
+  const state = h("span", { class: "tag" }, user.details?.blocked ? "Blocked" : label);
+  return h(
+    "td",
+    null,
+    h(
+      "span",
+      { class: "row" },
+      isPending || user.disabled ? state : user.seen_at ? showDay(user.seen_at) : "Never",
+      isPending && h("button", link, action),
+      roleOf(user) && h("span", { class: "phone-only" }, roleOf(user)),
+    ),
+  );
+}
+
+/** @param {string[]} words */
+const listCell = (words) => h("td", { class: "wide-only cut", title: words.join(", ") }, words.join(", ") || "–");
+
+/** @param {FoundUser} user @param {() => void} onChange */
+function endCell(user, onChange) {
+  const { ends_at, disabled } = user;
+  if (!ends_at) return h("td", { class: "wide-only" }, disabled ? "–" : "No end");
+  const last = lastMoment(ends_at);
+  const days = daysUntil(last, Date.now());
+  if (days > SOON_DAYS) return h("td", { class: "wide-only" }, showDate(last));
+  const when = days > 0 ? `In ${counted(days, "day")}` : last > Date.now() ? "Today" : "Ended";
+  const extend = { type: "button", class: "link", onClick: () => extendGuest(user).then(onChange) };
+  return h(
+    "td",
+    { class: "wide-only" },
+    h(
+      "span",
+      { class: "row" },
+      h("strong", { title: showDate(last) }, when),
+      !disabled && h("button", extend, "Extend"),
+    ),
+  );
+}
+
+/** @param {FoundUser} user @param {() => void} onChange @param {Child[]} cells */
+const row = (user, onChange, cells) =>
+  h(
+    "tr",
+    { key: user.handle, "data-testid": "user", "data-handle": user.handle },
+    nameCell(user),
+    cells,
+    seenCell(user, onChange),
+    actionsCell(nameOf(user.handle), (anchor) => openAccountMenu(anchor, user, onChange)),
+  );
+
+/** @param {string} label @param {Child[]} columns @param {Child[]} rows */
+const table = (label, columns, rows) =>
+  h(AdminTable, { label, columns: [column("Name"), columns, column("Last seen", "seen"), actionsColumn()] }, rows);
+
+/** @param {Props} props */
+export function GuestTable({ users, onChange }) {
+  const cells = (/** @type {FoundUser} */ user) => {
+    const { channels = [], hidden_channels: hidden = 0 } = user.details ?? {};
+    return [listCell([...channels.map(labelOf), ...hidden ? [`${hidden} hidden`] : []]), endCell(user, onChange)];
+  };
+  const columns = [column("Channels", "seen wide-only"), column("Access ends", "seen wide-only")];
+  return table("Guests", columns, users.map((user) => row(user, onChange, cells(user))));
+}
+
+/** @param {Props} props */
+export function MemberTable({ users, onChange }) {
+  const cells = (/** @type {FoundUser} */ user) => [
+    listCell(user.details?.groups.map((key) => `@${findGroup(key)?.handle ?? key}`) ?? []),
+    h("td", { class: "wide-only" }, managerOf(user.details?.source)),
+  ];
+  const columns = [
+    column("Groups", "seen wide-only"),
+    column("Managed by", "seen wide-only"),
+  ];
+  return table("People", columns, users.map((user) => row(user, onChange, cells(user))));
+}

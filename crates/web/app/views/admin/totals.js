@@ -1,0 +1,19 @@
+// The numbers beside the admin's tabs.
+
+import { Table } from "../../lib/signal.js";
+import { searchChannels } from "../../store/channels.js";
+import { groups } from "../../store/groups.js";
+import { searchPeople } from "../../store/people.js";
+
+/** By tab. @type {Table<number>} */
+const totals = new Table();
+
+/** @param {string} tab */
+export const totalOf = (tab) => tab === "groups" ? groups.value.length : totals.get(tab);
+
+/** After a failure, a tab keeps its last number. */
+export function loadTotals() {
+  for (const [tab, search] of Object.entries({ people: searchPeople, channels: searchChannels })) {
+    search({ show: "all", limit: 1 }).then(({ total }) => totals.set(tab, total), () => {});
+  }
+}

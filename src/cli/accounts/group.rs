@@ -1,0 +1,177 @@
+//! `lockstep group`: adds, lists, changes and removes groups of people.
+
+use super::lookup::account;
+use super::target::{Output, Target};
+use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::{field, print};
+use crate::cli::common::{Failure, block_on};
+use clap::{Args, Subcommand};
+use lockstep_api::parse::names;
+use lockstep_api::service::groups::GroupEditor;
+use lockstep_api::service::operator;
+use lockstep_api::v1::groups::{GroupJson, handle};
+use lockstep_chat::{
+    AddGroup, GroupChange, GroupOrigin, GroupRole, Label, NewGroup, ReadGroupMembers, ReadGroups, Source, UserName,
+};
+use serde_json::{Value, json};
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    #[command(subcommand)]
+    what: GroupCommand,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, Subcommand)]
+enum GroupCommand {
+    /// Add a group
+    Add {
+        #[command(flatten)]
+        named: Named,
+        #[command(flatten)]
+        flags: Flags,
+    },
+    /// List the groups
+    List,
+    /// List the members of a group
+    Members(Named),
+    /// Change a group
+    Change {
+        #[command(flatten)]
+        named: Named,
+        /// A new handle. The former one goes on working
+        #[arg(long, value_name = "HANDLE")]
+        rename: Option<String>,
+        /// Take this member out. It can be repeated
+        #[arg(long, value_name = "HANDLE", value_delimiter = ',')]
+        remove: Vec<String>,
+        #[command(flatten)]
+        flags: Flags,
+    },
+    /// Remove a group. Its members keep their channels, and guests stay guests
+    Remove(Named),
+}
+
+#[derive(Debug, Args)]
+struct Named {
+    /// The group's handle, such as backend
+    handle: String,
+}
+
+#[derive(Debug, Args)]
+struct Flags {
+    /// The name that people see. An empty text takes it away
+    #[arg(long)]
+    title: Option<String>,
+    /// A new member. It can be repeated
+    #[arg(long, value_name = "HANDLE", value_delimiter = ',')]
+    add: Vec<String>,
+    /// All public channels that the members join. An empty text names none
+    #[arg(long, value_name = "CHANNEL", value_delimiter = ',')]
+    channels: Option<Vec<String>>,
+    /// The role that the members get
+    #[arg(long, value_parser = ["admin", "guest", "none"])]
+    role: Option<String>,
+}
+
+async fn users(operator: &Operator, handles: &[String]) -> Result<Vec<UserName>, Failure> {
+    let mut all = Vec::new();
+    for handle in handles {
+        all.push(account(operator, handle.trim()).await?.user);
+    }
+    Ok(all)
+}
+
+impl Flags {
+    /// The channels come before the role, because a new guest keeps them.
+    async fn changes(&self, operator: &Operator) -> Result<Vec<GroupChange>, Failure> {
+        let title = self.title.as_deref().map(|title| names::line("title", Some(title), Label::new)).transpose()?;
+        let channels = self
+            .channels
+            .as_ref()
+            .map(|all| all.iter().filter(|name| !name.is_empty()).map(|name| names::channel(name)).collect());
+        let role = self.role.as_deref().map(|role| match role {
+            "admin" => Some(GroupRole::Admin),
+            "guest" => Some(GroupRole::Guest),
+            _ => None,
+        });
+        let all = [
+            title.map(|title| GroupChange::Describe(title, String::new())),
+            channels.transpose()?.map(GroupChange::Channels),
+            role.map(GroupChange::Role),
+            Some(GroupChange::Join(users(operator, &self.add).await?)),
+        ];
+        Ok(all.into_iter().flatten().collect())
+    }
+}
+
+fn line(group: &Value) -> String {
+    let mut parts = vec![
+        format!("@{}", field(group, "handle")),
+        field(group, "title"),
+        format!("members: {}", group["member_count"]),
+    ];
+    parts.extend((group["source"] != "admin").then(|| format!("from {}", field(group, "source"))));
+    parts.extend(group["role"].as_str().map(|role| format!("role: {role}")));
+    parts.extend(
+        group["channels"].as_array().into_iter().flatten().filter_map(Value::as_str).map(|name| format!("#{name}")),
+    );
+    parts.retain(|part| !part.is_empty());
+    parts.join("  ")
+}
+
+async fn listed(operator: &Operator, read: ReadGroups) -> Result<Output, Failure> {
+    let all = Vec::from_iter(operator.read(read).await?.into_iter().map(|found| json!(GroupJson::from(found))));
+    Ok((json!({ "groups": all }), all.iter().map(line).collect()))
+}
+
+async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, Failure> {
+    let (GroupCommand::Add { named, .. }
+    | GroupCommand::Change { named, .. }
+    | GroupCommand::Members(named)
+    | GroupCommand::Remove(named)) = what
+    else {
+        return listed(operator, ReadGroups::All).await;
+    };
+    let group = handle(&named.handle)?;
+    let editor = GroupEditor {
+        service: &operator.service(),
+        caller: operator::caller(),
+        source: Source::Admin,
+        group: group.clone(),
+    };
+    let mut changes = Vec::new();
+    match what {
+        GroupCommand::Add { flags, .. } => {
+            changes = flags.changes(operator).await?;
+            let group = NewGroup { handle: group.clone(), title: None, origin: GroupOrigin::admin() };
+            operator.write(AddGroup { group: group.into() }).await?;
+        }
+        GroupCommand::Change { rename, remove, flags, .. } => {
+            changes.extend(rename.as_deref().map(handle).transpose()?.map(GroupChange::Handle));
+            changes.push(GroupChange::Leave(users(operator, remove).await?));
+            changes.extend(flags.changes(operator).await?);
+        }
+        GroupCommand::Remove(_) => {
+            editor.change(GroupChange::Remove).await?;
+            return Ok((json!({ "handle": group, "removed": true }), vec![format!("@{group} is removed")]));
+        }
+        GroupCommand::Members(_) | GroupCommand::List => {
+            let members = editor.members().await?;
+            return Ok((json!({ "members": members }), members.iter().map(ToString::to_string).collect()));
+        }
+    }
+    for change in changes {
+        editor.change(change).await?;
+    }
+    editor.service.read_as_operator(ReadGroupMembers { group: group.clone(), limit: 1, after: None }).await?; // Refuses an unknown group.
+    listed(operator, ReadGroups::Named(group)).await
+}
+
+pub fn run(Arguments { what, target }: &Arguments) -> Result<ExitCode, Failure> {
+    let (answer, lines) = block_on(async { carry_out(&target.operator()?, what).await })?;
+    print(target.json, &answer, lines);
+    Ok(ExitCode::SUCCESS)
+}

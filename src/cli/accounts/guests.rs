@@ -1,0 +1,77 @@
+//! `lockstep user guest`, and the flags that it shares with `lockstep user add --guest`.
+
+use super::leavers::secret_lines;
+use super::target::Output;
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use clap::Args;
+use jiff::tz::TimeZone;
+use lockstep_actors::wall_clock::now;
+use lockstep_api::json::instant;
+use lockstep_api::parse::{days, names};
+use lockstep_api::v1::guests::end_of_access;
+use lockstep_api::v1::leavers::Removal;
+use lockstep_chat::{
+    FindUsers, GUEST_CHANNELS_MAX, GuestAccess, ReachChange, ReadLeaving, ReadPersonFacts, SetReach, UserFilter,
+    UserName, Window,
+};
+use serde_json::json;
+
+#[derive(Debug, Args)]
+pub struct GuestFlags {
+    /// All public channels of the guest. For a private one, use `lockstep user admit` [default: the present ones]
+    #[arg(long, value_name = "CHANNEL", value_delimiter = ',')]
+    channels: Option<Vec<String>>,
+    /// The guest's last day, in UTC, or an instant, or `never` [default: the present one, or else never]
+    #[arg(long, value_name = "DAY")]
+    until: Option<String>,
+}
+
+impl GuestFlags {
+    pub fn is_empty(&self) -> bool {
+        self.channels.is_none() && self.until.is_none()
+    }
+
+    pub fn access(&self) -> Result<GuestAccess, Failure> {
+        let names = self.channels.as_ref().map(|all| all.iter().filter(|name| !name.is_empty()));
+        let channels: Option<Vec<_>> = names.map(|all| all.map(|name| names::channel(name)).collect()).transpose()?;
+        if channels.as_ref().is_some_and(|all| all.len() > GUEST_CHANNELS_MAX) {
+            return Err(Failure::usage(format!(
+                "--channels has {GUEST_CHANNELS_MAX} channels at most; leave some out"
+            )));
+        }
+        let end = |typed: &str| {
+            let text =
+                days::parse(typed, &TimeZone::UTC, now()).map_or_else(|| typed.to_owned(), |day| instant(day.end));
+            end_of_access(&text)
+                .map_err(|_| Failure::usage("--until must be a day that has not passed, such as 2030-04-30"))
+        };
+        Ok(GuestAccess {
+            channels,
+            ends_at: self.until.as_deref().filter(|typed| *typed != "never").map(end).transpose()?,
+        })
+    }
+}
+
+pub async fn make_guest(operator: &Operator, user: UserName, flags: &GuestFlags) -> Result<Output, Failure> {
+    let mut access = flags.access()?;
+    if flags.until.is_none() {
+        let window = Window { skip: 0, limit: 1 };
+        let find =
+            FindUsers { words: None, names: Some(vec![user.clone()]), filter: UserFilter::All, channel: None, window };
+        access.ends_at = operator.read(find).await?.found.pop().and_then(|found| found.profile.attributes.ends_at);
+    }
+    let end = access.ends_at.map_or_else(|| "without an end".to_owned(), |at| format!("until {}", instant(at)));
+    // An admin is taken to know the older secrets, so this read comes before the end of the role.
+    let leaving = json!(Removal::from(&*operator.read(ReadLeaving { user: user.clone() }).await?));
+    operator.write(SetReach { user: user.clone(), change: ReachChange::Guest(access).into() }).await?;
+    let facts = operator.read(ReadPersonFacts { users: vec![user.clone()] }).await?.pop();
+    let mut places = Vec::from_iter(facts.iter().flat_map(|facts| &facts.channels).map(|name| format!("#{name}")));
+    places.extend(
+        facts.map(|facts| facts.hidden_channels).filter(|count| *count > 0).map(|count| format!("{count} private")),
+    );
+    let places = if places.is_empty() { "none".to_owned() } else { places.join(", ") };
+    let mut lines = vec![format!("{user} is a guest {end}. Channels: {places}")];
+    lines.extend(secret_lines(&user, &leaving));
+    Ok((json!({ "handle": user.as_str(), "secrets": leaving["secrets"] }), lines))
+}

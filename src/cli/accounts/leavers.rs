@@ -1,0 +1,42 @@
+//! `lockstep user disable`: ends a person's access, and names what is left to do.
+
+use super::private_channels;
+use super::target::Output;
+use crate::cli::common::Failure;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::field;
+use lockstep_api::v1::leavers::Removal;
+use lockstep_chat::{DisableUser, ReadLeaving, UserName};
+use serde_json::{Value, json};
+
+fn secret_line(user: &UserName, secret: &Value) -> String {
+    let [owner, id, name, channel] = ["user", "id", "name", "channel"].map(|name| field(secret, name));
+    let knows = if secret["certain"] == true { "knows" } else { "may know" };
+    match secret["kind"].as_str() {
+        Some("app") => {
+            format!("{user} {knows} the secrets of the app {owner}; replace them: lockstep app renew {owner}")
+        }
+        Some("webhook") => format!("{user} {knows} a webhook of {channel}; end it: lockstep token revoke {owner} {id}"),
+        _ => format!("{user} {knows} the token \"{name}\" of {owner}; end it: lockstep token revoke {owner} {id}"),
+    }
+}
+
+/// Names the secrets in the JSON of a `Removal`, each with the command that ends it.
+pub fn secret_lines(user: &UserName, removal: &Value) -> Vec<String> {
+    removal["secrets"].as_array().into_iter().flatten().map(|secret| secret_line(user, secret)).collect()
+}
+
+pub async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, Failure> {
+    let channels = private_channels::all(operator).await?.unwrap_or_default();
+    let leaving = operator.try_read(ReadLeaving { user: user.clone() }).await?;
+    let ended = json!(leaving.as_deref().map(Removal::from));
+    operator.write(DisableUser { user: user.clone() }).await?;
+    let left = private_channels::left_behind(&channels, &user);
+    let listed = Vec::from_iter(left.iter().map(|(listed, _)| listed.channel.name.as_str()));
+    let mut lines = vec![format!("{user} is signed out everywhere; `reset` takes it back")];
+    lines.extend((ended["admin"] == true).then(|| format!("{user} is no admin any more, also after a `reset`")));
+    lines.extend((ended["join_link"] == true).then(|| "The team's join link has ended".to_owned()));
+    lines.extend(secret_lines(&user, &ended));
+    lines.extend(left.iter().map(|(listed, reason)| private_channels::warning(listed, reason)));
+    Ok((json!({ "handle": user.as_str(), "disabled": true, "channels_left_behind": listed, "removal": ended }), lines))
+}

@@ -1,0 +1,176 @@
+//! `lockstep set ldap` and `lockstep set scim`: the company's directory.
+
+use super::{Team, unchanged};
+use crate::cli::common::terminal::field;
+use crate::cli::common::{Failure, secret};
+use clap::Args;
+use lockstep_api::auth::secrets;
+use lockstep_api::provisioning::ldap::{Report, Sync, sync_team};
+use lockstep_api::provisioning::{release, scim};
+use lockstep_api::upkeep::directory::{Directory, Ldap, Scim};
+use lockstep_chat::Source;
+use lockstep_console::output::say;
+use lockstep_console::typed_path;
+use lockstep_outgoing::ldap::{GROUPS_FILTER, PEOPLE_FILTER, Server};
+use serde_json::Value;
+use std::path::PathBuf;
+use url::Url;
+
+#[derive(Debug, Args)]
+pub struct LdapArguments {
+    /// ldaps://HOST, or ldap://HOST for StartTLS
+    #[arg(required_unless_present_any = ["off", "sync"], requires_all = ["base", "bind_dn"])]
+    url: Option<String>,
+    /// The entry below which the people are, such as dc=example,dc=com
+    #[arg(long, value_name = "DN")]
+    base: Option<String>,
+    /// The account that reads the directory
+    #[arg(long, value_name = "DN")]
+    bind_dn: Option<String>,
+    /// A file with that account's password. Without it, the command asks
+    #[arg(long, value_name = "FILE", value_parser = typed_path())]
+    secret_file: Option<PathBuf>,
+    /// A file with the authority of the server's certificate, in PEM. It is read only now
+    #[arg(long, value_name = "FILE", value_parser = typed_path())]
+    authority: Option<PathBuf>,
+    /// The people who belong to the team. The default is all people
+    #[arg(long)]
+    filter: Option<String>,
+    /// The attribute with the name for the sign-in. The default is sAMAccountName, or else uid
+    #[arg(long, value_name = "NAME")]
+    login_attribute: Option<String>,
+    /// Also take all groups
+    #[arg(long)]
+    groups: bool,
+    /// Take only these groups
+    #[arg(long, value_name = "FILTER")]
+    groups_filter: Option<String>,
+    /// Take the groups below this entry, and not those below the base
+    #[arg(long, value_name = "DN")]
+    groups_base: Option<String>,
+    /// The time between two syncs
+    #[arg(long, value_name = "SECONDS", default_value_t = 300, value_parser = clap::value_parser!(u64).range(10..))]
+    every: u64,
+    /// Only test the server, and count what would change
+    #[arg(long, requires = "url")]
+    dry_run: bool,
+    /// Sync now, with the stored settings
+    #[arg(long, conflicts_with = "url")]
+    sync: bool,
+    /// Go on although the sync removes over a tenth of the team
+    #[arg(long)]
+    force: bool,
+    /// Use LDAP no more. The admins then manage its people and groups, and each person needs a link for a password
+    #[arg(long, conflicts_with_all = ["url", "sync"])]
+    off: bool,
+}
+
+/// LDAP needs the brackets, and people often leave the outer ones out.
+fn bracketed(filter: &str) -> String {
+    if filter.trim().starts_with('(') { filter.trim().to_owned() } else { format!("({})", filter.trim()) }
+}
+
+fn say_report(Report { people, groups, changes, removals, shared_addresses }: Report, verb: &str) {
+    say(format_args!(
+        "The server lists {people} people and {groups} groups. {verb}: {changes}, of which removals: {removals}."
+    ));
+    for address in shared_addresses {
+        say(format_args!(
+            "Several entries have {address}, so it matches no account. Give each person an address of their own."
+        ));
+    }
+}
+
+impl LdapArguments {
+    fn server(&self, typed: &str) -> Result<Server, Failure> {
+        let url =
+            Url::parse(typed.trim()).ok().filter(|url| ["ldap", "ldaps"].contains(&url.scheme()) && url.has_host());
+        let url =
+            url.ok_or_else(|| Failure::usage("write the address as ldaps://HOST, or as ldap://HOST for StartTLS"))?;
+        let read = |path: &PathBuf| {
+            let pem = std::fs::read_to_string(path).ok().filter(|text| text.contains("-----BEGIN CERTIFICATE-----"));
+            pem.ok_or_else(|| Failure::usage(format!("--authority {}: must be a readable file in PEM", path.display())))
+        };
+        let has_groups = self.groups || self.groups_base.is_some();
+        Ok(Server {
+            url: url.into(),
+            authority: self.authority.as_ref().map(read).transpose()?,
+            bind_dn: self.bind_dn.clone().unwrap_or_default(),
+            password: secret::read(self.secret_file.as_deref(), "the account's password", "--secret-file")?,
+            base: self.base.clone().unwrap_or_default(),
+            people_filter: bracketed(self.filter.as_deref().unwrap_or(PEOPLE_FILTER)),
+            login_attribute: self.login_attribute.clone(),
+            groups_filter: self.groups_filter.as_deref().or(has_groups.then_some(GROUPS_FILTER)).map(bracketed),
+            groups_base: self.groups_base.clone(),
+        })
+    }
+
+    pub(super) async fn run(&self, team: &Team) -> Result<(), Failure> {
+        let service = team.operator.service();
+        if self.off {
+            change(team, "ldap", "The team takes no people from LDAP any more".into(), |all| all.ldap = None).await?;
+            return Ok(release(&service, Source::Ldap).await?);
+        }
+        if let Some(url) = &self.url {
+            require_closed(team).await?;
+            let server = self.server(url)?;
+            let report = Sync::prepare(&service, &server, self.force).await.map_err(unchanged)?.report();
+            if self.dry_run {
+                say_report(report, "Changes of people that a sync would make");
+                return Ok(());
+            }
+            let sentence = format!("The team now takes its people and their passwords from {}", server.host());
+            let ldap = Ldap { server, interval_s: self.every, changed_at: None, problem: None };
+            change(team, "ldap", sentence, |all| all.ldap = Some(ldap.clone())).await?;
+        }
+        let off = || Failure::new("the team has no LDAP server; name one with `lockstep set ldap URL`");
+        say_report(sync_team(&service, self.force).await?.ok_or_else(off)?, "Changes");
+        Ok(())
+    }
+}
+
+async fn require_closed(team: &Team) -> Result<(), Failure> {
+    let open =
+        || Failure::new("the cluster is open, so it has no accounts to manage; close it with `lockstep auth on`");
+    team.operator.is_closed().await?.then_some(()).ok_or_else(open)
+}
+
+/// The admins hear of the change first, so that no crash can keep it from them.
+async fn change(team: &Team, name: &str, sentence: String, change: impl Fn(&mut Directory)) -> Result<(), Failure> {
+    team.change(name, sentence, |_| {}).await?;
+    Ok(team.operator.service().change_vault(change).await?)
+}
+
+pub(super) async fn set_scim(team: &Team, is_on: bool) -> Result<(), Failure> {
+    if !is_on {
+        change(team, "scim", "No directory manages people through SCIM any more".into(), |all| all.scim = None).await?;
+        return Ok(release(&team.operator.service(), Source::Scim).await?);
+    }
+    require_closed(team).await?;
+    // With another prefix, no gateway takes it for a user's token.
+    let token = format!("scim_{}", data_encoding::HEXLOWER.encode(&secrets::random::<32>()?));
+    let scim = Scim { token: secrets::hash(&token), changed_at: None };
+    let sentence = "A new token lets the company's directory add and remove people through SCIM";
+    change(team, "scim", sentence.into(), |all| all.scim = Some(scim.clone())).await?;
+    let url = team.operator.url_for_links().await;
+    say(format_args!(
+        "Address: {}{}\nToken:   {token}\nThe token is shown only now.",
+        url.trim_end_matches('/'),
+        scim::PATH
+    ));
+    Ok(())
+}
+
+/// One line for each source that is on, from the answer of `GET /v1/team/directory`.
+pub(super) fn lines(directory: &Value) -> Vec<String> {
+    let line = |one: &Value| {
+        let counts = format!("{} people, {} groups", one["people"], one["groups"]);
+        let parts = [field(one, "host"), counts, field(one, "problem")];
+        format!(
+            "{}: {}",
+            field(one, "source"),
+            Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join("; ")
+        )
+    };
+    directory["sources"].as_array().into_iter().flatten().map(line).collect()
+}

@@ -1,0 +1,108 @@
+//! Guests, groups and leavers, and the directory's SCIM. `reach.rs` has what a guest sees.
+
+use crate::support::accounts::{Person, closed, operate};
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, Plan, SMALL};
+use crate::support::streams::events;
+use lockstep_actors::wall_clock::now;
+use lockstep_api::json::instant;
+use lockstep_protocol::ids::Timestamp;
+use serde_json::{Value, json};
+
+#[test]
+fn a_member_becomes_a_guest_and_the_date_ends_the_stream_after_a_failover() {
+    let (mut cluster, tokens) = closed(Plan { nodes: 3, ..SMALL });
+    cluster.authorization = Some(tokens["admin"].clone());
+    let mut stream = events(&cluster, &tokens["member"]);
+    let admin = Person(&cluster, &tokens["admin"]);
+    admin.posts("shared", &json!({ "text": "first" }));
+    admin.does("PUT", "/v1/users/bob/access", &json!({ "reach": "guest", "channels": ["shared"] }));
+    admin.posts("inside", &json!({ "text": "hidden" }));
+    admin.posts("shared", &json!({ "text": "last" }));
+    assert!(
+        stream
+            .by_ref()
+            .take_while(|event| event["message"]["text"] != "last")
+            .all(|event| !event.to_string().contains("hidden"))
+    );
+    // A slow machine may miss a near date, so each try takes a later one.
+    let mut seconds = 2;
+    eventually("the date is set", || {
+        seconds *= 2;
+        let access = json!({ "reach": "guest", "ends_at": instant(Timestamp(now().0 + seconds * 1_000_000)) });
+        (admin.asks("PUT", "/v1/users/bob/access", &access).status == 200).then_some(())
+    });
+    let (_, primary) = cluster.primary();
+    cluster.node(primary).kill();
+    assert!(stream.any(|event| event["type"] == "signed_out"));
+    let trail = Person(&cluster, &tokens["admin"]).does("GET", "/v1/audit?types=user_disabled", &Value::Null);
+    assert_eq!(trail["entries"].as_array().map(Vec::len), Some(1), "{trail}");
+}
+
+#[test]
+fn a_group_is_in_the_commands_the_inbox_and_slacks_methods() {
+    let (cluster, tokens) = closed(SMALL);
+    let (admin, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
+    admin.posts("ops", &json!({ "text": "first" }));
+    operate(&cluster, "group add on-call --add bob --channels ops").is(0, &["@on-call", "members: 1", "#ops"]);
+    assert_eq!(bob.does("GET", "/v1/channels/ops/members", &Value::Null)["members"], json!(["bob"]));
+    let listed = bob.does("POST", "/api/usergroups.list", &json!({ "include_users": true }))["usergroups"][0].take();
+    assert_eq!((&listed["handle"], &listed["users"]), (&json!("on-call"), &json!(["UBOBZ9Z9Z9"])));
+    let by_id = format!("<!subteam^{}>", listed["id"].as_str().expect("an id"));
+    for text in ["@on-call", &by_id] {
+        admin.posts("elsewhere", &json!({ "text": text }));
+    }
+    assert_eq!(bob.inbox(""), [format!("mention {by_id}"), "mention @on-call".to_owned()]);
+    let update = json!({ "usergroup": listed["id"], "users": "UADAZ9Z9Z9" });
+    assert_eq!(bob.does("POST", "/api/usergroups.users.update", &update)["error"], "restricted_action");
+    assert_eq!(
+        admin.does("POST", "/api/usergroups.users.update", &update)["usergroup"]["users"],
+        json!(["UADAZ9Z9Z9"])
+    );
+
+    operate(&cluster, "user change bob --admin true").is(0, &[]);
+    bob.does("POST", "/v1/webhooks", &json!({ "channel": "ops" }));
+    assert_eq!(admin.does("GET", "/v1/webhooks", &Value::Null)["webhooks"][0]["created_by"], "bob");
+    operate(&cluster, "user disable bob").is(0, &["is no admin any more", "bob knows a webhook of ops"]);
+    operate(&cluster, "user guest bob --until 2099-01-01").is(0, &["Channels: #ops", "bob knows a webhook of ops"]);
+    operate(&cluster, "user guest bob --channels elsewhere").is(0, &["until 2099-01-02", "Channels: #elsewhere"]);
+    operate(&cluster, "user guest bob --until never").is(0, &["without an end"]);
+}
+
+/// Turns SCIM on, and returns the value of its `Authorization`.
+pub fn scim_token(cluster: &Cluster) -> String {
+    let ended = operate(cluster, "set scim");
+    let token = ended.is(0, &["/scim/v2"]).split_whitespace().find(|word| word.starts_with("scim_"));
+    format!("Bearer {}", token.expect("a token"))
+}
+
+#[test]
+fn scim_adopts_a_person_by_the_address_and_ends_their_access() {
+    let (cluster, tokens) = closed(SMALL);
+    operate(&cluster, "user change bob --email bob@example.org").is(0, &[]);
+    let token = scim_token(&cluster);
+    let (scim, admin) = (Person(&cluster, &token), Person(&cluster, &tokens["admin"]));
+    assert_eq!(admin.asks("GET", "/scim/v2/Users", &Value::Null).status, 401);
+    let robert = json!({ "userName": "Bob@example.org", "externalId": "7", "displayName": "Robert", "active": true });
+    assert_eq!(scim.does("POST", "/scim/v2/Users", &robert)["id"], "bob");
+    assert_eq!(scim.asks("POST", "/scim/v2/Users", &robert).json["scimType"], "uniqueness");
+    let found = scim.does("GET", "/scim/v2/Users?filter=userName+eq+%22bob@example.org%22", &Value::Null);
+    assert_eq!(found["totalResults"], 1);
+    assert_eq!(admin.asks("PATCH", "/v1/users/bob", &json!({ "display_name": "B" })).code(), "managed_by_directory");
+    let group =
+        scim.does("POST", "/scim/v2/Groups", &json!({ "displayName": "Sales Team", "members": [{ "value": "bob" }] }));
+    operate(&cluster, "group members sales-team").is(0, &["bob"]);
+    assert_eq!(admin.asks("PATCH", "/v1/groups/sales-team", &json!({ "add": ["ada"] })).code(), "managed_by_directory");
+    let remove = json!({ "Operations": [{ "op": "Remove", "path": "members", "value": [{ "value": "bob" }] }] });
+    let path = format!("/scim/v2/Groups/{}", group["id"].as_str().expect("an id"));
+    assert_eq!(scim.does("PATCH", &path, &remove)["members"], Value::Null);
+
+    let mut stream = events(&cluster, &tokens["member"]);
+    let disable = json!({ "Operations": [{ "op": "Replace", "path": "active", "value": "False" }] });
+    assert_eq!(scim.does("PATCH", "/scim/v2/Users/bob", &disable)["active"], false);
+    assert!(stream.any(|event| event["type"] == "signed_out"));
+    assert_eq!(Person(&cluster, &tokens["member"]).asks("GET", "/v1/channels", &Value::Null).status, 401);
+    operate(&cluster, "set scim --off").is(0, &[]);
+    assert_eq!(scim.asks("GET", "/scim/v2/Users", &Value::Null).status, 401);
+    operate(&cluster, "user reset bob").is(0, &[]);
+}

@@ -1,0 +1,321 @@
+//! Walks every call, every method of Slack and every stream, for each kind of caller with a limited view.
+//!
+//! Each name and text outside a caller's reach has a mark. No answer may show a mark that the request did not send, and
+//! a hidden thing must get the same answer as one that does not exist. A new call or method is walked by itself.
+
+use super::rights::asked;
+use crate::support::accounts::{Person, add_user, closed, operate, operator};
+use crate::support::harness::{Cluster, SMALL};
+use crate::support::http::Request;
+use crate::support::samples::GIF;
+use crate::support::streams::events;
+use crate::support::web_socket::Wire;
+use lockstep::gateway::routes;
+use lockstep_api::call::{Rights, Route};
+use lockstep_chat::{ChannelName, UserName, slack};
+use serde_json::{Value, json};
+
+/// The marks of a private channel, of a public one, and of a person and a group.
+const PRIVATE: &str = "privmark";
+const PUBLIC: &str = "pubmark";
+const PEOPLE: &str = "folkmark";
+const LAST: &str = "the end";
+
+/// The things that a request can name.
+#[derive(Clone)]
+struct Things {
+    channel: String,
+    message: String,
+    file: String,
+    user: String,
+    picture: String,
+    group: String,
+}
+
+struct World {
+    cluster: Cluster,
+    /// The token of the member who owns all hidden things.
+    owner: String,
+    admin: String,
+    public: Things,
+    private: Things,
+    /// Each with its token, and the marks that it must not see.
+    callers: Vec<(&'static str, String, &'static [&'static str])>,
+}
+
+fn text(value: &Value) -> String {
+    value.as_str().unwrap_or_else(|| panic!("no text: {value}")).to_owned()
+}
+
+/// Fills a channel with a thread, a file and all that can hang on a message.
+fn fill(owner: &Person<'_>, channel: &str, mark: &str) -> (String, String) {
+    let path = format!("/v1/channels/{channel}/files?name={mark}.txt");
+    let upload = Request::text(&path, mark).with("Authorization", owner.1);
+    let file = text(&owner.0.insist(&upload).json["file"]["id"]);
+    let id = owner
+        .posts(channel, &json!({ "text": format!("word {mark} @gus @bob @channel @{PEOPLE}-group"), "files": [file] }));
+    owner.posts(channel, &json!({ "text": format!("word {mark} @gus"), "thread": id }));
+    owner.does("PUT", &format!("/v1/messages/{id}/star"), &Value::Null);
+    owner.does("PUT", &format!("/v1/messages/{id}/reactions?name={mark}"), &Value::Null);
+    owner.does("PATCH", &format!("/v1/channels/{channel}"), &json!({ "topic": mark }));
+    (id, file)
+}
+
+impl World {
+    fn new() -> Self {
+        let (cluster, tokens) = closed(SMALL);
+        let (user, group) = (format!("{PEOPLE}-user"), format!("{PEOPLE}-group"));
+        let token = format!("Bearer {}", add_user(&cluster, &user));
+        let (owner, admin) = (Person(&cluster, &token), Person(&cluster, &tokens["admin"]));
+        let guest = format!("Bearer {}", add_user(&cluster, "gus"));
+        let app =
+            operator(&cluster, &["app", "add", &format!("{PEOPLE}-app"), "--reach", "invited", "--command", "/x"]);
+        let channel = format!("{PUBLIC}-key");
+        owner.does("PUT", &format!("/v1/channels/{channel}"), &Value::Null);
+        owner.does("POST", &format!("/v1/channels/{channel}/members"), &json!({ "handle": user }));
+        owner.does("PATCH", &format!("/v1/channels/{channel}"), &json!({ "name": "alias" }));
+        admin.does("PATCH", "/v1/team", &json!({ "default_channels": [channel] }));
+        admin.does("POST", "/v1/groups", &json!({ "handle": group, "add": [user, "gus"], "channels": [channel] }));
+        let picture =
+            cluster.insist(&Request::new("PUT", "/v1/me/picture").spelt(GIF.into()).with("Authorization", &token));
+        let picture = text(&picture.json["picture"]).replace("/v1/pictures/", "");
+        let (message, file) = fill(&owner, &channel, PUBLIC);
+        let public = Things { channel, message, file, user, picture, group };
+        let opened = owner.does("POST", "/v1/conversations", &json!({ "title": PRIVATE }));
+        let channel = text(&opened["channel"]["name"]);
+        let (message, file) = fill(&owner, &channel, PRIVATE);
+        let private = Things { channel, message, file, ..public.clone() };
+        // The guest was a member before, with a mention, a star and a followed thread out there.
+        Person(&cluster, &guest).does("PUT", &format!("/v1/messages/{}/star", public.message), &Value::Null);
+        Person(&cluster, &guest).posts(&public.channel, &json!({ "text": PUBLIC, "thread": public.message }));
+        admin.posts("shared", &json!({ "text": "word" }));
+        operate(&cluster, "user guest gus --channels shared").is(0, &["is a guest"]);
+        let callers = vec![
+            ("guest", guest, &[PRIVATE, PUBLIC, PEOPLE][..]),
+            ("app", format!("Bearer {}", text(&app["bot_token"])), &[PRIVATE, PUBLIC]),
+            ("member", tokens["member"].clone(), &[PRIVATE]),
+        ];
+        Self { admin: tokens["admin"].clone(), cluster, owner: token, public, private, callers }
+    }
+
+    /// The things that are hidden with these marks, and twins of them that do not exist.
+    fn targets(&self, marks: &[&str]) -> Vec<(Things, Things)> {
+        let mut hidden = vec![self.private.clone()];
+        if marks.contains(&PUBLIC) {
+            hidden.extend([self.public.clone(), Things { channel: "alias".into(), ..self.public.clone() }]);
+        }
+        let with_twin = |one: Things| {
+            let channel = if one.channel.starts_with('G') { "GAAAAAAAAAAAAAAAAAAAA" } else { "absent-channel" };
+            let mut twin = Things {
+                channel: channel.into(),
+                message: "1700000000.000001".into(),
+                file: "1700000000.000002".into(),
+                ..one.clone()
+            };
+            if marks.contains(&PEOPLE) {
+                twin = Things {
+                    user: "absent-user".into(),
+                    picture: "1700000000.000003".into(),
+                    group: "absent-group".into(),
+                    ..twin
+                };
+            }
+            (one, twin)
+        };
+        hidden.into_iter().map(with_twin).collect()
+    }
+
+    /// Sends a request for each hidden thing, and for its twin. `ask` gives the method, the path and the body.
+    fn walk(&self, wrong: &mut Vec<String>, ask: impl Fn(&Things) -> (String, String, String)) {
+        for (name, token, marks) in &self.callers {
+            for (hidden, twin) in self.targets(marks) {
+                let send = |things: &Things| {
+                    let (method, path, body) = ask(things);
+                    let request =
+                        Request::new(&method, &path).spelt(body.clone()).with("Content-Type", "application/json");
+                    let reply = self.cluster.client(0).send(&request.with("Authorization", token)).expect("an answer");
+                    let outcome = format!("{} {} {}", reply.status, reply.json["code"], reply.json["error"]);
+                    (
+                        format!("{method} {path} {body}").to_lowercase(),
+                        outcome,
+                        reply.text().unwrap_or_default().to_lowercase(),
+                    )
+                };
+                send(&twin); // A request that creates something gets another answer from its second time on.
+                let (sent, outcome, mut answer) = send(&hidden);
+                let (sent_twin, outcome_of_twin, _) = send(&twin);
+                // An error may repeat the name that was asked for. An id of Slack spells its name.
+                for echoed in hidden.spellings().into_iter().filter(|pair| pair.iter().any(|word| sent.contains(word)))
+                {
+                    answer = echoed.iter().fold(answer, |answer, word| answer.replace(word, ""));
+                }
+                if marks.iter().any(|mark| answer.contains(mark)) {
+                    wrong.push(format!("{name} sees a mark: {sent:.100}: {answer:.400}"));
+                } else if sent != sent_twin && outcome != outcome_of_twin {
+                    wrong.push(format!("{name} tells hidden from absent: {sent:.100}: {outcome}, {outcome_of_twin}"));
+                }
+            }
+        }
+    }
+}
+
+impl Things {
+    fn channel_id(&self) -> String {
+        slack::channel_id(&ChannelName::new(&self.channel).expect("a name"))
+    }
+
+    fn group_id(&self) -> String {
+        slack::group_id(&UserName::new(&self.group).expect("a name"))
+    }
+
+    fn spellings(&self) -> [[String; 2]; 3] {
+        let pairs = [
+            (&self.channel, self.channel_id()),
+            (&self.user, slack::user_id(&self.user)),
+            (&self.group, self.group_id()),
+        ];
+        pairs.map(|(name, id)| [name.to_lowercase(), id.to_lowercase()])
+    }
+
+    /// The value for a parameter or a field of the route.
+    fn value(&self, route: &Route, name: &str) -> Option<&str> {
+        Some(match name {
+            "channel" => &self.channel,
+            "id" if route.spec.path.contains("/files/") => &self.file,
+            "id" if route.spec.path.contains("/pictures/") => &self.picture,
+            "id" | "thread" | "message" => &self.message,
+            "handle" | "user" | "member" | "names" => &self.user,
+            "group" => &self.group,
+            "q" => "word",
+            _ => return None,
+        })
+    }
+
+    fn request(&self, route: &Route, optional: &[&str]) -> (String, String, String) {
+        let (_, body) = asked(route);
+        let mut path = route.spec.path.to_owned();
+        for parameter in route.call().iter().flat_map(|call| &call.parameters) {
+            let (name, schema) = (parameter.name, json!(parameter.schema));
+            let example = schema["examples"][0].as_str().filter(|_| parameter.is_required);
+            let value =
+                self.value(route, name).or(example).filter(|_| parameter.is_required || optional.contains(&name));
+            match value {
+                Some(value) if route.spec.has_variable(name) => path = path.replace(&format!("{{{name}}}"), value),
+                Some(value) => path = format!("{path}{}{name}={value}", if path.contains('?') { '&' } else { '?' }),
+                None => {}
+            }
+        }
+        let mut json: Value = serde_json::from_str(&body).unwrap_or_default();
+        for (name, field) in json.as_object_mut().into_iter().flatten() {
+            match name.as_str() {
+                "members" | "people" => *field = json!([self.user]),
+                "ids" | "messages" => *field = json!([self.message]),
+                _ => self.value(route, name).into_iter().for_each(|value| *field = json!(value)),
+            }
+        }
+        (route.spec.method.to_string(), path, if json.is_null() { body } else { json.to_string() })
+    }
+
+    fn slack_request(&self, method: &str) -> (String, String, String) {
+        let user = slack::user_id(&self.user);
+        let body = json!({
+            "channel": self.channel_id(), "channel_id": self.channel_id(), "user": user, "users": user, "usergroup": self.group_id(),
+            "ts": self.message, "timestamp": self.message, "message_ts": self.message, "text": "hi", "topic": "t", "purpose": "p",
+            "name": "tada", "file": format!("F{}", self.file.replace('.', "")), "query": "word", "include_users": true,
+            "types": "public_channel,private_channel,im,mpim", "email": "a@example.org", "bot": slack::bot_id(&self.user),
+        });
+        ("POST".into(), format!("/api/{method}"), body.to_string())
+    }
+}
+
+#[test]
+fn reach_no_call_or_method_shows_anything_outside() {
+    let world = World::new();
+    let seen = Person(&world.cluster, &world.owner).does("GET", "/v1/search?q=word", &Value::Null).to_string();
+    assert!([PRIVATE, PUBLIC, PEOPLE].iter().all(|mark| seen.contains(mark)), "the marks are there: {seen}");
+    let mut wrong = Vec::new();
+    // Streams have their own test, `rights.rs` refuses the calls for admins, and the others have no caller.
+    let is_walked = |route: &&Route| {
+        let has_caller =
+            !matches!(route.spec.rights, Rights::Admin | Rights::Everybody) || route.spec.label == "session";
+        route.call().is_some() && has_caller && route.spec.label != "events" && !route.spec.opens_socket()
+    };
+    for route in routes().iter().filter(is_walked) {
+        // One parameter can hide a leak of another one: a refused channel, or words that match nobody.
+        let parameters = route.call().into_iter().flat_map(|call| &call.parameters);
+        let is_filled = |name: &&str| world.public.value(route, name).is_some();
+        let optional = Vec::from_iter(parameters.filter(|one| !one.is_required).map(|one| one.name).filter(is_filled));
+        for chosen in 0..1_u32 << optional.len() {
+            let chosen =
+                Vec::from_iter((0..).zip(&optional).filter(|(bit, _)| chosen >> bit & 1 == 1).map(|(_, name)| *name));
+            world.walk(&mut wrong, |things| things.request(route, &chosen));
+        }
+    }
+    let source = [
+        include_str!("../../../crates/slack/src/methods/table.rs"),
+        include_str!("../../../crates/slack/src/routes.rs"),
+    ];
+    let arms = source.iter().flat_map(|file| file.lines()).filter_map(|line| Some(line.split_once("=>")?.0));
+    let methods =
+        Vec::from_iter(arms.flat_map(|arm| arm.split('"').skip(1).step_by(2)).filter(|name| name.contains('.')));
+    assert!(methods.len() > 50, "{methods:?}");
+    for method in methods {
+        world.walk(&mut wrong, |things| things.slack_request(method));
+    }
+    wrong.dedup();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn reach_a_search_matches_no_name_of_a_hidden_person() {
+    let world = World::new();
+    Person(&world.cluster, &world.owner).does("PATCH", "/v1/me", &json!({ "display_name": "Wim Yew" }));
+    let guest = Person(&world.cluster, &world.callers[0].1);
+    guest.posts("shared", &json!({ "text": format!("probe @{}", world.public.user) }));
+    let count = |who: &Person<'_>, words| {
+        who.does("GET", &format!("/v1/search?q={words}"), &Value::Null)["messages"].as_array().map(Vec::len)
+    };
+    let queries = ["yew", "probe+-yew"];
+    assert_eq!(queries.map(|words| count(&Person(&world.cluster, &world.admin), words)), [Some(1), Some(0)]);
+    assert_eq!(queries.map(|words| count(&guest, words)), [Some(0), Some(1)]);
+}
+
+#[test]
+fn reach_no_stream_shows_anything_outside() {
+    let world = World::new();
+    let (cluster, gateway) = (&world.cluster, world.cluster.client_ports[0]);
+    let (owner, admin) = (Person(cluster, &world.owner), Person(cluster, &world.admin));
+    admin.does("POST", "/v1/channels/shared/members", &json!({ "handle": "ada" }));
+    for name in ["bob", &format!("{PEOPLE}-app")] {
+        admin.does("POST", "/v1/channels/shared/members", &json!({ "handle": name }));
+    }
+    let open =
+        |token: &str, query: &str| Wire::open(gateway, &format!("/v1/socket?{query}"), &[("Authorization", token)]);
+    let named = format!("joined=true&signals=1&channel={}&channel={}", world.public.channel, world.private.channel);
+    let mut streams = Vec::from_iter(world.callers.iter().map(|(_, token, _)| {
+        let interest = json!({ "active": false, "channel": world.public.channel, "people": [world.public.user] });
+        let rtm = text(&Person(cluster, token).does("POST", "/api/rtm.connect", &json!({}))["url"]);
+        let rtm = Wire::open(gateway, &rtm[rtm.find("/rtm/").expect("a path")..], &[]);
+        let sockets = [open(token, &named), open(token, ""), rtm];
+        Person(cluster, token).does("PUT", "/v1/me/clients/1", &interest);
+        (events(cluster, token), sockets)
+    }));
+    owner.does("PUT", "/v1/me/clients/1", &json!({ "active": true }));
+    owner.does("POST", &format!("/v1/channels/{}/typing", world.public.channel), &Value::Null);
+    owner.does("PATCH", "/v1/me", &json!({ "status": "busy" }));
+    owner.does("PUT", &format!("/v1/channels/{PUBLIC}-new"), &Value::Null);
+    admin.does("PATCH", &format!("/v1/groups/{}", world.public.group), &json!({ "title": "T" }));
+    fill(&owner, &world.public.channel, &format!("{PUBLIC}2"));
+    fill(&owner, &world.private.channel, &format!("{PRIVATE}2"));
+    admin.posts("shared", &json!({ "text": LAST }));
+    for ((name, _, marks), (sent, sockets)) in world.callers.iter().zip(&mut streams) {
+        let check = |items: &mut dyn Iterator<Item = Value>| {
+            let all = String::from_iter(items.map(|item| item.to_string()).take_while(|item| !item.contains(LAST)))
+                .to_lowercase();
+            assert!(!marks.iter().any(|mark| all.contains(mark)), "{name}: {all}");
+            assert_eq!(all.contains(PUBLIC), *name == "member", "a member gets the public channel: {all}");
+        };
+        check(sent);
+        sockets.iter_mut().for_each(|socket| check(&mut std::iter::repeat_with(|| socket.next_json())));
+    }
+}
