@@ -1,6 +1,6 @@
 //! Mails from real processes to a real Mailpit.
 
-use crate::support::accounts::{Person, closed, job, operator};
+use crate::support::accounts::{Person, closed, command, job, operator};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, DEMO, Plan};
 use crate::support::http::Request;
@@ -76,7 +76,9 @@ fn the_account_of_webhooks_gets_no_mail_about_its_private_channels() {
     let token = format!("Bearer {}", token["token"].as_str().expect("a token"));
     for (user, bearer) in [("webhook", &token), ("bob", &bob)] {
         Person(&cluster, bearer).does("PATCH", "/v1/me/notifications", &json!({ "missed_mail": true }));
-        operator(&cluster, &["user", "change", user, "--email", &format!("{user}@example.org")]);
+        let (is_done, _) =
+            command(&cluster, None, &["user", "change", user, "--email", &format!("{user}@example.org")]);
+        assert_eq!(is_done, user == "bob", "only a person gets an address");
     }
     eventually("the job's first lease", || job(&ada, "mail")["gateway"].as_str().map(drop));
     ada.posts(private, &json!({ "text": "@channel a secret" }));

@@ -70,8 +70,7 @@ export const loadJoined = coalesced(async () => {
   const answer = await readJoined();
   if (before !== changes) loadJoined();
   for (const { newest, read, mentions, ...conversation } of answer?.conversations ?? []) {
-    // This list does not say which channels are read-only.
-    learnChannel({ closed: false, read_only: channels.peek(conversation.name)?.read_only, ...conversation });
+    learnChannel({ closed: false, read_only: false, ...conversation });
     learnUnread(conversation.name, { newest, read, mentions });
   }
   listed = new Set(answer?.conversations.map(({ name }) => name));
