@@ -69,6 +69,66 @@ fn a_group_is_in_the_commands_the_inbox_and_slacks_methods() {
     operate(&cluster, "user guest bob --until never").is(0, &["without an end"]);
 }
 
+/// The reach of a user, whether they are an admin, and their channels.
+fn standing(admin: &Person<'_>, handle: &str) -> Value {
+    let user = admin.does("GET", &format!("/v1/directory/users?names={handle}"), &Value::Null)["users"][0].take();
+    let has = |channel: &&str| {
+        admin.does("GET", &format!("/v1/channels/{channel}/members"), &Value::Null).to_string().contains(handle)
+    };
+    json!([user["reach"] == "guest", user["admin"], Vec::from_iter(["one", "two"].into_iter().filter(has))])
+}
+
+#[test]
+fn only_the_new_settings_of_a_group_reach_its_present_members() {
+    let (cluster, tokens) = closed(SMALL);
+    let admin = Person(&cluster, &tokens["admin"]);
+    for channel in ["one", "two"] {
+        admin.posts(channel, &json!({ "text": "first" }));
+    }
+    operate(&cluster, "group add partners --role guest --channels one --add bob").is(0, &[]);
+    operate(&cluster, "group add leads --role admin --add bob").is(0, &[]);
+    assert_eq!(standing(&admin, "bob"), json!([true, false, ["one"]]));
+    admin.does("DELETE", "/v1/channels/one/members?user=bob", &Value::Null);
+    operate(&cluster, "user member bob").is(0, &[]);
+    operate(&cluster, "group change partners --role guest --channels one,two").is(0, &[]);
+    assert_eq!(standing(&admin, "bob"), json!([false, true, ["two"]]));
+}
+
+#[test]
+fn a_guest_introduces_nobody_to_another_guest() {
+    let (cluster, tokens) = closed(SMALL);
+    for channel in ["one", "two"] {
+        Person(&cluster, &tokens["admin"]).posts(channel, &json!({ "text": "first" }));
+    }
+    operate(&cluster, "user guest bob --channels one,two").is(0, &[]);
+    for (handle, channel) in [("kim", "one"), ("lea", "one"), ("max", "two")] {
+        operate(&cluster, &format!("user add {handle} --guest --channels {channel}")).is(0, &[]);
+    }
+    let open = |members| {
+        Person(&cluster, &tokens["member"]).asks("POST", "/v1/conversations", &json!({ "members": members })).status
+    };
+    assert_eq!([["kim", "max"], ["kim", "lea"]].map(open), [403, 201]);
+}
+
+#[test]
+fn a_directory_that_returns_takes_its_groups_back_with_their_roles() {
+    let (cluster, tokens) = closed(SMALL);
+    let list = |login: &str| {
+        let token = scim_token(&cluster);
+        let scim = Person(&cluster, &token);
+        let id = scim.does("POST", "/scim/v2/Users", &json!({ "userName": login }))["id"].take();
+        scim.does("POST", "/scim/v2/Groups", &json!({ "displayName": "Partners", "members": [{ "value": id }] }));
+    };
+    list("kim");
+    operate(&cluster, "group change partners --role guest").is(0, &[]);
+    operate(&cluster, "set scim --off").is(0, &[]);
+    list("lea");
+    let admin = Person(&cluster, &tokens["admin"]);
+    assert_eq!(admin.does("GET", "/v1/directory/users?names=lea", &Value::Null)["users"][0]["reach"], "guest");
+    let groups = admin.does("GET", "/v1/groups", &Value::Null)["groups"].take();
+    assert_eq!((groups.as_array().map(Vec::len), &groups[0]["member_count"]), (Some(1), &json!(1)), "{groups}");
+}
+
 /// Turns SCIM on, and returns the value of its `Authorization`.
 pub fn scim_token(cluster: &Cluster) -> String {
     let ended = operate(cluster, "set scim");

@@ -70,6 +70,24 @@ fn ldap_matches_nobody_by_a_shared_address_and_takes_a_login_in_any_script() {
 }
 
 #[test]
+#[ignore = "needs slapd and ldap-utils"]
+fn ldap_syncs_at_once_all_succeed_and_double_nothing() {
+    let (cluster, _) = &closed(SMALL);
+    let server = Slapd::with(cluster, &person("p0"));
+    operate(cluster, &format!("{} --authority ldap/cert.pem", server.set_command())).is(0, &[]);
+    let entries = (1..80)
+        .map(|number| person(&format!("p{number}")) + &group(&format!("g{number}"), &[format!("uid=p{number}")]));
+    server.modify(&String::from_iter(entries));
+    std::thread::scope(|scope| {
+        let syncs = [(); 3].map(|()| scope.spawn(|| operate(cluster, "set ldap --sync")));
+        for sync in syncs {
+            sync.join().expect("no panic").is(0, &["80 people and 79 groups"]);
+        }
+    });
+    assert_eq!(operate(cluster, "group list").is(0, &[]).matches("members: 1 ").count(), 79);
+}
+
+#[test]
 #[ignore = "needs tests/clients/requirements.txt"]
 fn the_testers_of_scim_find_no_fault() {
     let (cluster, _) = closed(SMALL);

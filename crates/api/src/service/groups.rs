@@ -33,9 +33,14 @@ impl ClientService {
     }
 
     /// For one of many writes that nobody waits for. The rest after it keeps the chat fast.
-    pub async fn write_slowly<W: TypedWrite>(&self, caller: &Caller, write: W) -> Result<W::Answer, Failure> {
+    ///
+    /// An aborted write had no effect, and is sent again. If the same write of another sync came first, the refusal then says so.
+    pub async fn write_slowly<W: TypedWrite + Clone>(&self, caller: &Caller, write: W) -> Result<W::Answer, Failure> {
         let begun = Instant::now();
-        let answer = self.write_by(caller, write).await?;
+        let answer = match self.write_by(caller, write.clone()).await {
+            Err(Failure::Operation(OperationError::Aborted)) => self.write_by(caller, write).await?,
+            answer => answer?,
+        };
         tokio::time::sleep(REST_FACTOR * begun.elapsed()).await;
         Ok(answer)
     }
@@ -65,7 +70,8 @@ impl GroupEditor<'_> {
             GroupChange::Leave(users) => self.in_steps(&users, GroupChange::Leave).await,
             GroupChange::Role(_) | GroupChange::Channels(_) => {
                 self.write(change).await?;
-                self.in_steps(&self.members().await?, GroupChange::Renew).await
+                self.in_steps(&self.members().await?, GroupChange::Renew).await?;
+                self.write(GroupChange::Renewed).await
             }
             GroupChange::Remove => {
                 match self.in_steps(&self.members().await?, GroupChange::Leave).await {
@@ -76,9 +82,11 @@ impl GroupEditor<'_> {
                 }
                 self.write(change).await
             }
-            GroupChange::Handle(_) | GroupChange::Describe(..) | GroupChange::Renew(_) | GroupChange::Release => {
-                self.write(change).await
-            }
+            GroupChange::Handle(_)
+            | GroupChange::Describe(..)
+            | GroupChange::Renew(_)
+            | GroupChange::Renewed
+            | GroupChange::Release => self.write(change).await,
         }
     }
 

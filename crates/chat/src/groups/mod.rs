@@ -11,6 +11,7 @@
 //! | `m`, key, user | nothing: the user is a member |
 //! | `u`, user, key | when the user became a member |
 //! | `a`, user | nothing: the user is an admin only because of a group |
+//! | `r`, hash of a title | the key and the `created_at` of a group that a directory has handed over to the admins |
 
 pub mod ops;
 pub mod reads;
@@ -51,6 +52,14 @@ pub struct Group {
     pub channels: Vec<ChannelName>,
     pub role: Option<GroupRole>,
     pub member_count: u32,
+    pending: Pending,
+}
+
+/// The changes that some present members may still lack. Only these reach them, so an admin's exceptions stay.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct Pending {
+    has_role: bool,
+    channels: Vec<ChannelName>,
 }
 
 impl Group {
@@ -82,6 +91,16 @@ fn key(kind: &str, names: &[&UserName]) -> Vec<u8> {
 
 fn origin_key(source: Source, id: &str) -> Vec<u8> {
     [&compose(b'G', &["group", "x", source.name()], None)[..], blake3::hash(id.as_bytes()).as_bytes()].concat()
+}
+
+fn released_key(title: &Label) -> Vec<u8> {
+    [&key("r", &[])[..], blake3::hash(title.as_str().to_lowercase().as_bytes()).as_bytes()].concat()
+}
+
+/// The group that had this title in a directory, and that the admins have now.
+fn find_released(store: &Overlay<'_>, title: &Label) -> Result<Option<Group>> {
+    let Some((group, created_at)) = store.read::<(UserName, Timestamp)>(&released_key(title))? else { return Ok(None) };
+    Ok(find(store, &group)?.filter(|group| group.created_at == created_at && group.origin.source == Source::Admin))
 }
 
 fn member_range(group: &UserName, after: Option<&UserName>) -> KeyRange {
@@ -163,6 +182,7 @@ impl Group {
             channels: Vec::new(),
             role: None,
             member_count: 0,
+            pending: Pending::default(),
         })
     }
 

@@ -1,6 +1,9 @@
 //! Add, change and remove a group, and follow the groups that the provider claims for a person.
 
-use super::{Group, GroupOrigin, GroupRole, find_by_origin, joined_at, records_of, require_known, require_room, roles};
+use super::{
+    Group, GroupOrigin, GroupRole, Pending, find_by_origin, find_released, joined_at, origin_key, records_of,
+    released_key, require_known, require_room, roles,
+};
 use crate::accounts::{self, audit};
 use crate::channels::{self, renames};
 use crate::request::context::Context;
@@ -33,6 +36,8 @@ fn require_free(store: &Overlay<'_>, handle: &UserName) -> Result<(), Failure> {
 }
 
 /// An admin's handle must be free. A directory's is a wish, which gets a number if it is taken.
+///
+/// SCIM and LDAP take back a released group with the same title. A new one beside it would lack its role.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct NewGroup {
     pub handle: UserName,
@@ -54,7 +59,18 @@ impl NewGroup {
 
     fn create(&self, context: &mut Context<'_, '_, '_>) -> Result<Group, Failure> {
         let handle = self.free_handle(context.store)?;
-        let group = Group::create(context, handle, self.title.clone(), self.origin.clone())?;
+        let title = self.title.as_ref().filter(|_| matches!(self.origin.source, Source::Scim | Source::Ldap));
+        let group = match title.map(|title| find_released(context.store, title)).transpose()?.flatten() {
+            Some(released) => {
+                context.store.put(origin_key(self.origin.source, &self.origin.id), encode(&released.key));
+                audit::add(
+                    context,
+                    AccountChange::People { user: released.key.clone(), act: PeopleAct::GroupChanged },
+                )?;
+                Group { origin: self.origin.clone(), title: self.title.clone(), ..released }
+            }
+            None => Group::create(context, handle, self.title.clone(), self.origin.clone())?,
+        };
         group.save(context);
         Ok(group)
     }
@@ -94,7 +110,7 @@ pub enum GroupChange {
     Channels(Vec<ChannelName>),
     /// Present members get or lose it with `Renew`.
     Role(Option<GroupRole>),
-    /// Gives these members the group's role and channels, as if they had just joined.
+    /// Gives these members the role and the channels that are new since `Renewed`.
     Renew(Vec<UserName>),
     /// The title, and `GroupOrigin::data`.
     Describe(Option<Label>, String),
@@ -104,12 +120,14 @@ pub enum GroupChange {
     Remove,
     /// Hands the group over to the admins.
     Release,
+    /// Follows the last `Renew` of a change.
+    Renewed,
 }
 
 impl GroupChange {
     /// The other changes are for admins, whatever the source of the group.
     fn is_for_source(&self) -> bool {
-        !matches!(self, Self::Handle(_) | Self::Channels(_) | Self::Role(_) | Self::Renew(_))
+        !matches!(self, Self::Handle(_) | Self::Channels(_) | Self::Role(_) | Self::Renew(_) | Self::Renewed)
     }
 }
 
@@ -134,8 +152,17 @@ impl ChangeGroup {
         require(may_change, PeopleRefusal::Managed(group.handle.clone()).into())?;
         match &*self.change {
             GroupChange::Handle(handle) => rename(store, &mut group, handle)?,
-            GroupChange::Channels(names) => group.channels = public_keys(store, names)?,
-            GroupChange::Role(role) => group.role = *role,
+            GroupChange::Channels(names) => {
+                let channels = public_keys(store, names)?;
+                let is_new = |key: &&ChannelName| !group.channels.contains(key) || group.pending.channels.contains(key);
+                group.pending.channels = channels.iter().filter(is_new).cloned().collect();
+                group.channels = channels;
+            }
+            GroupChange::Role(role) => {
+                group.pending.has_role |= group.role != *role;
+                group.role = *role;
+            }
+            GroupChange::Renewed => group.pending = Pending::default(),
             GroupChange::Describe(title, data) => {
                 group.title.clone_from(title);
                 group.origin.data.clone_from(data);
@@ -196,6 +223,10 @@ impl Operation for ChangeGroup {
         match &*self.change {
             GroupChange::Remove => return group.remove(context).map(|()| context.done()),
             GroupChange::Renew(users) => return renew(context, &group, users).map(|()| context.done()),
+            GroupChange::Renewed => {
+                group.save(context);
+                return Ok(context.done());
+            }
             GroupChange::Handle(handle) => context.store.put(keys::group_handle(handle), encode(&group.key)),
             GroupChange::Join(users) | GroupChange::Leave(users) => {
                 for user in users.iter().take(GROUP_STEP_MAX) {
@@ -203,7 +234,10 @@ impl Operation for ChangeGroup {
                 }
             }
             GroupChange::Release => {
-                context.store.delete(super::origin_key(group.origin.source, &group.origin.id));
+                context.store.delete(origin_key(group.origin.source, &group.origin.id));
+                if let Some(title) = &group.title {
+                    context.store.put(released_key(title), encode(&(&group.key, group.created_at)));
+                }
                 group.origin = GroupOrigin::admin();
             }
             GroupChange::Channels(_) | GroupChange::Role(_) | GroupChange::Describe(..) => {}
@@ -216,9 +250,14 @@ impl Operation for ChangeGroup {
 
 fn renew(context: &mut Context<'_, '_, '_>, group: &Group, users: &[UserName]) -> Result<(), Failure> {
     for user in users.iter().take(GROUP_STEP_MAX) {
-        if joined_at(context.store, &group.key, user)?.is_some() {
+        if joined_at(context.store, &group.key, user)?.is_none() {
+            continue;
+        }
+        if group.pending.has_role {
             roles::give(context, group, user)?;
             roles::settle_admin(context, user)?;
+        } else if roles::may_get(context.store, user)? {
+            roles::give_channels(context, (group, &group.pending.channels), user)?;
         }
     }
     Ok(())

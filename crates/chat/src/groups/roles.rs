@@ -16,12 +16,16 @@ use crate::request::reach;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
-use crate::types::names::UserName;
+use crate::types::names::{ChannelName, UserName};
 use crate::types::people::Reach;
 
-/// Runs for a new member, and for all members after a change of the role or the channels.
+pub(super) fn may_get(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    Ok(accounts::find_active(store, user)?.is_some() && !attributes::is_bot(store, user)?)
+}
+
+/// Runs for a new member, and for all members after a change of the role.
 pub(super) fn give(context: &mut Context<'_, '_, '_>, group: &Group, user: &UserName) -> Result<(), Failure> {
-    if accounts::find_active(context.store, user)?.is_none() || attributes::is_bot(context.store, user)? {
+    if !may_get(context.store, user)? {
         return Ok(());
     }
     match group.role {
@@ -29,8 +33,16 @@ pub(super) fn give(context: &mut Context<'_, '_, '_>, group: &Group, user: &User
         Some(GroupRole::Admin) => settle_admin(context, user)?,
         None => {}
     }
+    give_channels(context, (group, &group.channels), user)
+}
+
+pub(super) fn give_channels(
+    context: &mut Context<'_, '_, '_>,
+    (group, channels): (&Group, &[ChannelName]),
+    user: &UserName,
+) -> Result<(), Failure> {
     if group.role == Some(GroupRole::Guest) || !reach::is_guest(context.store, user)? {
-        for channel in &group.channels {
+        for channel in channels {
             if Failure::separate_fatal(memberships::require_room(context.store, channel, user, user))?.is_ok() {
                 admit_at_end(context, channel, user)?;
             }
@@ -57,7 +69,7 @@ pub(crate) fn make_guest(context: &mut Context<'_, '_, '_>, user: &UserName) -> 
     Ok(guests::leave_channels(context, user, |_, channel| Ok(!channel.is_private() && !kept.contains(channel)))?)
 }
 
-pub(super) fn settle_admin(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+pub(crate) fn settle_admin(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
     let Some(account) = accounts::find_active(context.store, user)? else { return Ok(()) };
     let is_given = reach::of(context.store, user)? == Reach::Team
         && !attributes::is_bot(context.store, user)?

@@ -70,6 +70,7 @@ fn apply<'e>(action: &'e Action, context: &mut Context<'_, '_, 'e>) -> Result<Ou
         Action::UseJoinLink(_) => team::welcome(context, context.user)?,
         Action::AddUser(added) => team::welcome(context, &added.user)?,
         Action::DisableUser(disabled) => provisioning::block(context.store, &disabled.user)?,
+        Action::SetReach(set) => roles::settle_admin(context, &set.user)?,
         Action::CreatePasswordLink(link) if context.has(Feature::AccountRecovery) => {
             addresses::end_proposal(context, &link.user)?;
             provisioning::after_link(context, &link.user)?;

@@ -4,7 +4,7 @@
 
 use crate::accounts::attributes::{self, AccountAttribute};
 use crate::accounts::{self, UserChange};
-use crate::channels::conversations;
+use crate::channels::conversations::{self, DIRECT_MEMBERS_MAX};
 use crate::mail::addresses::EmailChange;
 use crate::ops::{Action, AppChange};
 use crate::request::reach::{self, Reader};
@@ -48,11 +48,23 @@ fn check_reach(action: &Action, store: &Overlay<'_>, user: &UserName) -> Result<
             for member in &open.opening.members {
                 require(Reader::user(user).knows(store, member)?, Refusal::UserNotFound(member.clone()))?;
             }
-            open.channel.is_direct()
+            open.channel.is_direct() && know_each_other(store, &open.opening.members)?
         }
         _ => true,
     };
     require(is_allowed, PeopleRefusal::Restricted.into())
+}
+
+/// A guest must not introduce anybody to another guest.
+fn know_each_other(store: &Overlay<'_>, members: &[UserName]) -> Result<bool, Failure> {
+    for member in members.iter().take(DIRECT_MEMBERS_MAX) {
+        for other in members {
+            if !Reader::user(member).knows(store, other)? {
+                return Ok(false);
+            }
+        }
+    }
+    Ok(true)
 }
 
 fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {

@@ -8,6 +8,7 @@
 //! | --- | --- |
 //! | `p`, user | the user's listing |
 //! | `i` or `l`, source, hash | the user with this stable id, or with this login in lower case |
+//! | `w`, source, hash | the user who waits for this address, which another account has |
 
 pub mod ops;
 pub mod reads;
@@ -63,6 +64,10 @@ fn login_key(source: Source, login: &str) -> Vec<u8> {
     index_key("l", source, &login.to_lowercase())
 }
 
+fn waiting_key(source: Source, address: &EmailAddress) -> Vec<u8> {
+    index_key("w", source, &address.as_str().to_ascii_lowercase())
+}
+
 pub(crate) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Listing>> {
     store.read(&keys::listing(user))
 }
@@ -114,8 +119,24 @@ impl Listing {
         Ok(())
     }
 
-    /// Makes the account agree with this listing.
+    /// Makes the account agree with this listing. An address that it gives up goes to the person who waits for it.
     fn impose(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
+        let former = attributes::of(context.store, &self.user)?.email;
+        self.impose_on_account(context)?;
+        let Some(former) = former else { return Ok(()) };
+        let key = waiting_key(self.source, &former);
+        if let Some(next) = context.store.read::<UserName>(&key)?
+            && addresses::owner(context.store, &former)?.is_none()
+        {
+            context.store.delete(key);
+            if accounts::find_active(context.store, &next)?.is_some() {
+                find(context.store, &next)?.map(|listing| listing.impose_address(context)).transpose()?;
+            }
+        }
+        Ok(())
+    }
+
+    fn impose_on_account(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
         let user = &self.user;
         let mut account = accounts::require_known(context.store, user)?;
         if self.person.name.is_some() && account.display_name != self.person.name {
@@ -140,11 +161,14 @@ impl Listing {
         Ok(self.impose_address(context)?)
     }
 
-    /// If another account has the address, this one has none. Its former address may get a new owner.
+    /// If another account has the address, this one has none, and waits. Its former address may get a new owner.
     fn impose_address(&self, context: &mut Context<'_, '_, '_>) -> Result<()> {
         let Some(address) = &self.person.address else { return Ok(()) };
         let owner = addresses::owner(context.store, address)?;
         let wanted = owner.is_none_or(|owner| owner == self.user).then_some(address);
+        if wanted.is_none() {
+            context.store.put(waiting_key(self.source, address), encode(&self.user));
+        }
         if attributes::of(context.store, &self.user)?.email.as_ref() != wanted {
             addresses::set(context, &self.user, wanted)?;
             audit::add(context, AccountChange::EmailChanged { user: self.user.clone() })?;

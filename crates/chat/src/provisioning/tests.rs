@@ -24,6 +24,16 @@ fn a_person_is_matched_by_the_id_then_by_a_confirmed_address_and_never_by_the_na
 }
 
 #[test]
+fn two_people_swap_their_addresses_one_after_the_other() {
+    let mut cluster = Cluster::team(11);
+    for (name, address) in [("kim", "kim@x.org"), ("lea", "lea@x.org"), ("kim", "Lea@x.org"), ("lea", "kim@x.org")] {
+        list(&mut cluster, (name, name), address, true);
+    }
+    let addresses = ["kim", "lea"].map(|name| profile(&cluster, name).attributes.email);
+    assert_eq!(addresses, ["Lea@x.org", "kim@x.org"].map(|address| EmailAddress::new(address).ok()));
+}
+
+#[test]
 fn neither_an_admin_nor_the_directory_undoes_the_removal_of_the_other() {
     let mut cluster = Cluster::team(11);
     let sync = |cluster: &mut Cluster, is_active| {

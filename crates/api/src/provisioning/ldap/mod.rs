@@ -21,6 +21,7 @@ use lockstep_protocol::operation::OperationError;
 use plan::{Lists, Plan};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
+use tokio::time::MissedTickBehavior;
 
 /// How soon a gateway notices new settings.
 const POLL: Duration = Duration::from_secs(10);
@@ -158,9 +159,17 @@ pub async fn sync_team(service: &ClientService, is_forced: bool) -> Result<Optio
 /// The live gateway with the first name syncs. Runs as long as the gateway.
 pub async fn run(service: &ClientService, gateway: &str) {
     let mut synced_at = None;
+    let mut was_off = false;
+    let mut polls = tokio::time::interval(POLL);
+    polls.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
-        tokio::time::sleep(POLL).await;
-        let Ok(Directory { ldap: Some(ldap), .. }) = service.read_vault().await else { continue };
+        polls.tick().await;
+        let Ok(Directory { ldap, .. }) = service.read_vault().await else { continue };
+        // The command that turns LDAP on runs the first sync, which is the longest one.
+        if std::mem::replace(&mut was_off, ldap.is_none()) {
+            synced_at = Some(Instant::now());
+        }
+        let Some(ldap) = ldap else { continue };
         let is_due = synced_at.is_none_or(|at: Instant| at.elapsed().as_secs() >= ldap.interval_s);
         if is_due && is_first_gateway(&*service.recent_cluster().await, gateway) {
             match sync_team(service, false).await {

@@ -104,7 +104,9 @@ impl Resources for Groups {
         group.origin.data = with_times(new, None).to_string();
         scim.service.write_as_operator(AddGroup { group: group.into() }).await?;
         let group = find(scim, &id).await?;
-        editor(scim.service, &group).set_members(&[], &members).await?;
+        let editor = editor(scim.service, &group);
+        // A group that returns from the admins has members.
+        editor.set_members(&editor.members().await?, &members).await?;
         Ok(resource(scim, &group))
     }
 
