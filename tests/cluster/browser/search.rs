@@ -94,11 +94,11 @@ fn with_history(count: u64) -> Cluster {
 }
 
 fn ada_in_tokyo(cluster: &Cluster) -> Browser {
-    // The page would let a newcomer begin at the end, with nothing unread.
-    let join = Request::with_body("POST", "/v1/channels/general/members", &json!({ "handle": "ada" }));
-    assert!(cluster.insist(&join.with("Lockstep-User", "ada")).status < 300);
     let mut ada = Browser::start(LAPTOP);
     ada.devtools("Emulation.setTimezoneOverride", &json!({ "timezoneId": "Asia/Tokyo" }));
+    // The page would let a newcomer begin at the end, with nothing unread.
+    ada.open(&format!("http://{}", cluster.client_ports[0]));
+    ada.run(r#"localStorage.setItem("lockstep:joined:ada", '["general"]')"#);
     enter(&mut ada, cluster.client_ports[0], "ada", "general");
     ada
 }
