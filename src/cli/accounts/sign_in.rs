@@ -161,11 +161,14 @@ async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), 
     let service = operator.service();
     if service.read_vault_if_supported::<Directory>().await?.sign_on != options {
         service.change_vault(|directory: &mut Directory| directory.sign_on = options.clone()).await?;
-        if options.group_prefix.is_none() {
-            release(&service, Source::Provider).await?;
-        }
     }
-    Ok(())
+    if options.group_prefix.is_some() {
+        return Ok(());
+    }
+    match release(&service, Source::Provider).await {
+        Err(failure) if failure.is_upgrade_unfinished() => Ok(()), // Such a cluster has no groups.
+        released => Ok(released?),
+    }
 }
 
 pub async fn run(command: &Command, target: &Target) -> Result<Output, Failure> {
@@ -184,11 +187,12 @@ pub async fn run(command: &Command, target: &Target) -> Result<Output, Failure> 
     let client =
         |rules: &SignInRules| rules.provider.as_ref().map(|one| format!("{} at {}", one.client_id, one.issuer));
     let client_before = client(&operator.read(ReadSignIn::Rules).await?.rules);
-    if let Some(options) = command.options() {
-        set_options(operator, options).await?;
-    }
+    // The options come second, so that a failure cannot loosen the rules for the former provider.
     if let Some(change) = change {
         operator.write(change).await?;
+    }
+    if let Some(options) = command.options() {
+        set_options(operator, options).await?;
     }
     let redirect = format!("{}{CALLBACK}", operator.url_for_links().await.trim_end_matches('/'));
     let rules = operator.read(ReadSignIn::Rules).await?.rules;

@@ -112,7 +112,7 @@ fn rights_a_failure_of_the_server_is_neither_allowed_nor_refused() {
 /// Compares the outcome of a call with the rights and the errors that it declares.
 fn judge(wrong: &mut Vec<String>, route: &Route, role: &str, (place, status, code): (&str, u64, &str)) {
     let is_declared = route.call().filter(|_| status >= 400).is_none_or(|call| {
-        common_errors(&route.spec, call).chain(route.spec.errors.iter().copied()).any(|known| known.name() == code)
+        common_errors(&route.spec, call).chain(route.spec.own_errors()).any(|known| known.name() == code)
     });
     // Such a call is open to members, but not for every object.
     let is_about_object = code == Code::AdminNeeded.name() && route.spec.errors.contains(&Code::AdminNeeded);

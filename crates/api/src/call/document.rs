@@ -79,7 +79,7 @@ fn operation(spec: &Spec, call: &Erased, schemas: &mut Schemas) -> Operation {
     let extensions = ExtensionsBuilder::new()
         .add("x-rights", rights_name(spec.rights))
         .add("x-socket", !call.needs_http)
-        .add("x-errors", spec.errors.iter().map(|code| code.name()).collect::<Vec<_>>());
+        .add("x-errors", spec.own_errors().map(Code::name).collect::<Vec<_>>());
     let mut operation = OperationBuilder::new()
         .operation_id(Some(spec.label))
         .tag(call.module.split("::").nth(2).unwrap_or_default())
@@ -96,7 +96,7 @@ fn operation(spec: &Spec, call: &Erased, schemas: &mut Schemas) -> Operation {
     for status in &common {
         operation = operation.response(status.as_str(), Ref::from_response_name(error_name(*status)));
     }
-    for status in spec.errors.iter().map(|code| code.status()).filter(|status| !common.contains(status)) {
+    for status in spec.own_errors().map(Code::status).filter(|status| !common.contains(status)) {
         operation = operation.response(status.as_str(), error_response(status, &schemas.add::<Problem<'_>>()));
     }
     operation.build()

@@ -37,6 +37,8 @@ pub struct Spec {
     pub statuses: &'static [StatusCode],
     /// The errors beyond those that the method, the rights and the body imply.
     pub errors: &'static [Code],
+    /// Whether the call may ask for the caller's password, or for a recent sign-in.
+    pub is_confirmed: bool,
     /// How much larger than its request an answer can be. A web socket reserves this room.
     pub answer_bytes: u32,
     pub is_lenient: bool,
@@ -55,6 +57,7 @@ impl Spec {
             rights,
             statuses: &[StatusCode::OK],
             errors: &[],
+            is_confirmed: false,
             answer_bytes: PAGE_BYTES,
             is_lenient: false,
             is_for_any_site: false,
@@ -70,6 +73,11 @@ impl Spec {
 
     pub const fn errors(mut self, errors: &'static [Code]) -> Self {
         self.errors = errors;
+        self
+    }
+
+    pub const fn confirmed(mut self) -> Self {
+        self.is_confirmed = true;
         self
     }
 
@@ -96,6 +104,12 @@ impl Spec {
     pub const fn for_any_host(mut self) -> Self {
         self.is_for_any_host = true;
         self
+    }
+
+    /// `errors`, and those of a confirmation.
+    pub fn own_errors(&self) -> impl Iterator<Item = Code> {
+        let of_confirmation = [Code::PasswordNeeded, Code::SignInNeeded, Code::WrongPassword, Code::TooManyTries];
+        self.errors.iter().copied().chain(of_confirmation.into_iter().filter(|_| self.is_confirmed))
     }
 
     pub fn is_read(&self) -> bool {

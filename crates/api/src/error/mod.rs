@@ -37,11 +37,11 @@ pub enum Failure {
 }
 
 impl Failure {
-    /// Whether the caller must sign in, or send another token.
     pub fn is_upgrade_unfinished(&self) -> bool {
         matches!(self, Self::Operation(OperationError::UpgradeUnfinished))
     }
 
+    /// Whether the caller must sign in, or send another token.
     pub fn is_unauthenticated(&self) -> bool {
         matches!(self, Self::Operation(OperationError::Refused(Refusal::Unauthenticated)))
     }
@@ -365,11 +365,13 @@ fn people_code(refusal: &PeopleRefusal) -> Code {
     match refusal {
         No::Restricted => Code::Restricted,
         No::ReadOnly(_) => Code::ChannelReadOnly,
-        No::GuestAsAdmin(_) | No::AccessEnded(_) | No::NoPerson(_) | No::NoBot(_) => Code::AccountState,
+        No::GuestAsAdmin(_) | No::AccessEnded(_) | No::NoPerson(_) | No::NoBot(_) | No::GuestAsBot(_) => {
+            Code::AccountState
+        }
         No::Managed(_) => Code::ManagedByDirectory,
         No::GroupNotFound(_) => Code::GroupNotFound,
         No::HandleTaken(_) => Code::UserExists,
-        No::TooManyGroups | No::Duplicate => Code::GroupConflict,
+        No::TooManyGroups | No::Duplicate | No::TooManyHandles | No::TooManyChannels => Code::GroupConflict,
     }
 }
 

@@ -69,9 +69,9 @@ impl GroupEditor<'_> {
             GroupChange::Join(users) => self.in_steps(&users, GroupChange::Join).await,
             GroupChange::Leave(users) => self.in_steps(&users, GroupChange::Leave).await,
             GroupChange::Role(_) | GroupChange::Channels(_) => {
-                self.write(change).await?;
+                let changed = self.service.write_by(&self.caller, self.operation(change)).await?;
                 self.in_steps(&self.members().await?, GroupChange::Renew).await?;
-                self.write(GroupChange::Renewed).await
+                self.write(GroupChange::Renewed(changed.at)).await
             }
             GroupChange::Remove => {
                 match self.in_steps(&self.members().await?, GroupChange::Leave).await {
@@ -85,17 +85,15 @@ impl GroupEditor<'_> {
             GroupChange::Handle(_)
             | GroupChange::Describe(..)
             | GroupChange::Renew(_)
-            | GroupChange::Renewed
+            | GroupChange::Renewed(_)
             | GroupChange::Release => self.write(change).await,
         }
     }
 
-    /// Returns whether the members differed.
-    pub async fn set_members(&self, present: &[UserName], wanted: &BTreeSet<UserName>) -> Result<bool, Failure> {
+    pub async fn set_members(&self, present: &[UserName], wanted: &BTreeSet<UserName>) -> Result<(), Failure> {
         let present = BTreeSet::from_iter(present.iter().cloned());
         self.in_steps(&Vec::from_iter(&present - wanted), GroupChange::Leave).await?;
-        self.in_steps(&Vec::from_iter(wanted - &present), GroupChange::Join).await?;
-        Ok(present != *wanted)
+        self.in_steps(&Vec::from_iter(wanted - &present), GroupChange::Join).await
     }
 
     async fn write(&self, change: GroupChange) -> Result<(), Failure> {

@@ -93,7 +93,6 @@ impl Call for Sync {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.require_admin().await?;
-        context.check_writer(None).await?;
         match ldap::sync_team(&context.api.service, false).await {
             Ok(Some(_)) => Reply::of(&DirectoryJson::read(&context.api.service).await?),
             Ok(None) => Err(Invalid::new("ldap", "is off; an operator turns it on with `lockstep set ldap`").into()),

@@ -76,14 +76,8 @@ impl JsonBody for NewEmail {
 impl Call for Request {
     const SPEC: Spec = Spec::new("request_email", Method::PUT, "/v1/me/email", Rights::All)
         .statuses(&[StatusCode::ACCEPTED])
-        .errors(&[
-            Code::MailOff,
-            Code::TooManyMails,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
-        ])
+        .errors(&[Code::MailOff, Code::TooManyMails])
+        .confirmed()
         .answer_bytes(0);
     type Body = NewEmail;
     type Answer<'a> = Accepted;

@@ -25,10 +25,6 @@ const ERRORS: &[Code] = &[
     Code::UserNotFound,
     Code::ChannelNotFound,
     Code::ClusterOpen,
-    Code::PasswordNeeded,
-    Code::SignInNeeded,
-    Code::WrongPassword,
-    Code::TooManyTries,
 ];
 
 parameters! {
@@ -216,6 +212,7 @@ impl Call for Create {
     const SPEC: Spec = Spec::new("create_group", Method::POST, "/v1/groups", Rights::Admin)
         .statuses(&[StatusCode::CREATED])
         .errors(ERRORS)
+        .confirmed()
         .answer_bytes(0);
     type Body = GroupPatch;
     type Answer<'a> = GroupJson;
@@ -242,8 +239,10 @@ impl Call for Create {
 }
 
 impl Call for Change {
-    const SPEC: Spec =
-        Spec::new("change_group", Method::PATCH, "/v1/groups/{group}", Rights::Admin).errors(ERRORS).answer_bytes(0);
+    const SPEC: Spec = Spec::new("change_group", Method::PATCH, "/v1/groups/{group}", Rights::Admin)
+        .errors(ERRORS)
+        .confirmed()
+        .answer_bytes(0);
     type Body = GroupPatch;
     type Answer<'a> = GroupJson;
 

@@ -86,17 +86,8 @@ async fn free_handle(context: &Context<'_>, address: Option<&EmailAddress>) -> R
 impl Call for Invite {
     const SPEC: Spec = Spec::new("add_guest", Method::POST, "/v1/guests", Rights::Admin)
         .statuses(&[StatusCode::CREATED])
-        .errors(&[
-            Code::UserExists,
-            Code::HandleReserved,
-            Code::ChannelNotFound,
-            Code::MembersFixed,
-            Code::ClusterOpen,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
-        ])
+        .errors(&[Code::UserExists, Code::HandleReserved, Code::ChannelNotFound, Code::MembersFixed, Code::ClusterOpen])
+        .confirmed()
         .answer_bytes(0);
     type Body = NewGuest;
     type Answer<'a> = Invitation;
@@ -163,11 +154,8 @@ impl Call for SetAccess {
             Code::ChannelNotFound,
             Code::MembersFixed,
             Code::ClusterOpen,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
         ])
+        .confirmed()
         .answer_bytes(0);
     type Body = NewAccess;
     type Answer<'a> = ChangedAccess<'a>;

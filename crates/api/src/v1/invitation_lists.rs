@@ -3,7 +3,7 @@
 use super::invitations::{Invitation, Mailing, invite_by};
 use super::passwords::confirm_admin;
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
+use crate::error::ApiError;
 use crate::parse::people_list::{self, Person};
 use actix_web::http::Method;
 use futures_util::StreamExt;
@@ -133,12 +133,7 @@ async fn plan(context: &Context<'_>, list: &str) -> Result<Vec<(ListedPerson, Op
 }
 
 impl Call for InviteList {
-    const SPEC: Spec = Spec::new("invite_list", Method::POST, "/v1/invitations", Rights::Admin).errors(&[
-        Code::PasswordNeeded,
-        Code::SignInNeeded,
-        Code::WrongPassword,
-        Code::TooManyTries,
-    ]);
+    const SPEC: Spec = Spec::new("invite_list", Method::POST, "/v1/invitations", Rights::Admin).confirmed();
     type Body = PeopleList;
     type Answer<'a> = ListedPeople;
 

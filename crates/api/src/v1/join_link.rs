@@ -98,12 +98,7 @@ impl JsonBody for NewJoinLink {
 }
 
 impl Call for Create {
-    const SPEC: Spec = Spec::new("create_join_link", Method::POST, "/v1/team/join-link", Rights::Admin).errors(&[
-        Code::PasswordNeeded,
-        Code::SignInNeeded,
-        Code::WrongPassword,
-        Code::TooManyTries,
-    ]);
+    const SPEC: Spec = Spec::new("create_join_link", Method::POST, "/v1/team/join-link", Rights::Admin).confirmed();
     type Body = NewJoinLink;
     type Answer<'a> = CurrentJoinLink;
 

@@ -158,14 +158,8 @@ pub(super) struct UnblockedUser<'a> {
 
 impl Call for Unblock {
     const SPEC: Spec = Spec::new("unblock_user", Method::POST, "/v1/users/{handle}/unblock", Rights::Admin)
-        .errors(&[
-            Code::UserNotFound,
-            Code::AccountState,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
-        ])
+        .errors(&[Code::UserNotFound, Code::AccountState])
+        .confirmed()
         .answer_bytes(0);
     type Body = Option<Unblocking>;
     type Answer<'a> = UnblockedUser<'a>;

@@ -101,14 +101,8 @@ pub(super) struct CreatedToken {
 impl Call for Create {
     const SPEC: Spec = Spec::new("create_token", Method::POST, "/v1/tokens", Rights::All)
         .statuses(&[StatusCode::CREATED])
-        .errors(&[
-            Code::UserNotFound,
-            Code::TooManyTokens,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
-        ])
+        .errors(&[Code::UserNotFound, Code::TooManyTokens])
+        .confirmed()
         .answer_bytes(0);
     type Body = NewToken;
     type Answer<'a> = CreatedToken;

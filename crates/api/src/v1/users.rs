@@ -114,14 +114,8 @@ impl JsonBody for NewUser {
 impl Call for Add {
     const SPEC: Spec = Spec::new("add_user", Method::POST, "/v1/users", Rights::Admin)
         .statuses(&[StatusCode::CREATED])
-        .errors(&[
-            Code::UserExists,
-            Code::HandleReserved,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
-        ])
+        .errors(&[Code::UserExists, Code::HandleReserved])
+        .confirmed()
         .answer_bytes(0);
     type Body = NewUser;
     type Answer<'a> = Invitation;
@@ -163,15 +157,8 @@ impl JsonBody for Confirmation {
 impl Call for Link {
     const SPEC: Spec = Spec::new("link_user", Method::POST, "/v1/users/{handle}/link", Rights::Admin)
         .statuses(&[StatusCode::CREATED])
-        .errors(&[
-            Code::UserNotFound,
-            Code::AccountState,
-            Code::ManagedByDirectory,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
-        ])
+        .errors(&[Code::UserNotFound, Code::AccountState, Code::ManagedByDirectory])
+        .confirmed()
         .answer_bytes(0);
     type Body = Option<Confirmation>;
     type Answer<'a> = Invitation;
@@ -282,16 +269,8 @@ parameters! {
 
 impl Call for Change {
     const SPEC: Spec = Spec::new("change_user", Method::PATCH, "/v1/users/{handle}", Rights::Admin)
-        .errors(&[
-            Code::UserNotFound,
-            Code::LastAdmin,
-            Code::AccountState,
-            Code::ManagedByDirectory,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
-        ])
+        .errors(&[Code::UserNotFound, Code::LastAdmin, Code::AccountState, Code::ManagedByDirectory])
+        .confirmed()
         .answer_bytes(0);
     type Body = UserPatch;
     type Answer<'a> = ChangedUser;
@@ -308,17 +287,8 @@ parameters! {
 
 impl Call for ChangeMe {
     const SPEC: Spec = Spec::new("change_me", Method::PATCH, "/v1/me", Rights::All)
-        .errors(&[
-            Code::UserNotFound,
-            Code::AdminNeeded,
-            Code::LastAdmin,
-            Code::AccountState,
-            Code::ManagedByDirectory,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
-        ])
+        .errors(&[Code::UserNotFound, Code::AdminNeeded, Code::LastAdmin, Code::AccountState, Code::ManagedByDirectory])
+        .confirmed()
         .answer_bytes(0);
     type Body = UserPatch;
     type Answer<'a> = ChangedUser;

@@ -126,11 +126,8 @@ impl Call for Create {
             Code::WebhookAccountTaken,
             Code::TooManyTokens,
             Code::TooManyConversations,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
         ])
+        .confirmed()
         .answer_bytes(0);
     type Body = NewWebhook;
     type Answer<'a> = CreatedWebhook<'a>;

@@ -94,3 +94,12 @@ fn late_events_need_the_lease_and_end_with_their_app() {
     cluster.operate(save(lease, &[4], &[]));
     assert!(ids(&cluster, None).is_empty());
 }
+
+#[test]
+fn an_app_does_not_inherit_the_limit_of_a_removed_one() {
+    let mut cluster = Cluster::team(11);
+    cluster.operate(LimitApp { change: add("one").into() });
+    cluster.operate(change("one", AppChange::Remove));
+    cluster.operate(add("one"));
+    assert_eq!(profile(&cluster, "one").attributes.reach, None);
+}

@@ -60,6 +60,8 @@ pub struct Group {
 struct Pending {
     has_role: bool,
     channels: Vec<ChannelName>,
+    /// The timestamp of the last of these changes.
+    changed_at: Timestamp,
 }
 
 impl Group {

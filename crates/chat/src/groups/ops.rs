@@ -18,6 +18,7 @@ use crate::types::audit::AccountChange;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::people::{PeopleAct, PeopleRefusal, Source};
 use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// The most users in one list of an operation. Each may join 20 channels, and other writes wait meanwhile.
@@ -120,14 +121,14 @@ pub enum GroupChange {
     Remove,
     /// Hands the group over to the admins.
     Release,
-    /// Follows the last `Renew` of a change.
-    Renewed,
+    /// Follows the last `Renew` of the change with this timestamp. It has no effect after a later change.
+    Renewed(Timestamp),
 }
 
 impl GroupChange {
     /// The other changes are for admins, whatever the source of the group.
     fn is_for_source(&self) -> bool {
-        !matches!(self, Self::Handle(_) | Self::Channels(_) | Self::Role(_) | Self::Renew(_) | Self::Renewed)
+        !matches!(self, Self::Handle(_) | Self::Channels(_) | Self::Role(_) | Self::Renew(_) | Self::Renewed(_))
     }
 }
 
@@ -162,7 +163,7 @@ impl ChangeGroup {
                 group.pending.has_role |= group.role != *role;
                 group.role = *role;
             }
-            GroupChange::Renewed => group.pending = Pending::default(),
+            GroupChange::Renewed(at) if *at == group.pending.changed_at => group.pending = Pending::default(),
             GroupChange::Describe(title, data) => {
                 group.title.clone_from(title);
                 group.origin.data.clone_from(data);
@@ -170,7 +171,8 @@ impl ChangeGroup {
             GroupChange::Join(users) => {
                 users.iter().take(GROUP_STEP_MAX).try_for_each(|user| self.require_fit(store, user))?;
             }
-            GroupChange::Renew(_) | GroupChange::Leave(_) | GroupChange::Remove | GroupChange::Release => {}
+            GroupChange::Renew(_) | GroupChange::Renewed(_) => {}
+            GroupChange::Leave(_) | GroupChange::Remove | GroupChange::Release => {}
         }
         Ok(group)
     }
@@ -185,7 +187,7 @@ impl ChangeGroup {
 fn rename(store: &Overlay<'_>, group: &mut Group, handle: &UserName) -> Result<(), Failure> {
     if super::key_of(store, handle)?.as_ref() != Some(&group.key) {
         require_free(store, handle)?;
-        require(group.former_handles.len() < FORMER_HANDLES_MAX, PeopleRefusal::TooManyGroups.into())?;
+        require(group.former_handles.len() < FORMER_HANDLES_MAX, PeopleRefusal::TooManyHandles.into())?;
     }
     group.former_handles.push(std::mem::replace(&mut group.handle, handle.clone()));
     group.former_handles.retain(|former| former != handle);
@@ -193,8 +195,9 @@ fn rename(store: &Overlay<'_>, group: &mut Group, handle: &UserName) -> Result<(
 }
 
 fn public_keys(store: &Overlay<'_>, names: &[ChannelName]) -> Result<Vec<ChannelName>, Failure> {
+    require(names.len() <= DEFAULT_CHANNELS_MAX, PeopleRefusal::TooManyChannels.into())?;
     let mut keys = Vec::new();
-    for name in names.iter().take(DEFAULT_CHANNELS_MAX) {
+    for name in names {
         require(!name.is_private(), Refusal::ChannelNotFound(name.clone()))?;
         keys.push(channels::require_known(store, &renames::key_of(store, name)?)?.name);
     }
@@ -223,7 +226,7 @@ impl Operation for ChangeGroup {
         match &*self.change {
             GroupChange::Remove => return group.remove(context).map(|()| context.done()),
             GroupChange::Renew(users) => return renew(context, &group, users).map(|()| context.done()),
-            GroupChange::Renewed => {
+            GroupChange::Renewed(_) => {
                 group.save(context);
                 return Ok(context.done());
             }
@@ -240,7 +243,8 @@ impl Operation for ChangeGroup {
                 }
                 group.origin = GroupOrigin::admin();
             }
-            GroupChange::Channels(_) | GroupChange::Role(_) | GroupChange::Describe(..) => {}
+            GroupChange::Channels(_) | GroupChange::Role(_) => group.pending.changed_at = context.at,
+            GroupChange::Describe(..) => {}
         }
         group.save(context);
         audit::add(context, AccountChange::People { user: group.key, act: PeopleAct::GroupChanged })?;
@@ -254,8 +258,10 @@ fn renew(context: &mut Context<'_, '_, '_>, group: &Group, users: &[UserName]) -
             continue;
         }
         if group.pending.has_role {
-            roles::give(context, group, user)?;
             roles::settle_admin(context, user)?;
+        }
+        if group.pending.has_role && group.role == Some(GroupRole::Guest) {
+            roles::give(context, group, user)?;
         } else if roles::may_get(context.store, user)? {
             roles::give_channels(context, (group, &group.pending.channels), user)?;
         }

@@ -63,10 +63,9 @@ pub(crate) fn make_guest(context: &mut Context<'_, '_, '_>, user: &UserName) -> 
     if reach::is_guest(context.store, user)? || accounts::is_last_admin(context.store, user)? {
         return Ok(());
     }
-    guests::set_reach(context, user, (Reach::Guest, None))?;
     let of_guests = records_of(context.store, user)?.into_iter().filter(|group| group.role == Some(GroupRole::Guest));
     let kept = Vec::from_iter(of_guests.flat_map(|group| group.channels));
-    Ok(guests::leave_channels(context, user, |_, channel| Ok(!channel.is_private() && !kept.contains(channel)))?)
+    guests::demote(context, user, |_, channel| Ok(kept.contains(channel)))
 }
 
 pub(crate) fn settle_admin(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {

@@ -68,3 +68,32 @@ fn people_and_groups_share_their_handles() {
     let add = AddUser { user: user("ops"), is_admin: false, link: token(9).into() };
     assert_eq!(cluster.by("ada", add), refused(PeopleRefusal::HandleTaken(user("ops")).into()));
 }
+
+#[test]
+fn an_earlier_change_does_not_end_the_renewal_of_a_later_one() {
+    let mut cluster = team();
+    let change = |cluster: &mut Cluster, change| cluster.done("ada", Proof::Gateway, change_group("ops", change));
+    let first = change(&mut cluster, GroupChange::Channels(Vec::new()));
+    change(&mut cluster, GroupChange::Role(Some(GroupRole::Admin)));
+    change(&mut cluster, GroupChange::Renewed(first));
+    change(&mut cluster, GroupChange::Renew(vec![user("bob")]));
+    assert!(profile(&cluster, "bob").account.is_admin);
+}
+
+#[test]
+fn a_new_role_brings_nobody_back_into_a_channel() {
+    let mut cluster = team();
+    cluster.by("ada", create("plans")).expect("created");
+    let renew = |cluster: &mut Cluster, change| {
+        let at = cluster.done("ada", Proof::Gateway, change_group("ops", change));
+        for step in [GroupChange::Renew(vec![user("bob")]), GroupChange::Renewed(at)] {
+            cluster.by("ada", change_group("ops", step)).expect("renewed");
+        }
+        cluster.read("bob", ReadMemberships { user: user("bob") }).expect("a list").contains(&channel("plans"))
+    };
+    assert!(renew(&mut cluster, GroupChange::Channels(vec![channel("plans")])));
+    cluster.by("bob", RemoveMember { channel: channel("plans"), member: user("bob") }).expect("left");
+    assert!(!renew(&mut cluster, GroupChange::Role(Some(GroupRole::Admin))));
+    let many = change_group("ops", GroupChange::Channels(vec![channel("plans"); 21]));
+    assert_eq!(cluster.by("ada", many), refused(PeopleRefusal::TooManyChannels.into()));
+}

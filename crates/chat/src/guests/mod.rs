@@ -67,7 +67,7 @@ pub(crate) fn set_reach(
 }
 
 /// Takes the user out of the chosen channels. Direct conversations stay.
-pub(crate) fn leave_channels(
+fn leave_channels(
     context: &mut Context<'_, '_, '_>,
     user: &UserName,
     is_chosen: impl Fn(&Overlay<'_>, &ChannelName) -> Result<bool>,
@@ -78,6 +78,16 @@ pub(crate) fn leave_channels(
         }
     }
     Ok(())
+}
+
+/// Makes a member a guest without an end date. The guest leaves the public channels that `is_kept` does not name.
+pub(crate) fn demote(
+    context: &mut Context<'_, '_, '_>,
+    user: &UserName,
+    is_kept: impl Fn(&Overlay<'_>, &ChannelName) -> Result<bool>,
+) -> Result<(), Failure> {
+    set_reach(context, user, (Reach::Guest, None))?;
+    Ok(leave_channels(context, user, |store, channel| Ok(!channel.is_private() && !is_kept(store, channel)?))?)
 }
 
 /// The channels and the end of a guest.

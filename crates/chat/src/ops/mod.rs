@@ -4,6 +4,7 @@
 //! the end, and never move or remove one.
 
 pub(crate) mod apply;
+mod effects;
 mod growth;
 pub(crate) mod outcome;
 mod rules;

@@ -93,7 +93,7 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
         },
         // Bots see addresses, and post to read-only channels.
         Action::SetAccountAttribute(set) if matches!(*set.attribute, AccountAttribute::Kind(_)) => {
-            require(!reach::is_guest(store, &set.user)?, PeopleRefusal::NoBot(set.user.clone()).into())
+            require(!reach::is_guest(store, &set.user)?, PeopleRefusal::GuestAsBot(set.user.clone()).into())
         }
         Action::ChangeEmail(changed) => {
             provisioning::require_free(store, &changed.user, |listing| listing.person.address.is_some())?;

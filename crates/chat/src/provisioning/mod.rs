@@ -8,15 +8,16 @@
 //! | --- | --- |
 //! | `p`, user | the user's listing |
 //! | `i` or `l`, source, hash | the user with this stable id, or with this login in lower case |
+//! | `b`, source, hash | the user with this stable id, who was blocked when the directory was turned off |
 //! | `w`, source, hash | the user who waits for this address, which another account has |
 
+mod address;
 pub mod ops;
 pub mod reads;
 
 use crate::accounts::attributes;
 use crate::accounts::{self, audit};
 use crate::groups::roles;
-use crate::mail::addresses;
 use crate::request::context::Context;
 use crate::table::failure::{Failure, require};
 use crate::table::keys::{self, compose};
@@ -60,12 +61,12 @@ fn id_key(source: Source, id: &str) -> Vec<u8> {
     index_key("i", source, id)
 }
 
-fn login_key(source: Source, login: &str) -> Vec<u8> {
-    index_key("l", source, &login.to_lowercase())
+fn blocked_key(source: Source, id: &str) -> Vec<u8> {
+    index_key("b", source, id)
 }
 
-fn waiting_key(source: Source, address: &EmailAddress) -> Vec<u8> {
-    index_key("w", source, &address.as_str().to_ascii_lowercase())
+fn login_key(source: Source, login: &str) -> Vec<u8> {
+    index_key("l", source, &login.to_lowercase())
 }
 
 pub(crate) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Listing>> {
@@ -119,21 +120,11 @@ impl Listing {
         Ok(())
     }
 
-    /// Makes the account agree with this listing. An address that it gives up goes to the person who waits for it.
+    /// Makes the account agree with this listing.
     fn impose(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
         let former = attributes::of(context.store, &self.user)?.email;
         self.impose_on_account(context)?;
-        let Some(former) = former else { return Ok(()) };
-        let key = waiting_key(self.source, &former);
-        if let Some(next) = context.store.read::<UserName>(&key)?
-            && addresses::owner(context.store, &former)?.is_none()
-        {
-            context.store.delete(key);
-            if accounts::find_active(context.store, &next)?.is_some() {
-                find(context.store, &next)?.map(|listing| listing.impose_address(context)).transpose()?;
-            }
-        }
-        Ok(())
+        Ok(former.map_or(Ok(()), |former| address::pass_on(context, self.source, &former))?)
     }
 
     fn impose_on_account(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
@@ -158,22 +149,7 @@ impl Listing {
             }
             (true, false) => {}
         }
-        Ok(self.impose_address(context)?)
-    }
-
-    /// If another account has the address, this one has none, and waits. Its former address may get a new owner.
-    fn impose_address(&self, context: &mut Context<'_, '_, '_>) -> Result<()> {
-        let Some(address) = &self.person.address else { return Ok(()) };
-        let owner = addresses::owner(context.store, address)?;
-        let wanted = owner.is_none_or(|owner| owner == self.user).then_some(address);
-        if wanted.is_none() {
-            context.store.put(waiting_key(self.source, address), encode(&self.user));
-        }
-        if attributes::of(context.store, &self.user)?.email.as_ref() != wanted {
-            addresses::set(context, &self.user, wanted)?;
-            audit::add(context, AccountChange::EmailChanged { user: self.user.clone() })?;
-        }
-        Ok(())
+        Ok(address::claim(context, self)?)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Follow the company's directory, and end an admin's block.
 
-use super::{Listing, Person, find, forget, id_key, login_key};
+use super::{Listing, Person, blocked_key, find, forget, id_key, login_key};
 use crate::accounts::{self, Record, attributes, audit};
 use crate::mail::addresses;
 use crate::request::context::Context;
@@ -9,7 +9,7 @@ use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
-use crate::table::overlay::Overlay;
+use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::{PeopleRefusal, Reach, Source};
@@ -69,10 +69,13 @@ impl PersonChange {
         let known = find(context.store, &user)?;
         match (self, known) {
             (Self::List { person, is_guest, .. } | Self::Update { person, is_guest, .. }, known) => {
-                if known.is_none() {
-                    adopt(context, source, &user, (person, *is_guest))?;
-                }
-                let is_blocked = known.is_some_and(|known| known.is_blocked);
+                let is_blocked = match known {
+                    Some(known) => known.is_blocked,
+                    None => {
+                        adopt(context, source, &user, (person, *is_guest))?;
+                        take_block(context.store, &blocked_key(source, &person.id), &user)?
+                    }
+                };
                 let listing = Listing { user, source, person: person.clone(), is_blocked };
                 listing.put(context.store)?;
                 if *is_guest && !reach::is_guest(context.store, &listing.user)? {
@@ -85,9 +88,24 @@ impl PersonChange {
                 groups::leave(context, &user, |_| true)?;
                 Ok(forget(context.store, &user)?)
             }
-            (Self::Delete(_) | Self::Release(_), _) => Ok(forget(context.store, &user)?),
+            (Self::Release(_), Some(known)) => {
+                if known.is_blocked && !known.person.id.is_empty() {
+                    context.store.put(blocked_key(source, &known.person.id), encode(&user));
+                }
+                Ok(forget(context.store, &user)?)
+            }
+            (Self::Delete(_) | Self::Release(_), None) => Ok(()),
         }
     }
+}
+
+/// Whether a block from an earlier use of the directory still holds.
+fn take_block(store: &mut Overlay<'_>, key: &[u8], user: &UserName) -> Result<bool> {
+    let was_blocked = store.has(key)?;
+    if was_blocked {
+        store.delete(key.to_vec());
+    }
+    Ok(was_blocked && accounts::find_active(store, user)?.is_none())
 }
 
 /// The account with this stable id. Or else the person's account with this confirmed address, if no directory has it.
@@ -96,7 +114,7 @@ fn matched(store: &Overlay<'_>, source: Source, person: &Person) -> Result<Optio
         return Ok(Some(user));
     }
     let owner = person.address.as_ref().map(|address| addresses::owner(store, address)).transpose()?.flatten();
-    let Some(user) = owner else { return Ok(None) };
+    let Some(user) = store.read(&blocked_key(source, &person.id))?.or(owner) else { return Ok(None) };
     Ok((find(store, &user)?.is_none() && !attributes::is_bot(store, &user)?).then_some(user))
 }
 

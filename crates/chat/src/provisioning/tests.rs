@@ -49,3 +49,15 @@ fn neither_an_admin_nor_the_directory_undoes_the_removal_of_the_other() {
     cluster.by("ada", UnblockUser { user: user("kim") }).expect("unblocked");
     assert!(!profile(&cluster, "kim").account.is_disabled);
 }
+
+#[test]
+fn a_block_outlasts_a_pause_of_the_directory_and_no_erasure_ends_it() {
+    let mut cluster = Cluster::team(11);
+    list(&mut cluster, ("1", "kim"), "kim@example.org", true);
+    cluster.by("ada", DisableUser { user: user("kim") }).expect("blocked");
+    let erased = cluster.try_it("operator", Proof::Operator, EraseProfile { user: user("kim") });
+    assert_eq!(erased, refused(PeopleRefusal::Managed(user("kim")).into()));
+    cluster.operate(ChangePeople { source: Source::Ldap, changes: vec![PersonChange::Release(user("kim"))] });
+    assert_eq!(list(&mut cluster, ("1", "kim"), "kim@example.org", true), "kim");
+    assert!(profile(&cluster, "kim").account.is_disabled);
+}

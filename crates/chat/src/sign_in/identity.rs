@@ -150,10 +150,21 @@ impl Visitor {
             .as_ref()
             .is_some_and(|identity| identity.is_guest || (identity.is_vouched && !self.is_outside(&rules)));
         ensure(self.is_allowed || is_kept, self.not_allowed())?;
-        if let Some(identity) = known {
-            return ensure(!identity.is_suspended, SignInRefusal::Removed).map(|()| None);
+        match known {
+            Some(identity) if identity.is_suspended => self.successor(store, &rules).map(Some),
+            Some(_) => Ok(None),
+            None => {
+                self.claimed(store, &rules)?.map_or_else(|| accounts::free_handle(store, &self.handle), Ok).map(Some)
+            }
         }
-        self.claimed(store, &rules)?.map_or_else(|| accounts::free_handle(store, &self.handle), Ok).map(Some)
+    }
+
+    /// The new account of a removed person whom the company's directory has listed again.
+    fn successor(&self, store: &Overlay<'_>, rules: &SignInRules) -> Result<UserName, Failure> {
+        match Failure::separate_fatal(self.claimed(store, rules))? {
+            Ok(Some(user)) if store.has(&keys::listing(&user))? => Ok(user),
+            Ok(_) | Err(_) => Err(Refusal::SignIn(SignInRefusal::Removed).into()),
+        }
     }
 
     /// The account with the person's address.
@@ -198,7 +209,10 @@ impl Visitor {
         let found = accounts::find(context.store, user)?;
         let mut account = found.clone().unwrap_or_else(|| Record::new(context.at, false));
         account.display_name = account.display_name.or_else(|| self.name.clone());
-        account.seen_at = Some(context.wall);
+        // The first use of the session sets it. A person whom a group makes a guest before that has seen no join link.
+        if !context.has(Feature::People) {
+            account.seen_at = Some(context.wall);
+        }
         accounts::put(context.store, user, &account);
         if found.is_none() {
             audit::add_and_emit(context, AccountChange::Added { user: user.clone(), is_admin: false })?;

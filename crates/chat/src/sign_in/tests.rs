@@ -307,3 +307,26 @@ fn a_link_from_before_the_second_factor_signs_nobody_on() {
     cluster.done("bob", Proof::Gateway, of_bob(FactorChange::Add { factor, kept: None }));
     assert!(sign_on(cluster, Visitor { voucher: Some(token(9)), ..visitor(1, "x") }).is_err());
 }
+
+#[test]
+fn a_person_whom_the_directory_deletes_and_lists_again_signs_in_to_the_new_account() {
+    let mut cluster = team();
+    cluster.upgrade(11);
+    let address = EmailAddress::new("kim@example.org").ok();
+    let person = Person { login: "kim".into(), address, is_active: true, ..Person::default() };
+    let list = PersonChange::List { person, wish: user("kim"), is_guest: false };
+    let after = |change| {
+        cluster.operate(ChangePeople { source: Source::Scim, changes: vec![change] });
+        sign_on(&mut cluster, visitor(1, "kim"))
+    };
+    let accounts = [list.clone(), PersonChange::Delete(user("kim")), list].map(after);
+    assert_eq!(accounts, [Ok(user("kim")), Err(No::Removed), Ok(user("kim2"))]);
+}
+
+#[test]
+fn a_person_who_is_a_guest_from_the_first_sign_in_leaves_the_join_link_alone() {
+    let mut cluster = team();
+    cluster.upgrade(11);
+    let kim = sign_on(&mut cluster, visitor(1, "kim")).expect("signed on");
+    assert!(!profile(&cluster, kim.as_str()).account.was_used(), "only a used account ends the link as a guest");
+}

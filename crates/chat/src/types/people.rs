@@ -58,10 +58,16 @@ pub enum PeopleRefusal {
     GroupNotFound(UserName),
     #[error("a person or a group has or had the handle {0}; choose another handle")]
     HandleTaken(UserName),
-    #[error("a team has at most 2,000 groups, and a group at most 20 former handles; remove a group first")]
+    #[error("a team has at most 2,000 groups; remove a group first")]
     TooManyGroups,
     #[error("another record of the directory has this name or id; change that one, or choose another name")]
     Duplicate,
+    #[error("a group has at most 20 former handles; choose one of those, or make a new group")]
+    TooManyHandles,
+    #[error("a group has at most 20 default channels; leave some out")]
+    TooManyChannels,
+    #[error("{0} is a guest, and a guest cannot be a bot; make this user a member first")]
+    GuestAsBot(UserName),
 }
 
 impl PeopleRefusal {
@@ -70,11 +76,13 @@ impl PeopleRefusal {
         match self {
             Self::Restricted => "restricted",
             Self::ReadOnly(_) => "channel_read_only",
-            Self::GuestAsAdmin(_) | Self::AccessEnded(_) | Self::NoPerson(_) | Self::NoBot(_) => "account_state",
+            Self::GuestAsAdmin(_) | Self::AccessEnded(_) | Self::NoPerson(_) | Self::NoBot(_) | Self::GuestAsBot(_) => {
+                "account_state"
+            }
             Self::Managed(_) => "managed_by_directory",
             Self::GroupNotFound(_) => "group_not_found",
             Self::HandleTaken(_) => "user_exists",
-            Self::TooManyGroups | Self::Duplicate => "group_conflict",
+            Self::TooManyGroups | Self::Duplicate | Self::TooManyHandles | Self::TooManyChannels => "group_conflict",
         }
     }
 }

@@ -25,6 +25,9 @@ use tokio_rustls::rustls::pki_types::pem::PemObject;
 use url::Url;
 use wire::{PATIENCE, Scope, Wire, WireError};
 
+/// The results `busy`, `unavailable` and `other` say nothing about a password (RFC 4511, appendix A).
+const SERVER_TROUBLES: [u32; 3] = [51, 52, 80];
+
 /// They fit OpenLDAP, 389 Directory Server and Active Directory.
 pub const PEOPLE_FILTER: &str = "(|(objectClass=inetOrgPerson)(&(objectCategory=person)(objectClass=user)))";
 pub const GROUPS_FILTER: &str =
@@ -173,7 +176,7 @@ impl<'a> Ldap<'a> {
         let Some(person) = found.pop().filter(|person| found.is_empty() && person.is_active) else { return Ok(None) };
         match self.wire.bind(&person.dn, password).await {
             Ok(()) => Ok(Some(person)),
-            Err(WireError::Refused { .. }) => Ok(None),
+            Err(WireError::Refused { code, .. }) if !SERVER_TROUBLES.contains(&code) => Ok(None),
             Err(error) => Err(server.fault(&error, Step::SignIn)),
         }
     }

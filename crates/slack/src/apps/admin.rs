@@ -22,16 +22,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
-const CHANGE_ERRORS: &[Code] = &[
-    Code::AppNotFound,
-    Code::AppConflict,
-    Code::UserExists,
-    Code::HandleReserved,
-    Code::PasswordNeeded,
-    Code::SignInNeeded,
-    Code::WrongPassword,
-    Code::TooManyTries,
-];
+const CHANGE_ERRORS: &[Code] = &[Code::AppNotFound, Code::AppConflict, Code::UserExists, Code::HandleReserved];
 
 parameters! {
     /// Lists the apps without their secrets.
@@ -275,7 +266,8 @@ pub fn is_limited(reach: Option<ReachJson>, by_default: bool, warnings: &mut Vec
 impl Call for Create {
     const SPEC: Spec = Spec::new("create_app", Method::POST, "/v1/apps", Rights::Admin)
         .statuses(&[StatusCode::CREATED])
-        .errors(CHANGE_ERRORS);
+        .errors(CHANGE_ERRORS)
+        .confirmed();
     type Body = AppDraft;
     type Answer<'a> = CreatedApp;
 
@@ -295,7 +287,8 @@ impl Call for Create {
 }
 
 impl Call for Change {
-    const SPEC: Spec = Spec::new("change_app", Method::PUT, "/v1/apps/{app}", Rights::Admin).errors(CHANGE_ERRORS);
+    const SPEC: Spec =
+        Spec::new("change_app", Method::PUT, "/v1/apps/{app}", Rights::Admin).errors(CHANGE_ERRORS).confirmed();
     type Body = AppDraft;
     type Answer<'a> = ChangedApp;
 
@@ -326,7 +319,7 @@ impl JsonBody for AppRenewal {
 
 impl Call for Renew {
     const SPEC: Spec =
-        Spec::new("renew_app", Method::POST, "/v1/apps/{app}/secrets", Rights::Admin).errors(CHANGE_ERRORS);
+        Spec::new("renew_app", Method::POST, "/v1/apps/{app}/secrets", Rights::Admin).errors(CHANGE_ERRORS).confirmed();
     type Body = Option<AppRenewal>;
     type Answer<'a> = CreatedApp;
 

@@ -10,7 +10,7 @@ use lockstep_chat::{
     Act, Action, ChannelName, EMPTIED, EmailAddress, FILE_BYTES_DEFAULT, File, FoundGroup, IMPORT_ITEMS_MAX,
     ImportAnswer, ImportLink, ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson,
     ListedFile, Outcome, PAGE_MAX, Profile, ReadAccess, ReadAccounts, ReadAddresses, ReadChannelKey, ReadGroups,
-    ReadImports, ReadPiece, ReadWebhooks, Refusal, TokenKind, TypedRead, UserName,
+    ReadImports, ReadWebhooks, Refusal, TokenKind, TypedRead, UserName,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Answer, OperationError};
@@ -108,9 +108,7 @@ impl Cluster {
 
     /// Whether the bytes of files go beside the store. False in a dry run, which sends none.
     pub async fn takes_manifests(&self) -> Result<bool, Failure> {
-        let Some(operator) = self.operator.as_ref().filter(|_| !self.is_dry_run) else { return Ok(false) };
-        let answer = operator.ask(ReadPiece { id: Timestamp(0), number: 0, is_operator: true }.into()).await?;
-        Ok(answer != Answer::Failed(OperationError::UpgradeUnfinished))
+        Ok(self.operator.is_some() && !self.is_dry_run && self.is_of_version_11().await?)
     }
 
     pub fn files_bytes_max(&self) -> u64 {
@@ -198,8 +196,8 @@ impl Cluster {
         }
     }
 
-    /// Whether the cluster's version knows guests, groups and the read of addresses.
-    pub async fn knows_guests(&self) -> Result<bool, Failure> {
+    /// That version begins manifests, guests, groups and the read of addresses.
+    pub async fn is_of_version_11(&self) -> Result<bool, Failure> {
         let Some(operator) = &self.operator else { return Ok(true) };
         let answer = operator.ask(ReadAddresses { users: Vec::new() }.into()).await?;
         Ok(answer != Answer::Failed(OperationError::UpgradeUnfinished))

@@ -7,6 +7,7 @@ mod plan;
 
 use super::{change_people, editor, groups, label, listings, new_group};
 use crate::error::Failure;
+use crate::service::groups::GroupEditor;
 use crate::service::{ClientService, operator};
 use crate::upkeep::directory::Directory;
 use crate::upkeep::machines::is_first_gateway;
@@ -97,9 +98,19 @@ impl<'a> Sync<'a> {
         change_people(self.service, Source::Ldap, &self.plan.changes).await?;
         let listed = listings(self.service, Source::Ldap).await?;
         let users = BTreeMap::from_iter(listed.iter().map(|listing| (listing.person.id.as_str(), &listing.user)));
+        // All joins come first, so that a move between two groups of admins does not end the role for a moment.
+        let mut leaves = Vec::new();
         for group in &self.lists.groups {
+            let Some((editor, is_changed)) = self.describe(group).await? else { continue };
             let members = self.lists.members(group).filter_map(|person| users.get(person.id.as_str()).copied());
-            report.changes += usize::from(self.follow(group, &members.cloned().collect()).await?);
+            let wanted = BTreeSet::from_iter(members.cloned());
+            let present = BTreeSet::from_iter(editor.members().await?);
+            report.changes += usize::from(is_changed || present != wanted);
+            editor.change(GroupChange::Join(Vec::from_iter(&wanted - &present))).await?;
+            leaves.push((editor, Vec::from_iter(&present - &wanted)));
+        }
+        for (editor, users) in leaves {
+            editor.change(GroupChange::Leave(users)).await?;
         }
         for gone in &self.plan.gone_groups {
             editor(self.service, gone).change(GroupChange::Remove).await?;
@@ -108,20 +119,20 @@ impl<'a> Sync<'a> {
         Ok(report)
     }
 
-    /// Returns whether the group differed.
-    async fn follow(&self, group: &LdapGroup, members: &BTreeSet<UserName>) -> Result<bool, Failure> {
+    /// Adds or renames the group, and tells whether that was needed.
+    async fn describe(&self, group: &LdapGroup) -> Result<Option<(GroupEditor<'_>, bool)>, Failure> {
         let known = self.known_groups.iter().find(|known| known.origin.id == group.id);
         let stored = match known {
             Some(known) => Some(known.clone()),
             None => self.add(group).await?,
         };
-        let Some(stored) = stored else { return Ok(false) };
+        let Some(stored) = stored else { return Ok(None) };
         let editor = editor(self.service, &stored);
         let is_renamed = stored.title != label(&group.name);
         if is_renamed {
             editor.change(GroupChange::Describe(label(&group.name), String::new())).await?;
         }
-        Ok(editor.set_members(&editor.members().await?, members).await? || is_renamed || known.is_none())
+        Ok(Some((editor, is_renamed || known.is_none())))
     }
 
     async fn add(&self, group: &LdapGroup) -> Result<Option<Group>, Failure> {

@@ -187,14 +187,8 @@ impl JsonBody for FactorReset {
 
 impl Call for Reset {
     const SPEC: Spec = Spec::new("reset_factor", Method::POST, "/v1/users/{handle}/second-factor/reset", Rights::Admin)
-        .errors(&[
-            Code::UserNotFound,
-            Code::SecondFactorState,
-            Code::PasswordNeeded,
-            Code::SignInNeeded,
-            Code::WrongPassword,
-            Code::TooManyTries,
-        ]);
+        .errors(&[Code::UserNotFound, Code::SecondFactorState])
+        .confirmed();
     type Body = Option<FactorReset>;
     type Answer<'a> = RemovedFactor;
 

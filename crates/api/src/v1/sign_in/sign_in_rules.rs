@@ -86,7 +86,8 @@ impl JsonBody for SignInPatch {
 
 impl Call for Change {
     const SPEC: Spec = Spec::new("change_sign_in", Method::PATCH, "/v1/team/sign-in", Rights::Admin)
-        .errors(&[Code::SsoOff, Code::PasswordNeeded, Code::SignInNeeded, Code::WrongPassword, Code::TooManyTries])
+        .errors(&[Code::SsoOff])
+        .confirmed()
         .answer_bytes(0);
     type Body = SignInPatch;
     type Answer<'a> = RulesJson;

@@ -128,3 +128,51 @@ impl Reading<'_> {
         causes.into_iter().flatten().collect()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_chat::{Concealed, Label};
+    use serde_json::json;
+
+    #[test]
+    fn a_domain_counts_only_for_a_verified_address_that_the_company_manages() {
+        let provider = Provider {
+            name: Label::new("Google").expect("a name"),
+            issuer: GOOGLE.to_owned(),
+            client_id: String::new(),
+            client_secret: Concealed(String::new()),
+            scopes: Vec::new(),
+            domains: vec!["acme.org".to_owned()],
+            groups: vec!["chat".to_owned()],
+            groups_claim: "roles".to_owned(),
+            allows_anyone: false,
+            trusts_addresses: true,
+        };
+        let visitor = |claims: serde_json::Value| {
+            let claims = &Claims(claims.as_object().expect("an object").clone());
+            Reading { provider: &provider, options: &SignOnOptions::default(), claims }.visitor(None)
+        };
+        for (claims, is_allowed) in [
+            (json!({ "email": "a@ACME.org", "hd": "acme.org" }), true),
+            (json!({ "email": "a@acme.org", "hd": "acme.org", "email_verified": "false" }), false),
+            (json!({ "email": "a@acme.org", "hd": "acme.org", "xms_edov": false }), false),
+            (json!({ "email": "a@acme.org", "email_verified": true }), false),
+            (json!({ "email": "a@notacme.org", "hd": "notacme.org" }), false),
+            (json!({ "roles": "chat" }), true),
+            (json!({ "roles": [7, "chatter"], "groups": ["chat"] }), false),
+        ] {
+            assert_eq!(visitor(claims.clone()).is_allowed, is_allowed, "{claims}");
+        }
+        for (address, is_verified) in [("a@acme.org", false), ("a@gmail.com", true)] {
+            assert_eq!(visitor(json!({ "email": address })).is_verified, is_verified);
+        }
+    }
+
+    #[test]
+    fn a_handle_keeps_the_letters_that_it_may_have() {
+        let handles =
+            ["Zoë O'Neil", "_Ada@acme.org", "李 明"].map(|text| names::guess_handle(text).map(|one| one.to_string()));
+        assert_eq!(handles, [Some("zoe.oneil".to_owned()), Some("ada".to_owned()), None]);
+    }
+}

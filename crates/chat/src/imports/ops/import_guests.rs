@@ -26,11 +26,8 @@ fn make_guest(context: &mut Context<'_, '_, '_>, ImportedPerson { user, .. }: &I
     if is_decided || account.is_admin || account.was_used() || user.is_reserved() {
         return Ok(());
     }
-    guests::set_reach(context, user, (Reach::Guest, None))?;
     // An account that an admin has added is in the team's default channels.
-    Ok(guests::leave_channels(context, user, |store, channel| {
-        Ok(!channel.is_private() && !store.has(&records::listed(channel, user))?)
-    })?)
+    guests::demote(context, user, |store, channel| store.has(&records::listed(channel, user)))
 }
 
 impl Operation for ImportGuests {

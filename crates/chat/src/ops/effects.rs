@@ -1,0 +1,55 @@
+//! The steps that one feature adds to the operations of another. They run after the operation has applied.
+//!
+//! `rules.rs` has the checks that run before it.
+
+use crate::accounts::UserChange;
+use crate::groups::roles;
+use crate::inbox::arrivals;
+use crate::mail::addresses;
+use crate::ops::{Action, AppChange, PostPart};
+use crate::request::context::Context;
+use crate::request::reach;
+use crate::table::failure::Failure;
+use crate::types::feature::Feature;
+use crate::types::people::Reach;
+use crate::{guests, leavers, provisioning, team};
+
+pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
+    match action {
+        Action::UseJoinLink(_) => team::welcome(context, context.user)?,
+        Action::AddUser(added) => team::welcome(context, &added.user)?,
+        Action::DisableUser(disabled) => provisioning::block(context.store, &disabled.user)?,
+        Action::SetReach(set) => roles::settle_admin(context, &set.user)?,
+        Action::CreatePasswordLink(link) if context.has(Feature::AccountRecovery) => {
+            addresses::end_proposal(context, &link.user)?;
+            provisioning::after_link(context, &link.user)?;
+        }
+        Action::ChangeUser(changed)
+            if context.has(Feature::People) && matches!(*changed.change, UserChange::Admin(_)) =>
+        {
+            roles::forget_admin(context.store, &changed.user);
+        }
+        Action::ChangeApp(app)
+            if context.has(Feature::People) && matches!(*app.change, AppChange::Renew(_) | AppChange::Remove) =>
+        {
+            leavers::close_bot(context, &app.name)?;
+        }
+        // A removed app of this name may have been limited.
+        Action::ChangeApp(app)
+            if matches!(*app.change, AppChange::Add { .. })
+                && reach::of(context.store, &app.name)? == Reach::Invited =>
+        {
+            guests::set_reach(context, &app.name, (Reach::Team, None))?;
+        }
+        Action::Post(post) if context.has(Feature::Inbox) && post.channel.is_direct() => {
+            arrivals::posted(context, &post.channel, None)?;
+        }
+        Action::RichPost(rich) if context.has(Feature::Inbox) => {
+            let is_for_active = rich.with.contains(&PostPart::ForActive);
+            let call = rich.with.contains(&PostPart::Everyone).then_some(is_for_active);
+            arrivals::posted(context, &rich.post.channel, call)?;
+        }
+        _ => {}
+    }
+    Ok(())
+}
