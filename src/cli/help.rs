@@ -27,7 +27,7 @@ pub const GROUPS: &[Group] = &[
     Group { title: "Write messages", names: &["post", "edit", "delete", "react", "star"] },
     Group { title: "Read messages", names: &["inbox", "history", "replies", "search", "stars", "tail"] },
     Group { title: "Manage channels", names: &["channels", "conversations", "retain"] },
-    Group { title: "Manage access", names: &["auth", "user", "group", "token", "webhook", "app", "audit"] },
+    Group { title: "Manage access", names: &["auth", "user", "group", "token", "webhook", "app", "emoji", "audit"] },
     Group { title: "Watch a cluster", names: &["status", "why", "health", "verify", "mail"] },
     Group { title: "Change a cluster", names: &["drain", "remove", "prepare-stop", "upgrade", "recover"] },
     Group { title: "Back up and move data", names: &["backup", "restore", "import", "export", "erase"] },

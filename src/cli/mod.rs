@@ -21,7 +21,7 @@ mod lab;
 mod server;
 mod shell;
 
-use accounts::{app, audit, auth, group, retain, token, user, webhook};
+use accounts::{app, audit, auth, emoji, group, retain, token, user, webhook};
 use chat::{channels, conversations, edit, history, inbox, post, react, replies, search, star, stars, tail};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use cluster::{health, init, mail, members, process, recover, renew, set, shutdown, status, verify, why};
@@ -98,6 +98,8 @@ enum Command {
     Webhook(webhook::Webhook),
     /// Manage apps: bots with commands, buttons and stored events
     App(app::App),
+    /// Manage custom emoji: add a folder or a zip, alias, list, remove
+    Emoji(emoji::Arguments),
     /// Order a new certificate now, for example after a revocation
     Renew(renew::Arguments),
     /// Show or change the team's mail, backups, bucket and ping
@@ -222,6 +224,7 @@ fn run(command: Command) -> Result<ExitCode, Failure> {
         Command::Token(arguments) => token::token(&arguments),
         Command::Webhook(arguments) => webhook::run(&arguments),
         Command::App(arguments) => app::run(&arguments),
+        Command::Emoji(arguments) => emoji::run(&arguments),
         Command::Audit(arguments) => audit::audit(&arguments),
         Command::Retain(arguments) => retain::retain(&arguments),
         Command::Erase(arguments) => block_on(erase::run(arguments)),

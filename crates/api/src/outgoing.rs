@@ -29,6 +29,7 @@ pub struct Outgoing {
     pub mailer: watch::Sender<Option<Arc<Mailer>>>,
     has_own_mailer: bool,
     pub mail_timing: MailTiming,
+    pub previews_any_host: bool,
     pub mail_keys: MailKeys,
     /// In the order of `JobName::ALL`.
     pub counts: Arc<[Counts; JobName::ALL.len()]>,
@@ -36,12 +37,16 @@ pub struct Outgoing {
 }
 
 impl Outgoing {
-    pub(crate) fn new(OutgoingOptions { policy, mailer, mail_timing }: OutgoingOptions, secret: &str) -> Self {
+    pub(crate) fn new(
+        OutgoingOptions { policy, mailer, mail_timing, previews_any_host }: OutgoingOptions,
+        secret: &str,
+    ) -> Self {
         Self {
             has_own_mailer: mailer.is_some(),
             mailer: watch::Sender::new(mailer.filter(|_| !policy.is_rehearsal()).map(Arc::new)),
             policy,
             mail_timing,
+            previews_any_host,
             mail_keys: MailKeys::new(secret),
             counts: Arc::default(),
             push_key: OnceCell::new(),

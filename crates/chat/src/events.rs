@@ -118,7 +118,7 @@ impl Subject {
         {
             if hides_text {
                 message.text = Text::deleted();
-                notes.retain(|note| !matches!(note, Note::Extras(_)));
+                notes.retain(|note| !matches!(note, Note::Extras(_) | Note::Preview(_)));
             }
             message.starred_by.clear();
             notes.retain(|note| !matches!(note, Note::Reactions(_) | Note::HasReactions | Note::Replies { .. }));
@@ -194,7 +194,8 @@ impl<'k> Subjects<'k> {
             | Change::MessageUnstarred { id, .. }
             | Change::MessageEdited { id, .. }
             | Change::MessageDeleted { id, .. }
-            | Change::MessageReacted { id, .. } => {
+            | Change::MessageReacted { id, .. }
+            | Change::PreviewChanged { id, .. } => {
                 let Ok(NotedMessage { message, notes }) = export::read(self.kv, &ReadMessage { id: *id })? else {
                     return Ok(None);
                 };
@@ -228,7 +229,10 @@ impl<'k> Subjects<'k> {
             | Change::TeamChanged
             | Change::GroupChanged { .. }
             | Change::InboxChanged { .. }
-            | Change::PreferencesChanged { .. } => Subject::Account,
+            | Change::PreferencesChanged { .. }
+            | Change::ListChanged { .. }
+            | Change::ItemArrived { .. }
+            | Change::EmojiChanged => Subject::Account,
         }))
     }
 

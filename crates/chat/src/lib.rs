@@ -16,10 +16,10 @@
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
 //! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`push`], [`mail`], [`sign_in`],
-//!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`].
+//!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`emoji`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
-//! 4. Features that find something: [`inbox`], [`alerts`], [`unread`], [`search`], [`directory`].
-//! 5. Whole messages: [`messages`], [`imports`], [`retention`], [`erasure`].
+//! 4. Features that find something: [`inbox`], [`alerts`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
+//! 5. Whole messages: [`previews`], [`messages`], [`later`], [`imports`], [`retention`], [`erasure`].
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`events`].
 //!
 //! So a feature can lie below `messages` and still answer with messages. It returns a `ChangedMessage` or a
@@ -37,6 +37,8 @@ pub mod alerts;
 pub mod apps;
 pub mod channels;
 pub mod directory;
+pub mod drafts;
+pub mod emoji;
 pub mod erasure;
 pub mod events;
 pub mod export;
@@ -46,11 +48,13 @@ pub mod guests;
 pub mod imports;
 pub mod inbox;
 pub mod jobs;
+pub mod later;
 pub mod leavers;
 pub mod mail;
 pub mod messages;
 pub mod ops;
 mod prelude;
+pub mod previews;
 pub mod provisioning;
 pub mod push;
 pub mod reactions;
@@ -59,6 +63,7 @@ pub mod recall;
 pub mod request;
 pub mod retention;
 pub mod search;
+pub mod sidebar;
 pub mod sign_in;
 pub mod stars;
 pub mod table;

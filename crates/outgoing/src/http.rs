@@ -105,6 +105,11 @@ impl Policy {
         self.with_exception(Url::parse(address).ok().and_then(place).unwrap_or_default())
     }
 
+    /// Whether the operator has allowed the host and the port of this address.
+    pub(crate) fn exempts(&self, url: &Url) -> bool {
+        self.is_exception(url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default())
+    }
+
     fn is_exception(&self, host: &str, port: u16) -> bool {
         self.exceptions().iter().any(|allowed| allowed.eq_ignore_ascii_case(&format!("{host}:{port}")))
     }
@@ -119,9 +124,8 @@ impl Policy {
         let url = Url::parse(address).ok();
         let host = url.as_ref().and_then(Url::host_str).unwrap_or("the address").to_owned();
         let is_allowed = |url: &Url| {
-            let is_exception = self.is_exception(&host, url.port_or_known_default().unwrap_or_default());
             let has_user = !url.username().is_empty() || url.password().is_some();
-            !has_user && (url.scheme() == "https" || (url.scheme() == "http" && is_exception))
+            !has_user && (url.scheme() == "https" || (url.scheme() == "http" && self.exempts(url)))
         };
         let rule = "must be an address with https://, and without a user name";
         url.filter(is_allowed).ok_or_else(|| Fault::new(&host, Step::Address, rule).then(Next::GiveUp))

@@ -19,4 +19,6 @@ pub struct OutgoingOptions {
     /// Without one, the gateway uses the team's mail server.
     pub mailer: Option<Mailer>,
     pub mail_timing: MailTiming,
+    /// Otherwise link previews come only from the allowed hosts.
+    pub previews_any_host: bool,
 }

@@ -12,8 +12,8 @@ use url::Url;
 use web_push_native::p256::PublicKey;
 use web_push_native::{Auth, encrypt};
 
-/// With its encryption, this fills the 4,096 bytes that every push service takes.
-pub const PAYLOAD_BYTES_MAX: usize = 3_993;
+/// Encryption adds 103 bytes. RFC 8030 promises 4,096, but Firefox on Android takes only about 3,070.
+pub const PAYLOAD_BYTES_MAX: usize = 2_590;
 const RECORD_BYTES: u32 = 4_096;
 /// How long a push service keeps a push for a device that is offline.
 const TTL_S: &str = "86400";
@@ -122,6 +122,7 @@ fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<(
         200..300 => return Ok(()),
         404 | 410 => (Step::Answer, "no longer knows the device; turn notifications on there again", Next::Forget),
         401 | 403 => (Step::SignIn, "refuses the signature; check the gateway's clock and gateway.url", retry),
+        400 | 413 => (Step::Answer, "refuses the push", Next::GiveUp),
         408 | 429 | 500.. => (Step::Answer, "is busy or down", retry),
         _ => (Step::Answer, "refuses the push", retry),
     };
@@ -140,7 +141,7 @@ mod tests {
         let to = Subscription { endpoint: "", public_key: &key.public_key().to_sec1_bytes(), secret: &secret };
         for payload in [vec![1; PAYLOAD_BYTES_MAX], vec![2]] {
             let body = to.encrypted(&payload).expect("a body");
-            assert!(body.len() <= 4_096);
+            assert!(body.len() < 2_700);
             assert_eq!(web_push_native::decrypt(body, &key, &secret.into()).ok(), Some(payload));
         }
         assert!(!Subscription { secret: &[9; 15], ..to }.has_valid_keys());

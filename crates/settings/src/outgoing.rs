@@ -42,6 +42,11 @@ impl Settings {
         let policy = Arc::new(self.outgoing_policy()?);
         let mailer = (!self.mail.host.is_empty()).then(|| self.mail.mailer(policy.clone())).transpose()?;
         let [delay, interval] = [self.mail.delay_s, self.mail.spacing_s].map(Duration::from_secs);
-        Ok(OutgoingOptions { policy, mailer, mail_timing: MailTiming { delay, interval } })
+        Ok(OutgoingOptions {
+            policy,
+            mailer,
+            mail_timing: MailTiming { delay, interval },
+            previews_any_host: self.outgoing.preview_any_host,
+        })
     }
 }

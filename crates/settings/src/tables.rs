@@ -265,6 +265,7 @@ pub struct OutgoingSettings {
     pub allowed_hosts: Vec<String>,
     pub tls_authority: PathBuf,
     pub rehearsal: bool,
+    pub preview_any_host: bool,
 }
 
 /// The `[witness]` table: a gateway's vote.

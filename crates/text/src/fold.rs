@@ -77,3 +77,9 @@ pub fn contains_at_word_start(text: &str, words: &str) -> bool {
     // `match_indices` would skip a match that overlaps a rejected one.
     is_anywhere || text.char_indices().any(|(at, _)| begins(at) && text[at..].starts_with(words))
 }
+
+/// Whether a word may begin or end at this index. In scripts without spaces, it may do so anywhere.
+pub fn is_word_edge(text: &str, at: usize) -> bool {
+    let joins = |letter: char| is_letter(letter) && !is_unspaced(letter);
+    text.split_at_checked(at).is_some_and(|(before, after)| !(before.ends_with(joins) && after.starts_with(joins)))
+}

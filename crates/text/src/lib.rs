@@ -8,7 +8,9 @@
 
 mod angles;
 mod blocks;
+mod emoji;
 mod fold;
+mod harmless;
 pub mod ids;
 mod inline;
 mod letters;
@@ -21,7 +23,9 @@ mod tokens;
 
 pub use angles::{escaped, people_in_angles};
 pub use blocks::parse;
-pub use fold::{contains_at_word_start, fold, without_accents};
+pub use emoji::emoji_of;
+pub use fold::{contains_at_word_start, fold, is_word_edge, without_accents};
+pub use harmless::{harmless, is_unsafe};
 pub use parts::{Block, BlockKind, Span, SpanKind, Style};
 pub use plain::{MENTIONED_MAX, Parts, has_markup};
 pub use strict::strict;

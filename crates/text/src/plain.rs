@@ -78,15 +78,25 @@ impl Parts {
 
     /// Like `plain`, with the display names that `name_of` gives for the mentioned handles.
     pub fn plain_with_names<'n>(&self, name_of: impl Fn(&str) -> Option<&'n str>) -> String {
+        self.written(|span| Some(format!("@{}", (span.kind == SpanKind::Mention).then(|| name_of(&span.target))??)))
+    }
+
+    /// Like `plain_with_names`, with the pictures of the standard emoji.
+    pub fn for_people<'n>(&self, name_of: impl Fn(&str) -> Option<&'n str>) -> String {
+        self.written(|span| match span.kind {
+            SpanKind::Mention => Some(format!("@{}", name_of(&span.target)?)),
+            SpanKind::Emoji => crate::emoji_of(&span.target),
+            SpanKind::Text | SpanKind::Code | SpanKind::Channel | SpanKind::Group | SpanKind::Date => None,
+        })
+    }
+
+    fn written(&self, replacement: impl Fn(&Span) -> Option<String>) -> String {
         let mut text = String::new();
         for (place, block) in self.blocks.iter().enumerate() {
             text.extend((place > 0).then_some('\n'));
             text += &block.marker();
             for span in &block.spans {
-                match (span.kind == SpanKind::Mention).then(|| name_of(&span.target)).flatten() {
-                    Some(name) => text.extend(["@", name]),
-                    None => text += &span.text,
-                }
+                text += replacement(span).as_ref().unwrap_or(&span.text);
             }
         }
         text

@@ -6,6 +6,7 @@
 pub mod app;
 pub mod audit;
 pub mod auth;
+pub mod emoji;
 pub mod group;
 mod guests;
 pub mod invitations;

@@ -28,6 +28,8 @@ fn line(item: &Value) -> String {
         Some("direct") => "direct  ",
         Some("reply") => "reply   ",
         Some("everyone") => "@channel",
+        Some("keyword") => "keyword ",
+        Some("reminder") => "reminder",
         Some(_) => "channel ",
         None => "saved   ",
     };

@@ -2,6 +2,7 @@
 //! the cursor, clear the screen or forge a line.
 
 use lockstep_console::output::say;
+use lockstep_text::is_unsafe;
 use serde_json::Value;
 
 /// The text with its control characters made visible; tabs become spaces.
@@ -11,12 +12,6 @@ pub fn safe(text: &str) -> String {
 
 fn visible(c: char) -> String {
     if is_unsafe(c) { c.escape_unicode().to_string() } else { c.to_string() }
-}
-
-/// Line separators, directional overrides and the like can make a line read as another one.
-fn is_unsafe(c: char) -> bool {
-    c.is_control()
-        || matches!(c, '\u{61C}' | '\u{200E}' | '\u{200F}' | '\u{2028}'..='\u{202E}' | '\u{2066}'..='\u{2069}')
 }
 
 /// The same JSON, with escapes for the unsafe characters that JSON allows in strings.
@@ -92,7 +87,11 @@ fn line(message: &Value, channel_label: &str) -> String {
     let lines = text_lines(message).into_iter();
     let files = message["files"].as_array().into_iter().flatten();
     let files = files.map(|file| format!("file {}: /v1/files/{}", field(file, "name"), field(file, "id")));
-    let text = lines.chain(files).collect::<Vec<_>>().join("\n    ");
+    let forwarded = message.get("forwarded").into_iter().flat_map(|copy| {
+        let quoted = text_lines(copy).into_iter().map(|line| format!("> {line}"));
+        [format!("forwarded from {}:", field(copy, "user"))].into_iter().chain(quoted)
+    });
+    let text = lines.chain(forwarded).chain(files).collect::<Vec<_>>().join("\n    ");
     let (at, user, id) = (moment(&field(message, "posted_at")), field(message, "user"), field(message, "id"));
     format!("{at}  {channel_label}{user}  [{id}]{stars}{reactions}{thread}{mark}\n    {text}")
 }

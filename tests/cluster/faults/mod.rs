@@ -11,4 +11,5 @@ mod full_disks;
 mod joins;
 mod leaving;
 mod partitions;
+mod timers;
 mod verify;

@@ -162,3 +162,18 @@ fn another_gateway_takes_over_the_waiting_and_the_new_pushes() {
     assert_eq!((&repeated.topic, &repeated.notification["data"]), (&refused.topic, &refused.notification["data"]));
     assert_ne!(repeated.topic, later.topic);
 }
+
+#[test]
+fn a_push_that_can_never_pass_does_not_hold_up_the_next_one() {
+    let service = PushService::start();
+    let (cluster, [ada, bob]) = small(&service, 1);
+    let (ada, bob) = (Person(&cluster, &ada), Person(&cluster, &bob));
+    service.answer("phone", 413);
+    service.subscribe(&bob, "phone");
+    say(&ada, "one", "@bob large");
+    service.wait_for("phone", "@bob large", 413);
+    service.answer("phone", 201);
+    say(&ada, "two", "@bob small");
+    service.wait_for("phone", "@bob small", 201);
+    assert_eq!(service.bodies("phone"), ["@bob small"]);
+}

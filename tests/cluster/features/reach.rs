@@ -5,10 +5,13 @@
 
 use super::rights::asked;
 use crate::support::accounts::{Person, add_user, closed, operate, operator};
-use crate::support::harness::{Cluster, SMALL};
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, Plan, SMALL};
 use crate::support::http::Request;
 use crate::support::samples::GIF;
 use crate::support::streams::events;
+use crate::support::times::in_seconds;
+use crate::support::web_site::WebSite;
 use crate::support::web_socket::Wire;
 use lockstep::gateway::routes;
 use lockstep_api::call::{Rights, Route};
@@ -27,6 +30,7 @@ struct Things {
     channel: String,
     message: String,
     file: String,
+    scheduled: String,
     user: String,
     picture: String,
     group: String,
@@ -34,6 +38,7 @@ struct Things {
 
 struct World {
     cluster: Cluster,
+    site: WebSite,
     /// The token of the member who owns all hidden things.
     owner: String,
     admin: String,
@@ -48,22 +53,31 @@ fn text(value: &Value) -> String {
 }
 
 /// Fills a channel with a thread, a file and all that can hang on a message.
-fn fill(owner: &Person<'_>, channel: &str, mark: &str) -> (String, String) {
+fn fill(owner: &Person<'_>, site: &WebSite, channel: &str, mark: &str) -> (String, String) {
     let path = format!("/v1/channels/{channel}/files?name={mark}.txt");
     let upload = Request::text(&path, mark).with("Authorization", owner.1);
     let file = text(&owner.0.insist(&upload).json["file"]["id"]);
-    let id = owner
-        .posts(channel, &json!({ "text": format!("word {mark} @gus @bob @channel @{PEOPLE}-group"), "files": [file] }));
+    let words =
+        format!("word {mark} @gus @bob @channel @{PEOPLE}-group {}", site.link(&format!("/page?/picture.gif?{mark}")));
+    let id = owner.posts(channel, &json!({ "text": words, "files": [file] }));
     owner.posts(channel, &json!({ "text": format!("word {mark} @gus"), "thread": id }));
     owner.does("PUT", &format!("/v1/messages/{id}/star"), &Value::Null);
     owner.does("PUT", &format!("/v1/messages/{id}/reactions?name={mark}"), &Value::Null);
     owner.does("PATCH", &format!("/v1/channels/{channel}"), &json!({ "topic": mark }));
+    owner.posts(channel, &json!({ "text": "word", "forward": id }));
+    owner.does("PUT", &format!("/v1/messages/{id}/reminder"), &json!({ "at": in_seconds(3_600) }));
+    owner.does("POST", &format!("/v1/channels/{channel}/scheduled"), &json!({ "text": mark, "at": in_seconds(3_600) }));
+    owner.does("PUT", &format!("/v1/channels/{channel}/draft"), &json!({ "text": mark, "thread": id }));
+    let has_preview =
+        || !owner.does("GET", &format!("/v1/messages/{id}"), &Value::Null)["message"]["preview"].is_null();
+    eventually("the preview", || has_preview().then_some(()));
     (id, file)
 }
 
 impl World {
     fn new() -> Self {
-        let (cluster, tokens) = closed(SMALL);
+        let site = WebSite::start();
+        let (cluster, tokens) = closed(Plan { settings: site.settings(), ..SMALL });
         let (user, group) = (format!("{PEOPLE}-user"), format!("{PEOPLE}-group"));
         let token = format!("Bearer {}", add_user(&cluster, &user));
         let (owner, admin) = (Person(&cluster, &token), Person(&cluster, &tokens["admin"]));
@@ -75,15 +89,18 @@ impl World {
         owner.does("POST", &format!("/v1/channels/{channel}/members"), &json!({ "handle": user }));
         owner.does("PATCH", &format!("/v1/channels/{channel}"), &json!({ "name": "alias" }));
         admin.does("PATCH", "/v1/team", &json!({ "default_channels": [channel] }));
+        admin.does("PATCH", "/v1/team", &json!({ "link_previews": true }));
+        owner.does("PUT", "/v1/emoji/party/alias", &json!({ "of": "tada" }));
         admin.does("POST", "/v1/groups", &json!({ "handle": group, "add": [user, "gus"], "channels": [channel] }));
         let picture =
             cluster.insist(&Request::new("PUT", "/v1/me/picture").spelt(GIF.into()).with("Authorization", &token));
         let picture = text(&picture.json["picture"]).replace("/v1/pictures/", "");
-        let (message, file) = fill(&owner, &channel, PUBLIC);
-        let public = Things { channel, message, file, user, picture, group };
+        let (message, file) = fill(&owner, &site, &channel, PUBLIC);
+        let scheduled = text(&owner.does("GET", "/v1/scheduled", &Value::Null)["scheduled"][0]["id"]);
+        let public = Things { channel, message, file, scheduled, user, picture, group };
         let opened = owner.does("POST", "/v1/conversations", &json!({ "title": PRIVATE }));
         let channel = text(&opened["channel"]["name"]);
-        let (message, file) = fill(&owner, &channel, PRIVATE);
+        let (message, file) = fill(&owner, &site, &channel, PRIVATE);
         let private = Things { channel, message, file, ..public.clone() };
         // The guest was a member before, with a mention, a star and a followed thread out there.
         Person(&cluster, &guest).does("PUT", &format!("/v1/messages/{}/star", public.message), &Value::Null);
@@ -95,7 +112,7 @@ impl World {
             ("app", format!("Bearer {}", text(&app["bot_token"])), &[PRIVATE, PUBLIC]),
             ("member", tokens["member"].clone(), &[PRIVATE]),
         ];
-        Self { admin: tokens["admin"].clone(), cluster, owner: token, public, private, callers }
+        Self { admin: tokens["admin"].clone(), cluster, site, owner: token, public, private, callers }
     }
 
     /// The things that are hidden with these marks, and twins of them that do not exist.
@@ -110,6 +127,7 @@ impl World {
                 channel: channel.into(),
                 message: "1700000000.000001".into(),
                 file: "1700000000.000002".into(),
+                scheduled: "1700000000.000004".into(),
                 ..one.clone()
             };
             if marks.contains(&PEOPLE) {
@@ -183,6 +201,7 @@ impl Things {
             "channel" => &self.channel,
             "id" if route.spec.path.contains("/files/") => &self.file,
             "id" if route.spec.path.contains("/pictures/") => &self.picture,
+            "id" if route.spec.path.starts_with("/v1/scheduled/") => &self.scheduled,
             "id" | "thread" | "message" => &self.message,
             "handle" | "user" | "member" | "names" => &self.user,
             "group" => &self.group,
@@ -223,6 +242,7 @@ impl Things {
             "ts": self.message, "timestamp": self.message, "message_ts": self.message, "text": "hi", "topic": "t", "purpose": "p",
             "name": "tada", "file": format!("F{}", self.file.replace('.', "")), "query": "word", "include_users": true,
             "types": "public_channel,private_channel,im,mpim", "email": "a@example.org", "bot": slack::bot_id(&self.user),
+            "post_at": jiff::Timestamp::now().as_second() + 3_600, "scheduled_message_id": format!("Q{}", self.scheduled.replace('.', "")),
         });
         ("POST".into(), format!("/api/{method}"), body.to_string())
     }
@@ -251,6 +271,9 @@ fn reach_no_call_or_method_shows_anything_outside() {
             world.walk(&mut wrong, |things| things.request(route, &chosen));
         }
     }
+    let forward = |things: &Things| json!({ "text": "x", "forward": things.message }).to_string();
+    world.walk(&mut wrong, |things| ("POST".into(), "/v1/channels/shared/messages".into(), forward(things)));
+    world.walk(&mut wrong, |_| ("GET".into(), "/v1/inbox?list=mentions".into(), String::new()));
     let source = [
         include_str!("../../../crates/slack/src/methods/table.rs"),
         include_str!("../../../crates/slack/src/routes.rs"),
@@ -305,8 +328,8 @@ fn reach_no_stream_shows_anything_outside() {
     owner.does("PATCH", "/v1/me", &json!({ "status": "busy" }));
     owner.does("PUT", &format!("/v1/channels/{PUBLIC}-new"), &Value::Null);
     admin.does("PATCH", &format!("/v1/groups/{}", world.public.group), &json!({ "title": "T" }));
-    fill(&owner, &world.public.channel, &format!("{PUBLIC}2"));
-    fill(&owner, &world.private.channel, &format!("{PRIVATE}2"));
+    fill(&owner, &world.site, &world.public.channel, &format!("{PUBLIC}2"));
+    fill(&owner, &world.site, &world.private.channel, &format!("{PRIVATE}2"));
     admin.posts("shared", &json!({ "text": LAST }));
     for ((name, _, marks), (sent, sockets)) in world.callers.iter().zip(&mut streams) {
         let check = |items: &mut dyn Iterator<Item = Value>| {

@@ -72,7 +72,7 @@ pub(super) fn asked(route: &Route) -> (String, String) {
         };
     }
     let body = json!((call.describe_body)(&mut Schemas::default()));
-    if ["set_picture", "set_thumbnail"].contains(&route.spec.label) {
+    if ["set_picture", "set_thumbnail", "add_emoji"].contains(&route.spec.label) {
         return (path, crate::support::samples::GIF.to_owned());
     }
     // An upload takes any bytes.

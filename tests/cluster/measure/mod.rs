@@ -11,3 +11,4 @@ mod messages;
 mod page;
 mod people;
 mod push;
+mod timers;

@@ -27,5 +27,7 @@ pub mod slapd;
 pub mod small_disk;
 pub mod streams;
 pub mod team;
+pub mod times;
 pub mod view;
+pub mod web_site;
 pub mod web_socket;

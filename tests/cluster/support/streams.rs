@@ -20,9 +20,14 @@ pub fn signals(gateway: SocketAddr, token: &str) -> impl Iterator<Item = Value> 
 
 /// The events from now on.
 pub fn events(cluster: &Cluster, bearer: &str) -> impl Iterator<Item = Value> + use<> {
+    events_at(cluster, bearer, "/v1/events")
+}
+
+/// `path` may have a query.
+pub fn events_at(cluster: &Cluster, bearer: &str, path: &str) -> impl Iterator<Item = Value> + use<> {
     let mut stream = TcpStream::connect(cluster.client_ports[0]).expect("a connection");
     stream.set_read_timeout(Some(Duration::from_secs(60))).expect("a limit");
-    write!(stream, "GET /v1/events HTTP/1.1\r\nHost: test\r\nAuthorization: {bearer}\r\n\r\n").expect("sent");
+    write!(stream, "GET {path} HTTP/1.1\r\nHost: test\r\nAuthorization: {bearer}\r\n\r\n").expect("sent");
     let mut lines = BufReader::new(stream).lines().map_while(Result::ok);
     assert!(lines.by_ref().any(|line| line.starts_with("id: ")), "the stream has begun");
     lines.filter_map(|line| serde_json::from_str(line.strip_prefix("data: ")?).ok())

@@ -58,6 +58,8 @@ codes! {
     DeviceNotFound: NOT_FOUND, "device_not_found", "The caller has no such device. Its session may have ended.";
     AppNotFound: NOT_FOUND, "app_not_found", "No app has this name, or its bot is disabled.";
     GroupNotFound: NOT_FOUND, "group_not_found", "There is no group with this handle.";
+    ScheduledNotFound: NOT_FOUND, "scheduled_not_found", "The caller has no such scheduled message. It may have been sent.";
+    EmojiNotFound: NOT_FOUND, "emoji_not_found", "There is no custom emoji with this name.";
     UnknownCommand: NOT_FOUND, "unknown_command", "No app has this command. Nothing was posted.";
     MethodNotAllowed: METHOD_NOT_ALLOWED, "method_not_allowed", "The header `Allow` lists the methods of this path.";
     RequestTimeout: REQUEST_TIMEOUT, "request_timeout", "The body did not come in time.";
@@ -68,6 +70,8 @@ codes! {
     WebhookAccountTaken: CONFLICT, "webhook_account_taken", "A person has the account `webhook`. `lockstep status` names the remedy.";
     HandleReserved: CONFLICT, "handle_reserved", "`operator` stands for the command line. Choose another handle.";
     NameTaken: CONFLICT, "name_taken", "Another channel has or had this name. Choose another one.";
+    EmojiTaken: CONFLICT, "emoji_taken", "A standard or a custom emoji has this name.";
+    ChangedMeanwhile: CONFLICT, "changed_meanwhile", "Another device has changed it. Read it again, and repeat the change.";
     EmailTaken: CONFLICT, "email_taken", "Another account has this e-mail address.";
     AccountState: CONFLICT, "account_state", "This does not fit a guest, a bot or a person. `detail` has the next step.";
     ManagedByDirectory: CONFLICT, "managed_by_directory", "The company's directory decides this. Change it there.";
@@ -108,6 +112,7 @@ codes! {
     NoEmail: UNPROCESSABLE_ENTITY, "no_email", "The account has no e-mail address.";
     AccountInUse: UNPROCESSABLE_ENTITY, "account_in_use", "Only the user or an operator sets the address of an account that was used.";
     LastAdmin: UNPROCESSABLE_ENTITY, "last_admin", "Add another admin first.";
+    TooManyKept: UNPROCESSABLE_ENTITY, "too_many_kept", "The list of scheduled messages, reminders, drafts or emoji is full. Remove some first.";
     TooManyTokens: UNPROCESSABLE_ENTITY, "too_many_tokens", "Revoke a token first.";
     SecondFactorState: UNPROCESSABLE_ENTITY, "second_factor_state", "The account has a second factor already, or has none to change.";
     SsoOff: UNPROCESSABLE_ENTITY, "sso_off", "The team has no provider, or the caller's account is not connected to it.";

@@ -74,8 +74,8 @@ async fn acquire<'a>(
 ) -> Result<Option<Lease<'a>>, Failure> {
     let read = async || Ok::<_, Failure>(api.service.read_as_operator(ReadJobs).await?.remove(&job));
     let known = read().await?;
-    // The first device begins the push job, and the first app that of apps. Until then, nothing is written for them.
-    if known.is_none() && matches!(job, JobName::Push | JobName::Apps) {
+    // The first use of its feature begins a job, such as the first device. Until then, nothing is written for it.
+    if known.is_none() && job != JobName::Mail {
         return Ok(None);
     }
     let current = known.and_then(|known| known.lease);

@@ -5,10 +5,15 @@ use super::lease::Lease;
 use super::quiet::is_quiet;
 use crate::limits::semaphore::KeyedSemaphore;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Device, Excerpt, Missed, News, Receiver, RemoveDevice, Subscribed, Team};
+use lockstep_chat::{Device, Excerpt, Missed, News, Reason, Receiver, RemoveDevice, Subscribed, Team};
 use lockstep_outgoing::push::{PAYLOAD_BYTES_MAX, Pusher, Subscription};
-use lockstep_outgoing::{Fault, Next};
+use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_text::harmless;
 use serde_json::{Value, json};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::time::Instant;
 use url::{Origin, Url};
@@ -19,11 +24,35 @@ const REQUESTS_PER_HOST_MAX: usize = 64;
 /// After this time, the items are read again before the next push. With the request's timeout, that is below 15 s.
 const FRESH_FOR: Duration = Duration::from_secs(2);
 
+/// A device is forgotten if its service has refused the signature for this long. That is time to mend a wrong clock.
+const REFUSED_FOR: Duration = Duration::from_secs(3 * 24 * 3_600);
+
+/// Since when the service of each device refuses the signature, by the device's id.
+#[derive(Default)]
+struct Refusals(RefCell<BTreeMap<Timestamp, Instant>>);
+
+impl Refusals {
+    /// Notes the result of a push, and tells whether to forget the device.
+    fn ends(&self, device: Timestamp, fault: Option<&Fault>, now: Instant) -> bool {
+        let mut all = self.0.borrow_mut();
+        let ends = match fault {
+            Some(fault) if fault.step == Step::SignIn => now - *all.entry(device).or_insert(now) >= REFUSED_FOR,
+            Some(fault) => fault.next == Next::Forget,
+            None => false,
+        };
+        if ends || fault.is_none() {
+            all.remove(&device);
+        }
+        ends
+    }
+}
+
 struct Push<'a> {
     lease: &'a Lease<'a>,
     pusher: Pusher,
     /// By origin. Without the port, a dead port of a vendor's host would take the places of its real service.
     services: KeyedSemaphore<Option<Origin>, REQUESTS_PER_HOST_MAX>,
+    refusals: Refusals,
 }
 
 pub(super) async fn run(lease: &Lease<'_>) {
@@ -31,7 +60,11 @@ pub(super) async fn run(lease: &Lease<'_>) {
     loop {
         match api.outgoing.pusher(&api.service, &api.url).await {
             Ok(pusher) => {
-                return alerts::run(lease, &Push { lease, pusher, services: KeyedSemaphore::default() }).await;
+                return alerts::run(
+                    lease,
+                    &Push { lease, pusher, services: KeyedSemaphore::default(), refusals: Refusals::default() },
+                )
+                .await;
             }
             Err(_) => tokio::time::sleep(FRESH_FOR).await,
         }
@@ -65,12 +98,13 @@ impl Notification<'_> {
         data["path"] = json!(path);
         let navigate = format!("{gateway_url}{path}");
         let payload = |chars_max: usize| {
-            let [title, body] = [title, body].map(|text| text.chars().take(chars_max).collect::<String>());
+            let [title, body] = [title, body].map(|text| harmless(text).chars().take(chars_max).collect::<String>());
             let shown = json!({ "title": title, "body": body, "tag": tag, "navigate": navigate, "data": data });
             json!({ "web_push": 8030, "mutable": true, "notification": shown }).to_string().into_bytes()
         };
-        // In JSON, a character has at most six bytes.
-        Some(payload(usize::MAX)).filter(|whole| whole.len() <= PAYLOAD_BYTES_MAX).unwrap_or_else(|| payload(200))
+        // In JSON, a harmless character has at most four bytes.
+        let fits = |payload: &Vec<u8>| payload.len() <= PAYLOAD_BYTES_MAX;
+        [usize::MAX, 200].into_iter().map(payload).find(fits).unwrap_or_else(|| payload(100))
     }
 
     pub async fn send(&self, pusher: &Pusher, to: &Subscribed, gateway_url: &str) -> Result<(), Fault> {
@@ -87,7 +121,8 @@ fn words(Missed { channel, title, .. }: &Missed, item: &Excerpt, team: &Team) ->
         return (team.name.as_ref().map_or("Lockstep", |name| name.as_str()).to_owned(), "New message".to_owned());
     }
     let is_author_alone = channel.is_direct() && *title == item.author;
-    (if is_author_alone { title.clone() } else { format!("{} in {title}", item.author) }, item.text.clone())
+    let title = if is_author_alone { title.clone() } else { format!("{} in {title}", item.author) };
+    (if item.reason == Reason::Reminder { format!("Reminder: {title}") } else { title }, item.text.clone())
 }
 
 impl Push<'_> {
@@ -134,12 +169,19 @@ impl Medium for Push<'_> {
                 (news, read_at) = (fresh, Instant::now());
             }
             let Some(missed) = news.missed.pop() else { break };
-            match self.send(&device, &missed, &news.team).await {
+            let sent = self.send(&device, &missed, &news.team).await;
+            let ends = self.refusals.ends(device.id, sent.as_ref().err(), Instant::now());
+            match sent {
                 Ok(()) => self.lease.record_success(&host),
-                Err(fault) if fault.next == Next::Forget => {
+                Err(_) if ends => {
                     let remove = RemoveDevice { user: task.receiver.user.clone(), id: device.id };
                     let _ = self.lease.api.service.write_as_operator(remove).await; // The next push tries again.
                     break;
+                }
+                // A push that can never pass must not hold up the other conversations.
+                Err(fault) if fault.next == Next::GiveUp && fault.step == Step::Answer => {
+                    self.lease.record_fault(&fault);
+                    self.lease.counts().given_up.fetch_add(1, Ordering::Relaxed);
                 }
                 Err(fault) => return Err(fault),
             }
@@ -154,9 +196,23 @@ mod tests {
 
     #[test]
     fn every_notification_fits_into_a_push() {
-        let long = "\u{1}".repeat(1_000);
+        let long = "\u{1}🎉".repeat(1_000);
         let path = format!("/c/{}/1700000000.000001", "c".repeat(80));
         let notification = Notification { title: &long, body: &long, tag: &path, path: &path, data: json!({}) };
-        assert!(notification.payload(&"h".repeat(300)).len() <= PAYLOAD_BYTES_MAX);
+        let payload = String::from_utf8(notification.payload(&"h".repeat(300))).expect("JSON");
+        assert!(payload.len() <= PAYLOAD_BYTES_MAX && !payload.contains("u0001"), "{payload}");
+    }
+
+    #[test]
+    fn a_device_is_forgotten_after_days_of_refusals_without_a_success() {
+        let (refusals, begun) = (Refusals::default(), Instant::now());
+        let refused = Fault::new("push.example", Step::SignIn, "403");
+        let ends = |(days, is_refused): (u64, bool)| {
+            refusals.ends(Timestamp(1), is_refused.then_some(&refused), begun + Duration::from_secs(days * 86_400))
+        };
+        assert_eq!(
+            [(0, true), (2, false), (3, true), (5, true), (6, true)].map(ends),
+            [false, false, false, false, true]
+        );
     }
 }

@@ -5,11 +5,12 @@
 use crate::error::Failure;
 use crate::service::ClientService;
 use crate::upkeep::machines;
+use futures_util::future::join_all;
 use lockstep_actors::gateway::ClusterReport;
-use lockstep_chat::{FireTimer, ReadTimers};
+use lockstep_chat::{FireTimer, ReadTimers, TIMERS_MAX, Task, Timer, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::OperationError;
-use std::collections::BTreeMap;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 const POLL: Duration = Duration::from_secs(2);
@@ -35,20 +36,48 @@ pub async fn run(service: ClientService) {
     let mut reading: Option<(Timestamp, Instant)> = None;
     loop {
         tokio::time::sleep(POLL).await;
-        let Ok(timers) = service.read_as_operator(ReadTimers).await else { continue };
+        let Ok(timers) = service.read_as_operator(ReadTimers { after: None }).await else { continue };
         let estimate = reading.filter(|(_, at)| at.elapsed() < READING_LIFE);
         let estimate = estimate.map(|(clock, at)| u128::from(clock.0) + at.elapsed().as_micros());
         if timers.first().is_none_or(|first| estimate.is_some_and(|now| now < first.due_at.0.into())) {
             continue;
         }
         reading = team_clock(&service.cluster().await).map(|clock| (clock, Instant::now()));
-        for timer in timers.into_iter().take_while(|timer| reading.is_some_and(|(now, _)| timer.due_at <= now)) {
-            match service.write_as_operator(FireTimer { timer: timer.into() }).await {
-                // Another gateway was first.
-                Ok(_) | Err(Failure::Operation(OperationError::Refused(_) | OperationError::Aborted)) => {}
-                Err(_) => break,
+        if let Some((now, _)) = reading {
+            let _ = fire_due(&service, timers, now).await; // The next round tries again.
+        }
+    }
+}
+
+/// Fires all timers up to `now`, beginning with this page. A timer that fails holds up only its user's later messages.
+async fn fire_due(service: &ClientService, mut timers: Vec<Timer>, now: Timestamp) -> Result<(), Failure> {
+    let held_up = RefCell::new(BTreeSet::new());
+    loop {
+        timers.retain(|timer| timer.due_at <= now);
+        let after = timers.get(TIMERS_MAX - 1).cloned();
+        // The messages of one user go out one after the other, so that they keep their order.
+        let mut queues = BTreeMap::<_, Vec<_>>::new();
+        let mut others = Vec::new();
+        for timer in timers {
+            match timer.task {
+                Task::Send(user, id) => queues.entry(user).or_default().push(id),
+                Task::EndAccess(_) | Task::Remind(..) => {
+                    others.push(service.write_as_operator(FireTimer { timer: timer.into() }))
+                }
             }
         }
+        let send_all = async |(user, ids): (UserName, Vec<Timestamp>)| {
+            for id in ids {
+                if held_up.borrow().contains(&user) || service.send_if_due(&user, id, now).await.is_err() {
+                    held_up.borrow_mut().insert(user.clone());
+                }
+            }
+        };
+        tokio::join!(join_all(queues.into_iter().map(send_all)), join_all(others));
+        if after.is_none() {
+            return Ok(());
+        }
+        timers = service.read_as_operator(ReadTimers { after }).await?;
     }
 }
 

@@ -1,8 +1,9 @@
 //! The JSON of an account's attributes.
 
 use crate::json::Instant;
-use jiff::tz::TimeZone;
-use lockstep_chat::{AccountAttributes, AccountKind, Invalid, Label, QuietHours, Reach};
+use crate::json::quiet::{QuietDaysJson, QuietHoursJson};
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{AccountAttributes, AccountKind, Label, Reach};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -57,6 +58,15 @@ pub struct AttributesJson {
     /// A short text beside the name.
     #[serde(skip_serializing_if = "Option::is_none")]
     status: Option<String>,
+    /// When the status ends. After that, both fields are left out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    status_until: Option<Instant>,
+    /// A job title.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    title: Option<String>,
+    /// Such as `Europe/Berlin`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    time_zone: Option<String>,
     /// An account without it reaches the whole team.
     #[serde(skip_serializing_if = "Option::is_none")]
     reach: Option<ReachJson>,
@@ -68,6 +78,11 @@ pub struct AttributesJson {
     paused_until: Option<Instant>,
     #[serde(skip_serializing_if = "Option::is_none")]
     quiet_hours: Option<QuietHoursJson>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    quiet_days: Option<QuietDaysJson>,
+    /// A message with one of these words counts like a mention.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    keywords: Option<Vec<String>>,
     /// The confirmed address.
     #[serde(skip_serializing_if = "Option::is_none")]
     email: Option<String>,
@@ -79,46 +94,6 @@ pub struct AttributesJson {
     pub(crate) missed_mail: Option<bool>,
 }
 
-/// The hours of each day without notifications. They may span midnight.
-#[derive(Debug, Serialize, Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-#[schema(as = QuietHours)]
-pub struct QuietHoursJson {
-    /// Such as `22:00`.
-    from: String,
-    to: String,
-    /// Such as `Europe/Berlin`.
-    time_zone: String,
-}
-
-impl From<&QuietHours> for QuietHoursJson {
-    fn from(QuietHours { from, to, zone }: &QuietHours) -> Self {
-        let [from, to] = [from, to].map(|minutes| format!("{:02}:{:02}", minutes / 60, minutes % 60));
-        Self { from, to, time_zone: zone.to_string() }
-    }
-}
-
-impl TryFrom<QuietHoursJson> for QuietHours {
-    type Error = Invalid;
-
-    fn try_from(QuietHoursJson { from, to, time_zone }: QuietHoursJson) -> Result<Self, Invalid> {
-        let minutes = |text: &str| {
-            let (hour, minute) = text.trim().split_once(':')?;
-            let (hour, minute): (u16, u16) = (hour.parse().ok()?, minute.parse().ok()?);
-            (minute < 60 && (hour < 24 || (hour, minute) == (24, 0))).then(|| hour % 24 * 60 + minute)
-        };
-        let times = minutes(&from).zip(minutes(&to)).filter(|(from, to)| from != to);
-        let (from, to) =
-            times.ok_or_else(|| Invalid::new("quiet_hours", "needs two different times, such as 22:00 and 07:00"))?;
-        let zone = TimeZone::get(time_zone.trim()).ok().and_then(|zone| Label::new(zone.iana_name()?).ok());
-        Ok(Self {
-            from,
-            to,
-            zone: zone.ok_or_else(|| Invalid::new("time_zone", "must be a name such as Europe/Berlin"))?,
-        })
-    }
-}
-
 pub fn picture_path(id: Timestamp) -> String {
     format!("/v1/pictures/{id}")
 }
@@ -128,7 +103,7 @@ impl From<&AccountAttributes> for AttributesJson {
         let AccountAttributes {
             kind,
             picture,
-            status,
+            status: _,
             paused_until,
             quiet_hours,
             email,
@@ -137,7 +112,13 @@ impl From<&AccountAttributes> for AttributesJson {
             reach,
             ends_at,
             signed_on_at: _,
+            status_until,
+            title,
+            time_zone,
+            keywords,
+            quiet_days,
         } = attributes;
+        let status = attributes.status_at(now());
         let kind = kind.map(|kind| match kind {
             AccountKind::Person => KindJson::Person,
             AccountKind::Bot => KindJson::Bot,
@@ -145,7 +126,12 @@ impl From<&AccountAttributes> for AttributesJson {
         Self {
             kind,
             picture: picture.map(picture_path),
-            status: status.as_ref().map(Label::to_string),
+            status: status.map(Label::to_string),
+            status_until: status.and(*status_until).map(Instant),
+            title: title.as_ref().map(Label::to_string),
+            time_zone: time_zone.as_ref().map(Label::to_string),
+            quiet_days: quiet_days.as_ref().map(QuietDaysJson::from),
+            keywords: keywords.as_ref().map(|all| all.iter().map(Label::to_string).collect()),
             reach: reach.map(Into::into),
             ends_at: ends_at.map(Instant),
             paused_until: paused_until.map(Instant),

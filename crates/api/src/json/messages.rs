@@ -3,7 +3,8 @@
 use super::plain_json::{self, PlainStr};
 use super::{Id, Instant};
 use crate::parse::json_guard::has_reserved_key;
-use lockstep_chat::{File, FileInfo, Message, Note, Reaction, UserName};
+use lockstep_chat::{ChannelName, File, FileInfo, Forward, Message, Note, Preview, Reaction, UserName};
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use serde::Serialize;
 use serde_json::value::RawValue;
@@ -55,6 +56,69 @@ pub struct MessageJson<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
     extras: Option<&'a RawValue>,
+    /// The copy of the message that this one forwards.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    forwarded: Option<ForwardJson<'a>>,
+    /// Of its first link. It comes later than the message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    preview: Option<PreviewJson<'a>>,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Forwarded)]
+struct ForwardJson<'a> {
+    id: Id,
+    /// Null for a private conversation.
+    channel: Option<&'a str>,
+    user: &'a str,
+    posted_at: Instant,
+    text: &'a str,
+    /// The files stay with the source.
+    file_count: u32,
+}
+
+impl<'a> From<&'a Forward> for ForwardJson<'a> {
+    fn from(Forward { id, channel, user, posted_at, text, file_count }: &'a Forward) -> Self {
+        Self {
+            id: Id(*id),
+            channel: channel.as_ref().map(ChannelName::as_str),
+            user: user.as_str(),
+            posted_at: Instant(*posted_at),
+            text: text.as_str(),
+            file_count: *file_count,
+        }
+    }
+}
+
+/// Its texts come from another site. Show them as plain text.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Preview)]
+struct PreviewJson<'a> {
+    url: &'a str,
+    /// The host that has answered.
+    site: &'a str,
+    title: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    description: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    picture: Option<PreviewPicture>,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+struct PreviewPicture {
+    /// On this server.
+    path: String,
+    width: u32,
+    height: u32,
+}
+
+impl<'a> PreviewJson<'a> {
+    fn new(id: Timestamp, Preview { url, site, title, description, pixels }: &'a Preview) -> Self {
+        // An edit can bring another preview, whose picture needs another path.
+        let path = || format!("/v1/messages/{id}/preview/picture?v={}", &blake3::hash(url.as_bytes()).to_hex()[..8]);
+        let picture = pixels.map(|(width, height)| PreviewPicture { path: path(), width, height });
+        Self { url, site, title, description: description.as_deref(), picture }
+    }
 }
 
 #[derive(Debug, Serialize, ToSchema)]
@@ -116,6 +180,8 @@ impl<'a> MessageJson<'a> {
             last_reply_at: None,
             files: Vec::new(),
             extras: None,
+            forwarded: None,
+            preview: None,
         };
         for note in notes {
             match note {
@@ -131,7 +197,9 @@ impl<'a> MessageJson<'a> {
                 // Release 0.2.0 stored such extras. They would crash a client that is written in Rust.
                 Note::Extras(extras) if has_reserved_key(extras.as_str()) => {}
                 Note::Extras(extras) => json.extras = serde_json::from_str(extras.as_str()).ok(),
-                Note::HasReactions | Note::HasExtras => {} // Only the store sees them.
+                Note::Forward(forward) => json.forwarded = Some(ForwardJson::from(&**forward)),
+                Note::Preview(preview) => json.preview = Some(PreviewJson::new(id, preview)),
+                Note::HasReactions | Note::HasExtras | Note::HasForward | Note::NoPreview => {} // They are for the store.
             }
         }
         json

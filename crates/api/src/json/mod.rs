@@ -4,6 +4,7 @@ pub mod accounts;
 pub mod channels;
 pub mod messages;
 pub mod plain_json;
+pub mod quiet;
 mod times;
 
 pub use times::{Id, Instant, instant};

@@ -2,6 +2,7 @@
 //!
 //! Not here: message ids in a path (`names.rs`), which must name one message.
 
+use lockstep_chat::Invalid;
 use lockstep_protocol::ids::{TIMESTAMP_MAX, Timestamp};
 
 pub const DAY_US: u64 = 24 * 3_600 * 1_000_000;
@@ -41,6 +42,11 @@ pub fn rfc_3339(text: &str) -> Option<Timestamp> {
     let instant = texts.into_iter().flatten().find_map(|text| text.parse::<jiff::Timestamp>().ok())?;
     let microseconds = u64::try_from(instant.as_microsecond()).unwrap_or(0); // Before 1970 there are no messages.
     Some(Timestamp(microseconds).min(TIMESTAMP_MAX))
+}
+
+/// Like `rfc_3339`, for a field of a body.
+pub fn of_field(field: &str, text: &str) -> Result<Timestamp, Invalid> {
+    rfc_3339(text).ok_or_else(|| Invalid::new(field, "must be a time such as 2027-01-04T09:00:00Z"))
 }
 
 #[cfg(test)]

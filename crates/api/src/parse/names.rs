@@ -2,7 +2,9 @@
 
 use crate::error::ApiError;
 use actix_web::http::header::HeaderMap;
-use lockstep_chat::{ChannelName, EmailAddress, HANDLE_BYTES_MAX, Invalid, ReadAccounts, USER_BYTES_MAX, UserName};
+use lockstep_chat::{
+    ChannelName, EmailAddress, Emoji, HANDLE_BYTES_MAX, Invalid, Label, ReadAccounts, USER_BYTES_MAX, UserName,
+};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{IdempotencyKey, ScopedKey};
 use uuid::Uuid;
@@ -66,6 +68,19 @@ pub fn email(text: &str) -> Result<EmailAddress, Invalid> {
 pub fn line<T>(field: &str, text: Option<&str>, new: fn(&str) -> Result<T, Invalid>) -> Result<Option<T>, ApiError> {
     let text = text.map(str::trim).filter(|text| !text.is_empty());
     text.map(new).transpose().map_err(|invalid| Invalid::new(field, invalid.reason).into())
+}
+
+/// A time zone, in the spelling of the IANA database.
+pub fn time_zone(text: &str) -> Result<Label, Invalid> {
+    let zone = jiff::tz::TimeZone::get(text.trim()).ok().and_then(|zone| Label::new(zone.iana_name()?).ok());
+    zone.ok_or_else(|| Invalid::new("time_zone", "must be a name such as Europe/Berlin"))
+}
+
+/// The name of a custom emoji, with or without its colons.
+pub fn custom_emoji(text: &str) -> Result<Emoji, Invalid> {
+    let name = text.trim().trim_matches(':').to_ascii_lowercase();
+    let rule = "an emoji's name is 1 to 80 of a-z, 0-9, _, -, + and ', such as party-parrot";
+    Emoji::new(&name).ok().filter(|_| !name.contains(':')).ok_or_else(|| Invalid::new("name", rule))
 }
 
 /// The caller of a write and its idempotency key. A write without a key gets a unique one.

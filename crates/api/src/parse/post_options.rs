@@ -16,10 +16,12 @@ const THREAD: &str = "thread";
 /// Whether the channel shows the reply, too.
 const BROADCAST: &str = "broadcast";
 const FILES: &str = "files";
+/// The message that a post forwards.
+const FORWARD: &str = "forward";
 /// Extras for programs. The value is kept as JSON text, even if the body is JSON.
 pub(crate) const EXTRAS: &str = "extras";
 
-pub const OF_POST: &[&str] = &[THREAD, BROADCAST, FILES, EXTRAS];
+pub const OF_POST: &[&str] = &[THREAD, BROADCAST, FILES, EXTRAS, FORWARD];
 pub const OF_EDIT: &[&str] = &[EDITED_AT, EXTRAS];
 
 /// The fields that some call reads, and their values. In forms, all values are strings.
@@ -27,6 +29,11 @@ pub const OF_EDIT: &[&str] = &[EDITED_AT, EXTRAS];
 pub struct PostOptions(pub(crate) BTreeMap<&'static str, Value>);
 
 impl PostOptions {
+    /// For a call whose JSON serde has read.
+    pub(crate) fn of_post(thread: Option<String>, broadcast: Option<bool>, files: Option<Vec<String>>) -> Self {
+        Self([(THREAD, thread.into()), (BROADCAST, broadcast.into()), (FILES, files.into())].into())
+    }
+
     /// The field of this name, if some call reads it.
     pub(crate) fn field(name: &str) -> Option<&'static str> {
         OF_POST.iter().chain(OF_EDIT).copied().find(|field| *field == name)
@@ -45,10 +52,16 @@ impl PostOptions {
         }
     }
 
-    /// The thread, files and extras of a post.
+    /// The thread, files, extras and source of a post.
     pub fn parts(&self) -> Result<Vec<PostPart>, ApiError> {
         let extras = if let ExtrasEdit::Set(extras) = self.extras()? { Some(PostPart::Extras(extras)) } else { None };
-        Ok([self.reply()?, self.files()?, extras].into_iter().flatten().collect())
+        Ok([self.reply()?, self.files()?, extras, self.forward()?].into_iter().flatten().collect())
+    }
+
+    fn forward(&self) -> Result<Option<PostPart>, Invalid> {
+        let Some(id) = self.0.get(FORWARD).filter(|id| !id.is_null()) else { return Ok(None) };
+        let id = id.as_str().and_then(|id| Timestamp::parse(id).ok());
+        Ok(Some(PostPart::Forward(id.ok_or_else(|| Invalid::new(FORWARD, "must be a string: the id of a message"))?)))
     }
 
     fn files(&self) -> Result<Option<PostPart>, ApiError> {

@@ -8,9 +8,13 @@ use jiff::tz::TimeZone;
 use lockstep_actors::wall_clock;
 use lockstep_chat::{ChannelName, Invalid, Period, Term, UserName, fold};
 use lockstep_protocol::ids::Timestamp;
+use std::ops::Range;
 
 /// The most words, phrases and conditions in one search.
 const TERMS_MAX: usize = 20;
+/// Filters of Slack that this search lacks. As words, they would silently find nothing.
+const LACKING_FILTERS: [&str; 9] =
+    ["has:link", "has:links", "has:pin", "has:star", "has:reaction", "is:thread", "is:saved", "is:dm", "to:me"];
 
 /// Resolves `from:me`, `in:@ada` and days.
 #[derive(Clone, Copy)]
@@ -27,16 +31,55 @@ impl std::fmt::Debug for Searcher<'_> {
     }
 }
 
+/// Phones insert typographic quotes, and Chinese and Japanese have their own.
 fn is_quote(letter: char) -> bool {
-    // Phones insert typographic quotes.
-    matches!(letter, '"' | '\u{201c}'..='\u{201f}' | '\u{ab}' | '\u{bb}')
+    matches!(letter, '"' | '\u{201c}'..='\u{201f}' | '«' | '»' | '‹' | '›' | '〈'..='』' | '〝'..='〟' | '＂' | '｢' | '｣')
+}
+
+/// The phrase at the beginning of a text, and the rest behind it. The end of single quotes is also an apostrophe.
+fn quoted(typed: &str) -> Option<(&str, &str)> {
+    if let Some(inner) = typed.strip_prefix(['‘', '‚']) {
+        let is_end = |(at, sign): &(usize, &str)| !inner[at + sign.len()..].starts_with(char::is_alphanumeric);
+        let (at, sign) = inner.match_indices(['’', '‘']).find(is_end)?;
+        return Some((&inner[..at], &inner[at + sign.len()..]));
+    }
+    let inner = typed.strip_prefix(is_quote)?;
+    Some(inner.split_once(is_quote).unwrap_or((inner, "")))
+}
+
+/// The value of `from:` or `in:` in a search.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Named<'t> {
+    /// In the search, with its quotes, and without a leading `@`.
+    pub place: Range<usize>,
+    pub name: &'t str,
+    pub is_person: bool,
+}
+
+/// The people and channels that a search names, in its order. A name with blanks stands in quotes.
+pub fn named(typed: &str) -> Vec<Named<'_>> {
+    let mut all = Vec::new();
+    let mut rest = typed.trim_start();
+    while let Some((piece, is_phrase, mut behind)) = next(rest).filter(|_| all.len() < TERMS_MAX) {
+        let filter = ["from:@", "from:", "in:@", "in:#", "in:"].into_iter().find(|filter| {
+            !is_phrase && piece.get(..filter.len()).is_some_and(|head| head.eq_ignore_ascii_case(filter))
+        });
+        if let Some(filter) = filter {
+            let value = &rest[filter.len()..];
+            let name;
+            (name, behind) = quoted(value).unwrap_or((&piece[filter.len()..], behind));
+            let place = typed.len() - value.len()..typed.len() - behind.len();
+            all.push(Named { place, name: name.trim(), is_person: !matches!(filter, "in:#" | "in:") });
+        }
+        rest = behind.trim_start();
+    }
+    all
 }
 
 /// Returns the first word or phrase, whether it is quoted, and the rest of the text.
 fn next(typed: &str) -> Option<(&str, bool, &str)> {
     let typed = typed.trim_start();
-    if let Some(quoted) = typed.strip_prefix(is_quote) {
-        let (phrase, rest) = quoted.split_once(is_quote).unwrap_or((quoted, ""));
+    if let Some((phrase, rest)) = quoted(typed) {
         return Some((phrase.trim(), true, rest));
     }
     let end = typed.find(char::is_whitespace).unwrap_or(typed.len());
@@ -62,6 +105,14 @@ fn term(typed: &str, searcher: &Searcher<'_>) -> Result<Term, ApiError> {
         (_, Some(channel)) => Ok(Term::In(names::channel(channel)?)),
         (None, None) if ["has:file", "has:files"].iter().any(|one| typed.eq_ignore_ascii_case(one)) => {
             Ok(Term::HasFile)
+        }
+        (None, None) if LACKING_FILTERS.iter().any(|one| typed.eq_ignore_ascii_case(one)) => {
+            let known = "from:, in:, has:file, before:, after: and on:";
+            Err(Invalid::new(
+                "q",
+                format!("has the unknown filter {typed}; use {known}, or put it in quotes to find that text"),
+            )
+            .into())
         }
         (None, None) => Ok(Term::Words(without_punctuation(&fold(typed)).into())),
     }
@@ -173,6 +224,13 @@ mod tests {
     }
 
     #[test]
+    fn names_are_found_with_their_places() {
+        let typed = " \"in:x\" é From:@„Ann Alpha“ in:#開発 in:@bo";
+        let found = Vec::from_iter(named(typed).into_iter().map(|one| (&typed[one.place], one.name, one.is_person)));
+        assert_eq!(found, [("„Ann Alpha“", "Ann Alpha", true), ("開発", "開発", false), ("bo", "bo", true)]);
+    }
+
+    #[test]
     fn a_search_is_read_as_people_type_it() {
         let words = |text: &str| Term::Words(text.into());
         let ada = Term::From(UserName::new("ada").expect("a name"));
@@ -193,6 +251,8 @@ mod tests {
             ("deploy, Deploy* (it)? c++ f() ?!", ["deploy", "deploy", "it", "c++", "f()", "?!"].map(words).to_vec()),
             ("-Red, -\"a b\" has:file", vec![Term::Without("red".into()), Term::Without("a b".into()), Term::HasFile]),
             ("--force -5 on:click \"-rf\"", ["--force", "-5", "on:click", "-rf"].map(words).to_vec()),
+            ("「定例会議」 『a』《b》 ＂c d＂", ["定例会議", "a", "b", "c d"].map(words).to_vec()),
+            ("‘ann’s green door’ x", vec![words("ann's green door"), words("x")]),
             ("-Wall", vec![words("-wall")]),
             ("\"deploy,\"", vec![words("deploy,")]),
             ("\"from:ada", vec![words("from:ada")]),
@@ -200,7 +260,9 @@ mod tests {
             assert_eq!(terms(typed).expect("a search"), expected, "{typed}");
         }
         let long = "word ".repeat(TERMS_MAX + 1);
-        for refused in ["", " ", "\"\"", "\u{301}", "from: ada", "in:", "in:a/b", "in:a in:b", long.as_str()] {
+        for refused in
+            ["", " ", "\"\"", "\u{301}", "from: ada", "in:", "in:a/b", "in:a in:b", "has:link", long.as_str()]
+        {
             assert!(matches!(terms(refused), Err(ApiError::InvalidArgument(_))), "{refused}");
         }
     }

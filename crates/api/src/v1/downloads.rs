@@ -10,14 +10,14 @@ use crate::service::files::StoredFile;
 use actix_web::body::SizedStream;
 use actix_web::http::header::{
     ACCEPT_RANGES, CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_RANGE, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG,
-    EntityTag, Header, IfNoneMatch,
+    EntityTag, Header, HeaderValue, IfNoneMatch,
 };
 use actix_web::http::{Method, StatusCode};
 use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder};
 use bytes::Bytes;
 use futures_util::Stream;
 use futures_util::stream::try_unfold;
-use lockstep_chat::{FileInfo, PART_BYTES_MAX, PIECE_BYTES, ReadFile, Refusal};
+use lockstep_chat::{FileInfo, Invalid, PART_BYTES_MAX, PIECE_BYTES, ReadFile, Refusal};
 use lockstep_net::acceptor;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
@@ -30,6 +30,11 @@ use utoipa::openapi::schema::{KnownFormat, SchemaFormat, Type};
 
 /// Sandboxes a file that a browser opens directly.
 const POLICY: &str = "default-src 'none'; img-src 'self'; sandbox";
+/// WebKit's viewer stays empty in a sandbox, and needs its own styles. The type keeps the file from running as a page.
+const PDF_POLICY: &str = "default-src 'none'; object-src 'self'; frame-src 'self'; style-src 'unsafe-inline'";
+const PDF: &str = "application/pdf";
+const STATUSES: &[StatusCode] = &[StatusCode::OK, StatusCode::PARTIAL_CONTENT, StatusCode::NOT_MODIFIED];
+const ERRORS: &[Code] = &[Code::FileNotFound, Code::FileIncomplete, Code::RangeNotSatisfiable, Code::TooFewReplicas];
 
 pub(super) fn bytes_content() -> Content {
     let format = SchemaFormat::KnownFormat(KnownFormat::Binary);
@@ -56,15 +61,56 @@ impl Answer for FileBytes {
 }
 
 impl Call for Download {
-    const SPEC: Spec = Spec::new("file", Method::GET, "/v1/files/{id}", Rights::Read)
-        .statuses(&[StatusCode::OK, StatusCode::PARTIAL_CONTENT, StatusCode::NOT_MODIFIED])
-        .errors(&[Code::FileNotFound, Code::FileIncomplete, Code::RangeNotSatisfiable, Code::TooFewReplicas]);
+    const SPEC: Spec = Spec::new("file", Method::GET, "/v1/files/{id}", Rights::Read).statuses(STATUSES).errors(ERRORS);
     type Body = Http<()>;
     type Answer<'a> = FileBytes;
 
     async fn handle(self, context: &Context<'_>, Http { request, .. }: Self::Body) -> Answered<Self> {
         let info = complete_file(context, self.id).await?;
         content(context, &request, self.id, &info).await.map(Reply::raw)
+    }
+}
+
+parameters! {
+    /// Reads a PDF file for the browser's own viewer. It differs from the download only in its headers.
+    pub(super) struct ShowPdf {
+        /// The file's id. Its type is `application/pdf`, or its name ends with `.pdf`.
+        id: Timestamp,
+    }
+}
+
+/// The content of a PDF file.
+pub(super) struct PdfBytes;
+
+impl RawAnswer for PdfBytes {}
+
+impl Answer for PdfBytes {
+    fn describe(_: &mut Schemas) -> Vec<(&'static str, Content)> {
+        vec![(PDF, bytes_content())]
+    }
+}
+
+fn shown_as_pdf(mut response: HttpResponse, info: &FileInfo) -> HttpResponse {
+    let place = format!("inline; filename*=UTF-8''{}", utf8_percent_encode(info.name.as_str(), NON_ALPHANUMERIC));
+    let headers = response.headers_mut();
+    headers.insert(CONTENT_TYPE, HeaderValue::from_static(PDF));
+    headers.insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(PDF_POLICY));
+    headers.insert(CONTENT_DISPOSITION, place.parse().unwrap_or(HeaderValue::from_static("inline")));
+    response
+}
+
+impl Call for ShowPdf {
+    const SPEC: Spec =
+        Spec::new("pdf", Method::GET, "/v1/files/{id}/pdf", Rights::Read).statuses(STATUSES).errors(ERRORS);
+    type Body = Http<()>;
+    type Answer<'a> = PdfBytes;
+
+    async fn handle(self, context: &Context<'_>, Http { request, .. }: Self::Body) -> Answered<Self> {
+        let info = complete_file(context, self.id).await?;
+        if info.kind.as_str() != PDF && !info.name.as_str().to_ascii_lowercase().ends_with(".pdf") {
+            return Err(Invalid::new("id", "names a file that is no PDF; download it instead").into());
+        }
+        Ok(Reply::raw(shown_as_pdf(content(context, &request, self.id, &info).await?, &info)))
     }
 }
 

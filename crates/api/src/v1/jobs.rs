@@ -73,7 +73,11 @@ impl<'a> JobList<'a> {
         });
         // Before cluster version 11, the cluster does not know which gateways have a mail server.
         let is_older = report.primary().is_none_or(|primary| primary.cluster_version < PrepareOwnBot::SINCE);
-        let is_on = |(name, _): &(&JobName, &Job)| **name != JobName::Mail || settings.has_mail() || is_older;
+        let is_on = |(name, _): &(&JobName, &Job)| match name {
+            JobName::Mail => settings.has_mail() || is_older,
+            JobName::Push | JobName::Apps => true,
+            JobName::Posts => false, // A page that fails is no trouble for an admin.
+        };
         Self { jobs: jobs.iter().filter(is_on).map(job).chain(chores).collect(), warnings }
     }
 }

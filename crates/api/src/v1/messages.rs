@@ -118,6 +118,7 @@ impl Call for PostMessage {
             Code::ChannelArchived,
             Code::ChannelReadOnly,
             Code::MessageNotFound,
+            Code::MessageDeleted,
             Code::ThreadElsewhere,
             Code::FileNotFound,
             Code::FileIncomplete,

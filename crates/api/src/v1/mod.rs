@@ -10,6 +10,7 @@ mod devices;
 mod directory;
 mod downloads;
 mod email;
+pub mod emoji;
 mod events;
 pub mod groups;
 pub mod guests;
@@ -19,6 +20,7 @@ mod invitation_lists;
 mod invitations;
 pub mod jobs;
 mod join_link;
+mod later;
 pub mod leavers;
 mod limits;
 mod machine_names;
@@ -28,11 +30,13 @@ pub mod messages;
 mod openapi;
 mod paging;
 pub mod passwords;
-mod pictures;
+pub mod pictures;
 mod preferences;
+mod previews;
 mod reactions;
 mod search;
 mod session;
+mod sidebar;
 pub mod sign_in;
 mod signals;
 mod socket;
@@ -115,6 +119,7 @@ pub fn routes() -> Vec<Route> {
     ];
     all.extend(operation_routes());
     all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
+    all.extend(everyday_routes().into_iter().chain(later::routes()).chain(emoji::routes()));
     all.extend(notification_routes().into_iter().chain(invitation_routes()));
     all.extend(people_routes().into_iter().chain(crate::provisioning::scim::routes()));
     all
@@ -128,6 +133,16 @@ fn operation_routes() -> Vec<Route> {
         Route::of::<health::Readyz>(),
         Route::of::<health::Metrics>(),
         Route::of::<openapi::GetDocument>(),
+    ]
+}
+
+fn everyday_routes() -> Vec<Route> {
+    vec![
+        Route::of::<previews::GetPicture>(),
+        Route::of::<previews::Remove>(),
+        Route::of::<downloads::ShowPdf>(),
+        Route::of::<sidebar::Get>(),
+        Route::of::<sidebar::Save>(),
     ]
 }
 

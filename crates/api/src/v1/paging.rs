@@ -14,7 +14,9 @@ use crate::json::messages;
 use crate::json::messages::MessageJson;
 use crate::parse::instants;
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
-use lockstep_chat::{ChannelName, During, FindMessages, Invalid, MessagePage, Page, Period, Term, TypedRead, UserName};
+use lockstep_chat::{
+    ChannelName, DraftPlace, During, FindMessages, Invalid, MessagePage, Page, Period, Term, TypedRead, UserName,
+};
 use lockstep_protocol::ids::Timestamp;
 use serde::Serializer;
 use serde::{Deserialize, Serialize};
@@ -107,6 +109,12 @@ pub enum Place {
     Hits(FindMessages),
     Joined {
         after: ChannelName,
+    },
+    Scheduled {
+        after: Timestamp,
+    },
+    Drafts {
+        after: DraftPlace,
     },
 }
 

@@ -3,7 +3,9 @@
 use super::downloads::bytes_content;
 use crate::call::bodies::{Source, http_only};
 use crate::call::document::Schemas;
+use crate::call::parameters::Value;
 use crate::call::reply::{Answer, RawAnswer};
+use crate::call::values;
 use crate::call::{Answered, Body, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::json::accounts::picture_path;
@@ -18,10 +20,46 @@ use lockstep_protocol::packed::Packed;
 use serde::Serialize;
 use utoipa::ToSchema;
 use utoipa::openapi::request_body::{RequestBody, RequestBodyBuilder};
+use utoipa::openapi::schema::ObjectBuilder;
 use utoipa::openapi::{Content, Required};
 
 /// A page shows many pictures at once, and a browser needs 4 bytes for each pixel.
 const SIDE_MAX: u32 = 1_024;
+
+/// Checks the content of a profile picture or an emoji.
+pub fn small_picture(content: Vec<u8>) -> Result<Picture, ApiError> {
+    if content.len() > PICTURE_BYTES_MAX {
+        return Err(ApiError::BodyTooLarge { bytes_max: PICTURE_BYTES_MAX });
+    }
+    let (kind, pixels) = kind_of(&content, MediaType(BYTES))?;
+    if pixels.is_none_or(|(width, height)| width.max(height) > SIDE_MAX) {
+        let reason = "must be a PNG, JPEG, WebP or GIF of at most 1,024 pixels a side; convert or shrink the picture";
+        return Err(Invalid::new("body", reason).into());
+    }
+    Ok(Picture { kind, content: Packed(content) })
+}
+
+/// Browsers keep the answer, so another picture needs another path.
+pub(super) fn response(Picture { kind, content }: Picture) -> HttpResponse {
+    HttpResponse::Ok()
+        .insert_header((CACHE_CONTROL, "private, max-age=31536000, immutable"))
+        .insert_header((CONTENT_SECURITY_POLICY, "default-src 'none'; img-src 'self'; sandbox"))
+        .content_type(kind.as_str())
+        .body(content.0)
+}
+
+/// The part of a picture's address that changes with the picture. The server ignores it.
+pub(super) struct Version;
+
+impl Value for Version {
+    fn parse(_: &str, _: &str) -> Result<Self, ApiError> {
+        Ok(Self)
+    }
+
+    fn schema() -> ObjectBuilder {
+        values::text("1")
+    }
+}
 
 impl Body for Picture {
     const NEEDS_HTTP: bool = true;
@@ -31,18 +69,7 @@ impl Body for Picture {
         if !matches!(source, Source::Http(..)) {
             return Err(http_only());
         }
-        let content = source.bytes(context).await?;
-        // A body in chunks announces no length.
-        if content.len() > PICTURE_BYTES_MAX {
-            return Err(ApiError::BodyTooLarge { bytes_max: PICTURE_BYTES_MAX });
-        }
-        let (kind, pixels) = kind_of(&content, MediaType(BYTES))?;
-        if pixels.is_none_or(|(width, height)| width.max(height) > SIDE_MAX) {
-            let reason =
-                "must be a PNG, JPEG, WebP or GIF of at most 1,024 pixels a side; convert or shrink the picture";
-            return Err(Invalid::new("body", reason).into());
-        }
-        Ok(Self { kind, content: Packed(content.into()) })
+        small_picture(source.bytes(context).await?.into())
     }
 
     fn describe(_: &mut Schemas) -> Option<RequestBody> {
@@ -119,12 +146,6 @@ impl Call for GetPicture {
     type Answer<'a> = PictureBytes;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let Picture { kind, content } = context.read(ReadPicture { id: self.id }).await?;
-        let mut response = HttpResponse::Ok();
-        response
-            .insert_header((CACHE_CONTROL, "private, max-age=31536000, immutable"))
-            .insert_header((CONTENT_SECURITY_POLICY, "default-src 'none'; img-src 'self'; sandbox"))
-            .content_type(kind.as_str());
-        Ok(Reply::raw(response.body(content.0)))
+        Ok(Reply::raw(response(context.read(ReadPicture { id: self.id }).await?)))
     }
 }

@@ -1,17 +1,18 @@
-//! The caller's pause, quiet hours, and wish for mails. `GET /v1/session` shows them.
+//! The caller's pause, quiet hours, keywords, and wish for mails. `GET /v1/session` shows them.
 
-use crate::call::bodies::{malformed, present};
+use crate::call::bodies::{only_one, present};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
-use crate::json::accounts::{AttributesJson, QuietHoursJson};
+use crate::json::accounts::AttributesJson;
+use crate::json::quiet::{QuietDaysJson, QuietHoursJson};
 use crate::parse::instants;
 use actix_web::http::Method;
-use lockstep_chat::{AccountAttribute, Invalid, ReadAccess, SetAccountAttribute};
+use lockstep_chat::{AccountAttribute, Invalid, KEYWORDS_MAX, Label, ReadAccess, SetAccountAttribute};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
 parameters! {
-    /// Changes one of the caller's choices about notifications. The inbox does not depend on them.
+    /// Changes one of the caller's choices about notifications. Of these, only keywords change the inbox.
     pub(super) struct Change {}
 }
 
@@ -26,6 +27,13 @@ pub(super) struct PreferencesPatch {
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<QuietHoursJson>)]
     quiet_hours: Option<Option<QuietHoursJson>>,
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<QuietDaysJson>)]
+    quiet_days: Option<Option<QuietDaysJson>>,
+    /// Up to 50 words or phrases of 2 to 80 characters. They match whole words, in any case.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<Vec<String>>)]
+    keywords: Option<Option<Vec<String>>>,
     /// Whether missed messages are mailed.
     missed_mail: Option<bool>,
 }
@@ -34,18 +42,25 @@ impl JsonBody for PreferencesPatch {
     const EXAMPLE: &str = r#"{"quiet_hours": {"from": "22:00", "to": "07:00", "time_zone": "Europe/Berlin"}}"#;
 }
 
+fn keywords(typed: Option<Vec<String>>) -> Result<Option<Vec<Label>>, Invalid> {
+    let typed = typed.unwrap_or_default();
+    let word = |text: &String| Label::new(text.trim()).ok().filter(|word| word.as_str().chars().count() > 1);
+    let all = typed.iter().map(word).collect::<Option<Vec<_>>>().filter(|all| all.len() <= KEYWORDS_MAX);
+    let all =
+        all.ok_or_else(|| Invalid::new("keywords", "has at most 50 words, each of 2 to 80 characters on one line"))?;
+    Ok((!all.is_empty()).then_some(all))
+}
+
 impl PreferencesPatch {
     fn attribute(self) -> Result<AccountAttribute, ApiError> {
-        let time = |text: String| {
-            instants::rfc_3339(&text)
-                .ok_or_else(|| Invalid::new("paused_until", "must be a time such as 2027-01-04T09:00:00Z"))
-        };
-        Ok(match (self.paused_until, self.quiet_hours, self.missed_mail) {
-            (Some(until), None, None) => AccountAttribute::PausedUntil(until.map(time).transpose()?),
-            (None, Some(hours), None) => AccountAttribute::QuietHours(hours.map(TryInto::try_into).transpose()?),
-            (None, None, Some(is_wanted)) => AccountAttribute::MissedMail(Some(is_wanted)),
-            _ => return Err(malformed::<Self>("one field at a time")),
-        })
+        let time = |text: Option<String>| text.map(|text| instants::of_field("paused_until", &text)).transpose();
+        Ok(only_one::<Self, _>([
+            self.paused_until.map(|until| time(until).map(AccountAttribute::PausedUntil)),
+            self.quiet_hours.map(|hours| hours.map(TryInto::try_into).transpose().map(AccountAttribute::QuietHours)),
+            self.quiet_days.map(|days| days.map(TryInto::try_into).transpose().map(AccountAttribute::QuietDays)),
+            self.keywords.map(|words| keywords(words).map(AccountAttribute::Keywords)),
+            self.missed_mail.map(|is_wanted| Ok(AccountAttribute::MissedMail(Some(is_wanted)))),
+        ])??)
     }
 }
 

@@ -1,5 +1,7 @@
 //! Finds messages by their words.
 
+mod shown_names;
+
 use super::paging::{List, PageJson, Paging, Place};
 use crate::call::parameters::Value;
 use crate::call::values::text;
@@ -56,7 +58,7 @@ impl Call for Search {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let searcher = Searcher { me: &|| context.me(), direct_name, zone: &self.time_zone };
-        let (terms, days) = search_terms::terms(&self.q.0, &searcher)?;
+        let (terms, days) = search_terms::terms(&shown_names::replaced(context, &self.q.0).await?, &searcher)?;
         let is_plain = days == Period::default() && are_old(&terms);
         if let Some(read) = self.read(&terms, days)? {
             match by_time(context, read).await {

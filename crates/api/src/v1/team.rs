@@ -5,7 +5,9 @@ use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parame
 use crate::error::{ApiError, Code};
 use crate::parse::names;
 use actix_web::http::Method;
-use lockstep_chat::{ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadMailTextHidden, ReadTeam, TeamChange};
+use lockstep_chat::{
+    ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadHasPreviews, ReadMailTextHidden, ReadTeam, TeamChange,
+};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -19,6 +21,8 @@ pub(super) struct TeamJson {
     push_text: bool,
     /// The same for the mails about missed messages.
     mail_text: bool,
+    /// Whether the server fetches a preview for links.
+    link_previews: bool,
 }
 
 async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
@@ -30,6 +34,7 @@ async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
         default_channels,
         push_text: !team.hides_push_text,
         mail_text,
+        link_previews: context.read_if_supported(ReadHasPreviews).await?,
     })
 }
 
@@ -65,6 +70,8 @@ pub(super) struct TeamPatch {
     push_text: Option<bool>,
     /// With false, a mail says only that messages came.
     mail_text: Option<bool>,
+    /// With true, the server requests the pages that people link to.
+    link_previews: Option<bool>,
 }
 
 impl JsonBody for TeamPatch {
@@ -92,6 +99,7 @@ impl Call for Change {
             patch.default_channels.as_deref().map(default_channels).transpose()?,
             patch.push_text.map(|has_text| TeamChange::HidesPushText(!has_text)),
             patch.mail_text.map(|has_text| TeamChange::HidesMailText(!has_text)),
+            patch.link_previews.map(TeamChange::LinkPreviews),
         ])?;
         context.write(ChangeTeam { change: change.into() }).await?;
         Reply::of(&read(context).await?)

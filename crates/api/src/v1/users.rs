@@ -4,18 +4,18 @@
 
 use super::invitations::{Invitation, Mailing, invite};
 use super::passwords::confirm_admin;
-use crate::call::bodies::{malformed, present};
+use crate::call::bodies::{only_one, present};
 use crate::call::values::{Cursor, Limit};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::json::Instant;
 use crate::json::accounts::{AttributesJson, KindJson};
-use crate::parse::names;
+use crate::parse::{instants, names};
 use crate::service::webhook_account::refuse_handle;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    Account, AccountAttribute, AccountPage, AddUser, ChangeUser, CreatePasswordLink, DisableUser, Label, Profile,
-    ReadAccounts, SetAccountAttribute, TokenHash, UserChange, UserName,
+    Account, AccountAttribute, AccountPage, AddUser, ChangeUser, CreatePasswordLink, DisableUser, Invalid, Label,
+    Profile, ReadAccounts, SetAccountAttribute, TokenHash, UserChange, UserName,
 };
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -199,7 +199,7 @@ impl Call for Disable {
     }
 }
 
-/// Send exactly one field, beside `password`.
+/// Send exactly one field, beside `password` and `status_until`.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct UserPatch {
@@ -211,6 +211,17 @@ pub(super) struct UserPatch {
     #[serde(default, deserialize_with = "present")]
     #[schema(value_type = Option<String>, max_length = 80)]
     status: Option<Option<String>>,
+    /// Only with `status`: the time at which it ends.
+    #[schema(format = DateTime)]
+    status_until: Option<String>,
+    /// A job title. Null or an empty text removes it.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>, max_length = 80)]
+    title: Option<Option<String>>,
+    /// Such as `Europe/Berlin`. Null removes it.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>)]
+    time_zone: Option<Option<String>>,
     /// Only an admin may change this.
     admin: Option<bool>,
     /// Only an admin may change this. Null removes it.
@@ -230,31 +241,50 @@ pub(super) struct ChangedUser {
     handle: String,
 }
 
-async fn change(context: &Context<'_>, user: UserName, patch: UserPatch) -> Result<ChangedUser, ApiError> {
-    if [patch.display_name.is_some(), patch.status.is_some(), patch.admin.is_some(), patch.kind.is_some()]
-        .iter()
-        .filter(|is_sent| **is_sent)
-        .count()
-        != 1
-    {
-        return Err(malformed::<UserPatch>("one field at a time"));
+enum Property {
+    OfAccount(UserChange),
+    Attribute(AccountAttribute),
+}
+
+impl UserPatch {
+    fn property(&self) -> Result<Property, ApiError> {
+        let line = |field, sent: &Option<Option<String>>| {
+            sent.as_ref().map(|text| names::line(field, text.as_deref(), Label::new)).transpose()
+        };
+        let zone = self.time_zone.as_ref().map(|zone| zone.as_deref().map(names::time_zone).transpose()).transpose()?;
+        only_one::<Self, _>([
+            line("display_name", &self.display_name)?.map(UserChange::DisplayName).map(Property::OfAccount),
+            self.admin.map(UserChange::Admin).map(Property::OfAccount),
+            line("status", &self.status)?.map(AccountAttribute::Status).map(Property::Attribute),
+            line("title", &self.title)?.map(AccountAttribute::Title).map(Property::Attribute),
+            zone.map(AccountAttribute::TimeZone).map(Property::Attribute),
+            self.kind.map(|kind| Property::Attribute(AccountAttribute::Kind(kind.map(Into::into)))),
+        ])
     }
-    let change = |change: UserChange| ChangeUser { user: user.clone(), change: change.into() };
+
+    fn status_end(&self) -> Result<Option<AccountAttribute>, Invalid> {
+        let Some(until) = &self.status_until else { return Ok(None) };
+        self.status.as_ref().ok_or_else(|| Invalid::new("status_until", "works only together with `status`"))?;
+        Ok(Some(AccountAttribute::StatusUntil(Some(instants::of_field("status_until", until)?))))
+    }
+}
+
+async fn change(context: &Context<'_>, user: UserName, patch: UserPatch) -> Result<ChangedUser, ApiError> {
     let set = |attribute: AccountAttribute| SetAccountAttribute { user: user.clone(), attribute: attribute.into() };
-    if let Some(name) = patch.display_name {
-        context
-            .write(change(UserChange::DisplayName(names::line("display_name", name.as_deref(), Label::new)?)))
-            .await?;
-    } else if let Some(status) = patch.status {
-        context.write(set(AccountAttribute::Status(names::line("status", status.as_deref(), Label::new)?))).await?;
-    } else if let Some(is_admin) = patch.admin {
-        // A new admin could make the links that this session may not make.
-        if is_admin {
-            confirm_admin(context, patch.password).await?;
+    let status_end = patch.status_end()?;
+    match patch.property()? {
+        Property::Attribute(attribute) => context.write(set(attribute)).await?,
+        Property::OfAccount(change) => {
+            // A new admin could make the links that this session may not make.
+            if change == UserChange::Admin(true) {
+                confirm_admin(context, patch.password).await?;
+            }
+            context.write(ChangeUser { user: user.clone(), change: change.into() }).await?
         }
-        context.write(change(UserChange::Admin(is_admin))).await?;
-    } else if let Some(kind) = patch.kind {
-        context.write(set(AccountAttribute::Kind(kind.map(Into::into)))).await?;
+    };
+    if let Some(end) = status_end {
+        // The request's key belongs to the first write. This one is idempotent.
+        context.write_as((context.me()?, context.caller.proof), None, set(end)).await?;
     }
     Ok(ChangedUser { handle: user.as_str().to_owned() })
 }

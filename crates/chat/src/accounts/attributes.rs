@@ -38,6 +38,22 @@ crate::types::attributes::attributes! {
     EndsAt(ends_at: Timestamp) since 11,
     /// The last sign-in at the provider of single sign-on.
     SignedOnAt(signed_on_at: Timestamp) since 11,
+    /// The status is not shown after this time. A new status removes it.
+    StatusUntil(status_until: Timestamp) since 11,
+    /// A job title, such as "Designer".
+    Title(title: Label) since 11,
+    /// A name of the IANA database.
+    TimeZone(time_zone: Label) since 11,
+    Keywords(keywords: Vec<Label>) since 11,
+    QuietDays(quiet_days: QuietDays) since 11,
+}
+
+/// Quiet hours that replace `QuietHours` on single days of the week.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct QuietDays {
+    /// From Monday on, each with `from` and `to` as in `QuietHours`. `to` may be 1,440, and equal times mean never.
+    pub days: [Option<(u16, u16)>; 7],
+    pub zone: Label,
 }
 
 /// The hours of each day in which the user gets no notification. They may span midnight.
@@ -70,10 +86,16 @@ impl AccountAttribute {
         match self {
             Self::Kind(_) | Self::Reach(_) | Self::EndsAt(_) => Rules { needs_admin: true, is_public: true },
             Self::SignedOnAt(_) => Rules { needs_admin: true, is_public: false },
-            Self::Picture(_) | Self::Status(_) => Rules { needs_admin: false, is_public: true },
-            Self::PausedUntil(_) | Self::QuietHours(_) | Self::Email(_) | Self::NewEmail(_) | Self::MissedMail(_) => {
-                Rules { needs_admin: false, is_public: false }
+            Self::Picture(_) | Self::Status(_) | Self::StatusUntil(_) | Self::Title(_) | Self::TimeZone(_) => {
+                Rules { needs_admin: false, is_public: true }
             }
+            Self::PausedUntil(_)
+            | Self::QuietHours(_)
+            | Self::Email(_)
+            | Self::NewEmail(_)
+            | Self::MissedMail(_)
+            | Self::Keywords(_)
+            | Self::QuietDays(_) => Rules { needs_admin: false, is_public: false },
         }
     }
 
@@ -81,6 +103,13 @@ impl AccountAttribute {
     pub(crate) fn has_own_operation(&self) -> bool {
         matches!(self, Self::Picture(_) | Self::Email(_) | Self::NewEmail(_))
             || matches!(self, Self::Reach(_) | Self::EndsAt(_) | Self::SignedOnAt(_))
+    }
+}
+
+impl AccountAttributes {
+    /// The status, unless it has ended.
+    pub fn status_at(&self, now: Timestamp) -> Option<&Label> {
+        self.status.as_ref().filter(|_| self.status_until.is_none_or(|until| now < until))
     }
 }
 

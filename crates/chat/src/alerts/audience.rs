@@ -33,6 +33,8 @@ pub enum RecipientGroup {
     /// The users who have chosen `Level::All`.
     Listeners(ChannelName),
     Everybody,
+    /// From cluster version 11 on.
+    User(UserName),
 }
 
 impl RecipientGroup {
@@ -53,6 +55,7 @@ impl RecipientGroup {
             }
             Self::Followers(_, thread) => inbox::keys::participants(*thread).users(kv, after, USERS_MAX),
             Self::Listeners(channel) => inbox::keys::listeners(channel).users(kv, after, USERS_MAX),
+            Self::User(user) => Ok(vec![user.clone()]),
             Self::Everybody => {
                 scan::take(kv, &keys::accounts(after), page, |key, _| keys::name_of(key, 0, UserName::new))
             }
@@ -87,7 +90,7 @@ impl ReadAudience {
         let receiver = |device| Receiver { user: user.clone(), device };
         Ok(match self.job {
             JobName::Push => push::devices(store, user)?.iter().map(|device| receiver(Some(device.id))).collect(),
-            JobName::Apps => Vec::new(),
+            JobName::Apps | JobName::Posts => Vec::new(),
             JobName::Mail => {
                 Vec::from_iter(Profile::find(store, user)?.filter(wants_missed_mail).map(|_| receiver(None)))
             }

@@ -99,7 +99,7 @@ fn excerpt(store: &Overlay<'_>, reader: &UserName, item: &Item, arrived_at: Time
     for user in parts.mentions().into_iter().filter_map(|handle| UserName::new(handle).ok()) {
         names.insert(user.to_string(), name_of(store, reader, &user)?);
     }
-    let mut text = parts.plain_with_names(|handle| names.get(handle).map(String::as_str));
+    let mut text = parts.for_people(|handle| names.get(handle).map(String::as_str));
     if let Some((end, _)) = text.char_indices().nth(EXCERPT_CHARS_MAX) {
         text.replace_range(end.., "…");
     } else if !rest.is_empty() {

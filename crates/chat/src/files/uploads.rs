@@ -110,3 +110,16 @@ pub(crate) fn abandoned_in(store: &Overlay<'_>, now: Timestamp) -> Result<Option
 pub(crate) fn remove_abandoned(store: &mut Overlay<'_>, now: Timestamp) -> Result<()> {
     abandoned(store, now)?.into_iter().try_for_each(|id| files::remove(store, id))
 }
+
+/// Keeps an upload for a scheduled message, beyond the day that an upload lasts. It counts as posted from now on.
+pub(crate) fn hold(store: &mut Overlay<'_>, id: Timestamp, user: &UserName) -> Result<()> {
+    let bytes = end(store, id, user)?;
+    count_posted(store, user, bytes.into())
+}
+
+/// Removes a held file, unless a message has it.
+pub(crate) fn remove_held(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
+    let Some(file) = files::find(store, id)?.filter(|file| file.message.is_none()) else { return Ok(()) };
+    count_posted(store, &file.user, -i64::from(file.info.bytes))?;
+    files::remove(store, id)
+}

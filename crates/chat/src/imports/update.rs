@@ -6,6 +6,7 @@
 use crate::imports::listed_files::{self, LISTED_FILES_MAX, ListedFile};
 use crate::imports::ops::{ImportedDetail, ImportedMessage};
 use crate::imports::records;
+use crate::previews;
 use crate::request::context::Context;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -195,6 +196,7 @@ pub(super) fn empty(
     notes: &mut Vec<Note>,
     at: Timestamp,
 ) -> Result<()> {
+    previews::remove(store, id, notes);
     blocks::set_text(store, block, id, None)?;
     notes::files(notes).iter().try_for_each(|file| files::remove(store, file.id))?;
     store.delete(keys::extras(&block.channel, id));

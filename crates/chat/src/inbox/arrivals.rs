@@ -56,7 +56,7 @@ fn replied(store: &mut Overlay<'_>, author: &UserName, place: MessageKey<'_>, id
 
 /// The authors of a thread's messages, and the users whom its first message names.
 fn earlier_people(store: &Overlay<'_>, (channel, thread): MessageKey<'_>) -> Result<Vec<UserName>> {
-    let mut people = mentions::named_by(store, (channel, thread))?.unwrap_or_default();
+    let [mut people, _] = mentions::split_named(store, (channel, thread))?;
     // The newest reply is the one that is being posted. It has no block yet.
     let last = store.first_pairs(&replies(channel, thread, &between(None, None)), EARLIER_REPLIES_MAX + 1)?;
     for id in last.keys().skip(1).map(|key| id_of(key)).chain([Ok(thread)]) {

@@ -3,7 +3,7 @@
 //! | key | value |
 //! | --- | --- |
 //! | `a` channel, id | the `Call` of a message for all members: a direct one, or one with `@channel` |
-//! | `b` id, key | nothing: this key of the kind `d`, `e` or `s` goes with the message |
+//! | `b` id, key | nothing: this key of the kind `d`, `e`, `q`, `r` or `s` goes with the message |
 //! | `c` user, channel | the user's `Choice` |
 //! | `d` user, id | the user is done with the message; the value is its former record `e`, if any |
 //! | `e` user, id | a `Pending` mention |
@@ -13,6 +13,8 @@
 //! | `m` group, channel, id | nothing: the message mentions the group |
 //! | `n` id | the author of the message, and the groups that it mentions |
 //! | `o` user, time | a followed thread, under the time of its last activity |
+//! | `q` user, id | when the user's reminder of the message has fired |
+//! | `r` user, id | when the user's reminder of the message is due |
 //! | `s` user, id | nothing: the user has saved the message |
 //! | `t` thread | the thread's `Followers` |
 //! | `u` user, channel, time | a watched thread, under the time of its last activity |
@@ -70,6 +72,14 @@ pub(super) fn follows(user: &UserName) -> List {
 
 pub(super) fn activity(user: &UserName) -> List {
     List::of("o", user.as_str())
+}
+
+pub(super) fn reminded(user: &UserName) -> List {
+    List::of("q", user.as_str())
+}
+
+pub(super) fn reminders(user: &UserName) -> List {
+    List::of("r", user.as_str())
 }
 
 pub(super) fn saved(user: &UserName) -> List {

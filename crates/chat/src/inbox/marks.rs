@@ -17,7 +17,8 @@ pub(super) enum Pending {
     OldReply,
 }
 
-fn set(store: &mut Overlay<'_>, id: Timestamp, key: Vec<u8>, value: Option<Vec<u8>>) -> Result<()> {
+/// Writes a record that goes with the message `id`.
+pub(super) fn set(store: &mut Overlay<'_>, id: Timestamp, key: Vec<u8>, value: Option<Vec<u8>>) -> Result<()> {
     if value.is_some() || store.has(&key)? {
         store.set([keys::links(id), key.clone()].concat(), value.is_some().then(Vec::new));
         store.set(key, value);

@@ -104,16 +104,35 @@ fn named(before: &str, after: &str) -> Option<UserName> {
     UserName::new(&name.to_ascii_lowercase()).ok().filter(|_| !is_within_word)
 }
 
+/// The value of a record that `Stored::Keyword` stands for.
+pub(super) const KEYWORD: [u8; 1] = [2];
+
 /// The record of a mention.
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Stored {
     /// From before `Feature::Inbox`. The record is empty, and stays when its message goes.
     Old,
     Current,
+    /// The text has one of the user's keywords. An edit neither adds nor removes this record.
+    Keyword,
 }
 
 pub(super) fn stored(store: &Overlay<'_>, user: &UserName, (channel, id): MessageKey<'_>) -> Result<Option<Stored>> {
     let record = store.get(&keys::mention(user, channel, id))?;
-    Ok(record.map(|record| if record.is_empty() { Stored::Old } else { Stored::Current }))
+    Ok(record.map(|record| match record[..] {
+        [] => Stored::Old,
+        _ if record == KEYWORD => Stored::Keyword,
+        _ => Stored::Current,
+    }))
+}
+
+/// Splits the users of `named_by` into those whom the text mentions, and those whose keyword it has.
+pub(super) fn split_named(store: &Overlay<'_>, message: MessageKey<'_>) -> Result<[Vec<UserName>; 2]> {
+    let mut both = [Vec::new(), Vec::new()];
+    for user in named_by(store, message)?.into_iter().flatten() {
+        both[usize::from(stored(store, &user, message)? == Some(Stored::Keyword))].push(user);
+    }
+    Ok(both)
 }
 
 /// The users whom a message mentions now. `None` if it has no mention and no edit since `Feature::Inbox`.
@@ -160,9 +179,10 @@ pub(super) fn replace(
 ) -> Result<Vec<UserName>> {
     let (before, mut named) = (named_by(context.store, message)?, Vec::new());
     let (readers, mut added) = (readers(context, message.0, users)?, Vec::new());
+    let [_, by_keyword] = split_named(context.store, message)?;
     for user in users {
         let was_named = match &before {
-            Some(before) => before.contains(user),
+            Some(before) => before.contains(user) && !by_keyword.contains(user),
             None => stored(context.store, user, message)?.is_some(),
         };
         if !was_named && readers.contains(user) {
@@ -172,6 +192,7 @@ pub(super) fn replace(
         // A user who has lost access may get it back.
         named.extend((was_named || readers.contains(user)).then(|| user.clone()));
     }
+    named.extend(by_keyword.into_iter().filter(|user| !added.contains(user)));
     for user in before.iter().flatten().filter(|user| !named.contains(user)) {
         forget(context.store, user, message)?;
     }

@@ -8,12 +8,17 @@ pub mod choices;
 pub(crate) mod follows;
 pub(crate) mod group_mentions;
 pub(crate) mod keys;
+pub mod keywords;
 pub(crate) mod marks;
 pub mod mentions;
 pub mod ops;
+pub mod past;
 pub mod reads;
+pub mod reminders;
 pub mod rules;
 pub(crate) mod sources;
 
+#[cfg(test)]
+mod later_tests;
 #[cfg(test)]
 pub(crate) mod tests;

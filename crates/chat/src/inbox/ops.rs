@@ -3,7 +3,7 @@
 //! They lock the accounts instead of the conversation, so that posts need not wait.
 
 use super::choices::{self, Level};
-use super::{follows, marks};
+use super::{follows, marks, reminders};
 use crate::channels::conversations;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -62,6 +62,33 @@ impl Operation for MarkThreadRead {
         follows::change(context.store, (context.user, thread), |follow| follow.read = self.id.min(context.at))?;
         follows::settle(context.store, context.user, (&channel, thread))?;
         Ok(finish(context))
+    }
+}
+
+/// Follows a thread, and makes all replies behind `id` new, also those from before the caller followed it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct MarkThreadUnread(pub MarkThreadRead);
+
+impl Operation for MarkThreadUnread {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"MarkThreadUnread", self)
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        self.0.validate(store, user)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let (user, id) = (context.user, self.0.id.min(context.at));
+        let (channel, thread) = thread_of(context.store, user, self.0.thread)?;
+        follows::wake(context.store, user, (&channel, thread), context.at)?;
+        follows::change(context.store, (user, thread), |follow| {
+            follow.after = follow.after.min(Some(id));
+            follow.ended_at = follow.ended_at.min(id);
+        })?;
+        self.0.apply(context)
     }
 }
 
@@ -170,14 +197,21 @@ impl Operation for MarkItems {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let (store, user, mut threads) = (&mut *context.store, context.user, BTreeMap::new());
-        for (id, channel, thread) in self.found(store, user)? {
+        let user = context.user;
+        let mut threads = BTreeMap::new();
+        for (id, channel, thread) in self.found(context.store, user)? {
             match self.mark {
-                Mark::Saved => marks::set_saved(store, user, id, self.is_on)?,
-                Mark::Done => marks::set_done(store, user, id, self.is_on)?,
+                Mark::Saved => marks::set_saved(context.store, user, id, self.is_on)?,
+                Mark::Done => marks::set_done(context.store, user, id, self.is_on)?,
+            }
+            match (self.mark, self.is_on) {
+                (Mark::Saved, false) => reminders::cancel(context, user, id)?,
+                (Mark::Done, true) => reminders::dismiss(context.store, user, id)?,
+                (Mark::Saved, true) | (Mark::Done, false) => {}
             }
             threads.extend((self.mark == Mark::Done && thread != id).then_some((thread, channel)));
         }
+        let store = &mut *context.store;
         threads.iter().try_for_each(|(thread, channel)| follows::settle(store, user, (channel, *thread)))?;
         Ok(finish(context))
     }

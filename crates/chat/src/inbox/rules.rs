@@ -26,6 +26,10 @@ pub enum Reason {
     Everyone,
     /// The user has chosen `Level::All`.
     Channel,
+    /// It has one of the user's keywords. It counts before `Reply`.
+    Keyword,
+    /// The user's reminder has fired. It counts before all others, and no read position ends it.
+    Reminder,
 }
 
 /// A new message, without its content.
@@ -41,8 +45,11 @@ pub struct Item {
 }
 
 impl Item {
-    /// The time of the post, or of the edit that added the mention.
+    /// The time of the post, of the edit that added the mention, or of the reminder.
     pub(crate) fn arrived_at(&self, store: &Overlay<'_>, user: &UserName) -> Result<Timestamp> {
+        if self.reason == Reason::Reminder {
+            return Ok(store.read(&keys::reminded(user).key(self.id))?.unwrap_or(self.id));
+        }
         let pending = if self.is_from_edit { marks::pending(store, user, self.id)? } else { None };
         Ok(if let Some(Pending::Edit(at)) = pending { at } else { self.id })
     }
@@ -131,13 +138,17 @@ impl<'a> Standing<'a> {
         if follow.covers(id) || (is_shown && is_passed) {
             return Ok(None);
         }
-        let is_mention = match mentions::stored(store, user, (channel, id))?.filter(|_| is_named) {
+        let stored = mentions::stored(store, user, (channel, id))?.filter(|_| is_named);
+        let is_mention = match stored {
             Some(Stored::Current) => true,
             Some(Stored::Old) => is_pending || !is_passed,
-            None => false,
+            Some(Stored::Keyword) | None => false,
         } || group_mentions::reaches(store, user, id)?;
         if is_mention || choice.level == Level::Mute || id <= choice.unmuted_at {
             return Ok(is_mention.then_some(Reason::Mention));
+        }
+        if stored == Some(Stored::Keyword) {
+            return Ok(Some(Reason::Keyword));
         }
         let is_reply = match thread.filter(|_| follow.after.is_some_and(|after| id > after)) {
             Some((thread, _)) => follows::is_foreign_reply(store, user, (channel, thread), id)?,

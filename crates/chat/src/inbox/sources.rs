@@ -4,7 +4,7 @@ use super::choices::{Choice, Level};
 use super::keys::{self, between};
 use super::mentions::Call;
 use super::rules::{Item, Standing};
-use super::{follows, mentions};
+use super::{follows, mentions, reminders};
 use crate::channels::conversations;
 use crate::channels::memberships::JOINED_MAX;
 use crate::inbox::group_mentions::{self, Joined};
@@ -34,7 +34,7 @@ const WATCHED_MIN: usize = 10;
 
 /// The items that a read wants.
 pub(crate) struct Wanted<'a> {
-    /// Pending mentions ignore this bound.
+    /// Pending mentions and reminders ignore this bound.
     pub(crate) after: Timestamp,
     pub(crate) before: Option<Timestamp>,
     /// Empty for all conversations.
@@ -111,6 +111,7 @@ pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) 
             collector.conversation(&standing, watched.as_deref(), (has_mentions, groups))?;
         }
     }
+    collector.reminded()?;
     Ok(collector.found)
 }
 
@@ -158,6 +159,14 @@ impl Collector<'_> {
             Some(channel) => Standing::of(store, user, channel)?.item(id),
             None => Ok(None),
         })
+    }
+
+    /// Runs last, so that its items replace those with another reason.
+    fn reminded(&mut self) -> Result<()> {
+        let (store, user) = (self.store, self.user);
+        self.work_left = self.work_left.max(SOURCE_MAX);
+        let (ids, has_more) = self.listed(Timestamp(0), |page| keys::reminded(user).range(page))?;
+        self.judge(&ids, has_more, |id| reminders::item(store, user, id))
     }
 
     /// `None` if they are too many.

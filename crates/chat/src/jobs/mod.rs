@@ -27,10 +27,12 @@ pub enum JobName {
     Push,
     Mail,
     Apps,
+    /// Finds keywords and link previews for new posts. From cluster version 11 on.
+    Posts,
 }
 
 impl JobName {
-    pub const ALL: [Self; 3] = [Self::Push, Self::Mail, Self::Apps];
+    pub const ALL: [Self; 4] = [Self::Push, Self::Mail, Self::Apps, Self::Posts];
 
     /// A stable name for programs and keys.
     pub fn as_str(self) -> &'static str {
@@ -38,6 +40,7 @@ impl JobName {
             Self::Push => "push",
             Self::Mail => "mail",
             Self::Apps => "apps",
+            Self::Posts => "posts",
         }
     }
 

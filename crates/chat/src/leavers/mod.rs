@@ -9,19 +9,19 @@ use crate::accounts::{self, audit, links};
 use crate::groups::{self, roles};
 use crate::mail::addresses;
 use crate::request::context::Context;
-use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::operation::{Done, Operation, Validated};
 use crate::request::reach;
 use crate::request::right::Right;
-use crate::table::failure::{Failure, require};
+use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
-use crate::timers::{Task, Timer};
 use crate::types::audit::AccountChange;
 use crate::types::caller::TokenKind;
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::Source;
 use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use crate::{push, sign_in};
 use serde::{Deserialize, Serialize};
 
@@ -98,39 +98,13 @@ impl Operation for DisableUser {
     }
 }
 
-/// Carries out a timer's task, once. The gateway decides that the timer is due.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct FireTimer {
-    /// Boxed to keep `Action` small.
-    pub timer: Box<Timer>,
-}
-
-impl Operation for FireTimer {
-    type Output = Done;
-
-    fn request_identity(&self) -> Vec<u8> {
-        whole_request(b"FireTimer", self)
+/// Runs when a guest's timer fires.
+pub(crate) fn end_guest(context: &mut Context<'_, '_, '_>, user: &UserName, due_at: Timestamp) -> Result<(), Failure> {
+    let is_due = attributes::of(context.store, user)?.ends_at == Some(due_at);
+    if is_due && accounts::find_active(context.store, user)?.is_some() {
+        end_access(context, user)?;
     }
-
-    fn right(&self) -> Right<'_> {
-        Right::Operator
-    }
-
-    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        require(self.timer.is_waiting(store)?, Refusal::LeaseLost).map(|()| ChannelName::accounts())
-    }
-
-    /// A task must not refuse, because its timer would then fire for ever.
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        self.validate(context.store, context.user)?;
-        self.timer.cancel(context.store);
-        let Task::EndAccess(user) = &self.timer.task;
-        let is_due = attributes::of(context.store, user)?.ends_at == Some(self.timer.due_at);
-        if is_due && accounts::find_active(context.store, user)?.is_some() {
-            end_access(context, user)?;
-        }
-        Ok(context.done())
-    }
+    Ok(())
 }
 
 #[cfg(test)]

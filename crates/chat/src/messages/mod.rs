@@ -2,6 +2,7 @@
 
 pub mod answers;
 pub(crate) mod extras;
+pub mod forwards;
 pub(crate) mod history;
 pub mod ops;
 pub mod reads;
@@ -19,7 +20,7 @@ use crate::types::names::{Extras, UserName};
 use crate::types::notes::{Note, Notes};
 use crate::types::page::{MessageRef, Messages};
 use crate::types::time::Timestamp;
-use crate::{files, stars, threads};
+use crate::{files, previews, stars, threads};
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
@@ -45,12 +46,13 @@ pub(crate) fn shown_notes(store: &Overlay<'_>, message: MessageKey<'_>) -> Resul
     Ok(notes)
 }
 
-/// Replaces `HasExtras` and `HasReactions` by their data. `room` is the byte budget for the user names of reactions.
+/// Replaces `HasExtras`, `HasForward` and `HasReactions` by their data. `room` is the byte budget for the user names of reactions.
 fn complete(store: &Overlay<'_>, message: MessageKey<'_>, notes: &mut [Note], room: &mut usize) -> Result<()> {
     for note in notes {
         match note {
             Note::HasReactions => *note = Note::Reactions(reactions::shown(store, message, USERS_SHOWN_MAX, room)?),
             Note::HasExtras => *note = Note::Extras(store.text(&keys::extras(message.0, message.1), Extras::new)?),
+            Note::HasForward => *note = Note::Forward(forwards::stored(store, message.1)?.into()),
             _ => {}
         }
     }
@@ -73,7 +75,9 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
             continue;
         }
         complete(store, (channel, id), &mut notes, &mut room)?;
-        let long = notes.iter().filter(|note| matches!(note, Note::Extras(_) | Note::Files(_)));
+        let long = notes
+            .iter()
+            .filter(|note| matches!(note, Note::Extras(_) | Note::Files(_) | Note::Forward(_) | Note::Preview(_)));
         bytes += long.map(Note::bytes).sum::<usize>();
         if bytes > PAGE_BYTES_MAX {
             full_at = Some(id);
@@ -110,10 +114,12 @@ pub(crate) fn notes_of_page(kv: &dyn ReadKv, messages: &Messages) -> Result<Opti
 
 /// Removes the records that belong to a message. The caller removes the message from its block.
 pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
-    let notes = notes::of(store, channel, id)?;
+    let mut notes = notes::of(store, channel, id)?;
     let thread = notes::thread(&notes).map(|(thread, _)| thread);
+    previews::remove(store, id, &mut notes);
     for note in notes {
         match note {
+            Note::HasForward => store.delete(forwards::key(id)),
             Note::Files(all) => all.iter().try_for_each(|file| files::remove(store, file.id))?,
             Note::Thread { first, .. } => {
                 store.delete(keys::reply(channel, first, id));

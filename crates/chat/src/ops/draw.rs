@@ -105,6 +105,8 @@ draws! {
         // These need accounts, so `crates/protocol/src/sim/access.rs` draws them.
         CloseCluster, AddUser, ChangeUser, SetAccountAttribute, OpenConversation, AddMember, AddMemberAsOperator,
         RemoveMember, SetClosed,
+        // These need a record of the caller, so `crates/protocol/src/sim/oracle/later.rs` draws them.
+        ScheduleMessage, ChangeScheduled,
         // The primary makes it from an `EditMessage`.
         RichEdit,
     }

@@ -3,16 +3,19 @@
 //! `rules.rs` has the checks that run before it.
 
 use crate::accounts::UserChange;
+use crate::accounts::attributes::AccountAttribute;
 use crate::groups::roles;
-use crate::inbox::arrivals;
+use crate::inbox::{arrivals, keywords};
 use crate::mail::addresses;
 use crate::ops::{Action, AppChange, PostPart};
 use crate::request::context::Context;
 use crate::request::reach;
 use crate::table::failure::Failure;
+use crate::table::kv::Result;
+use crate::types::audit::AccountChange;
 use crate::types::feature::Feature;
 use crate::types::people::Reach;
-use crate::{guests, leavers, provisioning, team};
+use crate::{drafts, guests, later, leavers, provisioning, sidebar, team};
 
 pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
     match action {
@@ -33,6 +36,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             if context.has(Feature::People) && matches!(*app.change, AppChange::Renew(_) | AppChange::Remove) =>
         {
             leavers::close_bot(context, &app.name)?;
+            later::remove_all(context.store, &app.name)?;
         }
         // A removed app of this name may have been limited.
         Action::ChangeApp(app)
@@ -48,8 +52,27 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             let is_for_active = rich.with.contains(&PostPart::ForActive);
             let call = rich.with.contains(&PostPart::Everyone).then_some(is_for_active);
             arrivals::posted(context, &rich.post.channel, call)?;
+            rich.ticket().map(|ticket| later::sent(context, ticket)).transpose()?;
+        }
+        Action::SetAccountAttribute(set) if matches!(*set.attribute, AccountAttribute::Keywords(_)) => {
+            keywords::index(context, &set.user)?;
+        }
+        Action::EraseProfile(erased) => {
+            drafts::remove_all(context.store, &erased.user)?;
+            sidebar::remove(context.store, &erased.user);
+            keywords::index(context, &erased.user)?;
         }
         _ => {}
+    }
+    Ok(follow_removals(context)?)
+}
+
+/// Several operations can end a person's access, and each of them emits this event.
+fn follow_removals(context: &mut Context<'_, '_, '_>) -> Result<()> {
+    for event in context.events.iter().rev().take_while(|event| event.at == context.at) {
+        if let Some(AccountChange::Disabled { user }) = event.change.account() {
+            later::remove_all(context.store, user)?;
+        }
     }
     Ok(())
 }

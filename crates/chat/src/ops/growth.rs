@@ -1,6 +1,6 @@
 //! How much disk an operation may take. A disk that fills up refuses files first, and then texts.
 
-use crate::ops::Action;
+use crate::ops::{Action, EmojiChange};
 use crate::table::overlay::encode;
 
 /// A larger operation counts as a text, whatever its kind. So a new kind cannot fill a disk unnoticed.
@@ -21,6 +21,9 @@ impl Action {
             Self::BeginFile(_) | Self::AddPart(_) | Self::AddThumbnail(_) | Self::ImportFile(_) => Growth::File,
             Self::SealFile(_) => Growth::File,
             Self::SetPicture(set) if set.picture.is_some() => Growth::File,
+            Self::AddPreview(_) => Growth::File,
+            Self::ChangeEmoji(emoji) if matches!(*emoji.change, EmojiChange::Add(_)) => Growth::File,
+            Self::ScheduleMessage(_) => Growth::Text,
             Self::Post(_) | Self::RichPost(_) | Self::EditMessage(_) | Self::RichEdit(_) => Growth::Text,
             Self::Import(_) | Self::UpdateImported(_) => Growth::Text,
             // Only jobs and operators send these. A job that cannot save its progress would repeat its deliveries.

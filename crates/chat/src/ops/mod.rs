@@ -5,6 +5,7 @@
 
 pub(crate) mod apply;
 mod effects;
+mod fire;
 mod growth;
 pub(crate) mod outcome;
 mod rules;
@@ -20,6 +21,8 @@ pub use crate::apps::ops::*;
 pub use crate::channels::bindings::BindName;
 pub use crate::channels::closing::SetClosed;
 pub use crate::channels::ops::*;
+pub use crate::drafts::SaveDraft;
+pub use crate::emoji::{ChangeEmoji, EmojiChange};
 pub use crate::erasure::{EraseProfile, EraseTraces, TRACES_MAX, Traces};
 pub use crate::files::bucket::MoveFile;
 pub use crate::files::ops::*;
@@ -27,17 +30,22 @@ pub use crate::files::seal::SealFile;
 pub use crate::groups::ops::*;
 pub use crate::guests::{AddGuest, GUEST_CHANNELS_MAX, GuestAccess, LimitApp, ReachChange, SetReach};
 pub use crate::imports::ops::*;
+pub use crate::inbox::keywords::NoteKeywords;
 pub use crate::inbox::ops::*;
+pub use crate::inbox::reminders::SetReminder;
 pub use crate::jobs::{SaveProgress, TakeLease};
-pub use crate::leavers::{DisableUser, FireTimer};
+pub use crate::later::ops::*;
+pub use crate::leavers::DisableUser;
 pub use crate::mail::addresses::ChangeEmail;
 pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
+pub use crate::previews::{AddPreview, FetchedPreview, RemovePreview};
 pub use crate::provisioning::ops::*;
 pub use crate::push::{AddDevice, ProposePushKey, RemoveDevice};
 pub use crate::reactions::ops::*;
 pub use crate::request::operation::Done;
 pub use crate::retention::ops::*;
+pub use crate::sidebar::SaveSidebar;
 pub use crate::sign_in::factor::ChangeFactor;
 pub use crate::sign_in::identity::SignOn;
 pub use crate::sign_in::rules::ChangeSignIn;
@@ -45,11 +53,13 @@ pub use crate::stars::ops::*;
 pub use crate::team::ChangeTeam;
 pub use crate::unread::ops::*;
 pub use crate::vault::WriteVault;
+pub use fire::FireTimer;
 pub use growth::Growth;
 pub use outcome::{Outcome, WrittenMessage};
 pub use timed::Timed;
 
 use crate::inbox::mentions::Called;
+use crate::later::Destination;
 use crate::ops::outcome::Output;
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated};
@@ -266,6 +276,17 @@ operations! {
     ChangePeople since 11 unsimulated,
     UnblockUser since 11 unsimulated,
     ImportGuests since 11 unsimulated,
+    ScheduleMessage since 11,
+    ChangeScheduled since 11,
+    ReturnScheduled since 11 unsimulated,
+    SetReminder since 11 unsimulated,
+    SaveDraft since 11 unsimulated,
+    SaveSidebar since 11 unsimulated,
+    ChangeEmoji since 11 unsimulated,
+    NoteKeywords since 11 unsimulated,
+    AddPreview since 11 unsimulated,
+    RemovePreview since 11 unsimulated,
+    MarkThreadUnread since 11 unsimulated,
 }
 
 #[cfg(feature = "sim")]
@@ -288,6 +309,11 @@ impl Action {
             | Self::BindName(BindName { channel, .. })
             | Self::SetClosed(SetClosed { channel, .. }) => Some(channel),
             Self::RichPost(rich) => Some(&mut rich.post.channel),
+            Self::SaveDraft(draft) => Some(&mut draft.place.channel),
+            Self::ScheduleMessage(scheduled) => match &mut *scheduled.destination {
+                Destination::Conversation(channel, _) => Some(channel),
+                Destination::Reminder | Destination::Notice => None,
+            },
             _ => None,
         }
     }

@@ -15,11 +15,14 @@ use crate::types::feature::Feature;
 use crate::types::names::UserName;
 use crate::types::people::{PeopleRefusal, Reach, Source};
 use crate::types::refusal::Refusal;
-use crate::{guests, provisioning};
+use crate::{guests, later, provisioning};
 
 pub(super) fn check(action: &Action, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
     match action {
         _ if Feature::People.is_in(version) => {
+            if let Action::RichPost(rich) = action {
+                rich.ticket().map(|ticket| later::require_current(store, ticket)).transpose()?;
+            }
             check_reach(action, store, user)?;
             check_account(action, store, user)
         }

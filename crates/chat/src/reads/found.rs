@@ -19,23 +19,30 @@ use crate::channels::conversations::{Conversation, Details};
 use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, MemberPage};
 use crate::channels::renames::ChannelKey;
 use crate::directory::{ChannelFacts, FoundChannel, FoundUser, Matches, PersonFacts, References};
+use crate::drafts::DraftPage;
+use crate::emoji::CustomEmoji;
 use crate::files::reads::{FilePlace, FileState};
 use crate::files::seal::PiecePlace;
 use crate::files::usage::FileUsage;
 use crate::groups::reads::{FoundGroup, Visibility};
 use crate::imports::reads::ImportAnswer;
 use crate::inbox::reads::{Summary, ThreadState};
+use crate::inbox::reminders::LaterMarks;
 use crate::inbox::rules::Reason;
 use crate::jobs::{Job, JobName, Receiver, Waiting};
+use crate::later::Scheduled;
+use crate::later::reads::ScheduledPage;
 use crate::leavers::reads::Leaving;
 use crate::mail::invitees::Invitee;
 use crate::mail::links::LinkMail;
 use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 use crate::messages::history;
+use crate::previews::PostWork;
 use crate::provisioning::Listing;
 use crate::push::{Device, PushKey};
 use crate::request::read::{Annotated, Selection};
 use crate::search::ranked::{Hits, Ranked, Resume};
+use crate::sidebar::Sidebar;
 use crate::sign_in::SignInState;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
@@ -164,6 +171,14 @@ pub enum Found {
     Flag(bool),
     User(Option<UserName>),
     Addresses(Vec<(UserName, EmailAddress)>),
+    ScheduledPage(ScheduledPage),
+    Scheduled(Box<Scheduled>),
+    LaterMarks(LaterMarks),
+    Drafts(DraftPage),
+    Sidebar(Sidebar),
+    Emoji(Vec<CustomEmoji>),
+    Keywords(Vec<(UserName, Vec<Label>)>),
+    PostWork(PostWork),
 }
 
 impl Found {
@@ -362,6 +377,14 @@ plain_answers! {
     Flag(bool),
     User(Option<UserName>),
     Addresses(Vec<(UserName, EmailAddress)>),
+    ScheduledPage(ScheduledPage),
+    Scheduled(Box<Scheduled>),
+    LaterMarks(LaterMarks),
+    Drafts(DraftPage),
+    Sidebar(Sidebar),
+    Emoji(Vec<CustomEmoji>),
+    Keywords(Vec<(UserName, Vec<Label>)>),
+    PostWork(PostWork),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

@@ -19,29 +19,37 @@ pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
 pub use crate::channels::renames::{ChannelKey, ReadChannelKey};
 pub use crate::directory::*;
+pub use crate::drafts::{DraftPage, ReadDrafts};
+pub use crate::emoji::{ReadEmoji, ReadEmojiPicture};
 pub use crate::files::bucket::ReadManifests;
 pub use crate::files::reads::*;
 pub use crate::files::seal::{PiecePlace, ReadPiece};
 pub use crate::files::usage::{FileSum, FileUsage, ReadFileUsage};
 pub use crate::groups::reads::*;
 pub use crate::imports::reads::*;
+pub use crate::inbox::keywords::ReadKeywords;
+pub use crate::inbox::past::ReadMentions;
 pub use crate::inbox::reads::*;
+pub use crate::inbox::reminders::{LaterMarks, ReadLaterMarks};
 pub use crate::jobs::{ReadJobs, ReadWaiting};
+pub use crate::later::reads::*;
 pub use crate::leavers::reads::*;
 pub use crate::mail::addresses::{ReadAddressOwner, ReadAddresses};
 pub use crate::mail::invitees::ReadInvitee;
 pub use crate::mail::links::ReadLinkMails;
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 pub use crate::messages::reads::*;
+pub use crate::previews::{PostWork, ReadPostWork, ReadPreviewPicture};
 pub use crate::provisioning::reads::*;
 pub use crate::push::{ReadDevices, ReadPushKey};
 pub use crate::request::read::{Annotated, Cost};
 pub use crate::retention::reads::*;
 pub use crate::search::ranked::{Hits, Resume};
 pub use crate::search::reads::*;
+pub use crate::sidebar::ReadSidebar;
 pub use crate::sign_in::ReadSignIn;
 pub use crate::stars::reads::*;
-pub use crate::team::{ReadMailTextHidden, ReadTeam, ReadTeamName};
+pub use crate::team::{ReadHasPreviews, ReadMailTextHidden, ReadTeam, ReadTeamName};
 pub use crate::threads::reads::*;
 pub use crate::timers::ReadTimers;
 pub use crate::unread::reads::*;
@@ -255,6 +263,18 @@ reads! {
     MailTextHidden(ReadMailTextHidden) since 11 unsimulated,
     AddressOwner(ReadAddressOwner) since 11 unsimulated,
     Addresses(ReadAddresses) since 11 unsimulated,
+    ScheduledPage(ReadScheduledPage) since 11 unsimulated,
+    Scheduled(ReadScheduled) since 11 unsimulated,
+    LaterMarks(ReadLaterMarks) since 11 unsimulated,
+    Drafts(ReadDrafts) since 11 unsimulated,
+    Sidebar(ReadSidebar) since 11 unsimulated,
+    Emoji(ReadEmoji) since 11 unsimulated,
+    EmojiPicture(ReadEmojiPicture) since 11 unsimulated,
+    Keywords(ReadKeywords) since 11 unsimulated,
+    Mentions(ReadMentions) since 11 unsimulated,
+    HasPreviews(ReadHasPreviews) since 11 unsimulated,
+    PostWork(ReadPostWork) since 11 unsimulated,
+    PreviewPicture(ReadPreviewPicture) since 11 unsimulated,
 }
 
 impl Query {

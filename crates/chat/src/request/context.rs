@@ -7,7 +7,7 @@ use crate::table::hints::Hints;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::audit::AccountChange;
-use crate::types::events::{Change, Event};
+use crate::types::events::{Change, Event, PersonalList};
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::PeopleAct;
@@ -55,6 +55,11 @@ impl Context<'_, '_, '_> {
         if self.has(Feature::Events) {
             self.events.push(Event { at: self.at, user: self.user.clone(), change });
         }
+    }
+
+    /// Tells the user's devices to read a list again.
+    pub(crate) fn emit_list(&mut self, user: &UserName, list: PersonalList) {
+        self.emit(Change::ListChanged { user: user.clone(), list });
     }
 
     /// Makes the user's streams read their rights again.

@@ -87,7 +87,15 @@
 //! | `G` `k`, user, id | the user who has made this token of another account |
 //! | `G` `group` | groups and their members: `groups/mod.rs` |
 //! | `G` `listed` | the people of the company's directory: `provisioning/mod.rs` |
+//! | `G` `forward`, id | the copy that this message forwards (`messages/forwards.rs`) |
+//! | `G` `preview`, id | the picture of the message's link preview; under `G` `previews`: the team has them on |
+//! | `G` `emoji`, name | a custom emoji; its picture is under `G` `emoji-picture`, name (`emoji`) |
 //! | `S` `timer`, time, task | a timer that waits (`timers`) |
+//! | `S` `later`, user, id | a scheduled message (`later`) |
+//! | `S` `draft`, user, channel, thread | a draft (`drafts`) |
+//! | `S` `sidebar`, user | the user's sections (`sidebar`) |
+//! | `S` `count`, list, owner | the length of a list that has a limit (`table/counts.rs`) |
+//! | `S` `keywords`, user | nothing: the user has keywords; the time of the last change is under `S` `keywords-at` |
 //! | `J` id | a profile picture |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |

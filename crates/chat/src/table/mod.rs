@@ -1,6 +1,7 @@
 //! The table: its interface, its keys, and the records that several features share. This folder imports only `types`.
 
 pub mod blocks;
+pub(crate) mod counts;
 pub mod failure;
 pub mod hints;
 pub mod keys;

@@ -35,3 +35,7 @@ pub fn thread(notes: &[Note]) -> Option<(Timestamp, bool)> {
         .iter()
         .find_map(|note| if let Note::Thread { first, is_shown } = note { Some((*first, *is_shown)) } else { None })
 }
+
+pub fn edited_at(notes: &[Note]) -> Option<Timestamp> {
+    notes.iter().find_map(|note| if let Note::EditedAt(at) = note { Some(*at) } else { None })
+}

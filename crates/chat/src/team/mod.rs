@@ -1,7 +1,8 @@
-//! The settings of the whole team: its name, the channels that new accounts are in, and the content of pushes and mails.
+//! The settings of the whole team: its name, its default channels, the content of pushes and mails, and link previews.
 
 use crate::channels::ops::admit_at_end;
 use crate::channels::{self, renames};
+use crate::jobs::{self, JobName};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::read::{Cost, Read, Reader};
@@ -17,6 +18,7 @@ use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
 pub const DEFAULT_CHANNELS_MAX: usize = 20;
+const LINK_PREVIEWS: &[u8] = b"Gpreviews\0";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Team {
@@ -38,8 +40,9 @@ pub enum TeamChange {
     /// Any name of each channel. Only the first `DEFAULT_CHANNELS_MAX` count.
     DefaultChannels(Vec<ChannelName>),
     HidesPushText(bool),
-    /// From cluster version 11 on.
+    /// From cluster version 11 on, as the next one.
     HidesMailText(bool),
+    LinkPreviews(bool),
 }
 
 /// Idempotent. Existing accounts keep their channels.
@@ -55,7 +58,7 @@ impl ChangeTeam {
         match &*self.change {
             TeamChange::Name(name) => team.name.clone_from(name),
             TeamChange::HidesPushText(hides) => team.hides_push_text = *hides,
-            TeamChange::HidesMailText(_) => {}
+            TeamChange::HidesMailText(_) | TeamChange::LinkPreviews(_) => {}
             TeamChange::DefaultChannels(names) => {
                 team.default_channels.clear();
                 for name in names.iter().take(DEFAULT_CHANNELS_MAX) {
@@ -74,7 +77,11 @@ impl Operation for ChangeTeam {
     type Output = Done;
 
     fn content_since(&self) -> u16 {
-        if matches!(*self.change, TeamChange::HidesMailText(_)) { Feature::People.since() } else { 0 }
+        if matches!(*self.change, TeamChange::HidesMailText(_) | TeamChange::LinkPreviews(_)) {
+            Feature::People.since()
+        } else {
+            0
+        }
     }
 
     fn request_identity(&self) -> Vec<u8> {
@@ -94,6 +101,11 @@ impl Operation for ChangeTeam {
             context.store.set(keys::MAIL_TEXT_HIDDEN.to_vec(), hides.then(Vec::new));
             context.emit(Change::TeamChanged);
         }
+        if let TeamChange::LinkPreviews(are_on) = *self.change {
+            context.store.set(LINK_PREVIEWS.to_vec(), are_on.then(Vec::new));
+            jobs::begin(context, JobName::Posts)?;
+            context.emit(Change::TeamChanged);
+        }
         let team = self.changed(context.store)?;
         if team != stored(context.store)? {
             context.store.put(keys::TEAM.to_vec(), encode(&team));
@@ -110,6 +122,10 @@ fn current(store: &Overlay<'_>) -> Result<Team> {
         team.default_channels.extend(channels::find(store, &channel)?.map(|found| found.name));
     }
     Ok(team)
+}
+
+pub(crate) fn has_previews(store: &Overlay<'_>) -> Result<bool> {
+    store.has(LINK_PREVIEWS)
 }
 
 /// Adds a new account to the default channels that are not archived.
@@ -146,6 +162,20 @@ impl Read for ReadMailTextHidden {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<bool, Failure> {
         Ok(store.has(keys::MAIL_TEXT_HIDDEN)?)
+    }
+}
+
+/// Whether links get previews.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadHasPreviews;
+
+impl Read for ReadHasPreviews {
+    type Output = bool;
+
+    const COST: Cost = Cost::Record;
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<bool, Failure> {
+        Ok(has_previews(store)?)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Timers: work that is due at a time of the wall clock.
 //!
-//! A timer is a record in the store. A gateway proposes `FireTimer` when one is due, and its apply removes the record. So
+//! A timer is a record in the store. A gateway proposes its operation when it is due, and that apply removes the record. So
 //! a timer survives every failover, and fires once, also if two gateways propose it.
 
 use crate::request::read::{Cost, Read, Reader};
@@ -14,13 +14,18 @@ use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-const READ_MAX: usize = 100;
+/// The most timers of one read.
+pub const TIMERS_MAX: usize = 100;
 
 /// Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Task {
     /// Ends the access of a guest.
     EndAccess(UserName),
+    /// Puts this message into the user's inbox.
+    Remind(UserName, Timestamp),
+    /// Sends this scheduled message of the user. Its operation is the post itself, and not `FireTimer`.
+    Send(UserName, Timestamp),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -30,8 +35,13 @@ pub struct Timer {
 }
 
 impl Timer {
+    /// Messages with the same time go out in the order of their writing.
     fn key(&self) -> Vec<u8> {
-        [compose(b'S', &["timer"], Some(self.due_at.0)), encode(&self.task)].concat()
+        let order = match self.task {
+            Task::Send(_, id) => id.0,
+            Task::EndAccess(_) | Task::Remind(..) => 0,
+        };
+        [&compose(b'S', &["timer"], Some(self.due_at.0))[..], &order.to_be_bytes(), &encode(&self.task)].concat()
     }
 
     pub(crate) fn is_waiting(&self, store: &Overlay<'_>) -> Result<bool> {
@@ -49,7 +59,9 @@ impl Timer {
 
 /// The next timers, the earliest first. For gateways.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct ReadTimers;
+pub struct ReadTimers {
+    pub after: Option<Timer>,
+}
 
 impl Read for ReadTimers {
     type Output = Vec<Timer>;
@@ -61,7 +73,7 @@ impl Read for ReadTimers {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Timer>, Failure> {
-        let all = under(&compose(b'S', &["timer"], None), None);
-        Ok(scan::take(store.kv(), &all, (READ_MAX, Direction::Forward), |key, value| decode(key, value))?)
+        let all = under(&compose(b'S', &["timer"], None), self.after.as_ref().map(Timer::key));
+        Ok(scan::take(store.kv(), &all, (TIMERS_MAX, Direction::Forward), |key, value| decode(key, value))?)
     }
 }

@@ -26,7 +26,8 @@ impl Event {
             | Change::MessageUnstarred { id, .. }
             | Change::MessageEdited { id, .. }
             | Change::MessageDeleted { id, .. }
-            | Change::MessageReacted { id, .. } => Some(id),
+            | Change::MessageReacted { id, .. }
+            | Change::PreviewChanged { id, .. } => Some(id),
             _ => None,
         }
     }
@@ -127,6 +128,32 @@ pub enum Change {
     GroupChanged {
         group: UserName,
     },
+    /// Sent only to this user.
+    ListChanged {
+        user: UserName,
+        list: PersonalList,
+    },
+    /// A reminder or a keyword has brought an item, which counts from `arrived_at`. Sent only to this user, and to jobs.
+    ItemArrived {
+        user: UserName,
+        channel: ChannelName,
+        arrived_at: Timestamp,
+    },
+    /// The message's link preview was added or removed.
+    PreviewChanged {
+        channel: ChannelName,
+        id: Timestamp,
+    },
+    EmojiChanged,
+}
+
+/// Stored on disk: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PersonalList {
+    /// Reminders and scheduled messages.
+    Later,
+    Drafts,
+    Sidebar,
 }
 
 /// Stored on disk: add new variants at the end.
@@ -160,7 +187,9 @@ impl Change {
             Self::ConversationRead { reader: user, .. }
             | Self::ConversationClosed { by: user, .. }
             | Self::InboxChanged { user }
-            | Self::PreferencesChanged { user } => Some(user),
+            | Self::PreferencesChanged { user }
+            | Self::ListChanged { user, .. }
+            | Self::ItemArrived { user, .. } => Some(user),
             _ => None,
         }
     }
@@ -196,6 +225,12 @@ impl Change {
             Self::GroupChanged { .. } => "group_changed",
             Self::InboxChanged { .. } => "inbox_changed",
             Self::PreferencesChanged { .. } => "preferences_changed",
+            Self::ListChanged { list: PersonalList::Later, .. } => "later_changed",
+            Self::ListChanged { list: PersonalList::Drafts, .. } => "drafts_changed",
+            Self::ListChanged { list: PersonalList::Sidebar, .. } => "sidebar_changed",
+            Self::ItemArrived { .. } => "inbox_item",
+            Self::PreviewChanged { .. } => "message_preview_changed",
+            Self::EmojiChanged => "emoji_changed",
         }
     }
 
@@ -207,6 +242,7 @@ impl Change {
             | Self::MessageEdited { channel, .. }
             | Self::MessageDeleted { channel, .. }
             | Self::MessageReacted { channel, .. }
+            | Self::PreviewChanged { channel, .. }
             | Self::ChannelCreated { channel }
             | Self::ChannelRemoved { channel }
             | Self::ConversationOpened { channel, .. }
@@ -222,7 +258,10 @@ impl Change {
             | Self::TeamChanged
             | Self::GroupChanged { .. }
             | Self::InboxChanged { .. }
-            | Self::PreferencesChanged { .. } => &ACCOUNTS,
+            | Self::PreferencesChanged { .. }
+            | Self::ListChanged { .. }
+            | Self::ItemArrived { .. }
+            | Self::EmojiChanged => &ACCOUNTS,
         }
     }
 }

@@ -44,6 +44,8 @@ pub enum Feature {
     Erasing,
     /// The rules of `ops/rules.rs` hold, a removal ends a role and devices, and a token records who has made it.
     People,
+    /// A post can forward a message, or send a scheduled one.
+    Later,
 }
 
 impl Feature {
@@ -64,7 +66,7 @@ impl Feature {
             | Self::EditsReplaceBlocks
             | Self::SharedEntryCount
             | Self::SearchRevisions => 10,
-            Self::ProviderAddress | Self::Manifests | Self::Erasing | Self::People => 11,
+            Self::ProviderAddress | Self::Manifests | Self::Erasing | Self::People | Self::Later => 11,
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! Before cluster version 9, no note is written or sent.
 
-use crate::types::names::{Emoji, Extras, FileName, MimeType, UserName};
+use crate::types::names::{ChannelName, Emoji, Extras, FileName, MimeType, Text, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -34,6 +34,45 @@ pub enum Note {
     /// Only in answers, never stored.
     Extras(Extras),
     Files(Vec<File>),
+    /// Only stored. Answers hold `Forward` instead.
+    HasForward,
+    /// Only in answers, never stored.
+    Forward(Box<Forward>),
+    Preview(Box<Preview>),
+    /// Somebody has removed the preview, so the message gets no other one.
+    NoPreview,
+}
+
+/// The copy of a forwarded message. It does not follow the edits or the deletion of its source.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Forward {
+    pub id: Timestamp,
+    /// `None` for a private conversation.
+    pub channel: Option<ChannelName>,
+    pub user: UserName,
+    pub posted_at: Timestamp,
+    pub text: Text,
+    /// The files themselves stay with the source.
+    pub file_count: u32,
+}
+
+/// What a linked page says about itself. The gateway limits the texts.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Preview {
+    /// The address in the message.
+    pub url: String,
+    /// The host that has answered.
+    pub site: String,
+    pub title: String,
+    pub description: Option<String>,
+    /// The width and the height of its picture.
+    pub pixels: Option<(u32, u32)>,
+}
+
+impl Preview {
+    pub(crate) fn bytes(&self) -> usize {
+        self.url.len() + self.site.len() + self.title.len() + self.description.as_ref().map_or(0, String::len)
+    }
 }
 
 impl Note {
@@ -44,13 +83,15 @@ impl Note {
             Self::Reactions(all) => all.iter().map(Reaction::bytes).sum(),
             Self::Extras(extras) => extras.as_str().len(),
             Self::Files(files) => files.iter().map(File::weight).sum(),
+            Self::Forward(forward) => SMALL_NOTE_BYTES + forward.text.as_str().len(),
+            Self::Preview(preview) => preview.bytes(),
             _ => SMALL_NOTE_BYTES,
         }
     }
 
     /// Whether the note stands for content of the message. `DeleteMessage` removes these notes, and also `EditedAt`.
     pub(crate) fn is_content(&self) -> bool {
-        matches!(self, Self::HasReactions | Self::HasExtras | Self::Files(_))
+        matches!(self, Self::HasReactions | Self::HasExtras | Self::Files(_) | Self::HasForward | Self::Preview(_))
     }
 
     /// Notes are sorted by rank, so that equal states have equal bytes.
@@ -64,6 +105,8 @@ impl Note {
             Self::Files(_) => 5,
             Self::HasExtras | Self::Extras(_) => 6,
             Self::HasReactions | Self::Reactions(_) => 7,
+            Self::HasForward | Self::Forward(_) => 8,
+            Self::Preview(_) | Self::NoPreview => 9,
         }
     }
 }

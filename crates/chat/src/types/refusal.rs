@@ -1,7 +1,7 @@
 //! The reasons for which an operation or a read is refused.
 
 use crate::types::model::STARS_MAX;
-use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::names::{ChannelName, Emoji, Label, UserName};
 use crate::types::people::PeopleRefusal;
 use crate::types::sign_in::SignInRefusal;
 use crate::types::time::Timestamp;
@@ -135,6 +135,29 @@ pub enum Refusal {
     FileUnreadable(Timestamp),
     #[error("{0}")]
     People(PeopleRefusal),
+    #[error("there is no scheduled message {0}; it may have been sent or deleted")]
+    ScheduledNotFound(Timestamp),
+    #[error("{0}")]
+    TooManyKept(Kept),
+    #[error("another device has changed this meanwhile; read it again, and repeat your change")]
+    ChangedMeanwhile,
+    #[error("there is an emoji :{0}: already; choose another name, or remove that one first")]
+    EmojiTaken(Emoji),
+    #[error("there is no custom emoji :{0}:")]
+    EmojiNotFound(Emoji),
+}
+
+/// A list that is full. Sent between processes: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
+pub enum Kept {
+    #[error("a person has at most 500 scheduled messages; send or delete some first")]
+    Scheduled,
+    #[error("a person has at most 1,000 reminders; remove some first")]
+    Reminders,
+    #[error("a person has at most 200 drafts; send or delete some first")]
+    Drafts,
+    #[error("a team has at most 5,000 custom emoji; remove some first")]
+    Emoji,
 }
 
 impl From<PeopleRefusal> for Refusal {
@@ -154,6 +177,11 @@ impl Refusal {
             Self::Unauthenticated => "unauthenticated",
             Self::SignIn(refusal) => refusal.code(),
             Self::People(refusal) => refusal.code(),
+            Self::ScheduledNotFound(_) => "scheduled_not_found",
+            Self::TooManyKept(_) => "too_many_kept",
+            Self::ChangedMeanwhile => "changed_meanwhile",
+            Self::EmojiTaken(_) => "emoji_taken",
+            Self::EmojiNotFound(_) => "emoji_not_found",
             Self::AdminNeeded => "admin_needed",
             Self::TokenTooWeak => "token_too_weak",
             Self::UserNotFound(_) => "user_not_found",

@@ -3,7 +3,7 @@
 use super::{Body, Client, Method, TIMEOUT, is_framed, retry_after};
 use crate::fault::{Fault, Step};
 use futures_util::StreamExt;
-use http::header::CONTENT_TYPE;
+use http::header::{CONTENT_TYPE, LOCATION};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -12,6 +12,8 @@ pub(super) const SILENCE_MAX: Duration = TIMEOUT.saturating_mul(3);
 pub struct Download {
     pub status: u16,
     pub media_type: String,
+    /// The target of a redirect, as the server wrote it.
+    pub location: Option<String>,
     /// Without a length or chunks, a broken connection looks like the end.
     pub is_framed: bool,
     /// Zero without such a header.
@@ -43,6 +45,7 @@ impl Client {
         Ok(Download {
             status: head.status.as_u16(),
             media_type: media_type.unwrap_or_default().to_ascii_lowercase(),
+            location: head.headers.get(LOCATION).map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned()),
             is_framed: is_framed(&head.headers),
             retry_after: retry_after(&head.headers),
             host: host.to_owned(),

@@ -2,7 +2,7 @@
 
 use lockstep_chat::events::{concerned, is_member};
 use lockstep_chat::table::kv::{ReadKv, Result};
-use lockstep_chat::{ChannelName, Event, UserName};
+use lockstep_chat::{Change, ChannelName, Event, UserName};
 use serde::{Deserialize, Serialize};
 
 /// Sent between processes: add new variants at the end.
@@ -35,6 +35,8 @@ impl Consumer {
     pub(super) fn may_want(&self, event: &Event) -> bool {
         event.change.only_for().is_none_or(|only| match self {
             Self::Unknown | Self::Gateway => true,
+            // The jobs for push and mail need these.
+            Self::Client(None) => matches!(event.change, Change::ItemArrived { .. }),
             Self::Client(user) => user.as_ref() == Some(only),
             Self::Joined(user, _) => user == only,
             Self::App => false,

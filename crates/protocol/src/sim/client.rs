@@ -23,7 +23,6 @@ use crate::operator::OperatorCall;
 use crate::route::{self, Delivery};
 use crate::version::FIRST;
 use fastrand::Rng;
-use lockstep_chat::SealFile;
 use lockstep_chat::ops::draw::Targets;
 use lockstep_chat::request::right::Right;
 use lockstep_chat::{
@@ -31,6 +30,7 @@ use lockstep_chat::{
     ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage, ReadReplies, ReadSearch, ReadStars,
     ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, Term, Text, UserName,
 };
+use lockstep_chat::{ScheduleMessage, SealFile};
 
 #[derive(Clone, Debug, PartialEq)]
 enum CallKind {
@@ -197,6 +197,9 @@ impl Clients {
         let channel = self.channels.get(rng.usize(0..self.channels.len() - 1))?.clone();
         if version > FIRST && rng.u8(0..16) == 0 {
             return Some(AddMember { channel, member: user.clone() }.into());
+        }
+        if version >= ScheduleMessage::SINCE && rng.u8(0..6) == 0 {
+            return oracle.later.draw(rng, user, channel);
         }
         let channel_of = |id| oracle.channel_of(id).cloned();
         let (message, file) = (|rng: &mut Rng| self.draw_id(rng), |rng: &mut Rng| oracle.uploads.draw(rng));

@@ -6,6 +6,7 @@
 //! Not here: the decisions (`checker.rs`), and idempotency keys (`invariant.rs`).
 
 mod inbox;
+mod later;
 mod query;
 
 use super::access::{Access, holds, value_at};
@@ -167,6 +168,7 @@ pub struct Oracle {
     messages: BTreeMap<Timestamp, Posted>,
     /// The change of the last operation, as its event reports it. The checker takes it.
     pub(super) change: Option<Change>,
+    pub(super) later: later::Later,
     pub(super) access: Access,
     pub(super) uploads: Uploads,
     pub(super) inboxes: inbox::Inboxes,
@@ -197,7 +199,9 @@ impl Oracle {
         let done_if = |is_done| Some(if is_done { Outcome::Done(logged.at) } else { Outcome::Aborted });
         match logged.operation.action.untimed().0 {
             Action::Post(post) => self.post(index, logged, post, &[]),
-            Action::RichPost(RichPost { post, with }) => self.post(index, logged, post, with),
+            Action::RichPost(rich) => self.rich_post(index, logged, rich),
+            Action::ScheduleMessage(new) => done_if(self.schedule((index, logged.at), user, new)),
+            Action::ChangeScheduled(changed) => done_if(self.later.change((index, logged.at), user, changed)),
             Action::Star(Star { id }) => self.star(index, *id, user, true),
             Action::Unstar(Unstar { id }) => self.star(index, *id, user, false),
             Action::ChangeStar(change) => self.change_star(index, user, change),
@@ -223,7 +227,7 @@ impl Oracle {
             Action::Expire(Expire { channel }) => Some(self.expire(index, logged.at, channel, None)),
             Action::ExpireAt(ExpireAt { channel, now }) => Some(self.expire(index, logged.at, channel, Some(*now))),
             Action::BeginFile(begun) => done_if(
-                self.may_upload(&begun.channel, user, index) && self.uploads.begin((index, logged.at), user, begun),
+                self.may_write(&begun.channel, user, index) && self.uploads.begin((index, logged.at), user, begun),
             ),
             Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.access)),
             Action::SealFile(seal) => done_if(self.uploads.seal(index, user, seal, &self.access)),
@@ -239,6 +243,18 @@ impl Oracle {
                 done_if(may && self.set_member((index, logged.at), channel, member, true))
             }
         }
+    }
+
+    fn rich_post(&mut self, index: Index, logged: &LoggedOperation, rich: &RichPost) -> Option<Outcome> {
+        if rich.ticket().is_some_and(|ticket| !self.later.is_current(ticket)) {
+            return Some(Outcome::Aborted);
+        }
+        let outcome = self.post(index, logged, &rich.post, &rich.with)?;
+        rich.ticket()
+            .filter(|_| outcome != Outcome::Aborted)
+            .into_iter()
+            .for_each(|ticket| self.later.sent(index, ticket));
+        Some(outcome)
     }
 
     fn rich_edit(&mut self, index: Index, logged: &LoggedOperation, rich: &RichEdit) -> Option<Outcome> {
@@ -321,7 +337,7 @@ impl Oracle {
         Outcome::Done(at)
     }
 
-    fn may_upload(&self, channel: &ChannelName, user: &UserName, at: Index) -> bool {
+    fn may_write(&self, channel: &ChannelName, user: &UserName, at: Index) -> bool {
         self.has_channel(channel, at)
             && self.access.sees(channel, user, at)
             && !self.access.details(channel, at).is_archived
@@ -484,7 +500,8 @@ impl Oracle {
                 PostPart::PostedAt(at) => posted_at = Some(*at),
                 PostPart::Mentions(users) => mentions.clone_from(users),
                 PostPart::Everyone => calls_everyone.push((index, true)),
-                PostPart::ForActive => {}
+                PostPart::ForActive | PostPart::Scheduled(_) => {}
+                PostPart::Forward(_) => return None, // No simulated client forwards.
                 PostPart::Extras(added) => extras = Some(added.clone()),
                 PostPart::Files(ids) => {
                     let taken = self.uploads.take(index, (channel, &logged.operation.owner.user), ids);

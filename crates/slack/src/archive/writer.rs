@@ -263,6 +263,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                 Note::Extras(extras) => json[OURS]["extras"] = json!(extras),
                 Note::Files(files) => self.contents(files, &json["files"])?,
                 Note::PostedAt(_) | Note::EditedAt(_) | Note::HasExtras | Note::HasReactions => {}
+                Note::HasForward | Note::Forward(_) | Note::Preview(_) | Note::NoPreview => {} // They are attachments.
             }
         }
         self.messages += 1;

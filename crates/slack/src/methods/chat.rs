@@ -10,8 +10,8 @@ use super::table::Answer;
 use super::view;
 use lockstep_api::v1::messages::may_edit;
 use lockstep_chat::{
-    Action, ChannelName, DeleteMessage, EditMessage, ExtrasEdit, KnownEdit, Message, Note, NotedMessage, Outcome, Post,
-    PostPart, RichPost, TypedWrite, WrittenMessage, slack, thread_of,
+    Action, ChannelName, DeleteMessage, Destination, EditMessage, ExtrasEdit, KnownEdit, Message, Note, NotedMessage,
+    Outcome, Post, PostPart, RichPost, Text, TypedWrite, WrittenMessage, slack, thread_of,
 };
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Map, Value, json};
@@ -36,6 +36,16 @@ impl AnyPost {
         };
         rich.with.push(PostPart::Files(ids));
         Self(rich.into())
+    }
+
+    /// The text, and the rest of the post as the destination of a scheduled message.
+    pub(super) fn into_scheduled(self) -> Option<(Text, Destination)> {
+        let (post, parts) = match self.0 {
+            Action::Post(post) => (post, Vec::new()),
+            Action::RichPost(rich) => (*rich.post, rich.with),
+            _ => return None,
+        };
+        Some((post.text, Destination::Conversation(post.channel, parts)))
     }
 
     /// Lets the post create its public channel, or restore a removed one.
@@ -111,7 +121,7 @@ impl SlackRequest<'_> {
     }
 
     /// Like `Content::changed`, with the rules for bots.
-    async fn content(&self, old: &str, extras: Map<String, Value>) -> Result<Content, SlackError> {
+    pub(super) async fn content(&self, old: &str, extras: Map<String, Value>) -> Result<Content, SlackError> {
         let content =
             Content::changed(self.without_markdown().await?.as_ref().unwrap_or(&self.parameters), old, extras)?;
         match content.require_whole(&self.parameters) {
@@ -129,6 +139,12 @@ impl SlackRequest<'_> {
 
     pub async fn post(&self) -> Answer {
         self.post_with(async || self.content("", Map::new()).await).await
+    }
+
+    /// The page writes `/me` in the same way.
+    pub async fn post_action(&self) -> Answer {
+        let text = format!("_{}_", self.parameters.needed("text")?.trim());
+        self.post_with(async || Ok(Content { text: Text::new(&text)?, extras: None })).await
     }
 
     pub(super) async fn post_with(&self, content: impl AsyncFnOnce() -> Result<Content, SlackError>) -> Answer {

@@ -4,9 +4,10 @@
 use super::TEAM;
 use super::content::current;
 use super::links::compact;
+use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Label, Note, Profile,
-    Purpose, Reach, Reaction, Setter, Topic, UserName, slack,
+    AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Forward, Label, Note,
+    Preview, Profile, Purpose, Reach, Reaction, Setter, Topic, UserName, slack,
 };
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Map, Value, json};
@@ -52,7 +53,9 @@ impl Renderer<'_> {
                     json["files"] = files.iter().map(|one| self.file(one, user, Some(message.channel))).collect()
                 }
                 Note::Extras(extras) => add_extras(&mut json, current(extras, text)),
-                Note::PostedAt(_) | Note::HasReactions | Note::HasExtras => {}
+                Note::Forward(forward) => add_attachment(&mut json, shared(forward)),
+                Note::Preview(preview) => add_attachment(&mut json, unfurled(preview)),
+                Note::PostedAt(_) | Note::HasReactions | Note::HasExtras | Note::HasForward | Note::NoPreview => {}
             }
         }
         if is_deleted {
@@ -187,6 +190,42 @@ fn reaction(Reaction { name, count, users }: &Reaction) -> Value {
     json!({ "name": name.as_str(), "count": count, "users": users })
 }
 
+fn add_attachment(message: &mut Value, attachment: Value) {
+    match message["attachments"].as_array_mut() {
+        Some(all) => all.push(attachment),
+        None => message["attachments"] = json!([attachment]),
+    }
+}
+
+fn shared(Forward { id, channel, user, text, .. }: &Forward) -> Value {
+    let mut json = json!({
+        "is_share": true,
+        "ts": id.to_string(),
+        "author_id": slack::user_id(user.as_str()),
+        "author_name": user.as_str(),
+        "text": text.as_str(),
+        "fallback": text.as_str(),
+    });
+    if let Some(channel) = channel {
+        json["channel_id"] = json!(slack::channel_id(channel));
+    }
+    json
+}
+
+/// The texts of another site must not become markup.
+fn unfurled(Preview { url, site, title, description, .. }: &Preview) -> Value {
+    let plain = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+    json!({
+        "from_url": url,
+        "original_url": url,
+        "title_link": url,
+        "service_name": site,
+        "title": plain(title),
+        "fallback": plain(title),
+        "text": plain(description.as_deref().unwrap_or_default()),
+    })
+}
+
 type HasType = fn(&Value) -> bool;
 
 /// Copies the extras that have Slack's names and types. Other programs may store other extras.
@@ -226,6 +265,9 @@ pub fn user(name: &UserName, profile: Option<&Profile>) -> Value {
         "tz_offset": 0,
         "profile": user_profile(shown, profile),
     });
+    if let Some((zone, offset_s)) = profile.and_then(time_zone) {
+        (json["tz"], json["tz_label"], json["tz_offset"]) = (json!(zone), json!(zone), json!(offset_s));
+    }
     for flag in ["is_app_user", "is_owner", "is_primary_owner", "is_ultra_restricted"] {
         json[flag] = json!(false);
     }
@@ -233,13 +275,24 @@ pub fn user(name: &UserName, profile: Option<&Profile>) -> Value {
     json
 }
 
+/// The user's zone, and its present offset in seconds.
+fn time_zone(profile: &Profile) -> Option<(&str, i32)> {
+    let name = profile.attributes.time_zone.as_ref()?.as_str();
+    Some((name, jiff::tz::TimeZone::get(name).ok()?.to_offset(jiff::Timestamp::now()).seconds()))
+}
+
 fn user_profile(shown: &str, profile: Option<&Profile>) -> Value {
-    let status = profile.and_then(|profile| profile.attributes.status.as_ref()).map_or("", Label::as_str);
-    let mut json = json!({ "team": TEAM, "status_text": status, "fields": {} });
+    let attributes = profile.map(|profile| &profile.attributes);
+    let status = attributes.and_then(|attributes| attributes.status_at(now())).map_or("", Label::as_str);
+    let title = attributes.and_then(|attributes| attributes.title.as_ref()).map_or("", Label::as_str);
+    let mut json = json!({ "team": TEAM, "status_text": status, "title": title, "fields": {} });
+    if let Some(until) = attributes.and_then(|attributes| attributes.status_until).filter(|_| !status.is_empty()) {
+        json["status_expiration"] = json!(until.0 / SECOND_US);
+    }
     for name in ["display_name", "display_name_normalized", "real_name", "real_name_normalized"] {
         json[name] = json!(shown);
     }
-    for unknown in ["avatar_hash", "title", "phone", "skype", "status_emoji"] {
+    for unknown in ["avatar_hash", "phone", "skype", "status_emoji"] {
         json[unknown] = json!("");
     }
     if let Some(address) = profile.and_then(|profile| profile.attributes.email.as_ref()) {

@@ -10,7 +10,8 @@ use lockstep_api::error::ApiError;
 use lockstep_api::http::caller;
 use lockstep_api::parse::json_guard;
 use lockstep_api::state::ClientApi;
-use lockstep_chat::{Caller, ReadAccess, ReadTeamName, slack};
+use lockstep_api::v1::emoji::picture_path;
+use lockstep_chat::{Caller, CustomEmoji, ReadAccess, ReadEmoji, ReadTeamName, slack};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
@@ -72,6 +73,14 @@ impl SlackRequest<'_> {
             "chat.postMessage" => self.post().await,
             "chat.update" => self.update().await,
             "chat.delete" => self.delete().await,
+            "chat.meMessage" => self.post_action().await,
+            "chat.scheduleMessage" => self.schedule().await,
+            "chat.deleteScheduledMessage" => self.delete_scheduled().await,
+            "chat.scheduledMessages.list" => self.scheduled_messages().await,
+            "reminders.add" => self.add_reminder().await,
+            "reminders.list" => self.reminders().await,
+            "reminders.info" => self.reminder().await,
+            "reminders.delete" | "reminders.complete" => self.delete_reminder().await,
             "chat.startStream" => self.start_stream().await,
             "chat.appendStream" | "chat.stopStream" => self.continue_stream(method == "chat.stopStream").await,
             "conversations.history" | "channels.history" => self.history().await,
@@ -108,6 +117,7 @@ impl SlackRequest<'_> {
             "users.list" => self.users().await,
             "users.info" => self.user().await,
             "users.profile.get" => self.profile().await,
+            "users.profile.set" => self.set_profile().await,
             "users.lookupByEmail" => self.user_by_email().await,
             "bots.info" => self.bot().await,
             "usergroups.list" => self.groups().await,
@@ -119,7 +129,7 @@ impl SlackRequest<'_> {
             "team.info" => self.team().await,
             "rtm.connect" | "rtm.start" => self.connect(Kind::Rtm).await,
             "apps.connections.open" => self.connect(Kind::App).await,
-            "emoji.list" => self.check_token().await.map(|()| json!({ "emoji": {} })),
+            "emoji.list" => self.emoji().await,
             _ => Err(SlackError::because(
                 "unknown_method",
                 "docs/build/slack-methods.md lists the methods of Slack that this server has",
@@ -159,6 +169,21 @@ impl SlackRequest<'_> {
             "self": { "id": slack::user_id(self.me.as_str()), "name": self.me.as_str() },
             "team": { "id": TEAM, "name": self.team_name().await, "domain": "lockstep" },
         }))
+    }
+
+    /// A token that may only post sees no emoji, and a cluster has none before its upgrade.
+    async fn emoji(&self) -> Answer {
+        let all = match self.read(ReadEmoji).await {
+            Err(refused) if refused.is_upgrade_unfinished || refused.code == "missing_scope" => {
+                self.check_token().await.map(|()| Vec::new())
+            }
+            all => all,
+        }?;
+        let entry = |one: &CustomEmoji| {
+            let alias = one.alias_of.as_ref().map(|name| format!("alias:{name}"));
+            (one.name.to_string(), json!(alias.or_else(|| Some(format!("{}{}", self.api.url, picture_path(one)?)))))
+        };
+        Ok(json!({ "emoji": Map::from_iter(all.iter().map(entry)) }))
     }
 
     async fn team(&self) -> Answer {

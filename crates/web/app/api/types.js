@@ -11,14 +11,19 @@
  * @typedef {{
  *   email?: string | null,
  *   ends_at?: Instant | null,
+ *   keywords?: Array<string> | null,
  *   kind?: AccountKind | null,
  *   missed_mail?: boolean | null,
  *   new_email?: string | null,
  *   paused_until?: Instant | null,
  *   picture?: string | null,
+ *   quiet_days?: QuietDays | null,
  *   quiet_hours?: QuietHours | null,
  *   reach?: Reach | null,
  *   status?: string | null,
+ *   status_until?: Instant | null,
+ *   time_zone?: string | null,
+ *   title?: string | null,
  * }} AccountAttributes
  */
 
@@ -252,6 +257,12 @@
 
 /**
  * @typedef {{
+ *   name: string,
+ * }} ChangedEmoji
+ */
+
+/**
+ * @typedef {{
  *   handle: string,
  *   picture?: string | null,
  * }} ChangedPicture
@@ -445,6 +456,15 @@
 
 /**
  * @typedef {{
+ *   added_by?: string | null,
+ *   alias_of?: string | null,
+ *   name: string,
+ *   picture?: string | null,
+ * }} CustomEmoji
+ */
+
+/**
+ * @typedef {{
  *   accepted: Array<string>,
  *   ballot: string,
  *   promised: Array<string>,
@@ -539,8 +559,32 @@
 
 /**
  * @typedef {{
+ *   channel: string,
+ *   revision: Id,
+ *   saved_at: Instant,
+ *   text: string,
+ *   thread?: Id | null,
+ * }} Draft
+ */
+
+/**
+ * @typedef {{
+ *   drafts: Array<Draft>,
+ *   has_more: boolean,
+ *   next?: string | null,
+ * }} DraftList
+ */
+
+/**
+ * @typedef {{
  *   code: string,
  * }} EmailCode
+ */
+
+/**
+ * @typedef {{
+ *   emoji: Array<CustomEmoji>,
+ * }} EmojiList
  */
 
 /**
@@ -591,6 +635,17 @@
  * @typedef {{
  *   following: boolean,
  * }} Following
+ */
+
+/**
+ * @typedef {{
+ *   channel?: string | null,
+ *   file_count: number,
+ *   id: Id,
+ *   posted_at: Instant,
+ *   text: string,
+ *   user: string,
+ * }} Forwarded
  */
 
 /**
@@ -791,6 +846,14 @@
  */
 
 /**
+ * @typedef {{
+ *   has_more: boolean,
+ *   reminders: Array<Reminder>,
+ *   saved: Array<Id>,
+ * }} Later
+ */
+
+/**
  * @typedef {"all" | "mentions" | "mute"} Level
  */
 
@@ -926,9 +989,11 @@
  *   edited_at?: Instant | null,
  *   extras?: Record<string, any> | null,
  *   files?: Array<Attachment>,
+ *   forwarded?: Forwarded | null,
  *   id: Id,
  *   last_reply_at?: Instant | null,
  *   posted_at: Instant,
+ *   preview?: Preview | null,
  *   reactions?: Array<Reaction>,
  *   reply_count?: number | null,
  *   starred_by?: Array<string> | null,
@@ -979,6 +1044,12 @@
 
 /**
  * @typedef {{
+ *   of: string,
+ * }} NewAlias
+ */
+
+/**
+ * @typedef {{
  *   members?: Array<string>,
  *   title?: string | null,
  * }} NewConversation
@@ -990,6 +1061,14 @@
  *   keys: DeviceKeys,
  *   name?: string | null,
  * }} NewDevice
+ */
+
+/**
+ * @typedef {{
+ *   revision?: string | null,
+ *   text: string,
+ *   thread?: string | null,
+ * }} NewDraft
  */
 
 /**
@@ -1047,6 +1126,7 @@
  *   broadcast?: boolean | null,
  *   extras?: Record<string, any> | null,
  *   files?: Array<string> | null,
+ *   forward?: string | null,
  *   text: string,
  *   thread?: string | null,
  * }} NewMessage
@@ -1060,6 +1140,23 @@
  *   password: string,
  *   secret?: string | null,
  * }} NewPassword
+ */
+
+/**
+ * @typedef {{
+ *   at: string,
+ *   text: string,
+ * }} NewReminder
+ */
+
+/**
+ * @typedef {{
+ *   at: string,
+ *   broadcast?: boolean | null,
+ *   files?: Array<string> | null,
+ *   text: string,
+ *   thread?: string | null,
+ * }} NewScheduled
  */
 
 /**
@@ -1201,8 +1298,10 @@
 
 /**
  * @typedef {{
+ *   keywords?: Array<string> | null,
  *   missed_mail?: boolean | null,
  *   paused_until?: string | null,
+ *   quiet_days?: QuietDays | null,
  *   quiet_hours?: QuietHours | null,
  * }} PreferencesPatch
  */
@@ -1211,6 +1310,24 @@
  * @typedef {{
  *   active: Array<string>,
  * }} Presence
+ */
+
+/**
+ * @typedef {{
+ *   description?: string | null,
+ *   picture?: PreviewPicture | null,
+ *   site: string,
+ *   title: string,
+ *   url: string,
+ * }} Preview
+ */
+
+/**
+ * @typedef {{
+ *   height: number,
+ *   path: string,
+ *   width: number,
+ * }} PreviewPicture
  */
 
 /**
@@ -1274,6 +1391,20 @@
 /**
  * @typedef {{
  *   from: string,
+ *   to: string,
+ * }} QuietDay
+ */
+
+/**
+ * @typedef {{
+ *   days: Record<string, any>,
+ *   time_zone: string,
+ * }} QuietDays
+ */
+
+/**
+ * @typedef {{
+ *   from: string,
  *   time_zone: string,
  *   to: string,
  * }} QuietHours
@@ -1312,6 +1443,19 @@
  * @typedef {{
  *   recovery_codes: Array<string>,
  * }} RecoveryCodes
+ */
+
+/**
+ * @typedef {{
+ *   at?: Instant | null,
+ *   message: Id,
+ * }} Reminder
+ */
+
+/**
+ * @typedef {{
+ *   at: string,
+ * }} ReminderTime
  */
 
 /**
@@ -1369,6 +1513,59 @@
  */
 
 /**
+ * @typedef {{
+ *   revision?: Id | null,
+ * }} SavedDraft
+ */
+
+/**
+ * @typedef {{
+ *   revision: Id,
+ * }} SavedSidebar
+ */
+
+/**
+ * @typedef {{
+ *   at: Instant,
+ *   broadcast?: boolean,
+ *   channel?: string | null,
+ *   failure?: SendFailure | null,
+ *   files: Array<Id>,
+ *   id: Id,
+ *   text: string,
+ *   thread?: Id | null,
+ * }} Scheduled
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ * }} ScheduledId
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: string | null,
+ *   scheduled: Array<Scheduled>,
+ * }} ScheduledList
+ */
+
+/**
+ * @typedef {{
+ *   at?: string | null,
+ *   text?: string | null,
+ * }} ScheduledPatch
+ */
+
+/**
+ * @typedef {{
+ *   code: string,
+ *   detail: string,
+ * }} SendFailure
+ */
+
+/**
  * @typedef {AccountAttributes & {
  *   account: boolean,
  *   admin: boolean,
@@ -1385,6 +1582,22 @@
 
 /**
  * @typedef {"global" | "message"} ShortcutKind
+ */
+
+/**
+ * @typedef {{
+ *   revision?: string | null,
+ *   sections: Array<SidebarSection>,
+ * }} Sidebar
+ */
+
+/**
+ * @typedef {{
+ *   channels?: Array<string>,
+ *   folded?: boolean,
+ *   id: string,
+ *   name?: string | null,
+ * }} SidebarSection
  */
 
 /**
@@ -1480,6 +1693,7 @@
 /**
  * @typedef {{
  *   default_channels: Array<string>,
+ *   link_previews: boolean,
  *   mail_text: boolean,
  *   name?: string | null,
  *   push_text: boolean,
@@ -1489,6 +1703,7 @@
 /**
  * @typedef {{
  *   default_channels?: Array<string> | null,
+ *   link_previews?: boolean | null,
  *   mail_text?: boolean | null,
  *   name?: string | null,
  *   push_text?: boolean | null,
@@ -1633,6 +1848,9 @@
  *   kind?: AccountKind | null,
  *   password?: string | null,
  *   status?: string | null,
+ *   status_until?: string | null,
+ *   time_zone?: string | null,
+ *   title?: string | null,
  * }} UserPatch
  */
 

@@ -99,6 +99,9 @@ impl RecipientGroups {
 
     pub(super) fn add_page(&mut self, page: &Page) {
         for one in &page.events {
+            if let Change::ItemArrived { user, channel, arrived_at } = &one.event.change {
+                self.add(RecipientGroup::User(user.clone()), Span::of(channel, *arrived_at, false), None);
+            }
             for group in groups_of(one) {
                 let channel = one.event.change.channel();
                 let is_bulk =

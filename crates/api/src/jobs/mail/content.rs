@@ -1,6 +1,7 @@
 //! Writes the text and the HTML of a mail from one list of parts. Only this file writes HTML, and it escapes all parts.
 
 use lockstep_outgoing::mail::Mail;
+use lockstep_text::harmless;
 
 pub enum Part {
     Heading(String),
@@ -19,7 +20,12 @@ pub enum Part {
 }
 
 fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;").replace('\n', "<br>")
+    harmless(text)
+        .replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+        .replace('"', "&quot;")
+        .replace('\n', "<br>")
 }
 
 impl Part {
@@ -28,7 +34,7 @@ impl Part {
             Self::Heading(text) | Self::Paragraph(text) => text.clone(),
             // The sign before each line keeps a message from posing as a part of the mail.
             Self::Message { author, text, link } => {
-                format!("{author}:\n> {}\n{link}", text.replace('\r', "").replace('\n', "\n> "))
+                format!("{author}:\n> {}\n{link}", harmless(text).replace('\n', "\n> "))
             }
             Self::Button { label, link } => format!("{label}:\n{link}"),
             Self::Footer(text, None) => format!("-- \n{text}"),
@@ -73,7 +79,7 @@ pub fn mail(to: &str, subject: String, parts: &[Part], identity: &[u8]) -> Mail 
          <body><div style=\"{style}\">\n{body}\n</div></body></html>\n"
     );
     let id = blake3::hash(&[to.as_bytes(), b"\0", identity].concat()).to_hex()[..32].to_owned();
-    Mail { to: to.to_owned(), subject, text, html, id, unsubscribe: None }
+    Mail { to: to.to_owned(), subject: harmless(&subject), text: harmless(&text), html, id, unsubscribe: None }
 }
 
 #[cfg(test)]
@@ -91,5 +97,14 @@ mod tests {
         let Mail { html, text, .. } = mail("a@example.org", evil(), &parts, b"");
         assert!(!html.contains("<img") && html.matches("&quot;&gt;&lt;img").count() == 5, "{html}");
         assert!(text.contains("\n> Open the inbox:"), "{text}");
+    }
+
+    #[test]
+    fn no_unsafe_character_reaches_a_mail() {
+        let message =
+            Part::Message { author: "A\u{202e}b".into(), text: "x\u{1b}\0\u{2028}y".into(), link: String::new() };
+        let Mail { subject, html, text, .. } = mail("a@example.org", "A\u{202e}b".into(), &[message], b"");
+        assert_eq!((&*subject, &*text), ("Ab", "Ab:\n> x\n> y\n\n"));
+        assert!(html.contains("x<br>y"), "{html}");
     }
 }

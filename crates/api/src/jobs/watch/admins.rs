@@ -1,12 +1,10 @@
 //! Finds the admins, and writes to each in a direct conversation with the program's own bot. Pushes follow from there.
 
 use crate::error::Failure;
-use crate::parse::names::{direct_name, fresh_key};
 use crate::service::ClientService;
 use crate::upkeep::alerts::Alert;
 use lockstep_chat::{
-    AccountKind, By, Caller, OpenConversation, Opening, PAGE_MAX, Post, PrepareOwnBot, Proof, ReadAccess, ReadAccounts,
-    Text, TypedWrite, UserName,
+    AccountKind, By, Caller, PAGE_MAX, Post, Proof, ReadAccess, ReadAccounts, Text, TypedWrite, UserName,
 };
 use lockstep_protocol::operation::{IdempotencyKey, OperationError, ScopedKey};
 
@@ -55,7 +53,6 @@ impl<'a> Admins<'a> {
             alert.text.replace('&', "&amp;").replace('<', "&lt;").replace("](", "] (")
         );
         let text = Text::new(&text).map_err(|_| UNFIT)?;
-        self.service.write_as_operator(PrepareOwnBot).await?;
         let mut result = Ok(());
         for admin in &self.users {
             result = self.post_to(admin, &alert.id, text.clone()).await.and(result);
@@ -64,11 +61,7 @@ impl<'a> Admins<'a> {
     }
 
     async fn post_to(&self, admin: &UserName, id: &str, text: Text) -> Result<(), Failure> {
-        let mut members = vec![admin.clone(), UserName::own_bot()];
-        members.sort();
-        let channel = direct_name(&members);
-        let opening = Opening { title: None, members }.into();
-        self.write(&fresh_key(), OpenConversation { channel: channel.clone(), opening }).await?;
+        let channel = self.service.open_with_own_bot(admin).await?;
         // An abort uses a key up for good, so each try has the next one. All gateways try them in the same order.
         let mut attempt = 0;
         loop {

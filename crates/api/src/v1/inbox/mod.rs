@@ -12,7 +12,7 @@ use crate::call::{Answered, Call, Context, Reply, Rights, Route, Spec, parameter
 use crate::error::ApiError;
 use crate::json::messages::MessageJson;
 use actix_web::http::Method;
-use lockstep_chat::{Annotated, Invalid, Mark, MessagePage, ReadInbox, ReadMarked, Reason};
+use lockstep_chat::{Annotated, Invalid, Mark, MessagePage, ReadInbox, ReadMarked, ReadMentions, Reason};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -37,7 +37,15 @@ pub(super) fn routes() -> Vec<Route> {
     ]
 }
 
-const REASONS: [Reason; 5] = [Reason::Mention, Reason::Direct, Reason::Reply, Reason::Everyone, Reason::Channel];
+const REASONS: [Reason; 7] = [
+    Reason::Mention,
+    Reason::Direct,
+    Reason::Reply,
+    Reason::Everyone,
+    Reason::Channel,
+    Reason::Keyword,
+    Reason::Reminder,
+];
 
 fn reason_name(reason: Reason) -> &'static str {
     match reason {
@@ -46,13 +54,17 @@ fn reason_name(reason: Reason) -> &'static str {
         Reason::Reply => "reply",
         Reason::Everyone => "everyone",
         Reason::Channel => "channel",
+        Reason::Keyword => "keyword",
+        Reason::Reminder => "reminder",
     }
 }
 
 impl Value for Reason {
     fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
         let found = REASONS.into_iter().find(|reason| reason_name(*reason) == text);
-        found.ok_or_else(|| Invalid::new(name, "must be mention, direct, reply, everyone or channel").into())
+        found.ok_or_else(|| {
+            Invalid::new(name, "must be mention, direct, reply, everyone, channel, keyword or reminder").into()
+        })
     }
 
     fn schema() -> ObjectBuilder {
@@ -67,6 +79,7 @@ pub enum OwnList {
     Saved,
     Done,
     Threads,
+    Mentions,
 }
 
 impl OwnList {
@@ -90,19 +103,20 @@ impl Value for OwnList {
             "new" => Ok(Self::New),
             "saved" => Ok(Self::Saved),
             "done" => Ok(Self::Done),
-            _ => Err(Invalid::new(name, "must be new, saved or done").into()),
+            "mentions" => Ok(Self::Mentions),
+            _ => Err(Invalid::new(name, "must be new, saved, done or mentions").into()),
         }
     }
 
     fn schema() -> ObjectBuilder {
-        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(["new", "saved", "done"]))
+        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(["new", "saved", "done", "mentions"]))
     }
 }
 
 parameters! {
     /// Reads the messages that are new for the caller, newest first, in pages.
     pub(super) struct Inbox {
-        /// `saved` and `done` have the messages that the caller has marked so.
+        /// `saved` and `done` have the messages that the caller has marked so. `mentions` also has those that were read.
         list: OwnList,
         /// Only new messages with one of these reasons. Send it with each page.
         reason: Vec<Reason>,
@@ -116,7 +130,7 @@ parameters! {
 #[derive(Serialize, ToSchema)]
 #[schema(as = InboxItem)]
 struct ItemJson<'a> {
-    /// `mention`, `direct`, `reply`, `everyone` or `channel`. Null in the lists `saved` and `done`.
+    /// `mention`, `direct`, `reply`, `everyone`, `channel`, `keyword` or `reminder`. Null outside the list `new`.
     reason: Option<&'static str>,
     message: MessageJson<'a>,
 }
@@ -134,20 +148,18 @@ impl Inbox {
     async fn read(&self, context: &Context<'_>) -> Result<Annotated<MessagePage, Reason>, ApiError> {
         let (user, Limit(limit), before) = (context.me()?, self.limit, self.list.before(&self.cursor)?);
         let reasons = Vec::from_iter(REASONS.into_iter().filter(|reason| self.reason.contains(reason)));
-        let mark = match self.list {
-            OwnList::Saved => Mark::Saved,
-            OwnList::Done => Mark::Done,
+        let page = match self.list {
             OwnList::New | OwnList::Threads => {
                 return context.read_own(ReadInbox { user, reasons, limit, before }).await;
             }
+            _ if !reasons.is_empty() => {
+                return Err(Invalid::new("reason", "works only with the list `new`; leave one of the two out").into());
+            }
+            OwnList::Saved => context.read_own(ReadMarked { user, mark: Mark::Saved, limit, before }).await?,
+            OwnList::Done => context.read_own(ReadMarked { user, mark: Mark::Done, limit, before }).await?,
+            OwnList::Mentions => context.read_own(ReadMentions { user, limit, before }).await?,
         };
-        if !reasons.is_empty() {
-            return Err(Invalid::new("reason", "works only with the list `new`; leave one of the two out").into());
-        }
-        Ok(Annotated {
-            page: context.read_own(ReadMarked { user, mark, limit, before }).await?,
-            by_id: BTreeMap::new(),
-        })
+        Ok(Annotated { page, by_id: BTreeMap::new() })
     }
 }
 

@@ -20,7 +20,7 @@ parameters! {
 struct NewItem<'a> {
     id: Id,
     channel: &'a str,
-    /// `mention`, `direct`, `reply`, `everyone` or `channel`.
+    /// `mention`, `direct`, `reply`, `everyone`, `channel`, `keyword` or `reminder`. No read position ends a `reminder`.
     reason: &'static str,
     /// For a reply: the first message of its thread.
     #[serde(skip_serializing_if = "Option::is_none")]

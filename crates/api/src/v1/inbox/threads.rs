@@ -7,7 +7,7 @@ use crate::error::Code;
 use crate::json::Id;
 use crate::json::messages::MessageJson;
 use actix_web::http::Method;
-use lockstep_chat::{Annotated, FollowThread, MarkThreadRead, ReadThreadState, ReadThreads};
+use lockstep_chat::{Annotated, FollowThread, MarkThreadRead, MarkThreadUnread, ReadThreadState, ReadThreads};
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -48,6 +48,8 @@ parameters! {
         thread: Timestamp,
         /// The last reply that the caller has read. It may be older than the stored one.
         id: Timestamp,
+        /// With true, the caller follows the thread, and all later replies are new.
+        unread: Option<bool>,
     }
 }
 
@@ -144,7 +146,11 @@ impl Call for SetThreadRead {
     type Answer<'a> = ThreadPosition;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let done = context.write(MarkThreadRead { thread: self.thread, id: self.id }).await?;
+        let mark = MarkThreadRead { thread: self.thread, id: self.id };
+        let done = match self.unread {
+            Some(true) => context.write(MarkThreadUnread(mark)).await?,
+            Some(false) | None => context.write(mark).await?,
+        };
         Reply::of(&ThreadPosition { read: Id(self.id.min(done.at)) })
     }
 }

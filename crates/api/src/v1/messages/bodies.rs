@@ -36,6 +36,8 @@ struct NewMessageJson {
     /// The ids of files that the caller has uploaded to this channel.
     #[schema(max_items = 10)]
     files: Option<Vec<String>>,
+    /// The id of a message, which this one then carries as a copy. It needs the scope `all`.
+    forward: Option<String>,
     /// For programs: any JSON object of up to 32 KiB.
     #[schema(value_type = Option<Object>)]
     extras: (),

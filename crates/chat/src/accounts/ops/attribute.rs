@@ -45,7 +45,8 @@ impl Operation for SetAccountAttribute {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
-        attributes::set(context, &self.user, [(*self.attribute).clone()])?;
+        let end = matches!(*self.attribute, AccountAttribute::Status(_)).then_some(AccountAttribute::StatusUntil(None));
+        attributes::set(context, &self.user, [(*self.attribute).clone()].into_iter().chain(end))?;
         Ok(context.done())
     }
 }

@@ -8,6 +8,7 @@ use crate::channels::conversations;
 use crate::inbox::arrivals;
 use crate::inbox::mentions::Called;
 use crate::messages::extras::without_content;
+use crate::messages::forwards;
 use crate::request::context::Context;
 use crate::request::operation::{ChangedMessage, MessageToChange, Operation, Validated};
 use crate::table::blocks::BlockRef;
@@ -22,7 +23,7 @@ use crate::types::names::{Extras, Text, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::{accounts, files, reactions};
+use crate::{accounts, files, previews, reactions};
 use serde::{Deserialize, Serialize};
 
 /// Only the author may edit a message. From cluster version 10 on, the primary logs a [`RichEdit`] instead.
@@ -107,8 +108,7 @@ impl EditMessage {
         require(message.author == *user, Refusal::NotAuthor(self.id))?;
         conversations::require_unarchived(store, &message.block.channel)?;
         conversations::check_read_only(store, &message.block.channel, user)?;
-        let edited_at =
-            message.notes.iter().find_map(|note| if let Note::EditedAt(at) = note { Some(*at) } else { None });
+        let edited_at = notes::edited_at(&message.notes);
         require(
             [KnownEdit::Any, KnownEdit::of(edited_at)].contains(&self.known_edit),
             Refusal::EditedMeanwhile(self.id),
@@ -139,6 +139,7 @@ impl Operation for EditMessage {
         blocks::set_text(context.store, &block, id, Some(&self.text))?;
         notes.retain(|note| !matches!(note, Note::EditedAt(_)));
         notes.push(Note::EditedAt(context.at));
+        previews::follow_text(context.store, id, &mut notes, &self.text);
         let (key, had_extras) = (keys::extras(channel, id), notes.contains(&Note::HasExtras));
         let mut replace = |store: &mut Overlay<'_>, extras: Option<Extras>| {
             store.set(key.clone(), extras.as_ref().map(|extras| extras.as_str().into()));
@@ -241,6 +242,10 @@ pub(crate) fn remove_content(
     blocks::set_text(context.store, block, id, None)?;
     notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
     context.store.delete(keys::extras(channel, id));
+    previews::remove(context.store, id, &mut notes);
+    if notes.contains(&Note::HasForward) {
+        context.store.delete(forwards::key(id));
+    }
     reactions::clear(context.store, (channel, id))?;
     let thread = notes::thread(&notes).map(|(thread, _)| thread);
     notes.retain(|note| !note.is_content() && !matches!(note, Note::EditedAt(_)));

@@ -1,6 +1,7 @@
 //! Post a message with more than a text.
 
 use crate::inbox::mentions;
+use crate::messages::forwards;
 use crate::messages::ops::{Post, PostedMessage};
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated};
@@ -11,8 +12,8 @@ use crate::table::overlay::{Overlay, encode};
 use crate::table::{keys, notes};
 use crate::threads::{self, Visibility};
 use crate::types::feature::Feature;
-use crate::types::names::{Extras, UserName};
-use crate::types::notes::{File, Note};
+use crate::types::names::{Extras, TEXT_CHARS_MAX, UserName};
+use crate::types::notes::{File, Forward, Note};
 use crate::types::time::Timestamp;
 use crate::{files, messages};
 use serde::{Deserialize, Serialize};
@@ -46,36 +47,51 @@ pub enum PostPart {
     Everyone,
     /// The call of `Everyone` is only `@here`.
     ForActive,
+    /// The message carries a copy of this one. From cluster version 11 on, as the next one.
+    Forward(Timestamp),
+    /// The post sends a scheduled message, and removes it in the same step (`later`).
+    Scheduled(Ticket),
+}
+
+/// One version of a scheduled message.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Ticket {
+    pub user: UserName,
+    pub id: Timestamp,
+    pub revision: Timestamp,
 }
 
 impl PostPart {
     /// Whether the client sent it.
     fn is_from_client(&self) -> bool {
         match self {
-            Self::Reply { .. } | Self::Extras(_) | Self::Files(_) => true,
+            Self::Reply { .. } | Self::Extras(_) | Self::Files(_) | Self::Forward(_) | Self::Scheduled(_) => true,
             Self::PostedAt(_) | Self::Mentions(_) | Self::Everyone | Self::ForActive => false,
         }
     }
 }
 
-/// The thread and the files that a post names, as they are in the store.
+/// The thread, the files and the source that a post names, as they are in the store.
 struct Resolved {
     /// The first message of the thread, and whether the channel shows the reply, too.
     thread: Option<(Timestamp, bool)>,
     files: Vec<File>,
+    forward: Option<Forward>,
 }
 
 impl RichPost {
     fn resolve(&self, store: &Overlay<'_>, user: &UserName) -> Result<Resolved, Failure> {
-        let (channel_and_user, mut resolved) =
-            ((&self.post.channel, user), Resolved { thread: None, files: Vec::new() });
+        let channel_and_user = (&self.post.channel, user);
+        let mut resolved = Resolved { thread: None, files: Vec::new(), forward: None };
         for part in &self.with {
             match part {
                 PostPart::Reply { to, is_shown } => {
                     resolved.thread = Some((threads::first(store, channel_and_user, *to)?, *is_shown))
                 }
                 PostPart::Files(ids) => resolved.files = files::attachable(store, channel_and_user, ids)?,
+                PostPart::Forward(id) => resolved.forward = Some(forwards::copy(store, user, *id)?),
                 PostPart::PostedAt(_)
+                | PostPart::Scheduled(_)
                 | PostPart::Mentions(_)
                 | PostPart::Extras(_)
                 | PostPart::Everyone
@@ -89,6 +105,14 @@ impl RichPost {
         self.with.iter().find_map(|part| if let PostPart::Extras(extras) = part { Some(extras) } else { None })
     }
 
+    fn is_forward(&self) -> bool {
+        self.with.iter().any(|part| matches!(part, PostPart::Forward(_)))
+    }
+
+    pub fn ticket(&self) -> Option<&Ticket> {
+        self.with.iter().find_map(|part| if let PostPart::Scheduled(ticket) = part { Some(ticket) } else { None })
+    }
+
     /// The time of posting, if it differs from the id.
     pub fn posted_at(&self) -> Option<Timestamp> {
         self.with.iter().find_map(|part| if let PostPart::PostedAt(at) = part { Some(*at) } else { None })
@@ -99,11 +123,22 @@ impl Operation for RichPost {
     type Output = PostedMessage;
 
     fn content_since(&self) -> u16 {
-        if self.with.contains(&PostPart::Everyone) { Feature::Inbox.since() } else { 0 }
+        let since = |part: &PostPart| match part {
+            PostPart::Forward(_) | PostPart::Scheduled(_) => Feature::Later.since(),
+            PostPart::Everyone | PostPart::ForActive => Feature::Inbox.since(),
+            PostPart::PostedAt(_)
+            | PostPart::Reply { .. }
+            | PostPart::Mentions(_)
+            | PostPart::Extras(_)
+            | PostPart::Files(_) => 0,
+        };
+        self.with.iter().map(since).max().unwrap_or_default()
     }
 
     fn text_bytes(&self) -> usize {
-        self.post.text_bytes() + self.extras().map_or(0, |extras| extras.as_str().len())
+        // The copy comes from the store, and may be a long text.
+        let copied = if self.is_forward() { TEXT_CHARS_MAX } else { 0 };
+        self.post.text_bytes() + self.extras().map_or(0, |extras| extras.as_str().len()) + copied
     }
 
     /// Without parts from the client, this is the identity of the `Post`.
@@ -116,8 +151,9 @@ impl Operation for RichPost {
         }
     }
 
+    /// A forward shows its source, which a token that may only post must not read.
     fn right(&self) -> Right<'_> {
-        Right::Post(&self.post.channel)
+        if self.is_forward() { Right::Write } else { Right::Post(&self.post.channel) }
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
@@ -127,7 +163,7 @@ impl Operation for RichPost {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<PostedMessage, Failure> {
-        let Resolved { thread, files } = self.resolve(context.store, context.user)?;
+        let Resolved { thread, files, forward } = self.resolve(context.store, context.user)?;
         // Read this first, because the post itself becomes the last message.
         let visibility = match thread {
             Some((_, false)) => Visibility::Hidden { previous: context.last_message(&self.post.channel)? },
@@ -144,6 +180,10 @@ impl Operation for RichPost {
         if let Some(extras) = self.extras() {
             message_notes.push(Note::HasExtras);
             context.store.put(keys::extras(channel, context.at), extras.as_str().as_bytes().to_vec());
+        }
+        if let Some(forward) = forward {
+            message_notes.push(Note::HasForward);
+            context.store.put(forwards::key(context.at), encode(&forward));
         }
         if !files.is_empty() {
             files::attach(context.store, context.at, &files)?;

@@ -1,0 +1,208 @@
+//! Lists, adds and removes the team's custom emoji, and serves their pictures.
+
+use super::pictures::{self, PictureBytes, Version};
+use crate::call::parameters::Value;
+use crate::call::values;
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
+use crate::error::{ApiError, Code, Failure};
+use crate::parse::names;
+use actix_web::http::{Method, StatusCode};
+use lockstep_chat::{
+    ChangeEmoji, CustomEmoji, Emoji, EmojiChange, Picture, ReadEmoji, ReadEmojiPicture, Refusal, UserName,
+};
+use lockstep_text::emoji_of;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use utoipa::openapi::schema::ObjectBuilder;
+
+const PATH: &str = "/v1/emoji/{name}";
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_');
+
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::of::<GetPicture>(),
+        Route::of::<List>(),
+        Route::of::<Add>(),
+        Route::of::<AddAlias>(),
+        Route::of::<Remove>(),
+    ]
+}
+
+struct Name(Emoji);
+
+impl Value for Name {
+    fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
+        Ok(Self(names::custom_emoji(text)?))
+    }
+
+    fn schema() -> ObjectBuilder {
+        values::text("party-parrot")
+    }
+}
+
+parameters! {
+    /// Lists all custom emoji, by name.
+    struct List {}
+
+    /// Adds a custom emoji: a PNG, JPEG, WebP or GIF of up to 128 KiB and 1,024 pixels a side.
+    struct Add {
+        /// The emoji's name.
+        name: Name,
+    }
+
+    /// Adds another name for a custom or a standard emoji.
+    struct AddAlias {
+        /// The new name.
+        name: Name,
+    }
+
+    /// Removes a custom emoji with its aliases, or one alias. Only the user who has added it, and admins, may.
+    struct Remove {
+        /// The emoji's name.
+        name: Name,
+    }
+
+    /// Reads the picture of a custom emoji.
+    struct GetPicture {
+        /// The emoji's name.
+        name: Name,
+        /// It changes with the picture, so that clients may keep the answer.
+        v: Option<Version>,
+    }
+}
+
+/// The operation that adds an emoji. It refuses the name of a standard one.
+pub fn addition(name: Emoji, change: EmojiChange) -> Result<ChangeEmoji, ApiError> {
+    match emoji_of(name.as_str()) {
+        Some(_) => Err(Failure::Operation(Refusal::EmojiTaken(name).into()).into()),
+        None => Ok(ChangeEmoji { name, change: change.into() }),
+    }
+}
+
+pub fn alias_of(name: Emoji) -> EmojiChange {
+    if emoji_of(name.as_str()).is_some() {
+        EmojiChange::AliasOfStandard(name)
+    } else {
+        EmojiChange::AliasOfCustom(name)
+    }
+}
+
+/// `None` for an alias.
+pub fn picture_path(CustomEmoji { name, alias_of, added_at, .. }: &CustomEmoji) -> Option<String> {
+    alias_of
+        .is_none()
+        .then(|| format!("/v1/emoji/{}/picture?v={added_at}", utf8_percent_encode(name.as_str(), ESCAPED)))
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = CustomEmoji)]
+struct EmojiJson<'a> {
+    name: &'a str,
+    /// The path of the picture. An alias has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    picture: Option<String>,
+    /// A standard emoji, or a custom one with a picture.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    alias_of: Option<&'a str>,
+    /// Null if the caller is a guest who does not know that user.
+    added_by: Option<&'a str>,
+}
+
+#[derive(Serialize, ToSchema)]
+pub struct EmojiList<'a> {
+    emoji: Vec<EmojiJson<'a>>,
+}
+
+impl<'a> EmojiList<'a> {
+    pub fn of(all: &'a [CustomEmoji]) -> Self {
+        let json = |one: &'a CustomEmoji| EmojiJson {
+            name: one.name.as_str(),
+            picture: picture_path(one),
+            alias_of: one.alias_of.as_ref().map(Emoji::as_str),
+            added_by: one.added_by.as_ref().map(UserName::as_str),
+        };
+        Self { emoji: all.iter().map(json).collect() }
+    }
+}
+
+impl Call for List {
+    const SPEC: Spec = Spec::new("emoji", Method::GET, "/v1/emoji", Rights::Read);
+    type Body = ();
+    type Answer<'a> = EmojiList<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&EmojiList::of(&context.read(ReadEmoji).await?))
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+struct ChangedEmoji {
+    name: String,
+}
+
+async fn write(context: &Context<'_>, change: ChangeEmoji) -> Result<ChangedEmoji, ApiError> {
+    let name = change.name.to_string();
+    context.write(change).await.map(|_| ChangedEmoji { name })
+}
+
+impl Call for Add {
+    const SPEC: Spec = Spec::new("add_emoji", Method::PUT, PATH, Rights::All)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[Code::EmojiTaken, Code::TooManyKept, Code::Restricted, Code::FilesFull])
+        .answer_bytes(0);
+    type Body = Picture;
+    type Answer<'a> = ChangedEmoji;
+
+    async fn handle(self, context: &Context<'_>, picture: Picture) -> Answered<Self> {
+        Reply::of(&write(context, addition(self.name.0, EmojiChange::Add(picture))?).await?)
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct NewAlias {
+    /// The name of the existing emoji.
+    of: String,
+}
+
+impl JsonBody for NewAlias {
+    const EXAMPLE: &str = r#"{"of": "tada"}"#;
+}
+
+impl Call for AddAlias {
+    const SPEC: Spec = Spec::new("add_emoji_alias", Method::PUT, "/v1/emoji/{name}/alias", Rights::All)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[Code::EmojiTaken, Code::EmojiNotFound, Code::TooManyKept, Code::Restricted])
+        .answer_bytes(0);
+    type Body = NewAlias;
+    type Answer<'a> = ChangedEmoji;
+
+    async fn handle(self, context: &Context<'_>, NewAlias { of }: NewAlias) -> Answered<Self> {
+        Reply::of(&write(context, addition(self.name.0, alias_of(names::custom_emoji(&of)?))?).await?)
+    }
+}
+
+impl Call for Remove {
+    const SPEC: Spec = Spec::new("remove_emoji", Method::DELETE, PATH, Rights::All)
+        .errors(&[Code::EmojiNotFound, Code::AdminNeeded, Code::Restricted])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = ChangedEmoji;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&write(context, ChangeEmoji { name: self.name.0, change: EmojiChange::Remove.into() }).await?)
+    }
+}
+
+impl Call for GetPicture {
+    const SPEC: Spec = Spec::new("emoji_picture", Method::GET, "/v1/emoji/{name}/picture", Rights::Read)
+        .errors(&[Code::EmojiNotFound]);
+    type Body = ();
+    type Answer<'a> = PictureBytes;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let Self { name: Name(name), v: _version } = self;
+        Ok(Reply::raw(pictures::response(context.read(ReadEmojiPicture { name }).await?)))
+    }
+}

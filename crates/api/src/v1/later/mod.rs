@@ -1,0 +1,24 @@
+//! The things that a user keeps for later: reminders, scheduled messages and drafts. Only that user sees them.
+
+mod drafts;
+mod reminders;
+mod scheduled;
+
+use crate::call::Route;
+use crate::parse::instants;
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::Invalid;
+use lockstep_protocol::ids::Timestamp;
+
+const AHEAD_US_MAX: u64 = 366 * 24 * 3_600 * 1_000_000;
+
+pub(super) fn routes() -> Vec<Route> {
+    [drafts::routes(), reminders::routes(), scheduled::routes()].into_iter().flatten().collect()
+}
+
+/// The field `at`. A time that has passed is due at once, because the caller's clock may be behind.
+fn due_at(text: &str) -> Result<Timestamp, Invalid> {
+    let at = instants::of_field("at", text)?;
+    let is_near = at.0 <= now().0.saturating_add(AHEAD_US_MAX);
+    is_near.then_some(at).ok_or_else(|| Invalid::new("at", "is more than 366 days ahead; choose an earlier time"))
+}

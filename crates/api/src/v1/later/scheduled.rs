@@ -1,0 +1,291 @@
+//! Schedules messages and reminders with a text, and lists, changes and sends them.
+
+use super::due_at;
+use crate::call::spec::MESSAGE_BYTES;
+use crate::call::values::{Cursor, Limit};
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::json::{Id, Instant};
+use crate::parse::post_options::PostOptions;
+use crate::v1::messages::WrittenJson;
+use crate::v1::paging::Place;
+use actix_web::http::{Method, StatusCode};
+use lockstep_chat::{
+    ChangeScheduled, ChannelName, Destination, Invalid, PostPart, ReadScheduled, ReadScheduledPage, ScheduleMessage,
+    Scheduled, ScheduledChange, Text, Unsent,
+};
+use lockstep_protocol::ids::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::ops::Not;
+use utoipa::ToSchema;
+
+const PATH: &str = "/v1/scheduled/{id}";
+const OF_POST: &[Code] = &[
+    Code::ChannelNotFound,
+    Code::ChannelArchived,
+    Code::ChannelReadOnly,
+    Code::MessageNotFound,
+    Code::ThreadElsewhere,
+    Code::FileNotFound,
+    Code::FileIncomplete,
+    Code::FileTaken,
+    Code::TooManyKept,
+    Code::ScheduledNotFound,
+    Code::ChangedMeanwhile,
+];
+
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::of::<List>(),
+        Route::of::<Schedule>(),
+        Route::of::<Remind>(),
+        Route::of::<Change>(),
+        Route::of::<Delete>(),
+        Route::of::<SendNow>(),
+    ]
+}
+
+parameters! {
+    /// Lists the caller's scheduled messages and reminders with a text, in the order of their writing, in pages.
+    struct List {
+        /// The most items on the page. A page of long messages has fewer.
+        limit: Limit,
+        /// The `next` of the previous page.
+        cursor: Cursor,
+    }
+
+    /// Schedules a message. It is posted once, with the rights that the caller has at that time.
+    struct Schedule {
+        /// The channel's name.
+        channel: ChannelName,
+    }
+
+    /// Sets a reminder with a text. When it is due, the server's own bot writes the text to the caller.
+    struct Remind {}
+
+    /// Changes the text or the time of a scheduled message. A new time gives one that has failed another try.
+    struct Change {
+        /// The id of the scheduled message.
+        id: Timestamp,
+    }
+
+    /// Deletes a scheduled message, with its files.
+    struct Delete {
+        /// The id of the scheduled message.
+        id: Timestamp,
+    }
+
+    /// Posts a scheduled message now. A repeat gets `scheduled_not_found`, and posts nothing.
+    struct SendNow {
+        /// The id of the scheduled message.
+        id: Timestamp,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = SendFailure)]
+struct FailureJson<'a> {
+    code: &'a str,
+    detail: &'a str,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = Scheduled)]
+struct ScheduledJson<'a> {
+    id: Id,
+    at: Instant,
+    text: &'a str,
+    /// Null for a reminder.
+    channel: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    thread: Option<Id>,
+    #[serde(skip_serializing_if = "Not::not")]
+    broadcast: bool,
+    files: Vec<Id>,
+    /// Why it could not be sent. It then waits until its author changes or deletes it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    failure: Option<FailureJson<'a>>,
+}
+
+impl<'a> ScheduledJson<'a> {
+    /// `None` for a notice of the program.
+    fn of(Scheduled { id, due_at, text, destination, unsent, .. }: &'a Scheduled) -> Option<Self> {
+        let channel = match destination {
+            Destination::Conversation(channel, _) => Some(channel.as_str()),
+            Destination::Reminder => None,
+            Destination::Notice => return None,
+        };
+        let reply = |part: &PostPart| {
+            if let PostPart::Reply { to, is_shown } = part { Some((Id(*to), *is_shown)) } else { None }
+        };
+        let (thread, is_shown) = destination.parts().iter().find_map(reply).unzip();
+        Some(Self {
+            id: Id(*id),
+            at: Instant(*due_at),
+            text: text.as_str(),
+            channel,
+            thread,
+            broadcast: is_shown == Some(true),
+            files: destination.files().map(Id).collect(),
+            failure: unsent.as_ref().map(|Unsent { code, detail }| FailureJson { code, detail }),
+        })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+struct ScheduledList<'a> {
+    scheduled: Vec<ScheduledJson<'a>>,
+    /// The `cursor` of the next page, if there is one.
+    next: Option<String>,
+    has_more: bool,
+}
+
+impl Call for List {
+    const SPEC: Spec = Spec::new("scheduled", Method::GET, "/v1/scheduled", Rights::Read);
+    type Body = ();
+    type Answer<'a> = ScheduledList<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let decode =
+            |text: &str| if let Place::Scheduled { after } = Place::decode(text)? { Some(after) } else { None };
+        let read = ReadScheduledPage { user: context.me()?, limit: self.limit.0, after: self.cursor.decode(decode)? };
+        let page = context.read_own(read).await?;
+        let next =
+            page.all.last().filter(|_| page.has_more).and_then(|last| Place::Scheduled { after: last.id }.encode());
+        let scheduled = page.all.iter().filter_map(ScheduledJson::of).collect();
+        Reply::of(&ScheduledList { scheduled, next, has_more: page.has_more })
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+struct ScheduledId {
+    id: Id,
+}
+
+async fn schedule(context: &Context<'_>, text: &str, at: &str, to: Destination) -> Result<ScheduledId, ApiError> {
+    let schedule = ScheduleMessage { due_at: due_at(at)?, text: Text::new(text)?, destination: to.into() };
+    Ok(ScheduledId { id: Id(context.write(schedule).await?.at) })
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct NewScheduled {
+    #[schema(min_length = 1, max_length = 40_000)]
+    text: String,
+    /// At most 366 days ahead.
+    #[schema(format = DateTime)]
+    at: String,
+    /// The id of the message that this one answers.
+    thread: Option<String>,
+    /// For a reply: whether the channel shows it, too.
+    broadcast: Option<bool>,
+    /// The ids of files that the caller has uploaded to this channel.
+    #[schema(max_items = 10)]
+    files: Option<Vec<String>>,
+}
+
+impl JsonBody for NewScheduled {
+    const EXAMPLE: &str = r#"{"text": "Good morning", "at": "2026-12-01T09:00:00Z"}"#;
+}
+
+impl Call for Schedule {
+    const SPEC: Spec = Spec::new("schedule", Method::POST, "/v1/channels/{channel}/scheduled", Rights::Post)
+        .statuses(&[StatusCode::CREATED])
+        .errors(OF_POST)
+        .answer_bytes(0);
+    type Body = NewScheduled;
+    type Answer<'a> = ScheduledId;
+
+    async fn handle(self, context: &Context<'_>, new: NewScheduled) -> Answered<Self> {
+        let parts = PostOptions::of_post(new.thread, new.broadcast, new.files).parts()?;
+        Reply::of(&schedule(context, &new.text, &new.at, Destination::Conversation(self.channel, parts)).await?)
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct NewReminder {
+    #[schema(min_length = 1, max_length = 40_000)]
+    text: String,
+    /// At most 366 days ahead.
+    #[schema(format = DateTime)]
+    at: String,
+}
+
+impl JsonBody for NewReminder {
+    const EXAMPLE: &str = r#"{"text": "water the plants", "at": "2026-12-01T09:00:00Z"}"#;
+}
+
+impl Call for Remind {
+    const SPEC: Spec = Spec::new("remind", Method::POST, "/v1/reminders", Rights::All)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[Code::TooManyKept, Code::ClusterOpen])
+        .answer_bytes(0);
+    type Body = NewReminder;
+    type Answer<'a> = ScheduledId;
+
+    async fn handle(self, context: &Context<'_>, new: NewReminder) -> Answered<Self> {
+        Reply::of(&schedule(context, &new.text, &new.at, Destination::Reminder).await?)
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct ScheduledPatch {
+    #[schema(min_length = 1, max_length = 40_000)]
+    text: Option<String>,
+    #[schema(format = DateTime)]
+    at: Option<String>,
+}
+
+impl JsonBody for ScheduledPatch {
+    const EXAMPLE: &str = r#"{"text": "Good evening"}"#;
+}
+
+impl Call for Change {
+    const SPEC: Spec = Spec::new("change_scheduled", Method::PATCH, PATH, Rights::All)
+        .errors(&[Code::ScheduledNotFound])
+        .answer_bytes(0);
+    type Body = ScheduledPatch;
+    type Answer<'a> = ScheduledId;
+
+    async fn handle(self, context: &Context<'_>, patch: ScheduledPatch) -> Answered<Self> {
+        let text = patch.text.as_deref().map(Text::new).transpose()?;
+        let change = ScheduledChange::Edit { text, due_at: patch.at.as_deref().map(due_at).transpose()? };
+        context.write(ChangeScheduled { id: self.id, change: change.into() }).await?;
+        Reply::of(&ScheduledId { id: Id(self.id) })
+    }
+}
+
+impl Call for Delete {
+    const SPEC: Spec = Spec::new("delete_scheduled", Method::DELETE, PATH, Rights::All)
+        .errors(&[Code::ScheduledNotFound])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = ScheduledId;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(ChangeScheduled { id: self.id, change: ScheduledChange::Delete.into() }).await?;
+        Reply::of(&ScheduledId { id: Id(self.id) })
+    }
+}
+
+impl Call for SendNow {
+    const SPEC: Spec = Spec::new("send_scheduled", Method::POST, "/v1/scheduled/{id}/send", Rights::All)
+        .statuses(&[StatusCode::CREATED])
+        .errors(OF_POST)
+        .answer_bytes(MESSAGE_BYTES);
+    type Body = ();
+    type Answer<'a> = WrittenJson<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let user = context.me()?;
+        context.check_writer(None).await?;
+        let scheduled = context.read_own(ReadScheduled { user: user.clone(), id: self.id }).await?;
+        let Destination::Conversation(channel, _) = &scheduled.destination else {
+            return Err(Invalid::new("id", "names a reminder; change its time instead").into());
+        };
+        let post = scheduled.post(&user, channel.clone(), scheduled.text.clone());
+        Reply::of(&WrittenJson::from(&context.write(post).await?))
+    }
+}

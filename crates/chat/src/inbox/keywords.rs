@@ -1,0 +1,136 @@
+//! Keywords. A message with a user's keyword counts like a mention, unless the conversation is muted.
+//!
+//! A job of the gateways compares the texts, because replicas with different Unicode tables could disagree. So a post
+//! costs no more, and its item comes a moment later.
+
+use super::choices::{self, Level};
+use super::mentions;
+use crate::accounts::{self, attributes};
+use crate::channels::memberships;
+use crate::jobs::{self, JobName};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::read::{Cost, Read, Reader};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys::{self, compose, under};
+use crate::table::kv::{Direction, Result};
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{blocks, notes, scan};
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+pub const KEYWORDS_MAX: usize = 50;
+/// The most users of one `NoteKeywords`, and of one `ReadKeywords`.
+pub const KEYWORD_USERS_MAX: usize = 200;
+/// The most users whom the keywords of one message reach. Each read of that message's item decodes their list.
+const REACHED_MAX: usize = 1_000;
+const CHANGED_AT: &[u8] = b"Skeywords-at\0";
+
+fn key(user: &UserName) -> Vec<u8> {
+    compose(b'S', &["keywords", user.as_str()], None)
+}
+
+/// Runs after a user has set or removed the attribute.
+pub(crate) fn index(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
+    let has_any = attributes::of(context.store, user)?.keywords.is_some();
+    if !has_any && !context.store.has(&key(user))? {
+        return Ok(());
+    }
+    context.store.set(key(user), has_any.then(Vec::new));
+    context.store.put(CHANGED_AT.to_vec(), encode(&context.at));
+    jobs::begin(context, JobName::Posts)
+}
+
+/// When any user last changed their keywords.
+pub(crate) fn changed_at(store: &Overlay<'_>) -> Result<Option<Timestamp>> {
+    store.read(CHANGED_AT)
+}
+
+/// Puts a message into the inboxes of those of these users who are in its channel. Idempotent.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct NoteKeywords {
+    pub id: Timestamp,
+    /// Only the first `KEYWORD_USERS_MAX` count.
+    pub users: Vec<UserName>,
+}
+
+impl NoteKeywords {
+    /// The channel, and the users who get a new item.
+    fn reached(&self, store: &Overlay<'_>) -> Result<(ChannelName, Vec<UserName>), Failure> {
+        let id = self.id;
+        let channel = blocks::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?.channel;
+        require(!notes::is_deleted(&notes::of(store, &channel, id)?), Refusal::MessageDeleted(id))?;
+        let named = mentions::named_by(store, (&channel, id))?.unwrap_or_default();
+        let mut users = Vec::new();
+        for user in self.users.iter().take(KEYWORD_USERS_MAX).filter(|user| !named.contains(user)) {
+            let is_reached = memberships::joined_at(store, &channel, user)?.is_some_and(|joined_at| joined_at < id)
+                && choices::of(store, user, &channel)?.level != Level::Mute
+                && accounts::find_active(store, user)?.is_some();
+            users.extend(is_reached.then(|| user.clone()));
+        }
+        users.truncate(REACHED_MAX.saturating_sub(named.len()));
+        require(!users.is_empty(), Refusal::NothingToChange(id)).map(|()| (channel, users))
+    }
+}
+
+impl Operation for NoteKeywords {
+    type Output = Done;
+
+    /// Each user weighs like a short text.
+    fn text_bytes(&self) -> usize {
+        self.users.len() << 8
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"NoteKeywords", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        self.reached(store).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let (channel, users) = self.reached(context.store)?;
+        let mut named = mentions::named_by(context.store, (&channel, self.id))?.unwrap_or_default();
+        for user in users {
+            context.store.put(keys::mention(&user, &channel, self.id), mentions::KEYWORD.to_vec());
+            context.emit(Change::ItemArrived { user: user.clone(), channel: channel.clone(), arrived_at: self.id });
+            named.push(user);
+        }
+        context.store.put(keys::mentioned_by(&channel, self.id), encode(&named));
+        Ok(context.done())
+    }
+}
+
+/// The keywords of the next `KEYWORD_USERS_MAX` users who have some. For gateways.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadKeywords {
+    pub after: Option<UserName>,
+}
+
+impl Read for ReadKeywords {
+    type Output = Vec<(UserName, Vec<Label>)>;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+        let range = under(&compose(b'S', &["keywords"], None), self.after.as_ref().map(key));
+        let page = (KEYWORD_USERS_MAX, Direction::Forward);
+        let users = scan::take(store.kv(), &range, page, |key, _| keys::name_of(key, 1, UserName::new))?;
+        let with_words = |user| Ok((attributes::of(store, &user)?.keywords.unwrap_or_default(), user));
+        let all = users.into_iter().map(with_words).collect::<Result<Vec<_>>>()?;
+        Ok(all.into_iter().map(|(words, user)| (user, words)).collect())
+    }
+}

@@ -1,0 +1,168 @@
+//! Schedule a message, change it, and return it to its author.
+
+use super::{Destination, Scheduled, Unsent, count, require_current, require_known};
+use crate::accounts::{self, attributes};
+use crate::files::uploads;
+use crate::messages::ops::Ticket;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::events::PersonalList;
+use crate::types::names::{ChannelName, Text, UserName};
+use crate::types::refusal::{Kept, Refusal};
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+const SCHEDULED_MAX: u32 = 500;
+
+/// The timestamp of the operation becomes the id. A message must be one that the caller could post now.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ScheduleMessage {
+    pub due_at: Timestamp,
+    pub text: Text,
+    /// Boxed to keep `Action` small.
+    pub destination: Box<Destination>,
+}
+
+impl Operation for ScheduleMessage {
+    type Output = Done;
+
+    fn text_bytes(&self) -> usize {
+        self.text.as_str().len() + encode(&self.destination).len()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"ScheduleMessage", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        match &*self.destination {
+            Destination::Conversation(channel, _) => Right::Post(channel),
+            Destination::Reminder => Right::Write,
+            Destination::Notice => Right::Operator,
+        }
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        match &*self.destination {
+            Destination::Conversation(channel, _) => {
+                self.destination.post(channel.clone(), self.text.clone()).validate(store, user)?;
+            }
+            Destination::Reminder | Destination::Notice => accounts::require_closed(store)?,
+        }
+        // An operation before this one may have ended the caller's access, with all of the caller's records.
+        require(!accounts::find(store, user)?.is_some_and(|account| account.is_disabled), Refusal::Unauthenticated)?;
+        for id in self.destination.files() {
+            require(store.has(&keys::unattached_file(id))?, Refusal::FileTaken(id))?;
+        }
+        count(user).require_below(store, SCHEDULED_MAX, Kept::Scheduled).map(|()| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let (user, at) = (context.user, context.at);
+        self.validate(context.store, user)?;
+        context.require_newest()?;
+        self.destination.files().try_for_each(|id| uploads::hold(context.store, id, user))?;
+        let Self { due_at, text, destination } = self.clone();
+        Scheduled { id: at, revision: at, due_at, text, destination: *destination, unsent: None }
+            .put(context.store, user)?;
+        context.emit_list(user, PersonalList::Later);
+        Ok(context.done())
+    }
+}
+
+/// Stored in the log: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum ScheduledChange {
+    /// A new time also gives a message that was not sent another try.
+    Edit { text: Option<Text>, due_at: Option<Timestamp> },
+    /// Also removes its files.
+    Delete,
+}
+
+/// Changes one of the caller's scheduled messages.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ChangeScheduled {
+    pub id: Timestamp,
+    /// Boxed to keep `Action` small.
+    pub change: Box<ScheduledChange>,
+}
+
+impl Operation for ChangeScheduled {
+    type Output = Done;
+
+    fn text_bytes(&self) -> usize {
+        if let ScheduledChange::Edit { text: Some(text), .. } = &*self.change { text.as_str().len() } else { 0 }
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"ChangeScheduled", self)
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        require_known(store, user, self.id).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let user = context.user;
+        let old = require_known(context.store, user, self.id)?;
+        match (*self.change).clone() {
+            ScheduledChange::Delete => old.remove(context.store, user)?,
+            ScheduledChange::Edit { text, due_at } => {
+                old.take_out(context.store, user)?;
+                let unsent = old.unsent.filter(|_| due_at.is_none());
+                let text = text.unwrap_or(old.text);
+                let due_at = due_at.unwrap_or(old.due_at);
+                Scheduled { revision: context.at, due_at, text, unsent, ..old }.put(context.store, user)?;
+            }
+        }
+        context.emit_list(user, PersonalList::Later);
+        Ok(context.done())
+    }
+}
+
+/// Ends the timer of a message whose post was refused, and schedules a notice for its author.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReturnScheduled {
+    /// Boxed to keep `Action` small.
+    pub ticket: Box<Ticket>,
+    pub unsent: Box<Unsent>,
+    pub notice: Text,
+}
+
+impl Operation for ReturnScheduled {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"ReturnScheduled", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        require_current(store, &self.ticket).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let (user, at) = (&self.ticket.user, context.at);
+        let old = require_current(context.store, &self.ticket)?;
+        context.require_newest()?;
+        old.take_out(context.store, user)?;
+        let can_tell = accounts::is_closed(context.store)? && !attributes::is_bot(context.store, user)?;
+        if can_tell && matches!(old.destination, Destination::Conversation(..)) {
+            let text = self.notice.clone();
+            let notice = Scheduled { id: at, revision: at, text, destination: Destination::Notice, ..old.clone() };
+            Scheduled { unsent: None, ..notice }.put(context.store, user)?;
+        }
+        if old.destination != Destination::Notice {
+            Scheduled { revision: at, unsent: Some((*self.unsent).clone()), ..old }.put(context.store, user)?;
+        }
+        context.emit_list(user, PersonalList::Later);
+        Ok(context.done())
+    }
+}

@@ -1,0 +1,42 @@
+//! The copy that a forwarding message carries. It mentions nobody, and search does not find it.
+
+use crate::request::read::Reader;
+use crate::table::failure::{Failure, require};
+use crate::table::keys::compose;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, damaged};
+use crate::table::{blocks, notes};
+use crate::types::names::UserName;
+use crate::types::notes::{Forward, Note};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+
+/// The text of a forward without a comment. No text may be empty, and older clients show this one. Log entries depend on it.
+pub const NO_COMMENT: &str = "Forwarded message";
+
+pub(super) fn key(id: Timestamp) -> Vec<u8> {
+    compose(b'G', &["forward"], Some(id.0))
+}
+
+pub(super) fn stored(store: &Overlay<'_>, id: Timestamp) -> Result<Forward> {
+    store.read(&key(id))?.ok_or_else(|| damaged(&key(id), "the copy of a forwarded message is missing"))
+}
+
+/// Copies a message that the user may read. A forward without a comment passes its own copy on.
+pub(super) fn copy(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<Forward, Failure> {
+    let block = Reader::user(user).require_message(store, id)?;
+    let notes = notes::of(store, &block.channel, id)?;
+    require(!notes::is_deleted(&notes), Refusal::MessageDeleted(id))?;
+    let message = blocks::read_at(store, &block, id)?;
+    if notes.contains(&Note::HasForward) && message.text.as_str() == NO_COMMENT {
+        return Ok(stored(store, id)?);
+    }
+    Ok(Forward {
+        id,
+        channel: Some(message.channel).filter(|channel| !channel.is_private()),
+        user: message.user,
+        posted_at: notes::posted_at(id, &notes),
+        text: message.text,
+        file_count: notes::files(&notes).len().try_into().unwrap_or(u32::MAX),
+    })
+}

@@ -1,0 +1,49 @@
+//! Fires a timer of any feature.
+
+use crate::inbox::reminders;
+use crate::leavers;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::overlay::Overlay;
+use crate::timers::{Task, Timer};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
+use serde::{Deserialize, Serialize};
+
+/// Carries out a timer's task, once. The gateway decides that the timer is due.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct FireTimer {
+    /// Boxed to keep `Action` small.
+    pub timer: Box<Timer>,
+}
+
+impl Operation for FireTimer {
+    type Output = Done;
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"FireTimer", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        let is_own = !matches!(self.timer.task, Task::Send(..));
+        require(is_own && self.timer.is_waiting(store)?, Refusal::LeaseLost).map(|()| ChannelName::accounts())
+    }
+
+    /// A task must not refuse, because its timer would then fire for ever.
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        self.timer.cancel(context.store);
+        match &self.timer.task {
+            Task::EndAccess(user) => leavers::end_guest(context, user, self.timer.due_at)?,
+            Task::Remind(user, id) => reminders::fire(context, user, *id)?,
+            Task::Send(..) => {}
+        }
+        Ok(context.done())
+    }
+}

@@ -1,0 +1,108 @@
+//! Fetches the title, the description and a small picture of a linked page.
+//!
+//! Each request passes the guard of `http`, also after a redirect and for the picture. The sizes, the time and the
+//! number of redirects have limits, so a page can cost only a bounded amount of work.
+
+mod picture;
+mod tags;
+
+pub use picture::Thumbnail;
+
+use crate::http::{Client, Download, Policy, TIMEOUT};
+use std::sync::Arc;
+use tags::Tags;
+use tokio::sync::Semaphore;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, timeout, timeout_at};
+use url::Url;
+
+const REDIRECTS_MAX: usize = 5;
+/// Some large sites put their tags behind 600 KB of scripts.
+const PAGE_BYTES_MAX: usize = 1 << 20;
+const PICTURE_BYTES_MAX: usize = 5 << 20;
+
+pub struct Page {
+    /// The host that has answered, without `www.`.
+    pub site: String,
+    pub title: String,
+    pub description: Option<String>,
+    pub picture: Option<Thumbnail>,
+}
+
+/// A client for one thread.
+pub struct Fetcher {
+    policy: Arc<Policy>,
+    client: Client,
+    takes_any_host: bool,
+    /// One parser or decoder at a time, because a picture can take 128 MiB.
+    decoder: Semaphore,
+}
+
+/// Up to `bytes_max` bytes of a body, as far as they come before the deadline.
+async fn beginning(download: &mut Download, bytes_max: usize) -> Vec<u8> {
+    let deadline = Instant::now() + TIMEOUT;
+    let mut bytes = Vec::new();
+    while bytes.len() < bytes_max
+        && let Ok(Ok(Some(part))) = timeout_at(deadline, download.next_part()).await
+    {
+        bytes.extend(part.into_iter().take(bytes_max - bytes.len()));
+    }
+    bytes
+}
+
+impl Fetcher {
+    pub fn new(policy: Arc<Policy>, takes_any_host: bool) -> Self {
+        Self { client: Client::new(policy.clone()), policy, takes_any_host, decoder: Semaphore::new(1) }
+    }
+
+    /// Follows redirects, and returns the last address with its answer. The guard needs HTTPS, so it replaces HTTP.
+    async fn open(&self, mut url: Url) -> Option<(Url, Download)> {
+        for _ in 0..=REDIRECTS_MAX {
+            if url.scheme() == "http" && !self.policy.exempts(&url) {
+                url.set_scheme("https").ok()?;
+            }
+            if !self.takes_any_host && !self.policy.exempts(&url) {
+                return None;
+            }
+            let download = self.client.download(url.as_str()).await.ok()?;
+            match (download.status, &download.location) {
+                (200, _) => return Some((url, download)),
+                (301..=303 | 307 | 308, Some(location)) => url = url.join(location).ok()?,
+                _ => return None,
+            }
+        }
+        None
+    }
+
+    async fn decode<T: Send + 'static>(&self, work: impl FnOnce() -> Option<T> + Send + 'static) -> Option<T> {
+        let _turn = self.decoder.acquire().await;
+        spawn_blocking(work).await.ok()?
+    }
+
+    async fn thumbnail(&self, mut download: Download) -> Option<Thumbnail> {
+        let bytes = beginning(&mut download, PICTURE_BYTES_MAX).await;
+        (bytes.len() < PICTURE_BYTES_MAX).then_some(())?;
+        self.decode(move || Thumbnail::of(&bytes)).await
+    }
+
+    async fn picture_at(&self, page: &Url, address: Option<String>) -> Option<Thumbnail> {
+        let (_, download) = timeout(TIMEOUT, self.open(page.join(&address?).ok()?)).await.ok()??;
+        self.thumbnail(download).await
+    }
+
+    /// `None` if the address is refused, fails, or is neither a page with a title nor a picture.
+    pub async fn fetch(&self, address: &str) -> Option<Page> {
+        let (url, mut download) = timeout(TIMEOUT, self.open(Url::parse(address).ok()?)).await.ok()??;
+        let site = url.host_str()?.trim_start_matches("www.").to_owned();
+        let kind = download.media_type.clone();
+        if kind.starts_with("image/") {
+            let title = tags::line(url.path_segments()?.next_back()?, tags::TITLE_CHARS_MAX).unwrap_or(site.clone());
+            return Some(Page { site, title, description: None, picture: Some(self.thumbnail(download).await?) });
+        }
+        (kind.is_empty() || kind.contains("html")).then_some(())?;
+        let bytes = beginning(&mut download, PAGE_BYTES_MAX).await;
+        drop(download);
+        let Tags { title, description, picture } = self.decode(move || Tags::of(&bytes, &kind)).await?;
+        Some(Page { site, title, description, picture: self.picture_at(&url, picture).await })
+    }
+}

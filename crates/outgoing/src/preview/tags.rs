@@ -1,0 +1,148 @@
+//! Reads the title, the description and the picture's address out of HTML. Open Graph's tags come first.
+
+use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
+use html5gum::{DefaultEmitter, StartTag, Token, Tokenizer};
+use std::collections::BTreeMap;
+
+pub(super) const TITLE_CHARS_MAX: usize = 200;
+const DESCRIPTION_CHARS_MAX: usize = 300;
+/// The name under which `Found` keeps the text of `<title>`.
+const TITLE: &str = "<title>";
+const CHARSET: &str = "<charset>";
+const TITLES: [&str; 3] = ["og:title", "twitter:title", TITLE];
+const DESCRIPTIONS: [&str; 3] = ["og:description", "twitter:description", "description"];
+const PICTURES: [&str; 3] = ["og:image:secure_url", "og:image", "twitter:image"];
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Tags {
+    pub(super) title: String,
+    pub(super) description: Option<String>,
+    pub(super) picture: Option<String>,
+}
+
+/// The first value of each wanted tag, in the page's own encoding where the page is not decoded yet.
+#[derive(Default)]
+struct Found(BTreeMap<&'static str, String>);
+
+/// The text on one line, cut to a length. `None` if it is blank.
+pub(super) fn line(text: &str, chars_max: usize) -> Option<String> {
+    let mut line = Vec::from_iter(text.split_whitespace().take(chars_max)).join(" ");
+    if let Some((end, _)) = line.char_indices().nth(chars_max) {
+        line.replace_range(end.., "…");
+    }
+    (!line.is_empty()).then_some(line)
+}
+
+/// The encoding in a value such as `text/html; charset="shift_jis"`.
+fn charset_in(kind: &str) -> Option<&str> {
+    Some(kind.split_once("charset=")?.1.split(';').next()?.trim_matches(['"', '\'', ' ']))
+}
+
+impl Found {
+    fn add_meta(&mut self, tag: &StartTag<()>) {
+        let value =
+            |name: &str| tag.attributes.get(name.as_bytes()).map(|value| String::from_utf8_lossy(value).into_owned());
+        let content = value("content").unwrap_or_default();
+        let of_header = value("http-equiv").and(charset_in(&content.to_ascii_lowercase()).map(str::to_owned));
+        if let Some(charset) = value("charset").or(of_header) {
+            self.0.entry(CHARSET).or_insert(charset);
+        }
+        let names = [value("property"), value("name")].map(|name| name.unwrap_or_default().to_ascii_lowercase());
+        let wanted = [TITLES, DESCRIPTIONS, PICTURES]
+            .into_iter()
+            .flatten()
+            .find(|wanted| names.iter().any(|name| name == wanted));
+        if let Some(name) = wanted.filter(|_| !content.trim().is_empty()) {
+            self.0.entry(name).or_insert(content);
+        }
+    }
+
+    fn of(html: &str) -> Self {
+        let mut emitter = DefaultEmitter::default();
+        emitter.naively_switch_states(true); // So scripts and styles hold no tags.
+        let mut found = Self::default();
+        let mut is_in_title = false;
+        let mut is_in_body = false;
+        for Ok(token) in Tokenizer::new_with_emitter(html, emitter) {
+            match token {
+                Token::StartTag(tag) if *tag.name == b"meta" => found.add_meta(&tag),
+                // A drawing in the body has titles of its own.
+                Token::StartTag(tag) => {
+                    is_in_body |= *tag.name == b"body" || *tag.name == b"svg";
+                    is_in_title = *tag.name == b"title" && !is_in_body && !found.0.contains_key(TITLE);
+                }
+                Token::String(text) if is_in_title => {
+                    *found.0.entry(TITLE).or_default() += &String::from_utf8_lossy(&text)
+                }
+                Token::EndTag(_) => is_in_title = false,
+                _ => {}
+            }
+        }
+        found
+    }
+
+    fn first(&self, names: [&str; 3], chars_max: usize) -> Option<String> {
+        names.into_iter().find_map(|name| line(self.0.get(name)?, chars_max))
+    }
+}
+
+/// The header decides, then the page's own tag. Without both, bytes that are no UTF-8 are Western, as in browsers.
+fn encoding_of(bytes: &[u8], media_type: &str) -> &'static Encoding {
+    let named = |label: &str| Encoding::for_label(label.as_bytes());
+    let declared = || Some(named(Found::of(&String::from_utf8_lossy(bytes)).0.get(CHARSET)?)?.output_encoding());
+    // The limit may have cut the last character.
+    let is_utf_8 = || !std::str::from_utf8(bytes).is_err_and(|error| error.error_len().is_some());
+    charset_in(media_type)
+        .and_then(named)
+        .or_else(declared)
+        .unwrap_or_else(|| if is_utf_8() { UTF_8 } else { WINDOWS_1252 })
+}
+
+impl Tags {
+    /// `None` for a page without a title. `media_type` is in lower case.
+    pub(super) fn of(bytes: &[u8], media_type: &str) -> Option<Self> {
+        let found = Found::of(&encoding_of(bytes, media_type).decode(bytes).0);
+        Some(Self {
+            title: found.first(TITLES, TITLE_CHARS_MAX)?,
+            description: found.first(DESCRIPTIONS, DESCRIPTION_CHARS_MAX),
+            picture: PICTURES.into_iter().find_map(|name| Some(found.0.get(name)?.trim().to_owned())),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn title(bytes: &[u8], media_type: &str) -> Option<String> {
+        Tags::of(bytes, media_type).map(|tags| tags.title)
+    }
+
+    #[test]
+    fn a_title_is_read_in_every_encoding() {
+        let utf_16 = Vec::from_iter("\u{feff}<title>é</title>".encode_utf16().flat_map(u16::to_le_bytes));
+        for (bytes, media_type, expected) in [
+            (&b"<title>\x93\xfa\x96\x7b</title>"[..], "text/html; charset=\"shift_jis\"", "日本"),
+            (b"<title>\xe4\xe0</title><META CHARSET=windows-1251>", "text/html", "да"),
+            (b"<meta http-equiv=Content-Type content='text/html; CHARSET=gbk'><title>\xd6\xd0</title>", "", "中"),
+            (b"<title>caf\xe9</title>", "text/html", "café"),
+            (b"<title>caf\xc3\xa9</title>\xe6\x97", "text/html", "café"),
+            (&utf_16, "text/html; charset=utf-8", "é"),
+        ] {
+            assert_eq!(title(bytes, media_type).as_deref(), Some(expected));
+        }
+    }
+
+    #[test]
+    fn only_real_tags_count_and_their_markup_stays_text() {
+        let page = br#"<script>"<title>no</title>"</script><!-- <meta property=og:title content=no> -->
+            <meta property="og:title" content=" "><title> A &amp;
+            <b>B</b> </title><meta name=Description content="d"><meta property="og:image" content="/p.png">"#;
+        let expected =
+            Tags { title: "A & <b>B</b>".into(), description: Some("d".into()), picture: Some("/p.png".into()) };
+        assert_eq!(Tags::of(page, ""), Some(expected));
+        assert_eq!(title(b"<body><svg><title>icon</title></svg>", ""), None);
+        let long = format!("<title>{}</title>", "é".repeat(9_999));
+        assert_eq!(title(long.as_bytes(), "").map(|title| title.chars().count()), Some(TITLE_CHARS_MAX + 1));
+    }
+}

@@ -1,0 +1,127 @@
+//! `lockstep emoji`: adds the team's custom emoji from files, and lists and removes them.
+
+mod files;
+
+use super::target::Target;
+use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::{print, safe};
+use crate::cli::common::{Failure, block_on};
+use clap::{Args, Subcommand};
+use files::Source;
+use lockstep_api::error::{ApiError, Failure as CallFailure};
+use lockstep_api::parse::names;
+use lockstep_api::service::operator::caller;
+use lockstep_api::v1::emoji::{EmojiList, addition, alias_of};
+use lockstep_api::v1::pictures::small_picture;
+use lockstep_chat::{ChangeEmoji, Emoji, EmojiChange, ReadEmoji, Refusal};
+use lockstep_protocol::operation::OperationError;
+use serde_json::json;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    #[command(subcommand)]
+    what: Command,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, Subcommand)]
+enum Command {
+    /// Add a picture, or all pictures of a folder or a zip. Each is named after its file, and present names stay
+    Add {
+        /// PNG, JPEG, GIF or WebP, each of up to 128 KiB and 1,024 pixels a side
+        path: PathBuf,
+    },
+    /// Add another name for a custom or a standard emoji
+    Alias {
+        /// The new name
+        name: String,
+        /// The existing emoji
+        of: String,
+    },
+    /// List the custom emoji
+    List,
+    /// Remove a custom emoji with its aliases, or one alias
+    Remove {
+        /// The emoji's name
+        name: String,
+    },
+}
+
+#[derive(Default)]
+struct Report {
+    added: Vec<Emoji>,
+    present: Vec<Emoji>,
+    /// Each with the file and the reason.
+    refused: Vec<String>,
+}
+
+fn change_for(file: &str, content: Result<Vec<u8>, String>) -> Result<ChangeEmoji, String> {
+    let stem = file.rsplit('/').next().and_then(|name| Some(name.rsplit_once('.')?.0)).unwrap_or(file);
+    let name = names::custom_emoji(&stem.replace([' ', '.'], "_")).map_err(|invalid| invalid.reason)?;
+    let picture = small_picture(content?).map_err(|error| match error {
+        ApiError::InvalidArgument(invalid) => format!("it {}", invalid.reason),
+        _ => "it is larger than 128 KiB; shrink the picture".to_owned(),
+    })?;
+    addition(name, EmojiChange::Add(picture)).map_err(|_| "a standard emoji has this name; rename the file".to_owned())
+}
+
+async fn add(operator: &Operator, path: &Path) -> Result<Report, Failure> {
+    let mut source = Source::open(path)?;
+    let mut report = Report::default();
+    for (index, file) in source.names().into_iter().enumerate() {
+        let change = match change_for(&file, source.read(index)) {
+            Ok(change) => change,
+            Err(reason) => {
+                report.refused.push(format!("{file}: {reason}"));
+                continue;
+            }
+        };
+        let name = change.name.clone();
+        match operator.service().write_by(&caller(), change).await {
+            Ok(_) => report.added.push(name),
+            Err(CallFailure::Operation(OperationError::Refused(Refusal::EmojiTaken(_)))) => report.present.push(name),
+            Err(failure) => return Err(failure.into()),
+        }
+    }
+    Ok(report)
+}
+
+/// The exit code is 1 if a file was refused.
+fn show(Report { added, present, refused }: &Report, is_json: bool) -> ExitCode {
+    let summary = format!("{} added, {} there already, {} refused.", added.len(), present.len(), refused.len());
+    let lines = refused.iter().map(|line| safe(line)).chain([summary]);
+    print(is_json, &json!({ "added": added, "present": present, "refused": refused }), lines);
+    if refused.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+pub fn run(Arguments { what, target }: &Arguments) -> Result<ExitCode, Failure> {
+    block_on(async {
+        let operator = target.operator()?;
+        operator.require_version(ChangeEmoji::SINCE).await?;
+        let (change, done) = match what {
+            Command::Add { path } => return Ok(show(&add(&operator, path).await?, target.json)),
+            Command::List => {
+                let all = operator.read(ReadEmoji).await?;
+                let lines = all.iter().map(|one| match &one.alias_of {
+                    Some(of) => format!(":{}: is an alias of :{of}:", one.name),
+                    None => format!(":{}:", one.name),
+                });
+                print(target.json, &json!(EmojiList::of(&all)), lines);
+                return Ok(ExitCode::SUCCESS);
+            }
+            Command::Alias { name, of } => {
+                (addition(names::custom_emoji(name)?, alias_of(names::custom_emoji(of)?))?, "added")
+            }
+            Command::Remove { name } => {
+                (ChangeEmoji { name: names::custom_emoji(name)?, change: EmojiChange::Remove.into() }, "removed")
+            }
+        };
+        let name = change.name.clone();
+        operator.write(change).await?;
+        print(target.json, &json!({ "name": name }), [format!(":{name}: is {done}.")]);
+        Ok(ExitCode::SUCCESS)
+    })
+}

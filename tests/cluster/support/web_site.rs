@@ -1,0 +1,72 @@
+//! A web site on loopback, with ordinary and unruly pages for link previews.
+
+use super::gate;
+use std::io::{BufRead, BufReader, Write};
+use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::sync::{Arc, Mutex};
+
+/// One red pixel.
+const PICTURE: &[u8] = b"GIF89a\x01\0\x01\0\x80\0\0\xff\0\0\0\0\0,\0\0\0\0\x01\0\x01\0\0\x02\x02D\x01\0;";
+
+pub struct WebSite {
+    pub address: SocketAddr,
+    requests: Arc<Mutex<Vec<String>>>,
+}
+
+impl WebSite {
+    pub fn start() -> Self {
+        let (address, requests) = (gate::free_address(), Arc::<Mutex<Vec<String>>>::default());
+        let (listener, shared) = (TcpListener::bind(address).expect("a free port"), requests.clone());
+        std::thread::spawn(move || {
+            for stream in listener.incoming().flatten() {
+                let requests = shared.clone();
+                std::thread::spawn(move || serve(stream, &requests));
+            }
+        });
+        Self { address, requests }
+    }
+
+    /// For `Plan::settings`.
+    pub fn settings(&self) -> &'static str {
+        format!("[outgoing]\nallowed_hosts = [\"{}\"]\n", self.address).leak()
+    }
+
+    pub fn link(&self, path: &str) -> String {
+        format!("http://{}{path}", self.address)
+    }
+
+    /// The paths of all requests so far.
+    pub fn requests(&self) -> Vec<String> {
+        self.requests.lock().expect("no panic").clone()
+    }
+}
+
+fn serve(mut stream: TcpStream, requests: &Mutex<Vec<String>>) -> Option<()> {
+    let head =
+        Vec::from_iter(BufReader::new(&stream).lines().map_while(Result::ok).take_while(|line| !line.is_empty()));
+    let path = head.first()?.split(' ').nth(1)?;
+    requests.lock().ok()?.push(path.to_owned());
+    let (name, query) = path.split_once('?').unwrap_or((path, ""));
+    let html = "200 OK\r\nContent-Type: text/html";
+    let with_picture = format!(
+        r#"<title>Plain</title><meta name=description content=About><meta property="og:image" content="{query}">"#
+    );
+    let huge = [&PICTURE[..6], b"\xff\xff\xff\xff", &PICTURE[10..]].concat();
+    let redirect = format!("302 Found\r\nLocation: {query}");
+    let (status, body): (&str, &[u8]) = match name {
+        "/page" => (html, with_picture.as_bytes()),
+        "/picture.gif" => ("200 OK\r\nContent-Type: image/gif", PICTURE),
+        "/huge.gif" => ("200 OK\r\nContent-Type: image/gif", &huge),
+        "/japanese" => ("200 OK\r\nContent-Type: text/html; charset=Shift_JIS", b"<title>\x93\xfa\x96\x7b</title>"),
+        "/markup" => (html, b"<title>&lt;img src=x&gt; *@bob* \x1b\xe2\x80\xae!</title>"),
+        "/bare" => (html, b"<p>no tags"),
+        "/endless" => (html, b"<title>Endless</title>"),
+        "/to" => (&redirect, b""),
+        "/loop" => ("302 Found\r\nLocation: /loop", b""),
+        "/silent" => return std::io::copy(&mut &stream, &mut std::io::sink()).ok().map(drop),
+        _ => ("404 Not Found\r\nContent-Type: text/html", b"<title>Missing</title>"),
+    };
+    stream.write_all(&[format!("HTTP/1.1 {status}\r\nConnection: close\r\n\r\n").as_bytes(), body].concat()).ok()?;
+    while name == "/endless" && stream.write_all(&[b' '; 4_096]).is_ok() {}
+    Some(())
+}
