@@ -36,6 +36,8 @@ pub async fn disable_user(operator: &Operator, user: UserName) -> Result<Output,
     let mut lines = vec![format!("{user} is signed out everywhere; `reset` takes it back")];
     lines.extend((ended["admin"] == true).then(|| format!("{user} is no admin any more, also after a `reset`")));
     lines.extend((ended["join_link"] == true).then(|| "The team's join link has ended".to_owned()));
+    let scheduled = leaving.map(|leaving| leaving.scheduled).filter(|count| *count > 0);
+    lines.extend(scheduled.map(|count| format!("Scheduled messages and reminders that are deleted: {count}")));
     lines.extend(secret_lines(&user, &ended));
     lines.extend(left.iter().map(|(listed, reason)| private_channels::warning(listed, reason)));
     Ok((json!({ "handle": user.as_str(), "disabled": true, "channels_left_behind": listed, "removal": ended }), lines))

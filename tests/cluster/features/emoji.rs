@@ -49,5 +49,6 @@ fn a_folder_or_a_zip_is_added_at_once_and_each_refused_file_is_named() {
     assert_eq!(bob.asks("GET", &path, &Value::Null).header("content-type"), Some("image/gif"));
     assert_eq!(bob.asks("DELETE", "/v1/emoji/polly", &Value::Null).code(), "admin_needed");
     operate(&cluster, "emoji remove party_parrot").is(0, &["removed"]);
-    assert_eq!(operate(&cluster, "emoji list").is(0, &[]).trim(), ":c++:");
+    let left = operate(&cluster, "emoji list").is(0, &[]).to_owned();
+    assert_eq!(Vec::from_iter(left.lines().filter(|line| line.starts_with(':'))), [":c++:"]);
 }

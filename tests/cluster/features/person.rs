@@ -21,18 +21,24 @@ fn a_person_gets_only_their_own_data_and_then_none_of_it_stays() {
     cluster.authorization = Some(tokens["member"].clone());
     let file = Uploader::of(&cluster).post(1_000);
     let [ada, bob] = ["admin", "member"].map(|role| Person(&cluster, &tokens[role]));
-    let [public, private, name, others] = [(); 4].map(|()| noise(MARK_BYTES));
+    let [public, private, name, others, draft, later] = [(); 6].map(|()| noise(MARK_BYTES));
     operate(&cluster, &format!("user change bob --display-name {name}")).is(0, &[]);
     let root = bob.posts("files", &json!({ "text": public }));
     let reply = ada.posts("files", &json!({ "text": others, "thread": root }));
     bob.does("PUT", &format!("/v1/messages/{reply}/reactions?name=tada"), &Value::Null);
     let direct = bob.does("POST", "/v1/conversations", &json!({ "members": ["ada"] }));
     bob.posts(direct["channel"]["name"].as_str().expect("a name"), &json!({ "text": private }));
+    bob.does("PUT", "/v1/channels/files/draft", &json!({ "text": draft }));
+    let tomorrow = jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24);
+    bob.does("POST", "/v1/channels/files/scheduled", &json!({ "text": later, "at": tomorrow.to_string() }));
+    assert_eq!(ada.does("GET", "/v1/users/bob/removal", &Value::Null)["scheduled"], 1);
 
     operate(&cluster, "user export bob bob.zip").is(0, &["3 messages and 1 files of bob"]);
     let all = unzipped(&cluster.path("bob.zip"));
     assert!(
-        [&public, &private, &name, &file.content, "tada", "token_created"].iter().all(|part| all.contains(part)),
+        [&public, &private, &name, &draft, &later, &file.content, "tada", "token_created"]
+            .iter()
+            .all(|part| all.contains(part)),
         "{all}"
     );
     assert!(!all.contains(&others));
@@ -45,7 +51,7 @@ fn a_person_gets_only_their_own_data_and_then_none_of_it_stays() {
     let thread = ada.does("GET", &format!("/v1/messages/{reply}"), &Value::Null).to_string();
     assert!(thread.contains(&others) && !thread.contains("bob") && !history.contains("bob"), "{history} {thread}");
     operate(&cluster, "erase").is(0, &[]);
-    assert_eq!(found(&cluster.data_dir(1), &[&public, &private, &name, &file.content]), "");
+    assert_eq!(found(&cluster.data_dir(1), &[&public, &private, &name, &draft, &later, &file.content]), "");
 
     let types = |query: &str| {
         let page = ada.does("GET", &format!("/v1/audit?{query}"), &Value::Null);

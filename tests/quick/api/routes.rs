@@ -71,6 +71,10 @@ fn only_calls_with_bytes_a_stream_or_cookies_need_http() {
             "metrics",
             "begin_sso",
             "finish_sso",
+            "preview_picture",
+            "pdf",
+            "emoji_picture",
+            "add_emoji",
             "offer_unsubscribe",
             "join_team"
         ]

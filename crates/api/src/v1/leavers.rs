@@ -81,6 +81,8 @@ pub struct Removal<'a> {
     invitations: Vec<&'a str>,
     /// Whether the team's join link ends.
     join_link: bool,
+    /// The number of the user's scheduled messages and reminders with a text. They are deleted.
+    scheduled: u32,
     secrets: Vec<SecretJson<'a>>,
 }
 
@@ -98,6 +100,7 @@ impl<'a> From<&'a Leaving> for Removal<'a> {
             mail: leaving.gets_mail,
             invitations: leaving.invited.iter().map(UserName::as_str).collect(),
             join_link: leaving.ends_join_link,
+            scheduled: leaving.scheduled,
             secrets: leaving.secrets.iter().map(SecretJson::from).collect(),
         }
     }

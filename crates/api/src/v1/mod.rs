@@ -20,7 +20,7 @@ mod invitation_lists;
 mod invitations;
 pub mod jobs;
 mod join_link;
-mod later;
+pub mod later;
 pub mod leavers;
 mod limits;
 mod machine_names;

@@ -61,7 +61,7 @@ fn all_of(user: &UserName, after: Option<Timestamp>) -> KeyRange {
     under(&compose(b'S', &["later", user.as_str()], None), after.map(|id| key(user, id)))
 }
 
-fn count(user: &UserName) -> Count {
+pub(crate) fn count(user: &UserName) -> Count {
     Count::of("later", user.as_str())
 }
 

@@ -11,7 +11,7 @@ use crate::types::caller::TokenKind;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{Label, UserName};
 use crate::types::time::Timestamp;
-use crate::{apps, push, request::reach};
+use crate::{apps, later, push, request::reach};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -36,6 +36,8 @@ pub struct Leaving {
     /// The users whose open password links this user has made.
     pub invited: Vec<UserName>,
     pub ends_join_link: bool,
+    /// The number of scheduled messages and reminders with a text.
+    pub scheduled: u32,
     /// At most `PAGE_MAX`.
     pub secrets: Vec<KnownSecret>,
 }
@@ -94,6 +96,7 @@ impl Read for ReadLeaving {
             gets_mail: attributes::of(store, &self.user)?.email.is_some(),
             invited: self.invited(store)?,
             ends_join_link: store.has(keys::JOIN_LINK)? && !reach::is_guest(store, &self.user)?,
+            scheduled: later::count(&self.user).get(store)?,
             secrets: self.secrets(store, is_admin)?,
         }))
     }

@@ -13,12 +13,16 @@ impl Count {
         Self(compose(b'S', &["count", list, owner], None))
     }
 
+    pub(crate) fn get(&self, store: &Overlay<'_>) -> Result<u32> {
+        Ok(store.read(&self.0)?.unwrap_or_default())
+    }
+
     pub(crate) fn require_below(&self, store: &Overlay<'_>, limit: u32, list: Kept) -> Result<(), Failure> {
-        require(store.read::<u32>(&self.0)?.unwrap_or_default() < limit, Refusal::TooManyKept(list))
+        require(self.get(store)? < limit, Refusal::TooManyKept(list))
     }
 
     pub(crate) fn add(self, store: &mut Overlay<'_>, change: i32) -> Result<()> {
-        let count = store.read::<u32>(&self.0)?.unwrap_or_default().saturating_add_signed(change);
+        let count = self.get(store)?.saturating_add_signed(change);
         store.set(self.0, (count > 0).then(|| encode(&count)));
         Ok(())
     }

@@ -56,7 +56,7 @@ pub struct Forward {
     pub file_count: u32,
 }
 
-/// What a linked page says about itself. The gateway limits the texts.
+/// The description that a linked page gives of itself. The gateway limits the texts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Preview {
     /// The address in the message.

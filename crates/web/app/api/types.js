@@ -1465,6 +1465,7 @@
  *   invitations: Array<string>,
  *   join_link: boolean,
  *   mail: boolean,
+ *   scheduled: number,
  *   secrets: Array<KnownSecret>,
  *   sessions: number,
  *   tokens: Array<string>,

@@ -9,8 +9,11 @@ use lockstep_actors::files::FileFolder;
 use lockstep_api::json::{instant, messages};
 use lockstep_api::service::audit::Filter;
 use lockstep_api::v1::audit::AuditList;
+use lockstep_api::v1::later::{DraftJson, ScheduledJson};
 use lockstep_chat::export::{ExportedConversation, list, own_profile, read};
-use lockstep_chat::{Act, File as Attached, Note, Profile, Query, ReadHistory, UserName};
+use lockstep_chat::{
+    Act, File as Attached, Note, PAGE_MAX, Profile, Query, ReadDrafts, ReadHistory, ReadScheduledPage, UserName,
+};
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_slack::archive::content::Content;
 use lockstep_slack::archive::writer::{ExportError, Progress, walk};
@@ -74,6 +77,8 @@ impl Archive<'_> {
             ("account.json", self.account()?),
             ("conversations.json", joined.collect()),
             ("reactions.json", std::mem::take(&mut self.marks).into()),
+            ("drafts.json", self.drafts()?),
+            ("scheduled.json", self.scheduled()?),
             ("audit.json", self.audit()?),
         ];
         for (name, json) in lists {
@@ -139,6 +144,28 @@ impl Archive<'_> {
             "status": attributes.status,
             "quiet_hours": attributes.quiet_hours,
         }))
+    }
+
+    fn drafts(&self) -> Result<Value, TableError> {
+        let mut all = Vec::new();
+        let mut next = ReadDrafts { user: self.user.clone(), after: None };
+        while let Ok(page) = read(&self.kv, &next)? {
+            all.extend(page.drafts.iter().map(|draft| json!(DraftJson::from(draft))));
+            let Some(last) = page.drafts.last().filter(|_| page.has_more) else { break };
+            next.after = Some(last.place.clone());
+        }
+        Ok(all.into())
+    }
+
+    fn scheduled(&self) -> Result<Value, TableError> {
+        let mut all = Vec::new();
+        let mut next = ReadScheduledPage { user: self.user.clone(), limit: PAGE_MAX, after: None };
+        while let Ok(page) = read(&self.kv, &next)? {
+            all.extend(page.all.iter().filter_map(ScheduledJson::of).map(|one| json!(one)));
+            let Some(last) = page.all.last().filter(|_| page.has_more) else { break };
+            next.after = Some(last.id);
+        }
+        Ok(all.into())
     }
 
     fn audit(&self) -> Result<Value, TableError> {

@@ -31,7 +31,7 @@ parameters! {
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = Draft)]
-struct DraftJson<'a> {
+pub struct DraftJson<'a> {
     channel: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     thread: Option<Id>,

@@ -4,6 +4,9 @@ mod drafts;
 mod reminders;
 mod scheduled;
 
+pub use drafts::DraftJson;
+pub use scheduled::ScheduledJson;
+
 use crate::call::Route;
 use crate::parse::instants;
 use lockstep_actors::wall_clock::now;

@@ -91,7 +91,7 @@ struct FailureJson<'a> {
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = Scheduled)]
-struct ScheduledJson<'a> {
+pub struct ScheduledJson<'a> {
     id: Id,
     at: Instant,
     text: &'a str,
@@ -109,7 +109,7 @@ struct ScheduledJson<'a> {
 
 impl<'a> ScheduledJson<'a> {
     /// `None` for a notice of the program.
-    fn of(Scheduled { id, due_at, text, destination, unsent, .. }: &'a Scheduled) -> Option<Self> {
+    pub fn of(Scheduled { id, due_at, text, destination, unsent, .. }: &'a Scheduled) -> Option<Self> {
         let channel = match destination {
             Destination::Conversation(channel, _) => Some(channel.as_str()),
             Destination::Reminder => None,

@@ -21,7 +21,7 @@ const ending = (sign, title, text) =>
 const quoted = (names) => names.map((name) => `“${name}”`).join(", ");
 
 /** @param {Removal} removal @param {string} name */
-const endings = ({ admin, sessions, tokens, webhooks, devices, mail, invitations, join_link }, name) =>
+const endings = ({ admin, sessions, tokens, webhooks, devices, mail, invitations, join_link, scheduled }, name) =>
   [
     admin && ending("shield", "The admin role", `${name} can no longer manage the team.`),
     sessions > 0 && ending("leave", `Sign-ins in ${counted(sessions, "browser")}`, `${name} is signed out everywhere.`),
@@ -30,6 +30,8 @@ const endings = ({ admin, sessions, tokens, webhooks, devices, mail, invitations
     webhooks > 0 && ending("pulse", counted(webhooks, "webhook"), `Programs can no longer post as ${name}.`),
     devices.length > 0 && ending("bell", `Pushes to ${counted(devices.length, "device")}`, quoted(devices)),
     mail && ending("send", "Mails", `${name} gets no more mails about messages.`),
+    scheduled > 0 &&
+    ending("clock", counted(scheduled, "scheduled message"), "Nothing more is sent. This also ends reminders."),
     invitations.length > 0 &&
     ending(
       "person",
