@@ -72,7 +72,7 @@ checks() {
         echo "unit test:test $protocol --lib --no-run:test $protocol --lib"
         echo "story:test $protocol --test scripts --no-run:test $protocol --test scripts"
         echo "$simulator"
-        echo "model:test $protocol --test model --no-run:test $protocol --test model"
+        echo "model:test $protocol --test model --no-run:test $protocol --test model -- --include-ignored --skip large_"
     fi <<<"$1"
     if grep -qE '^(actors|crates/protocol/src/storage)/'; then
         echo "actors' unit test:test $actors --lib --no-run:test $actors --lib"

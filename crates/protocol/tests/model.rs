@@ -101,6 +101,7 @@ fn one_write_and_one_small_fault_in_every_order_keep_every_promise() {
 }
 
 #[test]
+#[ignore = "half a minute; `.ci/full models` runs it"]
 fn one_silence_and_the_view_that_follows_in_every_order_keep_every_promise() {
     for shape in SHAPES {
         let budget = Budget { timers: 1, writes: 0, views: 1, ..ONE_WRITE };
@@ -114,6 +115,7 @@ fn one_silence_and_the_view_that_follows_in_every_order_keep_every_promise() {
 const RETRY_AND_CRASH: Budget = Budget { writes: 2, crashes: 1, ..ONE_WRITE };
 
 #[test]
+#[ignore = "half a minute; `.ci/full models` runs it"]
 fn a_write_a_retry_and_one_crash_keep_every_promise_with_a_witness() {
     let found = check((2, 1), RETRY_AND_CRASH, Order::NearestFirst, DEPTH_MAX, Duration::MAX);
     assert!(found.is_exhaustive && found.states > 100, "{} states", found.states);

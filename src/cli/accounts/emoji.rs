@@ -80,6 +80,10 @@ async fn add(operator: &Operator, path: &Path) -> Result<Report, Failure> {
             }
         };
         let name = change.name.clone();
+        if report.added.contains(&name) || report.present.contains(&name) {
+            report.refused.push(format!("{file}: another file has the name :{name}:, too; rename one of them"));
+            continue;
+        }
         match operator.service().write_by(&caller(), change).await {
             Ok(_) => report.added.push(name),
             Err(CallFailure::Operation(OperationError::Refused(Refusal::EmojiTaken(_)))) => report.present.push(name),

@@ -15,6 +15,7 @@ fn a_folder_or_a_zip_is_added_at_once_and_each_refused_file_is_named() {
     let files = [
         ("set/Party Parrot.GIF", GIF),
         ("set/deep/c++.gif", GIF),
+        ("set/other/c++.gif", GIF),
         ("set/tada.gif", GIF),
         ("set/large.gif", &large),
         ("set/fake.png", "<svg/>"),
@@ -35,7 +36,8 @@ fn a_folder_or_a_zip_is_added_at_once_and_each_refused_file_is_named() {
         "tada.gif: a standard emoji",
         "large.gif: it is larger",
         "fake.png: it must be a PNG",
-        "0 added, 2 there already, 3 refused",
+        "another file has the name :c++:",
+        "0 added, 2 there already, 4 refused",
     ];
     operate(&cluster, "emoji add set.zip").is(1, &reasons);
     operate(&cluster, "emoji add set/notes.txt").is(1, &["no picture, no folder"]);

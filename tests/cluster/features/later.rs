@@ -113,6 +113,8 @@ fn slacks_methods_schedule_list_and_delete() {
     let message = |post_at: i64| json!({ "channel": "general", "text": "later", "post_at": post_at });
     let errors = [now - 60, now + 121 * FAR_S].map(|post_at| error("chat.scheduleMessage", message(post_at)));
     assert_eq!(errors, ["time_in_past", "time_too_far"]);
+    let daily = json!({ "text": "tea", "time": "600", "recurrence": { "frequency": "daily" } });
+    assert_eq!(error("reminders.add", daily), "cannot_parse");
     let id = call("chat.scheduleMessage", message(now + FAR_S))["scheduled_message_id"].clone();
     let reminder = call("reminders.add", json!({ "text": "tea", "time": "600" }))["reminder"].clone();
     let listed = call("chat.scheduledMessages.list", json!({ "channel": "general" }))["scheduled_messages"].clone();

@@ -83,6 +83,7 @@ fn a_forward_is_a_copy_that_notifies_nobody_and_names_no_private_conversation() 
     let copy = &bob.does("GET", &format!("/v1/messages/{id}"), NONE)["message"]["forwarded"];
     assert_eq!(json!([copy["text"], copy["user"], copy["channel"]]), json!(["ask @bob", "ada", null]));
     assert_eq!(bob.inbox(""), [""; 0]);
+    assert_eq!(bob.does("GET", "/v1/search?q=ask", NONE)["messages"][0]["id"], id);
     assert_eq!(slack::history(&cluster, bob.1, "general")[0]["attachments"][0]["text"], "ask @bob");
     let by_post_token = Person(&cluster, &tokens["post"]);
     let refused = by_post_token.asks("POST", "/v1/channels/general/messages", &json!({ "text": "x", "forward": id }));

@@ -1,4 +1,4 @@
-//! The copy that a forwarding message carries. It mentions nobody, and search does not find it.
+//! The copy that a forwarding message carries. It mentions nobody.
 
 use crate::request::read::Reader;
 use crate::table::failure::{Failure, require};
@@ -10,6 +10,7 @@ use crate::types::names::UserName;
 use crate::types::notes::{Forward, Note};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
+use std::borrow::Cow;
 
 /// The text of a forward without a comment. No text may be empty, and older clients show this one. Log entries depend on it.
 pub const NO_COMMENT: &str = "Forwarded message";
@@ -20,6 +21,14 @@ pub(super) fn key(id: Timestamp) -> Vec<u8> {
 
 pub(super) fn stored(store: &Overlay<'_>, id: Timestamp) -> Result<Forward> {
     store.read(&key(id))?.ok_or_else(|| damaged(&key(id), "the copy of a forwarded message is missing"))
+}
+
+/// A message's text as search sees it: followed by the copy, if the message has one.
+pub(crate) fn with_copy<'t>(store: &Overlay<'_>, id: Timestamp, text: &'t str, notes: &[Note]) -> Result<Cow<'t, str>> {
+    if !notes.contains(&Note::HasForward) {
+        return Ok(text.into());
+    }
+    Ok([text, stored(store, id)?.text.as_str()].join("\n\n").into())
 }
 
 /// Copies a message that the user may read. A forward without a comment passes its own copy on.

@@ -1,6 +1,7 @@
 //! Reads messages and display names for a search index. They must hold all that `matcher.rs` compares.
 
 use crate::accounts;
+use crate::messages::forwards;
 use crate::table::blocks;
 use crate::table::kv::{Direction, ReadKv, Result};
 use crate::table::overlay::{Overlay, decode};
@@ -21,7 +22,7 @@ pub struct Document<'d> {
     pub rank: Rank,
     pub channel: &'d ChannelName,
     pub author: &'d str,
-    /// Folded, with the names of the files. It has no display names, because they can change.
+    /// Folded, with a forwarded copy and the names of the files. It has no display names, because they can change.
     pub text: String,
     /// The mentioned handles.
     pub mentions: Vec<String>,
@@ -40,7 +41,9 @@ fn visit_record(
     if notes::is_deleted(&own) {
         return Ok(());
     }
-    let mut text = if text.is_empty() { blocks::edited_text(store, channel, id)?.to_string() } else { text.to_owned() };
+    let edited = text.is_empty().then(|| blocks::edited_text(store, channel, id)).transpose()?;
+    let text = edited.as_ref().map_or(text, |edited| edited.as_str());
+    let mut text = forwards::with_copy(store, id, text, &own)?.into_owned();
     let (files, mut mentions) = (notes::files(&own), Vec::new());
     if has_markup(&text) {
         let parts = parse(&text);

@@ -12,6 +12,7 @@ use super::reads::FindMessages;
 use super::revisions::{self, Revision};
 use super::walk::{WORK_MAX, Walk};
 use crate::channels::memberships::{self, JOINED_MAX};
+use crate::messages::forwards;
 use crate::request::read::Reader;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
@@ -103,7 +104,8 @@ impl<'b> Best<'b> {
         let own = known.map_or_else(|| notes::of(store, &block.channel, id), Ok)?;
         let Some(rank) = self.rank(id, &own) else { return Ok(()) };
         let message = blocks::read_at(store, &block, id)?;
-        if walk.matcher.matches(message.user.as_str(), message.text.as_str(), notes::files(&own))? {
+        let text = forwards::with_copy(store, id, message.text.as_str(), &own)?;
+        if walk.matcher.matches(message.user.as_str(), &text, notes::files(&own))? {
             self.hits.insert(rank, message);
             self.keep(self.limit + HELD_MAX);
         }

@@ -121,6 +121,19 @@ fn search_finds_what_people_see_and_not_the_markup() {
 }
 
 #[test]
+fn search_finds_a_forward_by_its_copy() {
+    let mut cluster = Cluster::team(11);
+    let source = cluster.by("eve", rich_post("general", "okapi plan", Vec::new())).expect("posted");
+    let source = source.message().expect("a message").id;
+    cluster.by("bob", rich_post("general", "look", vec![PostPart::Forward(source)])).expect("posted");
+    let count = |terms: &[Term]| match cluster.read_by("eve", search(terms, page(10))) {
+        Ok(Found::MessagesAcrossChannels { messages, .. }) => messages.len(),
+        other => panic!("{other:?}"),
+    };
+    assert_eq!((count(&[words("okapi")]), count(&[words("okapi"), words("look")])), (2, 1));
+}
+
+#[test]
 fn search_finds_a_message_by_the_names_of_its_files() {
     let mut cluster = Cluster::open();
     cluster.try_it("ada", Proof::Claimed, rich_post("general", "first", Vec::new())).expect("posted");

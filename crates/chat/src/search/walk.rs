@@ -6,6 +6,7 @@
 use super::matcher::{LOOKUP_WORK, Matcher};
 use super::{Term, channel_of};
 use crate::channels;
+use crate::messages::forwards;
 use crate::request::read::{Reader, Selection};
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, Result};
@@ -112,7 +113,7 @@ impl<'w> Walk<'w> {
         Ok(())
     }
 
-    /// Adds the messages of a step that the name of a file could make a hit. The blocks do not hold these names.
+    /// Adds the messages of a step that a forwarded copy or the name of a file could make a hit. The blocks hold neither.
     /// Once its budget is spent, it adds every message with files, because the page can end at any candidate.
     fn scan_files(&mut self, before: Option<Timestamp>, step: &mut Step) -> Result<()> {
         let after = step.last.map_or(self.after, |last| last.0.checked_sub(1).map(Timestamp));
@@ -129,7 +130,9 @@ impl<'w> Walk<'w> {
             };
             for (id, own) in all? {
                 let files = notes::files(&own);
-                if !files.is_empty() && (self.matcher.work >= work_max || self.matcher.may_match_by_name(files)) {
+                let may_match =
+                    !files.is_empty() && (self.matcher.work >= work_max || self.matcher.may_match_by_name(files));
+                if may_match || own.contains(&Note::HasForward) {
                     step.found.push(Candidate { id, channel: channel.clone(), is_match: false });
                 }
             }
@@ -140,7 +143,7 @@ impl<'w> Walk<'w> {
         Ok(())
     }
 
-    /// Checks what the block does not tell: an edited text, the files, and the time of posting.
+    /// Checks what the block does not tell: an edited text, a copy, the files, and the time of posting.
     fn confirm(&mut self, Candidate { id, channel, is_match }: &Candidate) -> Result<bool> {
         let has_period = self.period != Period::default();
         if *is_match && !has_period {
@@ -156,7 +159,8 @@ impl<'w> Walk<'w> {
         }
         self.matcher.work += LOOKUP_WORK;
         let message = blocks::read(self.store, channel, *id)?;
-        self.matcher.matches(message.user.as_str(), message.text.as_str(), notes::files(&own))
+        let text = forwards::with_copy(self.store, *id, message.text.as_str(), &own)?;
+        self.matcher.matches(message.user.as_str(), &text, notes::files(&own))
     }
 
     pub(super) fn may_see(&mut self, channel: &ChannelName) -> Result<bool> {

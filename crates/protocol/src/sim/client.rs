@@ -26,9 +26,10 @@ use fastrand::Rng;
 use lockstep_chat::ops::draw::Targets;
 use lockstep_chat::request::right::Right;
 use lockstep_chat::{
-    Action, AddMember, Caller, ChannelName, PAGE_MAX, Page, Post, Proof, Query, ReadChannel, ReadChannels, ReadFile,
-    ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage, ReadReplies, ReadSearch, ReadStars,
-    ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, Term, Text, UserName,
+    Action, AddMember, Caller, ChannelName, CreateChannel, PAGE_MAX, Page, Post, Proof, Query, ReadChannel,
+    ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage, ReadReplies,
+    ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, RemoveChannel, Term, Text,
+    UserName,
 };
 use lockstep_chat::{ScheduleMessage, SealFile};
 
@@ -204,7 +205,17 @@ impl Clients {
         let channel_of = |id| oracle.channel_of(id).cloned();
         let (message, file) = (|rng: &mut Rng| self.draw_id(rng), |rng: &mut Rng| oracle.uploads.draw(rng));
         let targets = Targets { channel, message: &message, channel_of: &channel_of, file: &file };
-        Action::draw(rng, &targets, version)
+        match Action::draw(rng, &targets, version)? {
+            Action::CreateChannel(_) | Action::RemoveChannel(_) if rng.bool() => self.create_or_remove(oracle),
+            action => Some(action),
+        }
+    }
+
+    /// Only an empty channel can be removed, and only the last channel gets no posts.
+    fn create_or_remove(&self, oracle: &Oracle) -> Option<Action> {
+        let channel = self.channels.last()?.clone();
+        let was_created = oracle.channel_or_removed(&channel).is_some();
+        Some(if was_created { RemoveChannel { channel }.into() } else { CreateChannel { channel }.into() })
     }
 
     /// Usually draws an existing message, and prefers recent ones.

@@ -17,6 +17,11 @@ pub(super) struct Keywords {
     users: Vec<Vec<UserName>>,
 }
 
+/// Korean attaches particles to a word, so a word may end before any syllable. A folded syllable begins with one of these.
+fn ends_word(folded: &str, at: usize) -> bool {
+    is_word_edge(folded, at) || folded[at..].starts_with(|letter| ('\u{1100}'..='\u{115f}').contains(&letter))
+}
+
 impl Keywords {
     fn of(all: Vec<(UserName, Vec<Label>)>) -> Self {
         let mut by_word = BTreeMap::<_, Vec<_>>::new();
@@ -50,7 +55,7 @@ impl Keywords {
         let text = fold(&lockstep_text::parse(text).plain());
         let whole = finder
             .find_overlapping_iter(&text)
-            .filter(|hit| is_word_edge(&text, hit.start()) && is_word_edge(&text, hit.end()));
+            .filter(|hit| is_word_edge(&text, hit.start()) && ends_word(&text, hit.end()));
         let patterns = BTreeSet::from_iter(whole.map(|hit| hit.pattern().as_usize()));
         patterns.into_iter().flat_map(|pattern| &self.users[pattern]).collect()
     }
@@ -76,13 +81,13 @@ mod tests {
 
     #[test]
     fn a_keyword_matches_whole_words_in_any_case_and_script() {
-        let all = [("a", "Café"), ("b", "db"), ("c", "on call"), ("d", "部署"), ("e", "c++")];
+        let all = [("a", "Café"), ("b", "db"), ("c", "on call"), ("d", "部署"), ("e", "c++"), ("f", "배포")];
         let entry = |(user, word)| (UserName::new(user).expect("a name"), vec![Label::new(word).expect("a word")]);
         let keywords = Keywords::of(all.map(entry).into());
         let found = |text| String::from_iter(keywords.users_in(text).into_iter().map(UserName::as_str));
         assert_eq!(
-            ["*CAFE*, db!", "feedback dbs", "who is On\ncall", "今日部署完", "c++20"].map(found),
-            ["ab", "", "c", "d", "e"]
+            ["*CAFE*, db!", "feedback dbs", "who is On\ncall", "今日部署完", "c++20", "배포를 했다", "배폭"].map(found),
+            ["ab", "", "c", "d", "e", "f", ""]
         );
     }
 }
