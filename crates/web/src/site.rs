@@ -33,6 +33,13 @@ pub const SCREENS: &[&str] = &[
     "/users",
     "/admin/",
     "/invite",
+    "/later",
+    "/later/",
+    "/unread",
+    "/emoji",
+    "/you",
+    "/direct",
+    "/files/",
 ];
 
 /// The content of each file of the page's folder, by name.

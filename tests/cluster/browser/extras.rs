@@ -1,0 +1,1 @@
+//! Custom emoji, files and profiles.

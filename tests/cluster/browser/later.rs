@@ -1,0 +1,1 @@
+//! Later, the sidebar, and catching up.

@@ -1,0 +1,1 @@
+//! Forwards, quotes and link previews.

@@ -1,0 +1,1 @@
+//! The composer: formats, drafts on several devices, and commands.
