@@ -104,6 +104,12 @@ const SHAPES = {
   slash: [box(4, 4, 16, 16, 4.5), "m13.8 8-3.6 8"],
   bolt: ["M13 3.5 5.5 13.5h6l-.5 7 7.5-10h-6z"],
   archive: [box(3.5, 4.5, 17, 4.5, 1.5), "M5 9v7.5a3 3 0 0 0 3 3h8a3 3 0 0 0 3-3V9M10 13h4"],
+  later: ["M6 20V7a3 3 0 0 1 3-3h6a3 3 0 0 1 3 3v13l-6-4.2z"],
+  share: ["m15 5.5 5 5-5 5M19.5 10.5H11a7 7 0 0 0-7 7v1"],
+  microphone: [box(9, 3.5, 6, 11, 3), "M5.5 11.5a6.5 6.5 0 0 0 13 0M12 18v2.5"],
+  pause: ["M9 6v12M15 6v12"],
+  stop: [box(6, 6, 12, 12, 3)],
+  folder: ["M3.5 8a3 3 0 0 1 3-3h3l2 2.5h6a3 3 0 0 1 3 3V16a3 3 0 0 1-3 3h-11a3 3 0 0 1-3-3z"],
 };
 
 /** @typedef {keyof typeof SHAPES} IconName */
