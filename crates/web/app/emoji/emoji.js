@@ -1,6 +1,7 @@
 // Gives the picture for an emoji's name. The most common ones are at hand, and any other name loads the whole table.
 
 import { signal } from "../lib/signal.js";
+import { unaliased } from "./custom.js";
 import { pictureIn, tableOf } from "./table.js";
 
 /** @import { Table } from "./table.js" */
@@ -53,7 +54,7 @@ export function loadEmoji() {
 export function emojiOf(name) {
   if (COMMON.has(name)) return COMMON.get(name);
   const table = emojiTable.value;
-  if (table) return pictureIn(table, name);
+  if (table) return pictureIn(table, name) ?? pictureIn(table, unaliased(name));
   if (Date.now() - failedAt > RETRY_AFTER_MS) loadEmoji();
   return COMMON.get(name.split("::")[0]);
 }

@@ -6,11 +6,17 @@ import { batched } from "./batch.js";
 import { isShared } from "./session.js";
 /** @import { User } from "../api/types.js" */
 
-/** @typedef {Partial<User> & { handle: string, picture?: string | null, slack_id?: string, member?: boolean }} Person */
+/** @typedef {Partial<User> & { handle: string, picture?: string | null, slack_id?: string, member?: boolean, status_until?: string | null, title?: string | null, time_zone?: string | null }} Person */
 /** @typedef {{ users: Person[], total: number, next?: string | null, has_more: boolean }} PeoplePage */
 
 /** Answers and events leave out what is not set. */
-export const UNSET = { picture: undefined, kind: undefined, status: undefined, reach: undefined, ends_at: undefined };
+export const UNSET = Object.fromEntries(
+  ["picture", "kind", "status", "status_until", "title", "time_zone", "reach", "ends_at"].map((
+    name,
+  ) => [name, undefined]),
+);
+/** Timers stand still while a computer sleeps, so none waits longer. */
+const STATUS_CHECK_MS = 60_000;
 
 /** By handle. @type {Table<Person>} */
 export const people = new Table();
@@ -30,10 +36,24 @@ export async function loadPeople(names) {
   if (unknown.length) await lookUp(unknown);
 }
 
+/** By handle. @type {Map<string, number>} */
+const statusTimers = new Map();
+
+/** The server keeps a status whose time has passed, so the page ends it. @param {Person} user @returns {Person} */
+function withCurrentStatus(user) {
+  const { handle, status_until } = user;
+  clearTimeout(statusTimers.get(handle));
+  if (!status_until) return user;
+  const left = Date.parse(status_until) - Date.now();
+  if (left <= 0) return { ...user, status: undefined, status_until: undefined };
+  statusTimers.set(handle, setTimeout(learnPerson, Math.min(left, STATUS_CHECK_MS), { handle }));
+  return user;
+}
+
 /** Merges the given fields into a person's record. @param {Person} fields */
 export function learnPerson(fields) {
   const old = people.peek(fields.handle);
-  const next = { ...old, ...fields };
+  const next = withCurrentStatus({ ...old, ...fields });
   if (JSON.stringify(next) !== JSON.stringify(old)) people.set(next.handle, next);
   if (next.slack_id) handles.set(next.slack_id, next.handle);
 }

@@ -1,0 +1,31 @@
+// Reads the list of the team's emoji, and reads it again after each change.
+
+import { getOrNull } from "../api/client.js";
+import { resets } from "../store/connection.js";
+import { onEvent } from "../store/events.js";
+import { customs } from "./custom.js";
+/** @import { Custom } from "./custom.js" */
+
+/** Adding a folder causes one event for each file. */
+const PAUSE_MS = 1_000;
+
+let timer = 0;
+let latest = 0;
+
+/** A server that does not know the call has no emoji. */
+export async function reloadCustom() {
+  clearTimeout(timer);
+  timer = 0;
+  const own = ++latest;
+  /** @type {{ emoji: Custom[] } | null} */
+  const answer = await getOrNull("/v1/emoji");
+  if (own !== latest) return;
+  customs.value = answer ? new Map(answer.emoji.map((one) => [one.name, one])) : customs.peek() ?? new Map();
+}
+
+export function followEmoji() {
+  const reloadSoon = () => timer ||= setTimeout(reloadCustom, PAUSE_MS);
+  onEvent(({ type }) => String(type) === "emoji_changed" && reloadSoon());
+  resets.subscribe(reloadSoon);
+  return reloadCustom();
+}

@@ -1,0 +1,29 @@
+// A person's status: its emoji beside a name, or its whole text.
+
+import { Emoji, isEmoji } from "../../emoji/view.js";
+import { h } from "../../lib/dom.js";
+import { isSameDay, lastMoment, showClock, showWeekday } from "../../lib/time.js";
+import { person } from "../../store/people.js";
+
+const FIRST_EMOJI = /^(?::([\w+'-]+):|\p{RI}{2}|\p{ExtPict}(?:\u200d\p{ExtPict}|\p{EMod}|\ufe0f)*)/u;
+
+/** "until 3:00 PM". An end at midnight names the day before. @param {string} end */
+export function showUntil(end) {
+  const isMidnight = !isSameDay(end, lastMoment(end));
+  if (isSameDay(lastMoment(end), Date.now())) return `until ${isMidnight ? "midnight" : showClock(end)}`;
+  return `until ${showWeekday(lastMoment(end))}${isMidnight ? "" : `, ${showClock(end)}`}`;
+}
+
+/** The text, with pictures for the names of emoji. @param {string} status */
+export const statusText = (status) =>
+  status.split(/:([\w+'-]+):/).map((part, index) => index % 2 ? h(Emoji, { name: part }) : part);
+
+/** The emoji with which the status begins, or a speech bubble. Nothing without a status. @param {{ handle: string }} props */
+export function StatusMark({ handle }) {
+  const { status, status_until } = person(handle);
+  if (!status) return null;
+  const [first = "💬", name] = FIRST_EMOJI.exec(status) ?? [];
+  const title = status_until ? `${status} (${showUntil(status_until)})` : status;
+  const marks = { role: "img", title, "aria-label": `Status: ${title}`, "data-testid": "status-mark" };
+  return h("span", { class: "status-mark", ...marks }, !name ? first : isEmoji(name) ? h(Emoji, { name }) : "💬");
+}
