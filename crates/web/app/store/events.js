@@ -26,7 +26,7 @@ import {
 import { mayBeForMe, mentionsMe } from "./mentions.js";
 import { hearOfChange, hearOfReply, isInChannel } from "./messages.js";
 import { learnPerson, refreshPeople, refreshPerson, UNSET } from "./people.js";
-import { isGuest, isShared, loadSession, loadTeam, me, restart } from "./session.js";
+import { confirmed, isGuest, isShared, loadSession, loadTeam, me, restart } from "./session.js";
 import { endTyping } from "./signals.js";
 import { addMessage, dropTimelines, resetTimelines } from "./timelines.js";
 import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead, mayGoBack } from "./unread.js";
@@ -46,6 +46,13 @@ const importing = new Set();
 export function onEvent(hear) {
   listeners.add(hear);
   return () => void listeners.delete(hear);
+}
+
+/** Calls `load` at the start, after each event of these types, and after a reset. @param {string[]} types @param {() => unknown} load */
+export function keepLoaded(types, load) {
+  onEvent(({ type }) => types.includes(type) && load());
+  resets.subscribe(load);
+  confirmed.then(load);
 }
 
 /** @param {Message} message */
@@ -105,6 +112,7 @@ function hearChannel(event, channel) {
 /** @param {Event} event */
 function changesInbox(event) {
   const { type, message, member, channel, read } = event;
+  if (String(type) === "inbox_item") return true;
   if (type === "conversation_read" && channel && read) {
     const { items = [], has_more } = summary.peek() ?? {};
     return mayGoBack(channel.name, read) || has_more || items.some((item) => item.channel === channel.name);

@@ -1,0 +1,69 @@
+// What the user has put off: saved messages, their reminders, and scheduled messages. The writes throw an `ApiError`.
+
+import { call, channelApi, getOrNull, withQuery } from "../api/client.js";
+import { signal, Table } from "../lib/signal.js";
+import { coalesced } from "./batch.js";
+import { keepLoaded } from "./events.js";
+import { isShared } from "./session.js";
+/** @import { Place } from "./drafts.js" */
+
+/** @typedef {{ saved: string[], reminders: { message: string, at: string }[], has_more: boolean }} Later */
+/**
+ * Without a channel, it is a reminder. With a failure, it waits for its author.
+ * @typedef {{ id: string, at: string, text: string, channel: string | null, thread?: string | null, files: string[],
+ *   failure?: { code: string, detail: string } | null }} Scheduled
+ */
+
+/** Null while the cluster has no reminders: it is open, or its upgrade is not finished. */
+export const later = signal(/** @type {Later | null} */ (null));
+/** Soonest first. */
+export const scheduled = signal(/** @type {Scheduled[]} */ ([]));
+/** The time of each saved message's reminder, or "". A row depends only on its own message. @type {Table<string>} */
+const marks = new Table();
+
+const loadLater = coalesced(async () => {
+  /** @type {Later | null} */
+  const next = later.value = isShared() ? await getOrNull("/v1/later") : null;
+  const times = new Map(next?.saved.map((id) => [id, ""]));
+  for (const { message, at } of next?.reminders ?? []) times.set(message, at);
+  for (const id of marks.keys()) if (!times.has(id)) marks.delete(id);
+  times.forEach((at, id) => marks.set(id, at));
+});
+
+export const loadScheduled = coalesced(async () => {
+  /** @type {Scheduled[]} */
+  const all = [];
+  for (let cursor = ""; isShared();) {
+    const page = await getOrNull(withQuery("/v1/scheduled", { cursor }));
+    all.push(...page?.scheduled ?? []);
+    if (!(cursor = page?.has_more && page.next)) break;
+  }
+  scheduled.value = all.sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
+});
+
+keepLoaded(["later_changed", "inbox_changed"], loadLater);
+keepLoaded(["later_changed"], loadScheduled);
+
+/** @param {string} id */
+export const isSaved = (id) => marks.get(id) !== undefined;
+
+/** The time of a message's reminder, until it is due. @param {string} id */
+export const reminderOf = (id) => marks.get(id) || undefined;
+
+/** Taking a message off the saved ones also removes its reminder. @param {string} id @param {boolean} isOn */
+export const setSaved = (id, isOn) => call(isOn ? "PUT" : "DELETE", `/v1/messages/${id}/saved`).then(loadLater);
+
+/** It also saves the message. Null removes only the reminder. @param {string} id @param {Date | null} at */
+export const remind = (id, at) =>
+  call(at ? "PUT" : "DELETE", `/v1/messages/${id}/reminder`, at ? { at } : undefined).then(loadLater);
+
+/** The messages that will go out there, soonest first. @param {Place} place */
+export const scheduledIn = ({ channel, thread }) =>
+  scheduled.value.filter((one) => one.channel === channel && (one.thread ?? "") === (thread ?? "") && !one.failure);
+
+/** `files` are ids. @param {Place & { text: string, broadcast?: boolean, files?: string[] }} message @param {Date} at */
+export const schedule = ({ channel, ...message }, at) =>
+  call("POST", `${channelApi(channel)}/scheduled`, { ...message, at }).then(() => void loadScheduled());
+
+/** A reminder without a message. @param {string} text @param {Date} at */
+export const remindOf = (text, at) => call("POST", "/v1/reminders", { text, at }).then(() => void loadScheduled());

@@ -1,0 +1,71 @@
+// Asks for the time of a reminder or of a scheduled message.
+
+import { h } from "../../lib/dom.js";
+import { showClock } from "../../lib/time.js";
+import { openDialog } from "../ui/dialog.js";
+import { Field, Form } from "../ui/form.js";
+import { openMenu } from "../ui/menu.js";
+import { presets } from "./presets.js";
+/** @import { Item } from "../ui/menu.js" */
+
+const AHEAD_MAX_MS = 365 * 86_400_000;
+const TITLES = { remind: "Remind me", send: "Send later" };
+
+/** The value of a field for a date. @param {number} ms */
+const dayOf = (ms) => new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
+
+/** @param {"remind" | "send"} kind */
+async function askForTime(kind) {
+  /** @type {Date | undefined} */
+  let chosen;
+  const now = Date.now();
+  const nextHour = new Date(new Date().setMinutes(60));
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone.replaceAll("_", " ");
+  await openDialog({ title: TITLES[kind], testid: "choose-time", class: "narrow" }, (close) => {
+    const send = (/** @type {Record<string, string>} */ { day, time }) => {
+      const at = new Date(`${day}T${time}`);
+      if (!(at.getTime() > Date.now())) return Promise.reject(new Error("That time has passed. Choose a later one."));
+      chosen = at;
+      return Promise.resolve(close());
+    };
+    const days = { value: dayOf(nextHour.getTime()), min: dayOf(now), max: dayOf(now + AHEAD_MAX_MS) };
+    const value = `${String(nextHour.getHours()).padStart(2, "0")}:00`;
+    return h(
+      Form,
+      { action: kind === "send" ? "Schedule" : "Set the reminder", send, cancel: close },
+      h(Field, { label: "Day", name: "day", type: "date", required: true, ...days }),
+      h(Field, {
+        label: "Time",
+        name: "time",
+        type: "time",
+        required: true,
+        value,
+        hint: `Your time zone is ${zone}.`,
+      }),
+    );
+  }).closed;
+  return chosen;
+}
+
+/**
+ * Gives no time if the user chooses none, or one of the `further` items.
+ * @param {Element | null} anchor @param {"remind" | "send"} kind @param {Item[]} further
+ * @returns {Promise<Date | undefined>}
+ */
+export async function chooseTime(anchor, kind, further = []) {
+  /** @type {Date | Promise<Date | undefined> | undefined} */
+  let chosen;
+  const offered = presets(kind, new Date()).map(({ label, at }) => ({
+    label,
+    hint: h("span", { class: "meta" }, showClock(at)),
+    run: () => chosen = at,
+  }));
+  await openMenu(anchor, {
+    label: TITLES[kind],
+    testid: "times",
+    align: "end",
+    head: () => h("h2", { class: "meta menu-title" }, TITLES[kind]),
+    items: [...offered, "-", { label: "Choose a time…", run: () => chosen = askForTime(kind) }, ...further],
+  }).closed;
+  return chosen;
+}
