@@ -5,14 +5,14 @@ import { moveToTab, names, onOtherTab, read, takeFromTab, write } from "./keep.j
 import { me, session } from "./session.js";
 
 /** @typedef {{ channel: string, thread?: string | null }} Place */
-/** `files` are records that JSON can hold. @typedef {{ text: string, files: any[] }} Draft */
+/** `files` are records that JSON can hold. @typedef {{ text: string, files: any[], savedAt: number }} Draft */
 
 const SAVE_AFTER_MS = 200;
 
 /** @type {Table<Draft>} */
 const drafts = new Table();
-/** The names of the threads' drafts that are not empty. */
-const replies = signal(/** @type {ReadonlySet<string>} */ (new Set()));
+/** The names of the drafts that are not empty. */
+const filled = signal(/** @type {ReadonlySet<string>} */ (new Set()));
 /** Another tab may have a newer draft, so only the changes of this tab are saved. @type {Set<string>} */
 const unsaved = new Set();
 
@@ -25,13 +25,14 @@ const isFilled = ({ text, files }) => Boolean(text.trim() || files.length);
 /** @param {string} name @param {Draft} draft */
 function put(name, draft) {
   drafts.set(name, draft);
-  const isReply = /:\d+\.\d+$/.test(name) && isFilled(draft);
-  if (isReply === replies.peek().has(name)) return;
-  replies.value = new Set(isReply ? [...replies.peek(), name] : [...replies.peek()].filter((other) => other !== name));
+  if (isFilled(draft) === filled.peek().has(name)) return;
+  const others = [...filled.peek()].filter((other) => other !== name);
+  filled.value = new Set(isFilled(draft) ? [...others, name] : others);
 }
 
 /** @param {string} name */
-const load = (name) => put(name, { text: read(name, ""), files: read(`${name}:files`, []) });
+const load = (name) =>
+  put(name, { text: read(name, ""), files: read(`${name}:files`, []), savedAt: read(`${name}:at`, 0) });
 
 /** @param {Place} place */
 export function draft(place) {
@@ -44,12 +45,19 @@ export function draft(place) {
 export const hasDraft = (place) => isFilled(draft(place));
 
 /** For a message's row. It loads nothing for the many messages without a draft. @param {Place} place */
-export const hasDraftReply = (place) => replies.value.has(nameOf(place));
+export const hasDraftReply = (place) => filled.value.has(nameOf(place));
+
+/** Whether a conversation or one of its threads has a draft. @param {string} key */
+export const hasDraftIn = (key) => ownPlaces().some(({ channel }) => channel === key);
+
+/** The newest first. `savedAt` is in milliseconds. The text is empty if a draft has only files. */
+export const allDrafts = () =>
+  ownPlaces().map((place) => ({ ...place, ...draft(place) })).sort((a, b) => b.savedAt - a.savedAt);
 
 /** @param {Place} place @param {Partial<Draft>} fields */
 export function setDraft(place, fields) {
   const name = nameOf(place);
-  const next = { ...draft(place), ...fields };
+  const next = { ...draft(place), savedAt: Date.now(), ...fields };
   put(name, next);
   if (!unsaved.size) setTimeout(save, SAVE_AFTER_MS);
   unsaved.add(name);
@@ -67,17 +75,18 @@ export function dropDrafts(key) {
 
 /** @returns {Place[]} */
 const ownPlaces = () =>
-  drafts.keys().flatMap((name) => {
+  [...filled.value].flatMap((name) => {
     const own = nameOf({ channel: "" });
     const [channel, thread] = name.slice(own.length).split(":");
-    return name.startsWith(own) && isFilled(/** @type {Draft} */ (drafts.peek(name))) ? { channel, thread } : [];
+    return name.startsWith(own) ? { channel, thread } : [];
   });
 
 function save() {
   for (const name of unsaved) {
-    const { text, files } = /** @type {Draft} */ (drafts.peek(name));
+    const { text, files, savedAt } = /** @type {Draft} */ (drafts.peek(name));
     write(name, text || undefined);
     write(`${name}:files`, files.length ? files : undefined);
+    write(`${name}:at`, text || files.length ? savedAt : undefined);
   }
   unsaved.clear();
 }
@@ -86,7 +95,7 @@ addEventListener("pagehide", save);
 
 /** @param {string} stored the name of a value in the browser's storage */
 function loadIfDraft(stored) {
-  const name = stored.replace(/:files$/, "");
+  const name = stored.replace(/:(files|at)$/, "");
   if (name.startsWith("draft:") && !unsaved.has(name)) load(name);
 }
 
