@@ -71,7 +71,7 @@ function addCode(parsed, source, isInQuote) {
  * @param {string} text
  * @param {number} from
  */
-function nextFence(text, from) {
+export function nextFence(text, from) {
   const start = text.indexOf("```", from);
   if (start < 0) return null;
   for (const fence of ["````", "```"]) {
