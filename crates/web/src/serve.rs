@@ -8,15 +8,16 @@ use actix_web::http::header::{
 use actix_web::{HttpRequest, HttpResponse};
 
 /// The content security policy. Texts of users reach the document only as text. No code loads from another origin, and
-/// data only from the team's machines. The two Trusted Types policies give the addresses of workers.
+/// data only from the team's machines. The one frame shows a PDF. The two Trusted Types policies give the addresses of
+/// workers.
 fn policy(team_url: Option<&str>) -> String {
     let machines = team_url.map_or_else(String::new, |url| format!(" {}", url.replacen("://", "://*.", 1)));
     let sockets = machines.replacen("http", "ws", 1);
     format!(
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'{machines}; font-src 'self'; \
-         media-src 'self'{machines}; manifest-src 'self'; worker-src 'self'; connect-src 'self'{machines}{sockets}; \
-         base-uri 'none'; form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; \
-         trusted-types worker highlight"
+         media-src 'self'{machines}; frame-src 'self'{machines}; manifest-src 'self'; worker-src 'self'; \
+         connect-src 'self'{machines}{sockets}; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; \
+         require-trusted-types-for 'script'; trusted-types worker highlight"
     )
 }
 
