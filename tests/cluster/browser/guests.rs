@@ -2,7 +2,7 @@
 
 use crate::support::accounts::{Person, closed, lockstep, operate, operator};
 use crate::support::browser::{Browser, ENTER, LAPTOP};
-use crate::support::element::{button, css, field, last, named};
+use crate::support::element::{button, css, field, last, named, script};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, Plan, SMALL};
 use crate::support::page::{
@@ -146,6 +146,59 @@ fn an_admin_invites_a_guest_mentions_a_group_and_removes_a_person() {
     other.wait_for("[data-testid=sidebar] a[href='/channels']");
     let faults: Vec<_> = ada.console().into_iter().filter(|entry| !entry.contains("Failed to load resource")).collect();
     assert!(faults.is_empty(), "{faults:?}");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn an_admin_brings_back_a_guest_whose_date_has_passed() {
+    let (cluster, tokens) = closed(SMALL);
+    let admin = Person(&cluster, &tokens["admin"]);
+    admin.posts("design", &json!({ "text": "welcome" }));
+    admin.does("PUT", "/v1/users/bob/access", &json!({ "reach": "guest", "channels": ["design"] }));
+    end_soon(&admin, "bob");
+    let former = Person(&cluster, &tokens["member"]);
+    eventually("the end", || (former.asks("GET", "/v1/channels", &Value::Null).status == 401).then_some(()));
+
+    let ada = &mut signed_in(&cluster, "ada");
+    open(ada, &cluster, "/admin/people");
+    ada.wait_for(css("[data-handle=bob]").showing("Removed"));
+    ada.wait_for(button("Extend"));
+    ada.click(button("Actions for bob"));
+    ada.click(button("Extend access"));
+    ada.click("[data-testid=extend-guest] [type=submit]");
+    ada.fill(OWN_PASSWORD, PASSWORD);
+    ada.click(button("Invite again"));
+    let link = text(ada, "secret");
+    let bob = &mut Browser::start(LAPTOP);
+    accept(bob, &json!({ "link": link }), "bob");
+    wait_for_messages(bob, &["welcome"]);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn an_admin_who_becomes_a_guest_loses_the_ticked_secrets() {
+    let (cluster, tokens) = closed(SMALL);
+    operate(&cluster, "user change bob --admin true").is(0, &[]);
+    let [admin, bob] = ["admin", "member"].map(|role| Person(&cluster, &tokens[role]));
+    for channel in ["design", "alerts"] {
+        admin.posts(channel, &json!({ "text": "welcome" }));
+        bob.does("POST", "/v1/webhooks", &json!({ "channel": channel }));
+    }
+    let ada = &mut signed_in(&cluster, "ada");
+    open(ada, &cluster, "/admin/people");
+    ada.click(button("Actions for bob"));
+    ada.click(button("Make guest"));
+    ada.wait_for(css(".admin-secrets").showing("2 secrets that bob knows"));
+    ada.fill(field("guest-access", "channel"), "des");
+    ada.wait_for(css("[data-testid=guest-access] .pick").showing("design"));
+    ada.click(script(r#"[...document.querySelectorAll(".check")].find((one) => one.innerText.includes("design"))"#));
+    picture_in_each_look(ada, "admin-make-guest");
+    ada.click("[data-testid=guest-access] [type=submit]");
+    ada.fill(OWN_PASSWORD, PASSWORD);
+    ada.wait_for("[aria-label=Guests] [data-handle=bob]");
+    let left = || admin.does("GET", "/v1/webhooks", &Value::Null).to_string();
+    eventually("the ticked webhook ends", || (!left().contains("alerts")).then_some(()));
+    assert!(left().contains("design"), "{}", left());
 }
 
 /// Returns the guest's link.

@@ -78,11 +78,21 @@ async function unblock({ handle }) {
   if (isDone(answer)) toast(`The company’s directory decides again whether ${nameOf(handle)} has access.`);
 }
 
+/** A new date alone brings no removed guest back. That needs a link, or the directory. @param {FoundUser} user */
+export async function extendAccess(user) {
+  if (!await extendGuest(user) || !user.disabled) return;
+  const [action, text, run] = isOfDirectory(user)
+    ? ["Unblock", "The company’s directory then decides again whether this person has access.", unblock]
+    : ["Invite again", "The account stays removed until its new link is used.", makeLink];
+  if (await confirmed({ title: `Bring ${nameOf(user.handle)} back?`, text, action })) await run(user);
+}
+
 /** @param {HTMLElement} anchor @param {FoundUser} user @param {() => void} onChange */
 export function openAccountMenu(anchor, user, onChange) {
   const run = (/** @type {(user: FoundUser) => Promise<void>} */ action) => () => attempt(action(user)).then(onChange);
   const [isGuest, isManaged] = [user.reach === "guest", isOfDirectory(user)];
   const isActivePerson = !user.disabled && user.kind !== "bot";
+  const hasEnded = Date.parse(user.ends_at ?? "") <= Date.now();
   const showProfile = async () => (await import("../people/profile.js")).openProfile(anchor, user.handle);
   openMenu(anchor, {
     label: `Actions for ${nameOf(user.handle)}`,
@@ -93,9 +103,10 @@ export function openAccountMenu(anchor, user, onChange) {
       { label: user.admin ? "End admin role" : "Make admin", icon: "shield", run: run(toggleAdmin) },
       isActivePerson && user.handle !== me() &&
       { label: isGuest ? "Change channels" : "Make guest", icon: "hash", run: run(changeGuest) },
-      isActivePerson && isGuest && user.ends_at && { label: "Extend access", icon: "date", run: run(extendGuest) },
+      isGuest && user.ends_at && { label: "Extend access", icon: "date", run: run(extendAccess) },
       isActivePerson && isGuest && { label: "Make member", icon: "people", run: run(makeMember) },
-      !(isManaged && user.disabled) && { label: statusOf(user, Date.now()).action, icon: "key", run: run(makeLink) },
+      !(user.disabled && (isManaged || hasEnded)) &&
+      { label: statusOf(user, Date.now()).action, icon: "key", run: run(makeLink) },
       session.value?.mail && isActivePerson &&
       { label: "Mail a link", icon: "send", run: run(mailLink) },
       !user.disabled && (user.has_password || user.seen_at) &&
@@ -103,7 +114,7 @@ export function openAccountMenu(anchor, user, onChange) {
       user.picture && { label: "Remove photo", icon: "image", run: run(removePicture) },
       isActivePerson && { label: "Sign out everywhere", icon: "leave", run: run(signOut) },
       "-",
-      user.details?.blocked && isManaged && { label: "Unblock", icon: "lock", run: run(unblock) },
+      user.details?.blocked && isManaged && !hasEnded && { label: "Unblock", icon: "lock", run: run(unblock) },
       !user.disabled &&
       {
         label: isManaged ? "Block now" : "Remove",

@@ -24,7 +24,6 @@ export function wordsFor({ type, by, user: handle, channel: key, name, retention
     guest_set: `Set the guest access of ${user}`,
     access_widened: `Gave ${user} access to all public channels`,
     app_limited: `Limited the app ${user} to its channels`,
-    rights_changed: `Changed the groups or conversations of ${user}`,
     group_added: `Added the group ${user}`,
     group_changed: `Changed the group ${user}`,
     group_removed: `Removed the group ${user}`,

@@ -124,7 +124,8 @@ async function edit(group) {
 /** @param {Group} group */
 async function remove(group) {
   const role = group.role === "admin" ? " Admins who have their role from this group lose it." : "";
-  const text = `Its people keep their channels. A mention of the group then reaches nobody.${role}`;
+  const back = group.source === "sso" ? " The next sign-in of one of its people brings it back." : "";
+  const text = `Its people keep their channels. A mention of the group then reaches nobody.${role}${back}`;
   if (!await confirmed({ title: `Remove @${group.handle}?`, text, action: "Remove", danger: true })) return;
   await call("DELETE", pathOf(group));
   toast("The group is removed.");
@@ -156,7 +157,8 @@ function row(group, at, run) {
       items: [
         { label: "Edit", icon: "edit", run: () => run(edit(group)) },
         "-",
-        source === "admin" && { label: "Remove", icon: "delete", danger: true, run: () => run(remove(group)) },
+        ["admin", "sso"].includes(source) &&
+        { label: "Remove", icon: "delete", danger: true, run: () => run(remove(group)) },
       ],
     });
   const names = [h("b", { class: "cut" }, `@${handle}`), title && h("bdi", { class: "muted cut" }, title)];

@@ -106,12 +106,14 @@ export async function changeGuest(user) {
   return openDialog({ title, class: "admin-dialog" }, (close) => h(Access, { user, secrets, close })).closed;
 }
 
-/** @param {FoundUser} user */
-export const extendGuest = (user) =>
-  openDialog({ title: `Extend the access of ${nameOf(user.handle)}`, class: "narrow" }, (close) => {
+/** Gives whether a new end was saved. @param {FoundUser} user */
+export async function extendGuest(user) {
+  let isSaved = false;
+  await openDialog({ title: `Extend the access of ${nameOf(user.handle)}`, class: "narrow" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { ends_at }) => {
       const answer = await setAccess(user, { reach: "guest", ends_at: endOf(ends_at) });
       if (answer.status !== 200) return answer;
+      isSaved = true;
       close();
       toast("The access is saved.");
     };
@@ -122,6 +124,8 @@ export const extendGuest = (user) =>
       endField(dayOf(from, ACCESS_DAYS)),
     );
   }).closed;
+  return isSaved;
+}
 
 /** @param {FoundUser} user */
 export async function makeMember(user) {

@@ -4,14 +4,12 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { lastMoment, showDate, showDay } from "../../lib/time.js";
 import { labelOf } from "../../store/channels.js";
-import { findGroup } from "../../store/groups.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
 import { counted } from "../ui/pages.js";
 import { daysUntil } from "./access-end.js";
-import { makeLink, openAccountMenu } from "./account-actions.js";
-import { extendGuest } from "./guests.js";
+import { extendAccess, makeLink, openAccountMenu } from "./account-actions.js";
 import { actionsCell, actionsColumn, AdminTable, column, managerOf } from "./parts.js";
 import { statusOf } from "./status.js";
 /** @import { FoundUser } from "../../api/types.js" */
@@ -68,7 +66,7 @@ function endCell(user, onChange) {
   const days = daysUntil(last, Date.now());
   if (days > SOON_DAYS) return h("td", { class: "wide-only" }, showDate(last));
   const when = days > 0 ? `In ${counted(days, "day")}` : last > Date.now() ? "Today" : "Ended";
-  const extend = { type: "button", class: "link", onClick: () => extendGuest(user).then(onChange) };
+  const extend = { type: "button", class: "link", onClick: () => extendAccess(user).then(onChange) };
   return h(
     "td",
     { class: "wide-only" },
@@ -76,7 +74,7 @@ function endCell(user, onChange) {
       "span",
       { class: "row" },
       h("strong", { title: showDate(last) }, when),
-      !disabled && h("button", extend, "Extend"),
+      h("button", extend, "Extend"),
     ),
   );
 }
@@ -109,7 +107,7 @@ export function GuestTable({ users, onChange }) {
 /** @param {Props} props */
 export function MemberTable({ users, onChange }) {
   const cells = (/** @type {FoundUser} */ user) => [
-    listCell(user.details?.groups.map((key) => `@${findGroup(key)?.handle ?? key}`) ?? []),
+    listCell(user.details?.groups.map((handle) => `@${handle}`) ?? []),
     h("td", { class: "wide-only" }, managerOf(user.details?.source)),
   ];
   const columns = [
