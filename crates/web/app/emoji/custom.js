@@ -5,7 +5,7 @@ import { signal } from "../lib/signal.js";
 
 /** @typedef {{ name: string, picture?: string | null, alias_of?: string | null, added_by: string }} Custom */
 
-/** By name. Undefined until the server has answered. */
+/** By name. Undefined until the server has answered, and while it does not know the call. */
 export const customs = signal(/** @type {Map<string, Custom> | undefined} */ (undefined));
 
 /** @type {Promise<unknown> | undefined} */

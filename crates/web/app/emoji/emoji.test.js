@@ -50,6 +50,17 @@ test("Enter takes the first emoji, but words that name none only after they were
   assert.deepEqual(marked("partyparrot", [0, 0]), [0, 0]);
 });
 
+test("the picker finds the team's emoji, and an alias gives its emoji", () => {
+  const own = [{ name: "partyparrot", picture: "/a" }, { name: "pp", alias_of: "partyparrot" }];
+  const custom = new Map([...own, { name: "yay", alias_of: "tada" }].map((one) => [one.name, one]));
+  const habits = { often: ["partyparrot", "removed"], tone: 1, custom };
+  const names = ({ cells }) => cells.map(({ name }) => name);
+  assert.deepEqual(allSections(table, habits).slice(0, 2).map(names), [["partyparrot"], ["partyparrot"]]);
+  const first = (text) => names(foundSections(table, habits, text, true)[0])[0];
+  assert.deepEqual(["partypa", "pp", "yay", "parrot"].map(first), ["partyparrot", "partyparrot", "tada", "parrot"]);
+  assert.deepEqual(markedIn(foundSections(table, habits, "pp", true), null), [0, 0]);
+});
+
 test("the arrow keys cross sections and stop at the ends", () => {
   const sections = [10, 3].map((length) => ({ cells: Array(length) }));
   const ways = [[[0, 5], 8, [0, 9]], [[0, 9], 8, [1, 1]], [[1, 2], -8, [0, 9]], [[0, 9], 1, [1, 0]], [[0, 0], -1, [

@@ -10,17 +10,19 @@ import { customs } from "./custom.js";
 const PAUSE_MS = 1_000;
 
 let timer = 0;
+/** Reads have numbers, because their answers may overtake each other. */
 let latest = 0;
+let shown = 0;
 
-/** A server that does not know the call has no emoji. */
 export async function reloadCustom() {
   clearTimeout(timer);
   timer = 0;
   const own = ++latest;
   /** @type {{ emoji: Custom[] } | null} */
   const answer = await getOrNull("/v1/emoji");
-  if (own !== latest) return;
-  customs.value = answer ? new Map(answer.emoji.map((one) => [one.name, one])) : customs.peek() ?? new Map();
+  if (!answer || own < shown) return;
+  shown = own;
+  customs.value = new Map(answer.emoji.map((one) => [one.name, one]));
 }
 
 export function followEmoji() {

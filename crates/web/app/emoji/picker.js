@@ -3,10 +3,13 @@
 import { h, memo } from "../lib/dom.js";
 import { useMemo, useRef, useState } from "../lib/hooks.js";
 import { icon } from "../lib/icons.js";
+import { isGuest } from "../store/session.js";
 import { openPopover } from "../views/ui/popover.js";
+import { customs, loadCustom } from "./custom.js";
 import { emojiOf, emojiTable, loadEmoji } from "./emoji.js";
 import { noteUse, oftenUsed, skinTone } from "./recent.js";
 import { allSections, COLUMNS, foundSections, markedIn, moved } from "./sections.js";
+import { Emoji, isEmoji } from "./view.js";
 
 /** @import { Cell, Section, Spot } from "./sections.js" */
 
@@ -26,16 +29,19 @@ function spotOf({ target }) {
   return cell >= 0 ? [section, cell] : undefined;
 }
 
+/** @param {Cell} cell */
+const drawn = ({ name, picture }) => picture ?? h(Emoji, { name });
+
 const Group = memo((/** @type {{ section: Section, index: number, marked: number }} */ { section, index, marked }) => {
-  const option = (/** @type {Cell} */ { name, title, picture }, /** @type {number} */ cell) =>
+  const option = (/** @type {Cell} */ one, /** @type {number} */ cell) =>
     h("div", {
       id: idOf([index, cell]),
       role: "option",
-      class: picture ? undefined : "named",
-      "aria-label": title,
+      class: one.isUnknown ? "named" : undefined,
+      "aria-label": one.title,
       "aria-selected": cell === marked,
-      "data-name": name,
-    }, picture ?? `React with :${name}:`);
+      "data-name": one.name,
+    }, one.isUnknown ? `React with :${one.name}:` : drawn(one));
   const rows = String(Math.ceil(section.cells.length / COLUMNS));
   return h(
     "div",
@@ -63,13 +69,17 @@ function Footer({ cell }) {
   return h(
     "div",
     { class: "row chosen" },
-    !isOpen && h("span", { class: "big", "aria-hidden": true }, cell?.picture),
-    !isOpen && cell?.picture &&
+    !isOpen && cell && !cell.isUnknown && [
+      h("span", { class: "big", "aria-hidden": true }, drawn(cell)),
       h("p", { class: "cut" }, h("b", null, cell.title), " ", h("span", { class: "muted" }, `:${cell.name}:`)),
+    ],
+    h("span", { class: "end" }),
+    !isOpen && customs.value && !isGuest() &&
+      h("a", { class: "tool", href: "/emoji", title: "Add emoji", "aria-label": "Add emoji" }, icon("plus")),
     emojiTable.value &&
       h(
         "button",
-        { type: "button", class: "tool end", ref: toggle, onclick: () => setOpen(!isOpen), ...marks },
+        { type: "button", class: "tool", ref: toggle, onclick: () => setOpen(!isOpen), ...marks },
         hand(skinTone.value),
       ),
     isOpen && h("div", { class: "tones", role: "group", "aria-label": "Skin tones" }, TONES.map(choice)),
@@ -87,14 +97,14 @@ function Kinds({ sections, current, onChoose }) {
 
 /** The sections, the marked spot, and what changes them. @param {boolean} anyName */
 function usePicker(anyName) {
-  const [table, tone] = [emojiTable.value, skinTone.value];
+  const [table, tone, custom] = [emojiTable.value, skinTone.value, customs.value];
   const [text, setText] = useState("");
   const [mark, setMark] = useState(/** @type {Spot | null} */ (null));
   const [current, setCurrent] = useState(0);
   const list = useRef(/** @type {HTMLElement | null} */ (null));
-  const all = useMemo(() => allSections(table, { often: oftenUsed(), tone }), [table, tone]);
+  const all = useMemo(() => allSections(table, { often: oftenUsed(), tone, custom }), [table, tone, custom]);
   const find = (/** @type {string} */ typed) =>
-    foundSections(emojiTable.value, { often: oftenUsed(), tone }, typed, anyName);
+    foundSections(emojiTable.value, { often: oftenUsed(), tone, custom: customs.value }, typed, anyName);
   const sections = useMemo(() => text.trim() ? find(text) : all, [all, text]);
   const groups = () => /** @type {HTMLElement[]} */ ([...list.current?.children ?? []]);
   const search = (/** @type {string} */ typed) => {
@@ -192,11 +202,12 @@ function Picker({ anyName, choose }) {
 export async function openPicker(anchor, anyName) {
   /** @type {string | undefined} */
   let chosen;
+  loadCustom();
   const options = { label: "Emoji", testid: "picker", class: "picker" };
   await openPopover(anchor, options, (close) => {
     const choose = (/** @type {string} */ name) => {
       chosen = name;
-      if (emojiOf(name)) noteUse(name);
+      if (isEmoji(name)) noteUse(name);
       close();
     };
     return h(Picker, { anyName, choose });

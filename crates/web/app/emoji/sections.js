@@ -1,12 +1,14 @@
 // The content of the emoji picker: its sections, and the way of the arrow keys through them.
 
 import { COMMON } from "./emoji.js";
-import { findEmoji } from "./search.js";
+import { bestFirst, findEmoji, findNames } from "./search.js";
 import { pictureIn, withTone } from "./table.js";
 
 /** @import { IconName } from "../lib/icons.js" */
+/** @import { Custom } from "./custom.js" */
 /** @import { Emoji, Table } from "./table.js" */
-/** A name that no emoji has lacks a picture. @typedef {{ name: string, title: string, picture?: string }} Cell */
+/** A name that no emoji has is `isUnknown`. The team's emoji lack a picture. @typedef {{ name: string, title: string, picture?: string, isUnknown?: boolean }} Cell */
+/** @typedef {{ often: string[], tone: number, custom?: Map<string, Custom> }} Habits */
 /** @typedef {{ title: string, icon: IconName, cells: Cell[] }} Section */
 /** The numbers of a section, and of a cell in it. @typedef {[number, number]} Spot */
 
@@ -34,37 +36,45 @@ function cellOf(table, emoji, tone) {
   return { name, title: emoji.title, picture: pictureIn(table, name) };
 }
 
-/**
- * @param {Table | undefined} table
- * @param {{ often: string[], tone: number }} habits
- * @returns {Section[]}
- */
-export function allSections(table, { often, tone }) {
-  const used = often.slice(0, COLUMNS).flatMap((name) => {
-    const emoji = table?.byName.get(name.split("::")[0]);
-    if (table && emoji) return cellOf(table, emoji, tone);
-    return COMMON.has(name) ? { name, title: name, picture: COMMON.get(name) } : [];
-  });
+/** An alias gives the cell of its emoji, so that both names make one reaction. @param {Table | undefined} table @param {Habits} habits @param {string} given @returns {Cell[]} */
+function cellsNamed(table, { tone, custom }, given) {
+  const name = custom?.get(given)?.alias_of ?? given;
+  const emoji = table?.byName.get(name.split("::")[0]);
+  if (table && emoji) return [cellOf(table, emoji, tone)];
+  if (COMMON.has(name)) return [{ name, title: name, picture: COMMON.get(name) }];
+  return custom?.has(name) ? [{ name, title: name.replace(/(?<=.)[_-]/g, " ") }] : [];
+}
+
+/** @param {Table | undefined} table @param {Habits} habits @returns {Section[]} */
+export function allSections(table, habits) {
+  const { often, tone, custom } = habits;
+  const cellsOf = (/** @type {string[]} */ names) => names.flatMap((name) => cellsNamed(table, habits, name));
+  const own = [...custom?.values() ?? []].filter(({ picture }) => picture).map(({ name }) => name).sort();
+  /** @type {Section[]} */
+  const team = own.length ? [{ title: "Your team", icon: "company", cells: cellsOf(own) }] : [];
   const categories = !table ? [] : CATEGORIES.map(([category, title, icon]) => {
     const cells = table.all.filter((one) => one.category === category).map((one) => cellOf(table, one, tone));
     return { title, icon, cells };
   });
-  return [{ title: "Often used", icon: "clock", cells: used }, ...categories];
+  return [{ title: "Often used", icon: "clock", cells: cellsOf(often.slice(0, COLUMNS)) }, ...team, ...categories];
 }
 
 /**
  * @param {Table | undefined} table
- * @param {{ often: string[], tone: number }} habits
+ * @param {Habits} habits
  * @param {string} text
  * @param {boolean} anyName
  * @returns {Section[]}
  */
-export function foundSections(table, { often, tone }, text, anyName) {
-  const hits = table ? findEmoji(table, text, often).slice(0, HITS_MAX) : [];
-  const cells = table ? hits.map(({ emoji }) => cellOf(table, emoji, tone)) : [];
+export function foundSections(table, habits, text, anyName) {
+  const standard = table ? findEmoji(table, text, habits.often) : [];
+  const hits = [...standard, ...findNames([...habits.custom?.keys() ?? []], text)].sort(bestFirst).slice(0, HITS_MAX);
+  const found = hits.flatMap(({ name }) => cellsNamed(table, habits, name));
+  const cells = [...new Map(found.map((cell) => [cell.name, cell])).values()];
   const name = text.trim().toLowerCase().replace(/^:|:$/g, "").replace(/\s+/g, "_");
   const picture = table ? pictureIn(table, name) : COMMON.get(name);
-  if (!cells.length && (picture || anyName && REACTION.test(name))) cells.push({ name, title: name, picture });
+  const isOffered = !cells.length && (picture || anyName && REACTION.test(name));
+  if (isOffered) cells.push({ name, title: name, picture, isUnknown: !picture });
   return cells.length ? [{ title: "Results", icon: "search", cells }] : [];
 }
 
@@ -74,7 +84,10 @@ export function foundSections(table, { often, tone }, text, anyName) {
  * @param {Spot | null} chosen with an arrow key or the pointer
  * @returns {Spot | undefined}
  */
-export const markedIn = (sections, chosen) => chosen ?? (sections[0]?.cells[0]?.picture ? [0, 0] : undefined);
+export function markedIn(sections, chosen) {
+  const first = sections[0]?.cells[0];
+  return chosen ?? (first && !first.isUnknown ? [0, 0] : undefined);
+}
 
 /**
  * The spot after an arrow key. Up and Down keep the column where the next row has it.

@@ -1,0 +1,102 @@
+// The screen that lists the team's emoji.
+
+import { h } from "../lib/dom.js";
+import { useEffect, useState } from "../lib/hooks.js";
+import { icon } from "../lib/icons.js";
+import { loadSheet } from "../lib/lazy.js";
+import { nameOf } from "../store/people.js";
+import { isAdmin, isGuest, me } from "../store/session.js";
+import { Filter } from "../views/ui/form.js";
+import { openMenu } from "../views/ui/menu.js";
+import { counted } from "../views/ui/pages.js";
+import { Empty, Screen } from "../views/ui/screen.js";
+import { findCustom } from "./custom-search.js";
+import { customNames, customs, loadCustom } from "./custom.js";
+import { addAlias, addFiles, removeEmoji } from "./manage.js";
+import { Emoji } from "./view.js";
+/** @import { Custom } from "./custom.js" */
+
+const PAGE = 120;
+
+/** A folder's picker takes no filter of types. @param {Record<string, unknown>} kind */
+function chooseFiles(kind) {
+  document.querySelector("[data-testid=emoji-files]")?.remove();
+  const input = Object.assign(document.createElement("input"), { type: "file", hidden: true, ...kind });
+  input.dataset.testid = "emoji-files";
+  input.onchange = () => {
+    input.remove();
+    addFiles([...input.files ?? []]);
+  };
+  // Safari sends no event to a field outside the document.
+  document.body.append(input);
+  input.click();
+}
+
+/** @param {any} event */
+const openAdding = (event) =>
+  openMenu(event.currentTarget, {
+    label: "Add emoji",
+    align: "end",
+    items: [
+      { label: "Choose pictures", icon: "image", run: () => chooseFiles({ multiple: true, accept: "image/*" }) },
+      { label: "Choose a folder", icon: "folder", run: () => chooseFiles({ webkitdirectory: true }) },
+      { label: "Add an alias", icon: "link", run: () => addAlias() },
+    ],
+  });
+
+/** @param {{ emoji: Custom }} props */
+function Entry({ emoji: { name, alias_of, added_by } }) {
+  const label = `Actions for :${name}:`;
+  const onClick = (/** @type {any} */ event) =>
+    openMenu(event.currentTarget, {
+      label,
+      align: "end",
+      items: [
+        { label: "Add an alias", icon: "link", run: () => addAlias(alias_of ?? name) },
+        (isAdmin() || added_by === me()) &&
+        { label: "Remove", icon: "delete", danger: true, run: () => removeEmoji(name) },
+      ],
+    });
+  const about = [alias_of && `Alias of :${alias_of}: · `, h("bdi", null, nameOf(added_by))];
+  const tool = { type: "button", class: "tool", "aria-label": label, "aria-haspopup": "menu", onClick };
+  return h(
+    "li",
+    { class: "row box", "data-testid": "custom-emoji", "data-name": name },
+    h("span", { class: "sample", "aria-hidden": true }, h(Emoji, { name })),
+    h("span", { class: "grow" }, h("b", { class: "cut" }, `:${name}:`), h("span", { class: "meta cut" }, about)),
+    !isGuest() && h("button", tool, icon("more")),
+  );
+}
+
+/** @param {{ all: Map<string, Custom> }} props */
+function List({ all }) {
+  const [typed, onInput] = useState("");
+  const [count, setCount] = useState(PAGE);
+  const names = typed.trim() ? findCustom(typed) : customNames().sort();
+  const more = { type: "button", class: "button", onClick: () => setCount(count + PAGE) };
+  const entry = (/** @type {string} */ name) => h(Entry, { key: name, emoji: /** @type {Custom} */ (all.get(name)) });
+  return [
+    h(Filter, { label: "Find an emoji", value: typed, onInput }),
+    h("p", { class: "meta", role: "status" }, counted(names.length, "emoji", "emoji")),
+    h("ul", { class: "custom-emojis" }, names.slice(0, count).map(entry)),
+    names.length > count && h("div", { class: "more-rows" }, h("button", more, "Show more")),
+  ];
+}
+
+/** @param {Map<string, Custom> | undefined} all */
+function content(all) {
+  if (all?.size) return h(List, { all });
+  const text = all
+    ? "Add pictures, one by one or a whole folder. Everybody can then use them in messages and reactions."
+    : "They are not available yet. The servers may be in the middle of an upgrade.";
+  return h(Empty, { icon: "smile", title: "No custom emoji", text: all && isGuest() ? null : text });
+}
+
+export function EmojiScreen() {
+  const [isReady, setReady] = useState(false);
+  useEffect(() => void Promise.all([loadCustom(), loadSheet("emoji/screen.css")]).then(() => setReady(true)), []);
+  const all = customs.value;
+  const add = { type: "button", class: "button primary", "aria-haspopup": "menu", onClick: openAdding };
+  const tools = all && !isGuest() && h("button", add, icon("plus"), "Add emoji");
+  return h(Screen, { name: "emoji", title: "Custom emoji", tools, wide: true }, isReady && content(all));
+}
