@@ -159,10 +159,11 @@ function labelled(label, link) {
 }
 
 /**
+ * The markup of a line with its places.
  * @param {string} line
- * @returns {Span[]}
+ * @returns {Token[]}
  */
-export function spansOf(line, isLabel = false) {
+export function tokensOf(line, isLabel = false) {
   /** @type {Scanner | undefined} */
   let scanner;
   for (let at = 0;;) {
@@ -172,7 +173,15 @@ export function spansOf(line, isLabel = false) {
     scanner ??= new Scanner(line, isLabel);
     at = scanner.read(sign) || sign + 1;
   }
-  return scanner ? styled(line, scanner.tokens) : line ? [span("text", unescaped(line))] : [];
+  return scanner?.tokens ?? [];
+}
+
+/**
+ * @param {string} line
+ * @returns {Span[]}
+ */
+export function spansOf(line, isLabel = false) {
+  return styled(line, tokensOf(line, isLabel));
 }
 
 /**
