@@ -176,7 +176,7 @@ fn a_deploy_is_approved(audit: &mut Audit, bob: &mut Browser, service: &str) {
         ada.click(button(label));
     }
     ada.wait_for_no(MODAL);
-    ada.wait_for_no(css(&format!("{COMPOSER}:not(:placeholder-shown)")));
+    ada.wait_for_no(css(&format!("{COMPOSER}:not(:placeholder-shown, .blank)")));
     sees(bob, MESSAGE, &format!("Deploy {service} to production, @bob?"));
     picture(bob, "app-card");
     keys(bob, "[data-action=approve] button", "\n");

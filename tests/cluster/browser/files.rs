@@ -68,7 +68,7 @@ fn an_image_is_attached_in_three_ways_and_shown_on_both_sides() {
     // The gateway dies during an upload. The page goes on once it is back.
     ada.run(
         r#"const given = new DataTransfer();
-        given.items.add(new File([new Uint8Array(10 * 1024 * 1024).fill(65)], "plan.txt"));
+        given.items.add(new File([new Uint8Array(10 * 1024 * 1024).fill(65)], "plan.zip"));
         const field = document.querySelector("[data-testid=files]");
         field.files = given.files;
         field.dispatchEvent(new Event("change"))"#,
@@ -77,7 +77,7 @@ fn an_image_is_attached_in_three_ways_and_shown_on_both_sides() {
     cluster.gateways[0].start();
     ada.until("the upload", UPLOADED);
     ada.click(SEND);
-    let plan = r#"return [...document.querySelectorAll("[data-testid=file] a.file")].filter((one) => one.innerText.startsWith("plan.txt")).length === 1"#;
+    let plan = r#"return [...document.querySelectorAll("[data-testid=file] a.file")].filter((one) => one.innerText.startsWith("plan.zip")).length === 1"#;
     ada.until("the plan", plan);
     bob.until("the plan, once", plan);
     let is_left_to_the_browser = r#"let is; addEventListener("click", (event) => { is = !event.defaultPrevented; event.preventDefault(); });

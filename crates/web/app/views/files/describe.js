@@ -12,6 +12,9 @@ const UNITS = ["B", "kB", "MB", "GB"];
 // The gateway serves only these types as audio or video.
 const VIDEO = /^video\/(mp4|x-m4v|webm|ogg|quicktime)$/i;
 const AUDIO = /^audio\/(mpeg|mp[34]|(x-)?(m4a|wav|flac)|aac|ogg|opus|webm|(vnd\.)?wave|vnd\.dlna\.adts)$/i;
+const TEXT =
+  /(\.|^)(txt|log|md|[ct]sv|jsonl?|ya?ml|toml|ini|conf|xml|html|css|sql|sh|ps1|diff|patch|[jt]sx?|py|rb|rs|go|java|kt|swift|php|lua|tf|c|cs|cpp|h|dockerfile|makefile)$/i;
+const VOICE = /^Voice message \((\d{1,3})m(\d\d)s\)\./;
 
 /** @param {number} bytes */
 export function showSize(bytes) {
@@ -26,15 +29,41 @@ export function showFacts({ name, size }) {
   return extension ? `${extension} · ${showSize(size)}` : showSize(size);
 }
 
-/** @param {Attached} file */
-export function kindOf({ type, width, height }) {
-  if (width && height) return width * height <= PIXELS_MAX ? "image" : "other";
-  return VIDEO.test(type) ? "video" : AUDIO.test(type) ? "audio" : "other";
+/** The name of a voice message holds its length, which a browser's recording lacks. @param {number} seconds @param {string} type */
+export function voiceName(seconds, type) {
+  const whole = Math.max(1, Math.round(seconds));
+  const extension = type.includes("mp4") ? "m4a" : type.includes("ogg") ? "ogg" : "weba";
+  return `Voice message (${Math.floor(whole / 60)}m${String(whole % 60).padStart(2, "0")}s).${extension}`;
 }
+
+/** Null for any other name. @param {{ name: string }} file */
+export function voiceSeconds({ name }) {
+  const parts = VOICE.exec(name);
+  return parts && 60 * Number(parts[1]) + Number(parts[2]);
+}
+
+/** @param {Attached} file */
+export function kindOf(file) {
+  const { name, type, width, height } = file;
+  if (width && height) return width * height <= PIXELS_MAX ? "image" : "other";
+  if (VIDEO.test(type)) return "video";
+  if (AUDIO.test(type)) return voiceSeconds(file) ? "voice" : "audio";
+  if (type === "application/pdf" || /\.pdf$/.test(name)) return "pdf";
+  return type.startsWith("text/") || TEXT.test(name) ? "text" : "other";
+}
+
+/** @typedef {{ width?: number | null, height?: number | null }} Size */
+
+/** A phone's screenshot is not tall, but one of a whole page is. @param {Size} image */
+export const isTall = ({ width, height }) => (height ?? 1) > Math.max(2.5 * (width ?? 1), BOX.height);
+
+/** The part of an image that a message shows: the top of a tall one. @param {Size} image */
+export const cropOf = (image) =>
+  isTall(image) ? { width: image.width, height: Math.max(Math.round(1.25 * (image.width ?? 1)), BOX.height) } : image;
 
 /**
  * The size of an image within a box. It never grows.
- * @param {{ width?: number | null, height?: number | null }} image
+ * @param {Size} image
  * @param {{ width: number, height: number }} box
  */
 export function fit(image, box) {
@@ -48,6 +77,9 @@ export const contentPath = (id) => `/v1/files/${id}`;
 
 /** The gateway answers with the image itself if it has no thumbnail. @param {string} id */
 export const thumbnailPath = (id) => `${contentPath(id)}/thumbnail`;
+
+/** Browsers show this answer, and do not save it. @param {string} id */
+export const pdfPath = (id) => `${contentPath(id)}/pdf`;
 
 /**
  * The attributes of a link that saves a file. At another machine, browsers ignore `download`, so an image or an error

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BOX, fit, kindOf, showFacts, showSize } from "./describe.js";
+import { BOX, cropOf, fit, kindOf, showFacts, showSize, voiceName, voiceSeconds } from "./describe.js";
 
 test("a size has at most three digits", () => {
   const sizes = [0, 999, 1_000, 999_499, 999_500, 9_949_000, 9_960_000, 2 ** 30];
@@ -24,4 +24,26 @@ test("an image keeps its shape, and never vanishes", () => {
   assert.deepEqual(fit({ width: 400, height: 800 }, BOX), { width: 150, height: 300 });
   assert.deepEqual(fit({ width: 20, height: 10 }, BOX), { width: 20, height: 10 });
   assert.deepEqual(fit({ width: 60_000, height: 1 }, BOX), { width: 340, height: 1 });
+});
+
+test("a name tells a voice message and a document", () => {
+  const name = voiceName(59.6, "audio/webm;codecs=opus");
+  assert.deepEqual([name, voiceSeconds({ name })], ["Voice message (1m00s).weba", 60]);
+  const kind = (name, type = "application/octet-stream") => kindOf({ name, type });
+  assert.deepEqual([kind(name, "audio/webm"), kind(name), kind("talk.weba", "audio/webm")], [
+    "voice",
+    "other",
+    "audio",
+  ]);
+  assert.deepEqual(["a.pdf", "A.LOG", "Makefile", "catalog"].map((name) => kind(name)), [
+    "pdf",
+    "text",
+    "text",
+    "other",
+  ]);
+});
+
+test("only a very tall image is cropped", () => {
+  assert.deepEqual(fit(cropOf({ width: 1_200, height: 9_000 }), BOX), { width: 240, height: 300 });
+  assert.deepEqual(fit(cropOf({ width: 390, height: 844 }), BOX), { width: 139, height: 300 });
 });

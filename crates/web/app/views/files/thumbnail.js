@@ -1,6 +1,6 @@
 // Makes the thumbnail of an image in the browser, because no process of the cluster decodes images.
 
-import { BOX, fit } from "./describe.js";
+import { BOX, cropOf, fit, isTall } from "./describe.js";
 
 /** @typedef {{ preview: HTMLCanvasElement, blob: Blob | null }} Thumbnail */
 
@@ -18,10 +18,17 @@ const encode = (canvas, type) => new Promise((done) => canvas.toBlob(done, type,
 /** @param {File} file @returns {Promise<Thumbnail>} */
 async function make(file) {
   const image = await createImageBitmap(file);
-  const preview = Object.assign(document.createElement("canvas"), fit(image, SHARP_BOX));
+  const preview = Object.assign(document.createElement("canvas"), fit(cropOf(image), SHARP_BOX));
   const pen = /** @type {CanvasRenderingContext2D} */ (preview.getContext("2d"));
   pen.imageSmoothingQuality = "high";
-  pen.drawImage(image, 0, 0, preview.width, preview.height);
+  // The rest of a tall image falls below the canvas.
+  pen.drawImage(
+    image,
+    0,
+    0,
+    preview.width,
+    isTall(image) ? preview.width * image.height / image.width : preview.height,
+  );
   const isSmall = preview.width === image.width && file.size <= BYTES_MAX;
   image.close();
   // A thumbnail would stop the animation of a GIF.

@@ -3,17 +3,12 @@
 import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
-import { icon } from "../../lib/icons.js";
-import { openLayer } from "../ui/layer.js";
-import { contentPath, downloadOf, showSize, thumbnailPath } from "./describe.js";
-/** @import { IconName } from "../../lib/icons.js" */
+import { contentPath, isTall, kindOf, showSize, thumbnailPath } from "./describe.js";
+import { openFrame, tool, ViewerBar } from "./frame.js";
+import { useSwipe } from "./swipe.js";
 /** @import { Attached } from "./describe.js" */
 
-/** @type {(name: IconName, label: string, onClick: () => void, more?: object) => ReturnType<typeof h>} */
-const tool = (name, label, onClick, more) =>
-  h("button", { type: "button", class: "tool", "aria-label": label, title: label, onClick, ...more }, icon(name));
-
-/** The thumbnail stands in until the image has loaded. @param {{ file: Attached, onClick: () => void }} props */
+/** The thumbnail stands in until the image has loaded, unless it is cropped. @param {{ file: Attached, onClick: () => void }} props */
 function Shown({ file, onClick }) {
   const [state, setState] = useState("loading");
   if (state === "failed") return h("p", { role: "alert" }, "This image cannot be loaded. It may have been deleted.");
@@ -25,7 +20,7 @@ function Shown({ file, onClick }) {
     style: {
       "--shape": `${file.width} / ${file.height}`,
       "--width": `${file.width}px`,
-      backgroundImage: state === "loading" ? `url("${urlOf(thumbnailPath(file.id))}")` : "",
+      backgroundImage: state === "loading" && !isTall(file) ? `url("${urlOf(thumbnailPath(file.id))}")` : "",
     },
     onLoad: () => setState("loaded"),
     onError: () => setState("failed"),
@@ -52,29 +47,18 @@ function Viewer({ images, first, close }) {
   };
   const place = images.length > 1 ? `${index + 1} of ${images.length} · ` : "";
   const facts = `${place}${file.width} × ${file.height} · ${showSize(file.size)}`;
-  const download = { ...downloadOf(file), "aria-label": "Download", title: "Download" };
+  const swipe = useSwipe(images.length > 1 && !isZoomed && step);
   return h(
     "div",
     { class: "viewer-frame", onKeyDown },
-    h(
-      "div",
-      { class: "row viewer-bar" },
-      h(
-        "div",
-        { class: "grow", "aria-live": "polite" },
-        h("h2", { class: "cut" }, h("bdi", null, file.name)),
-        h("p", { class: "meta cut" }, facts),
-      ),
-      tool("search", "Actual size", zoom, { "aria-pressed": isZoomed }),
-      h("a", { class: "tool", ...download }, icon("download")),
-      tool("close", "Close", close),
-    ),
+    h(ViewerBar, { file, facts, close }, tool("search", "Actual size", zoom, { "aria-pressed": isZoomed })),
     h("div", {
       class: isZoomed ? "stage zoomed" : "stage",
       role: "group",
       "aria-label": "Image",
       tabindex: 0,
       autofocus: true,
+      ...swipe,
       onClick: (/** @type {Event} */ event) => event.target === event.currentTarget && close(),
     }, h(Shown, { key: file.id, file, onClick: zoom })),
     images.length > 1 && tool("back", "Previous image", () => step(-1), { class: "tool turn" }),
@@ -82,9 +66,8 @@ function Viewer({ images, first, close }) {
   );
 }
 
-/** @param {Attached[]} images @param {Attached} first */
-export const openViewer = (images, first) =>
-  openLayer(
-    { label: "Image viewer", class: "viewer", testid: "viewer" },
-    (close) => h(Viewer, { images, first, close }),
-  );
+/** @param {Attached[]} files @param {Attached} first */
+export function openViewer(files, first) {
+  const images = files.filter((file) => kindOf(file) === "image");
+  return openFrame("Image viewer", (close) => h(Viewer, { images, first, close }));
+}

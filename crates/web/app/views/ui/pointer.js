@@ -53,5 +53,5 @@ export function isTyping({ key = "", code, ctrlKey, metaKey, altKey, shiftKey })
 
 /** Whether an element uses this key itself. @param {Element} element @param {string} key */
 export const usesKey = (element, key) =>
-  element.matches("textarea, select, input:not([type=checkbox], [type=radio], [type=file])") ||
+  element.matches("textarea, [role=textbox], select, input:not([type=checkbox], [type=radio], [type=file])") ||
   (key === " " && element.matches("audio, video"));
