@@ -91,7 +91,7 @@ function isScreen(path) {
  */
 async function tidy(kept) {
   const shown = await scope.registration.getNotifications();
-  if (!shown.length) return;
+  if (!shown.length && !kept) return;
   const answer = await fetch("/v1/inbox/summary", { signal: AbortSignal.timeout(10_000) }).catch(() => null);
   if (!answer?.ok) return;
   /** @type {{ items: { channel: string }[], has_more: boolean }} */
@@ -102,14 +102,24 @@ async function tidy(kept) {
   await navigator.setAppBadge?.(items.length).catch(() => {});
 }
 
-/** A repeat or an older push shows the present notification again, without a sound. @param {Shown} pushed */
-async function showPush(pushed) {
+/**
+ * A repeat or an older push shows the present notification again, without a sound.
+ * WebKit demands `navigate` for a declarative push. Elsewhere that option could take the tap away from `openTapped`.
+ * @param {Shown} pushed @param {boolean} isDeclarative
+ */
+async function show(pushed, isDeclarative) {
   const [present] = await scope.registration.getNotifications({ tag: pushed.tag });
   const isNew = !(present?.data?.arrived >= (pushed.data.arrived ?? "~"));
   const { title, body, tag, data } = isNew ? pushed : present;
-  const options = { body, tag, data, renotify: isNew, icon: `${ROOT}install/icon-192.png` };
+  const navigate = isDeclarative ? location.origin + data.path : undefined;
+  const options = { body, tag, data, navigate, renotify: isNew, icon: `${ROOT}install/icon-192.png` };
   await scope.registration.showNotification(title, options);
-  await tidy(tag);
+}
+
+/** @param {{ notification?: Shown, data: { json(): { notification: Shown } } }} event */
+function hearPush({ notification, data }) {
+  const pushed = notification ?? data.json().notification;
+  return show(pushed, Boolean(notification)).finally(() => tidy(pushed.tag));
 }
 
 /** @param {Notification} notification */
@@ -135,7 +145,7 @@ async function subscribeAgain() {
 /** @param {string} type @param {(event: any) => Promise<unknown>} work */
 const on = (type, work) => addEventListener(type, (event) => /** @type {WorkerEvent} */ (event).waitUntil(work(event)));
 
-on("push", (event) => showPush(event.notification ?? event.data.json().notification));
+on("push", hearPush);
 on("notificationclick", (event) => openTapped(event.notification));
 on("pushsubscriptionchange", subscribeAgain);
 on("message", () => tidy());
