@@ -1,6 +1,7 @@
 // The part of a long text that a search result shows.
 
 import { hits } from "../../text/found.js";
+import { nextFence } from "../../text/parse.js";
 
 const LENGTH_MAX = 280;
 const LINES_MAX = 4;
@@ -20,4 +21,34 @@ export function excerpt(text, words) {
   // Half of an emoji would be drawn as a broken letter.
   const piece = flat.slice(start, end).replace(/^\p{Surrogate}|\p{Surrogate}$/gu, "");
   return `${start ? "… " : ""}${piece}${end < flat.length ? " …" : ""}`;
+}
+
+/** A few lines around the first hit, with their breaks and their indentation. @param {string} code @param {string[]} words */
+export function codeExcerpt(code, words) {
+  const lines = code.split("\n");
+  const hit = lines.findIndex((line) => hits(line, words).length);
+  const start = Math.max(0, Math.min(hit - 1, lines.length - LINES_MAX));
+  const shown = lines.slice(start, start + LINES_MAX).map((line) =>
+    line.length > LENGTH_MAX ? excerpt(line, words) : line
+  );
+  return [...start ? ["…"] : [], ...shown, ...start + LINES_MAX < lines.length ? ["…"] : []].join("\n");
+}
+
+/**
+ * The prose or the code block with the first hit, as stored text. Prose comes with the code after it, and code with the
+ * prose before it.
+ * @param {string} text @param {(stored: string) => boolean} hasHit
+ */
+export function partsAround(text, hasHit) {
+  for (let from = 0, first;;) {
+    const fence = nextFence(text, from);
+    const parts = {
+      prose: text.slice(from, fence?.start).trim(),
+      code: fence ? text.slice(fence.start, fence.end) : "",
+    };
+    first ??= parts;
+    if (hasHit(parts.prose) || hasHit(parts.code)) return parts;
+    if (!fence) return first;
+    from = fence.end;
+  }
 }

@@ -2,16 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import {
-  findChannel,
-  iconOf,
-  isDirect,
-  isPrivate,
-  labelOf,
-  partnersOf,
-  searchChannels,
-  titleOf,
-} from "../../store/channels.js";
+import { findChannel, iconOf, isDirect, isPrivate, labelOf, searchChannels, titleOf } from "../../store/channels.js";
 import { joined } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
 import { isShared, me } from "../../store/session.js";
@@ -23,6 +14,7 @@ import { openMenu } from "../ui/menu.js";
 import { matchPeople, personLine } from "../ui/people-picker.js";
 import { openPopover } from "../ui/popover.js";
 import { DAY_FIELD } from "./days.js";
+import { authorValue, placeValue } from "./names.js";
 import { RECENT, showPeriod, withPeriod, withRecent } from "./period.js";
 import { valuesOf, withFilters } from "./query.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -44,7 +36,7 @@ async function matchChannels(typed, signal) {
   );
   const keys = new Set([...own.slice(0, 20), ...page.channels.map(({ name }) => name)]);
   return [...keys].map((key) => ({
-    value: isDirect(key) && partnersOf(key).length === 1 ? `@${partnersOf(key)[0]}` : key,
+    value: key,
     content: [icon(iconOf(key)), h("bdi", { class: "cut" }, titleOf(key))],
   }));
 }
@@ -120,15 +112,19 @@ const Chip = ({ sign, label, value, open, clear, hasChoices = true }) =>
 /** @param {string} text */
 const bold = (text) => h("b", null, h("bdi", null, text));
 
+/** Only a possible username is looked up. Any other value is a name already. @param {string} value */
+const shownName = (value) => /^[!-+\--~]+$/.test(value) ? nameOf(value) : value;
+
 /** @param {string} author the value of `from:` */
-const showAuthor = (author) => ["From ", bold(nameOf(/^me$/i.test(author) ? me() : author.replace(/^@/, "")))];
+const showAuthor = (author) => ["From ", bold(shownName(/^me$/i.test(author) ? me() : author.replace(/^@/, "")))];
 
 /** @param {string} place the value of `in:` */
 function showPlace(place) {
   const name = place.replace(/^[@#]/, "");
   if (!name) return null;
-  if (place.startsWith("@")) return ["With ", bold(nameOf(name.toLowerCase()))];
-  const key = findChannel(name)?.name ?? name;
+  if (place.startsWith("@")) return ["With ", bold(shownName(name))];
+  const key = /^[\w-]+$/.test(name) && findChannel(name)?.name;
+  if (!key) return ["In ", bold(name)];
   return [isDirect(key) ? "With " : "In ", bold(labelOf(key).replace(/^#/, ""))];
 }
 
@@ -144,14 +140,14 @@ export function Filters({ query, typed, search }) {
       sign: "person",
       label: "From",
       value: author && showAuthor(author),
-      open: finder("Written by", matchAuthors, set("from")),
+      open: finder("Written by", matchAuthors, (handle) => authorValue(handle).then(set("from"))),
       clear: set("from"),
     }),
     h(Chip, {
       sign: place?.startsWith("@") ? "at" : "hash",
       label: "In",
       value: place && showPlace(place),
-      open: finder("In the conversation", matchChannels, set("in")),
+      open: finder("In the conversation", matchChannels, (key) => placeValue(key).then(set("in"))),
       clear: set("in"),
     }),
     h(Chip, {

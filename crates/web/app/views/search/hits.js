@@ -8,14 +8,16 @@ import { iconOf, isDirect, titleOf } from "../../store/channels.js";
 import { message, readMessages } from "../../store/messages.js";
 import { nameOf } from "../../store/people.js";
 import { channelPath } from "../../store/router.js";
-import { pieces } from "../../text/found.js";
+import { hits, pieces } from "../../text/found.js";
+import { partsOf } from "../../text/parse.js";
 import { plainText } from "../../text/plain.js";
 import { Cards, hasCards } from "../cards/content.js";
 import { MessageAvatar, MessageHead } from "../conversation/author.js";
 import { Attachments } from "../files/attachments.js";
+import { CodeBlock } from "../text/code.js";
 import { Text } from "../text/text.js";
 import { counted, usePages } from "../ui/pages.js";
-import { excerpt, isLong } from "./excerpt.js";
+import { codeExcerpt, excerpt, isLong, partsAround } from "./excerpt.js";
 /** @import { Message } from "../../store/messages.js" */
 
 const PAGE = 20;
@@ -36,15 +38,28 @@ export const useMessages = (path, query) =>
     return { items, next };
   });
 
+/** @param {string} text @param {string[]} words */
+function shortened(text, words) {
+  const { prose, code } = partsAround(text, (stored) => hits(plainText(stored, nameOf), words).length > 0);
+  const marked = pieces(excerpt(plainText(prose, nameOf), words), words).map((piece, at) =>
+    at % 2 ? h("mark", null, piece) : piece
+  );
+  const block = code && partsOf(code).find(({ kind }) => kind === "code");
+  const shown = block && codeExcerpt(block.spans[0].text, words);
+  return h(
+    "div",
+    { class: "text", dir: "auto", "data-testid": "text" },
+    marked,
+    block && shown && h(CodeBlock, { code: shown, shown, language: block.label, words, inert: true }),
+  );
+}
+
 /** Cards do not mark words, so a search shows the stored text, which holds them. @param {Message} found @param {string[]} words */
 export function content(found, words, isWhole = false) {
   if (found.deleted_at) return h("p", { class: "muted" }, "This message was deleted");
   if (!words.length && hasCards(found)) return h(Cards, { message: found });
   if (isWhole || !isLong(found.text)) return found.text && h(Text, { text: found.text, words });
-  const marked = pieces(excerpt(plainText(found.text, nameOf), words), words).map((piece, at) =>
-    at % 2 ? h("mark", null, piece) : piece
-  );
-  return h("div", { class: "text", dir: "auto", "data-testid": "text" }, marked);
+  return shortened(found.text, words);
 }
 
 /** @param {string} id of the thread's first message */

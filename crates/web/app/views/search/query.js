@@ -5,8 +5,11 @@ import { QUOTES, wordsOf } from "../../text/found.js";
 
 /** @typedef {"from" | "in" | "has" | "before" | "after" | "on"} Filter */
 
-const PIECE = new RegExp(`-?[${QUOTES}][^${QUOTES}]*[${QUOTES}]?|\\S+`, "g");
-const OPEN_PHRASE = new RegExp(`^-?[${QUOTES}][^${QUOTES}]*$`);
+/** The beginning of a phrase, or of a name in quotes. */
+const OPENING = `-?(?:(?:from|in):[@#]?)?[${QUOTES}]`;
+const QUOTE = new RegExp(`[${QUOTES}]`, "g");
+const PIECE = new RegExp(`${OPENING}[^${QUOTES}]*[${QUOTES}]?|\\S+`, "gi");
+const OPEN_PHRASE = new RegExp(`^${OPENING}[^${QUOTES}]*$`, "i");
 const EXCLUDED = new RegExp(`^-[\\p{Alphabetic}${QUOTES}]`, "u");
 const FILTER = /^(?:from:|in:|has:files?$|(?:before|after|on):(?:\d|$|today$|yesterday$))/i;
 
@@ -16,16 +19,24 @@ const piecesOf = (query) => query.match(PIECE) ?? [];
 /** @param {string} piece @param {string} filter */
 const is = (piece, filter) => FILTER.test(piece) && piece.toLowerCase().startsWith(`${filter}:`);
 
-/** All values of a filter, as they were typed. @param {string} query @param {Filter} filter */
+/** All values of a filter, as they were typed, but without quotes. @param {string} query @param {Filter} filter */
 export const valuesOf = (query, filter) =>
-  piecesOf(query).filter((piece) => is(piece, filter)).map((piece) => piece.slice(filter.length + 1));
+  piecesOf(query).filter((piece) => is(piece, filter)).map((piece) =>
+    piece.slice(filter.length + 1).replace(QUOTE, "")
+  );
+
+/** Whether a name keeps its meaning as the value of a filter. @param {string} name */
+export const isWritable = (name) => !/^[@#]/.test(name) && name.search(QUOTE) < 0;
+
+/** @param {string} value */
+const quoted = (value) => /\s/.test(value) ? value.replace(/^(@?)(.*)$/s, '$1"$2"') : value;
 
 /** Sets filters, and removes those that are null. @param {string} query @param {Partial<Record<Filter, string | null>>} filters */
 export function withFilters(query, filters) {
   const kept = piecesOf(query).filter((piece) => !Object.keys(filters).some((filter) => is(piece, filter)));
   // An open quote would swallow the filters.
   const closed = kept.map((piece) => OPEN_PHRASE.test(piece) ? `${piece}"` : piece);
-  const added = Object.entries(filters).flatMap(([filter, value]) => value ? `${filter}:${value}` : []);
+  const added = Object.entries(filters).flatMap(([filter, value]) => value ? `${filter}:${quoted(value)}` : []);
   // Beside a filter, a lone `-Wall` would turn into an excluded word.
   const mustQuote = added.length > 0 && !hasFilters(query);
   const words = mustQuote ? closed.map((piece) => piece.replace(/^-\p{Alphabetic}.*/u, '"$&"')) : closed;

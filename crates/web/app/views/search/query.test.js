@@ -29,3 +29,11 @@ test("what only resembles a filter is a word", () => {
     assert.ok(!hasFilters(query));
   }
 });
+
+test("a name with blanks is one filter", () => {
+  const query = withFilters("offer", { from: "Ann Alpha", in: "@Bo Beta" });
+  assert.equal(query, 'offer from:"Ann Alpha" in:@"Bo Beta"');
+  assert.deepEqual([valuesOf(query, "from"), valuesOf(query, "in")], [["Ann Alpha"], ["@Bo Beta"]]);
+  assert.deepEqual(markedWords("IN:“Vertrieb Süd” offer"), ["offer"]);
+  assert.equal(withFilters('x in:"Vertrieb S', { has: "file" }), 'x in:"Vertrieb S" has:file');
+});

@@ -35,6 +35,7 @@ function tips() {
       "dl",
       null,
       tip(`from:${me()}`, "Written by a person, or from:me"),
+      tip('from:"Ann Alpha"', "A name with blanks needs quotes"),
       tip("in:#general", "In a channel"),
       tip("in:@name", "In a direct conversation"),
       tip(`before:${today().slice(0, 8)}01`, "Before a day. Also after: and on:"),
