@@ -38,6 +38,10 @@ export const focus = new Focus();
 
 export function watchFocus() {
   const isInDialog = (/** @type {Event} */ { target }) => target instanceof Element && target.closest("dialog");
+  // Browsers draw a ring around a focus that the page places, also after a touch.
+  const markTouch = (/** @type {any} */ { pointerType }) =>
+    document.documentElement.toggleAttribute("data-touch", pointerType === "touch");
+  for (const type of ["pointerdown", "keydown"]) addEventListener(type, markTouch, true);
   addEventListener("mousedown", () => focus.press(), true);
   addEventListener("focusin", (event) => isInDialog(event) || focus.move(event.target), true);
   addEventListener("keydown", (event) => isInDialog(event) || isTyping(event) || focus.key(), true);

@@ -17,6 +17,7 @@ export function openPopover(anchor, { label, testid, class: classes = "", align 
   // A link or a whole message cannot be expanded.
   const button = anchor?.matches("button") ? anchor : null;
   const layer = openLayer({ label, testid, class: `popover ${kind} ${classes}`, anchor: button }, body);
+  if (kind === "sheet") import("./drag.js").then(({ followDrag }) => followDrag(layer.element, layer.close), () => {});
   if (kind !== "anchored") return layer;
   const { element } = layer;
   const move = () => {
