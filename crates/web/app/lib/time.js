@@ -2,11 +2,15 @@
 
 /** @typedef {Date | string | number} Moment */
 
+/** The page is English, so months and weekdays are, too. Only the clock follows any language of the browser. */
+const english = () => navigator.languages?.find((one) => /^en\b/.test(one)) ?? "en-GB";
+
 /** A format takes milliseconds to make, so it is made when it is needed. @param {Intl.DateTimeFormatOptions} options */
 function format(options) {
   /** @type {Intl.DateTimeFormat | undefined} */
   let made;
-  return (/** @type {Moment} */ at) => (made ??= new Intl.DateTimeFormat(undefined, options)).format(new Date(at));
+  return (/** @type {Moment} */ at) =>
+    (made ??= new Intl.DateTimeFormat(options.hour ? undefined : english(), options)).format(new Date(at));
 }
 
 /** "9:41 AM" */

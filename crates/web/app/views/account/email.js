@@ -32,7 +32,9 @@ export function Email() {
   const remove = () => attempt(call("DELETE", "/v1/me/email")).then(loadSession);
   const removeButton = (email || new_email) &&
     h("p", null, h("button", { type: "button", class: "link", onClick: remove }, "Remove your address"));
-  if (!mail) return [h("p", { class: "muted" }, "This server sends no mail. An admin can turn that on."), removeButton];
+  if (!mail) {
+    return [h("p", { class: "muted" }, "This server sends no mail. Its operator can turn that on."), removeButton];
+  }
   const hint = new_email
     ? `Open the link in the mail to ${new_email}.${email ? ` Until then, mails go to ${email}.` : ""}`
     : email

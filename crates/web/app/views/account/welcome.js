@@ -25,7 +25,7 @@ const poster = () =>
       "div",
       null,
       h("p", { class: "motto" }, "Say it once.", h("br"), "It stays said."),
-      h("p", null, "Team chat on your own servers. It keeps every message, even when a server fails."),
+      h("p", null, "Team chat on your own servers. With three, it keeps every message even when one fails."),
     ),
   );
 

@@ -1,10 +1,9 @@
 // The recorded view changes, the newest first.
 
-import { sentence } from "../../api/client.js";
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { showWhole } from "../../lib/time.js";
-import { isFailure, pauseOf } from "./record.js";
+import { causeOf, isFailure, pauseOf } from "./record.js";
 /** @import { ViewChange } from "../../api/types.js" */
 
 const BAR_WIDTH = 80;
@@ -14,7 +13,7 @@ function Changes({ changes, onPlay }) {
   if (!changes.length) return null;
   const longest = Math.max(100, ...changes.map(({ stall_ms: ms }) => ms ?? 0));
   const rows = changes.map((change) => {
-    const { view, at, cause, primary, stall_ms: ms } = change;
+    const { view, at, primary, stall_ms: ms } = change;
     const replay = {
       type: "button",
       class: "tool worded",
@@ -28,7 +27,7 @@ function Changes({ changes, onPlay }) {
       h(
         "div",
         { class: "grow" },
-        h("p", null, sentence(cause.text)),
+        h("p", null, causeOf(change)),
         h(
           "p",
           { class: "meta" },

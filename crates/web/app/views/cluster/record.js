@@ -32,11 +32,17 @@ export function leavers({ cause, replicas, witnesses }) {
   return [...new Set(concerned)].filter((voter) => !staying.includes(voter));
 }
 
+/** The record's own text for a restart speaks of a lost primary. @param {ViewChange} change */
+export function causeOf(change) {
+  const { cause, primary, replicas } = change;
+  if (lostPrimary(change) !== String(primary)) return sentence(cause.text);
+  return replicas.length === 1 && !leavers(change).length ? "The server restarted" : `Node ${primary} restarted`;
+}
+
 /** @param {ViewChange} change */
 export function headline(change) {
   const lost = lostPrimary(change);
-  if (!lost) return `${sentence(change.cause.text)}.`;
-  if (lost === String(change.primary)) return `Node ${lost} restarted.`;
+  if (!isFailover(change)) return `${causeOf(change)}.`;
   const time = typeof change.stall_ms === "number" ? ` in ${change.stall_ms} ms` : "";
   return `Node ${lost} was lost. Node ${change.primary} took over${time}.`;
 }

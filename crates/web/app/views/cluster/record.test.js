@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { headline, leavers, stepsOf } from "./record.js";
+import { causeOf, headline, leavers, stepsOf } from "./record.js";
 
 const FAILOVER = {
   view: 6,
@@ -35,4 +35,10 @@ test("a gap in the record is not filled", () => {
   assert.equal(headline(bare), "Node 3 was lost. Node 2 took over.");
   assert.deepEqual(stepsOf(bare).map(({ ms }) => ms), [null, null, null, 6]);
   assert.equal(stepsOf(bare)[1].text, "Not recorded.");
+});
+
+test("a restart is no failover", () => {
+  const cause = { text: "node 1 was lost", reasons: [{ kind: "primary_lost", who: "1" }], unheard: [] };
+  assert.equal(causeOf({ primary: 1, replicas: [1], witnesses: [], cause }), "The server restarted");
+  assert.equal(headline({ primary: 1, replicas: [1, 2], witnesses: [], cause }), "Node 1 restarted.");
 });
