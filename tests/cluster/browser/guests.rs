@@ -143,7 +143,7 @@ fn an_admin_invites_a_guest_mentions_a_group_and_removes_a_person() {
     ada.click(button("Make member"));
     ada.click("[data-testid=confirm] .primary");
     ada.fill(OWN_PASSWORD, PASSWORD);
-    other.wait_for("[data-testid=sidebar] a[href='/channels']");
+    other.wait_for(button("Add a channel"));
     let faults: Vec<_> = ada.console().into_iter().filter(|entry| !entry.contains("Failed to load resource")).collect();
     assert!(faults.is_empty(), "{faults:?}");
 }

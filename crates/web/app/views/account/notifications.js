@@ -8,8 +8,10 @@ import { isShared } from "../../store/session.js";
 import { Check, Problem } from "../ui/form.js";
 import { Devices } from "./devices.js";
 import { Email } from "./email.js";
+import { Keywords } from "./keywords.js";
 import { setting } from "./parts.js";
 import { Pause, QuietHours } from "./pause.js";
+import { QuietDays } from "./quiet-days.js";
 
 const WHAT = "For direct messages, mentions and replies in your threads.";
 const IPHONE = "On an iPhone or iPad, first add this page to the Home Screen: tap Share, then Add to Home Screen.";
@@ -59,8 +61,9 @@ export const NotificationSettings = () => [
   setting("Notifications", "For this browser.", h(NotificationChoice, null)),
   isShared() && [
     setting("Devices", "They get a notification while you are away, also with the page closed.", h(Devices, null)),
+    setting("Keywords", "A message with one of these counts like a mention of you.", h(Keywords, null)),
     setting("Pause", "No notifications and no mails. Your inbox keeps everything.", h(Pause, null)),
-    setting("Quiet hours", "A pause that comes back each day.", h(QuietHours, null)),
+    setting("Quiet hours", "A pause that comes back each day.", h(QuietHours, null), h(QuietDays, null)),
     setting("E-mail", "For missed messages, and for a lost password.", h(Email, null)),
   ],
 ];

@@ -8,14 +8,15 @@ import { loadSession, session } from "../../store/session.js";
 import { Check, Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt, toast } from "../ui/toast.js";
+import { browserZone } from "./zone.js";
 
 const MINUTE_MS = 60_000;
 
 /** @param {object} patch */
-const save = (patch) => call("PATCH", "/v1/me/notifications", patch).finally(loadSession);
+export const savePreference = (patch) => call("PATCH", "/v1/me/notifications", patch).finally(loadSession);
 
 /** @param {object} patch */
-export const setPreference = (patch) => attempt(save(patch));
+export const setPreference = (patch) => attempt(savePreference(patch));
 
 /** 9 o'clock in this many days. @param {number} days */
 function morning(days) {
@@ -59,24 +60,32 @@ export function Pause() {
   ];
 }
 
+/** @param {string} saved */
+export const zoneNote = (saved) =>
+  h(
+    "p",
+    { class: "meta" },
+    `Time zone: ${saved}.`,
+    saved !== browserZone() && ` Saving changes it to ${browserZone()}.`,
+  );
+
 export function QuietHours() {
   const hours = session.value?.quiet_hours;
-  const time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const time_zone = browserZone();
   const onChange = () => setPreference({ quiet_hours: hours ? null : { from: "22:00", to: "08:00", time_zone } });
   const send = async (/** @type {Record<string, string>} */ { from, to }) => {
-    await save({ quiet_hours: { from, to, time_zone } });
+    await savePreference({ quiet_hours: { from, to, time_zone } });
     toast("Your quiet hours are saved.");
   };
   /** @param {string} label @param {"from" | "to"} name */
   const time = (label, name) => h(Field, { label, name, type: "time", required: true, value: hours?.[name] });
-  const zone = hours?.time_zone === time_zone ? "" : ` Saving changes it to ${time_zone}.`;
   return [
     h(Check, { name: "quiet", label: "Be quiet at the same hours each day", checked: Boolean(hours), onChange }),
     hours && h(
       Form,
       { testid: "quiet-hours", action: "Save hours", quiet: true, send },
       h("div", { class: "hours" }, time("From", "from"), time("To", "to")),
-      h("p", { class: "meta" }, `Time zone: ${hours.time_zone}.${zone}`),
+      zoneNote(hours.time_zone),
     ),
   ];
 }

@@ -4,12 +4,12 @@ import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { learnPerson, person } from "../../store/people.js";
-import { enterKey, theme } from "../../store/preferences.js";
+import { enterKey, plainField, theme } from "../../store/preferences.js";
 import { me, session } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
-import { Field, Form } from "../ui/form.js";
+import { Check, Field, Form } from "../ui/form.js";
 import { Screen } from "../ui/screen.js";
-import { toast } from "../ui/toast.js";
+import { attempt, toast } from "../ui/toast.js";
 import { setPassword } from "./new-password.js";
 import { NotificationSettings } from "./notifications.js";
 import { setting } from "./parts.js";
@@ -18,6 +18,7 @@ import { Portrait } from "./portrait.js";
 import { askToSignOut } from "./sign-out.js";
 import { Tokens } from "./tokens.js";
 import { WaysIn } from "./ways-in.js";
+import { browserZone, saveBrowserZone } from "./zone.js";
 /** @import { Route } from "../../store/router.js" */
 
 /**
@@ -54,8 +55,27 @@ async function saveName(fields) {
   toast("Your name is saved.");
 }
 
+/** @param {Record<string, string>} fields */
+async function saveTitle(fields) {
+  const title = fields.title.trim() || null;
+  await call("PATCH", "/v1/me", { title });
+  learnPerson({ handle: me(), title });
+  toast("Your title is saved.");
+}
+
+/** @param {string} saved */
+function zoneLine(saved) {
+  const change = { type: "button", class: "link", onClick: () => attempt(saveBrowserZone()) };
+  return h(
+    "p",
+    { class: "muted", "data-testid": "zone" },
+    `Your card shows the time of ${saved}. `,
+    saved !== browserZone() && h("button", change, `Change it to ${browserZone()}`),
+  );
+}
+
 function Profile() {
-  const { display_name, picture } = person(me());
+  const { display_name, picture, title, time_zone } = person(me());
   const hint = "The page cuts out the square in the middle.";
   const name = {
     label: "Full name",
@@ -67,6 +87,12 @@ function Profile() {
   return [
     h(Portrait, { hasPicture: Boolean(picture), hint, save: savePicture }, h(Avatar, { handle: me(), size: "l" })),
     h(Form, { testid: "display-name", action: "Save name", quiet: true, send: saveName }, h(Field, name)),
+    h(
+      Form,
+      { testid: "title", action: "Save title", quiet: true, send: saveTitle },
+      h(Field, { label: "Title", name: "title", maxlength: 80, value: title ?? "", hint: "What you do in the team." }),
+    ),
+    time_zone && zoneLine(time_zone),
   ];
 }
 
@@ -111,6 +137,17 @@ function Account() {
         ["sends", "Sends the message", "Shift+Enter starts a new line."],
         ["adds", "Starts a new line", "Ctrl+Enter sends the message."],
       ]),
+    ),
+    setting(
+      "Composer",
+      "For this browser.",
+      h(Check, {
+        name: "plain-field",
+        label: "Write in a plain field",
+        hint: "The composer shows signs such as *bold* instead of formats.",
+        checked: plainField.value,
+        onChange: () => plainField.value = !plainField.value,
+      }),
     ),
     hasAccount && h(WaysIn, null, setting("Password", "A new password signs your other browsers out.", passwordForm())),
     hasAccount && setting("Browsers and programs", "Each has a token, and acts in your name.", h(Tokens, null)),

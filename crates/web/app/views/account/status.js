@@ -3,31 +3,84 @@
 import { call } from "../../api/client.js";
 import { emojiOf, loadEmoji } from "../../emoji/emoji.js";
 import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
 import { learnPerson, person } from "../../store/people.js";
 import { me } from "../../store/session.js";
+import { showUntil } from "../people/status.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { attempt } from "../ui/toast.js";
+import { ENDS } from "./status-end.js";
 
-const USUAL = ["📅 In a meeting", "🏠 Working remotely", "🤒 Out sick", "🌴 On holiday"];
+/** Each has the end that suits it. */
+const USUAL = {
+  "📅 In a meeting": "hour",
+  "🏠 Working remotely": "day",
+  "🤒 Out sick": "day",
+  "🌴 On holiday": "never",
+};
+
+/** @param {string} typed @param {string | null | undefined} end */
+async function save(typed, end) {
+  if (typed.includes(":")) await loadEmoji();
+  const status = typed.replace(/:([\w+-]+):/g, (whole, name) => emojiOf(name) ?? whole).trim();
+  const status_until = status && end || undefined;
+  await call("PATCH", "/v1/me", { status, status_until });
+  learnPerson({ handle: me(), status: status || undefined, status_until });
+}
+
+/** @param {Record<string, string>} fields @param {string | null | undefined} saved */
+function endOf({ end, at }, saved) {
+  if (end === "never") return null;
+  const time = ENDS[end]?.at(Date.now()) ?? Date.parse(end === "saved" ? saved ?? "" : at);
+  if (!(time > Date.now())) throw new Error("This time has passed. Choose a later one.");
+  return new Date(time).toISOString();
+}
+
+/** @param {{ value: string, saved?: string | null, close: () => void }} props */
+function Status({ value, saved, close }) {
+  const [text, setText] = useState(value);
+  const [end, setEnd] = useState(saved ? "saved" : "never");
+  const send = (/** @type {Record<string, string>} */ fields) => save(text, endOf(fields, saved)).then(close);
+  const option = (/** @type {string} */ value, /** @type {string} */ label) => h("option", { value }, label);
+  const select = {
+    class: "input",
+    name: "end",
+    value: end,
+    onChange: (/** @type {any} */ event) => setEnd(event.target.value),
+  };
+  /** @param {string} label @param {() => unknown} onClick */
+  const chip = (label, onClick) => h("button", { type: "button", class: "chip", onClick }, label);
+  const onInput = (/** @type {any} */ event) => setText(event.target.value);
+  return h(
+    Form,
+    { action: "Save", cancel: close, send },
+    h(Field, { label: "Status", name: "status", value: text, onInput, maxlength: 80 }),
+    h(
+      "div",
+      { class: "chips" },
+      Object.entries(USUAL).map(([status, end]) => chip(status, () => [setText(status), setEnd(end)])),
+      value && chip("Clear status", () => attempt(save("", null).then(close))),
+    ),
+    h(
+      "label",
+      { class: "field" },
+      h("span", { class: "label" }, "Clear it"),
+      h(
+        "select",
+        select,
+        saved && option("saved", `As set: ${showUntil(saved)}`),
+        option("never", "Never"),
+        Object.entries(ENDS).map(([name, { label }]) => option(name, label)),
+        option("chosen", "Choose a time…"),
+      ),
+    ),
+    end === "chosen" && h(Field, { label: "Day and time", name: "at", type: "datetime-local", required: true }),
+  );
+}
 
 export function openStatus() {
-  const value = person(me()).status ?? "";
-  openDialog({ title: "Set a status", testid: "status", class: "narrow" }, (close) => {
-    const send = async (/** @type {Record<string, string>} */ { status: typed }) => {
-      if (typed.includes(":")) await loadEmoji();
-      const status = typed.replace(/:([\w+-]+):/g, (whole, name) => emojiOf(name) ?? whole);
-      await call("PATCH", "/v1/me", { status });
-      learnPerson({ handle: me(), status: status.trim() || undefined });
-      close();
-    };
-    const chip = (/** @type {string} */ status, label = status) =>
-      h("button", { type: "button", class: "chip", onClick: () => attempt(send({ status })) }, label);
-    return h(
-      Form,
-      { action: "Save", cancel: close, send },
-      h(Field, { label: "Status", name: "status", value, maxlength: 80, hint: "It stays until you clear it." }),
-      h("div", { class: "chips" }, USUAL.map((status) => chip(status)), value && chip("", "Clear status")),
-    );
-  });
+  const { status, status_until: saved } = person(me());
+  const options = { title: "Set a status", testid: "status", class: "narrow" };
+  openDialog(options, (close) => h(Status, { value: status ?? "", saved, close }));
 }

@@ -50,6 +50,11 @@ const MAIL_TEXT = {
   label: "Show names and texts in mails",
   hint: "Mail servers can read and keep them. Without this, a mail says only that messages came.",
 };
+const LINK_PREVIEWS = {
+  name: "link_previews",
+  label: "Show previews of links",
+  hint: "The server fetches each linked page once, so that site learns of the link. Readers contact no other site.",
+};
 
 /** @param {{ name: string, label: string, hint: string, saved: boolean }} props */
 function Switch({ name, label, hint, saved }) {
@@ -75,6 +80,7 @@ export function Team() {
     { class: "admin-team" },
     h(Name, { name: team.name ?? "" }),
     h(DefaultChannels, { saved: team.default_channels }),
+    "link_previews" in team && h(Switch, { ...LINK_PREVIEWS, saved: Boolean(team.link_previews) }),
     h(Switch, { ...PUSH_TEXT, saved: team.push_text }),
     h(Switch, { ...MAIL_TEXT, saved: team.mail_text }),
   );

@@ -13,6 +13,7 @@ import { Empty, Screen } from "../ui/screen.js";
 import { openNewMessage } from "./direct.js";
 import { Face } from "./presence.js";
 import { openProfile, roleOf } from "./profile.js";
+import { statusText } from "./status.js";
 /** @import { Route } from "../../store/router.js" */
 
 const PAGE = 60;
@@ -20,9 +21,9 @@ const KINDS = { active: "Everybody", admins: "Admins", bots: "Apps" };
 
 /** @param {{ handle: string }} props */
 function Entry({ handle }) {
-  const about = [handle === me() && "You", roleOf(person(handle)), person(handle).status].filter(Boolean).map((fact) =>
-    ` · ${fact}`
-  );
+  const user = person(handle);
+  const facts = [handle === me() && "You", user.title, roleOf(user), user.status && statusText(user.status)];
+  const about = facts.filter(Boolean).map((fact) => [" · ", h("bdi", null, fact)]);
   const onClick = (/** @type {any} */ event) => openProfile(event.currentTarget, handle);
   return h(
     "li",

@@ -1,18 +1,21 @@
 // The signs of presence: the dot on an avatar, and the line that says who is typing.
 
 import { h } from "../../lib/dom.js";
-import { nameOf } from "../../store/people.js";
+import { nameOf, person } from "../../store/people.js";
+import { isShared } from "../../store/session.js";
 import { isActive, typingIn } from "../../store/signals.js";
 import { Avatar } from "../ui/avatar.js";
 /** @import { Place } from "../../store/drafts.js" */
 
-/** An avatar, with a dot while its person is active. @param {{ handle: string, size?: "xs" | "s" | "l" }} props */
+/** An avatar, with a dot while its person is active, and else with a ring. @param {{ handle: string, size?: "xs" | "s" | "l" }} props */
 export const Face = (props) =>
   h(
     "span",
     { class: "face" },
     h(Avatar, props),
-    isActive(props.handle) && h("span", { class: "dot", role: "img", "aria-label": "Active" }),
+    isActive(props.handle)
+      ? h("span", { class: "dot", role: "img", "aria-label": "Active" })
+      : isShared() && person(props.handle).kind !== "bot" && h("span", { class: "dot off" }),
   );
 
 /** Screen readers skip it, because it would interrupt them often. @param {{ place: Place }} props */

@@ -9,6 +9,7 @@ import { isShared, me, teamName } from "../../store/session.js";
 import { openPopover } from "../ui/popover.js";
 import { openDirect } from "./direct.js";
 import { Face } from "./presence.js";
+import { showUntil, statusText } from "./status.js";
 /** @import { Person } from "../../store/people.js" */
 
 /** Nothing for an ordinary member. @param {Person} user */
@@ -18,10 +19,26 @@ export function roleOf(user) {
   return [role, absenceOf(user)].filter(Boolean).join(" · ");
 }
 
+/** Nothing for a zone that this browser does not know. @param {string} timeZone */
+function localTime(timeZone) {
+  try {
+    const time = new Date().toLocaleTimeString(undefined, { timeZone, hour: "numeric", minute: "2-digit" });
+    return h("li", { class: "row", title: timeZone }, icon("clock"), `${time} local time`);
+  } catch {
+    return null;
+  }
+}
+
+/** @param {Person} user */
+function statusLine({ status, status_until }) {
+  const end = status_until && h("span", { class: "muted" }, ` ${showUntil(status_until)}`);
+  return status && h("li", { class: "row" }, icon("smile"), h("span", null, h("bdi", null, statusText(status)), end));
+}
+
 /** @param {string} handle */
 function card(handle) {
   const user = person(handle);
-  const role = roleOf(user) || (user.added_at ? "Member" : "");
+  const role = [user.title, roleOf(user)].filter(Boolean).join(" · ") || (user.added_at ? "Member" : "");
   const mayWrite = isShared() && user.added_at && !user.disabled;
   const write = { type: "button", class: "button primary", onClick: () => openDirect([handle]) };
   return h(
@@ -36,7 +53,8 @@ function card(handle) {
     h(
       "ul",
       null,
-      user.status && h("li", { class: "row" }, icon("smile"), h("bdi", null, user.status)),
+      statusLine(user),
+      user.time_zone && localTime(user.time_zone),
       h("li", { class: "row" }, icon("at"), h("bdi", null, handle)),
       user.ends_at && h("li", { class: "row" }, icon("clock"), `Access until ${showDate(lastMoment(user.ends_at))}`),
       user.added_at && h("li", { class: "row" }, icon("date"), `In ${teamName()} since ${showDate(user.added_at)}`),

@@ -1,0 +1,13 @@
+// The time zone of the user's profile, from which others see the local time.
+
+import { call } from "../../api/client.js";
+import { learnPerson } from "../../store/people.js";
+import { me } from "../../store/session.js";
+
+export const browserZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+export async function saveBrowserZone() {
+  const time_zone = browserZone();
+  await call("PATCH", "/v1/me", { time_zone });
+  learnPerson({ handle: me(), time_zone });
+}
