@@ -23,7 +23,7 @@ fn people_see_who_is_there_and_choose_when_to_be_told() {
         || ada.does("PUT", "/v1/me/clients/1", &json!({ "active": true, "people": ["bob"] }))["active"].clone();
     eventually("bob is active", || (ada_sees() == json!(["bob"])).then_some(()));
     ada.does("PATCH", "/v1/me", &json!({ "status": "<b>Lunch</b>" }));
-    browser.until("ada's dot and status", r#"return document.querySelector("h1 .dot") && document.querySelector("main .topic").innerText === "<b>Lunch</b>""#);
+    browser.until("ada's dot and status", r#"return document.querySelector("h1 .dot:not(.off)") && document.querySelector("main .topic").innerText === "<b>Lunch</b>""#);
     eventually("the line for typing", || {
         ada.does("POST", &format!("/v1/channels/{direct}/typing"), &Value::Null);
         (browser.run(r#"return document.querySelector("[data-testid=typing]")?.innerText ?? """#) == "ada is typing…")

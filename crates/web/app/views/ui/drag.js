@@ -12,7 +12,10 @@ export function followDrag(sheet, close) {
   /** @type {Touch | null} */
   let start = null;
   let distance = 0;
-  const move = (/** @type {number} */ to) => sheet.style.translate = (distance = to) ? `0 ${to}px` : "";
+  const move = (/** @type {number} */ to) => {
+    distance = to;
+    sheet.style.translate = to ? `0 ${to}px` : "";
+  };
   sheet.addEventListener("touchstart", (event) => {
     move(0);
     start = event.touches.length === 1 && !event.composedPath().some(keepsTouch) ? event.touches[0] : null;
