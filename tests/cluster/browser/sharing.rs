@@ -1,1 +1,319 @@
-//! Forwards, quotes and link previews.
+//! Forwards, quotes and link previews, and the other actions on a message.
+
+use crate::support::axe::Audit;
+use crate::support::browser::{ENTER, ESCAPE, PHONE};
+use crate::support::element::{button, css, field, named, script};
+use crate::support::gate::eventually;
+use crate::support::page::{LIVE, sign_in_again, url};
+use crate::support::team::Team;
+use serde_json::{Value, json};
+
+fn row(id: &str) -> String {
+    format!(r#"[data-testid=message][data-id="{id}"]"#)
+}
+
+/// Chooses an item in the menu of a message.
+fn act(team: &mut Team, id: &str, label: &str) {
+    team.ada.click(css(&format!("{} .to-more", row(id))));
+    team.ada.click(named("[data-testid=actions] [role=menuitem]", label));
+}
+
+/// A private channel of bob and these people.
+fn private(team: &Team, title: &str, members: &[&str]) -> String {
+    let opened = team.ask("POST", "/v1/conversations", &json!({ "title": title, "members": members }));
+    opened["channel"]["name"].as_str().expect("a key").to_owned()
+}
+
+fn link(team: &Team, channel: &str, id: &str) -> String {
+    format!("{}/c/{channel}/{id}", url(team.cluster.client_ports[0]))
+}
+
+fn wait_until_unread(team: &mut Team, channel: &str, is_unread: bool) {
+    let link = format!(r#"one("sidebar").querySelector("a[href='/c/{channel}']")"#);
+    team.until(&format!("unread: {is_unread}"), &format!(r#"return {link}.dataset.unread === "{is_unread}""#));
+}
+
+/// Ada joins a channel, reads its first message, and opens another channel. Returns that message's id.
+fn read_and_leave(team: &mut Team, channel: &str) -> String {
+    team.say("elsewhere", "hello");
+    team.join("elsewhere");
+    let first = team.say(channel, "first");
+    team.join(channel);
+    eventually("the read position", || (team.membership(channel)["read"] == *first).then_some(()));
+    team.go("/c/elsewhere");
+    first
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_linked_message_is_quoted_only_for_its_readers_and_opens_in_the_same_page() {
+    let mut team = Team::start();
+    let (secret, shared) = (private(&team, "secret", &[]), private(&team, "shared", &["ada"]));
+    let sources = [("support", "<b>in the open</b>"), (&secret, "the budget"), (&shared, "the plan")];
+    let ids = sources.map(|(channel, text)| team.say(channel, text));
+    for ((channel, _), id) in sources.iter().zip(&ids) {
+        team.say("general", &format!("see {}", link(&team, channel, id)));
+    }
+    team.join("general");
+    let hidden = format!("see {}", link(&team, &secret, &ids[1]));
+    team.until("two quotes", &format!("return texts().join() === {:?}", format!("see,{hidden},see")));
+    team.until(
+        "their texts",
+        r#"const [open, plan] = all("quote").map((it) => it.innerText);
+        return open.includes("<b>in the open</b>") && plan.includes("the plan") && !document.body.innerText.includes("budget")"#,
+    );
+    team.pictures("quotes");
+
+    team.ask("DELETE", &format!("/v1/channels/{shared}/members?user=ada"), &Value::Null);
+    team.until("no quote of a channel that she has left", r#"return all("quote").length === 1"#);
+    team.ask("PATCH", &format!("/v1/messages/{}", ids[0]), &json!({ "text": "edited" }));
+    team.until("the edit", r#"return one("quote").innerText.includes("edited")"#);
+
+    team.ada.run("window.isSamePage = true");
+    team.ada.click("[data-testid=quote]");
+    team.until("the message", r#"return window.isSamePage && message("edited").matches(".target")"#);
+    team.ada.run("history.back()");
+    team.ada.click("[data-testid=text] a");
+    team.until("the refusal, in the same page", r#"return window.isSamePage && one("missing")"#);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_forward_is_a_copy_and_one_from_a_private_conversation_asks_first() {
+    let mut team = Team::start();
+    read_and_leave(&mut team, "launch");
+    let hiring = private(&team, "hiring", &["ada"]);
+    let (open, closed) = (team.say("support", "@ada does the code work on gift cards?"), team.say(&hiring, "an offer"));
+    team.say("launch", "not seen yet");
+    team.open("/c/support");
+    act(&mut team, &open, "Forward");
+    team.ada.fill(field("forward", "find"), "laun");
+    team.ada.wait_for(button("Forward to #launch"));
+    team.pictures("forward");
+    team.ada.fill(field("forward", "comment"), "a < b");
+    assert_eq!(team.wait_until_stored("launch", "a &lt; b")["forwarded"]["id"], *open);
+    team.ada.wait_for_no("[data-testid=forward]");
+
+    team.go(&format!("/c/{hiring}"));
+    act(&mut team, &closed, "Forward");
+    team.ada.click(named("label.option", "launch"));
+    for answer in ["Cancel", "Forward"] {
+        team.ada.click(button("Forward to #launch"));
+        team.ada.wait_for(css("[data-testid=confirm]").showing("from #hiring"));
+        team.ada.click(button(answer));
+        team.ada.wait_for_no("[data-testid=confirm]");
+    }
+    team.wait_until_stored("launch", "Forwarded message");
+    wait_until_unread(&mut team, "launch", true);
+    team.go("/c/launch");
+    team.until(
+        "both cards",
+        r##"const [open, closed, more] = all("forwarded").map((it) => it.innerText);
+        return open.includes("Forwarded from #support") && closed.includes("an offer") && !closed.includes("hiring") && !more
+          && texts().join() === "first,not seen yet,a < b""##,
+    );
+    team.pictures("forwarded");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_message_is_saved_in_private_and_shows_its_reminder() {
+    let mut team = Team::start();
+    let id = team.say("general", "sign this");
+    team.join("general");
+    team.ada.click(css(&format!("{} .to-later", row(&id))));
+    team.until("the mark", r#"return one("saved").innerText === "Saved""#);
+    act(&mut team, &id, "Remind me");
+    team.ada.click(script(
+        r#"[...document.querySelectorAll("[data-testid=times] .option")].find((it) => it.innerText.startsWith("Tomorrow"))"#,
+    ));
+    team.until("the time", r#"return /^Saved · Tomorrow, 9:00/.test(one("saved").innerText)"#);
+    assert_eq!(team.wait_until_stored("general", "sign this")["starred_by"], json!([]));
+    team.ada.click_with_mouse(css(&row(&id)));
+    team.ada.click_with_mouse(css(&format!("{} .to-more", row(&id))));
+    team.ada.wait_for("[data-testid=actions]");
+    team.pictures("message-menu");
+    team.ada.click(button("Star for the channel"));
+    team.ada.click(css(&format!("{} .to-later", row(&id))));
+    team.until("a star, and no mark", r#"return !one("saved") && message("sign this").dataset.starred === "true""#);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_mention_in_a_thread_has_a_way_to_it_and_a_reply_can_be_unread_again() {
+    let mut team = Team::start();
+    let first = read_and_leave(&mut team, "general");
+    let replies =
+        ["@ada look", "two", "three"].map(|text| team.post("general", &json!({ "text": text, "thread": first })));
+    team.go("/c/general");
+    team.ada.wait_for(css("[data-testid=replies]").showing("3 new"));
+    team.ada.wait_for(css("[data-testid=in-threads]").showing("1 mention in a thread"));
+    team.pictures("mention-in-thread");
+    team.ada.click(button("Open the thread"));
+    eventually("the thread is read", || team.inbox().is_empty().then_some(()));
+    act(&mut team, &replies[1], "Mark as unread");
+    team.until("the line", r#"return one("unread-line", one("thread")).nextElementSibling === message("two")"#);
+    team.ada.click("[data-testid=thread] .bar .wide-only[aria-label='Close the thread']");
+    team.ada.wait_for(css("[data-testid=replies]").showing("2 new"));
+    assert_eq!(team.inbox(), [replies[2].clone(), replies[1].clone()]);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn skimming_to_the_end_reads_all_but_an_unseen_mention_and_back_returns_to_the_place() {
+    let mut team = Team::start();
+    read_and_leave(&mut team, "general");
+    let text = |number| if number == 50 { "@ada here".to_owned() } else { format!("new {number}") };
+    let ids: Vec<_> = (0..95).map(|number| team.say("general", &text(number))).collect();
+    team.go("/c/general");
+    team.until("the count", r#"return one("unread-line").innerText === "95 new messages" && texts().length === 96"#);
+    team.ada.wait_for(button("Next mention"));
+    team.pictures("many-new");
+    team.ada.run(r#"document.querySelector("[data-testid=messages]").scrollTop = 0"#);
+    eventually("the position", || {
+        let read = team.membership("general")["read"].as_str()?.to_owned();
+        (read >= ids[49] && read < ids[50]).then_some(())
+    });
+    assert_eq!(team.inbox(), [ids[50].clone()]);
+    team.ada.wait_for(css(".unread-above").showing("1 mention above"));
+    team.ada.click(button("Go there"));
+    eventually("the mention is seen", || team.inbox().is_empty().then_some(()));
+    team.ada.run(r#"document.querySelector("[data-testid=messages]").scrollTop = 0"#);
+    wait_until_unread(&mut team, "general", false);
+
+    let top = r#"Math.round(message("new 20").getBoundingClientRect().top)"#;
+    team.until(
+        "the scrolling",
+        r#"message("new 20").scrollIntoView({ block: "center" }); return !one("jump-newest").hidden"#,
+    );
+    let before = team.until("the place", &format!("return {top}"));
+    team.go("/c/elsewhere");
+    team.until("the other channel", r#"return message("hello")"#);
+    team.ada.run("history.back()");
+    team.until("the same place", &format!("return texts().length === 96 && {top} === {before}"));
+    team.go("/c/elsewhere");
+    team.go("/c/general");
+    team.until("the end, after a click", r#"return isInView(message("new 94"))"#);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_deleted_message_has_no_row_unless_it_has_replies_and_leaves_nothing_unread() {
+    let mut team = Team::start();
+    read_and_leave(&mut team, "general");
+    let ids = ["alone", "answered", "kept", "last"].map(|text| team.say("general", text));
+    team.post("general", &json!({ "text": "a reply", "thread": ids[1] }));
+    for id in [&ids[0], &ids[1], &ids[3]] {
+        team.ask("DELETE", &format!("/v1/messages/{id}"), &Value::Null);
+    }
+    wait_until_unread(&mut team, "general", true);
+    team.go("/c/general");
+    team.until(
+        "three rows",
+        r#"return all("message").map((it) => it.dataset.state).join() === "stored,deleted,stored""#,
+    );
+    wait_until_unread(&mut team, "general", false);
+    team.open(&format!("/c/general/{}", ids[0]));
+    team.ada.wait_for(css(&row(&ids[0])).showing("This message was deleted"));
+}
+
+/// The page loses its connection, and each of its requests fails, until it is loaded again.
+const CUT_OFF: &str = r#"window.fetch = () => Promise.reject(new TypeError("offline"));
+    WebSocket.prototype.send = function () { this.close(); };
+    window.WebSocket = class extends EventTarget { close() {} };"#;
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_reaction_and_a_message_wait_across_a_reload_and_leave_nothing_unread() {
+    let mut team = Team::start();
+    let first = read_and_leave(&mut team, "general");
+    team.ask("PUT", &format!("/v1/messages/{first}/reactions?name=tada"), &Value::Null);
+    team.go("/c/general");
+    team.ada.wait_for("[data-testid=reaction]");
+    team.ada.run(CUT_OFF);
+    team.ada.click("[data-testid=reaction]");
+    team.ada.click_with_mouse("[data-testid=composer]");
+    team.ada.type_keys(&format!("mine{ENTER}"));
+    team.ada.wait_for("[data-state=waiting]");
+    team.open("/c/elsewhere");
+    let own = team.wait_until_stored("general", "mine")["id"].take();
+    let path = format!("/v1/messages/{first}");
+    eventually("the reaction", || {
+        (team.ask("GET", &path, &Value::Null)["message"]["reactions"][0]["count"] == 2).then_some(())
+    });
+    eventually("the position", || (team.membership("general")["read"] == own).then_some(()));
+    wait_until_unread(&mut team, "general", false);
+}
+
+/// Puts a finger on an element, and moves it to the right by `across` pixels.
+fn drag(team: &mut Team, selector: &str, across: i32) {
+    let place = format!("return document.querySelector({selector:?}).getBoundingClientRect().toJSON()");
+    let place = team.until(selector, &place);
+    let middle =
+        |start: &str, size: &str| place[start].as_f64().unwrap_or(0.0) + place[size].as_f64().unwrap_or(0.0) / 2.0;
+    for step in 0..if across == 0 { 1 } else { 5 } {
+        let point = json!({ "x": middle("x", "width") + f64::from(across * step / 4), "y": middle("y", "height") });
+        let kind = if step == 0 { "touchStart" } else { "touchMove" };
+        team.ada.devtools("Input.dispatchTouchEvent", &json!({ "type": kind, "touchPoints": [point] }));
+    }
+}
+
+fn lift(team: &mut Team) {
+    team.ada.devtools("Input.dispatchTouchEvent", &json!({ "type": "touchEnd", "touchPoints": [] }));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_finger_swipes_into_a_thread_and_back_and_finds_who_reacted() {
+    let mut team = Team::start();
+    let id = team.say("general", "lunch?");
+    team.ask("PUT", &format!("/v1/messages/{id}/reactions?name=tada"), &Value::Null);
+    team.ada.look_like(PHONE);
+    team.ada.devtools("Emulation.setTouchEmulationEnabled", &json!({ "enabled": true }));
+    team.join("general");
+    drag(&mut team, "[data-testid=reaction]", 0);
+    team.ada.wait_for(css("[data-testid=reactors]").showing("bob"));
+    lift(&mut team);
+    team.ada.type_keys(&ESCAPE.to_string());
+    team.ada.wait_for_no("dialog");
+
+    drag(&mut team, &row(&id), -40);
+    lift(&mut team);
+    assert_eq!(team.ada.run("return location.search"), "", "a short swipe does nothing");
+    drag(&mut team, &row(&id), -120);
+    lift(&mut team);
+    team.ada.wait_for("[data-testid=thread] [data-testid=message]");
+    drag(&mut team, "[data-testid=thread] [data-testid=message]", 120);
+    lift(&mut team);
+    team.ada.wait_for_no("[data-testid=thread]");
+    drag(&mut team, &row(&id), 120);
+    lift(&mut team);
+    team.until("the list of conversations", r#"return one("sidebar").checkVisibility()"#);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and axe-core"]
+fn axe_finds_nothing_in_what_a_message_brings_and_in_its_dialogs() {
+    let mut team = Team::start();
+    let first = read_and_leave(&mut team, "general");
+    let text = format!("see {}", link(&team, "general", &first));
+    let id = team.post("general", &json!({ "text": text, "forward": first }));
+    team.post("general", &json!({ "text": "@ada look", "thread": first }));
+    team.ask("PUT", &format!("/v1/messages/{id}/reactions?name=tada"), &Value::Null);
+    team.ask_as_ada("PUT", &format!("/v1/messages/{id}/saved"), &json!({}));
+    let address = format!("{}/c/general", url(team.cluster.client_ports[0]));
+    drop(team.ada);
+    let mut audit = Audit::start();
+    sign_in_again(&mut audit.browser, &address, "ada");
+    audit.browser.until("live events", LIVE);
+    let (menu, close) = (r#"press("More actions")"#, r#"one("dialog").close()"#);
+    for _ in 0..2 {
+        audit.check(&[], "main:has([data-testid=quote]):has([data-testid=forwarded]):has([data-testid=in-threads])");
+        audit.check(&[menu], "[data-testid=actions]");
+        audit.check(&[r#"press("Forward")"#, r#"one("dialog [name=to]").click()"#], "[data-testid=forward] :checked");
+        audit.browser.run(r#"document.querySelector("dialog").close()"#);
+        audit.check(&[menu, r#"press("Who reacted")"#], "[data-testid=reactors]");
+        audit.check(&[close], "body:not(:has(dialog))");
+    }
+    audit.finish();
+}

@@ -1,13 +1,16 @@
 // The user's changes of stored messages. Each shows at once, and is taken back if the server refuses it.
 
 import { call, reasonOf, withQuery } from "../api/client.js";
+import { read, write } from "./keep.js";
 import { guessing, reread } from "./messages.js";
 import { notify } from "./notice.js";
-import { isAdmin, me, session } from "./session.js";
+import { confirmed, isAdmin, me, session } from "./session.js";
 /** @import { Guess, Message } from "./messages.js" */
 
 /** With their pauses, these attempts outlast the election of a primary. */
 const ATTEMPTS = 6;
+/** An older reaction could undo what the user has done on another device since. */
+const WAITING_MAX_MS = 20 * 3_600_000;
 
 /** The last change of each message. The next one waits for it, so that the order stays. @type {Map<string, Promise<unknown>>} */
 const last = new Map();
@@ -16,9 +19,9 @@ const last = new Map();
  * @param {string} id @param {Guess} guess @param {string} method @param {string} path @param {unknown} [body]
  * @returns {Promise<{ message: Message }>}
  */
-function change(id, guess, method, path, body) {
+function change(id, guess, method, path, body, attempts = ATTEMPTS) {
   const done = (last.get(id) ?? Promise.resolve()).then(() =>
-    call(method, `/v1/messages/${id}${path}`, body, ATTEMPTS)
+    call(method, `/v1/messages/${id}${path}`, body, attempts)
   );
   /** @type {Promise<unknown>} */
   const ended = done.catch(() => {}).then(() => last.get(id) === ended && last.delete(id));
@@ -57,8 +60,21 @@ export async function star({ id }, isOn) {
 /** @param {Message} message @param {string} name */
 const reactionOf = ({ reactions }, name) => reactions?.find((reaction) => reaction.name === name);
 
-/** @param {Message} message @param {string} name @param {boolean} isOn */
-export function react({ id }, name, isOn) {
+/** The reactions that the server has not answered yet. @returns {{ id: string, name: string, isOn: boolean, at: number }[]} */
+const waiting = () => read(`reactions:${me()}`, []);
+
+/** @param {ReturnType<typeof waiting>} all */
+const keepWaiting = (all) => write(`reactions:${me()}`, all.filter(({ at }) => Date.now() - at < WAITING_MAX_MS));
+
+confirmed.then(() => {
+  keepWaiting(waiting());
+  for (const one of waiting()) react(one, one.name, one.isOn, one.at);
+});
+
+/** It waits for the server, also across a reload. @param {{ id: string }} message @param {string} name @param {boolean} isOn */
+export function react({ id }, name, isOn, at = Date.now()) {
+  const isOther = (/** @type {{ id: string, name: string }} */ one) => one.id !== id || one.name !== name;
+  keepWaiting([...waiting().filter(isOther), { id, name, isOn, at }]);
   /** @type {Guess} */
   const guess = (message) => {
     const old = reactionOf(message, name) ?? { name, count: 0, users: [] };
@@ -68,7 +84,9 @@ export function react({ id }, name, isOn) {
     const next = all.map((one) => (one === old ? { name, users, count: old.count + (isOn ? 1 : -1) } : one));
     return { ...message, reactions: next.filter(({ count }) => count) };
   };
-  return change(id, guess, isOn ? "PUT" : "DELETE", withQuery("/reactions", { name })).catch(report);
+  return change(id, guess, isOn ? "PUT" : "DELETE", withQuery("/reactions", { name }), undefined, Infinity)
+    .catch((error) => notify(`Your reaction :${name}: was not ${isOn ? "added" : "removed"}. ${reasonOf(error)}`))
+    .finally(() => keepWaiting(waiting().filter((one) => isOther(one) || one.at !== at)));
 }
 
 /** A reaction of many people does not name all. If adding it changes nothing, the user had given it. @param {Message} message @param {string} name */
@@ -86,6 +104,10 @@ export async function toggleReaction(message, name) {
  */
 export const editMessage = ({ id }, body) =>
   change(id, (message) => ({ ...message, text: body.text }), "PATCH", "", body);
+
+/** @param {Message} message */
+export const removePreview = ({ id }) =>
+  change(id, (message) => ({ ...message, preview: undefined }), "DELETE", "/preview").catch(report);
 
 /** @param {Message} message */
 export async function deleteMessage({ id }) {

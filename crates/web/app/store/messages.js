@@ -1,7 +1,7 @@
 // Messages by id. Lists hold only ids, so a message looks the same wherever it is shown.
 
 import { channelApi, get, withQuery } from "../api/client.js";
-import { Table } from "../lib/signal.js";
+import { signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { needToo } from "./named.js";
 import { noteAuthor } from "./people.js";
@@ -27,6 +27,8 @@ const rereading = new Map();
 export const lastIds = new Map();
 /** Messages that have got a reply while they were not on the screen. @type {Set<string>} */
 const replied = new Set();
+/** Changes when a message loses its row, or gets it back. */
+export const removals = signal(0);
 let tick = 0;
 let hasThreads = true;
 
@@ -39,13 +41,18 @@ export function message(id) {
 /** As the server has told it. It asks for nothing, and the caller does not depend on it. @param {string} id */
 export const peekMessage = (id) => told.get(id);
 
+/** A deleted message keeps its row only as the way to its replies. @param {string} id */
+export const isGone = (id) => Boolean(shown.peek(id)?.deleted_at && !shown.peek(id)?.reply_count);
+
 /** Whether the channel's list has this message. @param {{ thread?: string | null, broadcast?: boolean }} message */
 export const isInChannel = ({ thread, broadcast }) => !thread || Boolean(broadcast) || !hasThreads;
 
 /** @param {string} id */
 function show(id) {
   const known = told.get(id);
+  const wasGone = isGone(id);
   if (known) shown.set(id, (guesses.get(id) ?? []).reduce((message, guess) => guess(message), known));
+  if (isGone(id) !== wasGone) removals.value = removals.peek() + 1;
 }
 
 /** @param {Plain & { copies?: number, storedAt?: number }} plain */

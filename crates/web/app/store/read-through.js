@@ -3,7 +3,7 @@
 import { isJoined } from "./joined.js";
 import { readPage } from "./messages.js";
 import { me } from "./session.js";
-import { hasUnread, justBefore, markRead, markUnread, mentionsIn, readUpTo } from "./unread.js";
+import { justBefore, markRead, markUnread, mentionsIn, readUpTo } from "./unread.js";
 
 const UNREAD_MAX = 100;
 
@@ -15,7 +15,7 @@ const passed = new Set();
  * @param {string} key @param {string[]} done
  */
 export async function readThrough(key, done = []) {
-  if (!isJoined(key) || !hasUnread(key)) return;
+  if (!isJoined(key)) return;
   const after = readUpTo(key);
   const page = await readPage(key, null, { order: "asc", after, limit: UNREAD_MAX }).catch(() => null);
   // The user may have marked a message as unread meanwhile.

@@ -6,7 +6,11 @@
 import { signal } from "../lib/signal.js";
 
 /** `/c/general/1.2?thread=3` has the screen "c" and the parts "general" and "1.2". */
-/** @typedef {{ address: string, path: string, screen: string, parts: string[], query: URLSearchParams, hash: string }} Route */
+/**
+ * `how` is "back" after Back or Forward, and "again" after a link to the address that was open.
+ * @typedef {{ address: string, path: string, screen: string, parts: string[], query: URLSearchParams, hash: string,
+ *   how?: "back" | "again" }} Route
+ */
 
 /** @param {string} part */
 function decoded(part) {
@@ -17,8 +21,8 @@ function decoded(part) {
   }
 }
 
-/** @returns {Route} */
-function current() {
+/** @param {Route["how"]} [how] @returns {Route} */
+function current(how) {
   const { pathname: path, search, hash } = location;
   const [screen = "", ...parts] = path.split("/").filter(Boolean).map(decoded);
   return {
@@ -28,6 +32,7 @@ function current() {
     parts,
     query: new URLSearchParams(search),
     hash: hash.slice(1),
+    how,
   };
 }
 
@@ -53,13 +58,14 @@ function closeOverlays() {
 /** Opens a screen, and closes all overlays. @param {string} address */
 export function go(address) {
   closeOverlays();
-  if (address !== route.peek().address) {
+  const isAgain = address === route.peek().address;
+  if (!isAgain) {
     // The guarded step lacks a change of the address that came later, such as a filter of the search.
     const method = step.isGuard && !step.isChanged ? "replaceState" : "pushState";
     step = { id: Math.random() };
     history[method](step, "", address);
   }
-  route.value = current();
+  route.value = current(isAgain ? "again" : undefined);
 }
 
 /** Changes the address without a step in the history. @param {string} address */
@@ -93,7 +99,7 @@ addEventListener("popstate", () => {
   step = history.state ?? { id: Math.random() };
   if (!left.isGuard || left.id !== step.id) {
     closeOverlays();
-    route.value = current();
+    route.value = current("back");
     return;
   }
   history.replaceState(step, "", route.peek().address);

@@ -4,7 +4,7 @@
 // - Messages that arrive during a read are added again after it, because its answer may be older.
 
 import { signal } from "../lib/signal.js";
-import { isInChannel, learnPosted, peekMessage, readPage, reread } from "./messages.js";
+import { isGone, isInChannel, learnPosted, peekMessage, readPage, reread } from "./messages.js";
 /** @import { Message } from "../api/types.js" */
 
 export const PAGE = 100;
@@ -33,6 +33,9 @@ function withId(window, id) {
 
 /** @param {Window} window @param {boolean} keepsNewest @param {number} max @returns {Window} */
 function trimmed(window, keepsNewest, max = WINDOW_MAX) {
+  if (window.ids.length <= max) return window;
+  // A window full of deleted messages would fill no screen, and its reader would load both ends in turn.
+  max += window.ids.filter(isGone).length;
   if (window.ids.length <= max) return window;
   if (keepsNewest) return { ...window, ids: window.ids.slice(-max), isAtStart: false };
   return { ...window, ids: window.ids.slice(0, max), isAtEnd: false };

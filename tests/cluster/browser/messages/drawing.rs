@@ -50,7 +50,7 @@ fn no_message_hides_the_others(team: &mut Team) {
     team.ada.click(button("Delete"));
     team.until("the question", r#"return one("confirm") !== undefined"#);
     team.ada.click(button("Delete"));
-    team.until("the deletion", r#"return all("message")[7].dataset.state === "deleted""#);
+    team.until("the deletion", r#"return texts().slice(6).join() === "~plain~,last""#);
 }
 
 fn links_show_their_real_host_and_names_are_only_names(team: &mut Team) {

@@ -1,19 +1,25 @@
-// Decides whether a message is drawn as cards, and loads their code on demand.
+// Decides what a message shows of its text, and loads the code of cards, forwards, previews and quotes on demand.
 //
 // The stored text of such a message repeats its blocks and attachments. Cards replace that text only if they hold all
 // its words, because a program can attach any `extras` to any text.
 
 import { h } from "../../lib/dom.js";
-import { signal } from "../../lib/signal.js";
+import { lazy } from "../../lib/lazy.js";
+import { typed } from "../../text/escape.js";
 import { Text } from "../text/text.js";
 import { holdsText, isPreview, isSmall, partsOf } from "./extras.js";
 
 /** @import { Child } from "../../lib/dom.js" */
+/** @import { Message } from "../../store/messages.js" */
 /** @import { Carrier } from "./extras.js" */
+
+/** The text of a forward without a comment. Programs and notifications show it. */
+export const NO_COMMENT = "Forwarded message";
 
 /** @type {WeakMap<Carrier, boolean>} */
 const known = new WeakMap();
-const drawer = signal(/** @type {typeof import("./cards.js") | undefined} */ (undefined));
+const cards = lazy(() => import("./cards.js"));
+const embeds = lazy(() => import("./embeds.js"), "views/cards/embeds.css");
 
 /** @param {Carrier} message */
 export function hasCards(message) {
@@ -33,11 +39,28 @@ export function ownText(message) {
 }
 
 /**
- * The text and the cards of a message. The stored text stands in their place until their code has loaded.
+ * The text and the cards of a message. The author's own words stand in their place until their code has loaded.
  * @param {{ message: Carrier, after?: Child }} props
  */
 export function Cards({ message, after }) {
-  if (drawer.value) return h(drawer.value.AllCards, { message, after });
-  import("./cards.js").then((loaded) => drawer.value = loaded, () => {});
-  return h(Text, { text: message.text, after });
+  const code = cards();
+  return code ? h(code.AllCards, { message, after }) : h(Text, { text: ownText(message), after });
 }
+
+/** @param {Message} message */
+const embedsOf = ({ forwarded, preview, text, deleted_at }) =>
+  !deleted_at && (forwarded || preview || /\/c\/[^/\s]{1,80}\/\d{10}\./.test(text)) ? embeds() : undefined;
+
+/** @param {{ message: Message }} props */
+export const Embeds = ({ message }) => embedsOf(message)?.allEmbeds(message);
+
+/** The text without what the rest of the message shows already. It may be empty. @param {Message} message */
+export function shownText(message) {
+  const { text, forwarded, files } = message;
+  const names = files?.map(({ name }) => name).join(", ");
+  if ((forwarded && text === NO_COMMENT) || (names && typed(text) === names)) return "";
+  return embedsOf(message)?.withoutQuoted(message) ?? text;
+}
+
+/** The words that stand for a message in a quote or a label. @param {Message} message */
+export const gistOf = (message) => message.text === NO_COMMENT && message.forwarded?.text || ownText(message);

@@ -2,13 +2,18 @@
 
 import { pickEmoji } from "../../emoji/pick.js";
 import { noteUse } from "../../emoji/recent.js";
+import { loadSheet } from "../../lib/lazy.js";
 import { sleep } from "../../lib/time.js";
 import { canEdit, deleteMessage, react, star, toggleReaction } from "../../store/actions.js";
 import { apps, loadApps } from "../../store/apps.js";
+import { summary } from "../../store/inbox.js";
+import { isSaved, setSaved } from "../../store/later.js";
 import { isInChannel } from "../../store/messages.js";
 import { channelPath, go, route } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { focusComposer } from "../composer/composer.js";
+import { isTouch } from "../composer/field.js";
+import { attempt } from "../ui/toast.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
 
@@ -30,6 +35,25 @@ export function openThread(id) {
 
 /** @param {Message} message */
 export const toggleStar = (message) => star(message, !message.starred_by.includes(me()));
+
+/** @param {Message} message */
+export const toggleSaved = ({ id }) => attempt(setSaved(id, !isSaved(id)));
+
+/** Only the replies of others can be new in a thread. @param {Message} message @param {Reader} reader */
+export const canMarkUnread = ({ thread, user }, { marker, place }) =>
+  marker.isKept || Boolean(place.thread && thread && summary.value && user !== me());
+
+/** @template T @param {Promise<T>} code */
+const styled = async (code) =>
+  (await Promise.all([code, ...["cards/embeds", "conversation/menus"].map((name) => loadSheet(`views/${name}.css`))]))[
+    0
+  ];
+
+/** @param {Message} message */
+export const forward = async (message) => (await styled(import("./forward.js"))).openForward(message);
+
+/** @param {Message} message */
+export const showReactors = async ({ id }) => (await styled(import("./reactors.js"))).openReactors(id);
 
 /** @param {Message} message @param {string} name */
 export function reactQuickly(message, name) {
@@ -54,18 +78,21 @@ export const copyText = async (text) => (await import("../ui/form.js")).copy(tex
 /** @param {Message} message */
 export const copyLink = (message) => copyText(new URL(linkOf(message), location.href).href);
 
-/** @param {Message} message */
-export async function askToDelete(message) {
+/** @param {Message} message @param {Reader} reader */
+export async function askToDelete(message, reader) {
   const { confirmed } = await import("../ui/dialog.js");
   const text = "Nobody can read it afterwards. This cannot be undone.";
-  if (await confirmed({ title: "Delete this message?", text, action: "Delete", danger: true })) deleteMessage(message);
+  if (!await confirmed({ title: "Delete this message?", text, action: "Delete", danger: true })) return;
+  // The focus would go with the row.
+  if (!isTouch()) focusComposer(reader.place);
+  deleteMessage(message);
 }
 
 /** Without a button, a long press has asked for it. @param {HTMLElement | null} button @param {Message} message @param {Reader} reader */
 export async function openActions(button, message, reader) {
   if (message.deleted_at) return;
   const shortcuts = apps.peek() ?? Promise.race([loadApps(), sleep(SHORTCUTS_MS)]);
-  const menus = await import("./menus.js");
+  const menus = await styled(import("./menus.js"));
   await shortcuts;
   menus.openMessageMenu(button, message, reader);
 }

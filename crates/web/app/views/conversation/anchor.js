@@ -114,11 +114,18 @@ export class Anchor {
     this.mark();
   }
 
-  /** Scrolls a row to the top or to the middle, as far as the list allows. @param {Element} row @param {"top" | "middle"} where */
+  /** Scrolls a row to the top, the middle or a height, as far as the list allows. @param {Element} row @param {"top" | "middle" | number} where */
   show(row, where) {
     const spare = this.scroller.clientHeight - row.getBoundingClientRect().height;
-    this.scroller.scrollTop += this.#topOf(row) - Math.max(DATE_PX, where === "top" ? 0 : spare / 2);
+    const top = typeof where === "number" ? where : Math.max(DATE_PX, where === "top" ? 0 : spare / 2);
+    this.scroller.scrollTop += this.#topOf(row) - top;
     this.mark();
+  }
+
+  /** The first message on the screen and its distance from the top, unless the reader is at the end. */
+  get place() {
+    const mark = this.#marks.find(({ element }) => element.hasAttribute("data-id"));
+    return mark && !this.isFollowing ? { id: mark.element.getAttribute("data-id") ?? "", top: mark.top } : undefined;
   }
 
   /** How many screens lie above and below the visible one. */

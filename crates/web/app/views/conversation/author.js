@@ -2,8 +2,9 @@
 
 import { h } from "../../lib/dom.js";
 import { showClock, showWhole } from "../../lib/time.js";
-import { emojiOf } from "../../emoji/emoji.js";
+import { Emoji, isEmoji } from "../../emoji/view.js";
 import { nameOf, person } from "../../store/people.js";
+import { StatusMark } from "../people/status.js";
 import { Avatar, guestMark } from "../ui/avatar.js";
 /** @import { Child } from "../../lib/dom.js" */
 
@@ -32,8 +33,9 @@ async function showProfile({ currentTarget }, handle) {
 /** @param {{ message: Authored }} props */
 export function MessageAvatar({ message }) {
   const name = message.extras?.icons?.emoji;
-  const emoji = isApp(message) && typeof name === "string" && emojiOf(name.replace(/^:|:$/g, ""));
-  return h(Avatar, { handle: message.user, app: isApp(message) }, emoji && h("span", { class: "pictured" }, emoji));
+  const bare = isApp(message) && typeof name === "string" && name.replace(/^:|:$/g, "");
+  const emoji = bare && isEmoji(bare) && h("span", { class: "pictured" }, h(Emoji, { name: bare }));
+  return h(Avatar, { handle: message.user, app: isApp(message) }, emoji);
 }
 
 /** @param {{ at: string, class?: string }} props */
@@ -59,6 +61,7 @@ export function MessageHead({ message, children }) {
     null,
     alias ? h("bdi", { class: "author cut", "data-testid": "alias" }, alias) : account,
     isApp(message) && h("span", { class: "tag", "data-testid": "bot" }, "App"),
+    !alias && person(user).status && h(StatusMark, { handle: user }),
     guestMark(user),
     alias && user !== WEBHOOKS && account,
     children ?? h(Clock, { at: message.posted_at }),

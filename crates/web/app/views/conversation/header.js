@@ -8,6 +8,7 @@ import { absenceOf, person, refreshPerson } from "../../store/people.js";
 import { isShared } from "../../store/session.js";
 import { unread } from "../../store/unread.js";
 import { Face } from "../people/presence.js";
+import { statusText } from "../people/status.js";
 import { BackButton } from "../shell/back.js";
 import { Line } from "../text/text.js";
 import { Avatar, guestMark } from "../ui/avatar.js";
@@ -40,8 +41,8 @@ function Names({ channel: key }) {
   const partner = partners.length === 1 && person(partners[0]);
   // No event tells that a person has joined, or was removed.
   useEffect(() => void (partner && refreshPerson(partner.handle)), [partners[0], unread.get(key)?.newest]);
-  const status = partner && (absenceOf(partner) || partner.status);
-  const notes = [status, address, days && `Messages are kept for ${counted(days, "day")}`].filter(Boolean).join(" · ");
+  const status = partner && (absenceOf(partner) || partner.status && statusText(partner.status));
+  const notes = [address, days && `Messages are kept for ${counted(days, "day")}`].filter(Boolean).join(" · ");
   return h(
     "div",
     { class: "names" },
@@ -54,7 +55,8 @@ function Names({ channel: key }) {
       partner && guestMark(partner.handle),
     ),
     topic && h("p", { class: "topic cut", title: topic, "data-testid": "topic" }, h(Line, { text: topic })),
-    notes && h("p", { class: topic ? "topic cut wide-only" : "topic cut" }, notes),
+    (status || notes) &&
+      h("p", { class: topic ? "topic cut wide-only" : "topic cut" }, status, status && notes && " · ", notes),
   );
 }
 

@@ -1,9 +1,21 @@
 // The keys in a list of messages. Commands act only after Tab or Shift+Tab has led into the list.
 
 import { canDelete } from "../../store/actions.js";
+import { summary } from "../../store/inbox.js";
 import { message as messageOf } from "../../store/messages.js";
 import { focus } from "../ui/pointer.js";
-import { askToDelete, canReply, copyLink, edit, openThread, pickReaction, toggleStar } from "./actions.js";
+import {
+  askToDelete,
+  canMarkUnread,
+  canReply,
+  copyLink,
+  edit,
+  forward,
+  openThread,
+  pickReaction,
+  toggleSaved,
+  toggleStar,
+} from "./actions.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
 
@@ -15,9 +27,11 @@ function actionsOf(message, row, reader) {
     r: isThere && (() => pickReaction(/** @type {HTMLElement | null} */ (row.querySelector(".to-react")), message)),
     s: isThere && (() => toggleStar(message)),
     e: () => edit(message, reader),
-    u: reader.marker.isKept && (() => reader.marker.markUnread(message.id)),
+    f: isThere && (() => forward(message)),
+    l: isThere && Boolean(summary.value) && (() => toggleSaved(message)),
+    u: canMarkUnread(message, reader) && (() => reader.marker.markUnread(message.id)),
     c: () => copyLink(message),
-    Delete: canDelete(message) && (() => askToDelete(message)),
+    Delete: canDelete(message) && (() => askToDelete(message, reader)),
   };
 }
 

@@ -3,13 +3,16 @@
 import { Fragment, h, memo } from "../../lib/dom.js";
 import { useEffect, useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { lazy } from "../../lib/lazy.js";
 import { showDay, showWeekday } from "../../lib/time.js";
 import { ephemeralsIn } from "../../store/apps.js";
 import { labelOf } from "../../store/channels.js";
 import { message as messageOf, peekMessage } from "../../store/messages.js";
 import { pendingIn } from "../../store/outbox.js";
+import { route } from "../../store/router.js";
 import { me } from "../../store/session.js";
-import { openActions } from "./actions.js";
+import { isTouch } from "../composer/field.js";
+import { openActions, showReactors } from "./actions.js";
 import { aliasOf } from "./author.js";
 import { Beginning } from "./beginning.js";
 import { EphemeralRow } from "./ephemeral.js";
@@ -25,6 +28,17 @@ import { counted } from "./words.js";
 /** @import { Entry } from "../../store/outbox.js" */
 /** @import { Item } from "./layout.js" */
 /** @import { Reader } from "./reader.js" */
+
+/** From this number on, the line "New" counts its messages. */
+const COUNTED_MIN = 10;
+
+const news = lazy(() => import("./news.js"));
+
+/** @param {Reader} reader */
+function newLine({ marker }) {
+  const { count, words } = marker.countFrom(marker.newFrom.value);
+  return h("div", { key: "new", class: "rule new", "data-testid": "unread-line" }, count < COUNTED_MIN ? "New" : words);
+}
 
 /** A feed may hold no button between its articles. Keyboards and screen readers jump from the conversation's menu. */
 const Day = memo((/** @type {{ at: number, name: string, reader: Reader }} */ { at, name, reader }) => {
@@ -66,7 +80,7 @@ function rows(reader, messages, ephemerals, entries, first) {
   const laid = layOut(items, reader.marker.firstNew(), first ? Date.parse(first.posted_at) : undefined);
   return laid.flatMap(({ item: { id, at, entry, ephemeral }, startsDay, isFirstNew, isContinued }) => [
     ...startsDay ? [h(Day, { key: `day ${id}`, at, name: showDay(at), reader })] : [],
-    ...isFirstNew ? [h("div", { key: "new", class: "rule new", "data-testid": "unread-line" }, "New")] : [],
+    ...isFirstNew ? [newLine(reader)] : [],
     ephemeral
       ? h(EphemeralRow, { key: id, message: ephemeral })
       : entry
@@ -131,40 +145,45 @@ function Jump({ reader }) {
     icon("down"),
     missed ? `${missed} new` : "Jump to latest",
   ]);
-  return h("div", { class: "over-end" }, button);
+  const code = leftAt !== null && reader.marker.items.length > 0 && news();
+  return h("div", { class: "over-end" }, code && h(code.NextMention, { reader }), button);
 }
 
 /** @param {{ reader: Reader }} props */
 function UnreadAbove({ reader }) {
   const { marker } = reader;
   useEffect(() => reader.hearOfPosition(), [marker.position, marker.items.length]);
-  return marker.hasUnreadAbove.value && h(
-    "div",
-    { class: "over-start" },
-    h("div", { class: "unread-above" }, [
-      h("span", { class: "cut" }, "Unread messages above"),
-      h("button", { type: "button", onClick: () => reader.toUnread() }, "Go there"),
-      h("button", { type: "button", title: "Shift+Esc", onClick: () => marker.markAllRead() }, "Mark as read"),
-    ]),
-  );
+  const code = marker.hasUnreadAbove.value && news();
+  return code && h(code.UnreadAbove, { reader });
+}
+
+/** @param {{ reader: Reader }} props */
+function InThreads({ reader }) {
+  const code = !reader.place.thread && !route.value.query.has("thread") && reader.marker.items.length > 0 && news();
+  return code && h(code.InThreads, { reader });
 }
 
 /** A reader belongs to one list for its whole life. */
 export const List = memo((/** @type {{ reader: Reader }} */ { reader }) => {
   const scroller = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => {
-    if (!scroller.current) return;
-    onLongPress(scroller.current, (target) => {
+    const list = scroller.current;
+    if (!list) return;
+    if (isTouch()) import("./swipe.js").then(({ listenToSwipes }) => listenToSwipes(list, reader), () => {});
+    onLongPress(list, (target) => {
       const message = peekMessage(target.closest("article")?.dataset.id ?? "");
-      if (message) openActions(null, message, reader);
+      if (message && target.closest("[data-testid=reaction]")) showReactors(message);
+      else if (message) openActions(null, message, reader);
     });
-    return reader.open(scroller.current);
+    return reader.open(list);
   }, []);
+  useEffect(() => route.subscribe(() => route.peek().how === "again" && reader.toTarget()), []);
   return h(
     Fragment,
     null,
     h(UnreadAbove, { reader }),
     h("div", { class: "scroll feed", "data-testid": "messages", ref: scroller }, h(Rows, { reader })),
     h(Jump, { reader }),
+    h(InThreads, { reader }),
   );
 });

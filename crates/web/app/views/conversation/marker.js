@@ -1,10 +1,10 @@
 // The read position of an open conversation or thread, and its line "New". A visitor who has not joined has neither.
 
 import { signal } from "../../lib/signal.js";
-import { markDone, markThreadRead, mayBeCut, newItems, undoDone } from "../../store/inbox.js";
+import { markDone, markThreadRead, mayBeCut, newItems, skipUnread, undoDone } from "../../store/inbox.js";
 import { isJoined } from "../../store/joined.js";
 import { mentionsMe } from "../../store/mentions.js";
-import { peekMessage } from "../../store/messages.js";
+import { isGone, peekMessage } from "../../store/messages.js";
 import { me } from "../../store/session.js";
 import {
   hasUnread,
@@ -19,15 +19,19 @@ import {
 } from "../../store/unread.js";
 import { Seen } from "./seen.js";
 import { isWatching } from "./watching.js";
+import { counted } from "./words.js";
 /** @import { Timeline } from "../../store/timeline.js" */
 
-/** @param {string} id */
-const isOwn = (id) => peekMessage(id)?.user === me();
+/** Own and deleted messages are never new. @param {string} id */
+const isOld = (id) => peekMessage(id)?.user === me() || isGone(id);
 
 export class Marker {
   /** The line stands behind this id, until the user leaves. */
   newFrom = signal(/** @type {string | null} */ (null));
   hasUnreadAbove = signal(false);
+  /** The ids at the edges of the screen. */
+  firstVisible = signal("");
+  lastVisible = signal("");
   /** The position that this view has seen or set last. @type {string | null} */
   known = null;
   /** After "Mark as unread", reading goes on only at the next visit. */
@@ -72,14 +76,27 @@ export class Marker {
   firstNew() {
     const from = this.newFrom.value;
     const { ids, isAtStart } = this.timeline.window.peek();
-    return from && (isAtStart || ids[0] <= from) ? ids.find((id) => id > from && !isOwn(id)) : undefined;
+    return from && (isAtStart || ids[0] <= from) ? ids.find((id) => id > from && !isOld(id)) : undefined;
+  }
+
+  /** The new messages behind a position. The window may lack some, and the words then say "100+". @param {string | null} from */
+  countFrom(from) {
+    const { ids, isAtStart, isAtEnd } = this.timeline.window.value;
+    const count = ids.filter((id) => id > (from ?? id) && !isOld(id)).length;
+    const isAll = isAtEnd && (isAtStart || ids[0] <= (from ?? ""));
+    return { count, words: isAll ? counted(count, "new message") : `${count}+ new messages` };
+  }
+
+  /** The user has scrolled to the end. That reads all up to the first item of the inbox that was not seen. */
+  reachEnd() {
+    if (this.isKept && !this.#isHeld && !this.timeline.isStale && isWatching()) skipUnread(this.key, true);
   }
 
   /** Messages that arrive before the user's eyes get no line. @param {string | undefined} shown @param {string | null} newest */
   skipLine(shown, newest) {
     const from = this.newFrom.peek();
     const hasLine = from &&
-      this.timeline.window.peek().ids.some((id) => id > from && id <= (shown ?? "") && !isOwn(id));
+      this.timeline.window.peek().ids.some((id) => id > from && id <= (shown ?? "") && !isOld(id));
     if (newest && this.isKept && !this.#isHeld && !hasLine) this.newFrom.value = newest;
   }
 
@@ -88,6 +105,7 @@ export class Marker {
    * @returns {boolean} whether to look again soon
    */
   look(visible) {
+    if (visible.length) [this.firstVisible.value, this.lastVisible.value] = [visible[0], visible[visible.length - 1]];
     if (this.#isHeld) return false;
     const isWaiting = this.#seen.look(isWatching() ? visible : [], performance.now());
     if (this.isKept) this.#readConversation(visible, isWaiting);
@@ -104,7 +122,7 @@ export class Marker {
   #advance(position) {
     const { window, isStale, completeTo } = this.timeline;
     const { ids, isAtStart } = window.peek();
-    return !isStale && this.#seen.advance({ ids: ids.filter((id) => id <= completeTo), isAtStart }, position, isOwn);
+    return !isStale && this.#seen.advance({ ids: ids.filter((id) => id <= completeTo), isAtStart }, position, isOld);
   }
 
   #readThread() {
@@ -121,23 +139,29 @@ export class Marker {
     const next = this.#advance(readUpTo(this.key));
     if (next) markRead(this.key, next);
     // The newest message of the conversation may be one that the list does not show.
-    const isAllSeen = window.isAtEnd && isWatching() && !isWaiting && visible.includes(window.ids.at(-1) ?? "");
+    const last = window.ids.findLast((id) => !isGone(id));
+    const isAllSeen = window.isAtEnd && isWatching() && !isWaiting && (!last || visible.includes(last));
     const newest = unread.peek(this.key)?.newest ?? "";
     if (isAllSeen && hasUnread(this.key) && readUpTo(this.key) >= (window.ids.at(-1) ?? "") && newest !== this.#told) {
       passUnshown(this.key, this.#told = newest);
     }
     const read = this.known = this.position;
-    const isSkipped = (/** @type {string} */ id) => id > (read ?? id) && id < visible[0] && !isOwn(id);
+    const isSkipped = (/** @type {string} */ id) => id > (read ?? id) && id < visible[0] && !isOld(id);
     if (!isWaiting) this.hasUnreadAbove.value = window.ids.some(isSkipped);
   }
 
-  /** @param {string} id the first message that is to be unread */
-  markUnread(id) {
-    const { ids } = this.timeline.window.peek();
+  hold() {
     this.#isHeld = true;
     this.hasUnreadAbove.value = false;
     this.#seen.forget();
-    const later = ids.filter((other) => other >= id && !isOwn(other)).flatMap((other) => peekMessage(other) ?? []);
+  }
+
+  /** @param {string} id the first message that is to be unread */
+  async markUnread(id) {
+    if (this.timeline.thread) return (await import("./unread-reply.js")).markReplyUnread(id, this);
+    const { ids } = this.timeline.window.peek();
+    this.hold();
+    const later = ids.filter((other) => other >= id && !isOld(other)).flatMap((other) => peekMessage(other) ?? []);
     markUnread(this.key, ids[ids.indexOf(id) - 1] ?? NOTHING_READ, later.filter(mentionsMe).length);
     undoDone(id);
     this.begin();

@@ -2,26 +2,39 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { canDelete, canEdit } from "../../store/actions.js";
+import { canDelete, canEdit, removePreview } from "../../store/actions.js";
 import { runShortcut, shortcutsOf } from "../../store/apps.js";
 import { channel, isDirect, partnersOf } from "../../store/channels.js";
 import { levelOf, setLevel, summary } from "../../store/inbox.js";
 import { isJoined, setClosed } from "../../store/joined.js";
+import { isSaved, later, remind, reminderOf } from "../../store/later.js";
 import { channelPath, go } from "../../store/router.js";
 import { isShared, me } from "../../store/session.js";
 import { hasUnread } from "../../store/unread.js";
 import { typed } from "../../text/escape.js";
-import { ownText } from "../cards/content.js";
+import { gistOf } from "../cards/content.js";
 import { leaveChannel } from "../channels/actions.js";
 import { mayAddPeople, mayChange } from "../channels/rights.js";
 import { quote } from "../composer/composer.js";
-import { save } from "../inbox/marks.js";
+import { chooseTime } from "../later/times.js";
 import { Line } from "../text/text.js";
-
 import { isPhone } from "../ui/layer.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
-import { askToDelete, canReply, copyLink, copyText, edit, openThread, pickReaction, toggleStar } from "./actions.js";
+import {
+  askToDelete,
+  canMarkUnread,
+  canReply,
+  copyLink,
+  copyText,
+  edit,
+  forward,
+  openThread,
+  pickReaction,
+  showReactors,
+  toggleSaved,
+  toggleStar,
+} from "./actions.js";
 import { MessageAvatar, MessageHead } from "./author.js";
 import { addPeople, showDates, showDetails, starsPath } from "./ways.js";
 import { storedOn } from "./message.js";
@@ -48,7 +61,7 @@ function head(message, close) {
       h(MessageAvatar, { message }),
       h("div", { class: "body" }, [
         h(MessageHead, { message }, receipt),
-        h("div", { class: "text cut" }, h(Line, { text: message.text.slice(0, 300), inert: true })),
+        h("div", { class: "text cut" }, h(Line, { text: gistOf(message).slice(0, 300), inert: true })),
       ]),
     ]),
     h("div", { class: "quick" }, [
@@ -67,13 +80,27 @@ const shortcuts = ({ id }) =>
     run: () => attempt(runShortcut(one, id)),
   }));
 
+/** @param {HTMLElement | null} button @param {Message} message */
+async function askForReminder(button, { id }) {
+  const remove = reminderOf(id) && { label: "Remove the reminder", run: () => attempt(remind(id, null)) };
+  const at = await chooseTime(button, "remind", [remove]);
+  if (at) attempt(remind(id, at));
+}
+
+/** A star is public, unlike Slack's, so its item says so. @param {Message} message @returns {Item} */
+function starItem(message) {
+  const run = () => toggleStar(message);
+  if (message.starred_by.includes(me())) return { label: "Remove your star", icon: "star", run };
+  const label = `Star for the ${isDirect(message.channel) ? "conversation" : "channel"}`;
+  return { label, icon: "star", hint: h("span", { class: "meta below", "data-note": "Everybody here sees it" }), run };
+}
+
 /** @param {HTMLElement | null} button @param {Message} message @param {Reader} reader */
 export function openMessageMenu(button, message, reader) {
   const { place, marker } = reader;
+  const { id } = message;
   const isWhole = isPhone() || matchMedia("(pointer: coarse)").matches || !button;
   const hint = (/** @type {string} */ key) => !isWhole && h("kbd", { "aria-hidden": true, "data-key": key });
-  const star = message.starred_by.includes(me()) ? "Remove star" : "Star";
-  const thread = message.thread ?? message.id;
   openMenu(button, {
     label: "Message actions",
     testid: "actions",
@@ -81,21 +108,29 @@ export function openMessageMenu(button, message, reader) {
     head: isWhole ? (close) => head(message, close) : undefined,
     items: () => [
       isWhole && canReply(message, reader) &&
-      { label: "Reply in thread", icon: "thread", run: () => openThread(thread) },
+      { label: "Reply in thread", icon: "thread", run: () => openThread(message.thread ?? id) },
       canEdit(message) && { label: "Edit", icon: "edit", hint: hint("E"), run: () => edit(message, reader) },
-      !channel(place.channel).archived && { label: "Quote", icon: "reply", run: () => quote(place, message) },
-      marker.isKept &&
-      { label: "Mark as unread", icon: "unread", hint: hint("U"), run: () => marker.markUnread(message.id) },
-      summary.value && { label: "Save for later", icon: "clock", run: () => save([message.id]) },
-      "-",
-      isWhole && { label: star, icon: "star", run: () => toggleStar(message) },
-      { label: "Copy text", icon: "copy", run: () => copyText(typed(ownText(message))) },
+      { label: "Forward", icon: "share", hint: hint("F"), run: () => forward(message) },
+      !channel(place.channel).archived && { label: "Quote", icon: "quote", run: () => quote(place, message) },
+      { label: "Copy text", icon: "copy", run: () => copyText(typed(gistOf(message))) },
       { label: "Copy link", icon: "link", hint: hint("C"), run: () => copyLink(message) },
+      "-",
+      isWhole && summary.value &&
+      { label: isSaved(id) ? "Remove from Later" : "Save for later", icon: "later", run: () => toggleSaved(message) },
+      later.value &&
+      { label: "Remind me", icon: "clock", hint: icon("forward"), run: () => askForReminder(button, message) },
+      canMarkUnread(message, reader) &&
+      { label: "Mark as unread", icon: "unread", hint: hint("U"), run: () => marker.markUnread(id) },
+      "-",
+      starItem(message),
+      message.reactions.length > 0 && { label: "Who reacted", icon: "smile", run: () => showReactors(message) },
       "-",
       ...shortcuts(message),
       "-",
+      message.preview && canDelete(message) &&
+      { label: "Remove the preview", icon: "close", run: () => removePreview(message) },
       canDelete(message) &&
-      { label: "Delete", icon: "delete", danger: true, hint: hint("Del"), run: () => askToDelete(message) },
+      { label: "Delete", icon: "delete", danger: true, hint: hint("Del"), run: () => askToDelete(message, reader) },
     ],
   });
 }

@@ -3,14 +3,16 @@
 import { h, memo } from "../../lib/dom.js";
 import { useEffect, useErrorBoundary, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { lazy } from "../../lib/lazy.js";
 import { showClock, showWhole } from "../../lib/time.js";
 import { cluster } from "../../store/connection.js";
 import { hasUnsavedEdit } from "../../store/edits.js";
+import { isSaved, reminderOf } from "../../store/later.js";
 import { mentionsMe } from "../../store/mentions.js";
 import { message as messageOf } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { me } from "../../store/session.js";
-import { Cards, hasCards } from "../cards/content.js";
+import { Cards, Embeds, gistOf, hasCards, shownText } from "../cards/content.js";
 import { focusComposer } from "../composer/composer.js";
 import { Editor } from "../composer/editor.js";
 import { Attachments } from "../files/attachments.js";
@@ -19,11 +21,14 @@ import { authorOf, Clock, MessageAvatar, MessageHead } from "./author.js";
 import { Toolbar } from "./toolbar.js";
 import { Under } from "./under.js";
 import { counted } from "./words.js";
+/** @import { Child } from "../../lib/dom.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
 
 const JUST_STORED_MS = 4_000;
 const LABEL_MAX = 200;
+
+const times = lazy(() => import("../later/when.js"));
 
 /** One copy is a warning only if the cluster should have more. @param {number} copies */
 const lacksCopy = (copies) => copies === 1 && (cluster.peek()?.nodes.length ?? 0) > 1;
@@ -76,22 +81,37 @@ function labelOf(message) {
   return [
     authorOf(message),
     showClock(message.posted_at),
-    message.deleted_at ? "deleted" : spokenText(message.text.slice(0, 10 * LABEL_MAX)).slice(0, LABEL_MAX),
+    message.deleted_at ? "deleted" : spokenText(gistOf(message).slice(0, 10 * LABEL_MAX)).slice(0, LABEL_MAX),
     reactions && counted(reactions, "reaction"),
     message.reply_count && counted(message.reply_count, "reply", "replies"),
   ].filter(Boolean).join(", ");
 }
 
-/** @param {Message} message @param {boolean} isLastOwn */
-function content(message, isLastOwn) {
-  const { text, edited_at: editedAt, copies, storedAt = 0 } = message;
-  if (message.deleted_at) return h("p", { class: "gone" }, icon("delete", "s"), "This message was deleted");
+/** "edited" and the receipt. @param {Message} message @param {boolean} isLast */
+function notesOf({ edited_at: editedAt, copies, storedAt = 0 }, isLast) {
   const edited = editedAt &&
     h("span", { class: "edited", title: showWhole(editedAt), "data-testid": "edited" }, "edited");
-  const after = (edited || copies)
-    ? [edited, copies ? h(Receipt, { copies, storedAt, isLast: isLastOwn }) : null]
-    : null;
-  return hasCards(message) ? h(Cards, { message, after }) : h(Text, { text, after });
+  return (edited || copies) ? [edited, copies ? h(Receipt, { copies, storedAt, isLast }) : null] : null;
+}
+
+/** @param {Message} message @param {Child} editor @param {boolean} isLastOwn */
+function content(message, editor, isLastOwn) {
+  if (message.deleted_at) return h("p", { class: "gone" }, icon("delete", "s"), "This message was deleted");
+  const [text, after] = [shownText(message), notesOf(message, isLastOwn)];
+  const words = editor || (hasCards(message) ? h(Cards, { message, after }) : text && h(Text, { text, after }));
+  return [
+    words,
+    message.files?.length ? h(Attachments, { files: message.files }) : null,
+    h(Embeds, { message }),
+    !words && after && h("div", { class: "notes" }, after),
+  ];
+}
+
+/** @param {string} id */
+function savedMark(id) {
+  const at = reminderOf(id);
+  const when = at && times()?.showWhen(at);
+  return h("p", { class: "saved-mark", "data-testid": "saved" }, icon("later"), "Saved", when && ` · ${when}`);
 }
 
 /** @param {Message} message @param {Reader} reader */
@@ -105,6 +125,7 @@ function unsavedNote({ id }, reader) {
 /** @param {Message} message @param {Props} props */
 function body(message, { reader, isContinued, isLastOwn, isEdited }) {
   const isInThread = Boolean(reader.place.thread);
+  const saved = isSaved(message.id) && !message.deleted_at && savedMark(message.id);
   const onClose = () => {
     reader.editing.value = null;
     focusComposer(reader.place);
@@ -112,11 +133,11 @@ function body(message, { reader, isContinued, isLastOwn, isEdited }) {
   return h(
     "div",
     { class: "body" },
-    !isContinued && h(MessageHead, { message }),
+    !isContinued && h(MessageHead, { message }, h(Clock, { at: message.posted_at }), saved),
+    isContinued && saved,
     message.thread && !isInThread && h(Origin, { message }),
-    isEdited && !message.deleted_at ? h(Editor, { message, onClose }) : content(message, isLastOwn),
+    content(message, isEdited && h(Editor, { message, onClose }), isLastOwn),
     !isEdited && !message.deleted_at && hasUnsavedEdit(message.id) && unsavedNote(message, reader),
-    message.files?.length ? h(Attachments, { files: message.files }) : null,
     h(Under, { message, isInThread }),
   );
 }

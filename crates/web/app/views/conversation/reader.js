@@ -2,7 +2,8 @@
 
 import { signal } from "../../lib/signal.js";
 import { isDirect } from "../../store/channels.js";
-import { peekMessage } from "../../store/messages.js";
+import { isGone, peekMessage, removals } from "../../store/messages.js";
+import { route } from "../../store/router.js";
 import { openTimeline, timelineOf } from "../../store/timelines.js";
 import { NOTHING_READ } from "../../store/unread.js";
 import { Anchor } from "./anchor.js";
@@ -14,7 +15,7 @@ import { isInFront, isWatching } from "./watching.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Span } from "./span.js" */
 
-/** @typedef {"target" | "day" | "new" | "end"} Goal */
+/** @typedef {"target" | "day" | "back" | "new" | "end"} Goal */
 
 /** More messages load when less than this many screens remain. */
 const SCREENS_AHEAD = 2;
@@ -23,6 +24,9 @@ const LOOK_EVERY_MS = 130;
 const OPENING_MS = 3_000;
 /** After this time without the first unread message, the list shows the messages that the browser has. */
 const TIMEOUT_MS = 500;
+
+/** Where the user has left each list, for Back. @type {Map<string, Anchor["place"]>} */
+const places = new Map();
 
 export class Reader {
   /** The message that is being edited. */
@@ -39,6 +43,8 @@ export class Reader {
   #goal = null;
   /** The message of the goal "day". */
   #dayStart = "";
+  /** The place of the goal "back". @type {Anchor["place"]} */
+  #left;
   /** @type {Span | null} */
   #span = null;
   #drawn = { reachesStart: false, reachesEnd: false, isWhole: false };
@@ -66,11 +72,14 @@ export class Reader {
     const read = this.marker.begin();
     // A new member's first visit must not begin years back. The bar "Unread messages above" leads there.
     const readUpTo = read === NOTHING_READ && !isDirect(this.place.channel) ? null : read;
-    const { isShown, loaded, close } = openTimeline(this.timeline, { target: this.target, readUpTo });
-    const goal = this.target ? "target" : "new";
+    const name = `${this.place.channel} ${this.place.thread} ${this.target}`;
+    const left = this.#left = route.peek().how === "back" ? places.get(name) : undefined;
+    const target = left?.id ?? this.target;
+    const { isShown, loaded, close } = openTimeline(this.timeline, { target, readUpTo });
+    const goal = left ? "back" : target ? "target" : "new";
     if (isShown) this.#aim(goal);
     this.#jump(goal, loaded);
-    const showKept = () => this.#isLoading && !this.#span && !this.target && this.#aim("end");
+    const showKept = () => this.#isLoading && !this.#span && !target && this.#aim("end");
     const timeout = setTimeout(showKept, TIMEOUT_MS);
     const ended = new AbortController();
     const options = { signal: ended.signal, passive: true };
@@ -80,12 +89,17 @@ export class Reader {
     };
     const sizes = new ResizeObserver(moved);
     for (const element of [scroller, ...scroller.children]) sizes.observe(element);
-    scroller.addEventListener("scroll", moved, options);
+    scroller.addEventListener("scroll", () => {
+      const wasAway = !anchor.isFollowing;
+      moved();
+      if (wasAway && anchor.isFollowing) this.marker.reachEnd();
+    }, options);
     for (const type of ["wheel", "touchmove", "keydown", "pointerdown"]) {
       scroller.addEventListener(type, () => this.#openedAt = -Infinity, options);
     }
     for (const type of ["focus", "blur", "visibilitychange"]) addEventListener(type, () => this.#look(), options);
     return () => {
+      places.set(name, anchor.place);
       this.anchor = undefined;
       clearTimeout(timeout);
       ended.abort();
@@ -128,7 +142,11 @@ export class Reader {
     this.#jump("new", isLoaded ? Promise.resolve() : this.timeline.loadAround(read));
   }
 
-  /** Scrolls to the first message of a day. @param {string} id */
+  toTarget() {
+    if (this.target) this.#jump("target", this.timeline.loadAround(this.target));
+  }
+
+  /** Scrolls to a message, such as the first one of a day. @param {string} id */
   toDay(id) {
     this.#openedAt = -Infinity;
     this.#dayStart = id;
@@ -137,12 +155,13 @@ export class Reader {
 
   /** The read position has changed. */
   hearOfPosition() {
-    const isOpening = performance.now() - this.#openedAt < OPENING_MS && !this.target;
+    const isOpening = performance.now() - this.#openedAt < OPENING_MS && !this.target && !this.#left;
     if (isOpening && this.marker.position !== this.marker.known) this.toUnread();
     else this.#look();
   }
 
   get #goalId() {
+    if (this.#goal === "back") return this.#left?.id ?? null;
     return this.#goal === "target" ? this.target : this.#goal === "day" ? this.#dayStart : null;
   }
 
@@ -150,9 +169,12 @@ export class Reader {
   choose(ids) {
     const { isAtStart, isAtEnd, status } = this.timeline.window.value;
     this.turn.value;
+    removals.value;
     this.anchor?.beforeDrawing();
     const isPlaced = status === "ready" && Boolean(this.#span || this.#goal || !this.#isLoading);
-    const all = /** @type {Message[]} */ (isPlaced ? ids.map(peekMessage).filter(Boolean) : []);
+    // A link to a deleted message says what became of it.
+    const hasRow = (/** @type {string} */ id) => !isGone(id) || id === this.target;
+    const all = /** @type {Message[]} */ (isPlaced ? ids.filter(hasRow).map(peekMessage).filter(Boolean) : []);
     const last = all.at(-1)?.id ?? null;
     const isFollowing = this.#goal ? this.#goal === "end" : this.anchor?.isFollowing && isAtEnd;
     if (isFollowing && !this.#isLoading && !this.timeline.isStale && isWatching()) {
@@ -185,15 +207,16 @@ export class Reader {
     const row = line || this.rowOf(this.#goalId);
     // At the top, the bar "Unread messages above" would cover the start of an unread day.
     const isUnread = this.#goal === "day" && this.#dayStart > (this.marker.known ?? this.#dayStart);
-    if (row) anchor.show(row, this.#goal === "target" || isUnread ? "middle" : "top");
+    const height = this.#goal === "back" ? this.#left?.top : undefined;
+    if (row) anchor.show(row, height ?? (this.#goal === "target" || isUnread ? "middle" : "top"));
     else anchor.toEnd();
     // Until the rows below are drawn, the list may be too short to scroll there.
     if (this.#drawn.isWhole || this.#goal === "end" || anchor.isFollowing || scroller.scrollTop < 0) this.#goal = null;
   }
 
-  /** @param {string | null} id @returns {HTMLElement | undefined} */
+  /** The row of a message, or the next one if it was deleted. @param {string | null} id @returns {HTMLElement | undefined} */
   rowOf(id) {
-    return [...this.anchor?.articles ?? []].find((row) => row.dataset.id === id);
+    return id ? [...this.anchor?.articles ?? []].find((row) => (row.dataset.id ?? "") >= id) : undefined;
   }
 
   #follow() {

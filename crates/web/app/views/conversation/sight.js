@@ -37,9 +37,9 @@ export class Sight {
 export const textOf = (row) =>
   (row.querySelector(".text, .cards") ?? row.querySelector(".body") ?? row).getBoundingClientRect();
 
-/** The mentions of the reader. One in the folded part of a text is nowhere. @param {Element} row @returns {Extent[]} */
+/** The mentions of the reader. One in the folded part of a text is nowhere, and one in a forward is none. @param {Element} row @returns {Extent[]} */
 export const mentionsIn = (row) =>
-  [...row.querySelectorAll(".text .mention.you, .text .hides-you")].map((one) =>
+  [...row.querySelectorAll(":is(.mention.you, .hides-you):is(.text *):not(.forwarded *)")].map((one) =>
     one.matches(".hides-you") ? { top: Infinity, bottom: Infinity } : one.getBoundingClientRect()
   );
 

@@ -3,10 +3,11 @@
 import { h } from "../../lib/dom.js";
 import { useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { emojiOf } from "../../emoji/emoji.js";
 import { oftenUsed } from "../../emoji/recent.js";
-import { me } from "../../store/session.js";
-import { canReply, openActions, openThread, pickReaction, reactQuickly, toggleStar } from "./actions.js";
+import { Emoji, isEmoji } from "../../emoji/view.js";
+import { isSaved } from "../../store/later.js";
+import { isShared, me } from "../../store/session.js";
+import { canReply, openActions, openThread, pickReaction, reactQuickly, toggleSaved, toggleStar } from "./actions.js";
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
@@ -26,11 +27,11 @@ export function quickReaction(message, name, before) {
     title: `:${name}:`,
     "aria-label": `React with ${name}`,
   };
-  return h("button", { ...props, tabindex: before ? undefined : -1, onClick }, emojiOf(name));
+  return h("button", { ...props, tabindex: before ? undefined : -1, onClick }, h(Emoji, { name }));
 }
 
 /** The often used reactions that have a picture. @param {number} count */
-export const quickNames = (count) => oftenUsed().filter(emojiOf).slice(0, count);
+export const quickNames = (count) => oftenUsed().filter(isEmoji).slice(0, count);
 
 /** @param {KeyboardEvent} event */
 function moveFocus(event) {
@@ -68,7 +69,10 @@ export function Toolbar({ message, reader, isMet }) {
     isMet && h("span", { class: "divider" }),
     tool("react", "React", "R", (button) => pickReaction(button, message)),
     canReply(message, reader) && tool("thread", "Reply in thread", "T", () => openThread(thread)),
-    tool("star", "Star", "S", () => toggleStar(message), { "aria-pressed": isStarred }),
+    // An open cluster has no saved messages.
+    isShared()
+      ? tool("later", "Save for later", "L", () => toggleSaved(message), { "aria-pressed": isSaved(message.id) })
+      : tool("star", "Star for the channel", "S", () => toggleStar(message), { "aria-pressed": isStarred }),
     tool("more", "More actions", "", (button) => openActions(button, message, reader), { "aria-haspopup": "menu" }),
   );
 }

@@ -4,9 +4,10 @@ import { h } from "../../lib/dom.js";
 import { useEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showSince } from "../../lib/time.js";
-import { emojiOf } from "../../emoji/emoji.js";
+import { Emoji, isEmoji } from "../../emoji/view.js";
 import { toggleReaction } from "../../store/actions.js";
 import { hasDraftReply } from "../../store/drafts.js";
+import { newItems } from "../../store/inbox.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
@@ -19,12 +20,11 @@ import { counted, listed } from "./words.js";
 const NAMES_MAX = 12;
 
 /** @param {string[]} handles @param {number} count */
-const namesOf = (handles, count) =>
-  listed(handles.slice(0, NAMES_MAX).map((one) => one === me() ? "you" : nameOf(one)), count);
+export const namesOf = (handles, count, max = NAMES_MAX) =>
+  listed(handles.slice(0, max).map((one) => one === me() ? "you" : nameOf(one)), count);
 
 /** @param {Message} message @param {Reaction} reaction */
 function reaction(message, { name, count, users }) {
-  const picture = emojiOf(name);
   return h(
     "button",
     {
@@ -38,7 +38,7 @@ function reaction(message, { name, count, users }) {
       "data-count": count,
       onClick: () => toggleReaction(message, name),
     },
-    h("span", { class: picture ? "emoji" : "cut" }, picture ?? `:${name}:`),
+    isEmoji(name) ? h(Emoji, { name }) : h("span", { class: "cut" }, `:${name}:`),
     ` ${count}`,
   );
 }
@@ -67,19 +67,21 @@ function Replies({ message }) {
     return () => observer.disconnect();
   }, [count, lastAt]);
   const faces = repliersOf(id).map((handle) => h(Avatar, { key: handle, handle, size: "xs" }));
+  const fresh = newItems.value.filter(({ thread }) => thread === id).length;
   const since = lastAt && showSince(lastAt).replace("Yesterday", "yesterday");
   return h(
     "button",
     {
       ref: button,
       type: "button",
-      class: "replies",
+      class: fresh ? "replies" : "replies read",
       "data-testid": "replies",
       "data-count": count,
       onClick: () => openThread(id),
     },
     faces.length > 0 && h("span", { class: "faces" }, faces),
     h("b", null, counted(count ?? 0, "reply", "replies")),
+    fresh > 0 && h("span", { class: "fresh" }, `${fresh > 99 ? "99+" : fresh} new`),
     since && h("span", { class: "meta wide-only" }, `Last reply ${since}`),
   );
 }

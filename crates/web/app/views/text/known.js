@@ -1,7 +1,9 @@
-// Looks up the people and channels that a text names. A name that nobody has gets no pill.
+// Looks up the people, channels and screens that a text names. A name that nobody has gets no pill.
 
 import { findChannel, titleOf } from "../../store/channels.js";
+import { gateways } from "../../store/connection.js";
 import { findPerson } from "../../store/people.js";
+import { ownPath } from "../../text/own-links.js";
 
 /** @param {string} handle */
 export function personName(handle) {
@@ -14,3 +16,6 @@ export function channelName(name) {
   const found = findChannel(name);
   return found && titleOf(found.name);
 }
+
+/** The path of a link to this server, under the name of any gateway. @param {string} href */
+export const pathOf = (href) => ownPath(href, [location.origin, ...gateways.peek().map(({ url }) => url)]);

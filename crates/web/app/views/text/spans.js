@@ -3,12 +3,13 @@
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Span } from "../../text/parts.js" */
 import { emojiOf } from "../../emoji/emoji.js";
+import { Emoji, isEmoji } from "../../emoji/view.js";
 import { h } from "../../lib/dom.js";
 import { showWhole } from "../../lib/time.js";
 import { findGroup, meansMe } from "../../store/groups.js";
 import { hits } from "../../text/found.js";
 import { BOLD, ITALIC, STRUCK } from "../../text/parts.js";
-import { channelName, personName } from "./known.js";
+import { channelName, pathOf, personName } from "./known.js";
 import { hostWarning } from "./link.js";
 
 /**
@@ -84,7 +85,7 @@ function element(span, content, options) {
   if (kind === "text") return content;
   if (kind === "code") return h("code", { dir: "ltr" }, content);
   if (kind === "group") return h("strong", { dir: "auto" }, content);
-  if (kind === "emoji") return emojiOf(target) ? h("span", { class: "emoji", title: span.text }, content) : content;
+  if (kind === "emoji") return isEmoji(target) ? h(Emoji, { name: target }) : content;
   if (kind !== "date") return pill(span, content, options);
   const at = Number(target) * 1000;
   return h("time", { datetime: new Date(at).toISOString(), title: showWhole(at) }, content);
@@ -110,10 +111,9 @@ function link(href, label, content, { inert }) {
   const props = { class: "link", dir: label === href ? "ltr" : null };
   if (inert) return h("span", props, content);
   const title = label === href ? null : href;
-  return [
-    h("a", { ...props, href, title, target: "_blank", rel: "noopener noreferrer" }, content),
-    hostWarning(label, href),
-  ];
+  const path = pathOf(href);
+  const way = path ? { href: path } : { href, target: "_blank", rel: "noopener noreferrer" };
+  return [h("a", { ...props, ...way, title }, content), hostWarning(label, href)];
 }
 
 /**

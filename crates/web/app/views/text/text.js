@@ -3,7 +3,7 @@
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Block, Span } from "../../text/parts.js" */
 /** @import { Options } from "./spans.js" */
-import { emojiOf } from "../../emoji/emoji.js";
+import { isEmoji } from "../../emoji/view.js";
 import { h, memo } from "../../lib/dom.js";
 import { useErrorBoundary, useMemo, useState } from "../../lib/hooks.js";
 import { meansMe } from "../../store/groups.js";
@@ -24,7 +24,7 @@ const LARGE_LENGTH_MAX = 30;
 function isOnlyEmoji([first, second]) {
   if (second || first?.kind !== "line" || first.quoted || first.spans.length > LARGE_LENGTH_MAX) return false;
   const shown = first.spans.map(({ kind, text, target }) =>
-    kind === "emoji" ? emojiOf(target) ?? text : kind === "text" ? text : "x"
+    kind === "emoji" && isEmoji(target) ? "🙂" : kind === "text" ? text : "x"
   ).join("");
   return shown.length <= LARGE_LENGTH_MAX && shown.trim() !== "" && PICTURES.test(shown);
 }

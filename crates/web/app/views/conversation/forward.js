@@ -1,0 +1,179 @@
+// The dialog that forwards a message to a channel or a person.
+
+import { ask, channelApi, newKey } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useMemo, useRef, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { isDirect, isPrivate, labelOf, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
+import { join, joined, openConversation } from "../../store/joined.js";
+import { isGuestAccount, nameOf, searchPeople } from "../../store/people.js";
+import { isShared } from "../../store/session.js";
+import { addMessage } from "../../store/timelines.js";
+import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
+import { unread } from "../../store/unread.js";
+import { escape } from "../../text/escape.js";
+import { NO_COMMENT } from "../cards/content.js";
+import { copyCard } from "../cards/embeds.js";
+import { closureOf } from "../composer/composer.js";
+import { NO_MATCH, rank } from "../shell/rank.js";
+import { signOf } from "../shell/rows.js";
+import { Avatar } from "../ui/avatar.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
+import { Filter, Form } from "../ui/form.js";
+import { usePages } from "../ui/pages.js";
+import { toast } from "../ui/toast.js";
+import { GuestLine } from "./guests.js";
+/** @import { Message } from "../../store/messages.js" */
+
+/** A person has no `key` until there is a conversation. @typedef {{ id: string, title: string, key?: string, handle?: string }} Target */
+
+const TARGETS_MAX = 20;
+
+/** @param {string} key @returns {Target} */
+function conversation(key) {
+  const partners = isDirect(key) ? partnersOf(key) : [];
+  const handle = partners.length === 1 ? partners[0] : undefined;
+  return { id: handle ? `@${handle}` : key, title: titleOf(key), key, handle };
+}
+
+/** @param {string} q @param {AbortSignal} signal @returns {Promise<Target[]>} */
+async function search(q, signal) {
+  if (!q) return [];
+  const query = { q, limit: TARGETS_MAX };
+  const [channels, people] = await Promise.all([
+    searchChannels(query, signal).then((page) => page.channels, () => []),
+    isShared() ? searchPeople(query, signal).then((page) => page.users, () => []) : [],
+  ]);
+  return [
+    ...channels.map(({ name }) => conversation(name)),
+    ...people.map(({ handle }) => ({ id: `@${handle}`, title: nameOf(handle), handle })),
+  ];
+}
+
+/** The best match first, and else the most recent conversation. @param {string} typed @param {Target[]} found @param {string} source */
+function targetsFor(typed, found, source) {
+  const newest = (/** @type {string} */ key) => key === source ? "" : unread.peek(key)?.newest ?? "0";
+  const own = [...joined.value].sort((a, b) => newest(b).localeCompare(newest(a))).map(conversation);
+  const fit = (/** @type {Target} */ { title, handle }) => typed ? rank([title, handle ?? title], typed) : 0;
+  const seen = new Set();
+  return [...own, ...found]
+    .filter((one) => !seen.has(one.id) && seen.add(one.id) && fit(one) < NO_MATCH && !(one.key && closureOf(one.key)))
+    .sort((a, b) => fit(a) - fit(b))
+    .slice(0, TARGETS_MAX);
+}
+
+/** @param {Target} target */
+const nameOfTarget = ({ key, title }) => key ? labelOf(key) : title;
+
+/** @param {Message} message @param {Target} target */
+function mayForward({ channel }, target) {
+  if (!isPrivate(channel) || channel === target.key) return true;
+  const source = isDirect(channel) ? `your conversation with ${titleOf(channel)}` : labelOf(channel);
+  const readers = target.handle || isDirect(target.key ?? "")
+    ? target.title
+    : `Everybody who can read ${nameOfTarget(target)}`;
+  return confirmed({
+    title: "Forward from a private conversation?",
+    text: `This message is from ${source}. ${readers} will see its text and its author.`,
+    action: "Forward",
+    isCautious: true,
+  });
+}
+
+/**
+ * The outbox would mark the target as read, so this posts by itself. It gives the answer.
+ * @param {Message} message @param {Target} target @param {string} comment
+ * @param {Map<string, string>} keys by request, so that a second press after a lost answer doubles nothing
+ */
+async function post({ id }, target, comment, keys) {
+  const { text, unknown } = await resolveNamesNow(escape(comment.trim()));
+  const channel = target.key ?? await openConversation([target.handle ?? ""]);
+  const request = `${channel} ${text}`;
+  const key = keys.get(request) ?? newKey();
+  keys.set(request, key);
+  const body = { text: text || NO_COMMENT, forward: id };
+  const answer = await ask("POST", `${channelApi(channel)}/messages`, { key, body }).catch(() => null);
+  if (answer?.body.code === "aborted") keys.delete(request);
+  if (!answer?.body.message) return answer;
+  addMessage(answer.body.message, { copies: answer.copies, storedAt: Date.now() });
+  tellOfUnknown(unknown);
+  join(channel).catch(() => {});
+  return answer;
+}
+
+/** @param {Target} target @param {boolean} isChosen @param {(target: Target) => void} choose */
+function option(target, isChosen, choose) {
+  const { id, key, title, handle = "" } = target;
+  return h(
+    "label",
+    { key: id, class: "option" },
+    h("input", { type: "radio", class: "unseen", name: "to", checked: isChosen, onChange: () => choose(target) }),
+    key ? signOf(key) : h(Avatar, { handle, size: "xs" }),
+    h("bdi", { class: "cut" }, title),
+    handle && handle !== title && h("span", { class: "meta cut" }, handle),
+    handle && isGuestAccount(handle) && h("span", { class: "meta" }, "Guest"),
+    isChosen && icon("check", "end"),
+  );
+}
+
+/** @param {{ source: string, chosen: Target | null, choose: (target: Target) => void, onEnter: () => void }} props */
+function Targets({ source, chosen, choose, onEnter }) {
+  const [text, setText] = useState("");
+  const typed = text.trim().replace(/^[#@]/, "");
+  const found = usePages(typed, async (_, signal) => ({ items: await search(typed, signal) }));
+  const targets = targetsFor(typed, found.items, source);
+  // Enter chooses, and never sends: the list may have changed under the user's fingers.
+  const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
+    if (event.key !== "Enter" || event.isComposing) return;
+    event.preventDefault();
+    if (!targets.length) return;
+    choose(targets[0]);
+    onEnter();
+  };
+  return [
+    h(Filter, { label: "Find a channel or a person", name: "find", value: text, onInput: setText, onKeyDown }),
+    h(
+      "div",
+      { class: "targets", role: "radiogroup", "aria-label": "Forward to" },
+      targets.map((target) => option(target, target.id === chosen?.id, choose)),
+      !targets.length && found.isCurrent && h("p", { class: "muted", role: "status" }, "No matches"),
+    ),
+  ];
+}
+
+/** @param {{ message: Message, close: () => void }} props */
+function Forward({ message, close }) {
+  const [chosen, choose] = useState(/** @type {Target | null} */ (null));
+  const field = useRef(/** @type {HTMLElement | null} */ (null));
+  const keys = useMemo(() => new Map(), []);
+  const send = async (/** @type {Record<string, string>} */ { comment }) => {
+    if (!chosen || !await mayForward(message, chosen)) return;
+    const answer = await post(message, chosen, comment, keys);
+    if (!answer?.body.message) return answer;
+    close();
+    toast(`Forwarded to ${nameOfTarget(chosen)}`);
+  };
+  const label = "Add a comment";
+  const copy = message.text === NO_COMMENT && message.forwarded || message;
+  const source = h(
+    "span",
+    { class: "cut" },
+    `${isDirect(message.channel) ? "with" : "in"} ${labelOf(message.channel)}`,
+  );
+  return h(
+    Form,
+    { action: chosen ? `Forward to ${nameOfTarget(chosen)}` : "Forward", send, large: true, disabled: !chosen },
+    h(Targets, { source: message.channel, chosen, choose, onEnter: () => field.current?.focus() }),
+    h("div", { class: "copy", inert: true }, copyCard(copy, message.files?.length ?? 0, source)),
+    h(
+      "label",
+      { class: "input" },
+      h("input", { ref: field, name: "comment", "aria-label": label, placeholder: label, autocomplete: "off" }),
+    ),
+    chosen?.key && h(GuestLine, { channel: chosen.key }),
+  );
+}
+
+/** @param {Message} message */
+export const openForward = (message) =>
+  openDialog({ title: "Forward", testid: "forward", class: "forward" }, (close) => h(Forward, { message, close }));

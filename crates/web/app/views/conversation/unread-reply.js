@@ -1,0 +1,21 @@
+// Marks a thread as unread from one reply on. A thread's unread replies are its items in the inbox.
+
+import { call } from "../../api/client.js";
+import { dismissing, mayBeCut, newItems } from "../../store/inbox.js";
+import { justBefore } from "../../store/unread.js";
+import { toast } from "../ui/toast.js";
+/** @import { Marker } from "./marker.js" */
+
+/** @param {string} id @param {Marker} marker of the open thread */
+export async function markReplyUnread(id, marker) {
+  const { thread } = marker.timeline;
+  marker.hold();
+  const isStored = await dismissing([], async () => {
+    await call("PUT", `/v1/messages/${thread}/follow`);
+    await call("PUT", `/v1/messages/${thread}/read?id=${justBefore(id)}`);
+    await call("DELETE", `/v1/messages/${id}/done`);
+  });
+  marker.begin();
+  if (!isStored || newItems.value.some((item) => item.id === id) || mayBeCut((item) => item.thread === thread)) return;
+  toast("This reply cannot become unread again. You can save it for later.");
+}
