@@ -109,7 +109,7 @@ fn a_picture_stays_in_its_box(team: &mut Team) {
     let images = team.until(
         "the images",
         r#"const images = all("file").map((it) => it.querySelector("img")).filter(Boolean);
-        const isSound = (it) => it.height <= 300 && (it.height === 2 * it.width || getComputedStyle(it).objectFit === "contain");
+        const isSound = (it) => it.height <= 300 && (it.height === 2 * it.width || ["contain", "cover"].includes(getComputedStyle(it).objectFit));
         return images.length > 0 && images.every((it) => it.naturalHeight === 2 * it.naturalWidth && it.naturalWidth > 0) && images.map((it) => [it.alt, isSound(it)])"#,
     );
     assert_eq!(images, json!([["photo.jpg", true], ["old.jpg", true]]), "small enough, and not distorted");

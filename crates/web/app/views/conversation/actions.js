@@ -6,8 +6,7 @@ import { loadSheet } from "../../lib/lazy.js";
 import { sleep } from "../../lib/time.js";
 import { canEdit, deleteMessage, react, star, toggleReaction } from "../../store/actions.js";
 import { apps, loadApps } from "../../store/apps.js";
-import { summary } from "../../store/inbox.js";
-import { isSaved, setSaved } from "../../store/later.js";
+import { isSaved, later, setSaved } from "../../store/later.js";
 import { isInChannel } from "../../store/messages.js";
 import { channelPath, go, route } from "../../store/router.js";
 import { me } from "../../store/session.js";
@@ -39,9 +38,9 @@ export const toggleStar = (message) => star(message, !message.starred_by.include
 /** @param {Message} message */
 export const toggleSaved = ({ id }) => attempt(setSaved(id, !isSaved(id)));
 
-/** Only the replies of others can be new in a thread. @param {Message} message @param {Reader} reader */
+/** Only the replies of others can be new in a thread, and only on a cluster that is as new as Later. @param {Message} message @param {Reader} reader */
 export const canMarkUnread = ({ thread, user }, { marker, place }) =>
-  marker.isKept || Boolean(place.thread && thread && summary.value && user !== me());
+  marker.isKept || Boolean(place.thread && thread && later.value && user !== me());
 
 /** @template T @param {Promise<T>} code */
 const styled = async (code) =>

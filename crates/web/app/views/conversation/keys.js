@@ -57,7 +57,7 @@ export function onListKey(event, reader) {
   const target = /** @type {HTMLElement} */ (event.target);
   const row = target.closest("article");
   if (!row || event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
-  if (target.closest("form, textarea, input, audio, video, pre")) return;
+  if (target.closest("form, textarea, [role=textbox], input, audio, video, pre")) return;
   const message = target === row && !focus.isClicked && row.dataset.id && messageOf(row.dataset.id);
   const run = movesOf(row, reader)[event.key] ?? (message && actionsOf(message, row, reader)[event.key]);
   if (!run) return;

@@ -176,6 +176,7 @@ export function openConversationMenu(button, reader) {
       ...summary.value && isJoined(key) ? levels(key) : [],
       "-",
       { label: "Jump to date", icon: "date", run: () => showDates(button, reader) },
+      { label: "Files", icon: "folder", href: `/files/${encodeURIComponent(key)}` },
       { label: "Starred messages", icon: "star", href: starsPath(key) },
       marker.isKept && hasUnread(key) && { label: "Mark as read", icon: "check", run: () => marker.markAllRead() },
       { label: "Copy link", icon: "link", run: () => copyText(new URL(channelPath(key), location.href).href) },

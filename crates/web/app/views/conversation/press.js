@@ -17,7 +17,10 @@ export function onLongPress(element, pressed) {
   };
   element.addEventListener("touchstart", ({ touches, target }) => {
     cancel();
-    if (touches.length > 1 || !(target instanceof Element) || target.closest("textarea, input, audio, video")) return;
+    if (
+      touches.length > 1 || !(target instanceof Element) ||
+      target.closest("textarea, [role=textbox], input, audio, video")
+    ) return;
     const timer = setTimeout(() => {
       if (press) press.isLong = true;
       pressed(target);

@@ -43,7 +43,7 @@ export function listenToSwipes(scroller, reader) {
     end();
     const { clientX: x, clientY: y } = touches[0];
     if (touches.length > 1 || x < EDGE_PX || x > innerWidth - EDGE_PX || !(target instanceof Element)) return;
-    if (!target.closest("textarea, input, audio, video, [contenteditable]")) touch = { x, y, target, distance: 0 };
+    if (!target.closest("textarea, [role=textbox], input, audio, video")) touch = { x, y, target, distance: 0 };
   }, { passive: true });
   scroller.addEventListener("touchmove", ({ touches: [{ clientX, clientY }] }) => {
     if (!touch) return;

@@ -11,11 +11,11 @@ export async function markReplyUnread(id, marker) {
   const { thread } = marker.timeline;
   marker.hold();
   const isStored = await dismissing([], async () => {
-    await call("PUT", `/v1/messages/${thread}/follow`);
-    await call("PUT", `/v1/messages/${thread}/read?id=${justBefore(id)}`);
+    await call("PUT", `/v1/messages/${thread}/read?id=${justBefore(id)}&unread=true`);
     await call("DELETE", `/v1/messages/${id}/done`);
   });
   marker.begin();
   if (!isStored || newItems.value.some((item) => item.id === id) || mayBeCut((item) => item.thread === thread)) return;
+  // The read position of the conversation covers a reply that was also sent there.
   toast("This reply cannot become unread again. You can save it for later.");
 }
