@@ -35,6 +35,8 @@ export class Reader {
   leftAt = signal(/** @type {number | null} */ (null));
   /** Changes when the list is to be drawn again. */
   turn = signal(0);
+  /** What nobody sees at first, such as the toolbars, waits for the first paint. */
+  isPainted = signal(false);
   /** @type {Anchor | undefined} */
   anchor;
   /** @type {TabStop | undefined} */
@@ -225,14 +227,15 @@ export class Reader {
     if (!this.#isLoading) timeline.isFollowing = anchor.isFollowing;
     const isAway = !anchor.isFollowing && this.#span;
     this.leftAt.value = isAway ? this.leftAt.peek() ?? timeline.arrivals.peek() : null;
-    // The timeout lets the browser paint first.
-    this.#frame ||= requestAnimationFrame(() =>
-      setTimeout(() => {
-        this.#frame = 0;
-        this.#grow();
-        this.#look();
-      })
-    );
+    const goOn = () => {
+      this.#frame = 0;
+      this.isPainted.value = true;
+      this.#grow();
+      this.#look();
+    };
+    // The timeout lets the browser paint first. A new list also leaves it a frame for the input that has waited.
+    const afterPaint = () => requestAnimationFrame(() => setTimeout(goOn));
+    this.#frame ||= this.isPainted.peek() ? afterPaint() : requestAnimationFrame(afterPaint);
   }
 
   #grow() {

@@ -1,10 +1,10 @@
 // Chooses which of the loaded messages are drawn. The span grows in steps, so that no step blocks the page.
 
-/** @typedef {{ id: string, text: string }} Sized */
+/** @typedef {{ id: string, text: string, user?: string }} Sized */
 /** @typedef {{ first: string, last: string }} Span */
 
-/** One step draws about this many short messages on each side. */
-const STEP = 24;
+/** One step draws about this many lines on each side, which fill a screen. */
+const STEP = Math.max(24, Math.floor((globalThis.screen?.height ?? 0) / 36));
 /** A text of this length costs as much as one more message. */
 const CHARACTERS_PER_ROW = 400;
 
@@ -22,7 +22,9 @@ export function indexFrom(messages, id) {
 function step(messages, index, way) {
   let count = 0;
   for (let cost = 0; cost < STEP && messages[index + count * way]; count += 1) {
-    cost += 1 + Math.floor(messages[index + count * way].text.length / CHARACTERS_PER_ROW);
+    const at = index + count * way;
+    const header = at > 0 && messages[at].user !== messages[at - 1].user ? 1 : 0;
+    cost += 1 + header + Math.floor(messages[at].text.length / CHARACTERS_PER_ROW);
   }
   return count;
 }

@@ -22,3 +22,8 @@ test("a far jump begins again at the wanted message, and a near one keeps the ro
 test("long texts are drawn one at a time", () => {
   assert.deepEqual(widen(list(10, "a".repeat(40_000)), span(8, 9), null), { from: 7, to: 10 });
 });
+
+test("a message with a header counts as two lines", () => {
+  const talk = list(60).map((message, number) => ({ ...message, user: number % 2 ? "ada" : "bob" }));
+  assert.deepEqual(widen(talk, null, null), { from: 47, to: 60 });
+});

@@ -47,6 +47,7 @@ function moveFocus(event) {
 export function Toolbar({ message, reader, isMet }) {
   // The order stays while the user clicks, although each click counts as a use.
   const quick = useRef(/** @type {string[]} */ ([]));
+  if (!isMet && !reader.isPainted.value) return null;
   if (isMet && quick.current.length < QUICK_MAX) quick.current = quickNames(QUICK_MAX);
   /** @type {(name: IconName, label: string, key: string, run: (button: HTMLElement) => unknown, more?: object) => any} */
   const tool = (name, label, key, run, more) => {

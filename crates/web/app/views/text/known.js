@@ -5,6 +5,8 @@ import { gateways } from "../../store/connection.js";
 import { findPerson } from "../../store/people.js";
 import { ownPath } from "../../text/own-links.js";
 
+const { origin } = globalThis.location ?? {};
+
 /** @param {string} handle */
 export function personName(handle) {
   const found = findPerson(handle);
@@ -18,4 +20,4 @@ export function channelName(name) {
 }
 
 /** The path of a link to this server, under the name of any gateway. @param {string} href */
-export const pathOf = (href) => ownPath(href, [location.origin, ...gateways.peek().map(({ url }) => url)]);
+export const pathOf = (href) => ownPath(href, [origin, ...gateways.peek().map(({ url }) => url)]);

@@ -23,8 +23,8 @@ function hostOf(address) {
  * @param {string} address
  */
 export function hostWarning(label, address) {
-  const [, scheme, shown, path] = HOST.exec(label.slice(0, 1000).replace(/\p{Cf}/gu, "")) ?? [];
-  if (!shown) return "";
+  const [start = "", scheme, shown, path] = HOST.exec(label.slice(0, 1000).replace(/\p{Cf}/gu, "")) ?? [];
+  if (!shown || (scheme && path && address.startsWith(start))) return "";
   const isName = FILE.test(shown) || (/\.\d[^.]*$/.test(shown) && !/^\d+(?:\.\d+){3}$/.test(shown));
   if (isName && !scheme && !path) return "";
   const real = hostOf(address);

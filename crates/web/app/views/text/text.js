@@ -19,6 +19,7 @@ const PICTURES =
   /^(?:\p{Emoji_Presentation}|\p{Emoji}\ufe0f\u20e3?|[\u261d\u270c\u270d]|\u200d|[\u{e0020}-\u{e007f}]| )+$/u;
 /** The code units of about a dozen emoji. */
 const LARGE_LENGTH_MAX = 30;
+const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
 
 /** Whether a text is a few emoji and nothing else. @param {Block[]} blocks */
 function isOnlyEmoji([first, second]) {
@@ -71,7 +72,7 @@ export function Text({ text, after, testid = "text", words, inert }) {
   const unfold = { type: "button", class: "link unfold", "aria-expanded": isOpen, onClick: () => setOpen(!isOpen) };
   return h(
     "div",
-    { class: isOnlyEmoji(blocks) ? "text large" : "text" },
+    { class: isOnlyEmoji(blocks) ? "text large" : RIGHT_TO_LEFT.test(text) ? "text" : "text wide" },
     h(
       "div",
       { class: isLong ? "parts long" : "parts", "data-testid": testid },
