@@ -1,11 +1,13 @@
 // Unsent text and files. Each conversation and each thread has its own draft, which the browser keeps.
+// `shared-drafts.js` brings the texts to the user's other devices.
 
 import { signal, Table } from "../lib/signal.js";
 import { moveToTab, names, onOtherTab, read, takeFromTab, write } from "./keep.js";
-import { me, session } from "./session.js";
+import { confirmed, isShared, me, session } from "./session.js";
 
 /** @typedef {{ channel: string, thread?: string | null }} Place */
-/** `files` are records that JSON can hold. @typedef {{ text: string, files: any[], savedAt: number }} Draft */
+/** What the cluster had at last, and the later saves without an answer. @typedef {{ text: string, revision: unknown, unanswered: string[] }} Base */
+/** `files` are records that JSON can hold. @typedef {{ text: string, files: any[], savedAt: number, base?: Base }} Draft */
 
 const SAVE_AFTER_MS = 200;
 
@@ -15,6 +17,8 @@ const drafts = new Table();
 const filled = signal(/** @type {ReadonlySet<string>} */ (new Set()));
 /** Another tab may have a newer draft, so only the changes of this tab are saved. @type {Set<string>} */
 const unsaved = new Set();
+/** Where the user has last changed a text in this tab. */
+export const lastTyped = signal(/** @type {Place} */ ({ channel: "" }));
 
 /** @param {Place} place */
 const nameOf = ({ channel, thread }) => ["draft", me(), channel, ...thread ? [thread] : []].join(":");
@@ -32,7 +36,7 @@ function put(name, draft) {
 
 /** @param {string} name */
 const load = (name) =>
-  put(name, { text: read(name, ""), files: read(`${name}:files`, []), savedAt: read(`${name}:at`, 0) });
+  put(name, { text: read(name, ""), files: read(`${name}:files`, []), savedAt: 0, ...read(`${name}:state`, {}) });
 
 /** @param {Place} place */
 export function draft(place) {
@@ -63,7 +67,25 @@ export function setDraft(place, fields) {
   unsaved.add(name);
   // A text that was just sent must not come back after a crash.
   if (!next.text) save();
+  if ("text" in fields) lastTyped.value = { ...place };
 }
+
+/** A change that the user has not made here. Other tabs hear of it at once. @param {Place} place @param {Partial<Draft>} fields */
+export function storeDraft(place, fields) {
+  put(nameOf(place), { ...draft(place), ...fields });
+  unsaved.add(nameOf(place));
+  save();
+}
+
+/** Removes a text that has gone out. The user may have typed on meanwhile. @param {Place} place @param {string} sent */
+export function dropText(place, sent) {
+  const { text } = draft(place);
+  if (text.startsWith(sent)) setDraft(place, { text: text.slice(sent.length) });
+}
+
+/** The places that have a text, here or in the cluster. */
+export const keptPlaces = () =>
+  placesOf(drafts.keys().filter((name) => drafts.peek(name)?.text || drafts.peek(name)?.base));
 
 /** The conversations in which the user has a draft, also in a thread. */
 export const draftedChannels = () => ownPlaces().map(({ channel }) => channel);
@@ -73,9 +95,11 @@ export function dropDrafts(key) {
   for (const place of ownPlaces()) if (place.channel === key) setDraft(place, { text: "", files: [] });
 }
 
-/** @returns {Place[]} */
-const ownPlaces = () =>
-  [...filled.value].flatMap((name) => {
+const ownPlaces = () => placesOf([...filled.value]);
+
+/** Those of this user. @param {string[]} names @returns {Place[]} */
+const placesOf = (names) =>
+  names.flatMap((name) => {
     const own = nameOf({ channel: "" });
     const [channel, thread] = name.slice(own.length).split(":");
     return name.startsWith(own) ? { channel, thread } : [];
@@ -83,10 +107,10 @@ const ownPlaces = () =>
 
 function save() {
   for (const name of unsaved) {
-    const { text, files, savedAt } = /** @type {Draft} */ (drafts.peek(name));
+    const { text, files, ...state } = /** @type {Draft} */ (drafts.peek(name));
     write(name, text || undefined);
     write(`${name}:files`, files.length ? files : undefined);
-    write(`${name}:at`, text || files.length ? savedAt : undefined);
+    write(`${name}:state`, text || files.length || state.base ? state : undefined);
   }
   unsaved.clear();
 }
@@ -95,12 +119,13 @@ addEventListener("pagehide", save);
 
 /** @param {string} stored the name of a value in the browser's storage */
 function loadIfDraft(stored) {
-  const name = stored.replace(/:(files|at)$/, "");
+  const name = stored.replace(/:(files|state)$/, "");
   if (name.startsWith("draft:") && !unsaved.has(name)) load(name);
 }
 
 names().forEach(loadIfDraft);
 onOtherTab(loadIfDraft);
+confirmed.then(() => isShared() && import("./shared-drafts.js")).catch(() => {});
 
 // The server does not say whether a session has expired or its account was removed. So drafts wait in this tab for the
 // next sign-in, and end with the tab.

@@ -1,0 +1,121 @@
+// Keeps the text of drafts the same on all of a person's devices. No device loses typed text to another one.
+//
+// Each draft remembers its base: the text and the revision that this device has last agreed on with the cluster. A save
+// names that revision, and the cluster refuses it if another device was quicker. The texts are then merged.
+
+/** @import { Base, Draft, Place } from "./drafts.js" */
+/** @typedef {Place & { text: string, revision: unknown, saved_at: string }} Stored */
+/**
+ * `list` gives null if the cluster keeps no drafts. `save` gives "conflict", "refused", or the new revision. It throws
+ * without an answer.
+ * @typedef {object} Ports
+ * @property {() => Place[]} places Those with a text or a base.
+ * @property {(place: Place) => Draft} get
+ * @property {(place: Place, fields: Partial<Draft>) => void} set
+ * @property {() => Promise<Stored[] | null>} list
+ * @property {(place: Place, text: string, revision: unknown) => Promise<"conflict" | "refused" | { revision: unknown }>} save
+ */
+
+const UNANSWERED_MAX = 5;
+/** @type {Base} */
+const NO_BASE = { text: "", revision: null, unanswered: [] };
+
+/** @param {Place} place */
+const keyOf = ({ channel, thread }) => `${channel} ${thread ?? ""}`;
+
+/** @param {Draft} draft */
+const textOf = ({ text }) => text.trim() ? text : "";
+
+/** If both have changed, the other device's lines follow this one's. Equal first lines stand once. @param {string} base @param {string} mine @param {string} theirs */
+export function merged(base, mine, theirs) {
+  if (mine === base || (theirs !== base && theirs.startsWith(mine))) return theirs;
+  if (theirs === base || mine.startsWith(theirs)) return mine;
+  const [own, other] = [mine.split("\n"), theirs.split("\n")];
+  return [...own, ...other.slice(other.findIndex((line, at) => line !== own[at]))].join("\n");
+}
+
+export class DraftSync {
+  /** The places to save. Another tab saves what is typed there. @type {Map<string, Place>} */
+  #due = new Map();
+  #isStale = true;
+  #ports;
+
+  /** @param {Ports} ports */
+  constructor(ports) {
+    this.#ports = ports;
+  }
+
+  /** @param {Place} place */
+  noteChange(place) {
+    this.#due.set(keyOf(place), place);
+  }
+
+  /** The cluster's drafts may have changed. */
+  noteEvent() {
+    this.#isStale = true;
+  }
+
+  /** Reads if that is needed, and with `saves` stores the changes. Runs must not overlap. It throws without an answer. @param {boolean} saves */
+  async run(saves) {
+    while (this.#isStale || (saves && this.#due.size)) {
+      if (this.#isStale) {
+        if (!await this.#read()) return;
+      } else await this.#save([...this.#due.values()][0]);
+    }
+  }
+
+  get hasChanges() {
+    return this.#due.size > 0;
+  }
+
+  async #read() {
+    const { places, get, list } = this.#ports;
+    const revisions = () => new Map(places().map((place) => [keyOf(place), get(place).base?.revision]));
+    const before = revisions();
+    this.#isStale = false;
+    const stored = await list();
+    if (!stored) return !(this.#isStale = true);
+    const [now, byKey] = [revisions(), new Map(stored.map((one) => [keyOf(one), one]))];
+    for (const { channel, thread } of [...stored, ...places().filter((place) => !byKey.has(keyOf(place)))]) {
+      const key = keyOf({ channel, thread });
+      // Another tab has saved meanwhile, so the answer may be the older one.
+      if ((before.get(key) ?? null) !== (now.get(key) ?? null)) this.#isStale = true;
+      else this.#learn({ channel, thread: thread ?? undefined }, byKey.get(key));
+    }
+    return true;
+  }
+
+  /** @param {Place} place @param {Stored | undefined} stored */
+  #learn(place, stored) {
+    const { text: theirs = "", revision = null, saved_at = "" } = stored ?? {};
+    const draft = this.#ports.get(place);
+    const base = draft.base ?? NO_BASE;
+    if (revision === base.revision) return;
+    const mine = textOf(draft);
+    const isOwn = base.unanswered.includes(theirs);
+    const text = isOwn ? mine : merged(base.text, mine, theirs);
+    const changed = text === mine ? {} : { text, savedAt: Date.parse(saved_at) || Date.now() };
+    this.#ports.set(place, { ...changed, base: stored && { text: theirs, revision, unanswered: [] } });
+    if (text !== theirs) this.noteChange(place);
+  }
+
+  /** @param {Place} place */
+  async #save(place) {
+    const { get, set, save } = this.#ports;
+    const [text, base] = [textOf(get(place)), get(place).base ?? NO_BASE];
+    this.#due.delete(keyOf(place));
+    if (text === base.text && !base.unanswered.length) return;
+    // The save may take effect without an answer. Its text must not count as another device's then.
+    set(place, { base: { ...base, unanswered: [...new Set([...base.unanswered, text])].slice(-UNANSWERED_MAX) } });
+    const answer = await save(place, text, base.revision).catch((error) => {
+      this.noteChange(place);
+      throw error;
+    });
+    if (answer === "conflict") {
+      this.noteChange(place);
+      this.noteEvent();
+    }
+    if (typeof answer === "object") set(place, { base: text ? { text, ...answer, unanswered: [] } : undefined });
+    else set(place, { base: base === NO_BASE || (answer === "refused" && !text) ? undefined : base });
+  }
+}
