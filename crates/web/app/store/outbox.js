@@ -6,11 +6,12 @@ import { signal } from "../lib/signal.js";
 import { typedNames } from "../text/typed-names.js";
 import { join } from "./joined.js";
 import { onOtherTab, read, write } from "./keep.js";
-import { lastIds, peekMessage } from "./messages.js";
+import { lastIds, peekMessage, readPage } from "./messages.js";
 import { confirmed, me } from "./session.js";
 import { addMessage } from "./timelines.js";
 import { skipUnread } from "./inbox.js";
 import { resolveNames, tellOfUnknown } from "./typed-names.js";
+import { markRead, readUpTo } from "./unread.js";
 /** @import { Timeline } from "./timeline.js" */
 
 /** `text` is as the API takes it, and `files` are ids. `attached` has the files as the draft had them. */
@@ -174,9 +175,20 @@ async function deliver(id) {
 function stored(id, message, copies) {
   listeners.get(id)?.(message.text);
   tellOfUnknown(entryOf(id)?.unknown ?? []);
+  const isLate = Date.now() - (entryOf(id)?.at ?? Infinity) > WAITING_AFTER_MS;
+  if (isLate && !message.thread) passing = passing.then(() => passOwn(message)).catch(() => {});
   store(id, null);
   addMessage(message, { copies, storedAt: Date.now() });
   join(message.channel).catch(() => {});
+}
+
+/** One after the other, because each moves the position for the next. */
+let passing = Promise.resolve();
+
+/** The event of a late message may come before the page knows what is read. @param {import("../api/types.js").Message} message */
+async function passOwn({ channel, id }) {
+  const [previous] = (await readPage(channel, null, { before: id, limit: 1 })).messages;
+  if ((previous?.id ?? "") <= readUpTo(channel)) markRead(channel, id);
 }
 
 /** @param {string} id */
