@@ -111,9 +111,9 @@ fn enter_and_formats(ada: &mut Writer) {
     ada.holds("1. *one*\n2. ");
     ada.browser.key_with(SHIFT, "Enter", 13);
     ada.browser.type_keys(&format!("```{ENTER}ls"));
-    ada.holds("1. *one*\n```\nls");
+    ada.holds("1. *one*\n```\nls\n```");
     ada.browser.key_with(CONTROL, "Enter", 13);
-    ada.sent("general", "1. *one*\n```\nls");
+    ada.sent("general", "1. *one*\n```\nls\n```");
 
     ada.browser.type_keys("x");
     for sign in ["isComposing: true", "keyCode: 229"] {

@@ -109,8 +109,8 @@ fn edits_deletions_and_reactions_are_live_on_both_sides_and_after_a_reload() {
     ada.click(button("Delete"));
     ada.wait_for("[data-testid=confirm]");
     ada.type_keys(&ENTER.to_string());
-    let deleted = r#"const one = [...document.querySelectorAll("[data-testid=message]")].at(-1);
-                     return one?.dataset.state === "deleted" && !document.body.innerText.includes("from a desk")"#;
+    let deleted = r#"return document.querySelector("[data-testid=message]") && !document.querySelector("[data-state=deleted]")
+                     && !document.body.innerText.includes("from a desk")"#;
     for browser in [&mut ada, &mut bob] {
         browser.until("the deletion", deleted);
     }

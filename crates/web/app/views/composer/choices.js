@@ -1,9 +1,11 @@
 // Collects the suggestions for a name that is being typed: at once from the store, and more from the server.
 
+import { customNames, loadCustom } from "../../emoji/custom.js";
 import { emojiTable, loadEmoji } from "../../emoji/emoji.js";
 import { noteUse, oftenUsed, skinTone } from "../../emoji/recent.js";
-import { findEmoji } from "../../emoji/search.js";
+import { findEmoji, findNames } from "../../emoji/search.js";
 import { pictureIn, withTone } from "../../emoji/table.js";
+import { Emoji } from "../../emoji/view.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { Table } from "../../lib/signal.js";
@@ -40,7 +42,7 @@ async function askForPeople(typed, channel, signal) {
 
 /** The answer reaches the list through the store. Returns the function that cancels. @param {Token} token @param {string} channel */
 export function askServer({ sign, typed }, channel) {
-  if (sign === ":") return void loadEmoji();
+  if (sign === ":") return void [loadEmoji(), loadCustom()];
   if (sign === "/") return void (typed && apps.peek() || loadApps());
   const request = new AbortController();
   const ask = () =>
@@ -98,13 +100,21 @@ function channelChoices(typed) {
 function emojiChoices(typed) {
   const table = emojiTable.value;
   if (!table) return [];
-  return findEmoji(table, typed, oftenUsed()).slice(0, SHOWN_MAX).map(({ emoji, name, isInside }) => {
+  const custom = findNames(customNames(), typed).slice(0, SHOWN_MAX).map(({ name }) => ({
+    name,
+    text: `:${name}:`,
+    match: name.startsWith(typed) ? MATCH.beginning : MATCH.inside,
+    content: [h("span", { class: "glyph", "aria-hidden": true }, h(Emoji, { name })), `:${name}:`],
+  }));
+  const standard = findEmoji(table, typed, oftenUsed()).slice(0, SHOWN_MAX).map(({ emoji, name, isInside }) => {
     const toned = withTone(emoji, name, skinTone.value);
     const content = [h("span", { class: "glyph", "aria-hidden": true }, pictureIn(table, toned)), `:${name}:`];
     const onTake = () => noteUse(withTone(emoji, emoji.names[0], skinTone.value));
     // Even an exact name lacks its second colon, so it is not complete.
     return { name, text: `:${toned}:`, match: isInside ? MATCH.inside : MATCH.beginning, content, onTake };
   });
+  const rank = (/** @type {Choice} */ { name, match }) => name === typed ? MATCH.exact : match;
+  return [...custom, ...standard].sort((a, b) => rank(a) - rank(b)).slice(0, SHOWN_MAX);
 }
 
 /** @param {Token} token @param {string} channel */

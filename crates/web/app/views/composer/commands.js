@@ -5,16 +5,30 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { Table } from "../../lib/signal.js";
 import { allCommands, interact, loadApps, runShortcut, shortcutsOf } from "../../store/apps.js";
-import { draft, setDraft } from "../../store/drafts.js";
+import { draft, dropText } from "../../store/drafts.js";
+import { later } from "../../store/later.js";
 import { resolveNamesNow } from "../../store/typed-names.js";
 import { escape } from "../../text/escape.js";
 import { attempt } from "../ui/toast.js";
+import { messageOf } from "./outgoing.js";
 import { MATCH, ranked } from "./rank.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { AppOffer } from "../../api/types.js" */
 /** @import { Place } from "../../store/drafts.js" */
 /** @import { Choice } from "./choices.js" */
+
+/** The page's own commands. They come before those of apps. */
+const OWN = [
+  { command: "/me", usage_hint: "[text]", description: "Say what you do, in italics" },
+  { command: "/remind", usage_hint: "me to [what] [when]", description: "Set a reminder" },
+  { command: "/shrug", usage_hint: "[text]", description: "Add ¯\\_(ツ)_/¯" },
+].map((one) => ({ ...one, app: { name: "Lockstep", title: "" } }));
+
+const offered = () => [
+  ...OWN.filter(({ command }) => command !== "/remind" || later.value),
+  ...allCommands().filter((one) => !OWN.some(({ command }) => command === one.command)),
+];
 
 /** The last command of each place. It runs until it has a failure. @type {Table<{ failure?: string }>} */
 const runs = new Table();
@@ -25,10 +39,13 @@ export const keyOf = ({ channel, thread }) => `${channel} ${thread ?? ""}`;
 /** The command that begins a text. A path such as `/etc/hosts` is none. @param {string} text */
 export const commandOf = (text) => text.match(/^\/[\p{L}\p{N}_.-][^\s/]*(?=\s|$)/u)?.[0];
 
-/** @param {string} text */
-const knownIn = (text) => allCommands().find(({ command }) => command === commandOf(text)?.toLowerCase());
+/** Whether a text is for an app or a reminder, and no message. @param {string} text */
+export const isCommand = (text) => Boolean(commandOf(text)) && messageOf(text) === text;
 
-/** @param {IconName} sign @param {Child} name @param {{ description?: string, app: AppOffer }} offered */
+/** @param {string} text */
+const knownIn = (text) => [...OWN, ...allCommands()].find(({ command }) => command === commandOf(text)?.toLowerCase());
+
+/** @param {IconName} sign @param {Child} name @param {{ description?: string, app: Pick<AppOffer, "name" | "title"> }} one */
 const row = (sign, name, { description, app }) => [
   icon(sign),
   h("span", { class: "command cut grow" }, name, h("span", { class: "meta cut" }, description)),
@@ -37,7 +54,7 @@ const row = (sign, name, { description, app }) => [
 
 /** Commands, and then global shortcuts. @param {string} typed without the slash @returns {Choice[]} */
 export function commandChoices(typed) {
-  const commands = allCommands().map((one) => ({
+  const commands = offered().map((one) => ({
     ...one,
     name: one.command.slice(1),
     title: one.app.title,
@@ -74,6 +91,15 @@ async function isMeantAsMessage(text) {
   });
 }
 
+/** @param {Place} place @param {string} text */
+async function carryOut(place, text) {
+  const command = commandOf(text)?.toLowerCase();
+  if (command === "/me") throw new Error('Write what you do, such as "/me is at lunch".');
+  if (command === "/remind") await (await import("./later.js")).remind(text.slice(command.length));
+  else await interact("command", { ...place, text: (await resolveNamesNow(escape(text))).text });
+  dropText(place, text);
+}
+
 /**
  * Runs the draft as a command.
  * @param {Place} place
@@ -86,10 +112,7 @@ export async function runCommand(place) {
   try {
     if (!knownIn(text) && !await loadApps()) throw new ApiError(0, {});
     const outcome = knownIn(text) ? "ran" : await isMeantAsMessage(text) ? "message" : "kept";
-    if (outcome === "ran") await interact("command", { ...place, text: (await resolveNamesNow(escape(text))).text });
-    // The user may have typed on meanwhile.
-    const now = draft(place).text;
-    if (outcome === "ran" && now.startsWith(text)) setDraft(place, { text: now.slice(text.length) });
+    if (outcome === "ran") await carryOut(place, text);
     runs.delete(key);
     return outcome;
   } catch (error) {

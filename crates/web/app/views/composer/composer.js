@@ -3,25 +3,27 @@
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { lazy } from "../../lib/lazy.js";
 import { channel as channelOf, isDirect, labelOf, partnersOf } from "../../store/channels.js";
 import { draft, setDraft } from "../../store/drafts.js";
 import { kept } from "../../store/keep.js";
+import { later, scheduledIn } from "../../store/later.js";
 import { send } from "../../store/outbox.js";
 import { nameOf, person } from "../../store/people.js";
-import { channelPath } from "../../store/router.js";
 import { isAdmin, isGuest } from "../../store/session.js";
 import { tellTyping } from "../../store/signals.js";
-import { escape, typed } from "../../text/escape.js";
-import { ownText } from "../cards/content.js";
-import { filesOf, pasteFiles, takeFiles } from "../files/drafts.js";
+import { escape } from "../../text/escape.js";
+import { filesOf, filesToSend, pasteFiles } from "../files/drafts.js";
 import { AttachButton, Tray } from "../files/tray.js";
 import { Typing } from "../people/presence.js";
+import { attempt } from "../ui/toast.js";
 import { apply } from "./apply.js";
-import { commandFailure, CommandLine, commandOf, forgetFailure, keyOf, runCommand } from "./commands.js";
+import { commandFailure, CommandLine, forgetFailure, isCommand, keyOf, runCommand } from "./commands.js";
 import { isTouch, lengthProblem, TextField } from "./field.js";
-import { appendLines, codeBlock } from "./format.js";
+import { appendLines } from "./format.js";
 import { Formats, tool } from "./formats.js";
-import { emojiButton, insert, keepSelection } from "./tools.js";
+import { mayNotifyAll, messageOf } from "./outgoing.js";
+import { emojiButton, insert } from "./tools.js";
 
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Place } from "../../store/drafts.js" */
@@ -73,17 +75,14 @@ export function insertText(place, lines) {
 }
 
 /** @param {Place} place @param {Message} message */
-export function quote(place, message) {
-  const address = location.origin + channelPath(message.channel, message.id);
-  const name = typeof message.extras?.username === "string" ? message.extras.username : nameOf(message.user);
-  const lines = [`[${name.replace(/[[\]\s]+/g, " ").trim()} wrote](${address}):`, typed(ownText(message))].join("\n");
-  // The markup has one level of quotes.
-  insertText(place, `${lines.replace(/^(> ?)?/gm, "> ")}\n`);
-}
+export const quote = (place, message) =>
+  attempt(import("./quote.js").then(({ quoted }) => insertText(place, quoted(message))));
 
-/** The keys that lead from the field to its messages. @param {KeyboardEvent} event @param {Props["onUp"]} onUp */
-function leave(event, onUp) {
-  const field = /** @type {HTMLTextAreaElement} */ (event.target);
+/**
+ * The keys that lead from the field to its messages.
+ * @param {KeyboardEvent} event @param {HTMLTextAreaElement} field @param {Props["onUp"]} onUp
+ */
+function leave(event, field, onUp) {
   const list = field.closest("main, aside")?.querySelector("[data-testid=messages]");
   const row = /** @type {HTMLElement | null | undefined} */ (list?.querySelector("article[tabindex='0']"));
   const pages = { PageUp: -1, PageDown: 1 }[event.key];
@@ -100,43 +99,21 @@ function leave(event, onUp) {
 /** @param {HTMLElement} button @param {FieldRef} field */
 const showCommands = async (button, field) => (await import("../apps/launcher.js")).openLauncher(button, field);
 
-/** A phone has no room for the row of buttons. @param {HTMLElement} button @param {FieldRef} field */
-async function openMore(button, field) {
-  const restore = keepSelection(field);
-  const mention = () => {
-    restore();
-    insert(field, "@");
-  };
-  const toggle = () => {
-    restore();
-    showsFormats.value = !showsFormats.value;
-  };
-  const { openMenu } = await import("../ui/menu.js");
-  const files = /** @type {HTMLElement | null | undefined} */ (button.parentElement?.querySelector("[type=file]"));
-  const formats = showsFormats.value ? "Hide formatting" : "Show formatting";
-  openMenu(button, {
-    label: "Attach or format",
-    items: [
-      { label: "Attach files", icon: "attach", run: () => files?.click() },
-      { label: "Mention somebody", icon: "at", run: mention },
-      { label: formats, icon: "format", run: toggle },
-      !isGuest() && { label: "Commands and shortcuts", icon: "slash", run: () => showCommands(button, field) },
-    ],
-  });
-}
+/** Browsers offer the microphone only with https:// and on this machine. */
+const canRecord = () => Boolean(navigator.mediaDevices && window.MediaRecorder);
 
-/** @param {Place} place @param {FieldRef} field */
-function buttons(place, field) {
+/** @param {Place} place @param {FieldRef} field @param {(anchor: Element) => unknown} [sendLater] */
+function buttons(place, field, sendLater) {
   const wide = { class: "tool wide-only" };
-  const toggle = () => showsFormats.value = !showsFormats.value;
-  const code = () => field.current && apply(field.current, codeBlock(field.current));
+  const toggleFormats = () => showsFormats.value = !showsFormats.value;
+  const more = async (/** @type {any} */ { currentTarget }) => {
+    const actions = { showsFormats: showsFormats.value, toggleFormats, showCommands, sendLater };
+    (await import("./more.js")).openMore(currentTarget, field, actions);
+  };
   return [
-    tool("Attach or format", "plus", (event) => openMore(event.currentTarget, field), {
-      class: "tool more phone-only",
-    }),
+    tool("Attach or format", "plus", more, { class: "tool more phone-only" }),
     h(AttachButton, { place, ...wide }),
-    tool("Format", "format", toggle, { ...wide, "aria-expanded": showsFormats.value }),
-    !place.thread && [tool("Code block", "code", code, wide), h("span", { class: "divider wide-only" })],
+    tool("Format", "format", toggleFormats, { ...wide, "aria-expanded": showsFormats.value }),
     emojiButton(field),
     tool("Mention somebody", "at", () => insert(field, "@"), wide),
     !place.thread && !isGuest() &&
@@ -158,16 +135,53 @@ function alsoBox(channel, checked, set) {
 /** @param {Place} place @param {boolean} broadcast @param {Props["onDone"]} onStored */
 function sendDraft(place, broadcast, onStored) {
   const { text } = draft(place);
-  const { names, ...files } = takeFiles(place);
-  send({ ...place, text: escape(text.trim() ? text : names), ...files, broadcast }, onStored);
-  setDraft(place, { text: "" });
+  const { names, ...files } = filesToSend(place);
+  send({ ...place, text: escape(text.trim() ? messageOf(text) : names), ...files, broadcast }, onStored);
+  setDraft(place, { text: "", files: [] });
 }
 
+/** The ways in which a draft leaves the composer. @param {Place} place @param {FieldRef} field @param {Props} props */
+function useSending(place, field, { onSent, onDone }) {
+  const [broadcast, setBroadcast] = useState(false);
+  /** A question is open, or the cluster is asked to schedule the draft. */
+  const isBusy = useRef(false);
+  const alone = async (/** @type {() => Promise<unknown>} */ work) => {
+    if (isBusy.current) return;
+    isBusy.current = true;
+    await attempt(work());
+    isBusy.current = false;
+  };
+  const end = () => {
+    setBroadcast(false);
+    field.current?.focus({ preventScroll: true });
+  };
+  const submit = () =>
+    alone(async () => {
+      const { text } = draft(place);
+      const outcome = isCommand(text) ? await runCommand(place) : "message";
+      const mayGo = outcome === "message" && mayNotifyAll(place, text, broadcast);
+      if (outcome === "ran") onDone?.(text);
+      else if (mayGo === true || await mayGo) {
+        sendDraft(place, broadcast, onDone);
+        end();
+      } else return;
+      onSent?.();
+    });
+  const sendLater = (/** @type {Element} */ anchor) =>
+    alone(async () => await (await import("./later.js")).sendLater(anchor, place, broadcast) && end());
+  return { broadcast, setBroadcast, submit, sendLater };
+}
+
+const laterModule = lazy(() => import("./later.js"));
+const voiceModule = lazy(() => import("./voice/recorder.js"), "views/composer/voice/recorder.css");
+
 /** @param {Props} props */
-function Box({ channel, thread, onSent, onDone, onUp }) {
+function Box(props) {
+  const { channel, thread, onSent, onDone, onUp } = props;
   const place = { channel, thread: thread ?? undefined };
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
-  const [broadcast, setBroadcast] = useState(false);
+  const { broadcast, setBroadcast, ...sending } = useSending(place, field, props);
+  const [isRecording, setRecording] = useState(false);
   useLayoutEffect(() => {
     fields.set(keyOf(place), field);
     field.current?.setSelectionRange(field.current.value.length, field.current.value.length);
@@ -179,18 +193,8 @@ function Box({ channel, thread, onSent, onDone, onUp }) {
   const isClosed = Boolean(closure);
   const [files, problem] = [filesOf(place), lengthProblem(text)];
   const canSend = !isClosed && !problem && files.isReady && Boolean(text.trim() || !files.isEmpty);
-  const submit = async () => {
-    if (!canSend) return;
-    const outcome = commandOf(text) ? await runCommand(place) : "message";
-    if (outcome === "kept") return;
-    if (outcome === "ran") onDone?.(text);
-    else {
-      sendDraft(place, broadcast, onDone);
-      setBroadcast(false);
-      field.current?.focus({ preventScroll: true });
-    }
-    onSent?.();
-  };
+  const submit = () => canSend && sending.submit();
+  const sendLater = canSend && later.value && !isCommand(text) ? sending.sendLater : undefined;
   const label = thread ? "Reply" : `Message ${labelOf(channel)}`;
   const input = h(TextField, {
     field,
@@ -206,7 +210,7 @@ function Box({ channel, thread, onSent, onDone, onUp }) {
       if (next.length > text.length && !next.startsWith("/")) tellTyping(place);
     },
     onSubmit: submit,
-    onKey: (event) => leave(event, isClosed ? undefined : onUp),
+    onKey: (event) => field.current && leave(event, field.current, isClosed ? undefined : onUp),
     onPaste: (event) => isClosed || pasteFiles(place, event),
   });
   const rest = isClosed
@@ -220,19 +224,36 @@ function Box({ channel, thread, onSent, onDone, onUp }) {
       h(
         "div",
         { class: "tools" },
-        buttons(place, field),
+        buttons(place, field, sendLater),
+        canRecord() &&
+          tool("Record a voice message", "microphone", () => setRecording(true), {
+            class: canSend ? "tool wide-only" : "tool",
+          }),
         thread && alsoBox(channel, broadcast, setBroadcast),
         tool("Send", "send", submit, { class: "tool send", disabled: !canSend }),
+        sendLater && tool("Send later", "down", (event) => sendLater(event.currentTarget), {
+          class: "tool send send-later wide-only",
+          "aria-haspopup": "menu",
+        }),
       ),
       showsFormats.value && h(Formats, { field }),
       h("div", { class: "attached" }, h(Tray, { place })),
       h(CommandLine, { place }),
       h("p", { class: "problem-line", role: "status" }, problem || commandFailure(place)),
     ];
+  const waiting = scheduledIn(place);
+  const Line = waiting.length > 0 && laterModule()?.ScheduledLine;
+  const Recorder = isRecording && !isClosed && voiceModule()?.Recorder;
+  const onClose = () => {
+    setRecording(false);
+    if (!isTouch()) queueMicrotask(() => field.current?.focus());
+  };
   return h(
     "div",
     { class: "write" },
-    h("div", { class: isClosed ? "composer archived" : "composer" }, input, rest),
+    Line && h(Line, { waiting }),
+    h("div", { class: isClosed ? "composer archived" : "composer", hidden: Boolean(Recorder) }, input, rest),
+    Recorder && h(Recorder, { place, broadcast, onSent, onDone, onClose }),
     h(Typing, { place }),
   );
 }

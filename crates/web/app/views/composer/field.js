@@ -1,16 +1,19 @@
 // The text field of the composer and of the editor: the rules of Enter, format keys, paste, and suggestions.
 
 import { h } from "../../lib/dom.js";
-import { useId, useLayoutEffect } from "../../lib/hooks.js";
-import { enterKey } from "../../store/preferences.js";
+import { useId, useLayoutEffect, useRef } from "../../lib/hooks.js";
+import { lazy } from "../../lib/lazy.js";
+import { signal } from "../../lib/signal.js";
+import { enterKey, plainField } from "../../store/preferences.js";
 import { escape, isInCodeBlock } from "../../text/escape.js";
 import { apply } from "./apply.js";
 import { continueList } from "./format.js";
-import { formatOf } from "./formats.js";
+import { applyFormat, formatOf } from "./formats.js";
 import { pasted } from "./paste.js";
 import { Suggestions, useSuggestions } from "./suggestions.js";
 
-/** @import { FieldRef } from "./formats.js" */
+/** @import { Field, FieldRef } from "./formats.js" */
+/** @typedef {{ onkeydown: (event: KeyboardEvent) => void, onpaste: (event: ClipboardEvent) => void, oninput: (text: string) => void }} Listeners */
 
 const CHARACTERS_MAX = 40_000;
 
@@ -23,23 +26,23 @@ export function lengthProblem(text) {
   return excess > 0 ? `A message has at most 40,000 characters. Remove ${excess.toLocaleString("en")}.` : "";
 }
 
-/** @param {HTMLTextAreaElement} field */
+/** @param {Field} field */
 const isInCode = (field) => isInCodeBlock(field.value.slice(0, field.selectionStart));
 
-/** @param {KeyboardEvent} event @param {HTMLTextAreaElement} field @param {() => void} submit */
+/** @param {KeyboardEvent} event @param {Field} field @param {() => void} submit */
 function enter(event, field, submit) {
   const addsLine = event.shiftKey || isTouch() || isInCode(field) || enterKey.value === "adds";
   if (!addsLine || event.ctrlKey || event.metaKey) {
     event.preventDefault();
     return submit();
   }
-  const edit = isInCode(field) ? undefined : continueList(field);
+  const edit = field.rich || isInCode(field) ? undefined : continueList(field);
   if (!edit) return;
   event.preventDefault();
   apply(field, edit);
 }
 
-/** @param {ClipboardEvent} event @param {HTMLTextAreaElement} field */
+/** @param {ClipboardEvent} event @param {Field} field */
 function paste(event, field) {
   const { value, selectionStart: from, selectionEnd: to } = field;
   const [plain, html] = ["plain", "html"].map((kind) => event.clipboardData?.getData(`text/${kind}`) ?? "");
@@ -49,9 +52,9 @@ function paste(event, field) {
   apply(field, { from, to, text });
 }
 
-/** For browsers without `field-sizing`. @param {HTMLTextAreaElement | null} field */
+/** For browsers without `field-sizing`. @param {Field | null} field */
 function fit(field) {
-  if (!field || CSS.supports("field-sizing", "content")) return;
+  if (!field || field.rich || CSS.supports("field-sizing", "content")) return;
   const box = /** @type {HTMLElement} */ (field.parentElement);
   // The box keeps its height meanwhile, or the messages above it would lose their scroll position.
   box.style.minHeight = `${box.offsetHeight}px`;
@@ -60,13 +63,39 @@ function fit(field) {
   box.style.minHeight = "";
 }
 
+const isPainted = signal(false);
+const richModule = lazy(() => import("./rich/field.js"), "views/composer/rich/rich.css");
+
+/**
+ * The component of the formatted field, when it has loaded. It takes over the selection and the focus in one task,
+ * so no key is lost. It waits for an input method, and for a phone's keyboard to close.
+ * @param {FieldRef} field @param {() => void} onFocus
+ */
+function useRichField(field, onFocus) {
+  const wanted = isPainted.value && !plainField.value ? richModule()?.RichField : undefined;
+  const shown = useRef({ component: wanted, isComposing: false }).current;
+  const hasFocus = document.activeElement === field.current;
+  const old = wanted !== shown.component && !shown.isComposing && !(hasFocus && isTouch()) && field.current;
+  const { selectionStart = 0, selectionEnd = 0 } = old || {};
+  if (old) shown.component = wanted;
+  useLayoutEffect(() => {
+    if (!isPainted.peek()) requestAnimationFrame(() => setTimeout(() => isPainted.value = true));
+    if (!old) return;
+    field.current?.setSelectionRange(selectionStart, selectionEnd);
+    if (!hasFocus) return;
+    field.current?.focus({ preventScroll: true });
+    onFocus();
+  }, [shown.component]);
+  return shown;
+}
+
 /**
  * @param {object} props
  * @param {FieldRef} props.field
  * @param {string} props.channel
  * @param {string} props.label
  * @param {string} props.value
- * @param {Record<string, unknown>} props.attributes Of the `textarea`.
+ * @param {Record<string, unknown>} props.attributes As for a `textarea`.
  * @param {boolean} [props.hasCommands]
  * @param {(text: string) => void} props.onText
  * @param {() => void} props.onSubmit
@@ -76,6 +105,7 @@ function fit(field) {
 export function TextField({ field, channel, label, value, attributes, hasCommands, onText, onSubmit, onKey, onPaste }) {
   const id = useId();
   const list = useSuggestions(field, channel, hasCommands);
+  const shown = useRichField(field, list.follow);
   useLayoutEffect(() => {
     fit(field.current);
     if (!value) list.close();
@@ -89,34 +119,44 @@ export function TextField({ field, channel, label, value, attributes, hasCommand
     // Safari ends the composition of an input method before it reports the key.
     if (event.isComposing || event.keyCode === 229 || !field.current) return event.stopPropagation();
     const format = formatOf(event);
-    if (format) apply(field.current, format.edit(field.current));
+    if (format) applyFormat(field.current, format);
     else if (!list.press(event)) return event.key === "Enter" ? enter(event, field.current, submit) : onKey?.(event);
     event.preventDefault();
     event.stopPropagation();
   };
-  const textarea = h("textarea", {
+  /** @type {Listeners} */
+  const listeners = {
+    onkeydown,
+    oninput(text) {
+      onText(text);
+      list.follow();
+    },
+    onpaste(event) {
+      onPaste?.(event);
+      if (!event.defaultPrevented && field.current) paste(event, field.current);
+    },
+  };
+  const shared = {
     ...attributes,
-    ref: field,
-    value,
-    rows: 1,
-    dir: "auto",
     "aria-label": label,
     "aria-autocomplete": "list",
     "aria-controls": id,
     "aria-activedescendant": list.marked < 0 ? undefined : `${id}-${list.marked}`,
-    onkeydown,
     onblur: list.close,
     onclick: list.close,
-    oninput: (/** @type {any} */ event) => {
-      onText(event.target.value);
-      list.follow();
-    },
-    onpaste: (/** @type {ClipboardEvent} */ event) => {
-      onPaste?.(event);
-      if (!event.defaultPrevented && field.current) paste(event, field.current);
-    },
+  };
+  const input = shown.component ? h(shown.component, { field, value, listeners, attributes: shared }) : h("textarea", {
+    ...shared,
+    ...listeners,
+    ref: field,
+    value,
+    rows: 1,
+    dir: "auto",
+    oninput: (/** @type {any} */ event) => listeners.oninput(event.target.value),
+    oncompositionstart: () => shown.isComposing = true,
+    oncompositionend: () => shown.isComposing = false,
   });
   // HTML allows no other role on a `textarea`, so the combobox is the element around it.
   const combobox = { role: "combobox", "aria-label": label, "aria-expanded": list.choices.length > 0 };
-  return [h("div", { class: "typed", ...combobox, "aria-controls": id }, textarea), h(Suggestions, { id, list })];
+  return [h("div", { class: "typed", ...combobox, "aria-controls": id }, input), h(Suggestions, { id, list })];
 }

@@ -6,25 +6,38 @@ import { apply } from "./apply.js";
 import { codeBlock, link, markLines, wrap } from "./format.js";
 
 /** @import { IconName } from "../../lib/icons.js" */
-/** @import { Edit, Field } from "./format.js" */
-/** `keys` come after Ctrl. @typedef {{ label: string, icon: IconName, keys?: string, edit: (field: Field) => Edit }} Format */
-/** @typedef {{ current: HTMLTextAreaElement | null }} FieldRef */
+/** @import { Edit } from "./format.js" */
+/**
+ * `keys` come after Ctrl. The formatted field sets a `mark` instead of the `edit`.
+ * @typedef {{ label: string, icon: IconName, keys?: string, mark?: string, edit: (field: Field) => Edit }} Format
+ */
+/**
+ * The plain field, or the formatted one. That has `rich`, and a `textarea`'s value and selection.
+ * @typedef {HTMLTextAreaElement & { rich?: { edit: (edit: Edit) => void, format: (format: Format) => boolean,
+ *   has: (mark: string) => boolean } }} Field
+ */
+/** @typedef {{ current: Field | null }} FieldRef */
 
 /** On a Mac, Ctrl+B moves the caret. */
 const IS_MAC = /Mac|iPhone|iPad/.test(navigator.userAgent);
 
 /** @type {Format[]} */
 export const FORMATS = [
-  { label: "Bold", icon: "bold", keys: "B", edit: (field) => wrap(field, "*") },
-  { label: "Italic", icon: "italic", keys: "I", edit: (field) => wrap(field, "_") },
-  { label: "Strikethrough", icon: "strike", keys: "Shift+X", edit: (field) => wrap(field, "~") },
+  { label: "Bold", icon: "bold", keys: "B", mark: "bold", edit: (field) => wrap(field, "*") },
+  { label: "Italic", icon: "italic", keys: "I", mark: "italic", edit: (field) => wrap(field, "_") },
+  { label: "Strikethrough", icon: "strike", keys: "Shift+X", mark: "struck", edit: (field) => wrap(field, "~") },
   { label: "Link", icon: "link", keys: "Shift+U", edit: link },
   { label: "Numbered list", icon: "numbers", keys: "Shift+7", edit: (field) => markLines(field, "numbers") },
   { label: "Bulleted list", icon: "list", keys: "Shift+8", edit: (field) => markLines(field, "bullets") },
   { label: "Blockquote", icon: "quote", keys: "Shift+9", edit: (field) => markLines(field, "quote") },
-  { label: "Code", icon: "code", keys: "Shift+C", edit: (field) => wrap(field, "`") },
+  { label: "Code", icon: "code", keys: "Shift+C", mark: "code", edit: (field) => wrap(field, "`") },
   { label: "Code block", icon: "block", edit: codeBlock },
 ];
+
+/** @param {Field | null} field @param {Format} format */
+export function applyFormat(field, format) {
+  if (field && !field.readOnly && !field.rich?.format(format)) apply(field, format.edit(field));
+}
 
 /** @param {KeyboardEvent} event */
 export function formatOf(event) {
@@ -48,9 +61,13 @@ export function tool(label, name, onclick, more) {
 
 /** @param {{ field: FieldRef }} props */
 export function Formats({ field }) {
-  const button = (/** @type {Format} */ { label, icon, keys, edit }) => {
+  const button = (/** @type {Format} */ format) => {
+    const { label, icon, keys, mark } = format;
     const title = keys ? `${label} (${IS_MAC ? "⌘" : "Ctrl"}+${keys})` : label;
-    return tool(label, icon, () => field.current && apply(field.current, edit(field.current)), { title });
+    return tool(label, icon, () => applyFormat(field.current, format), {
+      title,
+      "aria-pressed": mark && field.current?.rich?.has(mark),
+    });
   };
   return h("div", { class: "formats", role: "group", "aria-label": "Formats" }, FORMATS.map(button));
 }

@@ -37,7 +37,7 @@ function linksIn(html) {
 }
 
 /** @param {string} label @param {string} address */
-function labelled(label, address) {
+export function labelled(label, address) {
   const safe = address.replaceAll("(", "%28").replaceAll(")", "%29");
   return /[[\]\n]/.test(label) ? `${label} (${safe})` : `[${label}](${safe})`;
 }

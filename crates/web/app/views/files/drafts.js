@@ -92,9 +92,8 @@ export function detach(place, key) {
 }
 
 /** The files and their ids for the next message, and the names for one without a text. @param {Place} place */
-export function takeFiles(place) {
+export function filesToSend(place) {
   const all = kept(place);
-  setDraft(place, { files: [] });
   return { attached: all, files: all.flatMap(({ id }) => id ?? []), names: all.map(({ name }) => name).join(", ") };
 }
 

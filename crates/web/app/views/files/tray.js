@@ -32,7 +32,8 @@ export function Tray({ place }) {
     const { key, name, reason, transfer } = row;
     /** The button vanishes, so the focus goes to the text. @param {Event} event */
     const remove = (event) => {
-      /** @type {Element} */ (event.currentTarget).closest(".composer")?.querySelector("textarea")?.focus();
+      const box = /** @type {Element} */ (event.currentTarget).closest(".composer");
+      /** @type {HTMLElement | null | undefined} */ (box?.querySelector(".typed > *"))?.focus();
       detach(place, key);
     };
     return h(

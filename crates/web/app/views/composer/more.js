@@ -1,0 +1,30 @@
+// The composer's menu on a phone, which has no room for the row of buttons.
+
+import { isGuest } from "../../store/session.js";
+import { openMenu } from "../ui/menu.js";
+import { insert, keepSelection } from "./tools.js";
+/** @import { FieldRef } from "./formats.js" */
+
+/**
+ * @param {HTMLElement} button @param {FieldRef} field
+ * @param {{ showsFormats: boolean, toggleFormats: () => unknown, showCommands: (button: HTMLElement, field: FieldRef) => unknown,
+ *   sendLater?: (anchor: Element) => unknown }} actions
+ */
+export function openMore(button, field, { showsFormats, toggleFormats, showCommands, sendLater }) {
+  const restore = keepSelection(field);
+  const atCaret = (/** @type {() => unknown} */ run) => () => {
+    restore();
+    run();
+  };
+  const files = /** @type {HTMLElement | null | undefined} */ (button.parentElement?.querySelector("[type=file]"));
+  openMenu(button, {
+    label: "Attach or format",
+    items: [
+      { label: "Attach files", icon: "attach", run: () => files?.click() },
+      { label: "Mention somebody", icon: "at", run: atCaret(() => insert(field, "@")) },
+      { label: showsFormats ? "Hide formatting" : "Show formatting", icon: "format", run: atCaret(toggleFormats) },
+      !isGuest() && { label: "Commands and shortcuts", icon: "slash", run: () => showCommands(button, field) },
+      sendLater && { label: "Send later", icon: "clock", run: () => sendLater(button) },
+    ],
+  });
+}

@@ -1,0 +1,31 @@
+// What happens to a typed text before it is sent: `/me` and `/shrug`, and the question before a whole channel is notified.
+
+import { channel as channelOf, isDirect, labelOf } from "../../store/channels.js";
+import { escape } from "../../text/escape.js";
+import { partsOf } from "../../text/parse.js";
+/** @import { Place } from "../../store/drafts.js" */
+
+const ASKS_FROM_MEMBERS = 10;
+
+/** The text to send for `/me` and `/shrug`. Any other text stays. @param {string} text */
+export function messageOf(text) {
+  const [, command, words = ""] = text.match(/^\/(me(?=\s+\S)|shrug)(?:\s+|$)(.*)/is) ?? [];
+  if (command?.toLowerCase() === "me") return words.replace(/\S(.*\S)?/g, "_$&_");
+  return command ? `${words.trimEnd()} ¯\\_(ツ)_/¯`.trimStart() : text;
+}
+
+/** True at once if there is nothing to ask. @param {Place} place @param {string} text @param {boolean} broadcast */
+export function mayNotifyAll({ channel, thread }, text, broadcast) {
+  const count = channelOf(channel).member_count ?? 0;
+  const isLarge = count >= ASKS_FROM_MEMBERS && !isDirect(channel) && (!thread || broadcast);
+  const group = isLarge && partsOf(escape(text)).flatMap(({ spans }) => spans).find(({ kind }) => kind === "group");
+  return !group || import("../ui/dialog.js").then(({ confirmed }) =>
+    confirmed({
+      title: `Notify everybody in ${labelOf(channel)}?`,
+      text: `The channel has ${count.toLocaleString("en")} members, and @${group.target} reaches all of them.`,
+      action: "Notify everybody",
+      cancel: "Keep editing",
+      isCautious: true,
+    })
+  );
+}

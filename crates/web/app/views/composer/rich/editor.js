@@ -1,0 +1,263 @@
+// A ProseMirror view of a text of markup. Its element offers what the composer uses of a `textarea`, in offsets of the markup.
+//
+// The clipboard and drops are handled here, as plain text: the content security policy forbids ProseMirror's parsing of HTML.
+
+import { signal, track } from "../../../lib/signal.js";
+import { EditorState, EditorView } from "../../../vendor/prosemirror/prosemirror.js";
+import { attempt } from "../../ui/toast.js";
+import { breakLine, hasMark, join, leaveMarks, replace, toggleMark, typeFence, unfence, unformat } from "./changes.js";
+import { History } from "./history.js";
+import { nameOf } from "./names.js";
+import { read } from "./read.js";
+import { schema } from "./schema.js";
+import { select, selectedIn, settle } from "./settle.js";
+import { offsetOf, textOf } from "./write.js";
+/** @import { Edit } from "../format.js" */
+/** @import { Format } from "../formats.js" */
+/** @import { Listeners } from "../field.js" */
+/** @import { Namer } from "./read.js" */
+/** @import { State, Transaction, View } from "../../../vendor/prosemirror/prosemirror.js" */
+
+const MARKS = ["bold", "italic", "struck", "code"];
+
+/** @param {string} text */
+const withoutReturns = (text) => text.replace(/\r\n?/g, "\n");
+
+export class Editor {
+  /** The last text that was given or told. It stays as it is until the user changes the document. */
+  #text = "";
+  #history = new History();
+  /** Whether the last key has turned signs into a format. */
+  #hasFormatted = false;
+  #isReadOnly = false;
+  /** The marks at the caret, for the buttons. */
+  #active = signal("");
+  /** Names arrive later than the text that has them. @type {import("../../../lib/signal.js").Reader} */
+  #reader = { sources: new Set(), notify: () => queueMicrotask(() => this.#settleLate()) };
+  /** @type {View} */
+  #view;
+  #listeners;
+
+  /** @param {HTMLElement} element @param {{ current: Listeners }} listeners */
+  constructor(element, listeners) {
+    this.#listeners = listeners;
+    this.#view = new EditorView({ mount: element }, {
+      state: EditorState.create({ schema }),
+      editable: () => !this.#isReadOnly,
+      attributes: (/** @type {State} */ { doc }) => ({ class: textOf(doc) ? "rich" : "rich blank" }),
+      dispatchTransaction: (/** @type {Transaction} */ tr) => this.#hear(tr),
+      handleKeyDown: (/** @type {View} */ _, /** @type {KeyboardEvent} */ event) => this.#press(event),
+      handleDOMEvents: Object.fromEntries(
+        Object.entries(this.#events()).map((
+          [type, hear],
+        ) => [type, (/** @type {View} */ _, /** @type {any} */ event) => hear(event)]),
+      ),
+    });
+    Object.defineProperties(element, Object.getOwnPropertyDescriptors(this.#asField()));
+  }
+
+  destroy() {
+    track(this.#reader, () => {});
+    this.#view.destroy();
+  }
+
+  /** @template T @param {(namer: Namer) => T} work */
+  #withNames(work) {
+    return track(this.#reader, () => work(nameOf));
+  }
+
+  /** @param {State} state */
+  #enter(state) {
+    const isChanged = textOf(state.doc) !== textOf(this.#view.state.doc);
+    this.#view.updateState(state);
+    this.#active.value = MARKS.filter((name) => hasMark(state, name)).join();
+    if (isChanged) this.#listeners.current.oninput(this.#text = textOf(state.doc));
+  }
+
+  /** What the browser has changed. An input method must not lose its text node, so its text settles at its end. @param {Transaction} tr */
+  #hear(tr) {
+    const { state, composing } = this.#view;
+    const isLonger = tr.doc.content.size > state.doc.content.size;
+    if (tr.docChanged) this.#history.note(state, true);
+    else this.#history.interrupt();
+    this.#hasFormatted = tr.docChanged && !composing &&
+      this.#withNames((namer) => (isLonger && typeFence(tr, namer)) || settle(tr, namer)) && isLonger;
+    this.#enter(state.apply(tr.docChanged ? tr.scrollIntoView() : tr));
+  }
+
+  #settleLate() {
+    const { state, composing, docView } = this.#view;
+    const { tr } = state;
+    if (docView && !composing && this.#withNames((namer) => settle(tr, namer))) this.#enter(state.apply(tr));
+  }
+
+  /** Makes a change as one step. Returns whether it applies. @param {(tr: Transaction, namer: Namer) => boolean} change */
+  #run(change) {
+    const { state } = this.#view;
+    const { tr } = state;
+    if (!change(tr, nameOf)) return false;
+    if (tr.docChanged) {
+      this.#withNames((namer) => settle(tr, namer));
+      this.#history.note(state, false);
+    }
+    this.#hasFormatted = false;
+    this.#enter(state.apply(tr.scrollIntoView()));
+    return true;
+  }
+
+  /** @param {boolean} isBack */
+  #travel(isBack) {
+    const state = this.#history.travel(this.#view.state, isBack);
+    this.#hasFormatted = false;
+    if (state) this.#enter(state);
+    return true;
+  }
+
+  /** Phones have no key events for Enter and Backspace. ProseMirror makes them from the changes. @param {KeyboardEvent} event */
+  #press(event) {
+    const { key, code, keyCode, shiftKey, altKey, isComposing } = event;
+    this.#listeners.current.onkeydown(event);
+    if (event.defaultPrevented || isComposing || keyCode === 229) return event.defaultPrevented;
+    if (key === "Enter") return this.#run(breakLine);
+    if (key === "Backspace") return (this.#hasFormatted && this.#run(unformat)) || this.#run((tr) => join(tr, true));
+    if (key === "Delete") return !shiftKey && this.#run((tr) => join(tr, false));
+    if (key === "ArrowRight") return !shiftKey && this.#run(leaveMarks);
+    const letter = /^[a-z]$/i.test(key) ? key.toUpperCase() : code?.replace("Key", "");
+    const isCommand = (event.ctrlKey || event.metaKey) && !altKey;
+    return isCommand && (letter === "Z" || letter === "Y") && this.#travel(letter === "Z" && !shiftKey);
+  }
+
+  /** @param {ClipboardEvent} event */
+  #copy(event) {
+    const { doc, selection: { from, to, empty, $from, $to } } = this.#view.state;
+    if (empty) return true;
+    event.preventDefault();
+    // A part of one block has neither the fences nor the marker.
+    const part = $from.depth && $from.sameParent($to) && to - from < doc.content.size - 2
+      ? schema.node("doc", null, schema.node("line", null, doc.slice(from, to).content))
+      : doc.cut(from, to);
+    event.clipboardData?.setData("text/plain", textOf(part));
+    if (event.type === "cut" && !this.#isReadOnly) this.#run((tr) => Boolean(tr.deleteSelection()));
+    return true;
+  }
+
+  /** @param {Event} event @param {string | undefined} text @param {number[]} range */
+  #insert(event, text, [from, to]) {
+    if (event.defaultPrevented || !text || this.#isReadOnly) return;
+    event.preventDefault();
+    this.#edit({ from, to, text });
+  }
+
+  /** @param {Edit} edit */
+  #edit(edit) {
+    this.#focus();
+    this.#run((tr, namer) => replace(tr, { ...edit, text: withoutReturns(edit.text) }, namer));
+  }
+
+  /** A listener that returns true keeps its event from ProseMirror. @returns {Record<string, (event: any) => unknown>} */
+  #events() {
+    return {
+      // ProseMirror would swallow Escape, and ignore the keys of a read-only field.
+      keydown: (event) =>
+        (event.key === "Escape" || this.#isReadOnly) && (this.#listeners.current.onkeydown(event), true),
+      copy: (event) => this.#copy(event),
+      cut: (event) => this.#copy(event),
+      paste: (event) => {
+        this.#listeners.current.onpaste(event);
+        this.#insert(event, event.clipboardData?.getData("text/plain"), selectedIn(this.#view.state));
+        event.preventDefault();
+      },
+      dragstart: (event) => event.preventDefault(),
+      drop: (event) => {
+        const { doc, selection } = this.#view.state;
+        const at = offsetOf(
+          doc,
+          this.#view.posAtCoords({ left: event.clientX, top: event.clientY })?.pos ?? selection.to,
+        );
+        if (!event.dataTransfer.files.length) this.#insert(event, event.dataTransfer.getData("text/plain"), [at, at]);
+        event.preventDefault();
+      },
+      beforeinput: (event) => {
+        if (!event.inputType.startsWith("history")) return;
+        event.preventDefault();
+        this.#travel(event.inputType === "historyUndo");
+      },
+      // A script has set the value.
+      input: ({ isTrusted }) => isTrusted || this.#listeners.current.oninput(this.#text),
+      // ProseMirror ends the composition 20 ms later.
+      compositionend: () => void setTimeout(() => this.#settleLate(), 40),
+    };
+  }
+
+  /** A browser puts the caret at the start of an element that gets the focus. @param {FocusOptions} [options] */
+  #focus(options) {
+    if (this.#view.hasFocus()) return;
+    HTMLElement.prototype.focus.call(this.#view.dom, options);
+    this.#showSelection();
+  }
+
+  #showSelection() {
+    if (this.#view.hasFocus()) this.#view.focus();
+  }
+
+  /** A text from elsewhere. The caret stays where it is if the text before it does. @param {string} text */
+  #load(text) {
+    if (text === this.#text) return;
+    const [caret] = selectedIn(this.#view.state);
+    const shown = withoutReturns(text);
+    const at = caret && shown.startsWith(this.#text.slice(0, caret)) ? caret : shown.length;
+    const state = EditorState.create({ doc: this.#withNames((namer) => read(shown, namer)) });
+    this.#text = text;
+    this.#history = new History();
+    this.#view.updateState(state.apply(select(state.tr, [at, at])));
+    this.#active.value = "";
+  }
+
+  /** @param {Format} format @returns {boolean} False if the format is an edit of the markup. */
+  #format({ mark, icon }) {
+    this.#focus();
+    if (icon === "link") attempt(import("./link.js").then(({ editLink }) => editLink(this.#view.dom)));
+    return icon === "link" || this.#run((tr) => mark ? toggleMark(tr, mark) : icon === "block" && unfence(tr));
+  }
+
+  #asField() {
+    // deno-lint-ignore no-this-alias
+    const editor = this;
+    const setSelectionRange = (/** @type {number[]} */ ...offsets) => {
+      const { state } = this.#view;
+      if (String(offsets) !== String(selectedIn(state))) this.#enter(state.apply(select(state.tr, offsets)));
+      this.#showSelection();
+    };
+    return {
+      get value() {
+        return textOf(editor.#view.state.doc);
+      },
+      set value(text) {
+        editor.#load(text);
+      },
+      get readOnly() {
+        return editor.#isReadOnly;
+      },
+      set readOnly(is) {
+        if (is === editor.#isReadOnly) return;
+        editor.#isReadOnly = is;
+        editor.#view.setProps({});
+        editor.#showSelection();
+      },
+      get selectionStart() {
+        return selectedIn(editor.#view.state)[0];
+      },
+      get selectionEnd() {
+        return selectedIn(editor.#view.state)[1];
+      },
+      setSelectionRange,
+      select: () => setSelectionRange(0, Infinity),
+      focus: (/** @type {FocusOptions} */ options) => this.#focus(options),
+      rich: {
+        edit: (/** @type {Edit} */ edit) => this.#edit(edit),
+        format: (/** @type {Format} */ format) => this.#format(format),
+        has: (/** @type {string} */ mark) => this.#active.value.includes(mark),
+      },
+    };
+  }
+}

@@ -1,0 +1,117 @@
+// One recording: the microphone, its loudness over time, and the playback before it is sent.
+
+import { signal } from "../../../lib/signal.js";
+import { voiceName } from "../../files/describe.js";
+
+const SECONDS_MAX = 300;
+const TICK_MS = 100;
+/** AAC comes first, because every phone plays it. */
+const TYPES = ["audio/mp4;codecs=mp4a.40.2", "audio/webm;codecs=opus", "audio/ogg;codecs=opus", "audio/mp4"];
+/** @type {Record<string, string>} */
+const REASONS = {
+  NotAllowedError: "Your browser does not allow the microphone here. Allow it in the settings of this site.",
+  NotFoundError: "This device has no microphone.",
+};
+
+export class Recording {
+  state = signal(/** @type {"asking" | "recording" | "stopped" | "playing"} */ ("asking"));
+  /** The recorded time, or the played time. */
+  seconds = signal(0);
+  /** From 0 to 1, for each tick. @type {number[]} */
+  levels = [];
+  length = 0;
+  #audio = new AudioContext();
+  /** @type {MediaRecorder | undefined} */
+  #recorder;
+  /** @type {Promise<File> | undefined} */
+  #file;
+  /** @type {AudioBufferSourceNode | undefined} */
+  #player;
+  /** @type {number | undefined} */
+  #timer;
+  #isClosed = false;
+
+  /** It throws a sentence for the user. */
+  async start() {
+    const stream = await navigator.mediaDevices.getUserMedia({ audio: true }).catch(({ name }) => {
+      throw new Error(REASONS[name] ?? "The microphone does not start. Another program may be using it.");
+    });
+    const release = () => stream.getTracks().forEach((track) => track.stop());
+    if (this.#isClosed) return release();
+    try {
+      this.#record(stream, release);
+    } catch {
+      release();
+      throw new Error("This browser cannot record sound.");
+    }
+  }
+
+  /** @param {MediaStream} stream @param {() => void} release */
+  #record(stream, release) {
+    const mimeType = TYPES.find((type) => MediaRecorder.isTypeSupported(type));
+    const recorder = this.#recorder = new MediaRecorder(stream, { mimeType, audioBitsPerSecond: 64_000 });
+    const analyser = this.#audio.createAnalyser();
+    this.#audio.createMediaStreamSource(stream).connect(analyser);
+    this.#audio.resume();
+    /** @type {Blob[]} */
+    const parts = [];
+    recorder.ondataavailable = ({ data }) => parts.push(data);
+    // It also stops when the microphone is unplugged.
+    this.#file = new Promise((resolve) => {
+      recorder.onstop = () => {
+        release();
+        this.#enter("stopped");
+        const [type] = (parts[0]?.type || mimeType || "audio/webm").split(";");
+        resolve(new File(parts, voiceName(this.length, type), { type }));
+      };
+    });
+    recorder.start();
+    const samples = new Float32Array(analyser.fftSize);
+    this.#enter("recording", (seconds) => {
+      analyser.getFloatTimeDomainData(samples);
+      this.levels.push(Math.min(1, Math.sqrt(Math.max(...samples))));
+      this.length = seconds;
+      if (seconds >= SECONDS_MAX) this.stop();
+    });
+  }
+
+  /** @param {"recording" | "stopped" | "playing"} state @param {(seconds: number) => void} [tick] */
+  #enter(state, tick) {
+    const begun = performance.now();
+    clearInterval(this.#timer);
+    this.state.value = state;
+    this.seconds.value = tick ? 0 : this.length;
+    if (tick) this.#timer = setInterval(() => tick(this.seconds.value = (performance.now() - begun) / 1_000), TICK_MS);
+  }
+
+  /** Ends the recording or the playback, and gives the file if there is one. */
+  stop() {
+    if (this.#recorder?.state === "recording") this.#recorder.stop();
+    this.#player?.stop();
+    return this.#file;
+  }
+
+  /** The content security policy allows no `blob:` address, so no `audio` element can play it. */
+  async play() {
+    this.#audio.resume();
+    const buffer = await this.#audio.decodeAudioData(await (await this.#file ?? new Blob()).arrayBuffer());
+    if (this.#isClosed || this.#player) return;
+    this.#player = Object.assign(this.#audio.createBufferSource(), { buffer });
+    this.#player.connect(this.#audio.destination);
+    this.#player.onended = () => {
+      this.#player = undefined;
+      this.#enter("stopped");
+    };
+    this.#player.start();
+    this.#enter("playing", () => {});
+  }
+
+  /** Gives the file if there is one. */
+  close() {
+    const file = this.stop();
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+    this.#audio.close();
+    return file;
+  }
+}
