@@ -88,7 +88,12 @@ function Access({ user, secrets, close }) {
   return h(
     Form,
     { testid: "guest-access", action: isGuest ? "Save" : "Make guest", cancel: close, send },
-    h("p", { class: "muted" }, ABOUT, !isGuest && ` ${nameOf(user.handle)} leaves all other channels.`),
+    h(
+      "p",
+      { class: "muted" },
+      ABOUT,
+      !isGuest && ` ${nameOf(user.handle)} leaves all other channels${user.admin ? ", and is no admin any more" : ""}.`,
+    ),
     channelsField(channels, setChannels),
     hidden > 0 &&
       h("p", { class: "meta" }, `The guest also stays in ${counted(hidden, "conversation")} that you cannot see.`),

@@ -23,7 +23,7 @@ function titleOf({ kind, user, name, channel }) {
 /** @param {KnownSecret} secret */
 function secretBox(secret) {
   const hint = [
-    secret.kind === "app" ? "It is replaced." : "It is revoked.",
+    secret.kind === "app" ? "A tick replaces it." : "A tick revokes it.",
     secret.used_at ? `Last used: ${showSince(secret.used_at)}.` : "Never used.",
     !secret.certain && "Any admin may have made it.",
   ].filter(Boolean).join(" ");
