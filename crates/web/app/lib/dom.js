@@ -150,17 +150,25 @@ function remove(drawn, isTop = true) {
   if (isTop) drawn.node?.remove();
 }
 
-/** A child without a key continues the one that had its place. @param {Drawn} parent @param {Child} children */
-function drawKids(parent, children) {
-  const old = parent.kids;
+/**
+ * Gives the old child that each new one continues, and removes the others. Without a key, the place decides.
+ * @param {(Drawn | null)[]} old @param {(VNode | null)[]} vnodes
+ */
+function match(old, vnodes) {
   const left = new Set(old);
   const keyed = new Map(old.filter((kid) => kid?.vnode.key !== undefined).map((kid) => [kid?.vnode.key, kid]));
-  const vnodes = (Array.isArray(children) ? children : [children]).map(vnodeOf);
   const matches = vnodes.map((vnode, index) => {
     const kid = vnode?.key === undefined ? old[index] : keyed.get(vnode.key);
     return kid && kid.vnode.type === vnode?.type && kid.vnode.key === vnode.key && left.delete(kid) ? kid : null;
   });
   for (const kid of left) if (kid) remove(kid);
+  return matches;
+}
+
+/** @param {Drawn} parent @param {Child} children */
+function drawKids(parent, children) {
+  const vnodes = Array.isArray(children) ? children.map(vnodeOf) : [vnodeOf(children)];
+  const matches = parent.kids.length ? match(parent.kids, vnodes) : [];
   parent.kids = vnodes.map((vnode, index) => {
     if (!vnode) return null;
     const kid = matches[index] ?? { vnode, parent, depth: parent.depth + 1, kids: [] };
@@ -187,7 +195,8 @@ function draw(drawn, vnode, old) {
     }
     writeAttributes(drawn.node, props, old?.props ?? {});
     drawKids(drawn, props.children);
-    place(drawn);
+    if (drawn.node.firstChild) place(drawn);
+    else for (const node of nodesIn(drawn)) drawn.node.insertBefore(node, null);
     writeLive(drawn.node, props);
     if (props.ref === old?.props.ref) return;
     setRef(old?.props.ref, null);
