@@ -11,7 +11,7 @@ import { channelPath } from "../../store/router.js";
 import { hits, pieces } from "../../text/found.js";
 import { partsOf } from "../../text/parse.js";
 import { plainText } from "../../text/plain.js";
-import { Cards, hasCards } from "../cards/content.js";
+import { Cards, Embeds, hasCards, shownText } from "../cards/content.js";
 import { MessageAvatar, MessageHead } from "../conversation/author.js";
 import { Attachments } from "../files/attachments.js";
 import { CodeBlock } from "../text/code.js";
@@ -58,8 +58,9 @@ function shortened(text, words) {
 export function content(found, words, isWhole = false) {
   if (found.deleted_at) return h("p", { class: "muted" }, "This message was deleted");
   if (!words.length && hasCards(found)) return h(Cards, { message: found });
-  if (isWhole || !isLong(found.text)) return found.text && h(Text, { text: found.text, words });
-  return shortened(found.text, words);
+  const text = shownText(found);
+  const shown = isWhole || !isLong(text) ? text && h(Text, { text, words }) : shortened(text, words);
+  return [shown, h(Embeds, { message: found })];
 }
 
 /** @param {string} id of the thread's first message */
