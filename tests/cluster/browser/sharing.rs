@@ -169,6 +169,7 @@ fn skimming_to_the_end_reads_all_but_an_unseen_mention_and_back_returns_to_the_p
     team.until("the count", r#"return one("unread-line").innerText === "95 new messages" && texts().length === 96"#);
     team.ada.wait_for(button("Next mention"));
     team.pictures("many-new");
+    team.ada.click_with_mouse("[data-testid=composer]");
     team.ada.run(r#"document.querySelector("[data-testid=messages]").scrollTop = 0"#);
     eventually("the position", || {
         let read = team.membership("general")["read"].as_str()?.to_owned();

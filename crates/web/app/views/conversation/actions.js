@@ -1,29 +1,11 @@
-// The user's actions on a stored message. The toolbar, the menu and the keys share them.
+// The actions on a message that the first load needs. `commands.js` has the others.
 
-import { pickEmoji } from "../../emoji/pick.js";
-import { noteUse } from "../../emoji/recent.js";
-import { loadSheet } from "../../lib/lazy.js";
-import { sleep } from "../../lib/time.js";
-import { canEdit, deleteMessage, react, star, toggleReaction } from "../../store/actions.js";
-import { apps, loadApps } from "../../store/apps.js";
-import { isSaved, later, setSaved } from "../../store/later.js";
-import { isInChannel } from "../../store/messages.js";
-import { channelPath, go, route } from "../../store/router.js";
+import { canEdit, star } from "../../store/actions.js";
+import { go, route } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { focusComposer } from "../composer/composer.js";
-import { isTouch } from "../composer/field.js";
-import { attempt } from "../ui/toast.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
-
-/** The first menu waits this long for the shortcuts of apps, so that its items do not move. */
-const SHORTCUTS_MS = 300;
-
-/** @param {Message} message */
-const linkOf = ({ channel, id }) => channelPath(channel, id);
-
-/** A cluster of release 1 has no threads, and shows all replies in the channel. @param {Message} message @param {Reader} reader */
-export const canReply = ({ id }, reader) => !reader.place.thread && !isInChannel({ thread: id });
 
 /** Opens a thread beside the conversation. Null closes it. @param {string | null} id */
 export function openThread(id) {
@@ -35,37 +17,6 @@ export function openThread(id) {
 /** @param {Message} message */
 export const toggleStar = (message) => star(message, !message.starred_by.includes(me()));
 
-/** @param {Message} message */
-export const toggleSaved = ({ id }) => attempt(setSaved(id, !isSaved(id)));
-
-/** Only the replies of others can be new in a thread, and only on a cluster that is as new as Later. @param {Message} message @param {Reader} reader */
-export const canMarkUnread = ({ thread, user }, { marker, place }) =>
-  marker.isKept || Boolean(place.thread && thread && later.value && user !== me());
-
-/** @template T @param {Promise<T>} code */
-const styled = async (code) =>
-  (await Promise.all([code, ...["cards/embeds", "conversation/menus"].map((name) => loadSheet(`views/${name}.css`))]))[
-    0
-  ];
-
-/** @param {Message} message */
-export const forward = async (message) => (await styled(import("./forward.js"))).openForward(message);
-
-/** @param {Message} message */
-export const showReactors = async ({ id }) => (await styled(import("./reactors.js"))).openReactors(id);
-
-/** @param {Message} message @param {string} name */
-export function reactQuickly(message, name) {
-  noteUse(name);
-  toggleReaction(message, name);
-}
-
-/** @param {HTMLElement | null | undefined} anchor @param {Message} message */
-export async function pickReaction(anchor, message) {
-  const name = await pickEmoji(anchor ?? null, { anyName: true });
-  if (name) react(message, name, true);
-}
-
 /** An editor that was open keeps its typed text as a draft. @param {Message} message @param {Reader} reader */
 export function edit(message, reader) {
   if (canEdit(message)) reader.editing.value = message.id;
@@ -73,25 +24,3 @@ export function edit(message, reader) {
 
 /** @param {string} text */
 export const copyText = async (text) => (await import("../ui/form.js")).copy(text);
-
-/** @param {Message} message */
-export const copyLink = (message) => copyText(new URL(linkOf(message), location.href).href);
-
-/** @param {Message} message @param {Reader} reader */
-export async function askToDelete(message, reader) {
-  const { confirmed } = await import("../ui/dialog.js");
-  const text = "Nobody can read it afterwards. This cannot be undone.";
-  if (!await confirmed({ title: "Delete this message?", text, action: "Delete", danger: true })) return;
-  // The focus would go with the row.
-  if (!isTouch()) focusComposer(reader.place);
-  deleteMessage(message);
-}
-
-/** Without a button, a long press has asked for it. @param {HTMLElement | null} button @param {Message} message @param {Reader} reader */
-export async function openActions(button, message, reader) {
-  if (message.deleted_at) return;
-  const shortcuts = apps.peek() ?? Promise.race([loadApps(), sleep(SHORTCUTS_MS)]);
-  const menus = await styled(import("./menus.js"));
-  await shortcuts;
-  menus.openMessageMenu(button, message, reader);
-}

@@ -1,10 +1,10 @@
 // The author of a message: picture, name, the badge of an app, and the time.
 
 import { h } from "../../lib/dom.js";
+import { lazy } from "../../lib/lazy.js";
 import { showClock, showWhole } from "../../lib/time.js";
 import { Emoji, isEmoji } from "../../emoji/view.js";
 import { nameOf, person } from "../../store/people.js";
-import { StatusMark } from "../people/status.js";
 import { Avatar, guestMark } from "../ui/avatar.js";
 /** @import { Child } from "../../lib/dom.js" */
 
@@ -13,6 +13,8 @@ import { Avatar, guestMark } from "../ui/avatar.js";
 const ALIAS_MAX = 80;
 /** The account that webhooks share. Only admins create them, so its name adds nothing. */
 export const WEBHOOKS = "webhook";
+
+export const statuses = lazy(() => import("../people/status.js"));
 
 /** The name under which a program posts, if it chose one. @param {Authored} message @returns {string} */
 export const aliasOf = ({ extras, user }) =>
@@ -50,6 +52,7 @@ export function Clock({ at, class: classes }) {
 export function MessageHead({ message, children }) {
   const { user } = message;
   const alias = aliasOf(message);
+  const status = !alias && person(user).status && statuses();
   const onClick = (/** @type {MouseEvent} */ event) => showProfile(event, user);
   const account = h(
     "button",
@@ -61,7 +64,7 @@ export function MessageHead({ message, children }) {
     null,
     alias ? h("bdi", { class: "author cut", "data-testid": "alias" }, alias) : account,
     isApp(message) && h("span", { class: "tag", "data-testid": "bot" }, "App"),
-    !alias && person(user).status && h(StatusMark, { handle: user }),
+    status && h(status.StatusMark, { handle: user }),
     guestMark(user),
     alias && user !== WEBHOOKS && account,
     children ?? h(Clock, { at: message.posted_at }),

@@ -3,6 +3,7 @@
 import { Fragment, h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { lazy } from "../../lib/lazy.js";
 import { effect } from "../../lib/signal.js";
 import { canEdit } from "../../store/actions.js";
 import { labelOf } from "../../store/channels.js";
@@ -16,7 +17,6 @@ import { isTouch } from "../composer/field.js";
 import { dropZone } from "../files/drafts.js";
 import { Missing } from "../shell/missing.js";
 import { edit, openThread } from "./actions.js";
-import { Follow } from "./follow.js";
 import { GuestLine } from "./guests.js";
 import { Header } from "./header.js";
 import { List } from "./list.js";
@@ -28,6 +28,8 @@ import { redirectTyping } from "./typing.js";
 const ID = /^\d{10}\.\d{6}$/;
 /** The events after which a missing conversation may exist for the user. */
 const ARRIVALS = ["channel_created", "conversation_opened", "member_added", "message_posted"];
+
+const following = lazy(() => import("./follow.js"));
 
 /** @param {Reader} reader */
 function editLast(reader) {
@@ -67,7 +69,7 @@ function Thread({ channel: key, thread, reply }) {
   const reader = useMemo(() => new Reader(key, thread, reply), [reply]);
   const first = messageOf(thread);
   const isMissing = useIsMissing(reader) || first === null || (first && first.channel !== key);
-
+  const follow = summary.value && first && following();
   const close = {
     type: "button",
     title: "Close (Esc)",
@@ -80,7 +82,7 @@ function Thread({ channel: key, thread, reply }) {
     h("header", { class: "bar" }, [
       h("button", { ...close, class: "tool back phone-only" }, icon("back")),
       h("div", { class: "names" }, h("h2", null, "Thread"), h("p", { class: "topic cut" }, `in ${labelOf(key)}`)),
-      summary.value && first && h(Follow, { thread }),
+      follow && h(follow.Follow, { thread }),
       h("button", { ...close, class: "tool wide-only" }, icon("close")),
     ]),
     isMissing

@@ -8,10 +8,10 @@ import { absenceOf, person, refreshPerson } from "../../store/people.js";
 import { isShared } from "../../store/session.js";
 import { unread } from "../../store/unread.js";
 import { Face } from "../people/presence.js";
-import { statusText } from "../people/status.js";
 import { BackButton } from "../shell/back.js";
 import { Line } from "../text/text.js";
 import { Avatar, guestMark } from "../ui/avatar.js";
+import { statuses } from "./author.js";
 import { findMembers, membersOf } from "./faces.js";
 import { showDetails, starsPath } from "./ways.js";
 import { counted } from "./words.js";
@@ -41,7 +41,7 @@ function Names({ channel: key }) {
   const partner = partners.length === 1 && person(partners[0]);
   // No event tells that a person has joined, or was removed.
   useEffect(() => void (partner && refreshPerson(partner.handle)), [partners[0], unread.get(key)?.newest]);
-  const status = partner && (absenceOf(partner) || partner.status && statusText(partner.status));
+  const status = partner && (absenceOf(partner) || partner.status && statuses()?.statusText(partner.status));
   const notes = [address, days && `Messages are kept for ${counted(days, "day")}`].filter(Boolean).join(" · ");
   return h(
     "div",

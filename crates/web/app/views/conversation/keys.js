@@ -4,18 +4,8 @@ import { canDelete } from "../../store/actions.js";
 import { summary } from "../../store/inbox.js";
 import { message as messageOf } from "../../store/messages.js";
 import { focus } from "../ui/pointer.js";
-import {
-  askToDelete,
-  canMarkUnread,
-  canReply,
-  copyLink,
-  edit,
-  forward,
-  openThread,
-  pickReaction,
-  toggleSaved,
-  toggleStar,
-} from "./actions.js";
+import { edit, openThread, toggleStar } from "./actions.js";
+import { askToDelete, canMarkUnread, canReply, copyLink, forward, pickReaction, toggleSaved } from "./commands.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
 

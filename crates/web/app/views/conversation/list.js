@@ -12,11 +12,8 @@ import { pendingIn } from "../../store/outbox.js";
 import { route } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { isTouch } from "../composer/field.js";
-import { openActions, showReactors } from "./actions.js";
 import { aliasOf } from "./author.js";
 import { Beginning } from "./beginning.js";
-import { EphemeralRow } from "./ephemeral.js";
-import { onListKey } from "./keys.js";
 import { layOut } from "./layout.js";
 import { MessageRow } from "./message.js";
 import { PendingRow } from "./pending.js";
@@ -33,6 +30,22 @@ import { counted } from "./words.js";
 const COUNTED_MIN = 10;
 
 const news = lazy(() => import("./news.js"));
+const keys = lazy(() => import("./keys.js"));
+const ephemeralRows = lazy(() => import("./ephemeral.js"));
+
+/** @param {{ message: Ephemeral }} props */
+function EphemeralRow(props) {
+  const code = ephemeralRows();
+  return code && h(code.EphemeralRow, props);
+}
+
+/** @param {Element} target @param {Reader} reader */
+async function press(target, reader) {
+  const message = peekMessage(target.closest("article")?.dataset.id ?? "");
+  const { openActions, showReactors } = await import("./commands.js");
+  if (message && target.closest("[data-testid=reaction]")) showReactors(message);
+  else if (message) openActions(null, message, reader);
+}
 
 /** @param {Reader} reader */
 function newLine({ marker }) {
@@ -123,7 +136,7 @@ function Rows({ reader }) {
         role: "feed",
         "aria-label": thread ? "Messages in the thread" : `Messages in ${labelOf(channel)}`,
         "aria-busy": !isPlaced,
-        onKeyDown: (/** @type {KeyboardEvent} */ event) => onListKey(event, reader),
+        onKeyDown: (/** @type {KeyboardEvent} */ event) => keys()?.onListKey(event, reader),
       },
       first && threadStart(reader, first),
       rows(reader, messages, ephemerals, reachesEnd || !isPlaced ? entries : [], first),
@@ -170,13 +183,10 @@ export const List = memo((/** @type {{ reader: Reader }} */ { reader }) => {
     const list = scroller.current;
     if (!list) return;
     if (isTouch()) import("./swipe.js").then(({ listenToSwipes }) => listenToSwipes(list, reader), () => {});
-    onLongPress(list, (target) => {
-      const message = peekMessage(target.closest("article")?.dataset.id ?? "");
-      if (message && target.closest("[data-testid=reaction]")) showReactors(message);
-      else if (message) openActions(null, message, reader);
-    });
+    onLongPress(list, (target) => press(target, reader));
     return reader.open(list);
   }, []);
+  useEffect(() => reader.isPainted.subscribe(keys), []);
   useEffect(() => route.subscribe(() => route.peek().how === "again" && reader.toTarget()), []);
   return h(
     Fragment,

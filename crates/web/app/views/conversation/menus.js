@@ -21,20 +21,17 @@ import { Line } from "../text/text.js";
 import { isPhone } from "../ui/layer.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
+import { copyText, edit, openThread, toggleStar } from "./actions.js";
 import {
   askToDelete,
   canMarkUnread,
   canReply,
   copyLink,
-  copyText,
-  edit,
   forward,
-  openThread,
   pickReaction,
   showReactors,
   toggleSaved,
-  toggleStar,
-} from "./actions.js";
+} from "./commands.js";
 import { MessageAvatar, MessageHead } from "./author.js";
 import { addPeople, showDates, showDetails, starsPath } from "./ways.js";
 import { storedOn } from "./message.js";

@@ -18,7 +18,6 @@ import { Editor } from "../composer/editor.js";
 import { Attachments } from "../files/attachments.js";
 import { Line, spokenText, Text } from "../text/text.js";
 import { authorOf, Clock, MessageAvatar, MessageHead } from "./author.js";
-import { Toolbar } from "./toolbar.js";
 import { Under } from "./under.js";
 import { counted } from "./words.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -29,6 +28,7 @@ const JUST_STORED_MS = 4_000;
 const LABEL_MAX = 200;
 
 const times = lazy(() => import("../later/when.js"));
+const toolbar = lazy(() => import("./toolbar.js"), "views/conversation/toolbar.css");
 
 /** One copy is a warning only if the cluster should have more. @param {number} copies */
 const lacksCopy = (copies) => copies === 1 && (cluster.peek()?.nodes.length ?? 0) > 1;
@@ -159,6 +159,12 @@ function partsOf(message, props) {
   }
 }
 
+/** @param {{ message: Message, reader: Reader, isMet: boolean }} props */
+function LateToolbar(props) {
+  const code = (props.isMet || props.reader.isPainted.value) && toolbar();
+  return code && h(code.Toolbar, props);
+}
+
 export const MessageRow = memo((/** @type {Props} */ props) => {
   const { id, reader, isContinued, isEdited } = props;
   // Most rows never meet the pointer or the focus, so they do without the toolbar's icons.
@@ -186,6 +192,6 @@ export const MessageRow = memo((/** @type {Props} */ props) => {
     },
     isContinued ? isMet && h(Clock, { at: message.posted_at, class: "aside" }) : h(MessageAvatar, { message }),
     body,
-    !message.deleted_at && !isEdited && h(Toolbar, { message, reader, isMet }),
+    !message.deleted_at && !isEdited && h(LateToolbar, { message, reader, isMet }),
   );
 });

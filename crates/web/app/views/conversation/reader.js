@@ -53,6 +53,8 @@ export class Reader {
   /** Counts the jumps, so that a slow one does not undo a later one. */
   #jumps = 0;
   #isLoading = true;
+  /** Whether the reader has been above the end since the last jump. */
+  #wasAway = false;
   #openedAt = performance.now();
   #sight = new Sight();
   #frame = 0;
@@ -92,9 +94,11 @@ export class Reader {
     const sizes = new ResizeObserver(moved);
     for (const element of [scroller, ...scroller.children]) sizes.observe(element);
     scroller.addEventListener("scroll", () => {
-      const wasAway = !anchor.isFollowing;
       moved();
-      if (wasAway && anchor.isFollowing) this.marker.reachEnd();
+      if (!this.#wasAway || !anchor.isFollowing) return;
+      this.#wasAway = false;
+      this.#openedAt = -Infinity;
+      this.marker.reachEnd();
     }, options);
     for (const type of ["wheel", "touchmove", "keydown", "pointerdown"]) {
       scroller.addEventListener(type, () => this.#openedAt = -Infinity, options);
@@ -205,6 +209,7 @@ export class Reader {
     // A hidden list cannot scroll. It keeps its goal until it is shown.
     if (!this.#goal || !anchor.scroller.clientHeight) return;
     const { scroller } = anchor;
+    this.#wasAway = false;
     const line = this.#goal === "new" && scroller.querySelector("[data-testid=unread-line]");
     const row = line || this.rowOf(this.#goalId);
     // At the top, the bar "Unread messages above" would cover the start of an unread day.
@@ -226,6 +231,7 @@ export class Reader {
     if (!anchor) return;
     if (!this.#isLoading) timeline.isFollowing = anchor.isFollowing;
     const isAway = !anchor.isFollowing && this.#span;
+    if (isAway && !this.#goal) this.#wasAway = true;
     this.leftAt.value = isAway ? this.leftAt.peek() ?? timeline.arrivals.peek() : null;
     const goOn = () => {
       this.#frame = 0;

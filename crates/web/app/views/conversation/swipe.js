@@ -1,7 +1,8 @@
 // Swipes in a list of messages: to the right leads back, and to the left opens a message's thread.
 
 import { peekMessage } from "../../store/messages.js";
-import { canReply, openThread } from "./actions.js";
+import { openThread } from "./actions.js";
+import { canReply } from "./commands.js";
 /** @import { Reader } from "./reader.js" */
 
 /** A finger that has moved this far has shown its direction. */

@@ -2,7 +2,8 @@
 //
 // Other views draw most of these controls, some of them late. So this module watches the list and sets their `tabindex`.
 
-const CONTROLS = "a[href], button, .cards :is(input, textarea), summary, audio, video, [tabindex='0']:not(article)";
+const CONTROLS =
+  "a[href], button, .cards :is(input, textarea), .voice input, summary, audio, video, [tabindex='0']:not(article)";
 
 /** @type {WeakSet<Element>} */
 const skipped = new WeakSet();

@@ -7,7 +7,8 @@ import { oftenUsed } from "../../emoji/recent.js";
 import { Emoji, isEmoji } from "../../emoji/view.js";
 import { isSaved } from "../../store/later.js";
 import { isShared, me } from "../../store/session.js";
-import { canReply, openActions, openThread, pickReaction, reactQuickly, toggleSaved, toggleStar } from "./actions.js";
+import { openThread, toggleStar } from "./actions.js";
+import { canReply, openActions, pickReaction, reactQuickly, toggleSaved } from "./commands.js";
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
@@ -47,7 +48,6 @@ function moveFocus(event) {
 export function Toolbar({ message, reader, isMet }) {
   // The order stays while the user clicks, although each click counts as a use.
   const quick = useRef(/** @type {string[]} */ ([]));
-  if (!isMet && !reader.isPainted.value) return null;
   if (isMet && quick.current.length < QUICK_MAX) quick.current = quickNames(QUICK_MAX);
   /** @type {(name: IconName, label: string, key: string, run: (button: HTMLElement) => unknown, more?: object) => any} */
   const tool = (name, label, key, run, more) => {
