@@ -45,16 +45,26 @@ export const loadInbox = coalesced(async () => {
   const next = await getOrNull("/v1/inbox/summary");
   if (next?.has_more && next.items.length < LISTED_MAX) next.items = await olderToo(next.items);
   summary.value = next;
-  need("inbox", next?.items.filter(({ reason }) => reason === "mention").map(({ channel }) => channel) ?? []);
+  const fromAnywhere = next?.items.filter((one) => one.reason === "mention" || isReminder(one)) ?? [];
+  need("inbox", fromAnywhere.map(({ channel }) => channel));
   pausing = pause(PAUSE_MS);
 });
+
+/** @param {{ reason: string }} item */
+export const isReminder = ({ reason }) => reason === "reminder";
 
 /** @param {NewItem} item */
 const isNew = ({ id, channel, thread, broadcast, edited }) =>
   !hidden.get(id) && (edited || (thread && !broadcast) || id > readUpTo(channel));
 
-/** Newest first. */
-export const newItems = computed(() => summary.value?.items.filter(isNew) ?? []);
+/** The messages that the user has not seen, newest first. */
+export const newItems = computed(() => summary.value?.items.filter((one) => !isReminder(one) && isNew(one)) ?? []);
+
+/** All that waits in the inbox. No read position ends a due reminder. */
+export const inboxItems = computed(() => [
+  ...summary.value?.items.filter((one) => isReminder(one) && !hidden.get(one.id)) ?? [],
+  ...newItems.value,
+]);
 
 /** Followed threads and "all messages" put no number beside their channel. */
 const counts = computed(() => {

@@ -1,9 +1,9 @@
 // The user's conversations. A closed cluster keeps them. In an open cluster, the browser does.
 
 import { call, channelApi, getOrNull, withQuery } from "../api/client.js";
-import { computed, signal } from "../lib/signal.js";
+import { signal } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
-import { channels, isDirect, isPrivate, learnChannel, patchChannel, titleOf } from "./channels.js";
+import { channels, isDirect, isPrivate, learnChannel, patchChannel } from "./channels.js";
 import { draftedChannels, dropDrafts } from "./drafts.js";
 import { read, write } from "./keep.js";
 import { isGuest, isShared, me } from "./session.js";
@@ -31,14 +31,6 @@ export const needsMembership = (key) => isPrivate(key) || isGuest();
 const keptName = () => `joined:${me()}`;
 /** Counts the user's own changes, so that an older answer does not undo one. */
 let changes = 0;
-
-/** The keys for the sidebar, by title. New messages never change the order. */
-export const sections = computed(() => {
-  const isShown = (/** @type {string} */ key) => !channels.get(key)?.archived && !channels.get(key)?.closed;
-  const titled = [...joined.value].filter(isShown).map((key) => ({ key, title: titleOf(key) }));
-  const keys = titled.sort((a, b) => a.title.localeCompare(b.title)).map(({ key }) => key);
-  return { channels: keys.filter((key) => !isDirect(key)), direct: keys.filter(isDirect) };
-});
 
 /** @param {string} key @param {boolean} isIn */
 export function setJoined(key, isIn) {

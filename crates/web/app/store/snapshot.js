@@ -9,6 +9,7 @@ import { read, SNAPSHOT, write } from "./keep.js";
 import { learnPosted, peekMessage } from "./messages.js";
 import { learnPerson, people } from "./people.js";
 import { me, session, setSession } from "./session.js";
+import { stored } from "./sidebar.js";
 import { timelineOf, timelines } from "./timelines.js";
 import { unread } from "./unread.js";
 
@@ -50,6 +51,7 @@ function take() {
     session: session.value,
     gateways: gateways.value,
     joined: [...joined.value],
+    sections: stored.value,
     channels: known,
     unread: keys.map((key) => ({ key, state: unread.peek(key) })),
     people: [...handles].flatMap((handle) => people.peek(handle) ?? []),
@@ -76,6 +78,7 @@ export function restoreSnapshot() {
   }
   gateways.value = kept.gateways;
   summary.value = kept.inbox ?? null;
+  stored.value = kept.sections ?? null;
   joined.value = new Set(kept.joined);
   isJoinedKnown.value = true;
   setSession(kept.session);

@@ -5,12 +5,13 @@ import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { summary } from "../../store/inbox.js";
 import { openChannel, route } from "../../store/router.js";
-import { isGuest, me, session } from "../../store/session.js";
+import { me, session } from "../../store/session.js";
 import { Announcer } from "./announcer.js";
 import { allNew, isSidebarOpen, newText, openSidebar } from "./back.js";
 import { ConnectionBar } from "./connection.js";
 import { Home, Visit } from "./home.js";
 import { Invitation, JoinTeam, screenOf, SignIn, Unsubscribe } from "./routes.js";
+import { otherScreens } from "./rows.js";
 import { Sidebar } from "./sidebar.js";
 import { UnsentBar } from "./unsent.js";
 /** @import { IconName } from "../../lib/icons.js" */
@@ -49,10 +50,9 @@ function Dock() {
       "Home",
       !summary.value && count,
     ),
-    summary.value && [link("inbox", "inbox", "Inbox"), link("threads", "thread", "Threads")],
-    !isGuest() && link("channels", "hash", "Channels"),
-    link("people", "people", "People"),
-    link("stars", "star", "Starred"),
+    summary.value
+      ? [link("inbox", "inbox", "Inbox"), link("threads", "thread", "Threads"), link("later", "later", "Later")]
+      : otherScreens().map(({ screen, sign, label }) => link(screen, sign, label)),
   );
 }
 

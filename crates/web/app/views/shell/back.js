@@ -3,16 +3,16 @@
 import { flush, h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { computed, signal } from "../../lib/signal.js";
-import { countIn, levelOf, newItems, summary } from "../../store/inbox.js";
+import { countIn, inboxItems, levelOf, summary } from "../../store/inbox.js";
 import { joined } from "../../store/joined.js";
-import { openChannel, overlay } from "../../store/router.js";
+import { openChannel, overlay, route } from "../../store/router.js";
 import { hasUnread } from "../../store/unread.js";
 
 export const isSidebarOpen = signal(false);
 
 /** The number in the inbox, the tab's title and the icon's badge. */
 export const allNew = computed(() =>
-  summary.value ? newItems.value.length : [...joined.value].reduce((sum, key) => sum + countIn(key), 0)
+  summary.value ? inboxItems.value.length : [...joined.value].reduce((sum, key) => sum + countIn(key), 0)
 );
 
 /** @param {number} count */
@@ -36,11 +36,12 @@ export function openSidebar() {
   /** @type {HTMLElement | null} */ (document.querySelector(".sidebar"))?.focus();
 }
 
-/** The first child of a screen's bar. It tells what waits in the other conversations. */
+/** The first child of a screen's bar. It tells what waits in the other conversations. The screens of the tabs need none. */
 export function BackButton() {
+  if (summary.value && ["inbox", "threads", "later"].includes(route.value.screen)) return null;
   const others = [...joined.value].filter((key) => key !== openChannel());
   const count = summary.value
-    ? newItems.value.filter(({ channel }) => channel !== openChannel()).length
+    ? inboxItems.value.filter(({ channel }) => channel !== openChannel()).length
     : others.reduce((sum, key) => sum + countIn(key), 0);
   const isUnread = others.some(isBold);
   const news = count ? `, ${newText(count)}` : isUnread ? ", unread messages" : "";

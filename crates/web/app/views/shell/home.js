@@ -5,10 +5,11 @@ import { h } from "../../lib/dom.js";
 import { useEffect, useLayoutEffect } from "../../lib/hooks.js";
 import { findChannel } from "../../store/channels.js";
 import { skipUnread } from "../../store/inbox.js";
-import { isJoined, isJoinedKnown, join, sections } from "../../store/joined.js";
+import { isJoined, isJoinedKnown, join } from "../../store/joined.js";
 import { read, write } from "../../store/keep.js";
 import { channelPath, replace, route } from "../../store/router.js";
 import { isAdmin, isGuest, me, session } from "../../store/session.js";
+import { sidebarKeys } from "../../store/sidebar.js";
 
 const keptName = () => `last:${me()}`;
 
@@ -30,7 +31,7 @@ export function Home() {
   const isKnown = isJoinedKnown.value;
   useLayoutEffect(() => {
     if (!isKnown) return;
-    const shown = [...sections.value.channels, ...sections.value.direct];
+    const shown = sidebarKeys();
     const key = [read(keptName(), ""), "general", ...shown].find((key) => shown.includes(key));
     if (key) return replace(channelPath(key));
     const asked = route.peek();

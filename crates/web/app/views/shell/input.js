@@ -2,9 +2,9 @@
 
 import { viewNews } from "../../store/apps.js";
 import { countIn } from "../../store/inbox.js";
-import { sections } from "../../store/joined.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
 import { me } from "../../store/session.js";
+import { sidebarKeys } from "../../store/sidebar.js";
 import { hasUnread } from "../../store/unread.js";
 import { attempt } from "../ui/toast.js";
 import { openSwitcher } from "./switcher.js";
@@ -17,13 +17,17 @@ export const showKeys = () => attempt(import("./keys.js").then(({ openKeys }) =>
 function goToNeighbour(step, isForUnread) {
   const open = openChannel() ?? "";
   const isWanted = (/** @type {string} */ key) => !isForUnread || key === open || hasUnread(key) || countIn(key);
-  const keys = [...sections.value.channels, ...sections.value.direct].filter(isWanted);
+  const keys = sidebarKeys().filter(isWanted);
   const at = keys.indexOf(open);
   const next = keys.at(at < 0 ? Math.min(step, 0) : (at + step) % keys.length);
   if (next && next !== open) go(channelPath(next));
 }
 
 export function listenToKeys() {
+  // Browsers draw a focus ring in a menu that a long press has opened. The style sheet hides it until the next key.
+  for (const type of ["touchstart", "keydown"]) {
+    addEventListener(type, () => document.body.classList.toggle("touched", type !== "keydown"), { capture: true, passive: true });
+  }
   document.addEventListener("keydown", (event) => {
     if (event.isComposing || event.defaultPrevented || !me() || document.querySelector("dialog[open]")) return;
     const isCommand = (event.ctrlKey || event.metaKey) && !event.altKey;

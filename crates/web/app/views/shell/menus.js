@@ -1,34 +1,21 @@
-// The menus of the sidebar.
+// The menus of the user, of the team, and of "+" beside the channels.
 
 import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { signal } from "../../lib/signal.js";
-import { cluster, connection } from "../../store/connection.js";
 import { nameOf, person } from "../../store/people.js";
 import { isPaused } from "../../store/quiet.js";
 import { isAdmin, isGuest, isShared, me, session, teamName } from "../../store/session.js";
+import { stored } from "../../store/sidebar.js";
 import { askToSignOut } from "../account/sign-out.js";
 import { Avatar } from "../ui/avatar.js";
 import { openMenu } from "../ui/menu.js";
+import { newSection } from "./arranging.js";
+import { clusterState } from "./health.js";
 import { showKeys } from "./input.js";
-/** @import { health } from "../machines/attention.js" */
 
-export const newMessage = async () => (await import("../people/direct.js")).openNewMessage();
 const setStatus = async () => (await import("../account/status.js")).openStatus();
 const pause = () => import("../account/pause.js");
 const newChannel = async () => (await import("../channels/create.js")).openCreateChannel();
-
-const judge = signal(/** @type {{ health: typeof health } | null} */ (null));
-const loadJudge = async () => judge.value = await import("../machines/attention.js");
-
-/** Without a connection, the page cannot know the cluster's state. Null for members, who could not mend anything. */
-export function clusterState() {
-  if (!isAdmin() && session.value?.cluster !== "open") return null;
-  const known = connection.value.isTroubled ? null : cluster.value;
-  if (known && !judge.value) loadJudge().catch(() => {}); // The next state tries again.
-  const { level, words } = known && judge.value ? judge.value.health(known) : { level: "off", words: "Connecting …" };
-  return { level, words, dot: h("span", { class: `dot ${level}` }) };
-}
 
 /** @param {Element} anchor */
 export function openOwnMenu(anchor) {
@@ -80,6 +67,9 @@ export const openTeamMenu = (anchor) =>
   openMenu(anchor, {
     label: teamName(),
     items: [
+      { label: "All unread", icon: "unread", href: "/unread" },
+      { label: "Starred", icon: "star", href: "/stars" },
+      "-",
       { label: "People", icon: "people", href: "/people" },
       !isGuest() && { label: "Browse channels", icon: "globe", href: "/channels" },
       "-",
@@ -95,5 +85,8 @@ export const openChannelsMenu = (anchor) =>
     items: [
       { label: "Create a channel", icon: "plus", run: newChannel },
       { label: "Browse channels", icon: "globe", href: "/channels" },
+      { label: "People", icon: "people", href: "/people" },
+      "-",
+      stored.value && { label: "New section", icon: "folder", run: () => newSection() },
     ],
   });

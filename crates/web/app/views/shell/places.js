@@ -4,10 +4,11 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { channels, isDirect, isPrivate, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
 import { countIn } from "../../store/inbox.js";
-import { isJoined, joined, openConversation, sections, setClosed } from "../../store/joined.js";
+import { isJoined, joined, openConversation, setClosed } from "../../store/joined.js";
 import { absenceOf, searchPeople } from "../../store/people.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
 import { isAdmin, isGuest, isShared } from "../../store/session.js";
+import { sidebarKeys } from "../../store/sidebar.js";
 import { hasUnread } from "../../store/unread.js";
 import { Avatar } from "../ui/avatar.js";
 import { attempt } from "../ui/toast.js";
@@ -24,6 +25,9 @@ const PLACES_MAX = 12;
 const SCREENS = [
   ["Inbox", "/inbox", "inbox"],
   ["Threads", "/threads", "thread"],
+  ["Later", "/later", "later"],
+  ["Drafts", "/later/drafts", "edit"],
+  ["All unread", "/unread", "unread"],
   ["Browse channels", "/channels", "globe"],
   ["People", "/people", "people"],
   ["Starred", "/stars", "star"],
@@ -82,7 +86,7 @@ export async function askServer(typed, signal) {
 export function placesFor(typed, found) {
   if (!typed) {
     const weight = (/** @type {string} */ key) => (countIn(key) ? 2 : Number(hasUnread(key)));
-    const keys = [...sections.value.channels, ...sections.value.direct].filter((key) => key !== openChannel());
+    const keys = sidebarKeys().filter((key) => key !== openChannel());
     return [...keys.sort((a, b) => weight(b) - weight(a)).slice(0, PLACES_MAX).map(conversation), ...screens()].slice(
       0,
       PLACES_MAX,

@@ -2,13 +2,15 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { effect, Table, untracked } from "../../lib/signal.js";
 import { iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
-import { hasDraft } from "../../store/drafts.js";
+import { draftedChannels } from "../../store/drafts.js";
 import { countIn, levelOf } from "../../store/inbox.js";
-import { setClosed } from "../../store/joined.js";
 import { isGuestAccount, nameOf } from "../../store/people.js";
-import { channelPath, go, openChannel, route } from "../../store/router.js";
+import { channelPath, route } from "../../store/router.js";
+import { isGuest } from "../../store/session.js";
 import { Face } from "../people/presence.js";
+import { StatusMark } from "../people/status.js";
 import { attempt } from "../ui/toast.js";
 import { isBold, newText } from "./back.js";
 
@@ -25,13 +27,22 @@ function shortTitleOf(key) {
   return names.length > 1 ? names.join(", ") : titleOf(key);
 }
 
-/** @param {string} key @param {Event} event */
-function close(key, event) {
-  // The row goes, so the focus moves to its section.
-  /** @type {Element} */ (event.currentTarget).closest(".section")?.querySelector("button")?.focus();
-  attempt(setClosed(key, true));
-  if (openChannel() === key) go("/");
-}
+/** A button whose menu loads on demand. @param {(anchor: Element) => Promise<unknown>} open */
+export const menuButton = (open) => ({
+  type: "button",
+  "aria-haspopup": "menu",
+  onClick: (/** @type {Event} */ event) => attempt(open(/** @type {Element} */ (event.currentTarget))),
+});
+
+export const menus = () => import("./menus.js");
+export const arranging = () => import("./arranging.js");
+
+/** The conversations with a draft. A key in the composer draws no row again. @type {Table<boolean>} */
+const drafted = new Table();
+effect(() => {
+  const keys = draftedChannels();
+  for (const key of [...untracked(() => drafted.keys()), ...keys]) drafted.set(key, keys.includes(key));
+});
 
 /** @param {number} count */
 export const badge = (count) => count > 0 && h("span", { class: "count" }, count > 99 ? "99+" : count);
@@ -39,8 +50,9 @@ export const badge = (count) => count > 0 && h("span", { class: "count" }, count
 export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name: key, isOpen }) => {
   const [title, isUnread, mentions] = [titleOf(key), isBold(key), countIn(key)];
   const isMuted = levelOf(key) === "mute";
-  const isDrafted = !isOpen && hasDraft({ channel: key });
-  const hasGuest = isDirect(key) && partnersOf(key).some(isGuestAccount);
+  const isDrafted = !isOpen && drafted.get(key);
+  const partners = isDirect(key) ? partnersOf(key) : [];
+  const hasGuest = partners.some(isGuestAccount);
   const notes = [
     hasGuest && "guest",
     isPrivate(key) && !isDirect(key) && "private",
@@ -61,20 +73,24 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
       "data-mentions": mentions,
     },
     signOf(key),
-    h("span", { class: "cut" }, h("bdi", null, shortTitleOf(key))),
+    h("span", { class: "cut" }, h("bdi", null, shortTitleOf(key)), partners.length === 1 && h(StatusMark, { handle: partners[0] })),
     hasGuest && h("span", { class: "meta guest" }, "Guest"),
     isDrafted && icon("edit", "s"),
     isMuted && icon("mute", "s"),
     badge(mentions),
   );
-  if (!isDirect(key)) return link;
-  const onClick = (/** @type {Event} */ event) => close(key, event);
-  const button = { type: "button", class: "tool", "aria-label": `Close the conversation with ${title}`, onClick };
-  return h("div", { class: "closable" }, link, h("button", button, icon("close", "s")));
+  // Tab passes the rows quickly. The keyboard reaches the menu of the open one, and of any with the menu key.
+  const button = {
+    class: "tool",
+    "aria-label": `Actions for ${title}`,
+    tabindex: isOpen ? null : -1,
+    ...menuButton(async (anchor) => (await arranging()).openRowMenu(anchor, key)),
+  };
+  return h("div", { class: "nav-row", "data-row": key }, link, h("button", button, icon("more")));
 });
 
-/** @param {{ screen: string, sign: import("../../lib/icons.js").IconName, label: string, count?: number, isUnread?: boolean }} props */
-export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0 }) =>
+/** @param {{ screen: string, sign: import("../../lib/icons.js").IconName, label: string, count?: number, isUnread?: boolean, total?: number }} props */
+export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0, total = 0 }) =>
   h(
     "a",
     {
@@ -86,4 +102,12 @@ export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0
     icon(sign),
     h("span", { class: "cut" }, label),
     badge(count),
+    total > 0 && h("span", { class: "meta total" }, total > 99 ? "99+" : total),
   );
+
+/** The main screens of a cluster without an inbox. @returns {Parameters<typeof ScreenRow>[0][]} */
+export const otherScreens = () => [
+  { screen: "stars", sign: "star", label: "Starred" },
+  { screen: "people", sign: "people", label: "People" },
+  ...isGuest() ? [] : [/** @type {const} */ ({ screen: "channels", sign: "globe", label: "Browse channels" })],
+];

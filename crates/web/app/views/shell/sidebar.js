@@ -1,56 +1,59 @@
 // The sidebar: the team, the way to the switcher, the user's conversations, and the user's menu.
 
 import { h, memo } from "../../lib/dom.js";
-import { useRef } from "../../lib/hooks.js";
+import { useEffect, useRef } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
-import { countIn, newItems, summary } from "../../store/inbox.js";
-import { sections } from "../../store/joined.js";
+import { newItems, summary } from "../../store/inbox.js";
+import { later } from "../../store/later.js";
 import { nameOf, person } from "../../store/people.js";
-import { folded } from "../../store/preferences.js";
 import { isPaused } from "../../store/quiet.js";
-import { openChannel } from "../../store/router.js";
-import { isGuest, isShared, me, session, teamName } from "../../store/session.js";
+import { isShared, me, session, teamName } from "../../store/session.js";
+import { sections } from "../../store/sidebar.js";
+import { onLongPress } from "../conversation/press.js";
 import { Avatar } from "../ui/avatar.js";
-import { isBold, isSidebarOpen } from "./back.js";
+import { attempt } from "../ui/toast.js";
+import { allNew, isSidebarOpen } from "./back.js";
+import { clusterState } from "./health.js";
 import { HiddenUnread } from "./hidden.js";
 import { COMMAND } from "./input.js";
-import { clusterState, newMessage, openChannelsMenu, openOwnMenu, openTeamMenu } from "./menus.js";
-import { Row, ScreenRow } from "./rows.js";
+import { arranging, menuButton, menus, otherScreens, ScreenRow } from "./rows.js";
+import { newMessage, pointedAt, Section } from "./section.js";
 import { openSwitcher } from "./switcher.js";
-/** @import { Child } from "../../lib/dom.js" */
 
-/** @param {(anchor: Element) => unknown} open */
-const menuButton = (open) => ({
-  type: "button",
-  "aria-haspopup": "menu",
-  onClick: (/** @type {Event} */ event) => open(/** @type {Element} */ (event.currentTarget)),
-});
+const ownMenu = menuButton(async (anchor) => (await menus()).openOwnMenu(anchor));
+const teamMenu = menuButton(async (anchor) => (await menus()).openTeamMenu(anchor));
 
-/** A folded section still shows the open conversation, and those with news. @param {{ name: "channels" | "direct", title: string, children?: Child }} props */
-function Section({ name, title, children }) {
-  const isFolded = folded.value.includes(name);
-  const open = openChannel();
-  const keys = sections.value[name].filter((key) => !isFolded || key === open || isBold(key) || countIn(key));
-  const fold = () => folded.value = isFolded ? folded.value.filter((other) => other !== name) : [...folded.value, name];
-  return h(
-    "div",
-    { class: "section", role: "group", "aria-label": title },
-    h("button", { type: "button", class: "fold", "aria-expanded": !isFolded, onClick: fold }, title, icon("down", "s")),
-    children,
-    keys.map((key) => h(Row, { key, name: key, isOpen: key === open })),
-  );
+/** A long press and the right button open the menu of a row or a section. @param {HTMLElement} list */
+function listenToPointer(list) {
+  const open = (/** @type {Element} */ target) => {
+    const anchor = target.closest(".nav-row, .heading");
+    const [key, id] = ["data-row", "data-section"].map((name) => target.closest(`[${name}]`)?.getAttribute(name));
+    if (!anchor || !id) return;
+    return attempt(arranging().then((all) => key ? all.openRowMenu(anchor, key) : all.openSectionMenu(anchor, id)));
+  };
+  onLongPress(list, open);
+  list.addEventListener("contextmenu", (event) => {
+    if (!event.defaultPrevented && open(/** @type {Element} */ (event.target))) event.preventDefault();
+  });
+  list.addEventListener("pointerleave", () => pointedAt.value = -1);
+  const loadDrags = () => import("./drag.js").then(({ listenToDrags }) => listenToDrags(list), console.error);
+  list.addEventListener("mouseenter", loadDrags, { once: true });
 }
 
-const InboxRows = () =>
-  summary.value && [
-    h(ScreenRow, { screen: "inbox", sign: "inbox", label: "Inbox", count: newItems.value.length }),
-    h(ScreenRow, {
-      screen: "threads",
-      sign: "thread",
-      label: "Threads",
-      isUnread: newItems.value.some((one) => one.thread),
-    }),
-  ];
+const Sections = () =>
+  sections.value.map((section, place) =>
+    (isShared() || section.id !== "direct") && h(Section, { key: section.id, section, place })
+  );
+
+/** A cluster without an inbox has none of the three lists, so other screens take their room. */
+const FixedRows = () =>
+  summary.value
+    ? [
+      h(ScreenRow, { screen: "inbox", sign: "inbox", label: "Inbox", count: allNew.value }),
+      h(ScreenRow, { screen: "threads", sign: "thread", label: "Threads", isUnread: newItems.value.some((one) => one.thread) }),
+      h(ScreenRow, { screen: "later", sign: "later", label: "Later", total: later.value?.saved.length }),
+    ]
+    : otherScreens().map((props) => h(ScreenRow, props));
 
 function Me() {
   const name = nameOf(me());
@@ -58,7 +61,7 @@ function Me() {
   const handle = h("bdi", { "data-testid": "me", class: name === me() ? null : "unseen" }, me());
   return h(
     "button",
-    { class: "me", ...menuButton(openOwnMenu) },
+    { class: "me", ...ownMenu },
     h(Avatar, { handle: me() }),
     h(
       "span",
@@ -78,7 +81,7 @@ const Team = () =>
     { class: "team" },
     h(
       "button",
-      { class: "switch", ...menuButton(openTeamMenu) },
+      { class: "switch", ...teamMenu },
       logo(),
       h("span", { class: "cut" }, teamName()),
       icon("down", "s"),
@@ -94,17 +97,17 @@ const Team = () =>
       {
         class: `tool account phone-only${isShared() ? "" : " end"}`,
         "aria-label": `Your menu. ${clusterState()?.words ?? ""}`.trim(),
-        ...menuButton(openOwnMenu),
+        ...ownMenu,
       },
       h(Avatar, { handle: me() }),
-      clusterState()?.dot,
+      // A dot on a picture would be read as presence.
+      /warn|bad/.test(clusterState()?.level ?? "") && icon("alert", "s"),
     ),
   );
 
 export const Sidebar = memo(() => {
   const list = useRef(/** @type {HTMLElement | null} */ (null));
-  const add = (/** @type {string} */ label, /** @type {object} */ button) =>
-    h("button", { type: "button", class: "tool", "aria-label": label, ...button }, icon("plus"));
+  useEffect(() => listenToPointer(/** @type {HTMLElement} */ (list.current)), []);
   // On a phone, the open sidebar is the whole screen.
   const isScreen = isSidebarOpen.value;
   return h(
@@ -132,21 +135,8 @@ export const Sidebar = memo(() => {
       h(
         "div",
         { class: "scroll", ref: list },
-        h(
-          "div",
-          { class: "wide-only" },
-          h(InboxRows),
-          h(ScreenRow, { screen: "stars", sign: "star", label: "Starred" }),
-          h(ScreenRow, { screen: "people", sign: "people", label: "People" }),
-          !isGuest() && h(ScreenRow, { screen: "channels", sign: "globe", label: "Browse channels" }),
-        ),
-        h(
-          Section,
-          { name: "channels", title: "Channels" },
-          !isGuest() && add("Add a channel", menuButton(openChannelsMenu)),
-        ),
-        isShared() &&
-          h(Section, { name: "direct", title: "Direct messages" }, add("Write to somebody", { onClick: newMessage })),
+        h("div", { class: "wide-only" }, h(FixedRows)),
+        h(Sections),
       ),
       h(HiddenUnread, { list, isBelow: true }),
     ),

@@ -1,0 +1,137 @@
+// The menus of a conversation's row and of a section.
+
+import { h } from "../../lib/dom.js";
+import { arrange } from "../../store/arrange.js";
+import { isDirect, labelOf } from "../../store/channels.js";
+import { levelOf, setLevel, summary } from "../../store/inbox.js";
+import { setClosed } from "../../store/joined.js";
+import { added, conversationMoved, isAutomatic, patched, removed, sectionMoved } from "../../store/layout.js";
+import { go, openChannel } from "../../store/router.js";
+import { sections, sectionTitle, stored } from "../../store/sidebar.js";
+import { hasUnread, markAllRead } from "../../store/unread.js";
+import { leaveChannel } from "../channels/actions.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
+import { Field, Form } from "../ui/form.js";
+import { chosenMark, openMenu } from "../ui/menu.js";
+import { attempt } from "../ui/toast.js";
+/** @import { Item } from "../ui/menu.js" */
+
+const NAME_MAX = 80;
+
+/** @param {{ title: string, action: string, value?: string }} words @param {(name: string) => void} take */
+const askForName = ({ title, action, value }, take) =>
+  openDialog({ title, testid: "section", class: "narrow" }, (close) => {
+    const send = (/** @type {Record<string, string>} */ { name }) => {
+      if (!name.trim()) return Promise.reject(new Error("A section needs a name."));
+      close();
+      return Promise.resolve(take(name.trim()));
+    };
+    const field = h(Field, { label: "Name", name: "name", value, required: true, maxlength: NAME_MAX });
+    return h(Form, { action, send, cancel: close }, field);
+  });
+
+/** @param {string} [key] its first conversation */
+export const newSection = (key) =>
+  askForName({ title: "New section", action: "Create" }, (name) => {
+    const id = crypto.getRandomValues(new Uint32Array(2)).join("-");
+    arrange(added(id, name), ...key ? [conversationMoved(key, id)] : []);
+  });
+
+/** @param {string} id @param {string} title @param {boolean} isEmpty */
+async function removeSection(id, title, isEmpty) {
+  const text = "Its conversations return to “Channels” and “Direct messages”.";
+  if (isEmpty || await confirmed({ title: `Remove “${title}”?`, text, action: "Remove" })) arrange(removed(id));
+}
+
+/** @param {string[]} all @param {string} one @param {(next?: string) => void} moveBefore @returns {Item[]} */
+function steps(all, one, moveBefore) {
+  const at = all.indexOf(one);
+  return [
+    at > 0 && { label: "Move up", icon: "up", run: () => moveBefore(all[at - 1]) },
+    at < all.length - 1 && { label: "Move down", icon: "down", run: () => moveBefore(all[at + 2]) },
+  ];
+}
+
+/** @param {Element} anchor @param {string} id */
+export function openSectionMenu(anchor, id) {
+  const shown = sections.value.filter((one) => one.id !== "favourites" || one.keys.length);
+  const section = shown.find((one) => one.id === id);
+  if (!section || !stored.value) return;
+  const [title, isOwn] = [sectionTitle(section), Boolean(section.name)];
+  const rename = () =>
+    askForName({ title: "Rename the section", action: "Save", value: title }, (name) => arrange(patched(id, { name })));
+  openMenu(anchor, {
+    label: title,
+    items: [
+      isOwn && { label: "Rename", icon: "edit", run: rename },
+      ...steps(shown.map((one) => one.id), id, (next) => arrange(sectionMoved(id, next))),
+      "-",
+      { label: "New section", icon: "folder", run: () => newSection() },
+      "-",
+      isOwn && { label: "Remove section", icon: "delete", run: () => removeSection(id, title, !section.keys.length) },
+    ],
+  });
+}
+
+/** @param {string} key */
+const homeOf = (key) => isDirect(key) ? "direct" : "channels";
+/** @param {string} key */
+const sectionOf = (key) => sections.value.find(({ keys }) => keys.includes(key));
+
+/** @param {Element | null} anchor @param {string} key */
+function openMoveMenu(anchor, key) {
+  const targets = sections.value.filter(({ id }) => !isAutomatic(id) || id === homeOf(key)).map((one) => ({
+    label: sectionTitle(one),
+    hint: one === sectionOf(key) && chosenMark(),
+    run: () => one.keys.includes(key) || arrange(conversationMoved(key, one.id)),
+  }));
+  openMenu(anchor, {
+    label: "Move to",
+    head: () => h("h2", { class: "meta menu-title" }, "Move to"),
+    items: [...targets, "-", { label: "New section…", run: () => newSection(key) }],
+  });
+}
+
+/** The items that put a conversation into a section. @param {Element | null} anchor @param {string} key @returns {Item[]} */
+export function sectionItems(anchor, key) {
+  const section = stored.value && sectionOf(key);
+  if (!section) return [];
+  const [label, id] = section.id === "favourites"
+    ? ["Remove from Favourites", homeOf(key)]
+    : ["Add to Favourites", "favourites"];
+  return [
+    { label, icon: "flag", run: () => arrange(conversationMoved(key, id)) },
+    { label: "Move to…", icon: "folder", run: () => openMoveMenu(anchor, key) },
+  ];
+}
+
+/** @param {Element} anchor @param {string} key */
+function close(anchor, key) {
+  // The row goes, so the focus moves to its section.
+  anchor.closest(".section")?.querySelector("button")?.focus();
+  attempt(setClosed(key, true));
+  if (openChannel() === key) go("/");
+}
+
+/** @param {Element} anchor @param {string} key */
+export function openRowMenu(anchor, key) {
+  const { id = "channels", keys = [] } = sectionOf(key) ?? {};
+  const isMuted = levelOf(key) === "mute";
+  const mute = () => setLevel(key, isMuted ? "mentions" : "mute");
+  openMenu(anchor, {
+    label: labelOf(key),
+    testid: "row-menu",
+    head: () => h("h2", { class: "meta menu-title cut phone-only" }, labelOf(key)),
+    items: [
+      ...sectionItems(anchor, key),
+      ...isAutomatic(id) ? [] : steps(keys, key, (next) => arrange(conversationMoved(key, id, next))),
+      "-",
+      hasUnread(key) && { label: "Mark as read", icon: "check", run: () => markAllRead(key) },
+      summary.value && { label: isMuted ? "Unmute" : "Mute", icon: isMuted ? "bell" : "mute", run: mute },
+      "-",
+      isDirect(key)
+        ? { label: "Close conversation", icon: "close", run: () => close(anchor, key) }
+        : { label: "Leave channel", icon: "leave", danger: true, run: () => leaveChannel(key) },
+    ],
+  });
+}

@@ -1,0 +1,63 @@
+// One section of the sidebar. Rows never move under the pointer, so news waits while it is at or below the section.
+
+import { h } from "../../lib/dom.js";
+import { useRef } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { signal } from "../../lib/signal.js";
+import { countIn } from "../../store/inbox.js";
+import { openChannel } from "../../store/router.js";
+import { isGuest } from "../../store/session.js";
+import { layout, sectionTitle, stored } from "../../store/sidebar.js";
+import { attempt } from "../ui/toast.js";
+import { isBold } from "./back.js";
+import { arranging, menuButton, menus, Row } from "./rows.js";
+/** @import { Section as Stored } from "../../store/sidebar.js" */
+
+/** The place of the section under the pointer, or -1. */
+export const pointedAt = signal(-1);
+// A hand that types has left the mouse where it was.
+addEventListener("keydown", () => pointedAt.value = -1, true);
+
+/** The user's own changes of the layout show at once. @param {string[]} wanted @param {string[]} all @param {number} place */
+function useSteady(wanted, all, place) {
+  const shown = useRef({ keys: wanted, layout: layout.value });
+  const isHeld = place <= pointedAt.value && shown.current.layout === layout.value;
+  const kept = isHeld ? shown.current.keys.filter((key) => all.includes(key)) : [];
+  const keys = isHeld && place < pointedAt.value ? kept : [...new Set([...kept, ...wanted])];
+  shown.current = { keys, layout: layout.value };
+  return keys;
+}
+
+/** A folded section still shows the open conversation, and those with news. @param {{ section: Stored & { keys: string[] }, place: number }} props */
+export function Section({ section, place }) {
+  const { id, folded, keys: all } = section;
+  const [open, title] = [openChannel(), sectionTitle(section)];
+  const keys = useSteady(all.filter((key) => !folded || key === open || isBold(key) || countIn(key)), all, place);
+  if (id === "favourites" && !all.length) return null;
+  const fold = () => attempt(import("../../store/arrange.js").then(({ setFolded }) => setFolded(id, !folded)));
+  const point = () => pointedAt.value = place;
+  const canArrange = Boolean(stored.value);
+  /** @type {(label: string, sign: "plus" | "more", button: object) => import("../../lib/dom.js").Child} */
+  const tool = (label, sign, button) => h("button", { class: `tool ${sign}`, "aria-label": label, ...button }, icon(sign));
+  return h(
+    "div",
+    { class: "section", role: "group", "aria-label": title, "data-section": id, onPointerMove: point, onPointerDown: point },
+    h(
+      "div",
+      { class: "heading", draggable: canArrange },
+      h(
+        "button",
+        { type: "button", class: "fold", "aria-expanded": !folded, onClick: fold },
+        h("bdi", { class: "cut" }, title),
+        icon("down", "s"),
+      ),
+      canArrange && tool(`Change ${title}`, "more", menuButton(async (anchor) => (await arranging()).openSectionMenu(anchor, id))),
+      id === "channels" && !isGuest() &&
+        tool("Add a channel", "plus", menuButton(async (anchor) => (await menus()).openChannelsMenu(anchor))),
+      id === "direct" && tool("Write to somebody", "plus", { type: "button", onClick: newMessage }),
+    ),
+    keys.map((key) => h(Row, { key, name: key, isOpen: key === open })),
+  );
+}
+
+export const newMessage = async () => (await import("../people/direct.js")).openNewMessage();
