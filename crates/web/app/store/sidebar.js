@@ -32,7 +32,12 @@ keepLoaded(["sidebar_changed"], loadSections);
 export function layoutWith(changes) {
   const known = stored.value?.sections ?? [];
   const lacking = Object.keys(BUILT_IN).filter((id) => !known.some((one) => one.id === id));
-  const added = lacking.map((id) => ({ id, name: null, channels: [], folded: !stored.value && folded.value.includes(id) }));
+  const added = lacking.map((id) => ({
+    id,
+    name: null,
+    channels: [],
+    folded: !stored.value && folded.value.includes(id),
+  }));
   return changes.reduce((all, change) => change(all), /** @type {Section[]} */ ([...known, ...added]));
 }
 

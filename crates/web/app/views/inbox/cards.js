@@ -1,15 +1,17 @@
-// A list of cards that works by keyboard. When the card with the focus goes, the next one takes it.
+// The parts around the cards: their list, the tabs, and the button for more.
 
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef } from "../../lib/hooks.js";
+import { isShared } from "../../store/session.js";
 import { isPhone } from "../ui/layer.js";
 import { focus } from "../ui/pointer.js";
+import { Empty, Screen } from "../ui/screen.js";
 /** @import { Child } from "../../lib/dom.js" */
 
 /** @type {Record<string, number>} */
 const STEPS = { ArrowDown: 1, j: 1, ArrowUp: -1, k: -1 };
 
-/** @param {{ hints: [string, string][], children?: Child }} props */
+/** It works by keyboard. When the card with the focus goes, the next one takes it. @param {{ hints: [string, string][], children?: Child }} props */
 export function Cards({ hints, children }) {
   const list = useRef(/** @type {HTMLElement | null} */ (null));
   const focused = useRef({ place: 0, card: /** @type {Element | null} */ (null), isFirst: true });
@@ -42,5 +44,30 @@ export function Cards({ hints, children }) {
     { class: "inbox", ref: list, onFocusIn, onKeyDown },
     children,
     h("p", { class: "hints meta wide-only" }, keys.map(([key, words]) => h("span", null, h("kbd", null, key), words))),
+  );
+}
+
+/** @param {string} label @param {() => void} onClick */
+export const moreButton = (label, onClick) =>
+  h("div", { class: "more-rows" }, h("button", { type: "button", class: "button", onClick }, label));
+
+/** @param {string} href @param {string} label @param {boolean} isCurrent @param {number} count */
+export const tabLink = (href, label, isCurrent, count) =>
+  h(
+    "a",
+    { href, "aria-current": isCurrent ? "page" : null },
+    label,
+    count > 0 && h("span", { class: "meta" }, count > 99 ? "99+" : count),
+  );
+
+/** Stands for the inbox and the threads where the cluster has none. @param {{ name: string, title: string }} props */
+export function NoInbox(props) {
+  const text = isShared()
+    ? "It appears once the cluster answers, and an operator has finished its upgrade."
+    : "It needs accounts. Ask your admin to switch sign-in on.";
+  return h(
+    Screen,
+    props,
+    h("div", { class: "late" }, h(Empty, { icon: "inbox", title: "There is no inbox yet", text })),
   );
 }

@@ -1,41 +1,156 @@
-// The threads that the user follows. The one that last needed the user comes first.
+// The threads that the user follows, the unread ones first. They keep their order while the screen is open.
 
 import { h } from "../../lib/dom.js";
-import { newItems, summary } from "../../store/inbox.js";
-import { message } from "../../store/messages.js";
+import { useEffect, useMemo, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { resets } from "../../store/connection.js";
+import { iconOf, labelOf, titleOf } from "../../store/channels.js";
+import { markDone, markThreadRead, newItems, summary } from "../../store/inbox.js";
+import { message, readPage } from "../../store/messages.js";
+import { channelPath } from "../../store/router.js";
 import { follow } from "../conversation/follow.js";
 import { useMessages } from "../search/hits.js";
+import { confirmed } from "../ui/dialog.js";
+import { copy } from "../ui/form.js";
+import { openMenu } from "../ui/menu.js";
 import { counted, More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
 import { Card } from "./card.js";
-import { Cards } from "./cards.js";
-import { NoInbox } from "./inbox.js";
+import { Cards, NoInbox } from "./cards.js";
+import { OneLine, wholeMessages } from "./shown.js";
+/** @import { Action } from "./card.js" */
+
+const REPLIES_MAX = 3;
+const PAGE = 20;
+
+/** Newest first. @param {string} thread */
+const newIn = (thread) => newItems.value.filter((item) => item.thread === thread);
+const unreadThreads = () => [...new Set(newItems.value.flatMap(({ thread }) => thread ?? []))];
+
+/** Only "done" ends a mention that an edit has added. @param {string} thread */
+function markRead(thread) {
+  const items = newIn(thread);
+  const edited = items.filter((item) => item.edited).map(({ id }) => id);
+  if (edited.length) markDone(edited);
+  if (items.length) markThreadRead(thread, items[0].id);
+}
+
+/** The last replies, oldest first. @param {string} thread */
+function useLastReplies(thread) {
+  const [ids, setIds] = useState(/** @type {string[]} */ ([]));
+  const { channel, reply_count: count } = message(thread) ?? {};
+  useEffect(() => {
+    if (!channel || !count) return setIds([]);
+    let isCurrent = true;
+    readPage(channel, thread, { order: "desc", limit: REPLIES_MAX })
+      .then(({ messages }) => isCurrent && setIds(messages.map(({ id }) => id).reverse()), () => {});
+    return () => isCurrent = false;
+  }, [channel, count, resets.value]);
+  return ids;
+}
+
+/** @param {{ id: string, onUnfollowed: () => void }} props */
+function Thread({ id, onUnfollowed }) {
+  const [first, last, fresh] = [message(id), useLastReplies(id), newIn(id)];
+  if (!first) return null;
+  const [channel, count] = [first.channel, first.reply_count ?? 0];
+  const href = channelPath(channel, fresh.at(-1)?.id ?? id, id);
+  const unfollow = async () => await follow(id, false) && onUnfollowed();
+  const openMore = (/** @type {Element} */ button) =>
+    openMenu(button, {
+      label: "Thread actions",
+      align: "end",
+      items: [
+        { label: "Copy link", icon: "link", run: () => copy(location.origin + channelPath(channel, id, id)) },
+        { label: "Unfollow", icon: "mute", run: unfollow },
+      ],
+    });
+  /** @type {Action[]} */
+  const actions = [{ label: "More actions", icon: "more", key: "m", run: openMore }];
+  if (fresh.length) {
+    actions.push({
+      label: "Mark as read",
+      icon: "check",
+      key: "e",
+      isMain: true,
+      run: () => markRead(id),
+    });
+  }
+  const whole = last.filter((reply) => reply >= (fresh.at(-1)?.id ?? "~"));
+  const earlier = count - whole.length;
+  const where = [
+    icon(iconOf(channel)),
+    h(
+      "span",
+      { class: "cut" },
+      h("b", null, h("bdi", null, titleOf(channel))),
+      ` · ${counted(count, "reply", "replies")}`,
+    ),
+    fresh.length > 0 && h("span", { class: "tag good" }, `${fresh.length > 99 ? "99+" : fresh.length} new`),
+  ];
+  const replies = whole.length
+    ? [
+      earlier > 0 && h("a", { class: "link", href }, `Show ${counted(earlier, "earlier reply", "earlier replies")}`),
+      wholeMessages(whole, true),
+    ]
+    : last.slice(-1).map((reply) => h(OneLine, { id: reply }));
+  const place = { channel, thread: id };
+  return h(
+    Card,
+    { name: id, label: `Thread: ${labelOf(channel)}`, href, where, actions, place, showsAnswers: true },
+    wholeMessages([id], true),
+    last.length > 0 && h("div", { class: "answers" }, replies),
+  );
+}
 
 function List() {
   const list = useMessages("/v1/threads", {});
   useWatch(({ type, message }) => type === "inbox_changed" || Boolean(message?.thread), list.reload);
+  const [count, setCount] = useState(PAGE);
+  // Whether each thread was unread when it first appeared. The summary also has those of later pages.
+  const placed = useMemo(() => /** @type {Map<string, boolean>} */ (new Map()), []);
+  const unread = unreadThreads();
+  for (const id of [...unread, ...list.items]) if (!placed.has(id)) placed.set(id, unread.includes(id));
   const card = (/** @type {string} */ id) => {
-    const first = message(id);
-    const unread = newItems.value.filter(({ thread }) => thread === id).length;
-    const run = async () => await follow(id, false) && list.edit((all) => all.filter((other) => other !== id));
-    return first && h(Card, {
-      key: id,
-      group: { key: id, ids: [id], channel: first.channel, reason: "thread" },
-      actions: [{ label: "Unfollow", icon: "mute", key: "u", run }],
-      note: ` · ${counted(first.reply_count ?? 0, "reply", "replies")}`,
-      unread,
-    });
+    const onUnfollowed = () => {
+      placed.delete(id);
+      list.edit((all) => all.filter((other) => other !== id));
+    };
+    return h(Thread, { key: id, id, onUnfollowed });
+  };
+  const all = [...placed.keys()].sort((a, b) => Number(placed.get(b)) - Number(placed.get(a)));
+  const group = (/** @type {string} */ title, /** @type {boolean} */ isUnread) => {
+    const ids = all.slice(0, count).filter((id) => placed.get(id) === isUnread);
+    return ids.length ? [h("h2", { key: title, class: "group-title" }, title), ...ids.map(card)] : [];
+  };
+  const more = () => {
+    setCount(count + PAGE);
+    list.more();
   };
   const text = "You follow the threads that you begin, answer or are mentioned in.";
   return [
-    list.isEmpty && h(Empty, { icon: "thread", title: "You follow no threads", text }),
-    list.items.length > 0 && h(Cards, { hints: [["U", "Unfollow"]] }, [...new Set(list.items)].map(card)),
-    h(More, { list, label: "Show older ones" }),
+    list.isEmpty && !all.length && h(Empty, { icon: "thread", title: "You follow no threads", text }),
+    all.length > 0 && h(Cards, { hints: [["E", "Mark as read"]] }, [...group("Unread", true), ...group("Read", false)]),
+    h(More, { list: { ...list, next: all.length > count ? "more" : list.next, more }, label: "Show older ones" }),
   ];
+}
+
+/** @param {string[]} threads */
+async function markAll(threads) {
+  const text = `This covers the new replies in ${counted(threads.length, "thread")}.`;
+  if (await confirmed({ title: "Mark all as read?", text, action: "Mark as read" })) threads.forEach(markRead);
 }
 
 export function Threads() {
   const props = { name: "threads", title: "Threads" };
-  return summary.value ? h(Screen, props, h(List)) : h(NoInbox, props);
+  if (!summary.value) return h(NoInbox, props);
+  const unread = unreadThreads();
+  const all = { type: "button", class: "tool worded", onClick: () => markAll(unread) };
+  const tabs = h("p", { class: "topic lead wide-only" }, "The ones that you follow");
+  return h(
+    Screen,
+    { ...props, tabs, tools: unread.length > 0 && h("button", all, icon("ok"), "Mark all as read") },
+    h(List),
+  );
 }

@@ -17,4 +17,3 @@ export function clusterState() {
   const { level, words } = known && judge.value ? judge.value.health(known) : { level: "off", words: "Connecting …" };
   return { level, words, dot: h("span", { class: `dot ${level}` }) };
 }
-

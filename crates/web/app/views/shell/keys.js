@@ -1,10 +1,11 @@
 // The dialog that lists the keys.
 
 import { h } from "../../lib/dom.js";
+import { enterKey } from "../../store/preferences.js";
 import { openDialog } from "../ui/dialog.js";
 
-/** Each line has an action, and its keys. @type {Record<string, string[][]>} */
-const KEYS = {
+/** Each line has an action, and its keys. @type {() => Record<string, string[][]>} */
+const allKeys = () => ({
   Navigation: [
     ["Search, or go to a conversation", "Ctrl K"],
     ["Previous or next conversation", "Alt ↑", "Alt ↓"],
@@ -14,8 +15,8 @@ const KEYS = {
     ["Show this list", "Ctrl /"],
   ],
   Writing: [
-    ["Send", "Ctrl Enter"],
-    ["New line", "Shift Enter"],
+    ["Send", enterKey.value === "sends" ? "Enter" : "Ctrl Enter"],
+    ["New line", enterKey.value === "sends" ? "Shift Enter" : "Enter"],
     ["Bold, italic", "Ctrl B", "Ctrl I"],
     ["Strikethrough", "Ctrl Shift X"],
     ["Code", "Ctrl Shift C"],
@@ -31,13 +32,15 @@ const KEYS = {
     ["Move between messages", "↑", "↓", "Home", "End"],
     ["Reply in thread", "T"],
     ["React", "R"],
-    ["Star", "S"],
+    ["Forward", "F"],
+    ["Save for later", "L"],
+    ["Star for the channel", "S"],
     ["Copy link", "C"],
     ["Mark as unread", "U"],
     ["Edit", "E"],
     ["Delete", "Delete"],
   ],
-};
+});
 
 /** @param {string} command the name of the key that this system has for Ctrl */
 export function openKeys(command) {
@@ -52,6 +55,6 @@ export function openKeys(command) {
     h("section", null, h("h3", null, title), h("dl", null, lines.map(line)));
   openDialog(
     { title: "Keyboard shortcuts", testid: "keys", class: "shortcuts" },
-    () => Object.entries(KEYS).map(group),
+    () => Object.entries(allKeys()).map(group),
   );
 }

@@ -5,7 +5,7 @@ import { loadEmoji } from "../../emoji/emoji.js";
 import { effect } from "../../lib/signal.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
-import { levelOf, loadInbox, newItems, summary } from "../../store/inbox.js";
+import { inboxItems, isReminder, levelOf, loadInbox, newItems, summary } from "../../store/inbox.js";
 import { read } from "../../store/keep.js";
 import { mayBeForMe, mentionsMe } from "../../store/mentions.js";
 import { isInChannel, peekMessage, readPage, reread } from "../../store/messages.js";
@@ -60,12 +60,12 @@ function isSeen(message) {
     (Boolean(thread) && route.value.query.get("thread") === thread && timelineOf(channel, thread).isFollowing);
 }
 
-/** @param {Message} message @param {string} arrived the id of the post, or of the edit that added the mention */
-async function show(message, arrived) {
+/** @param {Message} message @param {string} arrived the id of the post, or of the later event that made it an item */
+async function show(message, arrived, prefix = "") {
   const { channel, id, user, text } = message;
   // A notification cannot change after it is shown.
   await Promise.allSettled([loadPeople([user, ...mentioned(text)]), text.includes(":") && loadEmoji()]);
-  const title = isDirect(channel) ? senderOf(message) : `${senderOf(message)} in ${labelOf(channel)}`;
+  const title = prefix + (isDirect(channel) ? senderOf(message) : `${senderOf(message)} in ${labelOf(channel)}`);
   // The tag allows one for each conversation, also with several tabs and with a push. `worker.js` reads the data.
   const data = { id, arrived, path: channelPath(channel, id) };
   const options = { body: gistOf(message), tag: channel, renotify: true, data };
@@ -86,9 +86,23 @@ async function show(message, arrived) {
 const isForAway = ({ channel, text }, item) =>
   item?.reason !== "everyone" || levelOf(channel) === "all" || /[@＠!](channel|everyone|group)/i.test(text);
 
+/** The event of a due reminder or a keyword names no message, so the inbox must tell which is new. @param {string} at */
+async function hearItem(at) {
+  const before = new Set(inboxItems.value.map(({ id, reason }) => id + reason));
+  await loadInbox();
+  for (const item of inboxItems.value.filter(({ id, reason }) => !before.has(id + reason)).reverse()) {
+    if (!isReminder(item) && item.reason !== "keyword") continue;
+    await reread(item.id);
+    const message = peekMessage(item.id);
+    if (message && isReminder(item)) await show(message, idAt(at), "Reminder: ");
+    else if (message && !isSeen(message)) await show(message, item.id);
+  }
+}
+
 /** @param {Event} event */
 async function hear(event) {
   const { type, at, message } = event;
+  if (String(type) === "inbox_item") return isOn() && !isQuiet(session.value) && hearItem(at);
   const isEdit = type === "message_edited";
   if (!message || !(isEdit || type === "message_posted")) return;
   if (threads.size > THREADS_MAX) threads.clear();

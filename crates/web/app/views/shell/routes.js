@@ -1,4 +1,4 @@
-// The table of screens, by the first part of the path. `SCREENS` in crates/web/src/serve.rs has the same paths.
+// The table of screens, by the first part of the path. `SCREENS` in crates/web/src/site.rs has the same paths.
 
 import { h } from "../../lib/dom.js";
 import { signal } from "../../lib/signal.js";
@@ -24,17 +24,20 @@ function onDemand(load) {
   };
 }
 
+/** @type {Record<string, Promise<unknown>>} */
+const sheets = {};
+
 /** Also resolves after a failure, because a screen works without its sheet. @param {string} name a folder of `views` */
 const loadSheet = (name) =>
-  new Promise((resolve) => {
+  sheets[name] ??= new Promise((resolve) => {
     const href = new URL(`../${name}/${name}.css`, import.meta.url).href;
     document.head.append(
       Object.assign(document.createElement("link"), { rel: "stylesheet", href, onload: resolve, onerror: resolve }),
     );
   });
 
-/** For a screen whose style sheets are no part of the first load. @param {string[]} sheets @param {() => Promise<Screen>} load */
-const withSheets = (sheets, load) => onDemand(async () => (await Promise.all([load(), ...sheets.map(loadSheet)]))[0]);
+/** For a screen whose style sheets are no part of the first load. @param {string[]} names @param {() => Promise<Screen>} load */
+const withSheets = (names, load) => onDemand(async () => (await Promise.all([load(), ...names.map(loadSheet)]))[0]);
 
 export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ SignIn }) => SignIn));
 export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
@@ -54,8 +57,10 @@ const SCREENS = {
   setup: withSheets(["admin"], () => import("../admin/setup.js").then(({ Setup }) => Setup)),
   admin: Admin,
   users: Admin,
-  inbox: onDemand(() => import("../inbox/inbox.js").then(({ Inbox }) => Inbox)),
-  threads: onDemand(() => import("../inbox/threads.js").then(({ Threads }) => Threads)),
+  inbox: withSheets(["inbox"], () => import("../inbox/inbox.js").then(({ Inbox }) => Inbox)),
+  threads: withSheets(["inbox"], () => import("../inbox/threads.js").then(({ Threads }) => Threads)),
+  unread: withSheets(["inbox"], () => import("../inbox/unread.js").then(({ Unread }) => Unread)),
+  later: withSheets(["inbox", "later"], () => import("../later/later.js").then(({ Later }) => Later)),
   channels: onDemand(() => import("../channels/browse.js").then(({ Browse }) => Browse)),
   people: onDemand(() => import("../people/directory.js").then(({ Directory }) => Directory)),
   search: onDemand(() => import("../search/search.js").then(({ Search }) => Search)),

@@ -73,7 +73,12 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
       "data-mentions": mentions,
     },
     signOf(key),
-    h("span", { class: "cut" }, h("bdi", null, shortTitleOf(key)), partners.length === 1 && h(StatusMark, { handle: partners[0] })),
+    h(
+      "span",
+      { class: "cut" },
+      h("bdi", null, shortTitleOf(key)),
+      partners.length === 1 && h(StatusMark, { handle: partners[0] }),
+    ),
     hasGuest && h("span", { class: "meta guest" }, "Guest"),
     isDrafted && icon("edit", "s"),
     isMuted && icon("mute", "s"),

@@ -38,10 +38,18 @@ export function Section({ section, place }) {
   const point = () => pointedAt.value = place;
   const canArrange = Boolean(stored.value);
   /** @type {(label: string, sign: "plus" | "more", button: object) => import("../../lib/dom.js").Child} */
-  const tool = (label, sign, button) => h("button", { class: `tool ${sign}`, "aria-label": label, ...button }, icon(sign));
+  const tool = (label, sign, button) =>
+    h("button", { class: `tool ${sign}`, "aria-label": label, ...button }, icon(sign));
   return h(
     "div",
-    { class: "section", role: "group", "aria-label": title, "data-section": id, onPointerMove: point, onPointerDown: point },
+    {
+      class: "section",
+      role: "group",
+      "aria-label": title,
+      "data-section": id,
+      onPointerMove: point,
+      onPointerDown: point,
+    },
     h(
       "div",
       { class: "heading", draggable: canArrange },
@@ -51,7 +59,8 @@ export function Section({ section, place }) {
         h("bdi", { class: "cut" }, title),
         icon("down", "s"),
       ),
-      canArrange && tool(`Change ${title}`, "more", menuButton(async (anchor) => (await arranging()).openSectionMenu(anchor, id))),
+      canArrange &&
+        tool(`Change ${title}`, "more", menuButton(async (anchor) => (await arranging()).openSectionMenu(anchor, id))),
       id === "channels" && !isGuest() &&
         tool("Add a channel", "plus", menuButton(async (anchor) => (await menus()).openChannelsMenu(anchor))),
       id === "direct" && tool("Write to somebody", "plus", { type: "button", onClick: newMessage }),

@@ -50,7 +50,12 @@ const FixedRows = () =>
   summary.value
     ? [
       h(ScreenRow, { screen: "inbox", sign: "inbox", label: "Inbox", count: allNew.value }),
-      h(ScreenRow, { screen: "threads", sign: "thread", label: "Threads", isUnread: newItems.value.some((one) => one.thread) }),
+      h(ScreenRow, {
+        screen: "threads",
+        sign: "thread",
+        label: "Threads",
+        isUnread: newItems.value.some((one) => one.thread),
+      }),
       h(ScreenRow, { screen: "later", sign: "later", label: "Later", total: later.value?.saved.length }),
     ]
     : otherScreens().map((props) => h(ScreenRow, props));

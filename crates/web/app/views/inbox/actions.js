@@ -1,0 +1,54 @@
+// What the user does with a card's messages: saves them, sets a reminder, or is done with them.
+
+import { markDone } from "../../store/inbox.js";
+import { isSaved, later, remind, reminderOf, setSaved } from "../../store/later.js";
+import { readThrough } from "../../store/read-through.js";
+import { chooseTime } from "../later/times.js";
+import { showWhen } from "../later/when.js";
+import { attempt, toast } from "../ui/toast.js";
+/** @import { Action } from "./card.js" */
+
+/** @typedef {{ ids: string[], channel: string }} Messages */
+
+/** A conversation with nothing else unread is then read. Gives whether it succeeded. @param {Messages[]} groups */
+export async function dismiss(groups) {
+  const all = groups.flatMap(({ ids }) => ids);
+  if (!await markDone(all)) return false;
+  for (const key of new Set(groups.map(({ channel }) => channel))) readThrough(key, all);
+  return true;
+}
+
+/** @param {string[]} ids @param {boolean} isOn */
+export const setAllSaved = (ids, isOn) => attempt(Promise.all(ids.map((id) => setSaved(id, isOn))));
+
+/** It also takes the card out of the new ones. @param {Messages} group @returns {Action} */
+export const saveAction = (group) => ({
+  label: "Save for later",
+  icon: "later",
+  key: "s",
+  async run() {
+    if (!await setAllSaved(group.ids, true)) return;
+    toast("Saved. You find it under Later.");
+    await dismiss([group]);
+  },
+});
+
+/** @param {() => unknown} run @returns {Action} */
+export const doneAction = (run) => ({ label: "Done", icon: "check", key: "e", isMain: true, run });
+
+/** The messages leave the inbox and Later, with their reminders. @param {Messages} group */
+export const finish = async (group) => await dismiss([group]) && setAllSaved(group.ids, false);
+
+/** A card has one reminder. @param {Messages} group @returns {Action[]} */
+export function remindActions({ ids }) {
+  const id = ids.find(reminderOf) ?? ids[0];
+  const at = reminderOf(id);
+  const remove = at && isSaved(id) && { label: "Remove the reminder", run: () => attempt(remind(id, null)) };
+  const run = async (/** @type {Element} */ button) => {
+    const time = await chooseTime(button, "remind", [remove]);
+    if (time && await attempt(remind(id, time))) toast(`Reminder set: ${showWhen(time)}`);
+  };
+  const words = at && showWhen(at);
+  const label = words ? `Change the reminder: ${words}` : "Remind me";
+  return later.value ? [{ label, icon: "clock", key: "h", words, run }] : [];
+}

@@ -1,0 +1,56 @@
+// The messages inside a card: whole, or in one line.
+
+import { h } from "../../lib/dom.js";
+import { isSameDay, showDay } from "../../lib/time.js";
+import { message } from "../../store/messages.js";
+import { me } from "../../store/session.js";
+import { Content } from "../cards/content.js";
+import { authorOf, MessageAvatar, MessageHead } from "../conversation/author.js";
+import { Line } from "../text/text.js";
+import { Avatar } from "../ui/avatar.js";
+
+const CONTINUED_MS = 300_000;
+
+/** @param {string} text */
+export const firstWords = (text) => h(Line, { text: text.slice(0, 300), inert: true });
+
+/** @param {string} handle @param {string} name @param {string} text */
+export const oneLine = (handle, name, text) =>
+  h(
+    "p",
+    { class: "context" },
+    h(Avatar, { handle, size: "xs" }),
+    h("b", null, h("bdi", null, name)),
+    h("span", { class: "cut" }, firstWords(text)),
+  );
+
+/** @param {{ id: string }} props */
+export function OneLine({ id }) {
+  const found = message(id);
+  return found && !found.deleted_at && oneLine(found.user, found.user === me() ? "You" : authorOf(found), found.text);
+}
+
+/** `isDated` is for a screen without headings for its days. @param {{ id: string, previous?: string, isDated?: boolean }} props */
+function Shown({ id, previous, isDated }) {
+  const [found, before] = [message(id), previous ? message(previous) : null];
+  if (!found) return null;
+  const { user, posted_at: at } = found;
+  const isContinued = before?.user === user && authorOf(before) === authorOf(found) &&
+    Date.parse(at) - Date.parse(before.posted_at) < CONTINUED_MS;
+  const day = isDated && !isSameDay(at, Date.now()) ? h("time", { datetime: at }, showDay(at)) : undefined;
+  return h(
+    "div",
+    { class: isContinued ? "message continued" : "message", "data-id": id },
+    !isContinued && h(MessageAvatar, { message: found }),
+    h(
+      "div",
+      { class: "body" },
+      !isContinued && h(MessageHead, { message: found }, day),
+      found.deleted_at ? h("p", { class: "muted" }, "This message was deleted") : h(Content, { message: found }),
+    ),
+  );
+}
+
+/** @param {string[]} ids oldest first */
+export const wholeMessages = (ids, isDated = false) =>
+  ids.map((id, at) => h(Shown, { key: id, id, previous: ids[at - 1], isDated }));

@@ -1,0 +1,117 @@
+// All unread messages in one view: a card for each conversation, in the order of the sidebar. Looking marks nothing as read.
+
+import { h } from "../../lib/dom.js";
+import { useEffect, useMemo, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { iconOf, labelOf, titleOf } from "../../store/channels.js";
+import { resets } from "../../store/connection.js";
+import { readPage } from "../../store/messages.js";
+import { channelPath } from "../../store/router.js";
+import { sidebarKeys } from "../../store/sidebar.js";
+import { markRead, readUpTo, unread } from "../../store/unread.js";
+import { isBold } from "../shell/back.js";
+import { confirmed } from "../ui/dialog.js";
+import { counted } from "../ui/pages.js";
+import { Empty, Screen } from "../ui/screen.js";
+import { Card } from "./card.js";
+import { Cards, moreButton } from "./cards.js";
+import { wholeMessages } from "./shown.js";
+/** @import { Action } from "./card.js" */
+
+const CONVERSATIONS_PAGE = 10;
+const MESSAGES_PAGE = 20;
+/** A longer backlog is read in its conversation. */
+const MESSAGES_MAX = 100;
+/** A busy channel causes no more reads than one in this time. */
+const PAUSE_MS = 1_000;
+
+/** @param {string} key */
+const newestOf = (key) => unread.get(key)?.newest ?? "";
+
+/** The first unread messages. They are complete up to the id `end`, unless `hasMore`. @param {string} key @param {number} limit */
+function useUnread(key, limit) {
+  const [page, setPage] = useState({ ids: /** @type {string[]} */ ([]), hasMore: false, end: "" });
+  const [round, setRound] = useState(0);
+  const [after, newest] = [readUpTo(key), newestOf(key)];
+  useEffect(() => {
+    let isCurrent = true;
+    readPage(key, null, { order: "asc", after, limit }).then(({ messages, has_more: hasMore }) => {
+      const ids = messages.map(({ id }) => id);
+      if (isCurrent) setPage({ ids, hasMore, end: [newest, ...ids.slice(-1)].sort().at(-1) ?? "" });
+    }, () => {});
+    return () => isCurrent = false;
+  }, [after, limit, round, resets.value]);
+  const isBehind = Boolean(page.end) && !page.hasMore && newest > page.end;
+  useEffect(() => {
+    const timer = isBehind ? setTimeout(() => setRound(round + 1), PAUSE_MS) : 0;
+    return () => clearTimeout(timer);
+  }, [isBehind, page]);
+  return page;
+}
+
+/** @param {{ name: string }} props */
+function Conversation({ name: key }) {
+  const [limit, setLimit] = useState(MESSAGES_PAGE);
+  const { ids, hasMore, end } = useUnread(key, limit);
+  // A message that has just arrived was not shown yet, so it stays unread.
+  const run = () => markRead(key, hasMore || !end ? newestOf(key) : end);
+  /** @type {Action[]} */
+  const actions = [{ label: "Mark as read", icon: "check", key: "e", isMain: true, run }];
+  const where = [
+    icon(iconOf(key)),
+    h("b", { class: "cut" }, h("bdi", null, titleOf(key))),
+    ids.length > 0 && h("span", { class: "tag good" }, `${ids.length}${hasMore ? "+" : ""} new`),
+  ];
+  const rest = limit < MESSAGES_MAX
+    ? h("button", { type: "button", class: "link", onClick: () => setLimit(MESSAGES_MAX) }, "Show more")
+    : h("a", { class: "link", href: channelPath(key, ids.at(-1)) }, "Read on in the conversation");
+  return h(
+    Card,
+    {
+      name: key,
+      label: labelOf(key),
+      href: channelPath(key),
+      where,
+      actions,
+      place: { channel: key },
+      showsAnswers: true,
+    },
+    wholeMessages(ids, true),
+    hasMore && h("p", { class: "context rest" }, rest),
+  );
+}
+
+/** @param {string[]} keys */
+async function markAll(keys) {
+  const ends = keys.map(newestOf);
+  const text = `This covers ${
+    counted(keys.length, "conversation")
+  }, with the mentions there. Replies in threads stay unread.`;
+  if (await confirmed({ title: "Mark all as read?", text, action: "Mark as read" })) {
+    keys.forEach((key, at) => markRead(key, ends[at]));
+  }
+}
+
+/** The conversation whose card has the focus in its box. The card must not go while the user writes. */
+const answeredKey = () =>
+  document.activeElement?.closest(".write")?.closest("[data-group]")?.getAttribute("data-group");
+
+export function Unread() {
+  const [count, setCount] = useState(CONVERSATIONS_PAGE);
+  // No card moves while the user reads, so a conversation with later news comes last.
+  const placed = useMemo(() => /** @type {Set<string>} */ (new Set()), []);
+  const keys = sidebarKeys().filter(isBold);
+  for (const key of placed) if (!keys.includes(key) && key !== answeredKey()) placed.delete(key);
+  for (const key of keys) placed.add(key);
+  const all = { type: "button", class: "tool worded", onClick: () => markAll(keys) };
+  const cards = [...placed].slice(0, count).map((key) => h(Conversation, { key, name: key }));
+  const text = "New messages of your conversations appear here, except those of muted ones.";
+  return h(
+    Screen,
+    { name: "unread", title: "All unread", tools: keys.length > 0 && h("button", all, icon("ok"), "Mark all as read") },
+    cards.length
+      ? h(Cards, { hints: [["E", "Mark as read"]] }, cards)
+      : h(Empty, { icon: "ok", title: "You have read everything", text }),
+    placed.size > count && moreButton("Show more conversations", () => setCount(count + CONVERSATIONS_PAGE)),
+  );
+}

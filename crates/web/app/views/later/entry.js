@@ -1,0 +1,67 @@
+// The rows of reminders, scheduled messages and drafts.
+
+import { h } from "../../lib/dom.js";
+import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { iconOf, isDirect, labelOf, partnersOf } from "../../store/channels.js";
+import { moreButton } from "../inbox/cards.js";
+import { firstWords } from "../inbox/shown.js";
+import { Avatar } from "../ui/avatar.js";
+/** @import { Child } from "../../lib/dom.js" */
+/** @import { IconName } from "../../lib/icons.js" */
+/** @import { Place } from "../../store/drafts.js" */
+
+const PAGE = 50;
+
+/** @param {IconName} name */
+export const tile = (name) => h("span", { class: "tile" }, icon(name));
+
+/** @param {Place} place */
+export function pictureOf({ channel, thread }) {
+  const partners = isDirect(channel) ? partnersOf(channel) : [];
+  return !thread && partners.length === 1
+    ? h(Avatar, { handle: partners[0] })
+    : tile(thread ? "thread" : iconOf(channel));
+}
+
+/** "To #general", or "Thread in #general". @param {Place} place */
+export const destination = ({ channel, thread }) => [
+  thread ? isDirect(channel) ? "Thread with " : "Thread in " : "To ",
+  h("bdi", null, labelOf(channel)),
+];
+
+/** @param {string} label @param {() => unknown} onClick */
+export const textButton = (label, onClick) => h("button", { type: "button", class: "button s", onClick }, label);
+
+/** The children are its buttons. @param {{ picture: Child, about: Child, text: string, note?: Child, href?: string, children?: Child }} props */
+export const Entry = ({ picture, about, text, note, href, children }) =>
+  h(
+    "li",
+    { "data-testid": "entry" },
+    picture,
+    h(
+      href ? "a" : "div",
+      { class: href ? "grow covers" : "grow", href },
+      h("span", { class: "meta cut" }, about),
+      h("span", { class: "words cut", dir: "auto" }, firstWords(text)),
+      note,
+    ),
+    h("div", { class: "row" }, children),
+  );
+
+/** When the row with the focus goes, the list takes it. @param {{ rows: Child[] }} props */
+export function Entries({ rows }) {
+  const [count, setCount] = useState(PAGE);
+  const list = useRef(/** @type {HTMLElement | null} */ (null));
+  const focused = useRef(/** @type {Element | null} */ (null));
+  useLayoutEffect(() => {
+    if (focused.current?.isConnected === false && document.activeElement === document.body) {
+      list.current?.focus({ preventScroll: true });
+    }
+  });
+  const onFocusIn = (/** @type {Event} */ { target }) => focused.current = /** @type {Element} */ (target);
+  return [
+    h("ul", { class: "rows box entries", tabindex: -1, ref: list, onFocusIn }, rows.slice(0, count)),
+    rows.length > count && moreButton("Show more", () => setCount(count + PAGE)),
+  ];
+}

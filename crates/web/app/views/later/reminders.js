@@ -1,0 +1,68 @@
+// The reminders that are not due yet, soonest first: those of messages, and those of `/remind`.
+
+import { h } from "../../lib/dom.js";
+import { isDirect, labelOf } from "../../store/channels.js";
+import { later, scheduled } from "../../store/later.js";
+import { message } from "../../store/messages.js";
+import { channelPath } from "../../store/router.js";
+import { authorOf, MessageAvatar } from "../conversation/author.js";
+import { doneAction, finish, remindActions, setAllSaved } from "../inbox/actions.js";
+import { actionButton } from "../inbox/card.js";
+import { Empty } from "../ui/screen.js";
+import { cancel, reschedule } from "./changes.js";
+import { Entries, Entry, tile } from "./entry.js";
+import { showWhen } from "./when.js";
+/** @import { Action } from "../inbox/card.js" */
+
+/** Only a reminder without a message has a text. @returns {{ id: string, at: string, text?: string }[]} */
+export const allReminders = () =>
+  [
+    ...later.value?.reminders.map(({ message: id, at }) => ({ id, at })) ?? [],
+    ...scheduled.value.filter(({ channel, failure }) => !channel && !failure),
+  ].sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
+
+/** A row has the time in its first line, and takes no keys. @param {Action[]} actions */
+const buttons = (actions) => actions.map((action) => actionButton({ ...action, key: "", words: undefined }));
+
+/** @param {{ id: string, at: string }} props */
+function OfMessage({ id, at }) {
+  const found = message(id);
+  const time = h("b", null, showWhen(at));
+  if (!found) {
+    const gone = { picture: tile("clock"), about: time, text: "You can no longer read this message." };
+    return found === null && h(Entry, gone, buttons([doneAction(() => setAllSaved([id], false))]));
+  }
+  const group = { ids: [id], channel: found.channel };
+  const place = h("bdi", null, labelOf(found.channel));
+  const about = [time, " · ", isDirect(found.channel) ? "With " : [h("bdi", null, authorOf(found)), " in "], place];
+  const text = found.deleted_at ? "This message was deleted" : found.text;
+  return h(
+    Entry,
+    { picture: h(MessageAvatar, { message: found }), about, text, href: channelPath(found.channel, id) },
+    buttons([...remindActions(group), doneAction(() => finish(group))]),
+  );
+}
+
+/** @param {{ id: string, at: string, text: string }} props */
+const OfText = ({ id, at, text }) =>
+  h(
+    Entry,
+    { picture: tile("clock"), about: h("b", null, showWhen(at)), text },
+    buttons([
+      {
+        label: `Change the reminder: ${showWhen(at)}`,
+        icon: "clock",
+        key: "",
+        run: (button) => reschedule(button, id, "remind"),
+      },
+      doneAction(() => cancel(id)),
+    ]),
+  );
+
+export function Reminders() {
+  const rows = allReminders().map(({ id, at, text }) =>
+    text === undefined ? h(OfMessage, { key: id, id, at }) : h(OfText, { key: id, id, at, text })
+  );
+  const text = "Choose “Remind me” in the menu of a message, or type /remind. A due reminder comes to your inbox.";
+  return rows.length ? h(Entries, { rows }) : h(Empty, { icon: "clock", title: "No reminders", text });
+}

@@ -1,0 +1,53 @@
+// The saved messages. Those of one day in a direct conversation or a thread share a card.
+
+import { h } from "../../lib/dom.js";
+import { isDirect } from "../../store/channels.js";
+import { reminderOf } from "../../store/later.js";
+import { mentionsMe } from "../../store/mentions.js";
+import { message } from "../../store/messages.js";
+import { doneAction, finish, remindActions } from "../inbox/actions.js";
+import { Cards } from "../inbox/cards.js";
+import { underHeadings } from "../inbox/item.js";
+import { useMessages } from "../search/hits.js";
+import { More } from "../ui/pages.js";
+import { Empty } from "../ui/screen.js";
+import { useWatch } from "../ui/watch.js";
+/** @import { Message } from "../../store/messages.js" */
+/** @import { Group } from "../inbox/groups.js" */
+
+/** @param {Message} one */
+const reasonOf = (one) =>
+  one.thread ? "thread" : isDirect(one.channel) ? "direct" : mentionsMe(one) ? "mention" : "saved";
+
+/** A card shows one reminder, so a second one begins a new card. @param {Message[]} messages newest first */
+function groupsOf(messages) {
+  /** @type {Group[]} */
+  const groups = [];
+  /** @type {Map<string, Group>} */
+  const open = new Map();
+  for (const one of messages) {
+    const { id, channel, thread, posted_at } = one;
+    const place = `${thread ?? (isDirect(channel) ? channel : id)} ${new Date(posted_at).toDateString()}`;
+    const group = open.get(place);
+    if (group && !(reminderOf(id) && group.ids.some(reminderOf))) group.ids.unshift(id);
+    else open.set(place, groups[groups.length] = { key: id, ids: [id], channel, thread, reason: reasonOf(one) });
+  }
+  return groups;
+}
+
+export function Saved() {
+  const list = useMessages("/v1/inbox", { list: "saved" });
+  useWatch(({ type }) => type === "inbox_changed" || String(type) === "later_changed", list.reload);
+  const done = async (/** @type {Group} */ group) =>
+    await finish(group) && list.edit((all) => all.filter((id) => !group.ids.includes(id)));
+  const actionsOf = (/** @type {Group} */ group) => [...remindActions(group), doneAction(() => done(group))];
+  const groups = groupsOf(list.items.flatMap((id) => message(id) ?? []));
+  const text = "Press the bookmark of a message to find it here.";
+  return [
+    list.isEmpty && h(Empty, { icon: "later", title: "Nothing is saved", text }),
+    groups.length > 0 && h(Cards, { hints: [["H", "Remind me"], ["E", "Done"]] }, underHeadings(groups, actionsOf)),
+    h(More, { list, label: "Show older ones" }),
+    list.isCurrent &&
+    h("p", { class: "more-rows" }, h("a", { class: "link", href: "/inbox?tab=done" }, "Show what is done")),
+  ];
+}
