@@ -100,7 +100,8 @@ fn a_pill_leads_to_news_out_of_sight(team: &mut Team) {
 }
 
 fn a_closed_conversation_returns_with_a_message(team: &mut Team) {
-    team.ada.click("[aria-label='Close the conversation with bob']");
+    team.ada.click(button("Actions for bob"));
+    team.ada.click(button("Close conversation"));
     team.until(&format!("{} === null", team.direct_row()));
     team.until(
         r#"fetch("/v1/me").then((answer) => answer.json()).then((me) => me.conversations.some((one) => one.closed))"#,

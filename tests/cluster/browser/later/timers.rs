@@ -1,0 +1,123 @@
+//! The screen Later, and reminders that come due.
+
+use super::{Team, button_beside, inspect, link, wait_for_texts};
+use crate::support::axe::Audit;
+use crate::support::element::{button, css, field};
+use crate::support::gate::eventually;
+use crate::support::page::{picture, wait_for_messages};
+use serde_json::{Value, json};
+
+const TABS: &str = "[data-testid=later] .tabs a";
+const PAST: &str = "2020-01-01T00:00:00Z";
+
+/// Keeps the titles of the page's notifications in `told`.
+const NOTIFICATIONS: &str = r#"window.told = [];
+    localStorage.setItem("lockstep:notices", "true");
+    Object.defineProperty(Notification, "permission", { value: "granted" });
+    ServiceWorkerRegistration.prototype.showNotification = async (title) => void told.push(title);
+    return navigator.serviceWorker.ready.then(() => true)"#;
+
+fn in_days(audit: &mut Audit, days: u32) -> Value {
+    audit.browser.run(&format!("return new Date(Date.now() + {days} * 86400000).toISOString()"))
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn a_saved_card_gets_a_reminder_that_comes_to_the_inbox() {
+    let (team, mut audit) = Team::start();
+    audit.browser.click(link("/inbox"));
+    let direct = team.direct(&["bob"]);
+    let first = team.say(&direct, "hi");
+    team.say(&direct, "Do you have ten minutes?");
+    team.say("design", "@bob can you sign off?");
+    for text in ["ten minutes", "sign off"] {
+        audit.browser.click(button_beside(text, "Save for later"));
+    }
+    audit.browser.wait_for("[data-testid=inbox] .empty");
+    wait_for_texts(&mut audit, ".sidebar .total", &["3"]);
+    audit.browser.click(link("/later"));
+    wait_for_texts(&mut audit, "[data-testid=item] .where", &["Mention in #design", "With ada · 2 messages"]);
+
+    audit.browser.click(button_beside("ten minutes", "Remind me"));
+    audit.browser.wait_for("[data-testid=times]");
+    picture(&mut audit.browser, "later-times");
+    audit.browser.click(css("[data-testid=times] .option:nth-child(4)").showing("Tomorrow"));
+    audit.browser.wait_for(button_beside("ten minutes", "Change the reminder: Tomorrow, 9:00"));
+    inspect(&mut audit, "later", "[data-testid=item] .message");
+    let at = in_days(&mut audit, 3);
+    team.bob().does("POST", "/v1/reminders", &json!({ "text": "water the plants", "at": at }));
+    audit.browser.click(link("/later/reminders"));
+    wait_for_texts(&mut audit, "[data-testid=entry] .words", &["hi", "water the plants"]);
+    inspect(&mut audit, "later-reminders", "[data-testid=entry]");
+    audit.browser.click(button_beside("water the plants", "Done"));
+    wait_for_texts(&mut audit, TABS, &["Saved3", "Reminders1", "Scheduled", "Drafts"]);
+
+    // The message is read and done. Its reminder comes nevertheless, and no read position ends it.
+    audit.browser.run(NOTIFICATIONS);
+    team.bob().does("PUT", &format!("/v1/messages/{first}/reminder"), &json!({ "at": PAST }));
+    audit.browser.until("a notification", r#"return told.join() === "Reminder: ada""#);
+    audit.browser.click(link(&format!("/c/{direct}")));
+    wait_for_messages(&mut audit.browser, &["hi", "Do you have ten minutes?"]);
+    wait_for_texts(&mut audit, ".sidebar .count", &["1"]);
+    audit.browser.click(link("/inbox"));
+    wait_for_texts(&mut audit, "[data-testid=item] .where", &["Reminder with ada"]);
+    inspect(&mut audit, "inbox-reminder", "[data-testid=item] .message");
+    audit.browser.click(button_beside("hi", "Done"));
+    wait_for_texts(&mut audit, ".sidebar :is(.count, .total)", &["2"]);
+
+    team.bob().does("PATCH", "/v1/me/notifications", &json!({ "keywords": ["refund"] }));
+    team.say("random", "Who takes the refund?");
+    audit.browser.until("a notification", r#"return told.join() === "Reminder: ada,ada in #random""#);
+    wait_for_texts(&mut audit, "[data-testid=item] .where", &["Keyword in #random"]);
+    audit.finish();
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn scheduled_messages_are_edited_and_sent_and_a_failed_one_waits_with_the_drafts() {
+    let (team, mut audit) = Team::start();
+    let at = in_days(&mut audit, 2);
+    let schedule = |channel: &str, text: &str| {
+        team.bob().does("POST", &format!("/v1/channels/{channel}/scheduled"), &json!({ "text": text, "at": at }))
+    };
+    schedule("design", "Take *the tulip*");
+    let doomed = schedule("random", "The review is on Friday");
+    let thread = team.say("general", "A question");
+    audit.browser.open(&format!("http://{}/c/general?thread={thread}", team.cluster.client_ports[0]));
+    audit.browser.click_with_mouse("[data-testid=thread] [data-testid=composer]");
+    audit.browser.type_keys("half an answer");
+    audit.browser.click(link("/later"));
+    audit.browser.wait_for("a[href='/c/general'][aria-label$=draft]");
+    audit.browser.click(link("/later/scheduled"));
+    wait_for_texts(&mut audit, TABS, &["Saved", "Reminders", "Scheduled2", "Drafts1"]);
+    inspect(&mut audit, "later-scheduled", "[data-testid=entry]");
+
+    audit.browser.click(button_beside("tulip", "More actions"));
+    audit.browser.click(button("Change the time"));
+    audit.browser.click(button("Choose a time…"));
+    inspect(&mut audit, "later-choose-time", "[data-testid=choose-time]");
+    audit.browser.click(button("Schedule"));
+    let soon = || team.bob().does("GET", "/v1/scheduled", &Value::Null)["scheduled"][0]["at"].take();
+    eventually("an earlier time", || (soon().as_str().map(|at| &at[..10]) < at.as_str().map(|at| &at[..10])).then_some(()));
+    audit.browser.click(button_beside("tulip", "Edit"));
+    audit.browser.wait_for(field("edit-scheduled", "text"));
+    audit.browser.run("document.querySelector('dialog textarea').value += ', @ada <3'");
+    audit.check(&[], "[data-testid=edit-scheduled]");
+    audit.browser.click(button("Save"));
+    audit.browser.click(button_beside("<3", "Send now"));
+    eventually("the post", || (team.ada().inbox("").len() == 1).then_some(()));
+
+    team.ada().does("PATCH", "/v1/channels/random", &json!({ "archived": true }));
+    let id = doomed["id"].as_str().expect("an id");
+    team.bob().does("PATCH", &format!("/v1/scheduled/{id}"), &json!({ "at": PAST }));
+    wait_for_texts(&mut audit, TABS, &["Saved", "Reminders", "Scheduled", "Drafts2"]);
+    audit.browser.click(link("/later/drafts"));
+    audit.browser.wait_for(css("[data-testid=entry]").showing("Not sent: "));
+    inspect(&mut audit, "later-drafts", "[data-testid=entry]");
+    audit.browser.click(button_beside("Friday", "Delete"));
+    audit.browser.click("[data-testid=confirm] .danger");
+    wait_for_texts(&mut audit, "[data-testid=entry] .words", &["half an answer"]);
+    audit.browser.click(button_beside("half an answer", "Continue"));
+    audit.browser.wait_for("[data-testid=thread] [data-testid=composer]");
+    audit.finish();
+}
