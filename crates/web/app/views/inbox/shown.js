@@ -4,8 +4,10 @@ import { h } from "../../lib/dom.js";
 import { isSameDay, showDay } from "../../lib/time.js";
 import { message } from "../../store/messages.js";
 import { me } from "../../store/session.js";
-import { Content } from "../cards/content.js";
+import { gistOf } from "../cards/content.js";
 import { authorOf, MessageAvatar, MessageHead } from "../conversation/author.js";
+import { Attachments } from "../files/attachments.js";
+import { content } from "../search/hits.js";
 import { Line } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
 
@@ -27,7 +29,7 @@ export const oneLine = (handle, name, text) =>
 /** @param {{ id: string }} props */
 export function OneLine({ id }) {
   const found = message(id);
-  return found && !found.deleted_at && oneLine(found.user, found.user === me() ? "You" : authorOf(found), found.text);
+  return found && !found.deleted_at && oneLine(found.user, found.user === me() ? "You" : authorOf(found), gistOf(found));
 }
 
 /** `isDated` is for a screen without headings for its days. @param {{ id: string, previous?: string, isDated?: boolean }} props */
@@ -46,7 +48,8 @@ function Shown({ id, previous, isDated }) {
       "div",
       { class: "body" },
       !isContinued && h(MessageHead, { message: found }, day),
-      found.deleted_at ? h("p", { class: "muted" }, "This message was deleted") : h(Content, { message: found }),
+      content(found, [], true),
+      !found.deleted_at && h(Attachments, { files: found.files }),
     ),
   );
 }

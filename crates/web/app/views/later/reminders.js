@@ -5,6 +5,7 @@ import { isDirect, labelOf } from "../../store/channels.js";
 import { later, scheduled } from "../../store/later.js";
 import { message } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
+import { gistOf } from "../cards/content.js";
 import { authorOf, MessageAvatar } from "../conversation/author.js";
 import { doneAction, finish, remindActions, setAllSaved } from "../inbox/actions.js";
 import { actionButton } from "../inbox/card.js";
@@ -35,7 +36,7 @@ function OfMessage({ id, at }) {
   const group = { ids: [id], channel: found.channel };
   const place = h("bdi", null, labelOf(found.channel));
   const about = [time, " · ", isDirect(found.channel) ? "With " : [h("bdi", null, authorOf(found)), " in "], place];
-  const text = found.deleted_at ? "This message was deleted" : found.text;
+  const text = found.deleted_at ? "This message was deleted" : gistOf(found);
   return h(
     Entry,
     { picture: h(MessageAvatar, { message: found }), about, text, href: channelPath(found.channel, id) },
