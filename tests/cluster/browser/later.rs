@@ -8,12 +8,14 @@ use crate::support::accounts::{Person, closed, operator};
 use crate::support::axe::{Audit, LOOKS};
 use crate::support::browser::LAPTOP;
 use crate::support::element::{Element, css, script};
+use crate::support::gate::WIDE;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::page::{LIVE, accept, picture_in_each_look};
 use serde_json::json;
 use std::collections::BTreeMap;
+use std::time::Instant;
 
-/// A closed cluster. bob has the browser, and is in #design, #general and #random with ada, who uses the API.
+/// A closed cluster. bob has the browser at his inbox, and is in #design, #general and #random with ada, who uses the API.
 struct Team {
     cluster: Cluster,
     tokens: BTreeMap<&'static str, String>,
@@ -32,8 +34,10 @@ impl Team {
         }
         let mut audit = Audit::start();
         accept(&mut audit.browser, &operator(&team.cluster, &["user", "reset", "bob"]), "bob");
+        // This also ends the newcomer's dialog, which would take the mouse.
+        audit.browser.open(&format!("http://{}/inbox", team.cluster.client_ports[0]));
         audit.browser.until("live events", LIVE);
-        audit.browser.wait_for("a[href='/inbox']");
+        audit.browser.wait_for("[data-testid=inbox] .empty");
         (team, audit)
     }
 
@@ -70,10 +74,17 @@ fn button_beside(text: &str, name: &str) -> Element {
 }
 
 /// Waits until the matches of a selector have exactly these texts.
+#[track_caller]
 fn wait_for_texts(audit: &mut Audit, selector: &str, texts: &[&str]) {
-    let shown = format!("[...document.querySelectorAll({selector:?})].map((one) => one.textContent.trim())");
-    let script = format!("return JSON.stringify({shown}) === {:?}", json!(texts).to_string());
-    audit.browser.until(&format!("{texts:?} in {selector}"), &script);
+    let script = format!("return [...document.querySelectorAll({selector:?})].map((one) => one.textContent.trim())");
+    let begun = Instant::now();
+    loop {
+        let shown = audit.browser.run(&script);
+        if shown == json!(texts) {
+            return;
+        }
+        assert!(begun.elapsed() < WIDE, "waited in vain for {texts:?} in {selector}: {shown}");
+    }
 }
 
 /// Checks the screen with axe in each look, and saves its pictures.

@@ -42,7 +42,6 @@ fn threads_show_their_new_replies_first_and_keep_their_order() {
 #[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
 fn unread_messages_are_read_in_one_view_and_mentions_stay_listed() {
     let (team, mut audit) = Team::start();
-    audit.browser.click(link("/inbox"));
     team.say("design", "@bob the only news");
     team.say("general", "Good morning");
     team.say("general", "@bob one of two");

@@ -1,6 +1,6 @@
 //! Favourites, own sections, and the order of direct conversations.
 
-use super::{Team, inspect, link, wait_for_texts};
+use super::{Team, inspect, wait_for_texts};
 use crate::support::accounts::operator;
 use crate::support::browser::{Browser, PHONE};
 use crate::support::element::{button, field};
@@ -74,7 +74,6 @@ fn sections_are_arranged_by_menu_drag_and_long_press_for_all_devices() {
     eventually("the fold", || (stored(&team)["sections"][2]["folded"] == true).then_some(()));
     audit.browser.run("localStorage.removeItem('lockstep:snapshot'); Storage.prototype.setItem = () => {}");
     audit.browser.reload();
-    audit.browser.click(link("/inbox"));
     mouse(&mut audit.browser, "mouseMoved", &json!({ "x": 600, "y": 20 }), "none");
     team.say("design", "news in a folded section");
     wait_for_texts(&mut audit, LINES, &["Direct messages", "Favourites", "random", "Summer", "design", "Channels"]);

@@ -25,7 +25,6 @@ fn in_days(audit: &mut Audit, days: u32) -> Value {
 #[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
 fn a_saved_card_gets_a_reminder_that_comes_to_the_inbox() {
     let (team, mut audit) = Team::start();
-    audit.browser.click(link("/inbox"));
     let direct = team.direct(&["bob"]);
     let first = team.say(&direct, "hi");
     team.say(&direct, "Do you have ten minutes?");
