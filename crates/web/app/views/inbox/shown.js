@@ -29,7 +29,8 @@ export const oneLine = (handle, name, text) =>
 /** @param {{ id: string }} props */
 export function OneLine({ id }) {
   const found = message(id);
-  return found && !found.deleted_at && oneLine(found.user, found.user === me() ? "You" : authorOf(found), gistOf(found));
+  return found && !found.deleted_at &&
+    oneLine(found.user, found.user === me() ? "You" : authorOf(found), gistOf(found));
 }
 
 /** `isDated` is for a screen without headings for its days. @param {{ id: string, previous?: string, isDated?: boolean }} props */

@@ -24,13 +24,6 @@ function goToNeighbour(step, isForUnread) {
 }
 
 export function listenToKeys() {
-  // Browsers draw a focus ring in a menu that a long press has opened. The style sheet hides it until the next key.
-  for (const type of ["touchstart", "keydown"]) {
-    addEventListener(type, () => document.body.classList.toggle("touched", type !== "keydown"), {
-      capture: true,
-      passive: true,
-    });
-  }
   document.addEventListener("keydown", (event) => {
     if (event.isComposing || event.defaultPrevented || !me() || document.querySelector("dialog[open]")) return;
     const isCommand = (event.ctrlKey || event.metaKey) && !event.altKey;

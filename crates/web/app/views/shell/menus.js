@@ -72,6 +72,7 @@ export const openTeamMenu = (anchor) =>
       "-",
       { label: "People", icon: "people", href: "/people" },
       !isGuest() && { label: "Browse channels", icon: "globe", href: "/channels" },
+      isShared() && !isGuest() && { label: "Custom emoji", icon: "smile", href: "/emoji" },
       "-",
       isAdmin() && { label: "Invite people", icon: "plus", href: "/admin/people" },
       isAdmin() && { label: "Team settings", icon: "shield", href: "/admin/team" },

@@ -1,6 +1,7 @@
 // The table of screens, by the first part of the path. `SCREENS` in crates/web/src/site.rs has the same paths.
 
 import { h } from "../../lib/dom.js";
+import { loadSheet } from "../../lib/lazy.js";
 import { signal } from "../../lib/signal.js";
 import { isGuest } from "../../store/session.js";
 import { Conversation } from "../conversation/conversation.js";
@@ -24,20 +25,11 @@ function onDemand(load) {
   };
 }
 
-/** @type {Record<string, Promise<unknown>>} */
-const sheets = {};
-
-/** Also resolves after a failure, because a screen works without its sheet. @param {string} name a folder of `views` */
-const loadSheet = (name) =>
-  sheets[name] ??= new Promise((resolve) => {
-    const href = new URL(`../${name}/${name}.css`, import.meta.url).href;
-    document.head.append(
-      Object.assign(document.createElement("link"), { rel: "stylesheet", href, onload: resolve, onerror: resolve }),
-    );
-  });
-
-/** For a screen whose style sheets are no part of the first load. @param {string[]} names @param {() => Promise<Screen>} load */
-const withSheets = (names, load) => onDemand(async () => (await Promise.all([load(), ...names.map(loadSheet)]))[0]);
+/** For a screen whose style sheets are no part of the first load. @param {string[]} names folders of `views` @param {() => Promise<Screen>} load */
+const withSheets = (names, load) =>
+  onDemand(async () =>
+    (await Promise.all([load(), ...names.map((name) => loadSheet(`views/${name}/${name}.css`))]))[0]
+  );
 
 export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ SignIn }) => SignIn));
 export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
@@ -62,6 +54,8 @@ const SCREENS = {
   unread: withSheets(["inbox"], () => import("../inbox/unread.js").then(({ Unread }) => Unread)),
   later: withSheets(["inbox", "later"], () => import("../later/later.js").then(({ Later }) => Later)),
   channels: onDemand(() => import("../channels/browse.js").then(({ Browse }) => Browse)),
+  emoji: onDemand(() => import("../../emoji/screen.js").then(({ EmojiScreen }) => EmojiScreen)),
+  files: onDemand(() => import("../files/screen.js").then(({ FilesScreen }) => FilesScreen)),
   people: onDemand(() => import("../people/directory.js").then(({ Directory }) => Directory)),
   search: onDemand(() => import("../search/search.js").then(({ Search }) => Search)),
   settings: onDemand(() => import("../account/settings.js").then(({ Settings }) => Settings)),

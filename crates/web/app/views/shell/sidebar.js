@@ -10,6 +10,7 @@ import { isPaused } from "../../store/quiet.js";
 import { isShared, me, session, teamName } from "../../store/session.js";
 import { sections } from "../../store/sidebar.js";
 import { onLongPress } from "../conversation/press.js";
+import { statusText } from "../people/status.js";
 import { Avatar } from "../ui/avatar.js";
 import { attempt } from "../ui/toast.js";
 import { allNew, isSidebarOpen } from "./back.js";
@@ -72,7 +73,11 @@ function Me() {
       "span",
       { class: "grow" },
       h("b", { class: "cut" }, name !== me() && [h("bdi", null, name), " "], handle),
-      h("span", { class: "meta cut" }, state ? [state.dot, state.words] : person(me()).status ?? "Set a status"),
+      h(
+        "span",
+        { class: "meta cut" },
+        state ? [state.dot, state.words] : statusText(person(me()).status ?? "Set a status"),
+      ),
     ),
     isPaused(session.value)
       ? [icon("mute"), h("span", { class: "unseen" }, "Notifications are paused")]
