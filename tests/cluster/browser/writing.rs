@@ -62,7 +62,8 @@ impl Team {
 }
 
 fn holds(browser: &mut Browser, text: &str) {
-    browser.until(text, &format!("{FIELD} return field.value === {}", json!(text)));
+    let check = "if (field.value !== wanted) throw JSON.stringify(field.value); return true";
+    browser.until(text, &format!("{FIELD} const wanted = {}; {check}", json!(text)));
 }
 
 fn shows(browser: &mut Browser, selector: &str, text: &str) {
@@ -96,12 +97,48 @@ fn the_composer_shows_formats_and_names_and_stores_markup() {
     ada.look_like(LAPTOP);
     ada.key_with(CONTROL, "Enter", 13);
     team.sent("@bob take *the tulip*, code `X1` :tada:\n- one\n- two\n> said\n```sh\nls\n```");
+    keys_edit_formats(ada);
     backspace_and_undo_take_formats_back(ada, &team);
     an_input_method_keeps_its_text(ada, &team);
     the_clipboard_has_markup(ada, &team);
     a_link_has_a_dialog(&mut audit, &team);
     assert_eq!(audit.browser.console(), Vec::<String>::new());
     audit.finish();
+}
+
+/// Holds a key while it types another one, in any browser.
+fn chord(browser: &mut Browser, held: char, key: char) {
+    let keys = [("keyDown", held), ("keyDown", key), ("keyUp", key), ("keyUp", held)];
+    let actions = keys.map(|(kind, key)| json!({ "type": kind, "value": key }));
+    browser.ask("POST", "/actions", &json!({ "actions": [{ "type": "key", "id": "keys", "actions": actions }] }));
+}
+
+/// Browsers differ most in how they edit, so Firefox and WebKit run this, too. It leaves the composer empty.
+pub fn keys_edit_formats(browser: &mut Browser) {
+    let [shift, control, left, right, down, delete] =
+        ['\u{e008}', '\u{e009}', '\u{e012}', '\u{e014}', '\u{e015}', '\u{e017}'];
+    browser.click_with_mouse(RICH);
+    browser.type_keys(&format!("@ada *b* :tada:{BACKSPACE}: `c`.{left}{left}x"));
+    holds(browser, "@ada *b* :tada: x`c`.");
+    browser.type_keys(&format!("{delete}{delete}{BACKSPACE}{BACKSPACE}{BACKSPACE}"));
+    holds(browser, "@ada *b* ");
+    chord(browser, control, 'i');
+    browser.type_keys(&format!("d e{right} f"));
+    chord(browser, shift, ENTER);
+    browser.type_keys("1. g");
+    chord(browser, shift, ENTER);
+    holds(browser, "@ada *b* _d e_ f\n1. g\n2. ");
+    browser.type_keys(&format!("{BACKSPACE}```{ENTER}h{ENTER}i{down}j"));
+    let whole = "@ada *b* _d e_ f\n1. g\n```\nh\ni\n```\nj";
+    holds(browser, whole);
+    for (key, text) in [('x', ""), ('z', whole), ('x', ""), ('v', whole)] {
+        chord(browser, control, 'a');
+        chord(browser, control, key);
+        holds(browser, text);
+    }
+    chord(browser, control, 'a');
+    browser.type_keys(&format!("k{BACKSPACE}"));
+    holds(browser, "");
 }
 
 fn backspace_and_undo_take_formats_back(ada: &mut Browser, team: &Team) {
@@ -266,25 +303,40 @@ const WATCH_KEYS: &str = r#"window.times = [];
       });
     })"#;
 
+/// The processor time of the page's thread so far. It includes the test's own scripts, and no other process.
+fn busy_ms(browser: &mut Browser) -> f64 {
+    let answer = browser.devtools("Performance.getMetrics", &json!({}));
+    let metric = answer["metrics"].as_array().and_then(|all| all.iter().find(|one| one["name"] == "TaskDuration"));
+    metric.and_then(|one| one["value"].as_f64()).expect("a duration") * 1_000.0
+}
+
 #[test]
 #[ignore = "measures; needs the packages chromium and chromium-driver"]
 fn a_key_in_4000_characters_is_drawn_within_a_frame() {
     let ada = &mut Browser::start(LAPTOP);
     let _team = Team::start(ada);
     ada.run(WATCH_KEYS);
+    ada.devtools("Performance.enable", &json!({ "timeDomain": "threadTicks" }));
     for (shape, end) in [("one paragraph", " "), ("50 lines", "\n")] {
         let text =
             format!("Ask @bob about *the tulip* and `CODE15`, then write the other words of this lin{end}").repeat(50);
         ada.run(&format!("{FIELD} field.value = {}; field.dispatchEvent(new Event('input'))", json!(text)));
         ada.run("times.length = 0");
+        let mut busy = Vec::new();
         for (count, key) in "some *more* words ".repeat(10).chars().enumerate() {
+            let before = busy_ms(ada);
             ada.type_keys(&key.to_string());
             ada.until("its frame", &format!("return times.length > {count}"));
+            busy.push(busy_ms(ada) - before);
         }
+        busy.sort_by(f64::total_cmp);
         let p95 = ada.run("return [0, 1].map((at) => times.map((one) => one[at]).sort((a, b) => a - b)[170])");
-        println!("{shape}: p95 of the work {} ms, with the wait for the frame {} ms", p95[0], p95[1]);
+        println!(
+            "{shape}: p95 {} ms, with the wait for the frame {} ms, processor {:.1} ms",
+            p95[0], p95[1], busy[170]
+        );
         // Other tests run beside this one, so it refuses only what is far above the bar of 16 ms.
-        assert!(p95[0].as_f64().expect("a time") < 100.0);
+        assert!(busy[170] < 50.0);
     }
 }
 
@@ -359,7 +411,7 @@ fn small_commands_quotes_and_the_question_before_a_whole_channel() {
     send(ada, "@channel ask @bob now");
     team.sent("@channel ask @bob now");
     ada.wait_for(last("[data-state=stored]").showing("Bob Builder now"));
-    ada.click(last("[data-testid=message] [aria-label='More actions']"));
+    ada.click(last("[data-testid=message] .to-more"));
     ada.click(button("Quote"));
     shows(ada, ".quoted + .quoted", "channel ask Bob Builder now");
     assert_eq!(ada.run(&format!("{FIELD} field.select(); return field.value.includes('@')")), false);

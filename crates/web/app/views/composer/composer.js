@@ -3,7 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { lazy } from "../../lib/lazy.js";
+import { lazy, loadSheet } from "../../lib/lazy.js";
 import { channel as channelOf, isDirect, labelOf, partnersOf } from "../../store/channels.js";
 import { draft, setDraft } from "../../store/drafts.js";
 import { kept } from "../../store/keep.js";
@@ -155,25 +155,50 @@ function useSending(place, field, { onSent, onDone }) {
     setBroadcast(false);
     field.current?.focus({ preventScroll: true });
   };
-  const submit = () =>
-    alone(async () => {
-      const { text } = draft(place);
-      const outcome = isCommand(text) ? await runCommand(place) : "message";
-      const mayGo = outcome === "message" && mayNotifyAll(place, text, broadcast);
-      if (outcome === "ran") onDone?.(text);
-      else if (mayGo === true || await mayGo) {
-        sendDraft(place, broadcast, onDone);
-        end();
-      } else return;
-      onSent?.();
-    });
+  const post = async () => {
+    const mayGo = mayNotifyAll(place, draft(place).text, broadcast);
+    if (mayGo !== true && !await mayGo) return;
+    sendDraft(place, broadcast, onDone);
+    end();
+    onSent?.();
+  };
+  const submit = async () => {
+    const { text } = draft(place);
+    const outcome = isCommand(text) ? await runCommand(place) : "message";
+    if (outcome === "message") return alone(post);
+    if (outcome === "kept") return;
+    onDone?.(text);
+    onSent?.();
+  };
   const sendLater = (/** @type {Element} */ anchor) =>
     alone(async () => await (await import("./later.js")).sendLater(anchor, place, broadcast) && end());
   return { broadcast, setBroadcast, submit, sendLater };
 }
 
 const laterModule = lazy(() => import("./later.js"));
-const voiceModule = lazy(() => import("./voice/recorder.js"), "views/composer/voice/recorder.css");
+const LATER_BUTTON = { class: "tool send send-later wide-only", "aria-haspopup": "menu" };
+
+/** @param {Place} place */
+function scheduledLine(place) {
+  const waiting = scheduledIn(place);
+  const Line = waiting.length > 0 && laterModule()?.ScheduledLine;
+  return Line && h(Line, { waiting });
+}
+
+/** @param {string} channel @param {string | undefined} closure */
+const closedLine = (channel, closure) =>
+  h("p", { class: "row", "data-testid": "archived" }, icon(channelOf(channel).archived ? "archive" : "lock"), closure);
+
+/** `Recorder` is set during a recording. @param {FieldRef} field */
+function useVoice(field) {
+  const [code, setCode] = useState(/** @type {typeof import("./voice/recorder.js") | null} */ (null));
+  const load = () => Promise.all([import("./voice/recorder.js"), loadSheet("views/composer/voice/recorder.css")]);
+  const onClose = () => {
+    setCode(null);
+    if (!isTouch()) queueMicrotask(() => field.current?.focus());
+  };
+  return { Recorder: code?.Recorder, record: () => attempt(load().then(([loaded]) => setCode(loaded))), onClose };
+}
 
 /** @param {Props} props */
 function Box(props) {
@@ -181,7 +206,7 @@ function Box(props) {
   const place = { channel, thread: thread ?? undefined };
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
   const { broadcast, setBroadcast, ...sending } = useSending(place, field, props);
-  const [isRecording, setRecording] = useState(false);
+  const { Recorder, record, onClose } = useVoice(field);
   useLayoutEffect(() => {
     fields.set(keyOf(place), field);
     field.current?.setSelectionRange(field.current.value.length, field.current.value.length);
@@ -213,47 +238,33 @@ function Box(props) {
     onKey: (event) => field.current && leave(event, field.current, isClosed ? undefined : onUp),
     onPaste: (event) => isClosed || pasteFiles(place, event),
   });
-  const rest = isClosed
-    ? h(
-      "p",
-      { class: "row", "data-testid": "archived" },
-      icon(channelOf(channel).archived ? "archive" : "lock"),
-      closure,
-    )
-    : [
-      h(
-        "div",
-        { class: "tools" },
-        buttons(place, field, sendLater),
-        canRecord() &&
-          tool("Record a voice message", "microphone", () => setRecording(true), {
-            class: canSend ? "tool wide-only" : "tool",
-          }),
-        thread && alsoBox(channel, broadcast, setBroadcast),
-        tool("Send", "send", submit, { class: "tool send", disabled: !canSend }),
-        sendLater && tool("Send later", "down", (event) => sendLater(event.currentTarget), {
-          class: "tool send send-later wide-only",
-          "aria-haspopup": "menu",
-        }),
-      ),
-      showsFormats.value && h(Formats, { field }),
-      h("div", { class: "attached" }, h(Tray, { place })),
-      h(CommandLine, { place }),
-      h("p", { class: "problem-line", role: "status" }, problem || commandFailure(place)),
-    ];
-  const waiting = scheduledIn(place);
-  const Line = waiting.length > 0 && laterModule()?.ScheduledLine;
-  const Recorder = isRecording && !isClosed && voiceModule()?.Recorder;
-  const onClose = () => {
-    setRecording(false);
-    if (!isTouch()) queueMicrotask(() => field.current?.focus());
-  };
+  const rest = isClosed ? closedLine(channel, closure) : [
+    h(
+      "div",
+      { class: "tools" },
+      buttons(place, field, sendLater),
+      canRecord() &&
+        tool("Record a voice message", "microphone", record, { class: canSend ? "tool wide-only" : "tool" }),
+      thread && alsoBox(channel, broadcast, setBroadcast),
+      tool("Send", "send", submit, { class: "tool send", disabled: !canSend }),
+      sendLater && tool("Send later", "down", (event) => sendLater(event.currentTarget), LATER_BUTTON),
+    ),
+    showsFormats.value && h(Formats, { field }),
+    h("div", { class: "attached" }, h(Tray, { place })),
+    h(CommandLine, { place }),
+    h("p", { class: "problem-line", role: "status" }, problem || commandFailure(place)),
+  ];
   return h(
     "div",
     { class: "write" },
-    Line && h(Line, { waiting }),
-    h("div", { class: isClosed ? "composer archived" : "composer", hidden: Boolean(Recorder) }, input, rest),
-    Recorder && h(Recorder, { place, broadcast, onSent, onDone, onClose }),
+    scheduledLine(place),
+    h(
+      "div",
+      { key: "box", class: isClosed ? "composer archived" : "composer", hidden: Boolean(Recorder) },
+      input,
+      rest,
+    ),
+    Recorder && h(Recorder, { key: "voice", place, broadcast, onSent, onDone, onClose }),
     h(Typing, { place }),
   );
 }

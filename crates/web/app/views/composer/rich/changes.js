@@ -5,19 +5,28 @@ import { TextSelection } from "../../../vendor/prosemirror/prosemirror.js";
 import { markupIn, prefixOf } from "./read.js";
 import { LITERAL, PREFIX, schema } from "./schema.js";
 import { exceptAt, marksAtCaret, select, selectedIn, show } from "./settle.js";
-import { textOf } from "./write.js";
+import { isWhole, textOf } from "./write.js";
 /** @import { Edit } from "../format.js" */
 /** @import { Namer } from "./read.js" */
 /** @import { State, Transaction } from "../../../vendor/prosemirror/prosemirror.js" */
 
 const { line, fence } = schema.nodes;
 
+/** @param {Transaction} tr */
+export function deleteSelected(tr) {
+  const { from, to } = tr.selection;
+  if (isWhole(tr.doc, from, to)) select(tr.replaceWith(0, tr.doc.content.size, line.create()), [0, 0]);
+  else tr.deleteSelection();
+  return true;
+}
+
 /** Replaces a range of the markup. @param {Transaction} tr @param {Edit} edit @param {Namer} namer */
 export function replace(tr, { from, to, text, select: selected }, namer) {
   const [start, end] = selectedIn(tr);
   if (from < to && from === start && to === end) {
     // The selection may have only one sign of a pair.
-    if (to - from < textOf(tr.doc).length) [from, to] = selectedIn(tr.deleteSelection());
+    deleteSelected(tr);
+    [from, to] = selectedIn(tr);
     selected = selected && [selected[0] + from - start, selected[1] + from - start];
   }
   const [old, caret] = [textOf(tr.doc), from + text.length];
@@ -69,7 +78,7 @@ export function unfence(tr) {
 export function join(tr, isBack) {
   const { $from, empty } = tr.selection;
   const { parent, parentOffset } = $from;
-  if (!empty) return Boolean(tr.deleteSelection());
+  if (!empty) return deleteSelected(tr);
   if (parentOffset !== (isBack ? 0 : parent.content.size)) return false;
   if (isBack && (parent.attrs.prefix ? lift(tr) : unfence(tr))) return true;
   const border = isBack ? $from.before() : $from.after();

@@ -5,7 +5,18 @@
 import { signal, track } from "../../../lib/signal.js";
 import { EditorState, EditorView } from "../../../vendor/prosemirror/prosemirror.js";
 import { attempt } from "../../ui/toast.js";
-import { breakLine, hasMark, join, leaveMarks, replace, toggleMark, typeFence, unfence, unformat } from "./changes.js";
+import {
+  breakLine,
+  deleteSelected,
+  hasMark,
+  join,
+  leaveMarks,
+  replace,
+  toggleMark,
+  typeFence,
+  unfence,
+  unformat,
+} from "./changes.js";
 import { History } from "./history.js";
 import { nameOf } from "./names.js";
 import { read } from "./read.js";
@@ -137,7 +148,7 @@ export class Editor {
       ? schema.node("doc", null, schema.node("line", null, doc.slice(from, to).content))
       : doc.cut(from, to);
     event.clipboardData?.setData("text/plain", textOf(part));
-    if (event.type === "cut" && !this.#isReadOnly) this.#run((tr) => Boolean(tr.deleteSelection()));
+    if (event.type === "cut" && !this.#isReadOnly) this.#run(deleteSelected);
     return true;
   }
 

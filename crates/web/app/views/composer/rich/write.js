@@ -133,11 +133,12 @@ export function offsetOf(doc, pos, marks = []) {
   return block.offset + (left.at(-1)?.[1] ?? piece.end);
 }
 
+/** A range over several blocks that are all there is. It has the first marker, too. @param {Node} doc @param {number} from @param {number} to */
+export const isWhole = (doc, from, to) => doc.childCount > 1 && from <= 1 && to >= doc.content.size - 1;
+
 /** The offsets of a range, with the signs at its ends. @param {Node} doc @param {number} from @param {number} to */
-export function rangeOf(doc, from, to) {
-  const isWhole = from <= 1 && to >= doc.content.size - 1;
-  return isWhole ? [0, textOf(doc).length] : [offsetOf(doc, from), offsetOf(doc, to)];
-}
+export const rangeOf = (doc, from, to) =>
+  isWhole(doc, from, to) ? [0, textOf(doc).length] : [offsetOf(doc, from), offsetOf(doc, to)];
 
 /** The place of an offset, and the marks that are open there. @param {Node} doc @param {number} offset @returns {{ pos: number, marks: Mark[] }} */
 export function placeOf(doc, offset) {
