@@ -15,11 +15,14 @@ use crate::types::feature::Feature;
 use crate::types::names::UserName;
 use crate::types::people::{PeopleRefusal, Reach, Source};
 use crate::types::refusal::Refusal;
-use crate::{guests, provisioning};
+use crate::{guests, later, provisioning};
 
 pub(super) fn check(action: &Action, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
     match action {
         _ if Feature::People.is_in(version) => {
+            if let Action::RichPost(rich) = action {
+                rich.ticket().map(|ticket| later::require_current(store, ticket)).transpose()?;
+            }
             check_reach(action, store, user)?;
             check_account(action, store, user)
         }
@@ -93,7 +96,7 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
         },
         // Bots see addresses, and post to read-only channels.
         Action::SetAccountAttribute(set) if matches!(*set.attribute, AccountAttribute::Kind(_)) => {
-            require(!reach::is_guest(store, &set.user)?, PeopleRefusal::NoBot(set.user.clone()).into())
+            require(!reach::is_guest(store, &set.user)?, PeopleRefusal::GuestAsBot(set.user.clone()).into())
         }
         Action::ChangeEmail(changed) => {
             provisioning::require_free(store, &changed.user, |listing| listing.person.address.is_some())?;
