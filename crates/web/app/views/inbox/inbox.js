@@ -84,7 +84,9 @@ function New({ items, past = [] }) {
 function Mentions({ items }) {
   const list = useMessages("/v1/inbox", { list: "mentions" });
   useWatch(({ type }) => type === "inbox_changed" || type === "conversation_read", list.reload);
-  const past = groupsFor(list.items.filter((id) => !items.some((item) => item.id === id)), "mention");
+  const read = list.items.filter((id) => !items.some((item) => item.id === id));
+  // With its old key, a dismissed card would move down, and the next one would not get the focus.
+  const past = groupsFor(read, "mention").map((group) => ({ ...group, key: `read ${group.key}` }));
   return [
     (items.length > 0 || list.isCurrent) && h(New, { items, past }),
     h(More, { list, label: "Show older mentions" }),

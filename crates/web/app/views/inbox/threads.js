@@ -6,6 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { resets } from "../../store/connection.js";
 import { iconOf, labelOf, titleOf } from "../../store/channels.js";
 import { markDone, markThreadRead, newItems, summary } from "../../store/inbox.js";
+import { isJoined, needsMembership } from "../../store/joined.js";
 import { message, readPage } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { follow } from "../conversation/follow.js";
@@ -53,7 +54,7 @@ function useLastReplies(thread) {
 /** @param {{ id: string, onUnfollowed: () => void }} props */
 function Thread({ id, onUnfollowed }) {
   const [first, last, fresh] = [message(id), useLastReplies(id), newIn(id)];
-  if (!first) return null;
+  if (!first || (needsMembership(first.channel) && !isJoined(first.channel))) return null;
   const [channel, count] = [first.channel, first.reply_count ?? 0];
   const href = channelPath(channel, fresh.at(-1)?.id ?? id, id);
   const unfollow = async () => await follow(id, false) && onUnfollowed();
@@ -108,18 +109,16 @@ function List() {
   const list = useMessages("/v1/threads", {});
   useWatch(({ type, message }) => type === "inbox_changed" || Boolean(message?.thread), list.reload);
   const [count, setCount] = useState(PAGE);
+  const [left, setLeft] = useState(/** @type {string[]} */ ([]));
   // Whether each thread was unread when it first appeared. The summary also has those of later pages.
   const placed = useMemo(() => /** @type {Map<string, boolean>} */ (new Map()), []);
   const unread = unreadThreads();
   for (const id of [...unread, ...list.items]) if (!placed.has(id)) placed.set(id, unread.includes(id));
-  const card = (/** @type {string} */ id) => {
-    const onUnfollowed = () => {
-      placed.delete(id);
-      list.edit((all) => all.filter((other) => other !== id));
-    };
-    return h(Thread, { key: id, id, onUnfollowed });
-  };
-  const all = [...placed.keys()].sort((a, b) => Number(placed.get(b)) - Number(placed.get(a)));
+  const card = (/** @type {string} */ id) =>
+    h(Thread, { key: id, id, onUnfollowed: () => setLeft((old) => [...old, id]) });
+  const all = [...placed.keys()].filter((id) => !left.includes(id)).sort((a, b) =>
+    Number(placed.get(b)) - Number(placed.get(a))
+  );
   const group = (/** @type {string} */ title, /** @type {boolean} */ isUnread) => {
     const ids = all.slice(0, count).filter((id) => placed.get(id) === isUnread);
     return ids.length ? [h("h2", { key: title, class: "group-title" }, title), ...ids.map(card)] : [];

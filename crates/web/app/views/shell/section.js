@@ -14,9 +14,10 @@ import { arranging, menuButton, menus, Row } from "./rows.js";
 /** @import { Section as Stored } from "../../store/sidebar.js" */
 
 /** The place of the section under the pointer, or -1. */
-export const pointedAt = signal(-1);
+const pointedAt = signal(-1);
+const release = () => pointedAt.value = -1;
 // A hand that types has left the mouse where it was.
-addEventListener("keydown", () => pointedAt.value = -1, true);
+addEventListener("keydown", release, true);
 
 /** The user's own changes of the layout show at once. @param {string[]} wanted @param {string[]} all @param {number} place */
 function useSteady(wanted, all, place) {
@@ -49,6 +50,7 @@ export function Section({ section, place }) {
       "data-section": id,
       onPointerMove: point,
       onPointerDown: point,
+      onPointerLeave: release,
     },
     h(
       "div",

@@ -18,7 +18,7 @@ import { clusterState } from "./health.js";
 import { HiddenUnread } from "./hidden.js";
 import { COMMAND } from "./input.js";
 import { arranging, menuButton, menus, otherScreens, ScreenRow } from "./rows.js";
-import { newMessage, pointedAt, Section } from "./section.js";
+import { newMessage, Section } from "./section.js";
 import { openSwitcher } from "./switcher.js";
 
 const ownMenu = menuButton(async (anchor) => (await menus()).openOwnMenu(anchor));
@@ -36,7 +36,6 @@ function listenToPointer(list) {
   list.addEventListener("contextmenu", (event) => {
     if (!event.defaultPrevented && open(/** @type {Element} */ (event.target))) event.preventDefault();
   });
-  list.addEventListener("pointerleave", () => pointedAt.value = -1);
   const loadDrags = () => import("./drag.js").then(({ listenToDrags }) => listenToDrags(list), console.error);
   list.addEventListener("mouseenter", loadDrags, { once: true });
 }
