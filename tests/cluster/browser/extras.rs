@@ -7,6 +7,7 @@ use crate::support::element::{button, css, field, last, named};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL};
 use crate::support::page::{LIVE, SEND, accept, picture, picture_in_each_look, url};
+use crate::support::times::in_seconds;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -317,10 +318,9 @@ fn a_card_has_title_and_local_time_and_a_status_ends() {
     ada.click(named("[data-testid=message] button", "ada"));
     let card = ada.wait_for("[data-testid=profile]");
     assert!(["Designer", "In a meeting until", "local time"].iter().all(|fact| card.contains(fact)), "{card}");
-    let ada = office.look_at("profile-card", "[data-testid=profile]");
+    office.look_at("profile-card", "[data-testid=profile]");
 
-    let soon = ada.run("return new Date(Date.now() + 8000).toISOString()");
-    office.person("admin").does("PATCH", "/v1/me", &json!({ "status": "Back soon", "status_until": soon }));
+    office.person("admin").does("PATCH", "/v1/me", &json!({ "status": "Back soon", "status_until": in_seconds(10) }));
     let ada = &mut office.audit.browser;
     ada.wait_for(css("[data-testid=profile]").showing("Back soon"));
     ada.wait_for_no("[data-testid=status-mark]");

@@ -3,10 +3,10 @@
 import { urlOf } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 
-/** @typedef {{ name: string, picture?: string | null, alias_of?: string | null, added_by: string }} Custom */
+/** @import { CustomEmoji } from "../api/types.js" */
 
 /** By name. Undefined until the server has answered, and while it does not know the call. */
-export const customs = signal(/** @type {Map<string, Custom> | undefined} */ (undefined));
+export const customs = signal(/** @type {Map<string, CustomEmoji> | undefined} */ (undefined));
 
 /** @type {Promise<unknown> | undefined} */
 let following;

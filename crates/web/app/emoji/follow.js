@@ -4,7 +4,7 @@ import { getOrNull } from "../api/client.js";
 import { resets } from "../store/connection.js";
 import { onEvent } from "../store/events.js";
 import { customs } from "./custom.js";
-/** @import { Custom } from "./custom.js" */
+/** @import { CustomEmoji } from "../api/types.js" */
 
 /** Adding a folder causes one event for each file. */
 const PAUSE_MS = 1_000;
@@ -18,7 +18,7 @@ export async function reloadCustom() {
   clearTimeout(timer);
   timer = 0;
   const own = ++latest;
-  /** @type {{ emoji: Custom[] } | null} */
+  /** @type {{ emoji: CustomEmoji[] } | null} */
   const answer = await getOrNull("/v1/emoji");
   if (!answer || own < shown) return;
   shown = own;
@@ -27,7 +27,7 @@ export async function reloadCustom() {
 
 export function followEmoji() {
   const reloadSoon = () => timer ||= setTimeout(reloadCustom, PAUSE_MS);
-  onEvent(({ type }) => String(type) === "emoji_changed" && reloadSoon());
+  onEvent(({ type }) => type === "emoji_changed" && reloadSoon());
   resets.subscribe(reloadSoon);
   return reloadCustom();
 }

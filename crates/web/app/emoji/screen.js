@@ -14,7 +14,7 @@ import { findCustom } from "./custom-search.js";
 import { customNames, customs, loadCustom } from "./custom.js";
 import { addAlias, addFiles, removeEmoji } from "./manage.js";
 import { Emoji } from "./view.js";
-/** @import { Custom } from "./custom.js" */
+/** @import { CustomEmoji } from "../api/types.js" */
 
 const PAGE = 120;
 
@@ -44,7 +44,7 @@ const openAdding = (event) =>
     ],
   });
 
-/** @param {{ emoji: Custom }} props */
+/** @param {{ emoji: CustomEmoji }} props */
 function Entry({ emoji: { name, alias_of, added_by } }) {
   const label = `Actions for :${name}:`;
   const onClick = (/** @type {any} */ event) =>
@@ -57,7 +57,11 @@ function Entry({ emoji: { name, alias_of, added_by } }) {
         { label: "Remove", icon: "delete", danger: true, run: () => removeEmoji(name) },
       ],
     });
-  const about = [alias_of && `Alias of :${alias_of}: · `, h("bdi", null, nameOf(added_by))];
+  const about = [
+    alias_of && `Alias of :${alias_of}:`,
+    alias_of && added_by && " · ",
+    added_by && h("bdi", null, nameOf(added_by)),
+  ];
   const tool = { type: "button", class: "tool", "aria-label": label, "aria-haspopup": "menu", onClick };
   return h(
     "li",
@@ -68,13 +72,14 @@ function Entry({ emoji: { name, alias_of, added_by } }) {
   );
 }
 
-/** @param {{ all: Map<string, Custom> }} props */
+/** @param {{ all: Map<string, CustomEmoji> }} props */
 function List({ all }) {
   const [typed, onInput] = useState("");
   const [count, setCount] = useState(PAGE);
   const names = typed.trim() ? findCustom(typed) : customNames().sort();
   const more = { type: "button", class: "button", onClick: () => setCount(count + PAGE) };
-  const entry = (/** @type {string} */ name) => h(Entry, { key: name, emoji: /** @type {Custom} */ (all.get(name)) });
+  const entry = (/** @type {string} */ name) =>
+    h(Entry, { key: name, emoji: /** @type {CustomEmoji} */ (all.get(name)) });
   return [
     h(Filter, { label: "Find an emoji", value: typed, onInput }),
     h("p", { class: "meta", role: "status" }, counted(names.length, "emoji", "emoji")),
@@ -83,7 +88,7 @@ function List({ all }) {
   ];
 }
 
-/** @param {Map<string, Custom> | undefined} all */
+/** @param {Map<string, CustomEmoji> | undefined} all */
 function content(all) {
   if (all?.size) return h(List, { all });
   const text = all

@@ -5,10 +5,10 @@ import { bestFirst, findEmoji, findNames } from "./search.js";
 import { pictureIn, withTone } from "./table.js";
 
 /** @import { IconName } from "../lib/icons.js" */
-/** @import { Custom } from "./custom.js" */
+/** @import { CustomEmoji } from "../api/types.js" */
 /** @import { Emoji, Table } from "./table.js" */
 /** A name that no emoji has is `isUnknown`. The team's emoji lack a picture. @typedef {{ name: string, title: string, picture?: string, isUnknown?: boolean }} Cell */
-/** @typedef {{ often: string[], tone: number, custom?: Map<string, Custom> }} Habits */
+/** @typedef {{ often: string[], tone: number, custom?: Map<string, CustomEmoji> }} Habits */
 /** @typedef {{ title: string, icon: IconName, cells: Cell[] }} Section */
 /** The numbers of a section, and of a cell in it. @typedef {[number, number]} Spot */
 

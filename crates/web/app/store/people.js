@@ -6,7 +6,7 @@ import { batched } from "./batch.js";
 import { isShared } from "./session.js";
 /** @import { User } from "../api/types.js" */
 
-/** @typedef {Partial<User> & { handle: string, picture?: string | null, slack_id?: string, member?: boolean, status_until?: string | null, title?: string | null, time_zone?: string | null }} Person */
+/** @typedef {Partial<User> & { handle: string, picture?: string | null, slack_id?: string, member?: boolean }} Person */
 /** @typedef {{ users: Person[], total: number, next?: string | null, has_more: boolean }} PeoplePage */
 
 /** Answers and events leave out what is not set. */

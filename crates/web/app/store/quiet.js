@@ -14,8 +14,8 @@ function isWithin({ from, to }, timeZone, now) {
 /** The hours of a listed weekday replace the usual ones. @param {AccountAttributes | null} attributes @param {number} now */
 export function isQuiet(attributes, now = Date.now()) {
   if (isPaused(attributes, now)) return true;
-  const { quiet_hours: usual, quiet_days: week } = Object(attributes);
+  const { quiet_hours: usual, quiet_days: week } = attributes ?? {};
   const day = week && new Date(now).toLocaleDateString("en", { timeZone: week.time_zone, weekday: "short" });
   const own = day && week.days[day.toLowerCase()];
-  return own ? isWithin(own, week.time_zone, now) : Boolean(usual && isWithin(usual, usual.time_zone, now));
+  return own && week ? isWithin(own, week.time_zone, now) : Boolean(usual && isWithin(usual, usual.time_zone, now));
 }

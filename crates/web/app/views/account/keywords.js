@@ -14,7 +14,7 @@ async function send(fields) {
 }
 
 export function Keywords() {
-  const value = Object(session.value).keywords?.join(", ") ?? "";
+  const value = session.value?.keywords?.join(", ") ?? "";
   const hint = "Separate them with commas. Whole words count, in any case, but not in threads or muted conversations.";
   return h(
     Form,

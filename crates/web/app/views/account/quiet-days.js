@@ -7,8 +7,7 @@ import { Check, Form } from "../ui/form.js";
 import { toast } from "../ui/toast.js";
 import { savePreference, setPreference, zoneNote } from "./pause.js";
 import { browserZone } from "./zone.js";
-
-/** @typedef {{ from: string, to: string }} Hours */
+/** @import { QuietDay } from "../../api/types.js" */
 
 const DAYS = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
 const ALL_DAY = { from: "00:00", to: "24:00" };
@@ -18,14 +17,14 @@ const KINDS = { usual: "As usual", all: "Quiet all day", never: "Never quiet", h
 /** @param {string} day */
 const keyOf = (day) => day.slice(0, 3).toLowerCase();
 
-/** @param {Hours | undefined} hours */
+/** @param {QuietDay | undefined} hours */
 function kindOf(hours) {
   if (!hours) return "usual";
   if (hours.from === hours.to) return "never";
   return hours.from === ALL_DAY.from && hours.to === ALL_DAY.to ? "all" : "hours";
 }
 
-/** @param {{ day: string, saved?: Hours }} props */
+/** @param {{ day: string, saved?: QuietDay }} props */
 function Day({ day, saved }) {
   const [kind, setKind] = useState(kindOf(saved));
   const { from, to } = kindOf(saved) === "hours" && saved || { from: "22:00", to: "08:00" };
@@ -57,8 +56,7 @@ async function send(fields) {
 }
 
 export function QuietDays() {
-  /** @type {{ time_zone: string, days: Record<string, Hours> } | undefined} */
-  const saved = Object(session.value).quiet_days;
+  const saved = session.value?.quiet_days;
   const weekend = { time_zone: browserZone(), days: { sat: ALL_DAY, sun: ALL_DAY } };
   const onChange = () => setPreference({ quiet_days: saved ? null : weekend });
   const label = "Treat some weekdays differently";

@@ -80,7 +80,7 @@ export function Team() {
     { class: "admin-team" },
     h(Name, { name: team.name ?? "" }),
     h(DefaultChannels, { saved: team.default_channels }),
-    "link_previews" in team && h(Switch, { ...LINK_PREVIEWS, saved: Boolean(team.link_previews) }),
+    "link_previews" in team && h(Switch, { ...LINK_PREVIEWS, saved: team.link_previews }),
     h(Switch, { ...PUSH_TEXT, saved: team.push_text }),
     h(Switch, { ...MAIL_TEXT, saved: team.mail_text }),
   );
