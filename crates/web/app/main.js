@@ -13,7 +13,7 @@ import { watchFocus } from "./views/ui/pointer.js";
 
 /** A person's card shows their local time, so the first browser sets the zone. */
 function tellTimeZone() {
-  if (!isShared() || !sessionPosition() || Object(session.peek()).time_zone) return;
+  if (!isShared() || !sessionPosition() || session.peek()?.time_zone) return;
   import("./views/account/zone.js").then(({ saveBrowserZone }) => saveBrowserZone()).catch(() => {});
 }
 

@@ -64,6 +64,7 @@ fn journey(cluster: &Cluster, mut browser: Browser, name: &str) {
            }"#,
     );
     until(ada, "highlighted code", r#"return one("text").querySelector(".keyword") !== null"#);
+    super::writing::keys_edit_formats(ada);
     write(ada);
     attach(cluster, ada);
     ada.picture(&pictures().join(format!("{name}.png")));

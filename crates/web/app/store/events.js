@@ -112,12 +112,11 @@ function hearChannel(event, channel) {
 /** @param {Event} event */
 function changesInbox(event) {
   const { type, message, member, channel, read } = event;
-  if (String(type) === "inbox_item") return true;
   if (type === "conversation_read" && channel && read) {
     const { items = [], has_more } = summary.peek() ?? {};
     return mayGoBack(channel.name, read) || has_more || items.some((item) => item.channel === channel.name);
   }
-  if (!message) return type === "inbox_changed" || member === me();
+  if (!message) return type === "inbox_changed" || type === "inbox_item" || member === me();
   if (type === "message_posted") return mayBeForMe(message, event);
   const isListed = summary.peek()?.items.some(({ id }) => id === message.id);
   return type === "message_edited" ? isListed || mayBeForMe(message, event) : type === "message_deleted" && isListed;

@@ -5,18 +5,12 @@ import { signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { keepLoaded } from "./events.js";
 import { isShared } from "./session.js";
+/** @import { Later, Scheduled } from "../api/types.js" */
 /** @import { Place } from "./drafts.js" */
-
-/** @typedef {{ saved: string[], reminders: { message: string, at: string }[], has_more: boolean }} Later */
-/**
- * Without a channel, it is a reminder. With a failure, it waits for its author.
- * @typedef {{ id: string, at: string, text: string, channel: string | null, thread?: string | null, files: string[],
- *   failure?: { code: string, detail: string } | null }} Scheduled
- */
 
 /** Null while the cluster has no reminders: it is open, or its upgrade is not finished. */
 export const later = signal(/** @type {Later | null} */ (null));
-/** Soonest first. */
+/** Soonest first. One without a channel is a reminder, and one with a failure waits for its author. */
 export const scheduled = signal(/** @type {Scheduled[]} */ ([]));
 /** The time of each saved message's reminder, or "". A row depends only on its own message. @type {Table<string>} */
 const marks = new Table();

@@ -19,7 +19,7 @@ import { unread } from "./unread.js";
 const BUILT_IN = { favourites: "Favourites", channels: "Channels", direct: "Direct messages" };
 
 /** Null while the cluster keeps no sections. The user can then only fold the built-in ones, in this browser. */
-export const stored = signal(/** @type {{ sections: Section[], revision: unknown } | null} */ (null));
+export const stored = signal(/** @type {{ sections: Section[], revision?: string | null } | null} */ (null));
 /** The user's changes that the cluster has not confirmed yet. */
 export const unsaved = signal(/** @type {Change[]} */ ([]));
 

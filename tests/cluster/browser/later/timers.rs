@@ -59,7 +59,7 @@ fn a_saved_card_gets_a_reminder_that_comes_to_the_inbox() {
     wait_for_messages(&mut audit.browser, &["hi", "Do you have ten minutes?"]);
     wait_for_texts(&mut audit, ".sidebar .count", &["1"]);
     audit.browser.click(link("/inbox"));
-    wait_for_texts(&mut audit, "[data-testid=item] .where", &["Reminder with ada"]);
+    wait_for_texts(&mut audit, "[data-testid=item] .where", &["Reminder · With ada"]);
     inspect(&mut audit, "inbox-reminder", "[data-testid=item] .message");
     audit.browser.click(button_beside("hi", "Done"));
     wait_for_texts(&mut audit, ".sidebar :is(.count, .total)", &["2"]);

@@ -17,7 +17,7 @@ import { oneLine } from "./shown.js";
 /** @import { Place } from "../../store/drafts.js" */
 
 /**
- * `run` gets the action's button. `words` stand beside the icon. A phone shows only the icon of the main action.
+ * `run` gets the action's button. `words` stand beside the icon. A phone has them in a line of their own.
  * @typedef {{ label: string, icon: IconName, key: string, run: (button: Element) => unknown, words?: string, isMain?: boolean }} Action
  */
 
@@ -103,6 +103,7 @@ export function Card({ name, label, href, where, actions, place, showsAnswers, c
       h("a", { class: "where", href }, where),
       h("div", { class: "acts" }, all.map(actionButton)),
     ),
+    all.map(({ icon: sign, words }) => words && h("p", { class: "context when phone-only" }, icon(sign, "s"), words)),
     children,
     isAnswering && h(Answer, { place, echoes: !showsAnswers }),
   );

@@ -17,13 +17,13 @@ const SHOWN_MAX = 5;
 
 /** The icon, the words before a channel, and those before people. @type {Record<string, [IconName, string, string]>} */
 const REASONS = {
-  mention: ["at", "Mention in ", "Mention with "],
-  keyword: ["search", "Keyword in ", "Keyword with "],
+  mention: ["at", "Mention in ", "With "],
+  keyword: ["search", "Keyword in ", "With "],
   direct: ["person", "", "With "],
-  reply: ["thread", "Reply in ", "Reply with "],
+  reply: ["thread", "Reply in ", "Thread with "],
   everyone: ["people", "To everyone in ", "With "],
   channel: ["hash", "New in ", "With "],
-  reminder: ["clock", "Reminder from ", "Reminder with "],
+  reminder: ["clock", "Reminder from ", "Reminder · With "],
   thread: ["thread", "Thread in ", "Thread with "],
   saved: ["later", "In ", "With "],
   done: ["check", "In ", "With "],

@@ -1,6 +1,7 @@
 // Unsent texts: the scheduled messages that failed, and the drafts.
 
 import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
 import { showSince } from "../../lib/time.js";
 import { allDrafts, setDraft } from "../../store/drafts.js";
 import { scheduled } from "../../store/later.js";
@@ -9,14 +10,13 @@ import { escape, typed } from "../../text/escape.js";
 import { actionButton } from "../inbox/card.js";
 import { confirmed } from "../ui/dialog.js";
 import { copy } from "../ui/form.js";
-import { icon } from "../../lib/icons.js";
 import { counted } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { askToDelete, reschedule } from "./changes.js";
 import { destination, Entries, Entry, pictureOf, textButton, tile } from "./entry.js";
 import { showWhen } from "./when.js";
 /** @import { Place } from "../../store/drafts.js" */
-/** @import { Scheduled } from "../../store/later.js" */
+/** @import { Scheduled } from "../../api/types.js" */
 
 const failed = () => scheduled.value.filter(({ failure }) => failure);
 

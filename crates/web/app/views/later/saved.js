@@ -37,7 +37,7 @@ function groupsOf(messages) {
 
 export function Saved() {
   const list = useMessages("/v1/inbox", { list: "saved" });
-  useWatch(({ type }) => type === "inbox_changed" || String(type) === "later_changed", list.reload);
+  useWatch(({ type }) => type === "inbox_changed" || type === "later_changed", list.reload);
   const done = async (/** @type {Group} */ group) =>
     await finish(group) && list.edit((all) => all.filter((id) => !group.ids.includes(id)));
   const actionsOf = (/** @type {Group} */ group) => [...remindActions(group), doneAction(() => done(group))];

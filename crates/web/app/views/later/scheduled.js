@@ -14,7 +14,7 @@ import { Empty } from "../ui/screen.js";
 import { askToDelete, edit, reschedule, sendNow } from "./changes.js";
 import { destination, Entries, Entry, pictureOf, textButton } from "./entry.js";
 import { showWhen } from "./when.js";
-/** @import { Scheduled as Waiting } from "../../store/later.js" */
+/** @import { Scheduled as Waiting } from "../../api/types.js" */
 
 export const waiting = () => scheduled.value.filter(({ channel, failure }) => channel && !failure);
 

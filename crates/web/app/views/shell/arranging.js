@@ -1,6 +1,6 @@
 // The menus of a conversation's row and of a section.
 
-import { h } from "../../lib/dom.js";
+import { flush, h } from "../../lib/dom.js";
 import { arrange } from "../../store/arrange.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { levelOf, setLevel, summary } from "../../store/inbox.js";
@@ -14,9 +14,19 @@ import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
+/** @import { Change } from "../../store/sidebar.js" */
 /** @import { Item } from "../ui/menu.js" */
 
 const NAME_MAX = 80;
+
+/** A button that moves loses the focus, so its successor of the same name takes it. @param {Change[]} changes */
+function move(...changes) {
+  const label = document.activeElement?.getAttribute("aria-label");
+  arrange(...changes);
+  flush();
+  if (!label || document.activeElement !== document.body) return;
+  /** @type {HTMLElement | null} */ (document.querySelector(`.sidebar [aria-label="${CSS.escape(label)}"]`))?.focus();
+}
 
 /** @param {{ title: string, action: string, value?: string }} words @param {(name: string) => void} take */
 const askForName = ({ title, action, value }, take) =>
@@ -34,13 +44,13 @@ const askForName = ({ title, action, value }, take) =>
 export const newSection = (key) =>
   askForName({ title: "New section", action: "Create" }, (name) => {
     const id = crypto.getRandomValues(new Uint32Array(2)).join("-");
-    arrange(added(id, name), ...key ? [conversationMoved(key, id)] : []);
+    move(added(id, name), ...key ? [conversationMoved(key, id)] : []);
   });
 
 /** @param {string} id @param {string} title @param {boolean} isEmpty */
 async function removeSection(id, title, isEmpty) {
   const text = "Its conversations return to “Channels” and “Direct messages”.";
-  if (isEmpty || await confirmed({ title: `Remove “${title}”?`, text, action: "Remove" })) arrange(removed(id));
+  if (isEmpty || await confirmed({ title: `Remove “${title}”?`, text, action: "Remove" })) move(removed(id));
 }
 
 /** @param {string[]} all @param {string} one @param {(next?: string) => void} moveBefore @returns {Item[]} */
@@ -59,12 +69,12 @@ export function openSectionMenu(anchor, id) {
   if (!section || !stored.value) return;
   const [title, isOwn] = [sectionTitle(section), Boolean(section.name)];
   const rename = () =>
-    askForName({ title: "Rename the section", action: "Save", value: title }, (name) => arrange(patched(id, { name })));
+    askForName({ title: "Rename the section", action: "Save", value: title }, (name) => move(patched(id, { name })));
   openMenu(anchor, {
     label: title,
     items: [
       isOwn && { label: "Rename", icon: "edit", run: rename },
-      ...steps(shown.map((one) => one.id), id, (next) => arrange(sectionMoved(id, next))),
+      ...steps(shown.map((one) => one.id), id, (next) => move(sectionMoved(id, next))),
       "-",
       { label: "New section", icon: "folder", run: () => newSection() },
       "-",
@@ -83,7 +93,7 @@ function openMoveMenu(anchor, key) {
   const targets = sections.value.filter(({ id }) => !isAutomatic(id) || id === homeOf(key)).map((one) => ({
     label: sectionTitle(one),
     hint: one === sectionOf(key) && chosenMark(),
-    run: () => one.keys.includes(key) || arrange(conversationMoved(key, one.id)),
+    run: () => one.keys.includes(key) || move(conversationMoved(key, one.id)),
   }));
   openMenu(anchor, {
     label: "Move to",
@@ -100,7 +110,7 @@ export function sectionItems(anchor, key) {
     ? ["Remove from Favourites", homeOf(key)]
     : ["Add to Favourites", "favourites"];
   return [
-    { label, icon: "flag", run: () => arrange(conversationMoved(key, id)) },
+    { label, icon: "flag", run: () => move(conversationMoved(key, id)) },
     { label: "Move to…", icon: "folder", run: () => openMoveMenu(anchor, key) },
   ];
 }
@@ -124,7 +134,7 @@ export function openRowMenu(anchor, key) {
     head: () => h("h2", { class: "meta menu-title cut phone-only" }, labelOf(key)),
     items: [
       ...sectionItems(anchor, key),
-      ...isAutomatic(id) ? [] : steps(keys, key, (next) => arrange(conversationMoved(key, id, next))),
+      ...isAutomatic(id) ? [] : steps(keys, key, (next) => move(conversationMoved(key, id, next))),
       "-",
       hasUnread(key) && { label: "Mark as read", icon: "check", run: () => markAllRead(key) },
       summary.value && { label: isMuted ? "Unmute" : "Mute", icon: isMuted ? "bell" : "mute", run: mute },

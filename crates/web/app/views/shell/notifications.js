@@ -102,7 +102,7 @@ async function hearItem(at) {
 /** @param {Event} event */
 async function hear(event) {
   const { type, at, message } = event;
-  if (String(type) === "inbox_item") return isOn() && !isQuiet(session.value) && hearItem(at);
+  if (type === "inbox_item") return isOn() && !isQuiet(session.value) && hearItem(at);
   const isEdit = type === "message_edited";
   if (!message || !(isEdit || type === "message_posted")) return;
   if (threads.size > THREADS_MAX) threads.clear();
