@@ -2,7 +2,7 @@
 
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::axe::Audit;
-use crate::support::browser::{ARROW_UP, Browser, ENTER, LAPTOP, SHIFT};
+use crate::support::browser::{ARROW_UP, Browser, ENTER, LAPTOP, PHONE, SHIFT};
 use crate::support::element::{button, css, field, last, script};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL};
@@ -195,6 +195,45 @@ fn a_link_has_a_dialog(audit: &mut Audit, team: &Team) {
     shows(&mut audit.browser, ".link", "plan");
     send(&mut audit.browser, " now");
     team.sent("the [plan](https://a.example/x) now");
+}
+
+/// Android's keyboards compose each word, and change the document without the codes of keys.
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_phone_keyboard_writes_formats_and_lines() {
+    let ada = &mut Browser::start(PHONE);
+    let agent =
+        "Mozilla/5.0 (Linux; Android 14) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/130.0.0.0 Mobile Safari/537.36";
+    ada.devtools("Emulation.setUserAgentOverride", &json!({ "userAgent": agent }));
+    ada.devtools("Emulation.setTouchEmulationEnabled", &json!({ "enabled": true }));
+    let team = Team::start(ada);
+    let compose = |ada: &mut Browser, word: &str| {
+        for end in 1..=word.len() {
+            ada.devtools(
+                "Input.imeSetComposition",
+                &json!({ "text": word[..end], "selectionStart": end, "selectionEnd": end }),
+            );
+        }
+        ada.devtools("Input.insertText", &json!({ "text": word }));
+    };
+    let command = |ada: &mut Browser, name: &str, text: &str| {
+        let key = json!({ "type": "keyDown", "key": "Unidentified", "windowsVirtualKeyCode": 229, "commands": [name] });
+        ada.devtools("Input.dispatchKeyEvent", &key);
+        holds(ada, text);
+    };
+    for word in ["-", " ", "*milk*", " ", "for", " ", "@Bob"] {
+        compose(ada, word);
+    }
+    ada.click(".suggestions [data-name=bob]");
+    compose(ada, "now");
+    shows(ada, "[data-marker] .mention", "@Bob Builder");
+    command(ada, "insertNewline", "- *milk* for @bob now\n- ");
+    compose(ada, "teas");
+    command(ada, "deleteBackward", "- *milk* for @bob now\n- tea");
+    ada.click(button("Send"));
+    team.sent("- *milk* for @bob now\n- tea");
+    compose(ada, "next");
+    holds(ada, "next");
 }
 
 /// The texts have signs in any order. `LOCKSTEP_SEED` chooses other ones.

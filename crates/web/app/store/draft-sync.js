@@ -2,6 +2,7 @@
 //
 // Each draft remembers its base: the text and the revision that this device has last agreed on with the cluster. A save
 // names that revision, and the cluster refuses it if another device was quicker. The texts are then merged.
+// In doubt, text stays: a first save that arrives after the removal of its draft brings the text back.
 
 /** @import { Base, Draft, Place } from "./drafts.js" */
 /** @typedef {Place & { text: string, revision: unknown, saved_at: string }} Stored */

@@ -17,13 +17,18 @@ class Cluster {
   steps = [];
   loses = () => false;
 
+  /** Whether a request may take effect after its device has given up on it. */
+  delays = true;
+
   request(work) {
-    return new Promise((resolve, reject) =>
+    return new Promise((resolve, reject) => {
+      const lose = this.loses() && (() => reject(new Error("lost")));
       this.steps.push(() => {
         const answer = work();
-        this.steps.push(() => resolve(answer));
-      }, ...this.loses() ? [() => reject(new Error("lost"))] : [])
-    );
+        this.steps.push(lose || (() => resolve(answer)));
+      });
+      if (lose && this.delays) this.steps.push(lose);
+    });
   }
 
   save(place, text, revision) {
@@ -114,6 +119,7 @@ Deno.test("a device that only reads changes nothing, and lost answers bring no t
   eachSeed(300, async (seed) => {
     const cluster = new Cluster();
     const [laptop, phone] = [new Device(cluster), new Device(cluster)];
+    cluster.delays = false;
     const kept = await play(randomOf(seed), cluster, [laptop]);
     const words = PLACES.map((place) => phone.textAt(place)).join().match(/w\d+\./g) ?? [];
     assert.deepEqual(words.sort(), [...kept].sort());

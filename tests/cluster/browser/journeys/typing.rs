@@ -102,7 +102,7 @@ fn a_click_on_a_card_of_the_inbox(team: &mut Team) {
 fn a_click_that_opens_the_inbox(team: &mut Team) {
     let waiting = team.inbox();
     let open_inbox = |team: &mut Team| {
-        team.go("/stars");
+        team.go("/threads");
         team.ada.click_with_mouse("[data-testid=sidebar] a[href='/inbox']");
         team.ada.wait_for("[data-testid=item]:focus");
     };

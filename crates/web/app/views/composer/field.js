@@ -9,13 +9,18 @@ import { escape, isInCodeBlock } from "../../text/escape.js";
 import { apply } from "./apply.js";
 import { continueList } from "./format.js";
 import { applyFormat, formatOf } from "./formats.js";
-import { pasted } from "./paste.js";
 import { Suggestions, useSuggestions } from "./suggestions.js";
 
 /** @import { Field, FieldRef } from "./formats.js" */
 /** @typedef {{ onkeydown: (event: KeyboardEvent) => void, onpaste: (event: ClipboardEvent) => void, oninput: (text: string) => void }} Listeners */
 
 const CHARACTERS_MAX = 40_000;
+
+/** These two modules load after the first paint. */
+const pasteModule = lazy(() => import("./paste.js"));
+const richModule = lazy(() => import("./rich/field.js"), "views/composer/rich/rich.css");
+const isPainted = signal(false);
+isPainted.subscribe(pasteModule);
 
 export const isTouch = () => matchMedia("(pointer: coarse)").matches;
 
@@ -46,7 +51,7 @@ function enter(event, field, submit) {
 function paste(event, field) {
   const { value, selectionStart: from, selectionEnd: to } = field;
   const [plain, html] = ["plain", "html"].map((kind) => event.clipboardData?.getData(`text/${kind}`) ?? "");
-  const text = isInCode(field) ? undefined : pasted(plain, html, value.slice(from, to));
+  const text = isInCode(field) ? undefined : pasteModule()?.pasted(plain, html, value.slice(from, to));
   if (!text) return;
   event.preventDefault();
   apply(field, { from, to, text });
@@ -62,9 +67,6 @@ function fit(field) {
   field.style.height = `${field.scrollHeight}px`;
   box.style.minHeight = "";
 }
-
-const isPainted = signal(false);
-const richModule = lazy(() => import("./rich/field.js"), "views/composer/rich/rich.css");
 
 /**
  * The component of the formatted field, when it has loaded. It takes over the selection and the focus in one task,
