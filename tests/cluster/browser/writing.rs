@@ -473,6 +473,23 @@ fn small_commands_quotes_and_the_question_before_a_whole_channel() {
     team.sent("@here lunch?");
 }
 
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn an_own_message_that_is_stored_at_the_next_visit_is_read() {
+    let ada = &mut Browser::start(LAPTOP);
+    let team = Team::start(ada);
+    let read_up_to = |ada: &mut Browser, id: &Value| {
+        ada.until("the position", &format!(r#"return JSON.parse(localStorage["lockstep:read:ada"]).general === {id}"#));
+    };
+    read_up_to(ada, &team.newest()["id"]);
+    set_offline(ada, true);
+    send(ada, "from the tunnel");
+    ada.wait_for("[data-testid=message][data-state=waiting]");
+    ada.open(&format!("{}/threads", url(team.cluster.client_ports[0])));
+    team.sent("from the tunnel");
+    read_up_to(ada, &team.newest()["id"]);
+}
+
 /// A tone takes the microphone's place, after one refusal.
 const MICROPHONE: &str = r#"navigator.mediaDevices.getUserMedia = async () => {
       if (!window.wasAsked) throw (window.wasAsked = new DOMException("", "NotAllowedError"));

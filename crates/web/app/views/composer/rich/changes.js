@@ -146,9 +146,9 @@ export function toggleMark(tr, name) {
   return true;
 }
 
-/** The right arrow at the end of a line leaves its formats. @param {Transaction} tr */
-export function leaveMarks(tr) {
+/** An arrow at the start or the end of a line leaves its formats. @param {Transaction} tr @param {boolean} isBack */
+export function leaveMarks(tr, isBack) {
   const { $from, empty } = tr.selection;
-  const isAtEnd = empty && $from.parentOffset === $from.parent.content.size;
+  const isAtEnd = empty && $from.parentOffset === (isBack ? 0 : $from.parent.content.size);
   return isAtEnd && marksAtCaret(tr).length > 0 && Boolean(tr.setStoredMarks([]));
 }

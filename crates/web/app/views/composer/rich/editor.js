@@ -93,6 +93,8 @@ export class Editor {
     else this.#history.interrupt();
     this.#hasFormatted = tr.docChanged && !composing &&
       this.#withNames((namer) => (isLonger && typeFence(tr, namer)) || settle(tr, namer)) && isLonger;
+    // A field that looks empty has no format left over.
+    if (tr.docChanged && !textOf(tr.doc)) tr.setStoredMarks(null);
     this.#enter(state.apply(tr.docChanged ? tr.scrollIntoView() : tr));
   }
 
@@ -132,7 +134,7 @@ export class Editor {
     if (key === "Enter") return this.#run(breakLine);
     if (key === "Backspace") return (this.#hasFormatted && this.#run(unformat)) || this.#run((tr) => join(tr, true));
     if (key === "Delete") return !shiftKey && this.#run((tr) => join(tr, false));
-    if (key === "ArrowRight") return !shiftKey && this.#run(leaveMarks);
+    if (/^Arrow(Left|Right)$/.test(key)) return !shiftKey && this.#run((tr) => leaveMarks(tr, key === "ArrowLeft"));
     const letter = /^[a-z]$/i.test(key) ? key.toUpperCase() : code?.replace("Key", "");
     const isCommand = (event.ctrlKey || event.metaKey) && !altKey;
     return isCommand && (letter === "Z" || letter === "Y") && this.#travel(letter === "Z" && !shiftKey);

@@ -89,6 +89,29 @@ function readLine(line, offset, namer, glued) {
   return sourceOf(read) === line ? read : nodes.line.create({ prefix, glued }, schema.text(rest));
 }
 
+/** @typedef {{ node: Node, asked: [Span, number, string][] }} Known */
+
+/** The lines of the last text. A key changes only one of them. @type {Map<string, Known>} */
+let lastLines = new Map();
+
+/** Like `readLine`. A known line is read again only if one of its names has changed. @type {(known: Map<string, Known>) => typeof readLine} */
+const readerFrom = (known) => (line, offset, namer, glued) => {
+  const key = `${glued} ${line}`;
+  const old = known.get(key);
+  /** @type {Known["asked"]} */
+  const asked = [];
+  /** @type {Namer} */
+  const noting = (span, end) => {
+    const name = namer(span, end);
+    asked.push([span, end - offset, JSON.stringify(name)]);
+    return name;
+  };
+  const isCurrent = old?.asked.every(([span, end, name]) => JSON.stringify(namer(span, offset + end)) === name);
+  const next = old && isCurrent ? old : { node: readLine(line, offset, noting, glued), asked };
+  lastLines.set(key, next);
+  return next.node;
+};
+
 /** @param {string} source with the fences @param {string} code @param {boolean} glued */
 function readFence(source, code, glued) {
   const ticks = source.slice(0, (source.length - code.length) / 2);
@@ -103,6 +126,8 @@ function readFence(source, code, glued) {
 export function read(text, namer) {
   /** @type {Node[]} */
   const blocks = [];
+  const readKnown = readerFrom(lastLines);
+  lastLines = new Map();
   for (let done = 0;;) {
     const fence = nextFence(text, done);
     const lines = text.slice(done, fence?.start).split("\n");
@@ -112,7 +137,7 @@ export function read(text, namer) {
       const isGlued = done > 0 && at === 0;
       const isLeftOut = at === lines.length - 1 ? isFenceAlone : isGlued && !line;
       const glued = isGlued && !line && blocks.at(-1).attrs.close[0] === "\n" ? "empty" : isGlued;
-      if (!isLeftOut) blocks.push(readLine(line, offset, namer, glued));
+      if (!isLeftOut) blocks.push(readKnown(line, offset, namer, glued));
       offset += line.length + 1;
     });
     if (!fence) return nodes.doc.create(null, blocks);

@@ -23,11 +23,18 @@ const emphasis = (sign, rank, tags) => ({
   toDOM: (/** @type {Mark} */ { attrs }) => [tags[0], attrs.open === "***" ? { class: "slanted" } : {}],
 });
 
+/**
+ * For a phone's Enter, the browser copies the element of a block. ProseMirror knows it as Enter only if the copy is equal.
+ * @param {HTMLElement} element
+ */
+const getAttrs = ({ dataset }) => JSON.parse(dataset.block ?? "{}");
+
 /** @param {Node} line */
 function drawLine({ attrs }) {
   const [, quote, indent = "", marker] = PREFIX.exec(`${attrs.prefix}x`) ?? [];
   return ["p", {
     dir: "auto",
+    "data-block": JSON.stringify(attrs),
     class: quote && "quoted",
     "data-marker": marker && (/\d/.test(marker) ? marker : "•"),
     "data-depth": indent ? Math.min(Math.ceil(indent.replaceAll("\t", "    ").length / 4), 3) : null,
@@ -50,7 +57,7 @@ export const schema = new Schema({
       ...block,
       content: "inline*",
       attrs: { prefix: { default: "" }, glued: { default: false } },
-      parseDOM: [{ tag: "p" }, { tag: "div" }],
+      parseDOM: [{ tag: "p", getAttrs }, { tag: "div" }],
       toDOM: drawLine,
     },
     fence: {
@@ -59,10 +66,10 @@ export const schema = new Schema({
       marks: "",
       code: true,
       attrs: { open: { default: "```\n" }, close: { default: "\n```" }, glued: { default: false } },
-      parseDOM: [{ tag: "pre", preserveWhitespace: "full" }],
+      parseDOM: [{ tag: "pre", preserveWhitespace: "full", getAttrs }],
       toDOM: (/** @type {Node} */ { attrs }) => [
         "pre",
-        { spellcheck: "false", "data-language": attrs.open.match(/[\w#+]+/)?.[0] },
+        { spellcheck: "false", "data-block": JSON.stringify(attrs), "data-language": attrs.open.match(/[\w#+]+/)?.[0] },
         0,
       ],
     },

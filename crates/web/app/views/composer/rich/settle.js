@@ -32,7 +32,7 @@ function shown(block) {
 }
 
 /** Marks are not compared: a bold word and the blank behind it stay bold while the user types on. @param {Node} a @param {Node} b */
-const isSame = (a, b) => sourceOf(a) === sourceOf(b) && shown(a) === shown(b);
+const isSame = (a, b) => a === b || (sourceOf(a) === sourceOf(b) && shown(a) === shown(b));
 
 /**
  * Makes the document show a text. Returns whether it has changed.
