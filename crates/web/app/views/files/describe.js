@@ -48,7 +48,7 @@ export function kindOf(file) {
   if (width && height) return width * height <= PIXELS_MAX ? "image" : "other";
   if (VIDEO.test(type)) return "video";
   if (AUDIO.test(type)) return voiceSeconds(file) ? "voice" : "audio";
-  if (type === "application/pdf" || /\.pdf$/.test(name)) return "pdf";
+  if (type === "application/pdf" || /\.pdf$/i.test(name)) return "pdf";
   return type.startsWith("text/") || TEXT.test(name) ? "text" : "other";
 }
 

@@ -35,7 +35,7 @@ test("a name tells a voice message and a document", () => {
     "other",
     "audio",
   ]);
-  assert.deepEqual(["a.pdf", "A.LOG", "Makefile", "catalog"].map((name) => kind(name)), [
+  assert.deepEqual(["a.PDF", "A.LOG", "Makefile", "catalog"].map((name) => kind(name)), [
     "pdf",
     "text",
     "text",
