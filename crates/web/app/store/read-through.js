@@ -3,7 +3,7 @@
 import { isJoined } from "./joined.js";
 import { readPage } from "./messages.js";
 import { me } from "./session.js";
-import { justBefore, markRead, markUnread, mentionsIn, readUpTo } from "./unread.js";
+import { hasUnread, justBefore, markRead, markUnread, mentionsIn, readUpTo } from "./unread.js";
 
 const UNREAD_MAX = 100;
 
@@ -14,8 +14,8 @@ const passed = new Set();
  * Reads a conversation whose unread messages are all done, deleted, or the user's own. It never rejects.
  * @param {string} key @param {string[]} done
  */
-export async function readThrough(key, done = []) {
-  if (!isJoined(key)) return;
+export async function readThrough(key, done) {
+  if (!isJoined(key) || !hasUnread(key)) return;
   const after = readUpTo(key);
   const page = await readPage(key, null, { order: "asc", after, limit: UNREAD_MAX }).catch(() => null);
   // The user may have marked a message as unread meanwhile.

@@ -1,10 +1,9 @@
 // The timelines that are open, and those that were open last. All follow the events, so a return needs no request.
 
-import { countMessages, isInChannel, learnPosted, reread, sweepMessages } from "./messages.js";
+import { countMessages, learnPosted, reread, sweepMessages } from "./messages.js";
 import { need } from "./named.js";
 import { me } from "./session.js";
 import { Timeline } from "./timeline.js";
-import { passOwn } from "./unread.js";
 /** @import { Message } from "../api/types.js" */
 
 const RESTING_MAX = 12;
@@ -76,7 +75,6 @@ function sweepIfDue() {
 export function addMessage(message, receipt) {
   sweepIfDue();
   learnPosted(message, receipt);
-  if (receipt && isInChannel(message)) passOwn(message);
   for (const timeline of timelines.values()) {
     timeline.add(message, Boolean(receipt));
     if (message.user !== me() && timeline.shows(message)) timeline.arrivals.value += 1;

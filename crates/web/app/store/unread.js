@@ -12,7 +12,6 @@ import { isShared, me } from "./session.js";
 /** An id before all others. */
 export const NOTHING_READ = "0000000000.000000";
 const TELL_AFTER_MS = 1_000;
-const OWN_AFTER_MS = 2_000;
 /** The time for which the cluster's position may lag behind this browser's. */
 const DELAY_MS = 20_000;
 /** When any tab has last moved a position. */
@@ -122,13 +121,6 @@ export function markUnread(key, id, mentions) {
 export function markRead(key, id) {
   if (id > (unread.peek(key)?.read ?? "")) moveRead(key, id);
   if (mentionsIn(key) && !hasUnread(key)) clearMentions(key);
-}
-
-/** The event of the user's own post reads it. After a break, that event may never come. @param {{ channel: string, id: string }} message */
-export function passOwn({ channel: key, id }) {
-  setTimeout(async () => {
-    if (id > readUpTo(key) && !movedBack.has(key)) (await import("./read-through.js")).readThrough(key);
-  }, OWN_AFTER_MS);
 }
 
 /** Marks up to the newest message, also if it is not loaded. @param {string} key */

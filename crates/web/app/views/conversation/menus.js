@@ -17,6 +17,7 @@ import { leaveChannel } from "../channels/actions.js";
 import { mayAddPeople, mayChange } from "../channels/rights.js";
 import { quote } from "../composer/composer.js";
 import { chooseTime } from "../later/times.js";
+import { sectionItems } from "../shell/arranging.js";
 import { Line } from "../text/text.js";
 import { isPhone } from "../ui/layer.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
@@ -171,6 +172,8 @@ export function openConversationMenu(button, reader) {
       partners.length === 1 && { label: "View profile", icon: "person", run: () => showProfile(button, partners[0]) },
       "-",
       ...summary.value && isJoined(key) ? levels(key) : [],
+      "-",
+      ...sectionItems(button, key),
       "-",
       { label: "Jump to date", icon: "date", run: () => showDates(button, reader) },
       { label: "Files", icon: "folder", href: `/files/${encodeURIComponent(key)}` },
