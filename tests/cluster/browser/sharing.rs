@@ -2,10 +2,12 @@
 
 use crate::support::axe::Audit;
 use crate::support::browser::{ENTER, ESCAPE, PHONE};
-use crate::support::element::{button, css, field, named, script};
+use crate::support::element::{button, css, field, last, named, script};
 use crate::support::gate::eventually;
-use crate::support::page::{LIVE, sign_in_again, url};
+use crate::support::harness::{Plan, SMALL};
+use crate::support::page::{LIVE, say, sign_in_again, url};
 use crate::support::team::Team;
+use crate::support::web_site::WebSite;
 use serde_json::{Value, json};
 
 fn row(id: &str) -> String {
@@ -317,4 +319,38 @@ fn axe_finds_nothing_in_what_a_message_brings_and_in_its_dialogs() {
         audit.check(&[close], "body:not(:has(dialog))");
     }
     audit.finish();
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_preview_is_plain_text_from_this_server_and_can_be_removed() {
+    let site = WebSite::start();
+    let mut team = Team::on(Plan { settings: site.settings(), ..SMALL });
+    team.ask_as_ada("PATCH", "/v1/team", &json!({ "link_previews": true }));
+    team.say("general", &site.link("/markup"));
+    team.join("general");
+    say(&mut team.ada, &format!("proofs: {} ok", site.link("/page?/picture.gif")));
+    team.until(
+        "both previews",
+        r#"const [odd, plain] = all("preview"), picture = plain.querySelector("img");
+        return odd.querySelector("b").innerText.startsWith("<img src=x> *@bob*") && !odd.querySelector("img")
+          && plain.innerText.includes("About") && picture.naturalWidth === 1 && picture.src.startsWith(location.origin)"#,
+    );
+    team.pictures("previews");
+    assert_eq!(site.requests().len(), 3, "only the server asks the site");
+    team.ada.click(last("[aria-label='Remove the preview']"));
+    team.until("one preview", r#"return all("preview").length === 1"#);
+    let newest = || team.ask("GET", "/v1/channels/general/messages?limit=1", &Value::Null)["messages"][0].take();
+    eventually("the removal", || newest()["preview"].is_null().then_some(()));
+
+    // The preview of an imported message is in its stored text, too.
+    let attachment = json!({ "from_url": "https://a.example", "title": "News", "text": "Not my words" });
+    let extras = json!({ "text": "my words", "attachments": [attachment] });
+    team.post("general", &json!({ "text": "my words\nNews\nNot my words", "extras": extras }));
+    team.ada.wait_for(css("[data-testid=card]").showing("Not my words"));
+    team.ada.devtools("Network.enable", &json!({}));
+    team.ada.devtools("Network.setBypassServiceWorker", &json!({ "bypass": true }));
+    team.ada.devtools("Network.setBlockedURLs", &json!({ "urls": ["*/cards/cards.js"] }));
+    team.ada.reload();
+    team.until("only the author's words, while the card loads", r#"return texts().at(-1) === "my words""#);
 }
