@@ -19,6 +19,7 @@ const DIALOGS: &[(&[&str], &str)] = &[
     (&["one('[data-testid=author]').click()"], "[data-testid=profile]"),
     (&["press('New message')"], "[data-testid=new-message]"),
     (&["press('Your menu')"], "dialog [role=menuitem]"),
+    (&["press('Actions for general')"], "[data-testid=row-menu]"),
     (&["key('k')"], "[data-testid=switcher] [role=option]"),
     (&["key('/')"], "[data-testid=keys]"),
 ];

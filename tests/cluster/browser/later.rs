@@ -5,7 +5,7 @@ mod sections;
 mod timers;
 
 use crate::support::accounts::{Person, closed, operator};
-use crate::support::axe::{Audit, LOOKS};
+use crate::support::axe::Audit;
 use crate::support::browser::LAPTOP;
 use crate::support::element::{Element, css, script};
 use crate::support::gate::WIDE;
@@ -13,7 +13,7 @@ use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::page::{LIVE, accept, picture_in_each_look};
 use serde_json::json;
 use std::collections::BTreeMap;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// A closed cluster. bob has the browser at his inbox, and is in #design, #general and #random with ada, who uses the API.
 struct Team {
@@ -84,12 +84,13 @@ fn wait_for_texts(audit: &mut Audit, selector: &str, texts: &[&str]) {
             return;
         }
         assert!(begun.elapsed() < WIDE, "waited in vain for {texts:?} in {selector}: {shown}");
+        std::thread::sleep(Duration::from_millis(50));
     }
 }
 
-/// Checks the screen with axe in each look, and saves its pictures.
+/// Checks the screen with axe on a laptop and on a phone, and saves its pictures.
 fn inspect(audit: &mut Audit, name: &str, selector: &str) {
-    for _ in LOOKS {
+    for _ in 0..2 {
         audit.check(&[], selector);
     }
     picture_in_each_look(&mut audit.browser, name);

@@ -19,7 +19,7 @@ const loadLater = coalesced(async () => {
   /** @type {Later | null} */
   const next = later.value = isShared() ? await getOrNull("/v1/later") : null;
   const times = new Map(next?.saved.map((id) => [id, ""]));
-  for (const { message, at } of next?.reminders ?? []) times.set(message, at);
+  for (const { message, at } of next?.reminders ?? []) times.set(message, at ?? "");
   for (const id of marks.keys()) if (!times.has(id)) marks.delete(id);
   times.forEach((at, id) => marks.set(id, at));
 });

@@ -67,6 +67,7 @@ fn sections_are_arranged_by_menu_drag_and_long_press_for_all_devices() {
     audit.browser.run(&format!(
         r#"const request = new XMLHttpRequest();
            request.open("PUT", "/v1/me/sidebar", false);
+           request.setRequestHeader("Content-Type", "application/json");
            request.send({:?});
            document.querySelectorAll(".fold")[2].click()"#,
         other.to_string()

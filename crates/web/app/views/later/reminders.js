@@ -18,7 +18,7 @@ import { showWhen } from "./when.js";
 /** Only a reminder without a message has a text. @returns {{ id: string, at: string, text?: string }[]} */
 export const allReminders = () =>
   [
-    ...later.value?.reminders.map(({ message: id, at }) => ({ id, at })) ?? [],
+    ...later.value?.reminders.flatMap(({ message: id, at }) => at ? { id, at } : []) ?? [],
     ...scheduled.value.filter(({ channel, failure }) => !channel && !failure),
   ].sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
 
