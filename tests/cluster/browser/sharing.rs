@@ -7,6 +7,7 @@ use crate::support::gate::eventually;
 use crate::support::harness::{Plan, SMALL};
 use crate::support::page::{LIVE, say, sign_in_again, url};
 use crate::support::team::Team;
+use crate::support::times::in_seconds;
 use crate::support::web_site::WebSite;
 use serde_json::{Value, json};
 
@@ -93,7 +94,7 @@ fn a_forward_is_a_copy_and_one_from_a_private_conversation_asks_first() {
     team.ada.wait_for(button("Forward to #launch"));
     team.pictures("forward");
     team.ada.fill(field("forward", "comment"), "a < b");
-    assert_eq!(team.wait_until_stored("launch", "a &lt; b")["forwarded"]["id"], *open);
+    assert_eq!(team.wait_until_stored("launch", "a < b")["forwarded"]["id"], *open);
     team.ada.wait_for_no("[data-testid=forward]");
 
     team.go(&format!("/c/{hiring}"));
@@ -303,7 +304,7 @@ fn axe_finds_nothing_in_what_a_message_brings_and_in_its_dialogs() {
     let id = team.post("general", &json!({ "text": text, "forward": first }));
     team.post("general", &json!({ "text": "@ada look", "thread": first }));
     team.ask("PUT", &format!("/v1/messages/{id}/reactions?name=tada"), &Value::Null);
-    team.ask_as_ada("PUT", &format!("/v1/messages/{id}/saved"), &json!({}));
+    team.ask_as_ada("PUT", &format!("/v1/messages/{id}/reminder"), &json!({ "at": in_seconds(3_600) }));
     let address = format!("{}/c/general", url(team.cluster.client_ports[0]));
     drop(team.ada);
     let mut audit = Audit::start();

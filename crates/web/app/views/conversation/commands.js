@@ -9,7 +9,7 @@ import { apps, loadApps } from "../../store/apps.js";
 import { isSaved, later, setSaved } from "../../store/later.js";
 import { isInChannel } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
-import { me } from "../../store/session.js";
+import { isShared, me } from "../../store/session.js";
 import { focusComposer } from "../composer/composer.js";
 import { isTouch } from "../composer/field.js";
 import { attempt } from "../ui/toast.js";
@@ -38,6 +38,9 @@ async function styled(code) {
   const sheets = ["views/cards/embeds.css", "views/conversation/menus.css"].map(loadSheet);
   return (await Promise.all([code, ...sheets]))[0];
 }
+
+/** Later and forwards need the same version of the cluster. */
+export const canForward = () => Boolean(later.value) || !isShared();
 
 /** @param {Message} message */
 export const forward = async (message) => (await styled(import("./forward.js"))).openForward(message);

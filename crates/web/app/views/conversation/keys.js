@@ -5,7 +5,16 @@ import { summary } from "../../store/inbox.js";
 import { message as messageOf } from "../../store/messages.js";
 import { focus } from "../ui/pointer.js";
 import { edit, openThread, toggleStar } from "./actions.js";
-import { askToDelete, canMarkUnread, canReply, copyLink, forward, pickReaction, toggleSaved } from "./commands.js";
+import {
+  askToDelete,
+  canForward,
+  canMarkUnread,
+  canReply,
+  copyLink,
+  forward,
+  pickReaction,
+  toggleSaved,
+} from "./commands.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
 
@@ -17,7 +26,7 @@ function actionsOf(message, row, reader) {
     r: isThere && (() => pickReaction(/** @type {HTMLElement | null} */ (row.querySelector(".to-react")), message)),
     s: isThere && (() => toggleStar(message)),
     e: () => edit(message, reader),
-    f: isThere && (() => forward(message)),
+    f: isThere && canForward() && (() => forward(message)),
     l: isThere && Boolean(summary.value) && (() => toggleSaved(message)),
     u: canMarkUnread(message, reader) && (() => reader.marker.markUnread(message.id)),
     c: () => copyLink(message),

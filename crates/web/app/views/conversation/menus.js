@@ -25,6 +25,7 @@ import { attempt } from "../ui/toast.js";
 import { copyText, edit, openThread, toggleStar } from "./actions.js";
 import {
   askToDelete,
+  canForward,
   canMarkUnread,
   canReply,
   copyLink,
@@ -108,7 +109,7 @@ export function openMessageMenu(button, message, reader) {
       isWhole && canReply(message, reader) &&
       { label: "Reply in thread", icon: "thread", run: () => openThread(message.thread ?? id) },
       canEdit(message) && { label: "Edit", icon: "edit", hint: hint("E"), run: () => edit(message, reader) },
-      { label: "Forward", icon: "share", hint: hint("F"), run: () => forward(message) },
+      canForward() && { label: "Forward", icon: "share", hint: hint("F"), run: () => forward(message) },
       !channel(place.channel).archived && { label: "Quote", icon: "quote", run: () => quote(place, message) },
       { label: "Copy text", icon: "copy", run: () => copyText(typed(gistOf(message))) },
       { label: "Copy link", icon: "link", hint: hint("C"), run: () => copyLink(message) },
