@@ -61,6 +61,13 @@ test("the picker finds the team's emoji, and an alias gives its emoji", () => {
   assert.deepEqual(markedIn(foundSections(table, habits, "pp", true), null), [0, 0]);
 });
 
+test("the picker lists only a part of many emoji, and finds all", () => {
+  const custom = new Map(Array.from({ length: 5_000 }, (_, at) => [`e${at}`, { name: `e${at}`, picture: "/a" }]));
+  const habits = { often: [], tone: 1, custom };
+  assert.equal(allSections(table, habits)[1].cells.length, 400);
+  assert.equal(foundSections(table, habits, "e999", false)[0].cells[0].name, "e999");
+});
+
 test("the arrow keys cross sections and stop at the ends", () => {
   const sections = [10, 3].map((length) => ({ cells: Array(length) }));
   const ways = [[[0, 5], 8, [0, 9]], [[0, 9], 8, [1, 1]], [[1, 2], -8, [0, 9]], [[0, 9], 1, [1, 0]], [[0, 0], -1, [

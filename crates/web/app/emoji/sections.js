@@ -14,6 +14,8 @@ import { pictureIn, withTone } from "./table.js";
 
 export const COLUMNS = 8;
 const HITS_MAX = 200;
+/** Each of the team's emoji is a picture to load. The search finds the others. */
+const TEAM_MAX = 400;
 const REACTION = /^[a-z0-9_+'-]+(::[a-z0-9_+'-]+)?$/;
 
 /** @type {[string, string, IconName][]} */
@@ -50,8 +52,9 @@ export function allSections(table, habits) {
   const { often, tone, custom } = habits;
   const cellsOf = (/** @type {string[]} */ names) => names.flatMap((name) => cellsNamed(table, habits, name));
   const own = [...custom?.values() ?? []].filter(({ picture }) => picture).map(({ name }) => name).sort();
+  const title = own.length > TEAM_MAX ? `Your team: the first ${TEAM_MAX}. Type to find more` : "Your team";
   /** @type {Section[]} */
-  const team = own.length ? [{ title: "Your team", icon: "company", cells: cellsOf(own) }] : [];
+  const team = own.length ? [{ title, icon: "company", cells: cellsOf(own.slice(0, TEAM_MAX)) }] : [];
   const categories = !table ? [] : CATEGORIES.map(([category, title, icon]) => {
     const cells = table.all.filter((one) => one.category === category).map((one) => cellOf(table, one, tone));
     return { title, icon, cells };
