@@ -97,7 +97,9 @@ fn scheduled_messages_are_edited_and_sent_and_a_failed_one_waits_with_the_drafts
     inspect(&mut audit, "later-choose-time", "[data-testid=choose-time]");
     audit.browser.click(button("Schedule"));
     let soon = || team.bob().does("GET", "/v1/scheduled", &Value::Null)["scheduled"][0]["at"].take();
-    eventually("an earlier time", || (soon().as_str().map(|at| &at[..10]) < at.as_str().map(|at| &at[..10])).then_some(()));
+    eventually("an earlier time", || {
+        (soon().as_str().map(|at| &at[..10]) < at.as_str().map(|at| &at[..10])).then_some(())
+    });
     audit.browser.click(button_beside("tulip", "Edit"));
     audit.browser.wait_for(field("edit-scheduled", "text"));
     audit.browser.run("document.querySelector('dialog textarea').value += ', @ada <3'");
