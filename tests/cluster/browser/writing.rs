@@ -475,7 +475,7 @@ fn small_commands_quotes_and_the_question_before_a_whole_channel() {
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
-fn an_own_message_that_is_stored_at_the_next_visit_is_read() {
+fn an_own_message_that_was_stored_without_an_answer_is_read() {
     let ada = &mut Browser::start(LAPTOP);
     let team = Team::start(ada);
     let read_up_to = |ada: &mut Browser, id: &Value| {
@@ -485,8 +485,16 @@ fn an_own_message_that_is_stored_at_the_next_visit_is_read() {
     set_offline(ada, true);
     send(ada, "from the tunnel");
     ada.wait_for("[data-testid=message][data-state=waiting]");
-    ada.open(&format!("{}/threads", url(team.cluster.client_ports[0])));
+    // The request arrives while no page is open, so no event tells of the message.
+    let address = url(team.cluster.client_ports[0]);
+    ada.open(&format!("{address}/v1/session"));
+    ada.run(
+        r#"const [{ key, text }] = JSON.parse(localStorage["lockstep:outbox"]);
+        const headers = { "Idempotency-Key": key, "Content-Type": "application/json" };
+        return fetch("/v1/channels/general/messages", { method: "POST", headers, body: JSON.stringify({ text }) }).then(() => 0)"#,
+    );
     team.sent("from the tunnel");
+    ada.open(&format!("{address}/threads"));
     read_up_to(ada, &team.newest()["id"]);
 }
 
