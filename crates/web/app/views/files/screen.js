@@ -2,9 +2,8 @@
 
 import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useEffect, useState } from "../../lib/hooks.js";
+import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { loadSheet } from "../../lib/lazy.js";
 import { showDay } from "../../lib/time.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { message } from "../../store/messages.js";
@@ -15,6 +14,7 @@ import { Missing } from "../shell/missing.js";
 import { Filter } from "../ui/form.js";
 import { More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
+import { styled } from "../ui/styled.js";
 import { useWatch } from "../ui/watch.js";
 import { linkOf } from "./attachments.js";
 import { downloadOf, kindOf, showFacts, thumbnailPath } from "./describe.js";
@@ -71,12 +71,12 @@ function Files({ channel }) {
 }
 
 /** @param {{ route: Route }} props */
-export function FilesScreen({ route }) {
+function Shared({ route }) {
   const [channel] = route.parts;
-  const [isStyled, setStyled] = useState(false);
-  useEffect(() => void loadSheet("views/files/screen.css")?.then(() => setStyled(true)), []);
   if (!channel) return h(Missing, null);
   const tools = h("a", { class: "button", href: channelPath(channel) }, "Messages");
   const title = `Files ${isDirect(channel) ? "with" : "in"} ${labelOf(channel)}`;
-  return h(Screen, { name: "shared-files", title, tools }, isStyled && h(Files, { key: channel, channel }));
+  return h(Screen, { name: "shared-files", title, tools }, h(Files, { key: channel, channel }));
 }
+
+export const FilesScreen = styled("views/files/screen.css", Shared);

@@ -10,6 +10,7 @@ import { Filter } from "../ui/form.js";
 import { isPhone } from "../ui/layer.js";
 import { counted, More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
+import { styled } from "../ui/styled.js";
 import { useWatch } from "../ui/watch.js";
 import { today } from "./days.js";
 import { Filters } from "./filters.js";
@@ -70,7 +71,7 @@ function Results({ query }) {
 }
 
 /** @param {{ route: Route }} props */
-export function Search({ route }) {
+function Searching({ route }) {
   const query = queryOf(route);
   const [typed, onInput] = useState(query);
   // Enter searches again, also for the same words.
@@ -119,3 +120,5 @@ export function Search({ route }) {
     ),
   );
 }
+
+export const Search = styled("views/search/screen.css", Searching);
