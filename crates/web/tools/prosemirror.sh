@@ -9,7 +9,7 @@ cd "$work"
 
 apt-get download esbuild node-prosemirror-model node-prosemirror-state node-prosemirror-transform node-prosemirror-view
 for package in *.deb; do dpkg --extract "$package" root; done
-versions=$(for package in node-*.deb; do dpkg-deb --show --showformat '${Package} ${Version}, ' "$package"; done)
+versions=$(for package in node-*.deb; do dpkg-deb --show --showformat "\${Package} \${Version}, " "$package"; done)
 
 cat > entry.js <<'END'
 export { Fragment, Schema } from "prosemirror-model";
