@@ -5,7 +5,8 @@ import { h } from "../../lib/dom.js";
 import { isSameDay, lastMoment, showClock, showWeekday } from "../../lib/time.js";
 import { person } from "../../store/people.js";
 
-const FIRST_EMOJI = /^(?::([\w+'-]+):|\p{RI}{2}|\p{ExtPict}(?:\u200d\p{ExtPict}|\p{EMod}|\ufe0f)*)/u;
+const FIRST_EMOJI =
+  /^(?::([\w+'-]+):|\p{Regional_Indicator}{2}|\p{Extended_Pictographic}(?:\u200d\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)*)/u;
 
 /** "until 3:00 PM". An end at midnight names the day before. @param {string} end */
 export function showUntil(end) {
