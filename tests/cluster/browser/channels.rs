@@ -45,7 +45,8 @@ fn a_channel_is_described_and_archived_while_others_watch() {
     assert!(details.contains("#general") && !details.contains("Archive"), "{details}");
     bob.type_keys(&ESCAPE.to_string());
 
-    bob.click(".sidebar a[href='/stars']");
+    bob.click(".team .switch");
+    bob.click(button("Starred"));
     bob.until("the stars", r#"return document.querySelector("main h1")?.innerText === "Starred""#);
     assert_eq!(bob.run(r#"return localStorage.getItem("lockstep:draft:bob:general")"#), r#""from a tab""#);
     bob.run(r#"localStorage.removeItem("lockstep:draft:bob:general")"#);
