@@ -1,20 +1,24 @@
 // Unsent text and files. Each conversation and each thread has its own draft, which the browser keeps.
+// `shared-drafts.js` brings the texts to the user's other devices.
 
 import { signal, Table } from "../lib/signal.js";
 import { moveToTab, names, onOtherTab, read, takeFromTab, write } from "./keep.js";
-import { me, session } from "./session.js";
+import { confirmed, isShared, me, session } from "./session.js";
 
 /** @typedef {{ channel: string, thread?: string | null }} Place */
-/** `files` are records that JSON can hold. @typedef {{ text: string, files: any[] }} Draft */
+/** What the cluster had at last, and the later saves without an answer. @typedef {{ text: string, revision: unknown, unanswered: string[] }} Base */
+/** `files` are records that JSON can hold. @typedef {{ text: string, files: any[], savedAt: number, base?: Base }} Draft */
 
 const SAVE_AFTER_MS = 200;
 
 /** @type {Table<Draft>} */
 const drafts = new Table();
-/** The names of the threads' drafts that are not empty. */
-const replies = signal(/** @type {ReadonlySet<string>} */ (new Set()));
+/** The names of the drafts that are not empty. */
+const filled = signal(/** @type {ReadonlySet<string>} */ (new Set()));
 /** Another tab may have a newer draft, so only the changes of this tab are saved. @type {Set<string>} */
 const unsaved = new Set();
+/** Where the user has last changed a text in this tab. */
+export const lastTyped = signal(/** @type {Place} */ ({ channel: "" }));
 
 /** @param {Place} place */
 const nameOf = ({ channel, thread }) => ["draft", me(), channel, ...thread ? [thread] : []].join(":");
@@ -25,13 +29,14 @@ const isFilled = ({ text, files }) => Boolean(text.trim() || files.length);
 /** @param {string} name @param {Draft} draft */
 function put(name, draft) {
   drafts.set(name, draft);
-  const isReply = /:\d+\.\d+$/.test(name) && isFilled(draft);
-  if (isReply === replies.peek().has(name)) return;
-  replies.value = new Set(isReply ? [...replies.peek(), name] : [...replies.peek()].filter((other) => other !== name));
+  if (isFilled(draft) === filled.peek().has(name)) return;
+  const others = [...filled.peek()].filter((other) => other !== name);
+  filled.value = new Set(isFilled(draft) ? [...others, name] : others);
 }
 
 /** @param {string} name */
-const load = (name) => put(name, { text: read(name, ""), files: read(`${name}:files`, []) });
+const load = (name) =>
+  put(name, { text: read(name, ""), files: read(`${name}:files`, []), savedAt: 0, ...read(`${name}:state`, {}) });
 
 /** @param {Place} place */
 export function draft(place) {
@@ -44,18 +49,43 @@ export function draft(place) {
 export const hasDraft = (place) => isFilled(draft(place));
 
 /** For a message's row. It loads nothing for the many messages without a draft. @param {Place} place */
-export const hasDraftReply = (place) => replies.value.has(nameOf(place));
+export const hasDraftReply = (place) => filled.value.has(nameOf(place));
+
+/** Whether a conversation or one of its threads has a draft. @param {string} key */
+export const hasDraftIn = (key) => ownPlaces().some(({ channel }) => channel === key);
+
+/** The newest first. `savedAt` is in milliseconds. The text is empty if a draft has only files. */
+export const allDrafts = () =>
+  ownPlaces().map((place) => ({ ...place, ...draft(place) })).sort((a, b) => b.savedAt - a.savedAt);
 
 /** @param {Place} place @param {Partial<Draft>} fields */
 export function setDraft(place, fields) {
   const name = nameOf(place);
-  const next = { ...draft(place), ...fields };
+  const next = { ...draft(place), savedAt: Date.now(), ...fields };
   put(name, next);
   if (!unsaved.size) setTimeout(save, SAVE_AFTER_MS);
   unsaved.add(name);
   // A text that was just sent must not come back after a crash.
   if (!next.text) save();
+  if ("text" in fields) lastTyped.value = { ...place };
 }
+
+/** A change that the user has not made here. Other tabs hear of it at once. @param {Place} place @param {Partial<Draft>} fields */
+export function storeDraft(place, fields) {
+  put(nameOf(place), { ...draft(place), ...fields });
+  unsaved.add(nameOf(place));
+  save();
+}
+
+/** Removes a text that has gone out. The user may have typed on meanwhile. @param {Place} place @param {string} sent */
+export function dropText(place, sent) {
+  const { text } = draft(place);
+  if (text.startsWith(sent)) setDraft(place, { text: text.slice(sent.length) });
+}
+
+/** The places that have a text, here or in the cluster. */
+export const keptPlaces = () =>
+  placesOf(drafts.keys().filter((name) => drafts.peek(name)?.text || drafts.peek(name)?.base));
 
 /** The conversations in which the user has a draft, also in a thread. */
 export const draftedChannels = () => ownPlaces().map(({ channel }) => channel);
@@ -65,19 +95,22 @@ export function dropDrafts(key) {
   for (const place of ownPlaces()) if (place.channel === key) setDraft(place, { text: "", files: [] });
 }
 
-/** @returns {Place[]} */
-const ownPlaces = () =>
-  drafts.keys().flatMap((name) => {
+const ownPlaces = () => placesOf([...filled.value]);
+
+/** Those of this user. @param {string[]} names @returns {Place[]} */
+const placesOf = (names) =>
+  names.flatMap((name) => {
     const own = nameOf({ channel: "" });
     const [channel, thread] = name.slice(own.length).split(":");
-    return name.startsWith(own) && isFilled(/** @type {Draft} */ (drafts.peek(name))) ? { channel, thread } : [];
+    return name.startsWith(own) ? { channel, thread } : [];
   });
 
 function save() {
   for (const name of unsaved) {
-    const { text, files } = /** @type {Draft} */ (drafts.peek(name));
+    const { text, files, ...state } = /** @type {Draft} */ (drafts.peek(name));
     write(name, text || undefined);
     write(`${name}:files`, files.length ? files : undefined);
+    write(`${name}:state`, text || files.length || state.base ? state : undefined);
   }
   unsaved.clear();
 }
@@ -86,12 +119,13 @@ addEventListener("pagehide", save);
 
 /** @param {string} stored the name of a value in the browser's storage */
 function loadIfDraft(stored) {
-  const name = stored.replace(/:files$/, "");
+  const name = stored.replace(/:(files|state)$/, "");
   if (name.startsWith("draft:") && !unsaved.has(name)) load(name);
 }
 
 names().forEach(loadIfDraft);
 onOtherTab(loadIfDraft);
+confirmed.then(() => isShared() && import("./shared-drafts.js")).catch(() => {});
 
 // The server does not say whether a session has expired or its account was removed. So drafts wait in this tab for the
 // next sign-in, and end with the tab.

@@ -1,8 +1,9 @@
 // The author of a message: picture, name, the badge of an app, and the time.
 
 import { h } from "../../lib/dom.js";
+import { lazy } from "../../lib/lazy.js";
 import { showClock, showWhole } from "../../lib/time.js";
-import { emojiOf } from "../../emoji/emoji.js";
+import { Emoji, isEmoji } from "../../emoji/view.js";
 import { nameOf, person } from "../../store/people.js";
 import { Avatar, guestMark } from "../ui/avatar.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -12,6 +13,8 @@ import { Avatar, guestMark } from "../ui/avatar.js";
 const ALIAS_MAX = 80;
 /** The account that webhooks share. Only admins create them, so its name adds nothing. */
 export const WEBHOOKS = "webhook";
+
+export const statuses = lazy(() => import("../people/status.js"));
 
 /** The name under which a program posts, if it chose one. @param {Authored} message @returns {string} */
 export const aliasOf = ({ extras, user }) =>
@@ -32,8 +35,9 @@ async function showProfile({ currentTarget }, handle) {
 /** @param {{ message: Authored }} props */
 export function MessageAvatar({ message }) {
   const name = message.extras?.icons?.emoji;
-  const emoji = isApp(message) && typeof name === "string" && emojiOf(name.replace(/^:|:$/g, ""));
-  return h(Avatar, { handle: message.user, app: isApp(message) }, emoji && h("span", { class: "pictured" }, emoji));
+  const bare = isApp(message) && typeof name === "string" && name.replace(/^:|:$/g, "");
+  const emoji = bare && isEmoji(bare) && h("span", { class: "pictured" }, h(Emoji, { name: bare }));
+  return h(Avatar, { handle: message.user, app: isApp(message) }, emoji);
 }
 
 /** @param {{ at: string, class?: string }} props */
@@ -48,6 +52,7 @@ export function Clock({ at, class: classes }) {
 export function MessageHead({ message, children }) {
   const { user } = message;
   const alias = aliasOf(message);
+  const status = !alias && person(user).status && statuses();
   const onClick = (/** @type {MouseEvent} */ event) => showProfile(event, user);
   const account = h(
     "button",
@@ -59,6 +64,7 @@ export function MessageHead({ message, children }) {
     null,
     alias ? h("bdi", { class: "author cut", "data-testid": "alias" }, alias) : account,
     isApp(message) && h("span", { class: "tag", "data-testid": "bot" }, "App"),
+    status && h(status.StatusMark, { handle: user }),
     guestMark(user),
     alias && user !== WEBHOOKS && account,
     children ?? h(Clock, { at: message.posted_at }),

@@ -1,9 +1,20 @@
 // The keys in a list of messages. Commands act only after Tab or Shift+Tab has led into the list.
 
 import { canDelete } from "../../store/actions.js";
+import { summary } from "../../store/inbox.js";
 import { message as messageOf } from "../../store/messages.js";
 import { focus } from "../ui/pointer.js";
-import { askToDelete, canReply, copyLink, edit, openThread, pickReaction, toggleStar } from "./actions.js";
+import { edit, openThread, toggleStar } from "./actions.js";
+import {
+  askToDelete,
+  canForward,
+  canMarkUnread,
+  canReply,
+  copyLink,
+  forward,
+  pickReaction,
+  toggleSaved,
+} from "./commands.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
 
@@ -15,9 +26,11 @@ function actionsOf(message, row, reader) {
     r: isThere && (() => pickReaction(/** @type {HTMLElement | null} */ (row.querySelector(".to-react")), message)),
     s: isThere && (() => toggleStar(message)),
     e: () => edit(message, reader),
-    u: reader.marker.isKept && (() => reader.marker.markUnread(message.id)),
+    f: isThere && canForward() && (() => forward(message)),
+    l: isThere && Boolean(summary.value) && (() => toggleSaved(message)),
+    u: canMarkUnread(message, reader) && (() => reader.marker.markUnread(message.id)),
     c: () => copyLink(message),
-    Delete: canDelete(message) && (() => askToDelete(message)),
+    Delete: canDelete(message) && (() => askToDelete(message, reader)),
   };
 }
 
@@ -43,7 +56,7 @@ export function onListKey(event, reader) {
   const target = /** @type {HTMLElement} */ (event.target);
   const row = target.closest("article");
   if (!row || event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
-  if (target.closest("form, textarea, input, audio, video, pre")) return;
+  if (target.closest("form, textarea, [role=textbox], input, audio, video, pre")) return;
   const message = target === row && !focus.isClicked && row.dataset.id && messageOf(row.dataset.id);
   const run = movesOf(row, reader)[event.key] ?? (message && actionsOf(message, row, reader)[event.key]);
   if (!run) return;

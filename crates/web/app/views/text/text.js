@@ -3,7 +3,7 @@
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Block, Span } from "../../text/parts.js" */
 /** @import { Options } from "./spans.js" */
-import { emojiOf } from "../../emoji/emoji.js";
+import { isEmoji } from "../../emoji/view.js";
 import { h, memo } from "../../lib/dom.js";
 import { useErrorBoundary, useMemo, useState } from "../../lib/hooks.js";
 import { meansMe } from "../../store/groups.js";
@@ -19,12 +19,13 @@ const PICTURES =
   /^(?:\p{Emoji_Presentation}|\p{Emoji}\ufe0f\u20e3?|[\u261d\u270c\u270d]|\u200d|[\u{e0020}-\u{e007f}]| )+$/u;
 /** The code units of about a dozen emoji. */
 const LARGE_LENGTH_MAX = 30;
+const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
 
 /** Whether a text is a few emoji and nothing else. @param {Block[]} blocks */
 function isOnlyEmoji([first, second]) {
   if (second || first?.kind !== "line" || first.quoted || first.spans.length > LARGE_LENGTH_MAX) return false;
   const shown = first.spans.map(({ kind, text, target }) =>
-    kind === "emoji" ? emojiOf(target) ?? text : kind === "text" ? text : "x"
+    kind === "emoji" && isEmoji(target) ? "🙂" : kind === "text" ? text : "x"
   ).join("");
   return shown.length <= LARGE_LENGTH_MAX && shown.trim() !== "" && PICTURES.test(shown);
 }
@@ -71,7 +72,7 @@ export function Text({ text, after, testid = "text", words, inert }) {
   const unfold = { type: "button", class: "link unfold", "aria-expanded": isOpen, onClick: () => setOpen(!isOpen) };
   return h(
     "div",
-    { class: isOnlyEmoji(blocks) ? "text large" : "text" },
+    { class: isOnlyEmoji(blocks) ? "text large" : RIGHT_TO_LEFT.test(text) ? "text" : "text wide" },
     h(
       "div",
       { class: isLong ? "parts long" : "parts", "data-testid": testid },

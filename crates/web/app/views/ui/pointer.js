@@ -38,6 +38,10 @@ export const focus = new Focus();
 
 export function watchFocus() {
   const isInDialog = (/** @type {Event} */ { target }) => target instanceof Element && target.closest("dialog");
+  // Browsers draw a ring around a focus that the page places, also after a touch.
+  const markTouch = (/** @type {any} */ { pointerType }) =>
+    document.documentElement.toggleAttribute("data-touch", pointerType === "touch");
+  for (const type of ["pointerdown", "keydown"]) addEventListener(type, markTouch, true);
   addEventListener("mousedown", () => focus.press(), true);
   addEventListener("focusin", (event) => isInDialog(event) || focus.move(event.target), true);
   addEventListener("keydown", (event) => isInDialog(event) || isTyping(event) || focus.key(), true);
@@ -53,5 +57,5 @@ export function isTyping({ key = "", code, ctrlKey, metaKey, altKey, shiftKey })
 
 /** Whether an element uses this key itself. @param {Element} element @param {string} key */
 export const usesKey = (element, key) =>
-  element.matches("textarea, select, input:not([type=checkbox], [type=radio], [type=file])") ||
+  element.matches("textarea, [role=textbox], select, input:not([type=checkbox], [type=radio], [type=file])") ||
   (key === " " && element.matches("audio, video"));
