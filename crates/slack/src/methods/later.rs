@@ -42,9 +42,6 @@ impl SlackRequest<'_> {
     }
 
     pub async fn schedule(&self) -> Answer {
-        if self.parameters.json("recurrence").is_some() {
-            return Err(SlackError::because("cannot_parse", "recurrence: a reminder comes once; leave it out"));
-        }
         let no_time = || SlackError::because("invalid_time", "post_at: must be seconds since 1970, such as 1800000000");
         let due_at = due_at(self.seconds("post_at").ok_or_else(no_time)?, AHEAD_S_MAX)?;
         let channel = self.conversation_for(self.parameters.needed("channel")?).await?;
@@ -125,6 +122,9 @@ impl SlackRequest<'_> {
                 "cannot_add_others",
                 "a reminder is for its caller; use chat.scheduleMessage",
             ));
+        }
+        if self.parameters.json("recurrence").is_some() {
+            return Err(SlackError::because("cannot_parse", "recurrence: a reminder comes once; leave it out"));
         }
         let no_time = || SlackError::because("cannot_parse", "time: must be seconds since 1970, or seconds from now");
         let time_s = self.seconds("time").ok_or_else(no_time)?;

@@ -87,3 +87,6 @@ export const APP_SIGNALS = {
   view: (news) => viewNews.value = news,
   apps_changed: refreshApps,
 };
+
+/** @param {string} name with its slash, in lower case */
+export const isOfApp = (name) => allCommands().some(({ command }) => command === name);

@@ -1,4 +1,4 @@
-// What the user has put off: saved messages, their reminders, and scheduled messages. The writes throw an `ApiError`.
+// The user's saved messages, their reminders, and scheduled messages. The writes throw an `ApiError`.
 
 import { call, channelApi, getOrNull, withQuery } from "../api/client.js";
 import { signal, Table } from "../lib/signal.js";

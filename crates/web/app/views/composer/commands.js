@@ -4,7 +4,7 @@ import { ApiError, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { Table } from "../../lib/signal.js";
-import { allCommands, interact, loadApps, runShortcut, shortcutsOf } from "../../store/apps.js";
+import { allCommands, interact, isOfApp, loadApps, runShortcut, shortcutsOf } from "../../store/apps.js";
 import { draft, dropText } from "../../store/drafts.js";
 import { later } from "../../store/later.js";
 import { resolveNamesNow } from "../../store/typed-names.js";
@@ -18,7 +18,7 @@ import { MATCH, ranked } from "./rank.js";
 /** @import { Place } from "../../store/drafts.js" */
 /** @import { Choice } from "./choices.js" */
 
-/** The page's own commands. They come before those of apps. */
+/** The page's own commands. An app's command of the same name replaces one, so that the app keeps working. */
 const OWN = [
   { command: "/me", usage_hint: "[text]", description: "Say what you do, in italics" },
   { command: "/remind", usage_hint: "me to [what] [when]", description: "Set a reminder" },
@@ -26,8 +26,8 @@ const OWN = [
 ].map((one) => ({ ...one, app: { name: "Lockstep", title: "" } }));
 
 const offered = () => [
-  ...OWN.filter(({ command }) => command !== "/remind" || later.value),
-  ...allCommands().filter((one) => !OWN.some(({ command }) => command === one.command)),
+  ...OWN.filter(({ command }) => !isOfApp(command) && (command !== "/remind" || later.value)),
+  ...allCommands(),
 ];
 
 /** The last command of each place. It runs until it has a failure. @type {Table<{ failure?: string }>} */
@@ -43,7 +43,7 @@ export const commandOf = (text) => text.match(/^\/[\p{L}\p{N}_.-][^\s/]*(?=\s|$)
 export const isCommand = (text) => Boolean(commandOf(text)) && messageOf(text) === text;
 
 /** @param {string} text */
-const knownIn = (text) => [...OWN, ...allCommands()].find(({ command }) => command === commandOf(text)?.toLowerCase());
+const knownIn = (text) => [...allCommands(), ...OWN].find(({ command }) => command === commandOf(text)?.toLowerCase());
 
 /** @param {IconName} sign @param {Child} name @param {{ description?: string, app: Pick<AppOffer, "name" | "title"> }} one */
 const row = (sign, name, { description, app }) => [
@@ -94,8 +94,9 @@ async function isMeantAsMessage(text) {
 /** @param {Place} place @param {string} text */
 async function carryOut(place, text) {
   const command = commandOf(text)?.toLowerCase();
-  if (command === "/me") throw new Error('Write what you do, such as "/me is at lunch".');
-  if (command === "/remind") await (await import("./later.js")).remind(text.slice(command.length));
+  const own = command && !isOfApp(command) ? command : undefined;
+  if (own === "/me") throw new Error('Write what you do, such as "/me is at lunch".');
+  if (own === "/remind") await (await import("./later.js")).remind(text.slice(own.length));
   else await interact("command", { ...place, text: (await resolveNamesNow(escape(text))).text });
   dropText(place, text);
 }

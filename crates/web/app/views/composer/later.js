@@ -1,4 +1,4 @@
-// What the composer puts off: "Send later", `/remind`, and the line about messages that will go out.
+// The composer's part of Later: "Send later", `/remind`, and the line about messages that will go out.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";

@@ -1,5 +1,6 @@
-// What happens to a typed text before it is sent: `/me` and `/shrug`, and the question before a whole channel is notified.
+// The steps before a typed text is sent: `/me` and `/shrug`, and the question before a whole channel is notified.
 
+import { isOfApp } from "../../store/apps.js";
 import { channel as channelOf, isDirect, labelOf } from "../../store/channels.js";
 import { escape } from "../../text/escape.js";
 import { partsOf } from "../../text/parse.js";
@@ -10,8 +11,9 @@ const ASKS_FROM_MEMBERS = 10;
 /** The text to send for `/me` and `/shrug`. Any other text stays. @param {string} text */
 export function messageOf(text) {
   const [, command, words = ""] = text.match(/^\/(me(?=\s+\S)|shrug)(?:\s+|$)(.*)/is) ?? [];
-  if (command?.toLowerCase() === "me") return words.replace(/\S(.*\S)?/g, "_$&_");
-  return command ? `${words.trimEnd()} ¯\\_(ツ)_/¯`.trimStart() : text;
+  if (!command || isOfApp(`/${command.toLowerCase()}`)) return text;
+  if (command.toLowerCase() === "me") return words.replace(/\S(.*\S)?/g, "_$&_");
+  return `${words.trimEnd()} ¯\\_(ツ)_/¯`.trimStart();
 }
 
 /** True at once if there is nothing to ask. @param {Place} place @param {string} text @param {boolean} broadcast */

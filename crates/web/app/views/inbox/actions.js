@@ -1,4 +1,4 @@
-// What the user does with a card's messages: saves them, sets a reminder, or is done with them.
+// The actions on a card's messages: save, remind, and done.
 
 import { markDone } from "../../store/inbox.js";
 import { isSaved, later, remind, reminderOf, setSaved } from "../../store/later.js";
