@@ -102,7 +102,7 @@ impl Team {
 
     /// Goes to a screen that is no conversation, without loading the page again.
     pub fn leave(&mut self) {
-        self.go("/stars");
+        self.go("/later");
     }
 
     /// Clicks a link of the sidebar.

@@ -133,11 +133,16 @@ impl Clients {
             let query = self.draw_query(&mut rng, oracle)?;
             return Some(CallKind::Read(if has_accounts { self.draw_reader(&mut rng, query) } else { query }));
         }
-        let (user, proof, action) = if has_accounts && rng.u8(0..4) > 0 {
+        // A double or a loss needs three writes about one scheduled message, so every fourth run has mostly such writes.
+        let wants_later = version >= ScheduleMessage::SINCE && plan.calls[0].dice % 4 == 1 && rng.u8(0..4) > 0;
+        let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
+        let (user, proof, action) = if wants_later {
+            let user = self.users.first()?;
+            (user.clone(), proof, oracle.draw_later(&mut rng, user, self.channels.first()?.clone())?)
+        } else if has_accounts && rng.u8(0..4) > 0 {
             access::draw(&mut rng, &self.users, access, version)?
         } else {
             let user = self.users.get(rng.usize(0..self.users.len()))?.clone();
-            let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
             // A file needs two writes, so chance alone seals too few. Every fourth run has mostly such writes.
             let wants_file = version >= SealFile::SINCE && plan.calls[0].dice.is_multiple_of(4) && rng.u8(0..4) > 0;
             let is_file = |action: &Action| matches!(action, Action::BeginFile(_) | Action::SealFile(_));
@@ -199,8 +204,8 @@ impl Clients {
         if version > FIRST && rng.u8(0..16) == 0 {
             return Some(AddMember { channel, member: user.clone() }.into());
         }
-        if version >= ScheduleMessage::SINCE && rng.u8(0..6) == 0 {
-            return oracle.later.draw(rng, user, channel);
+        if version >= ScheduleMessage::SINCE && rng.u8(0..16) == 0 {
+            return oracle.draw_later(rng, user, channel);
         }
         let channel_of = |id| oracle.channel_of(id).cloned();
         let (message, file) = (|rng: &mut Rng| self.draw_id(rng), |rng: &mut Rng| oracle.uploads.draw(rng));

@@ -31,9 +31,13 @@ impl World {
                 Batch::Abort { .. } => self.coverage.add(Case::Aborts),
                 Batch::Upgrade(_) => self.coverage.add(Case::Upgrades),
                 Batch::Operations { operations, .. } => {
-                    let removes =
-                        |logged: &&LoggedOperation| matches!(logged.operation.action, Action::RemoveChannel(_));
-                    operations.iter().filter(removes).for_each(|_| self.coverage.add(Case::RemovedChannels));
+                    for LoggedOperation { operation, .. } in operations.iter() {
+                        let is_scheduled =
+                            matches!(&operation.action, Action::RichPost(rich) if rich.ticket().is_some());
+                        self.coverage.add_if(is_scheduled, Case::ScheduledPosts);
+                        self.coverage
+                            .add_if(matches!(operation.action, Action::RemoveChannel(_)), Case::RemovedChannels);
+                    }
                 }
                 Batch::View(_) | Batch::ViewStats(_) | Batch::Remove(_) => {}
             },

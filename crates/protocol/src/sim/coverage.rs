@@ -60,6 +60,7 @@ case! {
     Removals => "removals asked for",
     Upgrades => "entries that raise the cluster version",
     RemovedChannels => "removals of channels",
+    ScheduledPosts => "posts of scheduled messages",
     Drains => "drains",
     Events => "events told to clients",
     OlderEvents => "reads of events that a gateway had dropped",

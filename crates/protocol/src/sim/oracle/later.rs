@@ -74,19 +74,24 @@ impl Later {
         let Action::RichPost(rich) = action else { return false };
         rich.ticket().and_then(|ticket| self.all.get(&ticket.id)).is_some_and(|one| one.revisions.len() > 1)
     }
+}
 
-    /// Schedules a message of the user, or sends or changes one of the user's last two.
-    pub(in crate::sim) fn draw(&self, rng: &mut Rng, user: &UserName, channel: ChannelName) -> Option<Action> {
+impl Oracle {
+    /// Schedules a message of the user, or sends or changes one of the user's last two. A post first creates the channel.
+    pub(in crate::sim) fn draw_later(&self, rng: &mut Rng, user: &UserName, channel: ChannelName) -> Option<Action> {
         let text = Text::new(&format!("text {}", rng.u32(..))).ok()?;
+        if self.channel_or_removed(&channel).is_none() {
+            return Some(Post { channel, text, create_channel: true }.into());
+        }
         let due_at = Timestamp(rng.u64(..1 << 50));
-        let mut own = self.all.iter().rev().filter(|(_, one)| one.user == *user);
+        let mut own = self.later.all.iter().rev().filter(|(_, one)| one.user == *user);
         let Some((&id, one)) = own.nth(rng.usize(0..2)).filter(|_| rng.u8(0..5) > 0) else {
             let destination = Destination::Conversation(channel, Vec::new()).into();
             return Some(ScheduleMessage { due_at, text, destination }.into());
         };
         let change = match rng.u8(0..8) {
             0 => ScheduledChange::Delete,
-            1 => ScheduledChange::Edit { text: None, due_at: Some(due_at) },
+            1 | 2 => ScheduledChange::Edit { text: None, due_at: Some(due_at) },
             _ => {
                 let ticket = Ticket { user: user.clone(), id, revision: *rng.choice(&one.revisions)? };
                 let post = Post { channel: one.channel.clone(), text, create_channel: false }.into();
@@ -95,9 +100,7 @@ impl Later {
         };
         Some(ChangeScheduled { id, change: change.into() }.into())
     }
-}
 
-impl Oracle {
     /// Returns false if the operation is aborted.
     pub(super) fn schedule(&mut self, (index, at): (Index, Timestamp), user: &UserName, new: &ScheduleMessage) -> bool {
         let Destination::Conversation(channel, _) = &*new.destination else { return false };
