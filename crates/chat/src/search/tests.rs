@@ -126,7 +126,10 @@ fn search_finds_a_forward_by_its_copy() {
     let source = cluster.by("eve", rich_post("general", "okapi plan", Vec::new())).expect("posted");
     let source = source.message().expect("a message").id;
     cluster.by("bob", rich_post("general", "look", vec![PostPart::Forward(source)])).expect("posted");
-    let count = |terms: &[Term]| cluster.ids(search(terms, page(10))).0.len();
+    let count = |terms: &[Term]| match cluster.read_by("eve", search(terms, page(10))).expect("a page").split().0 {
+        Found::MessagesAcrossChannels { messages, .. } => messages.len(),
+        other => panic!("{other:?}"),
+    };
     assert_eq!((count(&[words("okapi")]), count(&[words("okapi"), words("look")])), (2, 1));
 }
 
