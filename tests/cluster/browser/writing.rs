@@ -451,10 +451,13 @@ fn small_commands_quotes_and_the_question_before_a_whole_channel() {
     team.sent("@channel ask @bob now");
     ada.wait_for(last("[data-state=stored]").showing("Bob Builder now"));
     ada.click(last("[data-testid=message] .to-more"));
-    ada.click(button("Quote"));
+    ada.click_with_mouse(button("Quote"));
     shows(ada, ".quoted + .quoted", "channel ask Bob Builder now");
-    assert_eq!(ada.run(&format!("{FIELD} field.select(); return field.value.includes('@')")), false);
-    ada.type_keys(&BACKSPACE.to_string());
+    send(ada, "I agree");
+    let answer = eventually("the answer", || {
+        team.newest()["text"].as_str().filter(|text| text.contains("I agree")).map(str::to_owned)
+    });
+    assert!(answer.ends_with(" channel ask Bob Builder now\nI agree"), "{answer}");
     holds(ada, "");
 
     for handle in (0..8).map(|number| format!("member{number}")) {

@@ -75,3 +75,26 @@ fn unread_messages_are_read_in_one_view_and_mentions_stay_listed() {
     inspect(&mut audit, "past-mentions", "[data-testid=item] .message");
     audit.finish();
 }
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn a_card_asks_before_it_ends_a_mention_that_it_does_not_show() {
+    let (team, mut audit) = Team::start();
+    let thread = team.bob().posts("design", &json!({ "text": "Which cover?" }));
+    for text in ["@bob urgent", "one", "two", "three"] {
+        team.ada().posts("design", &json!({ "text": text, "thread": thread }));
+    }
+    for number in 0..20 {
+        team.say("general", &format!("news {number}"));
+    }
+    team.say("general", "@bob sign this");
+    audit.browser.wait_for("a[href='/inbox'][aria-label='Inbox, 5 new for you']");
+    for (screen, shown, left) in [("/unread", "news 19", 4), ("/threads", "three", 0)] {
+        audit.browser.click(link(screen));
+        audit.browser.click(button_beside(shown, "Mark as read"));
+        audit.browser.wait_for(css("[data-testid=confirm]").showing("takes 1 message out of your inbox"));
+        audit.browser.click("[data-testid=confirm] .primary");
+        eventually("a shorter inbox", || (team.bob().inbox("").len() == left).then_some(()));
+    }
+    audit.finish();
+}

@@ -102,7 +102,12 @@ fn scheduled_messages_are_edited_and_sent_and_a_failed_one_waits_with_the_drafts
     });
     audit.browser.click(button_beside("tulip", "Edit"));
     audit.browser.wait_for(field("edit-scheduled", "text"));
-    audit.browser.run("document.querySelector('dialog textarea').value += ', @ada <3'");
+    audit.browser.run("document.querySelector('dialog textarea').setSelectionRange(999, 999)");
+    audit.browser.type_keys(", @ada <3");
+    for kind in ["mousePressed", "mouseReleased"] {
+        let beside = json!({ "type": kind, "x": 2, "y": 2, "button": "left", "clickCount": 1 });
+        audit.browser.devtools("Input.dispatchMouseEvent", &beside);
+    }
     audit.check(&[], "[data-testid=edit-scheduled]");
     audit.browser.click(button("Save"));
     audit.browser.click(button_beside("<3", "Send now"));

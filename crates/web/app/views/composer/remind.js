@@ -14,7 +14,8 @@ const COUNTS = ["one", "two", "three", "four", "five", "six", "seven", "eight", 
 const anyOf = (names) => names.flatMap((name) => [name, name.slice(0, 3)]).join("|");
 
 const SPAN = `in (?<count>\\d{1,6} ?|(?:half an|an?|${COUNTS.join("|")}) )` +
-  "(?<unit>s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:(?:ou)?rs?)?|d(?:ays?)?|w(?:eeks?)?)";
+  "(?<unit>s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:(?:ou)?rs?)?|d(?:ays?)?|w(?:eeks?)?)" +
+  "(?:,? (?:and )?(?<minutes>\\d{1,2}) ?m(?:in(?:ute)?s?)?)?";
 const DAY = `(?:(?<near>today|tomorrow|next week)|(?:on |next |this )?(?<weekday>${anyOf(WEEKDAYS)})|` +
   `on (?<month>${anyOf(MONTHS)}) (?<date>\\d{1,2})(?:st|nd|rd|th)?|on (?<iso>\\d{4}-\\d\\d-\\d\\d))`;
 const CLOCK = "at (?:(?<noon>noon)|(?<hour>\\d{1,2})(?:[:.](?<minute>\\d\\d))? ?(?<half>[ap]m)?)";
@@ -54,7 +55,9 @@ function daysAhead(parts, now) {
 function timeOf(parts, now) {
   const { unit = "", near, weekday, month, date, iso, hour, noon, half } = parts;
   const hasClock = Boolean(hour || noon);
-  if (unit[0] in UNIT_MS) return new Date(hasClock ? NaN : now.getTime() + countOf(parts) * UNIT_MS[unit[0]]);
+  const moreMs = Number(parts.minutes ?? 0) * UNIT_MS.m;
+  if (unit[0] in UNIT_MS) return new Date(hasClock ? NaN : now.getTime() + countOf(parts) * UNIT_MS[unit[0]] + moreMs);
+  if (moreMs) return new Date(NaN);
   const [hours, minutes] = unit && !hasClock ? [now.getHours(), now.getMinutes()] : clockOf(parts);
   const ahead = (/** @type {number} */ days, later = 0) =>
     new Date(now.getFullYear(), now.getMonth(), now.getDate() + days, hours + later, minutes);

@@ -7,6 +7,8 @@ const NOW = new Date(2027, 2, 9, 10, 30);
 Deno.test("the usual forms of /remind give a text and a time", () => {
   const cases = {
     "me to call Ada in 20 minutes": [2, 9, 10, 50],
+    "me in 1 hour and 20 minutes to call Ada": [2, 9, 11, 50],
+    "me to call Ada in 1h 20m": [2, 9, 11, 50],
     "me in 2h to call Ada": [2, 9, 12, 30],
     "me to call Ada in half an hour": [2, 9, 11, 0],
     "me to call Ada in two days": [2, 11, 10, 30],

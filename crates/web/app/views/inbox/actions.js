@@ -5,10 +5,25 @@ import { isSaved, later, remind, reminderOf, setSaved } from "../../store/later.
 import { readThrough } from "../../store/read-through.js";
 import { chooseTime } from "../later/times.js";
 import { showWhen } from "../later/when.js";
+import { confirmed } from "../ui/dialog.js";
+import { counted } from "../ui/pages.js";
 import { attempt, toast } from "../ui/toast.js";
 /** @import { Action } from "./card.js" */
 
 /** @typedef {{ ids: string[], channel: string }} Messages */
+
+/**
+ * Asks before a read position passes messages for the user that their card does not show.
+ * @param {import("../../api/types.js").NewItem[]} items those that would end
+ * @param {string[]} shown
+ */
+export function mayPass(items, shown) {
+  const { length } = items.filter(({ id, reason }) =>
+    reason !== "reply" && reason !== "channel" && !shown.includes(id)
+  );
+  const text = `This also takes ${counted(length, "message")} out of your inbox that the card does not show.`;
+  return !length || confirmed({ title: "Mark as read?", text, action: "Mark as read", isCautious: true });
+}
 
 /** A conversation with nothing else unread is then read. Gives whether it succeeded. @param {Messages[]} groups */
 export async function dismiss(groups) {

@@ -17,6 +17,7 @@ import { openMenu } from "../ui/menu.js";
 import { counted, More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
+import { mayPass } from "./actions.js";
 import { Card } from "./card.js";
 import { Cards, NoInbox } from "./cards.js";
 import { OneLine, wholeMessages } from "./shown.js";
@@ -30,8 +31,7 @@ const newIn = (thread) => newItems.value.filter((item) => item.thread === thread
 const unreadThreads = () => [...new Set(newItems.value.flatMap(({ thread }) => thread ?? []))];
 
 /** Only "done" ends a mention that an edit has added. @param {string} thread */
-function markRead(thread) {
-  const items = newIn(thread);
+function markRead(thread, items = newIn(thread)) {
   const edited = items.filter((item) => item.edited).map(({ id }) => id);
   if (edited.length) markDone(edited);
   if (items.length) markThreadRead(thread, items[0].id);
@@ -75,7 +75,7 @@ function Thread({ id, onUnfollowed }) {
       icon: "check",
       key: "e",
       isMain: true,
-      run: () => markRead(id),
+      run: async () => await mayPass(fresh, [id, ...last]) && markRead(id, fresh),
     });
   }
   const whole = last.filter((reply) => reply >= (fresh.at(-1)?.id ?? "~"));
@@ -137,8 +137,10 @@ function List() {
 
 /** @param {string[]} threads */
 async function markAll(threads) {
-  const text = `This covers the new replies in ${counted(threads.length, "thread")}.`;
-  if (await confirmed({ title: "Mark all as read?", text, action: "Mark as read" })) threads.forEach(markRead);
+  const text = `This covers the new replies in ${counted(threads.length, "thread")}, with the mentions there.`;
+  if (await confirmed({ title: "Mark all as read?", text, action: "Mark as read" })) {
+    threads.forEach((thread) => markRead(thread));
+  }
 }
 
 export function Threads() {

@@ -5,6 +5,7 @@ import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { iconOf, labelOf, titleOf } from "../../store/channels.js";
 import { resets } from "../../store/connection.js";
+import { newItems } from "../../store/inbox.js";
 import { readPage } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { sidebarKeys } from "../../store/sidebar.js";
@@ -13,6 +14,7 @@ import { isBold } from "../shell/back.js";
 import { confirmed } from "../ui/dialog.js";
 import { counted } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
+import { mayPass } from "./actions.js";
 import { Card } from "./card.js";
 import { Cards, moreButton } from "./cards.js";
 import { wholeMessages } from "./shown.js";
@@ -54,7 +56,11 @@ function Conversation({ name: key }) {
   const [limit, setLimit] = useState(MESSAGES_PAGE);
   const { ids, hasMore, end } = useUnread(key, limit);
   // A message that has just arrived was not shown yet, so it stays unread.
-  const run = () => markRead(key, hasMore || !end ? newestOf(key) : end);
+  const run = async () => {
+    const upTo = hasMore || !end ? newestOf(key) : end;
+    const items = newItems.value.filter((item) => item.channel === key && item.id <= upTo && !item.edited);
+    if (await mayPass(items.filter((item) => !item.thread || item.broadcast), ids)) markRead(key, upTo);
+  };
   /** @type {Action[]} */
   const actions = [{ label: "Mark as read", icon: "check", key: "e", isMain: true, run }];
   const where = [

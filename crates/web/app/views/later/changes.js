@@ -11,7 +11,10 @@ import { attempt, toast } from "../ui/toast.js";
 import { chooseTime } from "./times.js";
 
 /** It also reads the list after a refusal, because the message may have gone out. @param {string} method @param {string} path @param {object} [body] */
-const write = (method, path, body) => call(method, `/v1/scheduled/${path}`, body).finally(loadScheduled);
+const write = (method, path, body) =>
+  call(method, `/v1/scheduled/${path}`, body).finally(loadScheduled).catch((error) => {
+    throw error.code === "scheduled_not_found" ? new Error("This message has been sent or deleted meanwhile.") : error;
+  });
 
 /** @param {string} id */
 export const cancel = (id) => attempt(write("DELETE", id));

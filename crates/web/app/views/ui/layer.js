@@ -9,14 +9,18 @@ import { overlay } from "../../store/router.js";
 
 export const isPhone = () => matchMedia("(max-width: 720px)").matches;
 
-/** A press on the edge, and a selection that ends outside, close nothing. @param {HTMLElement} element @param {() => void} close */
+const TEXT_FIELDS = "form :is(textarea, input:not([type=search], [type=checkbox], [type=radio]))";
+
+/** A press on the edge, and a selection that ends outside, close nothing. No click discards typed text. @param {HTMLElement} element @param {() => void} close */
 function closeOnClickBeside(element, close) {
   let isBeside = false;
+  let hasText = false;
+  element.addEventListener("input", ({ target }) => hasText ||= /** @type {Element} */ (target).matches(TEXT_FIELDS));
   element.addEventListener("pointerdown", ({ target, clientX: x, clientY: y }) => {
     const box = element.getBoundingClientRect();
     isBeside = target === element && (x < box.left || x > box.right || y < box.top || y > box.bottom);
   });
-  element.addEventListener("click", ({ target }) => target === element && isBeside && close());
+  element.addEventListener("click", ({ target }) => target === element && isBeside && !hasText && close());
 }
 
 /** @param {HTMLElement} element @param {() => void} close */

@@ -19,6 +19,7 @@ import {
 } from "./changes.js";
 import { History } from "./history.js";
 import { nameOf } from "./names.js";
+import { keptInBlock } from "./pasting.js";
 import { read } from "./read.js";
 import { schema } from "./schema.js";
 import { select, selectedIn, settle } from "./settle.js";
@@ -158,13 +159,17 @@ export class Editor {
   #insert(event, text, [from, to]) {
     if (event.defaultPrevented || !text || this.#isReadOnly) return;
     event.preventDefault();
-    this.#edit({ from, to, text });
+    this.#edit(keptInBlock(textOf(this.#view.state.doc), { from, to, text: withoutReturns(text) }));
   }
 
   /** @param {Edit} edit */
   #edit(edit) {
     this.#focus();
     this.#run((tr, namer) => replace(tr, { ...edit, text: withoutReturns(edit.text) }, namer));
+    if (!edit.text.includes("\n") || !this.#view.hasFocus()) return;
+    // After new lines before the caret's line, Chromium can report the right caret and still type at the old place.
+    getSelection()?.removeAllRanges();
+    this.#showSelection();
   }
 
   /** A listener that returns true keeps its event from ProseMirror. @returns {Record<string, (event: any) => unknown>} */
