@@ -2,20 +2,45 @@
 
 use super::harness::Cluster;
 use serde_json::Value;
-use std::io::{BufRead, BufReader, Write};
+use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
+/// The lines of a stream's body. A chunk of HTTP may end within a line.
+fn lines_at(gateway: SocketAddr, bearer: &str, path: &str, patience: Duration) -> impl Iterator<Item = String> + use<> {
+    let mut stream = TcpStream::connect(gateway).expect("a connection");
+    stream.set_read_timeout(Some(patience)).expect("a limit");
+    write!(stream, "GET {path} HTTP/1.1\r\nHost: test\r\nAuthorization: {bearer}\r\n\r\n").expect("sent");
+    let mut reader = BufReader::new(stream);
+    reader.by_ref().lines().map_while(Result::ok).take_while(|header| !header.is_empty()).for_each(drop);
+    let mut bytes = std::iter::from_fn(move || next_chunk(&mut reader)).flatten().peekable();
+    let mut lines = std::iter::from_fn(move || {
+        bytes.peek()?;
+        Some(String::from_utf8_lossy(&Vec::from_iter(bytes.by_ref().take_while(|byte| *byte != b'\n'))).into_owned())
+    });
+    assert!(lines.any(|line| line.starts_with("id: ")), "the stream has begun");
+    lines
+}
+
+fn next_chunk(reader: &mut impl BufRead) -> Option<Vec<u8>> {
+    let mut size = String::new();
+    reader.read_line(&mut size).ok()?;
+    let size = usize::from_str_radix(size.trim(), 16).ok().filter(|size| *size > 0)?;
+    let mut chunk = vec![0; size + "\r\n".len()];
+    reader.read_exact(&mut chunk).ok()?;
+    chunk.truncate(size);
+    Some(chunk)
+}
+
+fn data(line: &str) -> Option<Value> {
+    Some(serde_json::from_str(line.strip_prefix("data: ")?).expect("JSON"))
+}
+
 /// The signals of a stream for the client 1.
 pub fn signals(gateway: SocketAddr, token: &str) -> impl Iterator<Item = Value> + use<> {
-    let mut stream = TcpStream::connect(gateway).expect("a connection");
-    stream.set_read_timeout(Some(super::gate::WIDE)).expect("a limit");
-    write!(stream, "GET /v1/events?signals=1 HTTP/1.1\r\nHost: test\r\nAuthorization: {token}\r\n\r\n").expect("sent");
     // Keep-alives would let a missing signal wait for ever.
-    let mut lines = BufReader::new(stream).lines().map_while(Result::ok).take(200);
-    assert!(lines.any(|line| line.starts_with("id: ")), "the stream has begun");
-    let all = lines.filter_map(|line| serde_json::from_str::<Value>(line.strip_prefix("data: ")?).ok());
-    all.filter(|item| item["at"].is_null())
+    let lines = lines_at(gateway, token, "/v1/events?signals=1", super::gate::WIDE).take(200);
+    lines.filter_map(|line| data(&line)).filter(|item| item["at"].is_null())
 }
 
 /// The events from now on.
@@ -25,10 +50,5 @@ pub fn events(cluster: &Cluster, bearer: &str) -> impl Iterator<Item = Value> + 
 
 /// `path` may have a query.
 pub fn events_at(cluster: &Cluster, bearer: &str, path: &str) -> impl Iterator<Item = Value> + use<> {
-    let mut stream = TcpStream::connect(cluster.client_ports[0]).expect("a connection");
-    stream.set_read_timeout(Some(Duration::from_secs(60))).expect("a limit");
-    write!(stream, "GET {path} HTTP/1.1\r\nHost: test\r\nAuthorization: {bearer}\r\n\r\n").expect("sent");
-    let mut lines = BufReader::new(stream).lines().map_while(Result::ok);
-    assert!(lines.by_ref().any(|line| line.starts_with("id: ")), "the stream has begun");
-    lines.filter_map(|line| serde_json::from_str(line.strip_prefix("data: ")?).ok())
+    lines_at(cluster.client_ports[0], bearer, path, Duration::from_secs(60)).filter_map(|line| data(&line))
 }
