@@ -270,7 +270,7 @@ fn an_imported_person_is_awaited_greeted_and_removed() {
     operate(&cluster, "user disable ann").is(0, &[]);
     say(ada, "and now?");
     ada.wait_for(css("main .bar").showing("Was removed"));
-    ada.wait_for(css(&format!("{COMPOSER}[readonly]")));
+    ada.wait_for(css(&format!("{COMPOSER}[aria-readonly=true]")));
     picture_in_each_look(ada, "removed-partner");
 }
 
