@@ -1,4 +1,4 @@
-//! Ends a person's access. An admin, a guest's date and the company's directory all use [`end_access`].
+//! Ends a person's access. An admin, a guest's date and the company's directory all use `end_access`.
 //!
 //! Messages, files and memberships of conversations stay. A new password link enables the account again, without its role.
 

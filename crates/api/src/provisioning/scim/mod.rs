@@ -1,6 +1,6 @@
 //! SCIM 2.0 (RFC 7643 and RFC 7644), with which a company's directory manages people and groups.
 //!
-//! A resource is JSON. [`schema`] gives it one spelling, [`patch`] changes it, and [`users`] and [`groups`] store it.
+//! A resource is JSON. `schema` gives it one spelling, `patch` changes it, and `users` and `groups` store it.
 //! An attribute that the schema lacks is ignored, because directories send many.
 
 mod filter;
