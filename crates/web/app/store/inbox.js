@@ -66,13 +66,16 @@ export const inboxItems = computed(() => [
   ...newItems.value,
 ]);
 
-/** Followed threads and "all messages" put no number beside their channel. */
+/** Followed threads and "all messages" put no number beside their channel. @param {{ reason: string }} item */
+export const isCounted = ({ reason }) => reason !== "reply" && reason !== "channel";
+
+/** Whether the conversation itself shows an item, and not only its thread. @param {NewItem} item @param {string} key */
+export const isShownIn = ({ channel, thread, broadcast }, key) => channel === key && (!thread || Boolean(broadcast));
+
 const counts = computed(() => {
   /** @type {Map<string, number>} */
   const all = new Map();
-  for (const { channel, reason } of newItems.value) {
-    if (reason !== "reply" && reason !== "channel") all.set(channel, (all.get(channel) ?? 0) + 1);
-  }
+  for (const { channel } of newItems.value.filter(isCounted)) all.set(channel, (all.get(channel) ?? 0) + 1);
   return all;
 });
 
@@ -125,7 +128,7 @@ export async function skipUnread(key, isKnown = false) {
   const newest = unread.peek(key)?.newest;
   if (!newest || newest <= readUpTo(key)) return;
   if (isShared()) await loadInbox();
-  const isShown = (/** @type {NewItem} */ one) => one.channel === key && (!one.thread || Boolean(one.broadcast));
+  const isShown = (/** @type {NewItem} */ one) => isShownIn(one, key);
   const first = newItems.value.findLast((one) => isShown(one) && !one.edited)?.id;
   if (!mayBeCut(isShown)) markRead(key, first && first <= newest ? justBefore(first) : newest);
 }

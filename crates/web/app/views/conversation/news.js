@@ -2,13 +2,14 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { isCounted } from "../../store/inbox.js";
 import { channelPath } from "../../store/router.js";
 import { counted } from "./words.js";
 /** @import { NewItem } from "../../api/types.js" */
 /** @import { Reader } from "./reader.js" */
 
 /** These items put a number beside their conversation. The newest comes first. @param {Reader} reader */
-const countedItems = ({ marker }) => marker.items.filter(({ reason }) => reason !== "reply" && reason !== "channel");
+const countedItems = ({ marker }) => marker.items.filter(isCounted);
 
 /** @param {NewItem} item */
 const isHidden = ({ thread, broadcast }) => Boolean(thread) && !broadcast;

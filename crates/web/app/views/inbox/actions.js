@@ -1,6 +1,6 @@
 // The actions on a card's messages: save, remind, and done.
 
-import { markDone } from "../../store/inbox.js";
+import { isCounted, markDone } from "../../store/inbox.js";
 import { isSaved, later, remind, reminderOf, setSaved } from "../../store/later.js";
 import { readThrough } from "../../store/read-through.js";
 import { chooseTime } from "../later/times.js";
@@ -18,9 +18,7 @@ import { attempt, toast } from "../ui/toast.js";
  * @param {string[]} shown
  */
 export function mayPass(items, shown) {
-  const { length } = items.filter(({ id, reason }) =>
-    reason !== "reply" && reason !== "channel" && !shown.includes(id)
-  );
+  const { length } = items.filter((item) => isCounted(item) && !shown.includes(item.id));
   const text = `This also takes ${counted(length, "message")} out of your inbox that the card does not show.`;
   return !length || confirmed({ title: "Mark as read?", text, action: "Mark as read", isCautious: true });
 }

@@ -5,7 +5,7 @@ import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { iconOf, labelOf, titleOf } from "../../store/channels.js";
 import { resets } from "../../store/connection.js";
-import { newItems } from "../../store/inbox.js";
+import { isShownIn, newItems } from "../../store/inbox.js";
 import { readPage } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { sidebarKeys } from "../../store/sidebar.js";
@@ -58,8 +58,8 @@ function Conversation({ name: key }) {
   // A message that has just arrived was not shown yet, so it stays unread.
   const run = async () => {
     const upTo = hasMore || !end ? newestOf(key) : end;
-    const items = newItems.value.filter((item) => item.channel === key && item.id <= upTo && !item.edited);
-    if (await mayPass(items.filter((item) => !item.thread || item.broadcast), ids)) markRead(key, upTo);
+    const items = newItems.value.filter((item) => isShownIn(item, key) && item.id <= upTo && !item.edited);
+    if (await mayPass(items, ids)) markRead(key, upTo);
   };
   /** @type {Action[]} */
   const actions = [{ label: "Mark as read", icon: "check", key: "e", isMain: true, run }];
