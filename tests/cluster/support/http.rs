@@ -186,16 +186,19 @@ fn read_body(stream: &mut BufReader<TcpStream>, reply: &Reply) -> Result<Vec<u8>
     Ok(body)
 }
 
+/// `None` for the empty chunk that ends a body.
+pub(super) fn read_chunk(stream: &mut BufReader<TcpStream>) -> Result<Option<Vec<u8>>> {
+    let length = usize::from_str_radix(&read_line(stream)?, 16).map_err(|_| malformed("chunk"))?;
+    let mut chunk = vec![0; length];
+    stream.read_exact(&mut chunk)?;
+    read_line(stream)?;
+    Ok((length > 0).then_some(chunk))
+}
+
 fn read_chunks(stream: &mut BufReader<TcpStream>) -> Result<Vec<u8>> {
     let mut body = Vec::new();
-    loop {
-        let length = usize::from_str_radix(&read_line(stream)?, 16).map_err(|_| malformed("chunk"))?;
-        let start = body.len();
-        body.resize(start + length, 0);
-        stream.read_exact(&mut body[start..])?;
-        read_line(stream)?;
-        if length == 0 {
-            return Ok(body);
-        }
+    while let Some(chunk) = read_chunk(stream)? {
+        body.extend(chunk);
     }
+    Ok(body)
 }

@@ -1,6 +1,7 @@
 //! Readers of a gateway's event streams.
 
 use super::harness::Cluster;
+use super::http::read_chunk;
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpStream};
@@ -13,23 +14,13 @@ fn lines_at(gateway: SocketAddr, bearer: &str, path: &str, patience: Duration) -
     write!(stream, "GET {path} HTTP/1.1\r\nHost: test\r\nAuthorization: {bearer}\r\n\r\n").expect("sent");
     let mut reader = BufReader::new(stream);
     reader.by_ref().lines().map_while(Result::ok).take_while(|header| !header.is_empty()).for_each(drop);
-    let mut bytes = std::iter::from_fn(move || next_chunk(&mut reader)).flatten().peekable();
+    let mut bytes = std::iter::from_fn(move || read_chunk(&mut reader).ok()?).flatten().peekable();
     let mut lines = std::iter::from_fn(move || {
         bytes.peek()?;
         Some(String::from_utf8_lossy(&Vec::from_iter(bytes.by_ref().take_while(|byte| *byte != b'\n'))).into_owned())
     });
     assert!(lines.any(|line| line.starts_with("id: ")), "the stream has begun");
     lines
-}
-
-fn next_chunk(reader: &mut impl BufRead) -> Option<Vec<u8>> {
-    let mut size = String::new();
-    reader.read_line(&mut size).ok()?;
-    let size = usize::from_str_radix(size.trim(), 16).ok().filter(|size| *size > 0)?;
-    let mut chunk = vec![0; size + "\r\n".len()];
-    reader.read_exact(&mut chunk).ok()?;
-    chunk.truncate(size);
-    Some(chunk)
 }
 
 fn data(line: &str) -> Option<Value> {
