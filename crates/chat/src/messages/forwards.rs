@@ -6,7 +6,7 @@ use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, damaged};
 use crate::table::{blocks, notes};
-use crate::types::names::UserName;
+use crate::types::names::{TEXT_CHARS_MAX, Text, UserName};
 use crate::types::notes::{Forward, Note};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -31,21 +31,29 @@ pub(crate) fn with_copy<'t>(store: &Overlay<'_>, id: Timestamp, text: &'t str, n
     Ok([text, stored(store, id)?.text.as_str()].join("\n\n").into())
 }
 
+/// A copy holds no other copy, so the inner one becomes a quote. Its end is cut if both are too long.
+fn with_quote(comment: Text, inner: &Forward) -> Text {
+    let both = format!("{comment}\n> @{}: {}", inner.user, inner.text.as_str().replace('\n', "\n> "));
+    Text::new(&String::from_iter(both.chars().take(TEXT_CHARS_MAX))).unwrap_or(comment)
+}
+
 /// Copies a message that the user may read. A forward without a comment passes its own copy on.
 pub(super) fn copy(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<Forward, Failure> {
     let block = Reader::user(user).require_message(store, id)?;
     let notes = notes::of(store, &block.channel, id)?;
     require(!notes::is_deleted(&notes), Refusal::MessageDeleted(id))?;
     let message = blocks::read_at(store, &block, id)?;
-    if notes.contains(&Note::HasForward) && message.text.as_str() == NO_COMMENT {
-        return Ok(stored(store, id)?);
-    }
+    let text = match notes.contains(&Note::HasForward).then(|| stored(store, id)).transpose()? {
+        Some(inner) if message.text.as_str() == NO_COMMENT => return Ok(inner),
+        Some(inner) => with_quote(message.text, &inner),
+        None => message.text,
+    };
     Ok(Forward {
         id,
         channel: Some(message.channel).filter(|channel| !channel.is_private()),
         user: message.user,
         posted_at: notes::posted_at(id, &notes),
-        text: message.text,
+        text,
         file_count: notes::files(&notes).len().try_into().unwrap_or(u32::MAX),
     })
 }

@@ -56,3 +56,13 @@ fn a_deletion_and_an_expiry_remove_the_picture_and_the_copy() {
     cluster.expire_at(cluster.at);
     assert_eq!(cluster.count(b'G'), before);
 }
+
+#[test]
+fn the_forward_of_a_comment_quotes_what_it_comments_on() {
+    let mut cluster = Cluster::team(11);
+    let source = post(&mut cluster, "ada", "one\ntwo", Vec::new());
+    let first = post(&mut cluster, "bob", "see", vec![PostPart::Forward(source)]);
+    let second = post(&mut cluster, "eve", NO_COMMENT, vec![PostPart::Forward(first)]);
+    let notes = cluster.shown(second).1;
+    assert!(matches!(&notes[..], [Note::Forward(copy)] if copy.text == text("see\n> @ada: one\n> two")), "{notes:?}");
+}
