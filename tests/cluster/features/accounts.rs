@@ -1,6 +1,6 @@
 //! Accounts on real processes: sign-in and revoked tokens. `rights.rs` tests the permissions of every route.
 
-use crate::support::accounts::{closed, operator};
+use crate::support::accounts::{Person, closed, operator};
 use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
 use crate::support::http::Request;
 use serde_json::{Value, json};
@@ -107,4 +107,17 @@ fn the_session_of_an_account_allows_edits_in_an_open_cluster() {
     let bearer = format!("Bearer {}", made["token"].as_str().expect("a token"));
     let session = cluster.insist(&Request::new("GET", "/v1/session").with("Authorization", &bearer)).json;
     assert_eq!((&session["cluster"], &session["edits"]), (&json!("open"), &json!(true)));
+}
+
+#[test]
+fn a_new_webhook_counts_as_never_used() {
+    let (cluster, tokens) = closed(SMALL);
+    let ada = Person(&cluster, &tokens["admin"]);
+    ada.posts("general", &json!({ "text": "hello" }));
+    ada.does("POST", "/v1/webhooks", &json!({ "channel": "general" }));
+    let listed = ada.does("GET", "/v1/webhooks", &Value::Null);
+    assert_eq!(
+        (listed["webhooks"][0]["channel"].as_str(), listed["webhooks"][0]["used_at"].as_str()),
+        (Some("general"), None)
+    );
 }

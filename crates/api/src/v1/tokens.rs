@@ -120,9 +120,9 @@ impl Call for Create {
     }
 }
 
-/// Whether the cluster has this token. False after a repeated request, and also if the lookup fails.
+/// Whether the cluster has this token. False after a repeated request, and also if the lookup fails. It is no use of the token.
 pub async fn is_stored(context: &Context<'_>, hash: TokenHash) -> bool {
-    context.api.service.token(hash).await.is_ok()
+    context.api.service.valid_token(hash).await.is_ok()
 }
 
 parameters! {
