@@ -64,7 +64,7 @@ enum SetCommand {
         #[arg(long, conflicts_with = "url")]
         off: bool,
     },
-    /// Let pushes and apps reach these hosts, although they are private or have no TLS
+    /// Let pushes, apps and link previews reach these hosts, although they are private or have no TLS
     AllowedHosts {
         /// The whole list. Any user can then make the server post to them
         #[arg(value_name = "HOST:PORT", required_unless_present = "off", value_delimiter = ',', value_parser = host)]
@@ -102,8 +102,8 @@ pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode
         Some(SetCommand::Ping { url, .. }) => team.set_ping(url).await?,
         Some(SetCommand::AllowedHosts { hosts, .. }) => {
             let sentence = match hosts.join(", ").as_str() {
-                "" => "Pushes and apps may reach only public hosts now".to_owned(),
-                all => format!("Pushes and apps may now reach {all}"),
+                "" => "Pushes, apps and link previews may reach only public hosts now".to_owned(),
+                all => format!("Pushes, apps and link previews may now reach {all}"),
             };
             team.change(ALLOWED_HOSTS, sentence, |settings| settings.allowed_hosts.clone_from(&hosts)).await?;
         }
