@@ -3,7 +3,8 @@
 #   docker compose -f docker/compose.yaml up --build --detach
 #
 # Clients: ports 8080 and 8081 of this machine's loopback interface. LOCKSTEP_PUBLISH (an address), LOCKSTEP_PORT_1 and
-# LOCKSTEP_PORT_2 change that, LOCKSTEP_IMAGE the image's name.
+# LOCKSTEP_PORT_2 change that, LOCKSTEP_IMAGE the image's name. Calls: ports 8443 and 8444 (LOCKSTEP_CALL_PORT_1 and _2), at the
+# address LOCKSTEP_CALL_HOST.
 #
 # With Prometheus, its alerts (watch/alerts.yaml), and a dashboard in Grafana:
 #
@@ -85,14 +86,22 @@ services:
     <<: *process
     command: [gateway, --config, /config/gateway-1.toml]
     volumes: ["./config:/config:ro", "secret:/secret:ro", "gateway-1:/data"]
-    ports: ["${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_PORT_1:-8080}:8080"]
+    ports:
+      - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_PORT_1:-8080}:8080"
+      - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_CALL_PORT_1:-8443}:8443/udp"
+      - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_CALL_PORT_1:-8443}:8443/tcp"
+    environment: {LOCKSTEP__CALLS__ADDRESSES: "${LOCKSTEP_CALL_HOST:-127.0.0.1}:${LOCKSTEP_CALL_PORT_1:-8443}"}
     healthcheck: {<<: *health, test: [CMD, lockstep, health, --config, /config/gateway-1.toml]}
 
   gateway-2:
     <<: *process
     command: [gateway, --config, /config/gateway-2.toml]
     volumes: ["./config:/config:ro", "secret:/secret:ro", "gateway-2:/data"]
-    ports: ["${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_PORT_2:-8081}:8080"]
+    ports:
+      - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_PORT_2:-8081}:8080"
+      - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_CALL_PORT_2:-8444}:8443/udp"
+      - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_CALL_PORT_2:-8444}:8443/tcp"
+    environment: {LOCKSTEP__CALLS__ADDRESSES: "${LOCKSTEP_CALL_HOST:-127.0.0.1}:${LOCKSTEP_CALL_PORT_2:-8444}"}
     healthcheck: {<<: *health, test: [CMD, lockstep, health, --config, /config/gateway-2.toml]}
 
   # The line with long-term support: fixes until July 2027. Take the newest v3.13.

@@ -16,6 +16,7 @@ use lockstep_api::jobs::watch::Watch;
 use lockstep_api::jobs::watch::outage::Contacts;
 use lockstep_api::jobs::{self, certificate, retention};
 use lockstep_api::limits::request::ClientLimits;
+use lockstep_api::media::{self, addresses::CallPort};
 use lockstep_api::parse::names::fresh_key;
 use lockstep_api::provisioning::ldap;
 use lockstep_api::server::listener as client_server;
@@ -68,6 +69,7 @@ pub struct GatewayPlan {
     pub team_name: Option<TeamName>,
     /// The folder of `lockstep serve`, which keeps copies of the ordered certificate and of the admins' addresses.
     pub folder: Option<Folder>,
+    pub calls: CallPort,
 }
 
 /// Runs a gateway until a signal arrives or its witness is removed. Needs an actix system. `site` builds the client port
@@ -163,6 +165,7 @@ pub(crate) fn start(
     site.api.proxies.log();
     let server =
         client_server::serve(listener, site, tls.clone(), on_thread).map_err(|error| format!("{listen}: {error}"))?;
+    actix_rt::spawn(media::host::run(api.clone().into_inner(), holder.clone(), plan.calls.clone()));
     actix_rt::spawn(watch(api.clone().into_inner(), plan.clone()));
     if let (Some((wanted, listen)), Some(challenges), Some(tls)) = (plan.acme.clone(), challenges, tls) {
         certificate::port::serve(challenges, api.clone()).map_err(|error| format!("{listen}: {error}"))?;
@@ -194,6 +197,12 @@ async fn watch(api: Arc<ClientApi>, GatewayPlan { name, team_name, folder, .. }:
     };
     let watch = Watch { api: &api, gateway: &name, team_name, keep: &keep };
     tokio::join!(watch.run(), jobs::bucket::run(&api.service, &name), ldap::run(&api.service, &name));
+}
+
+pub fn call_port(settings: &Settings) -> CallPort {
+    let urls = settings.machine_url().into_iter().chain([settings.gateway_url()]);
+    let hosts = urls.filter_map(|url| Some(url::Url::parse(&url).ok()?.host_str()?.to_owned()));
+    CallPort { listen: settings.calls_listen(), given: settings.calls.addresses.clone(), hosts: hosts.collect() }
 }
 
 pub fn team_name(settings: &Settings) -> Option<TeamName> {

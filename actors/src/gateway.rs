@@ -412,8 +412,12 @@ impl Shared {
 
     /// Asks the primary once, and waits for none.
     async fn ask_primary<T>(self: Rc<Self>, ask: impl FnOnce(&dyn NodePort, &Address) -> NodeFuture<T>) -> Option<T> {
-        let primary = self.target.borrow().as_ref()?.address.clone();
-        timeout(SIGNAL_WAIT + PROBE_TIMEOUT, ask(&*self.port, &primary)).await.ok()?.ok()
+        let mut target = self.target.subscribe();
+        let primary = target.borrow().clone()?;
+        tokio::select! {
+            answer = timeout(SIGNAL_WAIT + PROBE_TIMEOUT, ask(&*self.port, &primary.address)) => answer.ok()?.ok(),
+            () = deposed(&mut target, &primary) => None,
+        }
     }
 
     /// Asks the primary. If no primary answers, uses the node with the latest view and the fullest record of it.

@@ -48,6 +48,11 @@ secrets:
   peerTls: "" # With the keys tls.crt, tls.key and ca.crt.
   files: "" # Each key becomes a file in /etc/lockstep/files, for settings such as mail.password_file.
 
+calls:
+  # With a port such as 8443, each gateway takes it on its host, for UDP and TCP. Browsers are told the host's address,
+  # unless settings.calls.addresses lists others. 0: calls reach no gateway from outside.
+  hostPort: 0
+
 service:
   type: ClusterIP
   annotations: {}

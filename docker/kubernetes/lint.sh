@@ -28,7 +28,7 @@ helm lint --quiet --strict "${chart[@]}" --set metrics.podMonitor=true,metrics.l
   helm template lockstep docker/chart --set url=https://chat.example.com,image.repository=lockstep
   helm template chat "${chart[@]}" --set 'hold=true,secrets.cluster=a,secrets.peerTls=b,image.pullSecrets={c}' \
     --set ingress.className=d,nodes.storage.className=e,nodes.podAnnotations.f=g,nodes.nodeSelector.h=i \
-    --set bucket.address=s3://j,bucket.region=k,bucket.secret=l
+    --set bucket.address=s3://j,bucket.region=k,bucket.secret=l,calls.hostPort=8443
   helm template small "${chart[@]}" --set nodes.replicas=1,gateways.replicas=1,backup.enabled=false,ingress.enabled=false
 } >"$manifests"
 kubernetes-validate --quiet --strict --kubernetes-version 1.34 "$manifests"

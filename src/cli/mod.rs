@@ -70,6 +70,9 @@ enum Command {
     /// The earlier name of `service install --folder`
     #[command(hide = true)]
     Install(install::Arguments),
+    /// Forward the media of calls. A gateway starts this process
+    #[command(hide = true)]
+    Media { listen: std::net::SocketAddr },
     /// Run a data node
     Node(process::Arguments),
     /// Run a gateway, and its witness if the settings define one
@@ -211,6 +214,7 @@ fn run(command: Command) -> Result<ExitCode, Failure> {
         Command::Drill(arguments) => Ok(drill::run(&arguments)),
         Command::Init(arguments) => init::run(&arguments),
         Command::Install(arguments) => install::run(&arguments),
+        Command::Media { listen } => process::media(listen),
         Command::Node(arguments) => process::node(&arguments),
         Command::Gateway(arguments) => process::gateway(&arguments),
         Command::Health(arguments) => health::run(&arguments),

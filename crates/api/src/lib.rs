@@ -12,6 +12,7 @@
 //! | [`v1`] | the calls, one file for each feature, and their list |
 //! | [`jobs`] | work without a request |
 //! | [`call`] | the trait of a call, routes, and the OpenAPI document |
+//! | [`media`] | the server of calls, and the way to it |
 //! | [`http`] | the caller, cookies and body of a request |
 //! | [`state`] | the state that all requests share |
 //! | [`upkeep`] | the team's settings, its backups, its machines and their problems |
@@ -34,6 +35,7 @@ pub mod http;
 pub mod jobs;
 pub mod json;
 pub mod limits;
+pub mod media;
 pub mod outgoing;
 pub mod parse;
 pub mod provisioning;

@@ -14,6 +14,7 @@ use crate::limits::quotas::Quotas;
 use crate::limits::rate::RequestRate;
 use crate::limits::request::ClientLimits;
 use crate::limits::table;
+use crate::media::Media;
 use crate::outgoing::Outgoing;
 use crate::service::ClientService;
 use crate::service::tokens::SessionLimits;
@@ -58,8 +59,11 @@ pub struct ClientApi {
     /// The hosts from which browsers are sent to `url`. Set when `url` has a certificate, which proves its DNS.
     pub former_hosts: OnceLock<Vec<String>>,
     pub signals: Signals,
+    pub media: Media,
     pub outgoing: Outgoing,
     pub watched: Watched,
+    /// For joining calls, and for rings.
+    pub call_quotas: Quotas<UserName>,
     /// For adding and testing devices.
     pub device_quotas: Quotas<UserName>,
     /// For the steps of single sign-on, by the client's address.
@@ -111,7 +115,9 @@ impl ClientApi {
             tickets: Tickets::new(&options.secret),
             seals: Seals::new(&options.secret),
             signals: Signals::default(),
+            media: Media::default(),
             outgoing,
+            call_quotas: Quotas::new(table::CALLS),
             device_quotas: Quotas::new(table::DEVICES),
             watched: Watched::default(),
             sign_on_quotas: Quotas::new(table::SIGN_ONS),

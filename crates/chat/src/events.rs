@@ -121,6 +121,11 @@ impl Subject {
                 notes.retain(|note| !matches!(note, Note::Extras(_) | Note::Preview(_)));
             }
             message.starred_by.clear();
+            for note in notes.iter_mut() {
+                if let Note::Call(call) = note {
+                    call.hide_after(event.at);
+                }
+            }
             notes.retain(|note| !matches!(note, Note::Reactions(_) | Note::HasReactions | Note::Replies { .. }));
         }
         self
@@ -195,7 +200,8 @@ impl<'k> Subjects<'k> {
             | Change::MessageEdited { id, .. }
             | Change::MessageDeleted { id, .. }
             | Change::MessageReacted { id, .. }
-            | Change::PreviewChanged { id, .. } => {
+            | Change::PreviewChanged { id, .. }
+            | Change::CallChanged { id, .. } => {
                 let Ok(NotedMessage { message, notes }) = export::read(self.kv, &ReadMessage { id: *id })? else {
                     return Ok(None);
                 };

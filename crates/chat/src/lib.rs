@@ -19,7 +19,7 @@
 //!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`emoji`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
 //! 4. Features that find something: [`inbox`], [`alerts`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
-//! 5. Whole messages: [`previews`], [`messages`], [`later`], [`imports`], [`retention`], [`erasure`].
+//! 5. Whole messages: [`previews`], [`calls`], [`messages`], [`later`], [`imports`], [`retention`], [`erasure`].
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`events`].
 //!
 //! So a feature can lie below `messages` and still answer with messages. It returns a `ChangedMessage` or a
@@ -35,6 +35,7 @@ pub mod access;
 pub mod accounts;
 pub mod alerts;
 pub mod apps;
+pub mod calls;
 pub mod channels;
 pub mod directory;
 pub mod drafts;

@@ -40,6 +40,7 @@ const FORMS: &[(&str, Form)] = &[
     ("outgoing.allowed_hosts", Form::Addresses),
     ("*.listen", Form::Listen),
     ("*.address", Form::Address),
+    ("calls.addresses", Form::Addresses),
     ("cluster.seeds", Form::Addresses),
     ("gateway.data_nodes", Form::Addresses),
     ("gateway.allowed_origins", Form::Origins),

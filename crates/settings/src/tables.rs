@@ -268,6 +268,15 @@ pub struct OutgoingSettings {
     pub preview_any_host: bool,
 }
 
+/// The `[calls]` table: a gateway's port for calls.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CallSettings {
+    /// [`Settings::calls_listen`] parses it.
+    pub listen: String,
+    pub addresses: Vec<String>,
+}
+
 /// The `[witness]` table: a gateway's vote.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -326,6 +335,7 @@ pub struct Settings {
     pub acme: super::AcmeSettings,
     pub backup: super::BackupSettings,
     pub metrics: MetricsSettings,
+    pub calls: CallSettings,
     pub logger: LoggerSettings,
     /// Problems that do not prevent the start. [`Settings::load`] prints them.
     #[serde(skip)]

@@ -98,6 +98,13 @@ impl Settings {
         if own.is_empty() { self.seeds() } else { sorted(own) }
     }
 
+    /// Behind a proxy, the client port may be local although people come from far away.
+    pub fn calls_listen(&self) -> SocketAddr {
+        let is_public = lockstep_net::forms::public_name(&self.gateway.url).is_some();
+        let ip = if is_public { std::net::Ipv6Addr::UNSPECIFIED.into() } else { self.gateway.listen.ip() };
+        self.calls.listen.parse().unwrap_or(SocketAddr::new(ip, 8443))
+    }
+
     pub fn metrics_listen(&self) -> Option<SocketAddr> {
         self.metrics.listen.parse().ok() // After validation, only an empty text fails to parse.
     }

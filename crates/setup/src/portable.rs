@@ -8,10 +8,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The beginnings of the keys that each machine sets for itself.
-const OWN: [&str; 9] = [
+const OWN: [&str; 10] = [
     "node.",
     "witness.",
     "metrics.",
+    "calls.",
     "backup.dir",
     "cluster.secret_file",
     "cluster.tls_",

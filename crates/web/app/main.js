@@ -2,6 +2,7 @@
 
 import { registerWorker } from "./install/register.js";
 import { h, render } from "./lib/dom.js";
+import { startCalls } from "./store/calls.js";
 import { route } from "./store/router.js";
 import { confirmed, isShared, session, sessionPosition } from "./store/session.js";
 import { startStore } from "./store/start.js";
@@ -19,6 +20,7 @@ function tellTimeZone() {
 
 function start() {
   startStore(import.meta.url.split("/").at(-2) ?? "");
+  startCalls();
   render(h(App), document.body);
   keepTitle();
   showNotices();

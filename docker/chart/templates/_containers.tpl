@@ -52,6 +52,10 @@ containers:
     {{- $shared | nindent 4 }}
     ports:
       - {name: http, containerPort: 8080}
+      {{- with .Values.calls.hostPort }}
+      - {name: calls-udp, containerPort: 8443, hostPort: {{ . }}, protocol: UDP}
+      - {name: calls-tcp, containerPort: 8443, hostPort: {{ . }}, protocol: TCP}
+      {{- end }}
       - {name: peers, containerPort: 7101}
       - {name: metrics, containerPort: 7201}
     livenessProbe: {httpGet: {path: /healthz, port: http}, timeoutSeconds: 5, failureThreshold: 6}

@@ -62,6 +62,10 @@ env:
   - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
   - {name: NUMBER, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
   - {name: LOCKSTEP__METRICS__LISTEN, value: "0.0.0.0:7201"}
+  {{- if and (eq $component "gateway") $root.Values.calls.hostPort (not (dig "calls" "addresses" "" $root.Values.settings)) }}
+  - {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
+  - {name: LOCKSTEP__CALLS__ADDRESSES, value: "$(HOST_IP):{{ $root.Values.calls.hostPort }}"}
+  {{- end }}
   {{- if eq $component "node" }}
   - {name: LOCKSTEP__NODE__ID, value: "$(NUMBER)"}
   - {name: LOCKSTEP__NODE__DATA_DIR, value: /data/node}

@@ -60,6 +60,12 @@ pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
     Ok(exit_code(stopped.map_err(Failure::new)?))
 }
 
+/// Runs the media process of a gateway, until that gateway ends.
+pub fn media(listen: std::net::SocketAddr) -> Result<ExitCode, Failure> {
+    lockstep_media::process::run(listen).map_err(|error| Failure::new(format!("the media process ends: {error}")))?;
+    Ok(ExitCode::SUCCESS)
+}
+
 /// Builds the client port, and starts the backups, which need the commands' client of the peer ports.
 pub fn site(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing: OutgoingOptions, config: &Path) -> Site {
     let api = gateway::client_api(handle, settings, outgoing);
@@ -126,6 +132,7 @@ pub fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
         acme: settings.acme(),
         former_hosts: settings.former_hosts(),
         team_name: gateway::team_name(settings),
+        calls: gateway::call_port(settings),
         folder: None,
     })
 }

@@ -53,7 +53,8 @@ impl Cluster {
         let ports = published.iter().zip(1..).map(|(at, n)| (format!("LOCKSTEP_PORT_{n}"), at.port().to_string()));
         let own = [(IMAGE_VARIABLE, image.as_str()), ("COMPOSE_PROJECT_NAME", &project)];
         let own = own.map(|(name, value)| (name.to_owned(), value.to_owned()));
-        let variables = own.into_iter().chain(ports).collect();
+        let call_ports = [1, 2].map(|n| (format!("LOCKSTEP_CALL_PORT_{n}"), gate::free_address().port().to_string()));
+        let variables = own.into_iter().chain(ports).chain(call_ports).collect();
         let mut cluster = Self { project, variables, client_ports: Vec::new(), published, folder, _turn: turn };
         cluster.copy_files();
         cluster.fix_addresses();

@@ -5,6 +5,7 @@ mod apps;
 mod attributes;
 mod backups;
 mod basic_calls;
+mod calls;
 mod client_port;
 mod commands;
 mod demo;

@@ -5,6 +5,7 @@
 
 use super::rights::asked;
 use crate::support::accounts::{Person, add_user, closed, operate, operator};
+use crate::support::callers::{CALL_SETTINGS, Dial};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, Plan, SMALL};
 use crate::support::http::Request;
@@ -68,6 +69,7 @@ fn fill(owner: &Person<'_>, site: &WebSite, channel: &str, mark: &str) -> (Strin
     owner.does("PUT", &format!("/v1/messages/{id}/reminder"), &json!({ "at": in_seconds(3_600) }));
     owner.does("POST", &format!("/v1/channels/{channel}/scheduled"), &json!({ "text": mark, "at": in_seconds(3_600) }));
     owner.does("PUT", &format!("/v1/channels/{channel}/draft"), &json!({ "text": mark, "thread": id }));
+    Dial { gateway: 0, bearer: owner.1, channel, mark: 0 }.join(owner.0);
     let has_preview =
         || !owner.does("GET", &format!("/v1/messages/{id}"), &Value::Null)["message"]["preview"].is_null();
     eventually("the preview", || has_preview().then_some(()));
@@ -77,7 +79,8 @@ fn fill(owner: &Person<'_>, site: &WebSite, channel: &str, mark: &str) -> (Strin
 impl World {
     fn new() -> Self {
         let site = WebSite::start();
-        let (cluster, tokens) = closed(Plan { settings: site.settings(), ..SMALL });
+        let (cluster, tokens) =
+            closed(Plan { settings: format!("{CALL_SETTINGS}{}", site.settings()).leak(), ..SMALL });
         let (user, group) = (format!("{PEOPLE}-user"), format!("{PEOPLE}-group"));
         let token = format!("Bearer {}", add_user(&cluster, &user));
         let (owner, admin) = (Person(&cluster, &token), Person(&cluster, &tokens["admin"]));
@@ -90,6 +93,7 @@ impl World {
         owner.does("PATCH", &format!("/v1/channels/{channel}"), &json!({ "name": "alias" }));
         admin.does("PATCH", "/v1/team", &json!({ "default_channels": [channel] }));
         admin.does("PATCH", "/v1/team", &json!({ "link_previews": true }));
+        admin.does("PATCH", "/v1/team", &json!({ "calls": "built_in" }));
         owner.does("PUT", "/v1/emoji/party/alias", &json!({ "of": "tada" }));
         admin.does("POST", "/v1/groups", &json!({ "handle": group, "add": [user, "gus"], "channels": [channel] }));
         let picture =

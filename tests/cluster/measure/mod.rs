@@ -3,6 +3,7 @@
 //! The benchmarks are ignored by default. They print their figures, and assert none.
 
 mod bench;
+mod calls;
 mod company;
 mod failover;
 mod import_export;

@@ -2,6 +2,7 @@
 //!
 //! These tests need root: `cargo test --workspace --test cluster -- --ignored servers::`.
 
+mod calls;
 mod certificates;
 mod first_year;
 mod floating_address;

@@ -7,8 +7,9 @@
 //! `axe.min.js`, so install it with `--no-deps`.
 
 use super::browser::{Browser, LAPTOP, Look, PHONE};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::process::Command;
+use std::sync::LazyLock;
 
 pub const LOOKS: [Look; 4] = [LAPTOP, Look { is_dark: true, ..PHONE }, Look { is_dark: true, ..LAPTOP }, PHONE];
 
@@ -37,16 +38,24 @@ fn axe_source() -> String {
 
 pub struct Audit {
     pub browser: Browser,
-    axe: String,
     /// The number of checks so far, which chooses the next look.
     pub checks: usize,
     faults: Vec<String>,
 }
 
+/// The list of faults that axe finds on the page as it is.
+pub fn faults_of(browser: &mut Browser) -> Value {
+    static SOURCE: LazyLock<String> = LazyLock::new(axe_source);
+    if browser.run("return !window.axe") == true {
+        browser.run(&SOURCE);
+    }
+    browser.run(RUN)
+}
+
 impl Audit {
     pub fn start() -> Self {
         let checks = std::env::var("LOCKSTEP_AXE_SHIFT").map_or(0, |shift| shift.parse().expect("a number"));
-        Self { browser: Browser::start(LAPTOP), axe: axe_source(), checks, faults: Vec::new() }
+        Self { browser: Browser::start(LAPTOP), checks, faults: Vec::new() }
     }
 
     pub fn finish(self) {
@@ -62,10 +71,7 @@ impl Audit {
             self.browser.until(script, &format!("{TOOLS}\n{script}; return true"));
         }
         self.browser.until(selector, &format!("{TOOLS}\nreturn one({}) !== null", json!(selector)));
-        if self.browser.run("return !window.axe") == true {
-            self.browser.run(&self.axe);
-        }
-        let found = self.browser.run(RUN);
+        let found = faults_of(&mut self.browser);
         let found = found.as_array().expect("a list").iter();
         self.faults.extend(found.map(|fault| format!("{scripts:?} {selector} {look:?}: {fault}")));
     }

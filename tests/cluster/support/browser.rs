@@ -60,10 +60,16 @@ pub struct Browser {
 
 impl Browser {
     pub fn start(look: Look) -> Self {
+        Self::start_with(look, &[])
+    }
+
+    /// `more` are further arguments of Chromium.
+    pub fn start_with(look: Look, more: &[&str]) -> Self {
         let mut browser = Self::drive(Command::new("chromedriver"), |profile| {
             let size = format!("--window-size={},{}", look.width, look.height);
             let folder = format!("--user-data-dir={}", profile.display());
-            let arguments: Vec<_> = ARGUMENTS.iter().copied().chain([size.as_str(), folder.as_str()]).collect();
+            let arguments: Vec<_> =
+                ARGUMENTS.iter().chain(more).copied().chain([size.as_str(), folder.as_str()]).collect();
             json!({
                 "browserName": "chrome",
                 "goog:chromeOptions": { "args": arguments },

@@ -2,10 +2,13 @@
 
 pub mod accounts;
 pub mod axe;
+pub mod bad_link;
 pub mod basic_calls;
 pub mod bots;
 pub mod browser;
 pub mod bucket;
+pub mod call_page;
+pub mod callers;
 pub mod check;
 pub mod client_port;
 pub mod element;

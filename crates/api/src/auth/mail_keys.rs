@@ -44,6 +44,11 @@ impl MailKeys {
         self.signature("join link", nonce).to_hex()[..32].to_owned()
     }
 
+    /// The name of a room at another service for calls. Whoever knows it can enter.
+    pub fn call_room(&self, user: &UserName, key: &str) -> String {
+        self.signature("call room", format!("{user} {key}").as_bytes()).to_hex()[..24].to_owned()
+    }
+
     /// Signs the content, which stays readable.
     pub fn seal(&self, purpose: &str, content: impl Serialize) -> String {
         let content = postcard::to_stdvec(&content).unwrap_or_default();

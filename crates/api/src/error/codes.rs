@@ -81,6 +81,8 @@ codes! {
     AppTimeout: CONFLICT, "app_timeout", "The app did not answer within 3 s. It may have acted.";
     AppFailed: CONFLICT, "app_failed", "The app answered with an error, or its answer is invalid.";
     AppNotInConversation: CONFLICT, "app_not_in_conversation", "The app may not read this message. Add its bot first.";
+    CallEnded: CONFLICT, "call_ended", "The call has ended.";
+    CallElsewhere: CONFLICT, "call_elsewhere", "The user is in a call on another device.";
     InteractionOutdated: CONFLICT, "interaction_outdated", "The message or the view no longer has this element, or is closed.";
     BodyTooLarge: PAYLOAD_TOO_LARGE, "too_large", "The body is larger than the limit.";
     UnsupportedMediaType: UNSUPPORTED_MEDIA_TYPE, "unsupported_media_type",
@@ -109,6 +111,8 @@ codes! {
     DeadLink: UNPROCESSABLE_ENTITY, "dead_link",
         "The link was used or replaced, or is too old. Ask for a new one.";
     MailOff: UNPROCESSABLE_ENTITY, "mail_off", "This gateway sends no mail. An operator turns it on with `lockstep set mail`.";
+    CallsOff: UNPROCESSABLE_ENTITY, "calls_off", "The team has not turned this kind of call on.";
+    CallFull: UNPROCESSABLE_ENTITY, "call_full", "The call has 25 people, or the server carries as many calls as it can.";
     NoEmail: UNPROCESSABLE_ENTITY, "no_email", "The account has no e-mail address.";
     AccountInUse: UNPROCESSABLE_ENTITY, "account_in_use", "Only the user or an operator sets the address of an account that was used.";
     LastAdmin: UNPROCESSABLE_ENTITY, "last_admin", "Add another admin first.";
@@ -117,6 +121,7 @@ codes! {
     SecondFactorState: UNPROCESSABLE_ENTITY, "second_factor_state", "The account has a second factor already, or has none to change.";
     SsoOff: UNPROCESSABLE_ENTITY, "sso_off", "The team has no provider, or the caller's account is not connected to it.";
     ProviderFailed: FAILED_DEPENDENCY, "provider_failed", "The provider cannot be reached, or its answer is invalid.";
+    CallsUnavailable: FAILED_DEPENDENCY, "calls_unavailable", "No gateway can carry the call now. `detail` has the cause.";
     DirectoryFailed: FAILED_DEPENDENCY, "directory_failed", "The LDAP server has failed, or its list is not used. `detail` has the cause.";
     TooManyRequests: TOO_MANY_REQUESTS, "too_many_requests",
         "This client sends too many requests. Try again after `Retry-After` seconds.";

@@ -10,7 +10,7 @@ pub use codes::Code;
 use actix_web::http::StatusCode;
 use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::{HttpResponse, ResponseError};
-use lockstep_chat::{Invalid, PeopleRefusal, Refusal, SignInRefusal};
+use lockstep_chat::{CallRefusal, Invalid, PeopleRefusal, Refusal, SignInRefusal};
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use serde::Serialize;
 use std::borrow::Cow;
@@ -302,7 +302,9 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
                 StatusCode::UNAUTHORIZED => "This needs a user who has signed in",
                 StatusCode::FORBIDDEN => "This user may not do this",
                 StatusCode::NOT_FOUND => "There is nothing of this name",
-                StatusCode::CONFLICT => "This name is taken",
+                StatusCode::CONFLICT if !matches!(refusal, Refusal::ChangedMeanwhile | Refusal::Call(_)) => {
+                    "This name is taken"
+                }
                 _ => "The present state does not allow this",
             };
             (code, title)
@@ -319,6 +321,7 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::Unauthenticated => Code::Unauthenticated,
         Refusal::SignIn(refusal) => sign_in_code(refusal),
         Refusal::People(refusal) => people_code(refusal),
+        Refusal::Call(refusal) => call_code(refusal),
         Refusal::ScheduledNotFound(_) => Code::ScheduledNotFound,
         Refusal::TooManyKept(_) => Code::TooManyKept,
         Refusal::ChangedMeanwhile => Code::ChangedMeanwhile,
@@ -362,6 +365,18 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::TooManyMails => Code::TooManyMails,
         Refusal::AppNotFound(_) => Code::AppNotFound,
         Refusal::AppExists(_) | Refusal::CommandTaken(_) | Refusal::TooManyApps => Code::AppConflict,
+    }
+}
+
+fn call_code(refusal: &CallRefusal) -> Code {
+    match refusal {
+        CallRefusal::Off => Code::CallsOff,
+        CallRefusal::Changed => Code::ChangedMeanwhile,
+        CallRefusal::Ended => Code::CallEnded,
+        CallRefusal::Full | CallRefusal::TooMany => Code::CallFull,
+        CallRefusal::Elsewhere => Code::CallElsewhere,
+        CallRefusal::NotInvitable(_) => Code::UserNotFound,
+        CallRefusal::Unavailable(_) => Code::CallsUnavailable,
     }
 }
 
@@ -453,6 +468,12 @@ impl From<Failure> for ApiError {
             Failure::Operation(error) => Self::Operation { error, key: None },
             Failure::Internal(reason) => Self::Internal(reason),
         }
+    }
+}
+
+impl From<CallRefusal> for ApiError {
+    fn from(refusal: CallRefusal) -> Self {
+        Failure::Operation(Refusal::Call(refusal).into()).into()
     }
 }
 

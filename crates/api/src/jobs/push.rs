@@ -19,7 +19,7 @@ use tokio::time::Instant;
 use url::{Origin, Url};
 
 /// An active user has this long to see an item on an open page.
-const ACTIVE_DELAY: Duration = Duration::from_secs(60);
+pub(super) const ACTIVE_DELAY: Duration = Duration::from_secs(60);
 const REQUESTS_PER_HOST_MAX: usize = 64;
 /// After this time, the items are read again before the next push. With the request's timeout, that is below 15 s.
 const FRESH_FOR: Duration = Duration::from_secs(2);

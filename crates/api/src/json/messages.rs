@@ -1,5 +1,6 @@
 //! The JSON of messages. The order of the fields is chosen for human readers. Programs do not depend on it.
 
+use super::calls::CallJson;
 use super::plain_json::{self, PlainStr};
 use super::{Id, Instant};
 use crate::parse::json_guard::has_reserved_key;
@@ -62,6 +63,9 @@ pub struct MessageJson<'a> {
     /// Of its first link. It comes later than the message.
     #[serde(skip_serializing_if = "Option::is_none")]
     preview: Option<PreviewJson<'a>>,
+    /// The call that the message has started.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    call: Option<CallJson<'a>>,
 }
 
 #[derive(Debug, Serialize, ToSchema)]
@@ -182,6 +186,7 @@ impl<'a> MessageJson<'a> {
             extras: None,
             forwarded: None,
             preview: None,
+            call: None,
         };
         for note in notes {
             match note {
@@ -199,6 +204,7 @@ impl<'a> MessageJson<'a> {
                 Note::Extras(extras) => json.extras = serde_json::from_str(extras.as_str()).ok(),
                 Note::Forward(forward) => json.forwarded = Some(ForwardJson::from(&**forward)),
                 Note::Preview(preview) => json.preview = Some(PreviewJson::new(id, preview)),
+                Note::Call(call) => json.call = Some(CallJson::from(&**call)),
                 Note::HasReactions | Note::HasExtras | Note::HasForward | Note::NoPreview => {} // They are for the store.
             }
         }

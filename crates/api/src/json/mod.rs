@@ -1,6 +1,7 @@
 //! The JSON that answers and events share. The JSON of a single call stands beside that call.
 
 pub mod accounts;
+pub mod calls;
 pub mod channels;
 pub mod messages;
 pub mod plain_json;

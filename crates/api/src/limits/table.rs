@@ -70,6 +70,7 @@ pub const DEVICES: Quota = Quota { burst: 30, step: Duration::from_secs(10) };
 pub const SIGN_ONS: Quota = Quota { burst: 600, step: Duration::from_secs(1) };
 pub const PASSWORD_MAILS: Quota = Quota { burst: 10, step: Duration::from_secs(60) };
 pub const UNSUBSCRIBES: Quota = Quota { burst: 10, step: Duration::from_secs(60) };
+pub const CALLS: Quota = Quota { burst: 60, step: Duration::from_secs(1) };
 pub const APP_SIGNALS: Quota = Quota { burst: 300, step: Duration::from_millis(100) };
 
 /// Streams and sockets leave a quarter of the connections to other requests, above all to health checks.
@@ -108,6 +109,7 @@ pub fn markdown(limits: &ClientLimits, file_bytes_max: u32) -> String {
 | steps of single sign-on | address | {SIGN_ONS} | 429 `too_many_requests` | |
 | mails for a lost password | address | {PASSWORD_MAILS} | 429 `too_many_requests` | |
 | unsubscribing from mails | user | {UNSUBSCRIBES} | 429 `too_many_requests` | |
+| joining calls, and rings | user | {CALLS} | 429 `too_many_requests` | |
 | interactions, views and ephemeral messages | sender and person | {APP_SIGNALS}; a large one counts several times | 429 | |
 | clients that are counted apart | limit over time | {CLIENTS_MAX} | further clients count as one | |
 ",

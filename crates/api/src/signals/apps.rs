@@ -90,7 +90,7 @@ pub(super) struct Apps {
     own_sockets: BTreeMap<Serial, mpsc::Sender<(u64, SocketRequest)>>,
     replies: BTreeMap<u64, oneshot::Sender<SocketReply>>,
     verdicts: BTreeMap<u64, oneshot::Sender<Verdict>>,
-    unsent: VecDeque<(AppSignal, usize)>,
+    unsent: VecDeque<(Signal, usize)>,
     unsent_bytes: usize,
 }
 
@@ -109,7 +109,7 @@ impl Apps {
             && let Some((signal, bytes)) = self.unsent.pop_front()
         {
             self.unsent_bytes -= bytes;
-            signals.push(Signal::App(signal.into()));
+            signals.push(signal);
         }
         postcard::to_stdvec(&(SENDER, &signals)).ok().filter(|_| !signals.is_empty())
     }
@@ -146,6 +146,10 @@ impl State {
 
 impl Signals {
     fn relay(&self, signal: AppSignal) {
+        self.send_at_once(Signal::App(signal.into()));
+    }
+
+    pub(super) fn send_at_once(&self, signal: Signal) {
         let bytes = postcard::experimental::serialized_size(&signal).unwrap_or(UNSENT_BYTES_MAX);
         let apps = &mut self.state().apps;
         if apps.unsent_bytes + bytes < UNSENT_BYTES_MAX {

@@ -1,10 +1,11 @@
-//! Signals: presence, "is typing", the heartbeats of leases, and the traffic of apps.
+//! Signals: presence, "is typing", the heartbeats of leases, questions about calls, and the traffic of apps.
 //! They pass between gateways in memory, and may be lost.
 //!
 //! Not here: the rights of a receiver (`events/subscription.rs`), and the relay (`lockstep_peer::signals`).
 
 mod apps;
 mod clients;
+mod questions;
 mod seal_records;
 
 pub use apps::{Repeat, Shown, SocketLine, SocketReply, SocketRequest};
@@ -39,6 +40,7 @@ enum Signal {
     Typing(UserName, ChannelName, Option<Timestamp>),
     Holds(JobName, Timestamp),
     App(Box<apps::AppSignal>),
+    Exchange(questions::Exchange),
 }
 
 /// A packet has only the last signal of each topic. So no user can flood the gateways.
@@ -54,6 +56,7 @@ struct State {
     unsent: BTreeMap<Topic, Signal>,
     clients: Clients,
     apps: apps::Apps,
+    questions: questions::Questions,
     /// For each active user: the gateways that say so, and when they last did.
     active: HashMap<UserName, BTreeMap<u64, Instant>>,
     /// How long this gateway has been able to hear signals. A failover does not count.
@@ -79,6 +82,7 @@ impl State {
             Signal::Typing(user, channel, thread) => self.clients.tell(&Notice::Typing { user, channel, thread }),
             Signal::Holds(job, lease) => drop(self.heartbeats.insert(job, (lease, self.listened))),
             Signal::App(signal) => self.hear_of_app(*signal),
+            Signal::Exchange(exchange) => self.questions.hear(exchange),
         }
     }
 

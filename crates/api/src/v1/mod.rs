@@ -1,6 +1,7 @@
 //! The calls of the API, version 1: one file for each feature, and the list of all calls.
 
 pub mod audit;
+mod calls;
 mod channels;
 mod closing;
 pub mod cluster;
@@ -140,6 +141,13 @@ fn everyday_routes() -> Vec<Route> {
     vec![
         Route::of::<previews::GetPicture>(),
         Route::of::<previews::Remove>(),
+        Route::of::<calls::List>(),
+        Route::of::<calls::Join>(),
+        Route::of::<calls::PostLink>(),
+        Route::of::<calls::Ring>(),
+        Route::of::<calls::StopRing>(),
+        Route::of::<calls::PrepareTest>(),
+        Route::of::<calls::Test>(),
         Route::of::<downloads::ShowPdf>(),
         Route::of::<sidebar::Get>(),
         Route::of::<sidebar::Save>(),

@@ -1,12 +1,14 @@
 //! The team's settings. `GET /v1/session` also has the name.
 
+use super::calls;
 use crate::call::bodies::{only_one, present};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_chat::{
-    ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadHasPreviews, ReadMailTextHidden, ReadTeam, TeamChange,
+    ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadCalls, ReadHasPreviews, ReadMailTextHidden, ReadTeam,
+    TeamChange,
 };
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -23,6 +25,8 @@ pub(super) struct TeamJson {
     mail_text: bool,
     /// Whether the server fetches a preview for links.
     link_previews: bool,
+    /// `off`, `built_in`, or the address of another service.
+    calls: String,
 }
 
 async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
@@ -35,6 +39,7 @@ async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
         push_text: !team.hides_push_text,
         mail_text,
         link_previews: context.read_if_supported(ReadHasPreviews).await?,
+        calls: calls::service_text(&context.read_if_supported(ReadCalls).await?.service).to_owned(),
     })
 }
 
@@ -72,6 +77,8 @@ pub(super) struct TeamPatch {
     mail_text: Option<bool>,
     /// With true, the server requests the pages that people link to.
     link_previews: Option<bool>,
+    /// `off`, `built_in`, or an https address in which `{room}` stands for a random name.
+    calls: Option<String>,
 }
 
 impl JsonBody for TeamPatch {
@@ -100,6 +107,7 @@ impl Call for Change {
             patch.push_text.map(|has_text| TeamChange::HidesPushText(!has_text)),
             patch.mail_text.map(|has_text| TeamChange::HidesMailText(!has_text)),
             patch.link_previews.map(TeamChange::LinkPreviews),
+            patch.calls.as_deref().map(calls::service).transpose()?.map(TeamChange::Calls),
         ])?;
         context.write(ChangeTeam { change: change.into() }).await?;
         Reply::of(&read(context).await?)

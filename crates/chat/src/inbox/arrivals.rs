@@ -9,6 +9,7 @@ use crate::table::keys::{id_of, member_of, members, replies};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, notes};
+use crate::types::events::Change;
 use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
@@ -87,6 +88,28 @@ pub(crate) fn edited(context: &mut Context<'_, '_, '_>, (channel, id): MessageKe
     let call = called.is_everyone.then(|| Call { author: context.user.clone(), is_for_active: called.is_for_active });
     if !channel.is_direct() && reply.is_none_or(|(_, is_shown)| is_shown) && call != store.read(&key)? {
         store.set(key, call.as_ref().map(encode));
+    }
+    Ok(())
+}
+
+/// An invitation to a call is a mention that its message gets later.
+pub(crate) fn invited(context: &mut Context<'_, '_, '_>, user: &UserName, message: MessageKey<'_>) -> Result<()> {
+    let [mut users, _] = mentions::split_named(context.store, message)?;
+    users.retain(|named| named != user);
+    users.insert(0, user.clone());
+    mentions::replace(context, message, &users)?;
+    marks::set_done(context.store, user, message.1, false)?;
+    marks::set_pending(context.store, user, message.1, Some(Pending::Edit(context.at)))?;
+    context.emit(Change::InboxChanged { user: user.clone() });
+    Ok(())
+}
+
+/// A person who joins a call has not missed it.
+pub(crate) fn answered(context: &mut Context<'_, '_, '_>, user: &UserName, id: Timestamp) -> Result<()> {
+    if !marks::is_done(context.store, user, id)? {
+        marks::set_pending(context.store, user, id, None)?;
+        marks::set_done(context.store, user, id, true)?;
+        context.emit(Change::InboxChanged { user: user.clone() });
     }
     Ok(())
 }

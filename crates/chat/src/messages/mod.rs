@@ -75,9 +75,9 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
             continue;
         }
         complete(store, (channel, id), &mut notes, &mut room)?;
-        let long = notes
-            .iter()
-            .filter(|note| matches!(note, Note::Extras(_) | Note::Files(_) | Note::Forward(_) | Note::Preview(_)));
+        let long = notes.iter().filter(|note| {
+            matches!(note, Note::Extras(_) | Note::Files(_) | Note::Forward(_) | Note::Preview(_) | Note::Call(_))
+        });
         bytes += long.map(Note::bytes).sum::<usize>();
         if bytes > PAGE_BYTES_MAX {
             full_at = Some(id);

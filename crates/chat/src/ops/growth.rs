@@ -28,7 +28,7 @@ impl Action {
             Self::Import(_) | Self::UpdateImported(_) => Growth::Text,
             // Only jobs and operators send these. A job that cannot save its progress would repeat its deliveries.
             Self::SaveProgress(_) | Self::SaveAppProgress(_) | Self::SaveLateEvents(_) => Growth::Little,
-            Self::WriteVault(_) | Self::UndoImport(_) | Self::EraseTraces(_) => Growth::Little,
+            Self::WriteVault(_) | Self::UndoImport(_) | Self::EraseTraces(_) | Self::SteerCall(_) => Growth::Little,
             // The provider decides the size of a sign-in. A full disk must not keep a leaver in the team.
             Self::SignOn(_) | Self::FollowClaim(_) | Self::ChangePeople(_) => Growth::Little,
             _ if encode(self).len() > LITTLE_BYTES_MAX => Growth::Text,

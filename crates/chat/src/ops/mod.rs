@@ -18,6 +18,7 @@ pub use crate::accounts::own_bot::PrepareOwnBot;
 pub use crate::accounts::pictures::SetPicture;
 pub use crate::apps::late::SaveLateEvents;
 pub use crate::apps::ops::*;
+pub use crate::calls::ops::*;
 pub use crate::channels::bindings::BindName;
 pub use crate::channels::closing::SetClosed;
 pub use crate::channels::ops::*;
@@ -287,6 +288,8 @@ operations! {
     AddPreview since 11 unsimulated,
     RemovePreview since 11 unsimulated,
     MarkThreadUnread since 11 unsimulated,
+    SteerCall since 11 unsimulated,
+    SetRing since 11 unsimulated,
 }
 
 #[cfg(feature = "sim")]
@@ -307,6 +310,7 @@ impl Action {
             | Self::BeginFile(BeginFile { channel, .. })
             | Self::SetLevel(SetLevel { channel, .. })
             | Self::BindName(BindName { channel, .. })
+            | Self::SetRing(SetRing { channel, .. })
             | Self::SetClosed(SetClosed { channel, .. }) => Some(channel),
             Self::RichPost(rich) => Some(&mut rich.post.channel),
             Self::SaveDraft(draft) => Some(&mut draft.place.channel),

@@ -13,6 +13,7 @@ use crate::alerts::audience::Audience;
 use crate::alerts::news::News;
 use crate::apps::StoredApp;
 use crate::apps::late::LateEvent;
+use crate::calls::reads::{Calls, Hosting};
 use crate::channels::attributes::ChannelAttributes;
 use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
@@ -179,6 +180,8 @@ pub enum Found {
     Emoji(Vec<CustomEmoji>),
     Keywords(Vec<(UserName, Vec<Label>)>),
     PostWork(PostWork),
+    Calls(Calls),
+    Hosting(Box<Hosting>),
 }
 
 impl Found {
@@ -385,6 +388,8 @@ plain_answers! {
     Emoji(Vec<CustomEmoji>),
     Keywords(Vec<(UserName, Vec<Label>)>),
     PostWork(PostWork),
+    Calls(Calls),
+    Hosting(Box<Hosting>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

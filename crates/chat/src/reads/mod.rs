@@ -14,6 +14,7 @@ pub use crate::alerts::audience::{Audience, GROUPS_MAX, ReadAudience, RecipientG
 pub use crate::alerts::news::{Excerpt, Missed, News, ReadNews};
 pub use crate::apps::ReadApps;
 pub use crate::apps::late::ReadLateEvents;
+pub use crate::calls::reads::*;
 pub use crate::channels::bindings::{ReadBinding, TypedName};
 pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
@@ -275,6 +276,9 @@ reads! {
     HasPreviews(ReadHasPreviews) since 11 unsimulated,
     PostWork(ReadPostWork) since 11 unsimulated,
     PreviewPicture(ReadPreviewPicture) since 11 unsimulated,
+    Calls(ReadCalls) since 11 unsimulated,
+    CallToJoin(ReadCallToJoin) since 11 unsimulated,
+    Hosting(ReadHosting) since 11 unsimulated,
 }
 
 impl Query {
@@ -287,6 +291,7 @@ impl Query {
             | Self::Stars(ReadStars { channel, .. })
             | Self::Channel(ReadChannel { channel })
             | Self::Members(ReadMembers { channel, .. })
+            | Self::CallToJoin(ReadCallToJoin { channel })
             | Self::FindUsers(FindUsers { channel: Some(channel), .. }) => vec![channel],
             Self::Search(ReadSearch { terms, .. }) | Self::FindMessages(FindMessages { terms, .. }) => {
                 let terms = terms.iter_mut();

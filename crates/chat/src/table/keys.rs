@@ -90,6 +90,8 @@
 //! | `G` `forward`, id | the copy that this message forwards (`messages/forwards.rs`) |
 //! | `G` `preview`, id | the picture of the message's link preview; under `G` `previews`: the team has them on |
 //! | `G` `emoji`, name | a custom emoji; its picture is under `G` `emoji-picture`, name (`emoji`) |
+//! | `G` `calls` | the team's service for calls |
+//! | `S` `call`, channel | the message of the conversation's running call (`calls`) |
 //! | `S` `timer`, time, task | a timer that waits (`timers`) |
 //! | `S` `later`, user, id | a scheduled message (`later`) |
 //! | `S` `draft`, user, channel, thread | a draft (`drafts`) |

@@ -3,6 +3,7 @@
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::calls::CallNote;
 use crate::types::names::ChannelName;
 use crate::types::notes::{File, Note};
 use crate::types::time::Timestamp;
@@ -38,4 +39,8 @@ pub fn thread(notes: &[Note]) -> Option<(Timestamp, bool)> {
 
 pub fn edited_at(notes: &[Note]) -> Option<Timestamp> {
     notes.iter().find_map(|note| if let Note::EditedAt(at) = note { Some(*at) } else { None })
+}
+
+pub fn call(notes: &[Note]) -> Option<&CallNote> {
+    notes.iter().find_map(|note| if let Note::Call(call) = note { Some(&**call) } else { None })
 }

@@ -1,4 +1,4 @@
-//! The settings of the whole team: its name, its default channels, the content of pushes and mails, and link previews.
+//! The settings of the whole team: its name, its default channels, the content of pushes and mails, link previews, and calls.
 
 use crate::channels::ops::admit_at_end;
 use crate::channels::{self, renames};
@@ -11,6 +11,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::calls::CallService;
 use crate::types::events::Change;
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Label, UserName};
@@ -19,6 +20,7 @@ use serde::{Deserialize, Serialize};
 
 pub const DEFAULT_CHANNELS_MAX: usize = 20;
 const LINK_PREVIEWS: &[u8] = b"Gpreviews\0";
+const CALL_SERVICE: &[u8] = b"Gcalls\0";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Team {
@@ -40,9 +42,10 @@ pub enum TeamChange {
     /// Any name of each channel. Only the first `DEFAULT_CHANNELS_MAX` count.
     DefaultChannels(Vec<ChannelName>),
     HidesPushText(bool),
-    /// From cluster version 11 on, as the next one.
+    /// From cluster version 11 on, as the next ones.
     HidesMailText(bool),
     LinkPreviews(bool),
+    Calls(CallService),
 }
 
 /// Idempotent. Existing accounts keep their channels.
@@ -58,7 +61,7 @@ impl ChangeTeam {
         match &*self.change {
             TeamChange::Name(name) => team.name.clone_from(name),
             TeamChange::HidesPushText(hides) => team.hides_push_text = *hides,
-            TeamChange::HidesMailText(_) | TeamChange::LinkPreviews(_) => {}
+            TeamChange::HidesMailText(_) | TeamChange::LinkPreviews(_) | TeamChange::Calls(_) => {}
             TeamChange::DefaultChannels(names) => {
                 team.default_channels.clear();
                 for name in names.iter().take(DEFAULT_CHANNELS_MAX) {
@@ -77,7 +80,7 @@ impl Operation for ChangeTeam {
     type Output = Done;
 
     fn content_since(&self) -> u16 {
-        if matches!(*self.change, TeamChange::HidesMailText(_) | TeamChange::LinkPreviews(_)) {
+        if matches!(*self.change, TeamChange::HidesMailText(_) | TeamChange::LinkPreviews(_) | TeamChange::Calls(_)) {
             Feature::People.since()
         } else {
             0
@@ -106,6 +109,10 @@ impl Operation for ChangeTeam {
             jobs::begin(context, JobName::Posts)?;
             context.emit(Change::TeamChanged);
         }
+        if let TeamChange::Calls(service) = &*self.change {
+            context.store.put(CALL_SERVICE.to_vec(), encode(service));
+            context.emit(Change::TeamChanged);
+        }
         let team = self.changed(context.store)?;
         if team != stored(context.store)? {
             context.store.put(keys::TEAM.to_vec(), encode(&team));
@@ -126,6 +133,10 @@ fn current(store: &Overlay<'_>) -> Result<Team> {
 
 pub(crate) fn has_previews(store: &Overlay<'_>) -> Result<bool> {
     store.has(LINK_PREVIEWS)
+}
+
+pub(crate) fn call_service(store: &Overlay<'_>) -> Result<CallService> {
+    Ok(store.read(CALL_SERVICE)?.unwrap_or_default())
 }
 
 /// Adds a new account to the default channels that are not archived.

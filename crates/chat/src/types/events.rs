@@ -27,7 +27,8 @@ impl Event {
             | Change::MessageEdited { id, .. }
             | Change::MessageDeleted { id, .. }
             | Change::MessageReacted { id, .. }
-            | Change::PreviewChanged { id, .. } => Some(id),
+            | Change::PreviewChanged { id, .. }
+            | Change::CallChanged { id, .. } => Some(id),
             _ => None,
         }
     }
@@ -145,6 +146,11 @@ pub enum Change {
         id: Timestamp,
     },
     EmojiChanged,
+    /// The call of this message has other people, rings or another server, or has ended.
+    CallChanged {
+        channel: ChannelName,
+        id: Timestamp,
+    },
 }
 
 /// Stored on disk: add new variants at the end.
@@ -231,6 +237,7 @@ impl Change {
             Self::ItemArrived { .. } => "inbox_item",
             Self::PreviewChanged { .. } => "message_preview_changed",
             Self::EmojiChanged => "emoji_changed",
+            Self::CallChanged { .. } => "call_changed",
         }
     }
 
@@ -243,6 +250,7 @@ impl Change {
             | Self::MessageDeleted { channel, .. }
             | Self::MessageReacted { channel, .. }
             | Self::PreviewChanged { channel, .. }
+            | Self::CallChanged { channel, .. }
             | Self::ChannelCreated { channel }
             | Self::ChannelRemoved { channel }
             | Self::ConversationOpened { channel, .. }

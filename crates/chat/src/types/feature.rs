@@ -46,6 +46,8 @@ pub enum Feature {
     People,
     /// A post can forward a message, or send a scheduled one.
     Later,
+    /// A post can begin a call.
+    Calls,
 }
 
 impl Feature {
@@ -66,7 +68,7 @@ impl Feature {
             | Self::EditsReplaceBlocks
             | Self::SharedEntryCount
             | Self::SearchRevisions => 10,
-            Self::ProviderAddress | Self::Manifests | Self::Erasing | Self::People | Self::Later => 11,
+            Self::ProviderAddress | Self::Manifests | Self::Erasing | Self::People | Self::Later | Self::Calls => 11,
         }
     }
 

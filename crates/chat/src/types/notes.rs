@@ -2,6 +2,7 @@
 //!
 //! Before cluster version 9, no note is written or sent.
 
+use crate::types::calls::CallNote;
 use crate::types::names::{ChannelName, Emoji, Extras, FileName, MimeType, Text, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -41,6 +42,7 @@ pub enum Note {
     Preview(Box<Preview>),
     /// Somebody has removed the preview, so the message gets no other one.
     NoPreview,
+    Call(Box<CallNote>),
 }
 
 /// The copy of a forwarded message. It does not follow the edits or the deletion of its source.
@@ -85,13 +87,17 @@ impl Note {
             Self::Files(files) => files.iter().map(File::weight).sum(),
             Self::Forward(forward) => SMALL_NOTE_BYTES + forward.text.as_str().len(),
             Self::Preview(preview) => preview.bytes(),
+            Self::Call(call) => call.bytes(),
             _ => SMALL_NOTE_BYTES,
         }
     }
 
     /// Whether the note stands for content of the message. `DeleteMessage` removes these notes, and also `EditedAt`.
     pub(crate) fn is_content(&self) -> bool {
-        matches!(self, Self::HasReactions | Self::HasExtras | Self::Files(_) | Self::HasForward | Self::Preview(_))
+        matches!(
+            self,
+            Self::HasReactions | Self::HasExtras | Self::Files(_) | Self::HasForward | Self::Preview(_) | Self::Call(_)
+        )
     }
 
     /// Notes are sorted by rank, so that equal states have equal bytes.
@@ -107,6 +113,7 @@ impl Note {
             Self::HasReactions | Self::Reactions(_) => 7,
             Self::HasForward | Self::Forward(_) => 8,
             Self::Preview(_) | Self::NoPreview => 9,
+            Self::Call(_) => 10,
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The reasons for which an operation or a read is refused.
 
+use crate::types::calls::CallRefusal;
 use crate::types::model::STARS_MAX;
 use crate::types::names::{ChannelName, Emoji, Label, UserName};
 use crate::types::people::PeopleRefusal;
@@ -145,6 +146,8 @@ pub enum Refusal {
     EmojiTaken(Emoji),
     #[error("there is no custom emoji :{0}:")]
     EmojiNotFound(Emoji),
+    #[error("{0}")]
+    Call(CallRefusal),
 }
 
 /// A list that is full. Sent between processes: add new variants at the end.
@@ -166,6 +169,12 @@ impl From<PeopleRefusal> for Refusal {
     }
 }
 
+impl From<CallRefusal> for Refusal {
+    fn from(refusal: CallRefusal) -> Self {
+        Self::Call(refusal)
+    }
+}
+
 impl Refusal {
     /// A stable name for programs.
     pub fn code(&self) -> &'static str {
@@ -177,6 +186,7 @@ impl Refusal {
             Self::Unauthenticated => "unauthenticated",
             Self::SignIn(refusal) => refusal.code(),
             Self::People(refusal) => refusal.code(),
+            Self::Call(refusal) => refusal.code(),
             Self::ScheduledNotFound(_) => "scheduled_not_found",
             Self::TooManyKept(_) => "too_many_kept",
             Self::ChangedMeanwhile => "changed_meanwhile",

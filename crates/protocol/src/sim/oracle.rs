@@ -501,7 +501,7 @@ impl Oracle {
                 PostPart::Mentions(users) => mentions.clone_from(users),
                 PostPart::Everyone => calls_everyone.push((index, true)),
                 PostPart::ForActive | PostPart::Scheduled(_) => {}
-                PostPart::Forward(_) => return None, // No simulated client forwards.
+                PostPart::Forward(_) | PostPart::Call(_) => return None, // No simulated client sends these.
                 PostPart::Extras(added) => extras = Some(added.clone()),
                 PostPart::Files(ids) => {
                     let taken = self.uploads.take(index, (channel, &logged.operation.owner.user), ids);

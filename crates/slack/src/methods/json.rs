@@ -55,7 +55,12 @@ impl Renderer<'_> {
                 Note::Extras(extras) => add_extras(&mut json, current(extras, text)),
                 Note::Forward(forward) => add_attachment(&mut json, shared(forward)),
                 Note::Preview(preview) => add_attachment(&mut json, unfurled(preview)),
-                Note::PostedAt(_) | Note::HasReactions | Note::HasExtras | Note::HasForward | Note::NoPreview => {}
+                Note::PostedAt(_)
+                | Note::HasReactions
+                | Note::HasExtras
+                | Note::HasForward
+                | Note::NoPreview
+                | Note::Call(_) => {}
             }
         }
         if is_deleted {

@@ -212,6 +212,46 @@
 
 /**
  * @typedef {{
+ *   answer: string,
+ *   id: Id,
+ *   number: number,
+ * }} CallAnswer
+ */
+
+/**
+ * @typedef {{
+ *   call?: string | null,
+ *   client: string,
+ *   offer: string,
+ *   resumes?: boolean,
+ *   unreachable?: number | null,
+ * }} CallOffer
+ */
+
+/**
+ * @typedef {{
+ *   fault?: string | null,
+ *   name: string,
+ * }} CallServer
+ */
+
+/**
+ * @typedef {{
+ *   servers: Array<CallServer>,
+ * }} CallServers
+ */
+
+/**
+ * @typedef {{
+ *   ended_at?: Instant | null,
+ *   number: number,
+ *   people: Array<string>,
+ *   ringing: Array<Ring>,
+ * }} CallState
+ */
+
+/**
+ * @typedef {{
  *   asked_by: number,
  *   reasons: Array<Reason>,
  *   seen_by: Array<Sign>,
@@ -984,6 +1024,7 @@
 /**
  * @typedef {{
  *   broadcast?: boolean,
+ *   call?: CallState | null,
  *   channel: string,
  *   deleted_at?: Instant | null,
  *   edited_at?: Instant | null,
@@ -1515,6 +1556,34 @@
 
 /**
  * @typedef {{
+ *   by: string,
+ *   user: string,
+ * }} Ring
+ */
+
+/**
+ * @typedef {{
+ *   user: string,
+ * }} RingSet
+ */
+
+/**
+ * @typedef {{
+ *   call: CallState,
+ *   channel: string,
+ *   id: Id,
+ * }} RunningCall
+ */
+
+/**
+ * @typedef {{
+ *   calls: Array<RunningCall>,
+ *   service: string,
+ * }} RunningCalls
+ */
+
+/**
+ * @typedef {{
  *   revision?: Id | null,
  * }} SavedDraft
  */
@@ -1693,6 +1762,7 @@
 
 /**
  * @typedef {{
+ *   calls: string,
  *   default_channels: Array<string>,
  *   link_previews: boolean,
  *   mail_text: boolean,
@@ -1703,6 +1773,7 @@
 
 /**
  * @typedef {{
+ *   calls?: string | null,
  *   default_channels?: Array<string> | null,
  *   link_previews?: boolean | null,
  *   mail_text?: boolean | null,
@@ -1721,6 +1792,21 @@
  *   mail_host?: string | null,
  *   ping_host?: string | null,
  * }} TeamSettings
+ */
+
+/**
+ * @typedef {{
+ *   addresses: Array<string>,
+ *   answer: string,
+ *   in_container: boolean,
+ * }} TestAnswer
+ */
+
+/**
+ * @typedef {{
+ *   offer: string,
+ *   server: string,
+ * }} TestOffer
  */
 
 /**

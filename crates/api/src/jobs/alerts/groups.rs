@@ -3,7 +3,7 @@
 //! All messages for one group share a pass through it. So a flood in a large channel costs one pass at a time.
 
 use super::span::Span;
-use lockstep_chat::{GROUPS_MAX, Note, RecipientGroup, UserName};
+use lockstep_chat::{CallNote, GROUPS_MAX, Note, RecipientGroup, UserName, call_of};
 use lockstep_protocol::feed::{Change, FeedEvent, Page, Position, Subject};
 use lockstep_protocol::ids::Timestamp;
 use std::collections::{BTreeMap, VecDeque};
@@ -69,6 +69,16 @@ fn groups_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<RecipientGroup
     all.into_iter().flatten().collect()
 }
 
+fn call_in(FeedEvent { subject, .. }: &FeedEvent) -> Option<&CallNote> {
+    if let Subject::Message(_, notes) = subject { call_of(notes) } else { None }
+}
+
+/// The people who are invited to a call by this event.
+fn rung_by(one: &FeedEvent) -> impl Iterator<Item = &UserName> {
+    let rings = call_in(one).into_iter().flat_map(|call| &call.rings);
+    rings.filter(|ring| ring.id == one.event.at).map(|ring| &ring.user)
+}
+
 impl RecipientGroups {
     pub(super) fn at(cursor: Cursor) -> Self {
         Self { cursor: (0, cursor), passes: BTreeMap::new(), unlisted: VecDeque::new(), continued: VecDeque::new() }
@@ -102,11 +112,17 @@ impl RecipientGroups {
             if let Change::ItemArrived { user, channel, arrived_at } = &one.event.change {
                 self.add(RecipientGroup::User(user.clone()), Span::of(channel, *arrived_at, false), None);
             }
+            for user in rung_by(one) {
+                let span = Span::of(one.event.change.channel(), one.event.at, false);
+                self.add(RecipientGroup::User(user.clone()), span.at_once(), None);
+            }
             for group in groups_of(one) {
                 let channel = one.event.change.channel();
                 let is_bulk =
                     !channel.is_direct() && matches!(group, RecipientGroup::Members(_) | RecipientGroup::Listeners(_));
-                self.add(group, Span::of(channel, one.event.at, is_bulk), Some(&one.event.user));
+                let span = Span::of(channel, one.event.at, is_bulk);
+                let is_direct_call = channel.is_direct() && call_in(one).is_some();
+                self.add(group, if is_direct_call { span.at_once() } else { span }, Some(&one.event.user));
             }
         }
         let through = page.events.last().map_or(self.cursor().through, |last| last.event.at);

@@ -1,5 +1,6 @@
 //! A span: the ids and the conversations in which something may have arrived for a receiver.
 
+use crate::jobs::push::ACTIVE_DELAY;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::ChannelName;
 use lockstep_protocol::ids::Timestamp;
@@ -37,6 +38,11 @@ impl Span {
 
     pub(super) fn of_all(since: Timestamp, until: Timestamp) -> Self {
         Self { since, until, channels: BTreeSet::new(), began_at: moment_of(since), is_bulk: true }
+    }
+
+    /// A ring does not wait for an active user's other devices.
+    pub(super) fn at_once(self) -> Self {
+        Self { began_at: self.began_at.checked_sub(ACTIVE_DELAY).unwrap_or(self.began_at), ..self }
     }
 
     pub(super) fn merge(&mut self, other: Self) {

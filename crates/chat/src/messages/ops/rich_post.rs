@@ -12,10 +12,10 @@ use crate::table::overlay::{Overlay, encode};
 use crate::table::{keys, notes};
 use crate::threads::{self, Visibility};
 use crate::types::feature::Feature;
-use crate::types::names::{Extras, TEXT_CHARS_MAX, UserName};
+use crate::types::names::{Extras, Label, TEXT_CHARS_MAX, UserName};
 use crate::types::notes::{File, Forward, Note};
 use crate::types::time::Timestamp;
-use crate::{files, messages};
+use crate::{calls, files, messages};
 use serde::{Deserialize, Serialize};
 
 /// Posts a message with additional parts. A plain message uses [`Post`], which keeps the encoding of the first release.
@@ -47,10 +47,12 @@ pub enum PostPart {
     Everyone,
     /// The call of `Everyone` is only `@here`.
     ForActive,
-    /// The message carries a copy of this one. From cluster version 11 on, as the next one.
+    /// The message carries a copy of this one. From cluster version 11 on, as the next ones.
     Forward(Timestamp),
     /// The post sends a scheduled message, and removes it in the same step (`later`).
     Scheduled(Ticket),
+    /// The message begins a call at this gateway.
+    Call(Label),
 }
 
 /// One version of a scheduled message.
@@ -65,7 +67,12 @@ impl PostPart {
     /// Whether the client sent it.
     fn is_from_client(&self) -> bool {
         match self {
-            Self::Reply { .. } | Self::Extras(_) | Self::Files(_) | Self::Forward(_) | Self::Scheduled(_) => true,
+            Self::Reply { .. }
+            | Self::Extras(_)
+            | Self::Files(_)
+            | Self::Forward(_)
+            | Self::Scheduled(_)
+            | Self::Call(_) => true,
             Self::PostedAt(_) | Self::Mentions(_) | Self::Everyone | Self::ForActive => false,
         }
     }
@@ -90,6 +97,7 @@ impl RichPost {
                 }
                 PostPart::Files(ids) => resolved.files = files::attachable(store, channel_and_user, ids)?,
                 PostPart::Forward(id) => resolved.forward = Some(forwards::copy(store, user, *id)?),
+                PostPart::Call(_) => calls::check_beginning(store, &self.post.channel)?,
                 PostPart::PostedAt(_)
                 | PostPart::Scheduled(_)
                 | PostPart::Mentions(_)
@@ -125,6 +133,7 @@ impl Operation for RichPost {
     fn content_since(&self) -> u16 {
         let since = |part: &PostPart| match part {
             PostPart::Forward(_) | PostPart::Scheduled(_) => Feature::Later.since(),
+            PostPart::Call(_) => Feature::Calls.since(),
             PostPart::Everyone | PostPart::ForActive => Feature::Inbox.since(),
             PostPart::PostedAt(_)
             | PostPart::Reply { .. }
@@ -191,6 +200,9 @@ impl Operation for RichPost {
         }
         if let Some(PostPart::Mentions(users)) = self.with.iter().find(|part| matches!(part, PostPart::Mentions(_))) {
             mentions::put(context, channel, users)?;
+        }
+        if let Some(PostPart::Call(server)) = self.with.iter().find(|part| matches!(part, PostPart::Call(_))) {
+            message_notes.push(calls::begin(context, channel, server)?);
         }
         notes::put(context.store, channel, context.at, message_notes);
         Ok(PostedMessage { notes: messages::shown_notes(context.store, (channel, context.at))?, ..posted })

@@ -4,6 +4,7 @@ import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { lazy, loadSheet } from "../../lib/lazy.js";
+import { callHere } from "../../store/calls.js";
 import { channel as channelOf, isDirect, labelOf, partnersOf } from "../../store/channels.js";
 import { draft, setDraft } from "../../store/drafts.js";
 import { kept } from "../../store/keep.js";
@@ -99,8 +100,8 @@ function leave(event, field, onUp) {
 /** @param {HTMLElement} button @param {FieldRef} field */
 const showCommands = async (button, field) => (await import("../apps/launcher.js")).openLauncher(button, field);
 
-/** Browsers offer the microphone only with https:// and on this machine. */
-const canRecord = () => Boolean(navigator.mediaDevices && window.MediaRecorder);
+/** Browsers offer the microphone only with https:// and on this machine. A call has it already. */
+const canRecord = () => Boolean(navigator.mediaDevices && window.MediaRecorder) && !callHere.value;
 
 /** @param {Place} place @param {FieldRef} field @param {(anchor: Element) => unknown} [sendLater] */
 function buttons(place, field, sendLater) {

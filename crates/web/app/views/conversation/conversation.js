@@ -6,12 +6,14 @@ import { icon } from "../../lib/icons.js";
 import { lazy } from "../../lib/lazy.js";
 import { effect } from "../../lib/signal.js";
 import { canEdit } from "../../store/actions.js";
+import { callHere, isStageOpen } from "../../store/calls.js";
 import { labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
 import { summary } from "../../store/inbox.js";
 import { isJoinedKnown } from "../../store/joined.js";
 import { isInChannel, message as messageOf, peekMessage } from "../../store/messages.js";
 import { channelPath, replace } from "../../store/router.js";
+import { callViews } from "../call/entrance.js";
 import { closureOf, Composer, focusComposer } from "../composer/composer.js";
 import { isTouch } from "../composer/field.js";
 import { dropZone } from "../files/drafts.js";
@@ -138,10 +140,11 @@ export function Conversation({ route: { parts: [key, wanted], query } }) {
   useEscape(reader, thread);
   useEffect(redirectTyping, []);
   if (isLost || isMissing) return h(Missing, null);
+  const views = isStageOpen.value && callHere.value === key && callViews();
   return h(
     Fragment,
     null,
-    h(
+    views ? h(views.Stage, { channel: key }) : h(
       "main",
       { class: "pane conversation", "aria-label": labelOf(key), "data-testid": "conversation", ...dropsOf(reader) },
       h(Header, { reader }),

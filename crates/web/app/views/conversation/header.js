@@ -7,6 +7,7 @@ import { channel, iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../..
 import { absenceOf, person, refreshPerson } from "../../store/people.js";
 import { isShared } from "../../store/session.js";
 import { unread } from "../../store/unread.js";
+import { CallButton } from "../call/entrance.js";
 import { Face } from "../people/presence.js";
 import { BackButton } from "../shell/back.js";
 import { Line } from "../text/text.js";
@@ -79,6 +80,7 @@ export function Header({ reader }) {
     h("a", { class: "tool phone-only", href: "/search", "aria-label": "Search" }, icon("search")),
     !isDirect(key) && h(Members, { channel: key }),
     h("span", { class: "divider wide-only" }),
+    h(CallButton, { channel: key }),
     h("button", {
       type: "button",
       class: "tool",

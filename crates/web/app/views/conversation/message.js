@@ -12,6 +12,7 @@ import { mentionsMe } from "../../store/mentions.js";
 import { message as messageOf } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { me } from "../../store/session.js";
+import { callViews } from "../call/entrance.js";
 import { Cards, Embeds, gistOf, hasCards, shownText } from "../cards/content.js";
 import { focusComposer } from "../composer/composer.js";
 import { Editor } from "../composer/editor.js";
@@ -97,6 +98,8 @@ function notesOf({ edited_at: editedAt, copies, storedAt = 0 }, isLast) {
 /** @param {Message} message @param {Child} editor @param {boolean} isLastOwn */
 function content(message, editor, isLastOwn) {
   if (message.deleted_at) return h("p", { class: "gone" }, icon("delete", "s"), "This message was deleted");
+  const views = message.call && !editor && callViews();
+  if (views && message.call) return h(views.Card, { message, call: message.call });
   const [text, after] = [shownText(message), notesOf(message, isLastOwn)];
   const words = editor || (hasCards(message) ? h(Cards, { message, after }) : text && h(Text, { text, after }));
   return [

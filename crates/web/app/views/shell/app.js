@@ -6,6 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { summary } from "../../store/inbox.js";
 import { openChannel, route } from "../../store/router.js";
 import { me, session } from "../../store/session.js";
+import { CallPart } from "../call/entrance.js";
 import { Announcer } from "./announcer.js";
 import { allNew, isSidebarOpen, newText, openSidebar } from "./back.js";
 import { ConnectionBar } from "./connection.js";
@@ -81,6 +82,7 @@ function Frame() {
     h(Sidebar),
     h("div", { class: "workspace" }, h(ConnectionBar), h(UnsentBar), h(Panes)),
     h(Dock),
+    h(CallPart, { part: "Notices" }),
     h(Announcer),
   );
 }

@@ -3,6 +3,7 @@
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { effect, Table, untracked } from "../../lib/signal.js";
+import { calls } from "../../store/calls.js";
 import { iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
 import { draftedChannels } from "../../store/drafts.js";
 import { countIn, levelOf } from "../../store/inbox.js";
@@ -53,7 +54,9 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
   const isDrafted = !isOpen && drafted.get(key);
   const partners = isDirect(key) ? partnersOf(key) : [];
   const hasGuest = partners.some(isGuestAccount);
+  const inCall = calls.get(key)?.call.people.length ?? 0;
   const notes = [
+    inCall && `${inCall} in a call`,
     hasGuest && "guest",
     isPrivate(key) && !isDirect(key) && "private",
     isUnread && "unread",
@@ -82,6 +85,7 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
     hasGuest && h("span", { class: "meta guest" }, "Guest"),
     isDrafted && icon("edit", "s"),
     isMuted && icon("mute", "s"),
+    inCall > 0 && h("span", { class: "in-call" }, icon("call", "s"), inCall),
     badge(mentions),
   );
   // Tab passes the rows quickly. The keyboard reaches the menu of the open one, and of any with the menu key.

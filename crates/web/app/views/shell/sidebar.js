@@ -9,6 +9,7 @@ import { nameOf, person } from "../../store/people.js";
 import { isPaused } from "../../store/quiet.js";
 import { isShared, me, session, teamName } from "../../store/session.js";
 import { sections } from "../../store/sidebar.js";
+import { CallPart } from "../call/entrance.js";
 import { onLongPress } from "../conversation/press.js";
 import { statusText } from "../people/status.js";
 import { Avatar } from "../ui/avatar.js";
@@ -149,6 +150,7 @@ export const Sidebar = memo(() => {
       ),
       h(HiddenUnread, { list, isBelow: true }),
     ),
+    h(CallPart, { part: "Dock" }),
     h(Me),
   );
 });

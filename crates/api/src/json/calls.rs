@@ -1,0 +1,37 @@
+//! The JSON of a call.
+
+use super::Instant;
+use lockstep_chat::{CallNote, UserName};
+use serde::Serialize;
+use utoipa::ToSchema;
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = CallState)]
+pub struct CallJson<'a> {
+    /// Grows when the call moves to another server. A client with a lower one joins again.
+    number: u32,
+    /// The people who are in the call. After its end, the first 50 who took part.
+    #[schema(value_type = Vec<String>)]
+    people: &'a [UserName],
+    ringing: Vec<RingJson<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ended_at: Option<Instant>,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = Ring)]
+struct RingJson<'a> {
+    user: &'a str,
+    by: &'a str,
+}
+
+impl<'a> From<&'a CallNote> for CallJson<'a> {
+    fn from(CallNote { number, present, joined, rings, ended_at, .. }: &'a CallNote) -> Self {
+        Self {
+            number: *number,
+            people: if ended_at.is_some() { joined } else { present },
+            ringing: rings.iter().map(|ring| RingJson { user: ring.user.as_str(), by: ring.by.as_str() }).collect(),
+            ended_at: ended_at.map(Instant),
+        }
+    }
+}

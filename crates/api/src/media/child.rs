@@ -1,0 +1,72 @@
+//! The media process of a gateway. It ends when it is dropped.
+
+use super::addresses::CallPort;
+use lockstep_media::orders::{Order, Report, SILENCE_MAX};
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
+use tokio::process::{ChildStdin, ChildStdout, Command};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, timeout};
+
+pub(super) struct Child {
+    _process: tokio::process::Child,
+    orders: mpsc::UnboundedSender<Order>,
+    reports: Lines<BufReader<ChildStdout>>,
+    pub(super) heard_at: Instant,
+    pub(super) addresses: Vec<SocketAddr>,
+}
+
+/// On Linux, this is still the running program after an upgrade has replaced its file.
+fn program() -> std::io::Result<PathBuf> {
+    let running = Path::new("/proc/self/exe");
+    if running.exists() { Ok(running.to_owned()) } else { std::env::current_exe() }
+}
+
+async fn write_orders(mut input: ChildStdin, mut orders: mpsc::UnboundedReceiver<Order>) -> std::io::Result<()> {
+    while let Some(order) = orders.recv().await {
+        input.write_all(&[serde_json::to_vec(&order)?, vec![b'\n']].concat()).await?;
+    }
+    Ok(())
+}
+
+impl Child {
+    /// Returns when the port is open.
+    pub(super) async fn start(port: &CallPort) -> Result<Self, String> {
+        let spawn = || {
+            let mut command = Command::new(program()?);
+            command.arg0("lockstep").arg("media").arg(port.listen.to_string());
+            command.stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true).spawn()
+        };
+        let mut process = spawn().map_err(|error| format!("the media process does not start: {error}"))?;
+        let (Some(input), Some(output)) = (process.stdin.take(), process.stdout.take()) else {
+            return Err("the media process has no pipes".to_owned());
+        };
+        let (orders, unsent) = mpsc::unbounded_channel();
+        actix_rt::spawn(write_orders(input, unsent));
+        let reports = BufReader::new(output).lines();
+        let mut child = Self { _process: process, orders, reports, heard_at: Instant::now(), addresses: Vec::new() };
+        let Ok(Some(Report::Listening(bound))) = timeout(SILENCE_MAX, child.next()).await else {
+            return Err("the media process has failed at its start".to_owned());
+        };
+        child.addresses = port.addresses(bound?).await;
+        if child.addresses.is_empty() {
+            return Err("no address for calls is found; set `calls.addresses`".to_owned());
+        }
+        child.heard_at = Instant::now();
+        child.order(Order::Beat);
+        Ok(child)
+    }
+
+    pub(super) fn order(&self, order: Order) {
+        let _ = self.orders.send(order); // `next` tells of a process that has ended.
+    }
+
+    /// Cancel-safe. `None` if the process has ended.
+    pub(super) async fn next(&mut self) -> Option<Report> {
+        let line = self.reports.next_line().await.ok()??;
+        self.heard_at = Instant::now();
+        serde_json::from_str(&line).ok()
+    }
+}

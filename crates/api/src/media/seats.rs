@@ -1,0 +1,226 @@
+//! The sessions of this server. It decides who is admitted, who may stay, and what the log must learn. It does no I/O.
+
+use super::Applicant;
+use crate::signals::ClientId;
+use lockstep_chat::{
+    CALL_PEOPLE_MAX, CallPlace, CallRefusal, CallService, Caller, ChannelName, Hosting, RunningCall, SteerCall,
+    Steering,
+};
+use lockstep_media::orders::{Order, SessionId};
+use lockstep_media::talk::Ending;
+use lockstep_protocol::ids::Timestamp;
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+const SEATS_MAX: usize = 500;
+/// A page tries this long to return.
+const VACANCY_MAX: Duration = Duration::from_secs(30);
+const RING_US: u64 = 45_000_000;
+
+struct Seat {
+    caller: Caller,
+    client: ClientId,
+    /// `None` for a test of the port.
+    call: Option<CallPlace>,
+    /// Whether the person has been connected to this call.
+    has_entered: bool,
+    is_reachable: bool,
+}
+
+impl Seat {
+    fn is_in(&self, id: Timestamp) -> bool {
+        self.call.as_ref().is_some_and(|call| call.id == id)
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Seats {
+    /// In the order of their admission.
+    all: BTreeMap<SessionId, Seat>,
+    last_session: u64,
+    /// When each call of this server ends if it stays empty.
+    vacancies: BTreeMap<Timestamp, Instant>,
+    /// For the media process.
+    pub(super) orders: Vec<Order>,
+}
+
+impl Seats {
+    pub(super) fn is_idle(&self) -> bool {
+        self.all.is_empty() && self.vacancies.is_empty()
+    }
+
+    pub(super) fn is_reached(&self, call: Timestamp) -> bool {
+        self.all.values().any(|seat| seat.is_in(call) && seat.is_reachable)
+    }
+
+    fn dismiss(&mut self, session: SessionId, reason: Ending) -> Option<Seat> {
+        self.orders.push(Order::Dismiss(session, reason));
+        self.all.remove(&session)
+    }
+
+    /// Their pages send new offers.
+    pub(super) fn dismiss_all(&mut self) {
+        for session in Vec::from_iter(self.all.keys().copied()) {
+            self.dismiss(session, Ending::Moved);
+        }
+    }
+
+    /// A person has one seat, and one more for a test.
+    pub(super) fn admit(&mut self, call: Option<CallPlace>, applicant: &Applicant) -> Result<SessionId, CallRefusal> {
+        let Applicant { caller, client, is_returning, .. } = applicant;
+        let is_own = |seat: &Seat| seat.caller.user == caller.user && seat.call.is_some() == call.is_some();
+        let old =
+            self.all.iter().find(|(_, seat)| is_own(seat)).map(|(session, seat)| (*session, seat.client == *client));
+        let others = self.all.values().filter(|seat| !is_own(seat));
+        if *is_returning && old.is_some_and(|(_, is_same_device)| !is_same_device) {
+            return Err(CallRefusal::Elsewhere);
+        }
+        if others.clone().count() >= SEATS_MAX {
+            return Err(CallRefusal::TooMany);
+        }
+        if call.as_ref().is_some_and(|call| others.filter(|seat| seat.is_in(call.id)).count() >= CALL_PEOPLE_MAX) {
+            return Err(CallRefusal::Full);
+        }
+        let reason = |is_same_device| if is_same_device { Ending::Moved } else { Ending::Elsewhere };
+        let old = old.and_then(|(session, is_same_device)| self.dismiss(session, reason(is_same_device)));
+        let has_entered = old.zip(call.as_ref()).is_some_and(|(old, call)| old.has_entered && old.is_in(call.id));
+        self.last_session += 1;
+        let seat = Seat { caller: caller.clone(), client: *client, call, has_entered, is_reachable: false };
+        self.all.insert(SessionId(self.last_session), seat);
+        Ok(SessionId(self.last_session))
+    }
+
+    pub(super) fn set_reachable(&mut self, session: SessionId, is_reachable: bool) {
+        if let Some(seat) = self.all.get_mut(&session) {
+            seat.is_reachable = is_reachable;
+            seat.has_entered |= is_reachable;
+        }
+    }
+
+    pub(super) fn leave(&mut self, session: SessionId, has_hung_up: bool, now: Instant) {
+        let Some(call) = self.all.remove(&session).and_then(|seat| seat.call) else { return };
+        if has_hung_up && !self.all.values().any(|seat| seat.is_in(call.id)) {
+            self.vacancies.insert(call.id, now);
+        }
+    }
+
+    /// The sessions to judge, and their people for the read. A later session may be newer than the answer.
+    pub(super) fn people(&self) -> (Vec<SessionId>, Vec<(Caller, ChannelName)>) {
+        let person = |seat: &Seat| Some((seat.caller.clone(), seat.call.as_ref()?.channel.clone()));
+        self.all.iter().filter_map(|(session, seat)| Some((*session, person(seat)?))).unzip()
+    }
+
+    /// Dismisses those of `sessions` that must go. Returns the writes that the calls of this server need.
+    pub(super) fn judge(
+        &mut self,
+        sessions: &[SessionId],
+        found: &Hosting,
+        now: (Instant, Timestamp),
+    ) -> Vec<SteerCall> {
+        let running = &found.calls.running;
+        for (session, may_stay) in sessions.iter().zip(&found.may_stay) {
+            let Some(place) = self.all.get(session).and_then(|seat| seat.call.as_ref()) else { continue };
+            if !may_stay {
+                self.dismiss(*session, Ending::Removed);
+            } else if !running.iter().any(|call| call.id == place.id && call.note.number == place.number) {
+                self.dismiss(*session, Ending::Moved);
+            }
+        }
+        self.vacancies.retain(|id, _| running.iter().any(|call| call.id == *id));
+        let is_on = found.calls.service == CallService::BuiltIn;
+        let steer = |call| Some(SteerCall::new(call, if is_on { self.steering(call, now)? } else { Steering::End }));
+        running.iter().filter_map(steer).collect()
+    }
+
+    fn steering(&mut self, call: &RunningCall, (now, wall): (Instant, Timestamp)) -> Option<Steering> {
+        let seats = || self.all.values().filter(|seat| seat.is_in(call.id));
+        let present = Vec::from_iter(seats().filter(|seat| seat.has_entered).map(|seat| seat.caller.user.clone()));
+        if !present.is_empty() {
+            self.vacancies.remove(&call.id);
+        } else if now >= *self.vacancies.entry(call.id).or_insert(now + VACANCY_MAX) && seats().next().is_none() {
+            // After a hang-up, the log still has the last person.
+            return Some(if call.note.present.is_empty() { Steering::GiveUp } else { Steering::End });
+        }
+        let rung_out = call.note.rings.iter().filter(|ring| wall.0 > ring.id.0 + RING_US);
+        let unanswered = Vec::from_iter(rung_out.map(|ring| ring.user.clone()));
+        let is_known =
+            present.len() == call.note.present.len() && present.iter().all(|user| call.note.present.contains(user));
+        (!is_known || !unanswered.is_empty()).then_some(Steering::Attend { present, unanswered })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_chat::{CallNote, Calls, Label, Proof, Ring, UserName};
+
+    fn user(name: &str) -> UserName {
+        UserName::new(name).expect("a name")
+    }
+
+    fn call(number: u32, present: &[&str]) -> RunningCall {
+        let note = CallNote {
+            server: Label::new("one").expect("a name"),
+            number,
+            present: present.iter().map(|name| user(name)).collect(),
+            joined: Vec::new(),
+            rings: Vec::new(),
+            changed: Default::default(),
+            ended_at: None,
+        };
+        RunningCall { channel: ChannelName::new("general").expect("a name"), id: Timestamp(1), note }
+    }
+
+    fn admit(seats: &mut Seats, name: &str, device: u64, is_returning: bool) -> Result<SessionId, CallRefusal> {
+        let caller = Caller { user: user(name), proof: Proof::Gateway };
+        let applicant = Applicant { caller, client: ClientId(device), is_returning, offer: String::new() };
+        seats.admit(Some(call(1, &[]).place()), &applicant).inspect(|session| seats.set_reachable(*session, true))
+    }
+
+    fn judge(seats: &mut Seats, call: RunningCall, now: (Instant, u64)) -> Option<Steering> {
+        let (sessions, _) = seats.people();
+        let calls = Calls { service: CallService::BuiltIn, running: vec![call] };
+        let found = Hosting { calls, may_stay: vec![true; sessions.len()] };
+        seats.judge(&sessions, &found, (now.0, Timestamp(now.1))).pop().map(|write| *write.steering)
+    }
+
+    #[test]
+    fn a_click_takes_the_seat_from_another_device_and_a_return_does_not() {
+        let mut seats = Seats::default();
+        let first = admit(&mut seats, "ada", 1, false).expect("a seat");
+        admit(&mut seats, "ada", 2, false).expect("a seat");
+        assert!(matches!(seats.orders[..], [Order::Dismiss(session, Ending::Elsewhere)] if session == first));
+        assert_eq!(admit(&mut seats, "ada", 1, true), Err(CallRefusal::Elsewhere));
+        (1..CALL_PEOPLE_MAX).for_each(|number| drop(admit(&mut seats, &format!("user{number}"), 1, false)));
+        assert_eq!(admit(&mut seats, "bob", 1, false), Err(CallRefusal::Full));
+        assert!(admit(&mut seats, "ada", 2, true).is_ok(), "a full call takes its own people back");
+    }
+
+    #[test]
+    fn a_call_ends_with_the_last_hang_up_but_waits_for_a_lost_person() {
+        let now = Instant::now();
+        let nobody = Steering::Attend { present: Vec::new(), unanswered: Vec::new() };
+        for (has_hung_up, expected) in [(true, Steering::End), (false, nobody)] {
+            let mut seats = Seats::default();
+            let session = admit(&mut seats, "ada", 1, false).expect("a seat");
+            assert_eq!(judge(&mut seats, call(1, &["ada"]), (now, 0)), None);
+            seats.leave(session, has_hung_up, now);
+            assert_eq!(judge(&mut seats, call(1, &["ada"]), (now, 0)), Some(expected));
+            assert_eq!(judge(&mut seats, call(1, &[]), (now + VACANCY_MAX, 0)), Some(Steering::GiveUp));
+        }
+    }
+
+    #[test]
+    fn a_ring_ends_in_time_and_a_seat_ends_with_its_number() {
+        let now = Instant::now();
+        let mut seats = Seats::default();
+        admit(&mut seats, "ada", 1, false).expect("a seat");
+        let mut ringing = call(1, &["ada"]);
+        ringing.note.rings.push(Ring { user: user("bob"), by: user("ada"), id: Timestamp(5) });
+        assert_eq!(judge(&mut seats, ringing.clone(), (now, RING_US)), None);
+        let expected = Steering::Attend { present: vec![user("ada")], unanswered: vec![user("bob")] };
+        assert_eq!(judge(&mut seats, ringing, (now, RING_US + 6)), Some(expected));
+        judge(&mut seats, call(3, &["ada"]), (now, 0));
+        assert!(matches!(seats.orders[..], [Order::Dismiss(_, Ending::Moved)]));
+    }
+}

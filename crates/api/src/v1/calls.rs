@@ -1,0 +1,336 @@
+//! Calls: the running ones, joining, rings, links to another service, and the admin's test of the port.
+
+use super::messages::WrittenJson;
+use crate::auth::secrets;
+use crate::call::parameters::Value;
+use crate::call::spec::MESSAGE_BYTES;
+use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use crate::error::{ApiError, Code};
+use crate::json::Id;
+use crate::json::calls::CallJson;
+use crate::media::entry::{self, Entry};
+use crate::media::{self, Applicant};
+use crate::signals::ClientId;
+use actix_web::http::Method;
+use lockstep_chat::{
+    CallRefusal, CallService, Caller, ChannelName, Invalid, Label, Post, ReadCallToJoin, ReadCalls, SetRing, Text,
+    UserName,
+};
+use lockstep_media::orders::OFFER_BYTES_MAX;
+use lockstep_protocol::ids::Timestamp;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+const ROOM: &str = "{room}";
+const LINK_BYTES_MAX: usize = 500;
+
+parameters! {
+    /// Lists the running calls that the caller may see.
+    pub(super) struct List {}
+
+    /// Joins the conversation's call, and starts one if there is none.
+    pub(super) struct Join {
+        /// The conversation's name.
+        channel: ChannelName,
+    }
+
+    /// Posts a link to a new room of the team's other service for calls.
+    pub(super) struct PostLink {
+        /// The conversation's name.
+        channel: ChannelName,
+    }
+
+    /// Invites a member of the conversation to its call. It rings for 45 s.
+    pub(super) struct Ring {
+        /// The conversation's name.
+        channel: ChannelName,
+        /// The member's handle.
+        user: UserName,
+    }
+
+    /// Stops a ring on all devices. Only its two people can.
+    pub(super) struct StopRing {
+        /// The conversation's name.
+        channel: ChannelName,
+        /// The handle of the person for whom it rings.
+        user: UserName,
+    }
+
+    /// Lists the gateways that answer, and makes each of them open its port for calls.
+    pub(super) struct PrepareTest {}
+
+    /// Connects to one gateway's port for calls, without a call.
+    pub(super) struct Test {}
+}
+
+/// The text of the team's setting `calls`.
+pub(super) fn service_text(service: &CallService) -> &str {
+    match service {
+        CallService::Off => "off",
+        CallService::BuiltIn => "built_in",
+        CallService::Link(pattern) => pattern,
+    }
+}
+
+pub(super) fn service(text: &str) -> Result<CallService, ApiError> {
+    let text = text.trim();
+    let is_link = |url: url::Url| url.scheme() == "https" && url.username().is_empty();
+    let is_plain = text.len() <= LINK_BYTES_MAX && text.chars().all(|c| c.is_ascii_graphic() && !"<>|".contains(c));
+    match text {
+        "off" => Ok(CallService::Off),
+        "built_in" => Ok(CallService::BuiltIn),
+        _ if is_plain && text.contains(ROOM) && text.replace(ROOM, "room").parse().is_ok_and(is_link) => {
+            Ok(CallService::Link(text.to_owned()))
+        }
+        _ => Err(Invalid::new(
+            "calls",
+            format!(
+                "must be off, built_in, or an https address with {ROOM} in it, such as https://meet.example.com/{ROOM}"
+            ),
+        )
+        .into()),
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct RunningCalls<'a> {
+    /// As `calls` in the team's settings.
+    service: &'a str,
+    calls: Vec<RunningJson<'a>>,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = RunningCall)]
+struct RunningJson<'a> {
+    channel: &'a str,
+    /// The id of its message.
+    id: Id,
+    call: CallJson<'a>,
+}
+
+impl Call for List {
+    const SPEC: Spec = Spec::new("calls", Method::GET, "/v1/calls", Rights::Read);
+    type Body = ();
+    type Answer<'a> = RunningCalls<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let found = context.read_if_supported(ReadCalls).await?;
+        let calls = found.running.iter().map(|one| RunningJson {
+            channel: one.channel.as_str(),
+            id: Id(one.id),
+            call: (&one.note).into(),
+        });
+        Reply::of(&RunningCalls { service: service_text(&found.service), calls: calls.collect() })
+    }
+}
+
+/// Offers and rings reach all gateways, or other people's devices.
+fn count(context: &Context<'_>) -> Result<(), ApiError> {
+    context.caller.require_proof()?;
+    let counted = context.api.call_quotas.count(context.me()?, std::time::Instant::now());
+    counted.map_err(|seconds| ApiError::TooOften { seconds })
+}
+
+fn applicant(
+    context: &Context<'_>,
+    offer: String,
+    client: ClientId,
+    is_returning: bool,
+) -> Result<Applicant, ApiError> {
+    if offer.len() > OFFER_BYTES_MAX {
+        return Err(
+            Invalid::new("offer", format!("has {OFFER_BYTES_MAX} bytes at most; offer only Opus and VP8")).into()
+        );
+    }
+    count(context)?;
+    Ok(Applicant { caller: Caller { user: context.me()?, proof: context.caller.proof }, client, is_returning, offer })
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct CallOffer {
+    /// The SDP of WebRTC.
+    offer: String,
+    /// Names the device: 1 to 16 hexadecimal digits.
+    client: String,
+    /// The id of the call to join. With it, no new call starts.
+    call: Option<String>,
+    /// True if the device returns by itself, after it has lost its connection.
+    #[serde(default)]
+    resumes: bool,
+    /// The `number` of the last answer, if no connection came of it.
+    unreachable: Option<u32>,
+}
+
+impl JsonBody for CallOffer {
+    const EXAMPLE: &str = r#"{"offer": "v=0", "client": "5f3a9c"}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct CallAnswer {
+    /// The id of the call's message.
+    id: Id,
+    number: u32,
+    /// The SDP of WebRTC.
+    answer: String,
+}
+
+impl Call for Join {
+    const SPEC: Spec = Spec::new("join_call", Method::POST, "/v1/channels/{channel}/call", Rights::All).errors(&[
+        Code::ChannelNotFound,
+        Code::ChannelArchived,
+        Code::ChannelReadOnly,
+        Code::CallsOff,
+        Code::CallEnded,
+        Code::CallFull,
+        Code::CallElsewhere,
+        Code::CallsUnavailable,
+        Code::ChangedMeanwhile,
+    ]);
+    type Body = CallOffer;
+    type Answer<'a> = CallAnswer;
+
+    async fn handle(self, context: &Context<'_>, body: CallOffer) -> Answered<Self> {
+        let call = body.call.map(|id| <Timestamp as Value>::parse("call", &id)).transpose()?;
+        let applicant = applicant(context, body.offer, ClientId::parse("client", &body.client)?, body.resumes)?;
+        let entry = Entry { api: context.api, channel: self.channel, applicant, call, unreachable: body.unreachable };
+        let (place, welcome) = entry.enter().await?;
+        Reply::of(&CallAnswer { id: Id(place.id), number: place.number, answer: welcome.answer })
+    }
+}
+
+impl Call for PostLink {
+    const SPEC: Spec = Spec::new("post_call_link", Method::POST, "/v1/channels/{channel}/call/link", Rights::All)
+        .errors(&[Code::ChannelNotFound, Code::ChannelArchived, Code::ChannelReadOnly, Code::CallsOff])
+        .answer_bytes(MESSAGE_BYTES);
+    type Body = ();
+    type Answer<'a> = WrittenJson<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let found = context.read_own(ReadCallToJoin { channel: self.channel.clone() }).await?;
+        let CallService::Link(pattern) = found.service else { return Err(CallRefusal::Off.into()) };
+        // The room follows from the key, so that a retry posts the same text.
+        let key = context.key.map_or_else(secrets::generate_token, |key| Ok(key.to_owned()))?;
+        let room = context.api.outgoing.mail_keys.call_room(&context.me()?, &key);
+        let text = Text::new(&format!("{}: {}", entry::TEXT, pattern.replace(ROOM, &room)))?;
+        Reply::of(&WrittenJson::from(
+            &context.write(Post { channel: self.channel, text, create_channel: false }).await?,
+        ))
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct RingSet {
+    user: String,
+}
+
+const RING_PATH: &str = "/v1/channels/{channel}/call/rings/{user}";
+
+async fn set_ring(
+    context: &Context<'_>,
+    channel: ChannelName,
+    user: UserName,
+    is_on: bool,
+) -> Result<RingSet, ApiError> {
+    count(context)?;
+    context.write(SetRing { channel, user: user.clone().into(), is_on }).await?;
+    Ok(RingSet { user: user.to_string() })
+}
+
+impl Call for Ring {
+    const SPEC: Spec = Spec::new("ring", Method::PUT, RING_PATH, Rights::All)
+        .errors(&[Code::ChannelNotFound, Code::UserNotFound, Code::CallEnded, Code::CallFull])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = RingSet;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&set_ring(context, self.channel, self.user, true).await?)
+    }
+}
+
+impl Call for StopRing {
+    const SPEC: Spec = Spec::new("stop_ring", Method::DELETE, RING_PATH, Rights::All)
+        .errors(&[Code::ChannelNotFound, Code::CallEnded])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = RingSet;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&set_ring(context, self.channel, self.user, false).await?)
+    }
+}
+
+/// A test opens ports, so calls must be on.
+async fn require_tester(context: &Context<'_>) -> Result<(), ApiError> {
+    context.require_admin().await?;
+    let is_on = context.read(ReadCalls).await?.service == CallService::BuiltIn;
+    if is_on { Ok(()) } else { Err(CallRefusal::Off.into()) }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct CallServers {
+    servers: Vec<CallServer>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct CallServer {
+    /// The gateway's name.
+    name: String,
+    /// Why it carries no calls now.
+    fault: Option<String>,
+}
+
+impl Call for PrepareTest {
+    const SPEC: Spec = Spec::new("prepare_call_test", Method::POST, "/v1/calls/servers", Rights::Admin)
+        .errors(&[Code::CallsOff, Code::CallsUnavailable]);
+    type Body = ();
+    type Answer<'a> = CallServers;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        require_tester(context).await?;
+        let all = media::servers(context.api).await?.into_iter();
+        Reply::of(&CallServers {
+            servers: all.map(|one| CallServer { name: one.server.to_string(), fault: one.fault }).collect(),
+        })
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct TestOffer {
+    /// The gateway's name.
+    server: String,
+    /// The SDP of WebRTC. A data channel is enough.
+    offer: String,
+}
+
+impl JsonBody for TestOffer {
+    const EXAMPLE: &str = r#"{"server": "gateway-1", "offer": "v=0"}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct TestAnswer {
+    answer: String,
+    /// The addresses in the answer, each as `ip:port`.
+    addresses: Vec<String>,
+    in_container: bool,
+}
+
+impl Call for Test {
+    const SPEC: Spec = Spec::new("test_calls", Method::POST, "/v1/calls/test", Rights::Admin).errors(&[
+        Code::CallsOff,
+        Code::CallFull,
+        Code::CallsUnavailable,
+    ]);
+    type Body = TestOffer;
+    type Answer<'a> = TestAnswer;
+
+    async fn handle(self, context: &Context<'_>, TestOffer { server, offer }: TestOffer) -> Answered<Self> {
+        require_tester(context).await?;
+        let applicant = applicant(context, offer, ClientId(0), false)?;
+        let welcome = entry::admit(context.api, Label::new(&server)?, None, applicant).await?;
+        let addresses = welcome.addresses.iter().map(ToString::to_string).collect();
+        Reply::of(&TestAnswer { answer: welcome.answer, addresses, in_container: welcome.is_in_container })
+    }
+}

@@ -1,0 +1,202 @@
+//! A client without a browser, for tests and benchmarks. It has no I/O, and sends marked bytes instead of real media.
+
+use crate::crypto;
+use crate::peer::{channel_config, with_codecs};
+use crate::talk::{CAMERA_SLOTS, LAYER_NAMES, Notice, VOICE_SLOTS, Wishes};
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+use str0m::change::{SdpAnswer, SdpPendingOffer};
+use str0m::channel::ChannelId;
+use str0m::format::Codec;
+use str0m::media::{Direction, MediaKind, Mid, Rid, Simulcast, SimulcastLayer};
+use str0m::net::{Protocol, Receive};
+use str0m::rtp::{ExtensionValues, RedDecoder, RtpPacket, RtpWrite};
+use str0m::{Candidate, Event, Input, Output, Rtc};
+
+const SOUND_INTERVAL: Duration = Duration::from_millis(20);
+const SOUND_BYTES: usize = 80;
+const FRAME_INTERVAL: Duration = Duration::from_millis(100);
+const FRAGMENT_BYTES: usize = 1_000;
+/// The packets in one frame of each layer. They give about the rates of a page.
+const CAMERA_FRAGMENTS: [usize; 3] = [1, 4, 12];
+const SCREEN_FRAGMENTS: [usize; 2] = [2, 12];
+
+/// The packets that have arrived, by the mark of their sender.
+#[derive(Clone, Debug, Default)]
+pub struct Received {
+    pub sounds: BTreeMap<u8, usize>,
+    /// By mark, whether it is the screen, and layer.
+    pub fragments: BTreeMap<(u8, bool, u8), usize>,
+    /// Of any kind, also those without media.
+    pub datagrams: usize,
+    /// Without beats.
+    pub notices: Vec<Notice>,
+}
+
+struct Layer {
+    mid: Mid,
+    number: usize,
+    is_screen: bool,
+    sequence: u64,
+    needs_key_frame: bool,
+}
+
+pub struct Client {
+    rtc: Rtc,
+    own: SocketAddr,
+    mark: u8,
+    pending: Option<SdpPendingOffer>,
+    channel: ChannelId,
+    microphone: Mid,
+    layers: Vec<Layer>,
+    /// Sounds and frames so far, and the time of the first.
+    made: (u32, u32, Instant),
+    told: Option<Wishes>,
+    pub wishes: Wishes,
+    /// With true, the client sends its sound although its wishes say that the microphone is off.
+    pub ignores_mute: bool,
+    pub received: Received,
+    pub outgoing: Vec<(SocketAddr, Vec<u8>)>,
+}
+
+impl Client {
+    /// Also returns the offer.
+    pub fn new(own: SocketAddr, mark: u8, now: Instant) -> (Self, String) {
+        let mut rtc = with_codecs(crypto::config().expect("a certificate")).build(now);
+        rtc.add_local_candidate(Candidate::host(own, "udp").expect("an address"));
+        let mut changes = rtc.sdp_api();
+        let microphone = changes.add_media(MediaKind::Audio, Direction::SendOnly, None, None, None);
+        let mut layers = Vec::new();
+        for (is_screen, count) in [(false, CAMERA_FRAGMENTS.len()), (true, SCREEN_FRAGMENTS.len())] {
+            let mut simulcast = Simulcast::new();
+            LAYER_NAMES[..count].iter().for_each(|name| simulcast.add_send_layer(SimulcastLayer::new(name)));
+            let mid = changes.add_media(MediaKind::Video, Direction::SendOnly, None, None, Some(simulcast));
+            layers.extend((0..count).map(|number| Layer {
+                mid,
+                number,
+                is_screen,
+                sequence: 0,
+                needs_key_frame: true,
+            }));
+        }
+        for kind in [[MediaKind::Audio; VOICE_SLOTS].as_slice(), &[MediaKind::Video; 1 + CAMERA_SLOTS]].concat() {
+            changes.add_media(kind, Direction::RecvOnly, None, None, None);
+        }
+        let channel = changes.add_channel_with_config(channel_config());
+        let (offer, pending) = changes.apply().expect("changes");
+        let client = Self {
+            rtc,
+            own,
+            mark,
+            pending: Some(pending),
+            channel,
+            microphone,
+            layers,
+            made: (0, 0, now),
+            told: None,
+            wishes: Wishes::default(),
+            ignores_mute: false,
+            received: Received::default(),
+            outgoing: Vec::new(),
+        };
+        (client, offer.to_sdp_string())
+    }
+
+    pub fn accept(&mut self, answer: &str) {
+        let answer = SdpAnswer::from_sdp_string(answer).expect("SDP");
+        self.rtc.sdp_api().accept_answer(self.pending.take().expect("one answer"), answer).expect("it fits the offer");
+    }
+
+    pub fn receive(&mut self, source: SocketAddr, bytes: &[u8], now: Instant) {
+        self.received.datagrams += 1;
+        let packet = Receive::new(Protocol::Udp, source, self.own, bytes).expect("a packet of WebRTC");
+        self.rtc.handle_input(Input::Receive(now, packet)).expect("a valid packet");
+        self.drain();
+    }
+
+    /// Call it every few milliseconds.
+    pub fn advance(&mut self, now: Instant) {
+        if self.told != Some(self.wishes) {
+            let json = serde_json::to_vec(&self.wishes).expect("JSON");
+            let is_sent = self.rtc.channel(self.channel).is_some_and(|mut open| open.write(false, &json).is_ok());
+            self.told = is_sent.then_some(self.wishes);
+        }
+        while self.made.2 + SOUND_INTERVAL * self.made.0 <= now {
+            self.made.0 += 1;
+            self.speak(now);
+        }
+        while self.made.2 + FRAME_INTERVAL * self.made.1 <= now {
+            self.made.1 += 1;
+            self.film(now);
+        }
+        self.rtc.handle_input(Input::Timeout(now)).expect("the connection works");
+        self.drain();
+    }
+
+    fn speak(&mut self, now: Instant) {
+        let opus = self.rtc.codec_config().find(|codec| codec.spec().codec == Codec::Opus).expect("Opus").pt();
+        let level = ExtensionValues { audio_level: Some(-20), voice_activity: Some(true), ..Default::default() };
+        let count = self.made.0;
+        let packet =
+            RtpWrite::new(opus, u64::from(count).into(), count.wrapping_mul(960), now, [self.mark; SOUND_BYTES]);
+        if self.told.is_some_and(|told| told.microphone || self.ignores_mute) {
+            self.rtc
+                .direct_api()
+                .stream_tx_by_mid(self.microphone, None)
+                .expect("a stream")
+                .write_rtp(packet.ext_vals(level));
+        }
+    }
+
+    fn film(&mut self, now: Instant) {
+        let vp8 = self.rtc.codec_config().find(|codec| codec.spec().codec == Codec::Vp8).expect("VP8").pt();
+        let Wishes { camera, screen, .. } = self.told.unwrap_or_default();
+        let [high, low] = (self.made.1 as u16 | 0x8000).to_be_bytes();
+        let mut direct = self.rtc.direct_api();
+        for layer in self.layers.iter_mut().filter(|layer| if layer.is_screen { screen } else { camera }) {
+            let count = if layer.is_screen { SCREEN_FRAGMENTS[layer.number] } else { CAMERA_FRAGMENTS[layer.number] };
+            let is_delta = u8::from(!std::mem::take(&mut layer.needs_key_frame));
+            let stream =
+                direct.stream_tx_by_mid(layer.mid, Some(Rid::from(LAYER_NAMES[layer.number]))).expect("a layer");
+            for index in 0..count {
+                let start = if index == 0 { 0x90 } else { 0x80 };
+                let mut payload =
+                    vec![start, 0x80, high, low, is_delta, self.mark, layer.is_screen.into(), layer.number as u8];
+                payload.resize(FRAGMENT_BYTES, 0);
+                layer.sequence += 1;
+                let packet = RtpWrite::new(vp8, layer.sequence.into(), self.made.1.wrapping_mul(9_000), now, payload);
+                stream.write_rtp(packet.marker(index + 1 == count).nackable(true));
+            }
+        }
+    }
+
+    fn drain(&mut self) {
+        loop {
+            match self.rtc.poll_output().expect("the connection works") {
+                Output::Timeout(_) => return,
+                Output::Transmit(packet) => self.outgoing.push((packet.destination, packet.contents.into())),
+                Output::Event(Event::RtpPacket(packet)) => self.count(&packet),
+                Output::Event(Event::ChannelData(message)) => {
+                    let notice = serde_json::from_slice(&message.data).expect("a notice");
+                    self.received.notices.extend((notice != Notice::Beat).then_some(notice));
+                }
+                Output::Event(Event::KeyframeRequest(request)) => {
+                    let is_meant = |layer: &&mut Layer| {
+                        (layer.mid, Some(LAYER_NAMES[layer.number].into())) == (request.mid, request.rid)
+                    };
+                    self.layers.iter_mut().filter(is_meant).for_each(|layer| layer.needs_key_frame = true);
+                }
+                Output::Event(_) => {}
+            }
+        }
+    }
+
+    fn count(&mut self, RtpPacket { payload, .. }: &RtpPacket) {
+        if let (FRAGMENT_BYTES, [_, _, _, _, _, mark, is_screen, layer, ..]) = (payload.len(), &**payload) {
+            *self.received.fragments.entry((*mark, *is_screen == 1, *layer)).or_default() += 1;
+        } else if let Some(mark) = RedDecoder::decode(payload).ok().and_then(|blocks| blocks.last()?.payload.first()) {
+            *self.received.sounds.entry(*mark).or_default() += 1;
+        }
+    }
+}

@@ -1,0 +1,200 @@
+//! One person in a call: their wishes, their sources and their slots.
+
+use crate::budget::{self, Offer};
+use crate::orders::SessionId;
+use crate::peer::Peer;
+use crate::pictures::{Feed, Fragment, Kind, PictureSlot, Source};
+use crate::talk::{CAMERA_SLOTS, Notice, Person, View, Wishes};
+use crate::voices::{PAUSE, Sound};
+use std::time::{Duration, Instant};
+
+/// A page answers each beat, so it is never silent for long.
+const BEAT: Duration = Duration::from_millis(250);
+const REACHABLE_FOR: Duration = Duration::from_millis(1_500);
+/// A page sends at most a third of these. More would harm the receivers.
+const SOUND_BYTES_A_SECOND_MAX: usize = 40_000;
+const PICTURE_BYTES_A_SECOND_MAX: usize = 1_500_000;
+/// The headers of a packet, from IP to SRTP.
+const OVERHEAD_BYTES: usize = 70;
+/// The share of a link's estimate that media may use, in percent. The rest is for headers and repeated packets.
+const USABLE: u64 = 90;
+
+/// The bytes of the current second.
+#[derive(Default)]
+struct Allowance(Option<(Instant, usize)>);
+
+impl Allowance {
+    fn admits(&mut self, bytes: usize, bytes_max: usize, now: Instant) -> bool {
+        self.0.take_if(|(since, _)| now - *since >= Duration::from_secs(1));
+        let (_, used) = self.0.get_or_insert((now, 0));
+        *used += bytes + OVERHEAD_BYTES;
+        *used <= bytes_max
+    }
+}
+
+/// A picture of the call, as all receivers may get it.
+pub(crate) struct Picture {
+    pub(crate) sender: SessionId,
+    pub(crate) kind: Kind,
+    pub(crate) layers: Vec<(usize, u64)>,
+}
+
+pub(crate) struct Member {
+    pub(crate) user: String,
+    pub(crate) peer: Peer,
+    /// `None` until the page has sent its first message.
+    pub(crate) wishes: Option<Wishes>,
+    pub(crate) heard_at: Instant,
+    pub(crate) spoke_at: Option<Instant>,
+    /// The last value of `is_reachable` that the gateway has got.
+    pub(crate) was_reachable: bool,
+    /// The screen, and then the cameras.
+    pub(crate) slots: [PictureSlot; 1 + CAMERA_SLOTS],
+    /// Whether cameras are left out for the sake of the sound.
+    pub(crate) has_paused: bool,
+    camera: Source,
+    screen: Source,
+    sound_allowance: Allowance,
+    picture_allowance: Allowance,
+    /// The last notice of each kind.
+    told: [Option<Notice>; 3],
+    told_at: Instant,
+}
+
+/// The kind of picture that a slot carries.
+pub(crate) fn kind_of(slot: usize) -> Kind {
+    if slot == 0 { Kind::Screen } else { Kind::Camera }
+}
+
+impl Member {
+    pub(crate) fn new(user: String, peer: Peer, now: Instant) -> Self {
+        Self {
+            user,
+            peer,
+            wishes: None,
+            heard_at: now,
+            spoke_at: None,
+            was_reachable: false,
+            slots: Default::default(),
+            has_paused: false,
+            camera: Source::default(),
+            screen: Source::default(),
+            sound_allowance: Allowance::default(),
+            picture_allowance: Allowance::default(),
+            told: Default::default(),
+            told_at: now,
+        }
+    }
+
+    pub(crate) fn wishes(&self) -> Wishes {
+        self.wishes.unwrap_or_default()
+    }
+
+    /// Only such a member gets media. So nobody listens without being on the list of people.
+    pub(crate) fn is_reachable(&self, now: Instant) -> bool {
+        self.wishes.is_some() && now - self.heard_at < REACHABLE_FOR
+    }
+
+    pub(crate) fn is_speaking(&self, now: Instant) -> bool {
+        self.wishes().microphone && self.spoke_at.is_some_and(|at| now - at < PAUSE)
+    }
+
+    pub(crate) fn person(&self, now: Instant) -> Option<Person> {
+        let Wishes { microphone, camera, .. } = self.wishes?;
+        Some(Person { user: self.user.clone(), microphone, camera, weak: self.has_paused || !self.is_reachable(now) })
+    }
+
+    pub(crate) fn source(&mut self, kind: Kind) -> &mut Source {
+        if kind == Kind::Camera { &mut self.camera } else { &mut self.screen }
+    }
+
+    /// Whether this packet of the member may be forwarded.
+    pub(crate) fn admits_sound(&mut self, sound: &Sound, now: Instant) -> bool {
+        let bytes = sound.opus.len() + sound.earlier.as_ref().map_or(0, |(_, opus)| opus.len());
+        let is_admitted = self.wishes().microphone && self.sound_allowance.admits(bytes, SOUND_BYTES_A_SECOND_MAX, now);
+        if is_admitted && sound.is_speech() {
+            self.spoke_at = Some(now);
+        }
+        is_admitted
+    }
+
+    pub(crate) fn admits_picture(&mut self, fragment: &Fragment, now: Instant) -> bool {
+        self.source(fragment.kind).count(fragment, now);
+        let is_on = if fragment.kind == Kind::Camera { self.wishes().camera } else { self.wishes().screen };
+        is_on && self.picture_allowance.admits(fragment.payload.len(), PICTURE_BYTES_A_SECOND_MAX, now)
+    }
+
+    pub(crate) fn forward(&mut self, feed: Feed, fragment: &Fragment, now: Instant) {
+        for (index, slot) in self.slots.iter_mut().enumerate().filter(|(index, _)| kind_of(*index) == fragment.kind) {
+            if let Some(counters) = slot.pass(feed, fragment, now) {
+                self.peer.send_picture(index, fragment, counters, now);
+            }
+        }
+    }
+
+    fn slot_of(&self, Picture { sender, kind, .. }: &Picture) -> Option<usize> {
+        let has_it = |slot: &PictureSlot| slot.wanted().is_some_and(|feed| feed.sender == *sender);
+        (0..self.slots.len()).find(|index| kind_of(*index) == *kind && has_it(&self.slots[*index]))
+    }
+
+    fn offer(&self, picture: &Picture) -> Offer {
+        let layer_max = match (picture.kind, self.wishes().view) {
+            (Kind::Screen, _) | (Kind::Camera, View::Large) => 2,
+            (Kind::Camera, View::Medium) => 1,
+            (Kind::Camera, View::Small | View::None) => 0,
+        };
+        let count = picture.layers.iter().filter(|(layer, _)| *layer <= layer_max).count().max(1);
+        Offer {
+            is_screen: picture.kind == Kind::Screen,
+            layers: picture.layers.iter().take(count).copied().collect(),
+            current: self.slot_of(picture).and_then(|slot| Some(self.slots[slot].wanted()?.layer)),
+        }
+    }
+
+    /// Fills the slots from `pictures`, which has the most important one first. A camera keeps its slot.
+    pub(crate) fn choose(&mut self, pictures: &[&Picture], voices_rate: u64, now: Instant) {
+        let is_looking = self.is_reachable(now) && self.wishes().view != View::None;
+        let screens = pictures.iter().filter(|picture| picture.kind == Kind::Screen).count();
+        let pictures = &pictures[..pictures.len().min(if is_looking { screens + CAMERA_SLOTS } else { 0 })];
+        let offers = Vec::from_iter(pictures.iter().map(|picture| self.offer(picture)));
+        let layers = budget::divide((self.peer.estimate * USABLE / 100).saturating_sub(voices_rate), &offers);
+        let wanted_rate = voices_rate + offers.iter().map(Offer::rate_max).sum::<u64>();
+        self.peer.want_rate(wanted_rate * 100 / USABLE, now);
+        self.has_paused = layers.contains(&None);
+
+        let chosen =
+            pictures.iter().zip(layers).filter_map(|(picture, layer)| Some((self.slot_of(picture), picture, layer?)));
+        let mut chosen = Vec::from_iter(chosen);
+        chosen.sort_by_key(|(slot, ..)| slot.is_none());
+        let mut wanted = [None; 1 + CAMERA_SLOTS];
+        for (slot, picture, layer) in chosen {
+            let free = || (0..wanted.len()).find(|slot| kind_of(*slot) == picture.kind && wanted[*slot].is_none());
+            if let Some(slot) = slot.or_else(free) {
+                wanted[slot] = Some(Feed { sender: picture.sender, layer });
+            }
+        }
+        self.slots.iter_mut().zip(wanted).for_each(|(slot, feed)| slot.want(feed));
+    }
+
+    pub(crate) fn ask_for_key_frames(&mut self, now: Instant) {
+        for kind in [Kind::Camera, Kind::Screen] {
+            for rid in self.source(kind).due_requests(now) {
+                self.peer.ask_for_key_frame(kind, rid, now);
+            }
+        }
+    }
+
+    /// Sends the notices that have changed, or else a beat.
+    pub(crate) fn tell(&mut self, notices: [&Notice; 3], now: Instant) {
+        for (notice, told) in notices.into_iter().zip(&mut self.told) {
+            if told.as_ref() != Some(notice) && self.peer.tell(notice, now) {
+                *told = Some(notice.clone());
+                self.told_at = now;
+            }
+        }
+        if now - self.told_at >= BEAT {
+            self.peer.tell(&Notice::Beat, now);
+            self.told_at = now;
+        }
+    }
+}

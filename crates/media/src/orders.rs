@@ -1,0 +1,55 @@
+//! The messages between a gateway and its media process: one line of JSON each. Both are the same program.
+
+use crate::talk::Ending;
+use serde::{Deserialize, Serialize};
+use std::net::SocketAddr;
+use std::time::Duration;
+
+/// Each side writes a line at least this often.
+pub const BEAT: Duration = Duration::from_millis(400);
+/// Each side gives the other one up after this silence.
+pub const SILENCE_MAX: Duration = Duration::from_secs(3);
+pub const OFFER_BYTES_MAX: usize = 48 << 10;
+
+/// One connection of one person. The gateway chooses it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct SessionId(pub u64);
+
+/// Sessions with the same room hear each other.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct RoomId(pub u64);
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Admission {
+    pub session: SessionId,
+    pub room: RoomId,
+    pub user: String,
+    /// The browser's SDP.
+    pub offer: String,
+    /// Where browsers reach the port.
+    pub addresses: Vec<SocketAddr>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum Order {
+    Admit(Admission),
+    /// The session gets no further sound or picture.
+    Dismiss(SessionId, Ending),
+    Beat,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Report {
+    /// The first report: the port is open, or the reason why it is not.
+    Listening(Result<SocketAddr, String>),
+    /// The SDP for the browser, or the fault of its offer.
+    Answer(SessionId, Result<String, String>),
+    /// Packets of the session have begun or ceased to arrive.
+    Reachable(SessionId, bool),
+    /// The session has ended without an order.
+    Left {
+        session: SessionId,
+        has_hung_up: bool,
+    },
+    Beat,
+}

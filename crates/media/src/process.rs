@@ -1,0 +1,85 @@
+//! The media process: one thread serves the port, and another one waits for the gateway's orders.
+
+use crate::orders::{BEAT, Order, Report, SILENCE_MAX};
+use crate::port::{ORDERS, Port};
+use crate::server::Server;
+use mio::{Events, Poll, Token, Waker};
+use std::collections::BTreeSet;
+use std::io::{self, BufRead, ErrorKind, Write};
+use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::Arc;
+use std::sync::mpsc::{self, Receiver, TryRecvError};
+use std::time::Instant;
+
+fn report(report: &Report) -> io::Result<()> {
+    let mut output = io::stdout().lock();
+    serde_json::to_writer(&mut output, report)?;
+    writeln!(output)
+}
+
+/// The channel closes with the standard input.
+fn read_orders(waker: Arc<Waker>) -> Receiver<Order> {
+    let (sender, orders) = mpsc::channel();
+    std::thread::spawn(move || {
+        let mut lines = io::stdin().lock().lines().map_while(|line| serde_json::from_str(&line.ok()?).ok());
+        let _ = lines.all(|order| sender.send(order).is_ok() && waker.wake().is_ok());
+        drop(sender);
+        waker.wake()
+    });
+    orders
+}
+
+fn open(listen: SocketAddr, poll: &Poll) -> Result<(Port, Server), String> {
+    let without_ipv6 = |error: io::Error| match error.kind() {
+        ErrorKind::AddrInUse | ErrorKind::PermissionDenied => Err(error),
+        _ if listen.ip().is_unspecified() => Port::open((Ipv4Addr::UNSPECIFIED, listen.port()).into(), poll.registry()),
+        _ => Err(error),
+    };
+    let port = Port::open(listen, poll.registry()).or_else(without_ipv6);
+    Ok((port.map_err(|error| format!("cannot open the port {listen}: {error}"))?, Server::new(Instant::now())?))
+}
+
+/// Serves calls until the gateway ends. An error means that the gateway has fallen silent, or that a pipe has failed.
+pub fn run(listen: SocketAddr) -> io::Result<()> {
+    let mut poll = Poll::new()?;
+    // A waker that is dropped takes its last event with it.
+    let waker = Arc::new(Waker::new(poll.registry(), ORDERS)?);
+    let orders = read_orders(waker.clone());
+    let opened = open(listen, &poll);
+    report(&Report::Listening(opened.as_ref().map(|(port, _)| port.address()).map_err(String::clone)))?;
+    let Ok((mut port, mut server)) = opened else { return Ok(()) };
+    let mut events = Events::with_capacity(256);
+    let mut ready = BTreeSet::<Token>::new();
+    let mut ordered_at = Instant::now();
+    let mut beats_at = ordered_at;
+    loop {
+        loop {
+            match orders.try_recv() {
+                Ok(order) => server.obey(order, Instant::now()),
+                Err(TryRecvError::Empty) => break,
+                Err(TryRecvError::Disconnected) => return Ok(()),
+            }
+            ordered_at = Instant::now();
+        }
+        ready.retain(|token| port.serve(*token, poll.registry(), &mut server));
+        let now = Instant::now();
+        let due = server.advance(now);
+        server.outbox.packets.drain(..).for_each(|packet| port.send(&packet));
+        if now >= beats_at {
+            if now - ordered_at > SILENCE_MAX {
+                return Err(io::Error::other(
+                    "the gateway is silent, so nobody checks the rights of the people in calls",
+                ));
+            }
+            beats_at = now + BEAT;
+            port.sweep(&server, now);
+            server.outbox.reports.push(Report::Beat);
+        }
+        server.outbox.reports.drain(..).try_for_each(|one| report(&one))?;
+        let wait = if ready.is_empty() { due.saturating_duration_since(Instant::now()) } else { Default::default() };
+        match poll.poll(&mut events, Some(wait)) {
+            Err(error) if error.kind() != ErrorKind::Interrupted => return Err(error),
+            Ok(()) | Err(_) => ready.extend(events.iter().map(|event| event.token())),
+        }
+    }
+}

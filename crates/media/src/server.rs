@@ -1,0 +1,201 @@
+//! All sessions of the process, and the addresses that have proven one. A packet from elsewhere changes nothing.
+
+use crate::crypto;
+use crate::member::Member;
+use crate::orders::{Admission, Order, Report, RoomId, SessionId};
+use crate::peer::Peer;
+use crate::room::Room;
+use crate::talk::{Ending, Notice};
+use std::collections::{BTreeMap, HashMap};
+use std::net::{IpAddr, SocketAddr};
+use std::time::{Duration, Instant};
+use str0m::RtcConfig;
+use str0m::ice::StunMessage;
+use str0m::net::{DatagramSend, Protocol, Transmit};
+
+const PLAN_INTERVAL: Duration = Duration::from_millis(100);
+/// By then, the page has long sent a new offer.
+const SILENCE_MAX: Duration = Duration::from_secs(10);
+/// The time for the notice that a session has ended.
+const FAREWELL: Duration = Duration::from_millis(200);
+/// A browser tries each of its networks with each of our addresses. The library never forgets one.
+const LINKS_MAX: usize = 64;
+
+/// The other end of a UDP flow or of a TCP connection.
+pub(crate) type Link = (Protocol, SocketAddr);
+
+pub(crate) struct Packet {
+    pub(crate) link: Link,
+    /// The address of this machine at which the link's packets arrive. A browser accepts answers only from it.
+    pub(crate) own_ip: Option<IpAddr>,
+    pub(crate) bytes: DatagramSend,
+}
+
+#[derive(Default)]
+pub(crate) struct Outbox {
+    pub(crate) packets: Vec<Packet>,
+    pub(crate) reports: Vec<Report>,
+}
+
+struct Session {
+    room: RoomId,
+    links: usize,
+    /// A dismissed member has left its room, and ends at this time.
+    farewell: Option<(Member, Instant)>,
+}
+
+type Routes = HashMap<Link, (SessionId, Option<IpAddr>)>;
+
+pub(crate) struct Server {
+    config: RtcConfig,
+    rooms: BTreeMap<RoomId, Room>,
+    sessions: BTreeMap<SessionId, Session>,
+    routes: Routes,
+    plans_at: Instant,
+    pub(crate) outbox: Outbox,
+}
+
+/// The session that a connectivity check names. Its signature is not checked yet.
+fn named_session(bytes: &[u8]) -> Option<SessionId> {
+    bytes.starts_with(&[0, 1]).then_some(())?; // A binding request.
+    let message = StunMessage::parse(bytes).ok()?;
+    u64::from_str_radix(message.split_username()?.0, 16).ok().map(SessionId)
+}
+
+fn queue(routes: &Routes, outbox: &mut Outbox, Transmit { proto, destination, contents, .. }: Transmit) {
+    if let Some(&(_, own_ip)) = routes.get(&(proto, destination)) {
+        outbox.packets.push(Packet { link: (proto, destination), own_ip, bytes: contents });
+    }
+}
+
+impl Server {
+    pub(crate) fn new(now: Instant) -> Result<Self, String> {
+        Ok(Self {
+            config: crypto::config().map_err(|error| format!("cannot make a certificate: {error}"))?,
+            rooms: BTreeMap::new(),
+            sessions: BTreeMap::new(),
+            routes: Routes::new(),
+            plans_at: now,
+            outbox: Outbox::default(),
+        })
+    }
+
+    pub(crate) fn knows(&self, link: Link) -> bool {
+        self.routes.contains_key(&link)
+    }
+
+    fn member(&mut self, id: SessionId) -> Option<&mut Member> {
+        match self.sessions.get_mut(&id)? {
+            Session { farewell: Some((member, _)), .. } => Some(member),
+            Session { room, .. } => self.rooms.get_mut(room)?.members.get_mut(&id),
+        }
+    }
+
+    pub(crate) fn obey(&mut self, order: Order, now: Instant) {
+        match order {
+            Order::Admit(admission) => {
+                let answer = self.admit(&admission, now);
+                self.outbox.reports.push(Report::Answer(admission.session, answer));
+            }
+            Order::Dismiss(session, reason) => self.dismiss(session, reason, now),
+            Order::Beat => {}
+        }
+    }
+
+    fn admit(&mut self, admission: &Admission, now: Instant) -> Result<String, String> {
+        let (peer, answer) = Peer::accept(self.config.clone(), admission, now)?;
+        let member = Member::new(admission.user.clone(), peer, now);
+        self.rooms.entry(admission.room).or_default().members.insert(admission.session, member);
+        self.sessions.insert(admission.session, Session { room: admission.room, links: 0, farewell: None });
+        Ok(answer)
+    }
+
+    fn dismiss(&mut self, id: SessionId, reason: Ending, now: Instant) {
+        if let Some(session) = self.sessions.get_mut(&id)
+            && let Some(mut member) = self.rooms.get_mut(&session.room).and_then(|room| room.remove(id))
+        {
+            member.peer.tell(&Notice::End { reason }, now);
+            session.farewell = Some((member, now + FAREWELL));
+        }
+    }
+
+    pub(crate) fn receive(&mut self, link: Link, own_ip: Option<IpAddr>, bytes: &[u8], now: Instant) {
+        let owner = self.routes.get(&link).map(|(owner, _)| *owner);
+        let Some(id) = named_session(bytes).or(owner) else { return };
+        let is_new = owner != Some(id);
+        let has_room = self.sessions.get(&id).is_some_and(|session| !is_new || session.links < LINKS_MAX);
+        let Some(member) = self.member(id).filter(|_| has_room) else { return };
+        if member.peer.receive(link, bytes, now) {
+            member.heard_at = now;
+            self.routes.insert(link, (id, own_ip));
+            if let Some(session) = self.sessions.get_mut(&id).filter(|_| is_new) {
+                session.links += 1;
+            }
+        }
+        self.drain(id, now);
+    }
+
+    fn drain(&mut self, id: SessionId, now: Instant) {
+        let Self { sessions, rooms, routes, outbox, .. } = self;
+        let send = &mut |transmit| queue(routes, outbox, transmit);
+        match sessions.get_mut(&id) {
+            Some(Session { farewell: Some((member, _)), .. }) => while member.peer.next(send).is_some() {},
+            Some(Session { room, .. }) => {
+                let Some(room) = rooms.get_mut(room) else { return };
+                while let Some(heard) = room.members.get_mut(&id).and_then(|member| member.peer.next(send)) {
+                    room.hear(id, heard, now);
+                }
+            }
+            None => {}
+        }
+    }
+
+    fn dues(&self) -> impl Iterator<Item = (SessionId, Instant)> {
+        let in_rooms = self.rooms.values().flat_map(|room| &room.members);
+        let leaving = self.sessions.iter().filter_map(|(id, session)| Some((id, &session.farewell.as_ref()?.0)));
+        in_rooms.chain(leaving).map(|(id, member)| (*id, member.peer.due))
+    }
+
+    /// Does all that is due, and returns the time of the next work.
+    pub(crate) fn advance(&mut self, now: Instant) -> Instant {
+        if now >= self.plans_at {
+            self.plans_at = now + PLAN_INTERVAL;
+            self.sweep(now);
+            self.rooms.values_mut().for_each(|room| room.plan(now));
+        }
+        for (id, _) in Vec::from_iter(self.dues().filter(|(_, due)| *due <= now)) {
+            if let Some(member) = self.member(id) {
+                member.peer.advance(now);
+            }
+            self.drain(id, now);
+        }
+        self.dues().map(|(_, due)| due).fold(self.plans_at, Instant::min)
+    }
+
+    /// Ends the sessions that are over, and reports changes to the gateway.
+    fn sweep(&mut self, now: Instant) {
+        let is_gone = |session: &Session| session.farewell.as_ref().is_some_and(|(_, until)| now >= *until);
+        let mut over = Vec::from_iter(self.sessions.iter().filter(|(_, session)| is_gone(session)).map(|(id, _)| *id));
+        for (&session, member) in self.rooms.values_mut().flat_map(|room| &mut room.members) {
+            let has_hung_up = member.wishes().hang_up;
+            if has_hung_up || !member.peer.is_alive() || now - member.heard_at > SILENCE_MAX {
+                self.outbox.reports.push(Report::Left { session, has_hung_up });
+                over.push(session);
+            } else if member.is_reachable(now) != member.was_reachable {
+                member.was_reachable = !member.was_reachable;
+                self.outbox.reports.push(Report::Reachable(session, member.was_reachable));
+            }
+        }
+        for id in over {
+            let Some(Session { room, .. }) = self.sessions.remove(&id) else { continue };
+            self.rooms.get_mut(&room).and_then(|room| room.remove(id));
+            self.routes.retain(|_, (owner, _)| *owner != id);
+        }
+        self.rooms.retain(|_, room| !room.members.is_empty());
+    }
+
+    #[cfg(test)]
+    pub(crate) fn is_empty(&self) -> bool {
+        self.rooms.is_empty() && self.sessions.is_empty() && self.routes.is_empty()
+    }
+}

@@ -1,0 +1,50 @@
+// The running calls, and the one that this page is in. `views/call` has all the rest, and loads on demand.
+
+import { getOrNull } from "../api/client.js";
+import { signal, Table } from "../lib/signal.js";
+import { keepLoaded, onEvent } from "./events.js";
+import { me, session } from "./session.js";
+/** @import { RunningCall, RunningCalls } from "../api/types.js" */
+
+/** By conversation. @type {Table<RunningCall>} */
+export const calls = new Table();
+/** "off", "built_in", or the address of another service. */
+export const callService = signal("off");
+/** The conversation whose call this page is in, or "". */
+export const callHere = signal("");
+/** Whether that conversation shows the call instead of its messages. */
+export const isStageOpen = signal(false);
+/** Whether the page has something to show about calls: its own one, or a ring. */
+export const isCallNear = signal(false);
+
+let changes = 0;
+
+/** @param {RunningCall} running */
+function learn(running) {
+  if (running.call.ringing.some(({ user }) => user === me())) isCallNear.value = true;
+  calls.set(running.channel, running);
+}
+
+export async function loadCalls() {
+  const before = changes;
+  /** @type {RunningCalls | null} */
+  const found = session.peek()?.account ? await getOrNull("/v1/calls") : null;
+  if (!found) return;
+  callService.value = found.service;
+  if (changes !== before) return void loadCalls();
+  for (const key of calls.keys()) calls.delete(key);
+  found.calls.forEach(learn);
+}
+
+export function startCalls() {
+  keepLoaded(["team_changed"], loadCalls);
+  onEvent(({ type, message, member }) => {
+    if (member === me()) loadCalls();
+    if (!message || !["message_posted", "call_changed", "message_deleted"].includes(type)) return;
+    const { channel, id, call } = message;
+    const isKnown = calls.peek(channel)?.id === id;
+    if (call || isKnown) changes += 1;
+    if (call && !call.ended_at) learn({ channel, id, call });
+    else if (isKnown) calls.delete(channel);
+  });
+}

@@ -1,0 +1,128 @@
+// The team's choice of a service for calls, and the test of the port.
+
+import { call, reasonOf } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { showClock } from "../../lib/time.js";
+import { judge, probe } from "../call/port-test.js";
+import { Check, Field, Form, Problem } from "../ui/form.js";
+import { toast } from "../ui/toast.js";
+/** @import { CallServer } from "../../api/types.js" */
+/** @import { Finding } from "../call/port-test.js" */
+
+/** @typedef {{ name: string, verdict: string, findings: Finding[] }} Result */
+
+const CHOICES = [
+  ["built_in", "On this server", "Up to 25 people. It needs one open port."],
+  ["link", "At another service", "The Call button posts a link to a new room, for example at Jitsi."],
+  ["off", "Off", ""],
+];
+
+/** @param {CallServer} server @returns {Promise<Result>} */
+async function test({ name, fault }) {
+  if (!fault) return { name, ...judge(await probe(name, "udp"), await probe(name, "tcp")) };
+  const text = `The server says: ${fault}. The setting calls.listen chooses another port.`;
+  return {
+    name,
+    verdict: "Calls do not work",
+    findings: [{ title: "The port for calls", result: "Not open", isGood: false, text }],
+  };
+}
+
+/** @param {Finding} finding */
+const row = ({ title, result, isGood, text }) =>
+  h(
+    "li",
+    { class: isGood ? null : "bad" },
+    icon(isGood ? "ok" : "alert"),
+    h("div", { class: "grow" }, h("b", null, title), text && h("p", { class: "meta" }, text)),
+    h("span", { class: "end" }, result),
+  );
+
+function PortTest() {
+  const [state, setState] = useState(
+    /** @type {{ results?: Result[], at?: number, error?: string, isBusy?: boolean }} */ ({}),
+  );
+  const { results, at, error, isBusy } = state;
+  const run = async () => {
+    if (isBusy) return;
+    setState({ isBusy: true });
+    try {
+      const { servers } = await call("POST", "/v1/calls/servers");
+      setState({ results: await Promise.all(servers.map(test)), at: Date.now() });
+    } catch (thrown) {
+      setState({ error: reasonOf(thrown) });
+    }
+  };
+  const note = at
+    ? `Tested from this browser at ${showClock(at)}. Another network can give another result.`
+    : "This browser tries the port for calls of each machine.";
+  return h(
+    "section",
+    { class: "box port-test", "data-testid": "port-test" },
+    h(
+      "div",
+      { class: "row" },
+      h("p", { class: "meta grow" }, note),
+      h(
+        "button",
+        { type: "button", class: "button", onClick: run },
+        icon("retry"),
+        isBusy ? "Testing…" : at ? "Test again" : "Test calls",
+      ),
+    ),
+    error && h(Problem, null, error),
+    h(
+      "div",
+      { role: "status" },
+      results?.map(({ name, verdict, findings }) => [
+        h("p", { class: "verdict" }, h("b", null, results.length > 1 ? `${name}: ${verdict}` : verdict)),
+        h("ul", { class: "checks" }, findings.map(row)),
+      ]),
+    ),
+  );
+}
+
+/** @param {{ saved: string }} props */
+export function Calls({ saved: first }) {
+  const [saved, setSaved] = useState(first);
+  const isLink = saved.includes(":");
+  const [choice, setChoice] = useState(isLink ? "link" : saved);
+  const send = async (/** @type {Record<string, string>} */ { pattern }) => {
+    setSaved((await call("PATCH", "/v1/team", { calls: choice === "link" ? pattern : choice })).calls);
+    toast("The setting for calls is saved.");
+  };
+  const pattern = {
+    label: "Address of a room",
+    name: "pattern",
+    value: isLink ? saved : "",
+    placeholder: "https://meet.example.com/{room}",
+    hint: "{room} becomes a random name.",
+    required: true,
+  };
+  return [
+    h(
+      Form,
+      { testid: "team-calls", action: "Save calls", send },
+      h(
+        "fieldset",
+        { class: "fields" },
+        h("legend", { class: "label" }, "Calls"),
+        CHOICES.map(([value, label, hint]) =>
+          h(Check, {
+            type: "radio",
+            name: "calls",
+            value,
+            label,
+            hint,
+            checked: choice === value,
+            onChange: () => setChoice(value),
+          })
+        ),
+      ),
+      choice === "link" && h(Field, pattern),
+    ),
+    saved === "built_in" && h(PortTest),
+  ];
+}

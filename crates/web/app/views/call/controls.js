@@ -1,0 +1,57 @@
+// The buttons that the dock and the stage share.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { callHere, isStageOpen } from "../../store/calls.js";
+import { channelPath, go, openChannel } from "../../store/router.js";
+import { toggle, tracks } from "./devices.js";
+import { leave } from "./session.js";
+import { sign } from "./signs.js";
+/** @import { Child } from "../../lib/dom.js" */
+
+/** The word stays for screen readers where the styles hide it. @param {string} word @param {Child} picture @param {string} classes @param {() => unknown} onClick */
+const control = (word, picture, classes, onClick) =>
+  h("button", { type: "button", class: `button ${classes}`, title: word, onClick }, picture, h("span", null, word));
+
+export const MuteButton = () =>
+  tracks.value.microphone
+    ? control("Mute", icon("microphone"), "mute", () => toggle("microphone"))
+    : control("Unmute", sign("muted"), "mute off", () => toggle("microphone"));
+
+export const CameraButton = () =>
+  control(
+    tracks.value.camera ? "Stop camera" : "Start camera",
+    sign("video"),
+    tracks.value.camera ? "on" : "",
+    () => toggle("camera"),
+  );
+
+/** Phones cannot share their screen. */
+export const ShareButton = () =>
+  "getDisplayMedia" in (navigator.mediaDevices ?? {}) &&
+  control(
+    tracks.value.screen ? "Stop sharing" : "Share",
+    sign("screen"),
+    tracks.value.screen ? "share on" : "share",
+    () => toggle("screen"),
+  );
+
+/** The focus would be lost with the button. */
+function leaveAndFocus() {
+  leave();
+  requestAnimationFrame(() => /** @type {HTMLElement | null} */ (document.querySelector(".bar .call"))?.focus());
+}
+
+export const LeaveButton = () => control("Leave", sign("hangUp"), "leave", leaveAndFocus);
+
+export function openStage() {
+  if (openChannel() !== callHere.peek() || document.querySelector(".app.home")) go(channelPath(callHere.peek()));
+  isStageOpen.value = true;
+}
+
+// As in Slack. It also works while one writes.
+addEventListener("keydown", (event) => {
+  if (!callHere.peek() || event.code !== "Space" || !event.shiftKey || !(event.ctrlKey || event.metaKey)) return;
+  event.preventDefault();
+  toggle("microphone");
+});

@@ -1,0 +1,66 @@
+// The menu of microphones, speakers and cameras.
+
+import { h } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { Check } from "../ui/form.js";
+import { openPopover } from "../ui/popover.js";
+import { choose, chosen, tracks } from "./devices.js";
+import { chime, watchLevel } from "./sounds.js";
+
+const KINDS = /** @type {const} */ ([
+  ["microphone", "audioinput", "Microphone"],
+  ["speaker", "audiooutput", "Speaker"],
+  ["camera", "videoinput", "Camera"],
+]);
+const BARS = 7;
+
+/** @param {{ track: MediaStreamTrack }} props */
+function Level({ track }) {
+  const [lit, setLit] = useState(0);
+  useEffect(() => watchLevel(track, (level) => setLit(Math.round(level * BARS))), [track]);
+  const bars = Array.from({ length: BARS }, (_, at) => h("i", { class: at < lit ? "on" : null }));
+  return h("span", { class: "level", "aria-hidden": true }, bars);
+}
+
+function Devices() {
+  const [all, setAll] = useState(/** @type {MediaDeviceInfo[]} */ ([]));
+  useEffect(() => {
+    const list = () => navigator.mediaDevices?.enumerateDevices().then(setAll);
+    list();
+    navigator.mediaDevices?.addEventListener("devicechange", list);
+    return () => navigator.mediaDevices?.removeEventListener("devicechange", list);
+  }, []);
+  return KINDS.map(([name, kind, title]) => {
+    // A browser names its devices only after the user has allowed one of their kind.
+    const devices = all.filter((device) => device.kind === kind && device.label);
+    const track = name === "speaker" ? null : tracks.value[name];
+    const wanted = track?.getSettings().deviceId ?? chosen.value[name];
+    const current = devices.find(({ deviceId }) => deviceId === wanted) ?? devices[0];
+    const none = name === "speaker" ? "The system chooses the speaker." : "Turn it on once, to choose one.";
+    return h(
+      "fieldset",
+      null,
+      h("legend", { class: "label" }, title),
+      name === "microphone" && track && h(Level, { track }),
+      name === "speaker" && h("button", { type: "button", class: "link", onClick: chime }, "Play a sound"),
+      devices.map((device) =>
+        h(Check, {
+          type: "radio",
+          name,
+          label: device.label,
+          checked: device === current,
+          onChange: () => choose(name, device.deviceId),
+        })
+      ),
+      !devices.length && h("p", { class: "meta" }, none),
+    );
+  });
+}
+
+/** @param {Event} event */
+export const openDeviceMenu = ({ currentTarget }) =>
+  openPopover(/** @type {Element} */ (currentTarget), {
+    label: "Devices",
+    class: "call-devices",
+    testid: "call-devices",
+  }, () => h(Devices));

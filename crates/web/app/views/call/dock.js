@@ -1,0 +1,59 @@
+// The call at the foot of the sidebar, while one reads elsewhere.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { callHere, calls, isStageOpen } from "../../store/calls.js";
+import { labelOf } from "../../store/channels.js";
+import { me } from "../../store/session.js";
+import { CameraButton, LeaveButton, MuteButton, openStage, ShareButton } from "./controls.js";
+import { tracks } from "./devices.js";
+import { people, phase, sharing, speaking } from "./session.js";
+import { sign } from "./signs.js";
+import { firstName } from "./words.js";
+
+/** One line about what is going on. */
+export function statusText() {
+  if (phase.value !== "connected") return phase.value === "connecting" ? "Connecting…" : "Nobody hears you now";
+  const [speaker] = speaking.value.filter((user) => user !== me());
+  const [ring] = calls.get(callHere.value)?.call.ringing ?? [];
+  if (sharing.value) {
+    return sharing.value === me() ? "You share your screen" : `${firstName(sharing.value)} shares a screen`;
+  }
+  if (speaker) return `${firstName(speaker)} is speaking`;
+  if (people.value.length > 1) return `${people.value.length} people`;
+  return ring ? `Calling ${firstName(ring.user)}…` : "Only you are here";
+}
+
+export function CallDock() {
+  if (!callHere.value || isStageOpen.value) return null;
+  const isLost = phase.value === "reconnecting";
+  return h(
+    "section",
+    {
+      class: isLost ? "call-dock waiting" : "call-dock",
+      "aria-label": "Call",
+      "data-testid": "call-dock",
+      "data-state": phase.value,
+    },
+    h(
+      "header",
+      null,
+      icon(isLost ? "retry" : "call"),
+      h(
+        "div",
+        { class: "grow" },
+        h("b", { class: "cut" }, isLost ? "Reconnecting…" : labelOf(callHere.value)),
+        h("p", { class: "meta cut" }, statusText()),
+      ),
+      h("button", {
+        type: "button",
+        class: "tool",
+        title: "Expand",
+        "aria-label": "Expand the call",
+        onClick: openStage,
+      }, sign("expand")),
+    ),
+    // A camera that is on must be in sight.
+    h("div", { class: "row" }, h(MuteButton), tracks.value.camera && h(CameraButton), h(ShareButton), h(LeaveButton)),
+  );
+}

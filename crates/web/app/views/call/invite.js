@@ -1,0 +1,47 @@
+// Rings members of the conversation.
+
+import { call, channelApi } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
+import { isDirect, partnersOf } from "../../store/channels.js";
+import { openDialog } from "../ui/dialog.js";
+import { Form } from "../ui/form.js";
+import { PeoplePicker } from "../ui/people-picker.js";
+import { attempt, toast } from "../ui/toast.js";
+import { people } from "./session.js";
+
+/** @param {string} key @param {string} user */
+export const ringPath = (key, user) => `${channelApi(key)}/call/rings/${encodeURIComponent(user)}`;
+
+/** @param {string} key @param {string[]} users */
+async function ring(key, users) {
+  await Promise.all(users.map((user) => call("PUT", ringPath(key, user))));
+  toast(users.length ? "It rings for them now." : "Everybody is here.");
+}
+
+const present = () => people.peek().map(({ user }) => user);
+
+/** @param {{ channel: string, close: () => void }} props */
+function Invitation({ channel: key, close }) {
+  const [chosen, setChosen] = useState(/** @type {string[]} */ ([]));
+  return h(
+    Form,
+    { action: "Ring", cancel: close, disabled: !chosen.length, send: () => ring(key, chosen).then(close) },
+    h(PeoplePicker, {
+      label: "Members of this channel",
+      chosen,
+      onChange: setChosen,
+      exclude: present(),
+      autofocus: true,
+    }),
+  );
+}
+
+/** @param {string} key */
+export function openInvitation(key) {
+  if (isDirect(key)) return attempt(ring(key, partnersOf(key).filter((user) => !present().includes(user))));
+  return openDialog(
+    { title: "Invite to the call", testid: "call-invitation" },
+    (close) => h(Invitation, { channel: key, close }),
+  );
+}

@@ -1,0 +1,48 @@
+// Sends an offer to a gateway that works. A call cannot wait until the page's socket has found another machine.
+
+import { ApiError, bodyOf, channelApi, machine, userHeaders } from "../../api/client.js";
+import { sleep } from "../../lib/time.js";
+import { read } from "../../store/keep.js";
+import { CLIENT } from "../../store/signals.js";
+/** @import { CallAnswer } from "../../api/types.js" */
+
+const HEAD_START_MS = 150;
+const PROBE_MS = 1_500;
+/** Long enough for a failover of the primary. */
+const ANSWER_MS = 10_000;
+
+/** @param {string} origin @param {number} afterMs */
+async function probe(origin, afterMs) {
+  await sleep(afterMs);
+  const { status } = await fetch(`${origin}/readyz`, { credentials: "include", signal: AbortSignal.timeout(PROBE_MS) });
+  // A gateway without a primary may be cut off. It is the choice only if the others have none either.
+  if (status !== 200) await sleep(2 * HEAD_START_MS);
+  return origin;
+}
+
+function findGateway() {
+  const others = read("machines", /** @type {string[]} */ ([])).filter((origin) => origin !== machine.peek());
+  return Promise.any([probe(machine.peek(), 0), ...others.map((origin) => probe(origin, HEAD_START_MS))]);
+}
+
+/**
+ * It throws an `ApiError`, with the status 0 if no gateway answers.
+ * @param {string} key
+ * @param {{ offer: string, call?: string, resumes: boolean, unreachable?: number }} fields
+ * @returns {Promise<CallAnswer>}
+ */
+export async function sendOffer(key, fields) {
+  const ask = async () => {
+    const answer = await fetch(`${fields.resumes ? await findGateway() : machine.peek()}${channelApi(key)}/call`, {
+      method: "POST",
+      credentials: "include",
+      headers: { ...userHeaders(), "Content-Type": "application/json" },
+      body: JSON.stringify({ ...fields, client: CLIENT }),
+      signal: AbortSignal.timeout(ANSWER_MS),
+    });
+    return { status: answer.status, body: bodyOf(answer.status, await answer.text()) };
+  };
+  const { status, body } = await ask().catch(() => ({ status: 0, body: {} }));
+  if (status !== 200) throw new ApiError(status, body);
+  return body;
+}

@@ -1,0 +1,67 @@
+// The card of a call that rings for the user. The log has the ring, so it stops on all devices at once.
+
+import { call } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { callHere, calls } from "../../store/calls.js";
+import { isDirect, labelOf } from "../../store/channels.js";
+import { levelOf } from "../../store/inbox.js";
+import { nameOf } from "../../store/people.js";
+import { isQuiet } from "../../store/quiet.js";
+import { channelPath, go } from "../../store/router.js";
+import { me, session } from "../../store/session.js";
+import { Avatar } from "../ui/avatar.js";
+import { attempt } from "../ui/toast.js";
+import { ringPath } from "./invite.js";
+import { chime } from "./sounds.js";
+
+/** @typedef {(key: string, id?: string) => Promise<unknown>} Join */
+
+const REPEAT_MS = 2_500;
+/** The server ends a ring after 45 s. A page that has lost its connection would not learn it. */
+const SOUND_MS = 45_000;
+
+/** @param {{ channel: string, id: string, by: string, join: Join }} props */
+function Ring({ channel: key, id, by, join }) {
+  useEffect(() => {
+    const until = Date.now() + SOUND_MS;
+    const timer = setInterval(() => Date.now() < until && chime(), REPEAT_MS);
+    chime();
+    return () => clearInterval(timer);
+  }, []);
+  const title = isDirect(key) ? `${nameOf(by)} is calling` : `${nameOf(by)} invites you to a call in ${labelOf(key)}`;
+  const accept = () => {
+    go(channelPath(key));
+    attempt(join(key, id));
+  };
+  return h(
+    "section",
+    { class: "call-notice", "aria-label": title, "data-testid": "ring" },
+    h(
+      "div",
+      { class: "row", role: "alert" },
+      h(Avatar, { handle: by }),
+      h("div", null, h("b", null, title), h("p", { class: "meta" }, "You join with the camera off")),
+    ),
+    h(
+      "div",
+      { class: "row choices" },
+      h(
+        "button",
+        { type: "button", class: "button", onClick: () => attempt(call("DELETE", ringPath(key, me()))) },
+        "Not now",
+      ),
+      h("button", { type: "button", class: "button primary", onClick: accept }, icon("call"), "Join"),
+    ),
+  );
+}
+
+/** @param {{ join: Join }} props */
+export const Rings = ({ join }) =>
+  !isQuiet(session.value) && calls.keys().map((key) => {
+    const running = calls.get(key);
+    const ring = running?.call.ringing.find(({ user }) => user === me());
+    const isWanted = callHere.value !== key && levelOf(key) !== "mute";
+    return running && ring && isWanted && h(Ring, { key, channel: key, id: running.id, by: ring.by, join });
+  });

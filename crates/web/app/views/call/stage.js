@@ -1,0 +1,218 @@
+// The call in the place of its conversation: the shared screen, the people, and the controls.
+
+import { h } from "../../lib/dom.js";
+import { useEffect, useMemo, useRef } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { calls, isStageOpen } from "../../store/calls.js";
+import { isDirect } from "../../store/channels.js";
+import { nameOf } from "../../store/people.js";
+import { channelPath, go, route } from "../../store/router.js";
+import { me } from "../../store/session.js";
+import { Avatar } from "../ui/avatar.js";
+import { CameraButton, LeaveButton, MuteButton, ShareButton } from "./controls.js";
+import { openDeviceMenu } from "./device-menu.js";
+import { tracks } from "./devices.js";
+import { statusText } from "./dock.js";
+import { openInvitation } from "./invite.js";
+import { connection, people, phase, sharing, slots, speaking, view } from "./session.js";
+import { sign } from "./signs.js";
+import { callTitle, firstName, useLength } from "./words.js";
+/** @import { Child } from "../../lib/dom.js" */
+/** @import { Person } from "./connection.js" */
+
+/** @param {{ stream: MediaStream, label: string, isMirror?: boolean }} props */
+function Video({ stream, label, isMirror }) {
+  const element = useRef(/** @type {HTMLVideoElement | null} */ (null));
+  useEffect(() => {
+    const video = /** @type {HTMLVideoElement} */ (element.current);
+    Object.assign(video, { muted: true, srcObject: stream });
+    video.play().catch(() => {}); // Another stream has interrupted it.
+    return () => video.srcObject = null;
+  }, [stream]);
+  return h("video", { ref: element, class: isMirror ? "mirror" : null, playsinline: true, "aria-label": label });
+}
+
+/** @param {{ person: Person }} props */
+function Tile({ person: { user, microphone, weak } }) {
+  const isOwn = user === me();
+  const ownTrack = isOwn ? tracks.value.camera : null;
+  const ownStream = useMemo(() => ownTrack && new MediaStream([ownTrack]), [ownTrack]);
+  const stream = ownStream ?? connection.value?.cameras[slots.value.cameras.indexOf(user)];
+  const speaks = speaking.value.includes(user);
+  const notes = [isOwn ? "You" : nameOf(user), !microphone && "muted", weak && "weak connection"];
+  return h(
+    "figure",
+    {
+      class: speaks ? "camera speaks" : "camera",
+      "aria-label": notes.filter(Boolean).join(", "),
+      "data-testid": "tile",
+      "data-user": user,
+    },
+    stream ? h(Video, { stream, label: "Camera", isMirror: isOwn }) : h(Avatar, { handle: user }),
+    h(
+      "figcaption",
+      null,
+      weak && sign("weak"),
+      !microphone ? sign("muted") : speaks && sign("speaks"),
+      h("bdi", { class: "cut" }, isOwn ? "You" : firstName(user)),
+    ),
+  );
+}
+
+/** @param {{ user: string }} props */
+function Screen({ user }) {
+  const title = user === me() ? "Your screen" : `${firstName(user)}’s screen`;
+  const stream = slots.value.screen && connection.value?.screen;
+  const enlarge = (/** @type {Event} */ { currentTarget }) =>
+    /** @type {Element} */ (currentTarget).closest("figure")?.querySelector("video")?.requestFullscreen?.();
+  // One's own screen would show itself without end.
+  const note = user === me() ? "The others see your screen." : "The screen is on its way.";
+  return h(
+    "figure",
+    { class: "shared", "data-testid": "shared-screen" },
+    h(
+      "figcaption",
+      null,
+      sign("screen"),
+      h("span", { class: "grow cut" }, title),
+      stream &&
+        h("button", {
+          type: "button",
+          class: "tool",
+          title: "Full screen",
+          "aria-label": "Full screen",
+          onClick: enlarge,
+        }, sign("expand")),
+    ),
+    stream ? h(Video, { stream, label: title }) : h("p", { class: "muted" }, note),
+  );
+}
+
+function Trouble() {
+  const [title, text] = phase.value === "reconnecting"
+    ? ["Reconnecting…", "Nobody hears you now."]
+    : slots.value.paused
+    ? ["Your connection is weak", "Cameras are paused to keep the sound clear. They come back by themselves."]
+    : [];
+  return title && h("p", { class: "call-trouble" }, h("b", null, title), " ", text);
+}
+
+/** The server sends only the pictures that the page shows. @param {string} size */
+function useView(size) {
+  useEffect(() => {
+    const tell = () => view.value = document.hidden ? "none" : size;
+    tell();
+    document.addEventListener("visibilitychange", tell);
+    return () => document.removeEventListener("visibilitychange", tell);
+  }, [size]);
+  useEffect(() => () => view.value = "none", []);
+}
+
+/** The stage closes for any other screen, and for a click on its own conversation. Its thread may open beside it. */
+function useClosing() {
+  useEffect(() => {
+    let last = route.peek();
+    const unsubscribe = route.subscribe(() => {
+      const next = route.peek();
+      if (next.parts[0] !== last.parts[0] || next.query.get("thread") === last.query.get("thread")) {
+        isStageOpen.value = false;
+      }
+      last = next;
+    });
+    return unsubscribe;
+  }, []);
+}
+
+/** @param {string} word @param {Child} picture @param {() => unknown} onClick @param {boolean} [isPressed] */
+const tool = (word, picture, onClick, isPressed) =>
+  h(
+    "button",
+    {
+      type: "button",
+      class: "tool worded",
+      "aria-label": word,
+      "aria-pressed": isPressed === undefined ? null : String(isPressed),
+      onClick,
+    },
+    picture,
+    h("span", { class: "wide-only" }, word),
+  );
+
+/** @param {{ channel: string }} props */
+function Bar({ channel: key }) {
+  const id = calls.get(key)?.id;
+  const length = useLength(id ? 1_000 * Number(id) : Date.now());
+  const count = people.value.length;
+  const hasThread = Boolean(id) && route.value.query.get("thread") === id;
+  const minimise = () => {
+    isStageOpen.value = false;
+    requestAnimationFrame(() => /** @type {HTMLElement | null} */ (document.querySelector(".bar .call"))?.focus());
+  };
+  return h(
+    "header",
+    { class: "bar" },
+    h(
+      "div",
+      { class: "names" },
+      h("h1", { class: "cut" }, icon("call"), callTitle(key)),
+      h("p", { class: "topic cut" }, count > 1 ? `${count} people · ${length}` : statusText()),
+    ),
+    id && tool(isDirect(key) ? "Ring again" : "Invite", icon("people"), () => openInvitation(key)),
+    id && tool("Thread", icon("thread"), () => go(channelPath(key, null, hasThread ? null : id)), hasThread),
+    tool("Minimise", sign("shrink"), minimise),
+  );
+}
+
+/** @param {{ channel: string }} props */
+export function CallStage({ channel: key }) {
+  const all = people.value.length ? people.value : [{ user: me(), microphone: true, camera: false, weak: false }];
+  const pane = useRef(/** @type {HTMLElement | null} */ (null));
+  useView(sharing.value || all.length > 9 ? "small" : all.length > 2 ? "medium" : "large");
+  useClosing();
+  useEffect(() => pane.current?.focus(), []);
+  const columns = Math.ceil(Math.sqrt(all.length));
+  const devices = {
+    type: "button",
+    class: "button round",
+    title: "Devices",
+    "aria-label": "Devices",
+    "aria-haspopup": "menu",
+  };
+  return h(
+    "main",
+    {
+      class: "pane stage",
+      ref: pane,
+      tabindex: -1,
+      "aria-label": callTitle(key),
+      "data-testid": "stage",
+      "data-state": phase.value,
+    },
+    h(Bar, { channel: key }),
+    h(
+      "div",
+      { class: "floor" },
+      sharing.value && h(Screen, { user: sharing.value }),
+      h(
+        "div",
+        {
+          class: sharing.value ? "cameras strip" : `cameras columns-${columns}`,
+          tabindex: sharing.value ? 0 : null,
+          role: "group",
+          "aria-label": "People",
+        },
+        all.map((person) => h(Tile, { key: person.user, person })),
+      ),
+      h(Trouble),
+    ),
+    h(
+      "div",
+      { class: "call-controls" },
+      h(MuteButton),
+      h(CameraButton),
+      h(ShareButton),
+      h("button", { ...devices, onClick: openDeviceMenu }, icon("settings")),
+      h(LeaveButton),
+    ),
+  );
+}

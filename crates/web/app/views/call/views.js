@@ -1,0 +1,48 @@
+// All that the first load needs of calls, as one module.
+
+import { call, channelApi } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { callService, isStageOpen } from "../../store/calls.js";
+import { isPhone } from "../ui/layer.js";
+import { CallCard } from "./card.js";
+import { CallDock } from "./dock.js";
+import { Rings } from "./ring.js";
+import { enter } from "./session.js";
+import { CallStage } from "./stage.js";
+import { Announcements, Troubles } from "./trouble.js";
+
+export const Card = CallCard;
+export const Dock = CallDock;
+export const Stage = CallStage;
+export const Notices = () =>
+  h(
+    "aside",
+    { class: "call-notices", "aria-label": "Calls" },
+    h(Rings, { join }),
+    h(Troubles, { join }),
+    h(Announcements),
+  );
+
+/** @param {string} key */
+async function postLink(key) {
+  // After the answer, a browser would block the new tab.
+  const tab = open("", "_blank");
+  try {
+    const { message } = await call("POST", `${channelApi(key)}/call/link`);
+    if (!tab) return;
+    tab.opener = null;
+    tab.location.href = message.text.slice(message.text.indexOf("https:"));
+  } catch (error) {
+    tab?.close();
+    throw error;
+  }
+}
+
+/** It throws an error with a sentence for the user. @param {string} key @param {string} [id] the call that is meant */
+export async function join(key, id) {
+  if (!id && callService.peek() !== "built_in") return await postLink(key);
+  const entering = enter(key, id);
+  // A phone shows no sidebar, and so no dock.
+  if (isPhone()) isStageOpen.value = true;
+  await entering;
+}

@@ -1,0 +1,108 @@
+//! Calls in Chromium. `programs/servers/calls.rs` has those with Firefox, and with real networks.
+
+use crate::support::accounts::Person;
+use crate::support::axe::faults_of;
+use crate::support::browser::{Browser, ESCAPE};
+use crate::support::call_page::{hears, sees_camera, sees_screen, team_in_browsers};
+use crate::support::callers::{CALL_SETTINGS, media_process};
+use crate::support::element::{button, named};
+use crate::support::page::{picture, picture_in_each_look, url};
+use nix::sys::signal::{Signal, kill};
+use serde_json::json;
+
+const RED: &str = "#ff0000";
+const GREEN: &str = "#00ff00";
+
+/// Saves a picture, and checks the screen with axe.
+fn look(browser: &mut Browser, name: &str) {
+    picture(browser, name);
+    assert_eq!(faults_of(browser), json!([]), "{name}");
+}
+
+#[test]
+#[ignore = "needs Chromium: run .ci/full browser"]
+fn a_call_carries_voices_cameras_and_a_screen_and_survives_its_process() {
+    let (cluster, [mut ada, mut bob], _) = team_in_browsers(CALL_SETTINGS);
+    ada.click(button("Start a call"));
+    bob.wait_for("[data-testid=call][data-state=running] .faces");
+    look(&mut bob, "call-join");
+    bob.click(button("Join the call"));
+    hears(&mut bob, &[400]);
+    hears(&mut ada, &[900]);
+    ada.click(button("Mute"));
+    hears(&mut bob, &[]);
+    look(&mut ada, "call-dock");
+
+    for browser in [&mut ada, &mut bob] {
+        browser.click(button("Expand the call"));
+        browser.click(button("Start camera"));
+    }
+    sees_camera(&mut bob, "ada", RED);
+    sees_camera(&mut ada, "bob", GREEN);
+    look(&mut ada, "call-cameras");
+    ada.click(button("Share"));
+    sees_screen(&mut bob);
+    bob.click(button("Thread"));
+    bob.wait_for("[data-testid=thread] [data-testid=call]");
+    look(&mut bob, "call-thread");
+    bob.click(button("Close the thread"));
+    picture_in_each_look(&mut bob, "call");
+    bob.click(button("Devices"));
+    bob.wait_for("[data-testid=call-devices] [type=radio]");
+    look(&mut bob, "call-devices");
+    bob.type_keys(&ESCAPE.to_string());
+
+    kill(media_process(cluster.gateways[0].id()).expect("a media process"), Signal::SIGKILL).expect("killed");
+    for browser in [&mut ada, &mut bob] {
+        browser.until(
+            "a new connection",
+            r#"return peers.length > 1 && document.querySelector(".stage").dataset.state === "connected""#,
+        );
+    }
+    hears(&mut ada, &[900]);
+    sees_screen(&mut bob);
+    hears(&mut bob, &[]);
+    assert_eq!(ada.run("return questions"), 1, "the screen returns without a question");
+
+    for browser in [&mut ada, &mut bob] {
+        browser.click(button("Leave"));
+    }
+    assert!(ada.wait_for("[data-testid=call][data-state=ended]").starts_with("Call ended"));
+    assert_eq!([ada.console(), bob.console()], [[""; 0]; 2]);
+}
+
+#[test]
+#[ignore = "needs Chromium: run .ci/full browser"]
+fn a_direct_call_rings_and_a_refused_microphone_gets_advice() {
+    let (cluster, [mut ada, mut bob], token) = team_in_browsers(CALL_SETTINGS);
+    let direct = Person(&cluster, &token).does("POST", "/v1/conversations", &json!({ "members": ["bob"] }));
+    ada.click(format!("[data-row={}] a", direct["channel"]["name"]).as_str());
+    ada.wait_for(named("main", "bob"));
+    ada.click(button("Start a call"));
+    assert!(bob.wait_for("[data-testid=ring]").contains("ada is calling"));
+    look(&mut bob, "call-ring");
+    ada.click(button("Leave"));
+    bob.wait_for_no("[data-testid=ring]");
+    bob.click(format!("[data-row={}] a", direct["channel"]["name"]).as_str());
+    bob.click(button("Call back"));
+
+    ada.run(r#"navigator.mediaDevices.getUserMedia = async () => { throw new DOMException("", "NotAllowedError") }"#);
+    ada.click("[data-testid=ring] .primary");
+    assert!(ada.wait_for("[data-testid=call-notice]").contains("Your browser blocks the microphone"));
+    look(&mut ada, "call-refused");
+    ada.click(button("Only listen"));
+    hears(&mut ada, &[900]);
+    ada.wait_for(button("Unmute"));
+}
+
+#[test]
+#[ignore = "needs Chromium: run .ci/full browser"]
+fn an_admin_tests_the_port_over_udp_and_tcp() {
+    let (cluster, [mut ada, _], _) = team_in_browsers(CALL_SETTINGS);
+    ada.open(&format!("{}/admin/team", url(cluster.client_ports[0])));
+    ada.click(button("Test calls"));
+    assert_eq!(ada.wait_for("[data-testid=port-test] .verdict"), "Calls work");
+    ada.run(r#"document.querySelector("[data-testid=port-test]").scrollIntoView()"#);
+    look(&mut ada, "call-port-test");
+    assert_eq!(ada.wait_for("[data-testid=port-test] .checks").matches("Reached in").count(), 2);
+}
