@@ -95,6 +95,10 @@ impl Member {
         self.wishes.is_some() && now - self.heard_at < REACHABLE_FOR
     }
 
+    pub(crate) fn is_lost(&self, now: Instant) -> bool {
+        self.wishes.is_some() && !self.is_reachable(now)
+    }
+
     pub(crate) fn is_speaking(&self, now: Instant) -> bool {
         self.wishes().microphone && self.spoke_at.is_some_and(|at| now - at < PAUSE)
     }

@@ -142,6 +142,13 @@ impl Server {
             Some(Session { farewell: Some((member, _)), .. }) => while member.peer.next(send).is_some() {},
             Some(Session { room, .. }) => {
                 let Some(room) = rooms.get_mut(room) else { return };
+                // Silence tells a page that its packets do not arrive.
+                let is_lost = room.members.get(&id).is_some_and(|member| member.is_lost(now));
+                let send = &mut |transmit| {
+                    if !is_lost {
+                        send(transmit)
+                    }
+                };
                 while let Some(heard) = room.members.get_mut(&id).and_then(|member| member.peer.next(send)) {
                     room.hear(id, heard, now);
                 }

@@ -27,8 +27,10 @@ fn server_address() -> SocketAddr {
 /// A client, and its link from the server.
 struct Guest {
     client: Client,
-    /// In bit/s. With 0, the link is cut in both directions.
+    /// In bit/s.
     rate: u64,
+    /// Whether its packets reach the server.
+    is_heard: bool,
     free_at: Instant,
     travelling: VecDeque<(Instant, Vec<u8>)>,
 }
@@ -63,7 +65,13 @@ impl Call {
         let (mut client, offer) = Client::new(address(mark), mark, self.now);
         client.accept(&self.offer(room, offer).expect("a valid offer"));
         client.wishes = wishes;
-        self.guests.push(Guest { client, rate: 50_000_000, free_at: self.now, travelling: VecDeque::new() });
+        self.guests.push(Guest {
+            client,
+            rate: 50_000_000,
+            is_heard: true,
+            free_at: self.now,
+            travelling: VecDeque::new(),
+        });
     }
 
     fn step(&mut self) {
@@ -74,7 +82,7 @@ impl Call {
                 guest.client.receive(server_address(), &bytes, now);
             }
             guest.client.advance(now);
-            for (_, bytes) in guest.client.outgoing.drain(..).filter(|_| guest.rate > 0) {
+            for (_, bytes) in guest.client.outgoing.drain(..).filter(|_| guest.is_heard) {
                 self.server.receive((Protocol::Udp, address(mark as u8)), None, &bytes, now);
             }
         }
@@ -82,7 +90,7 @@ impl Call {
         for packet in self.server.outbox.packets.drain(..) {
             let (_, guest) =
                 (0..).zip(&mut self.guests).find(|(mark, _)| address(*mark) == packet.link.1).expect("a guest");
-            if guest.rate > 0 && guest.free_at < now + QUEUE_MAX {
+            if guest.free_at < now + QUEUE_MAX {
                 let sending = Duration::from_micros(8_000_000 * (packet.bytes.len() as u64 + 28) / guest.rate);
                 guest.free_at = guest.free_at.max(now) + sending;
                 guest.travelling.push_back((guest.free_at + DELAY, packet.bytes.into()));
@@ -170,7 +178,7 @@ fn a_dismissed_person_learns_why_and_then_gets_no_packet() {
 fn the_gateway_learns_how_a_session_has_ended_and_nothing_of_it_stays() {
     let mut call = Call::with(&[SPEAKS, SPEAKS]);
     call.guests[0].client.wishes.hang_up = true;
-    call.guests[1].rate = 0;
+    call.guests[1].is_heard = false;
     call.run(11_000);
     let [first, second] = [0, 1].map(SessionId);
     let expected = [
@@ -182,6 +190,14 @@ fn the_gateway_learns_how_a_session_has_ended_and_nothing_of_it_stays() {
     ];
     assert_eq!(call.server.outbox.reports, expected);
     assert!(call.server.is_empty());
+}
+
+#[test]
+fn a_person_whose_packets_do_not_arrive_gets_none_either() {
+    let mut call = Call::with(&[SPEAKS, SPEAKS]);
+    call.guests[1].is_heard = false;
+    call.run(1_600);
+    assert_eq!(call.run(3_000)[1].datagrams, 0);
 }
 
 #[test]

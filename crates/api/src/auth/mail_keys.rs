@@ -44,7 +44,7 @@ impl MailKeys {
         self.signature("join link", nonce).to_hex()[..32].to_owned()
     }
 
-    /// The name of a room at another service for calls. Whoever knows it can enter.
+    /// The name of a room at another service for calls. The name is all that a person needs to enter.
     pub fn call_room(&self, user: &UserName, key: &str) -> String {
         self.signature("call room", format!("{user} {key}").as_bytes()).to_hex()[..24].to_owned()
     }

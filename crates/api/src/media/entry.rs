@@ -1,9 +1,9 @@
 //! Passes a page's offer to the server of a call. It begins the call if there is none, and moves it if its server is gone.
 
 use super::roll_call::{Roll, RollCall, ask_all, next_reply, own_presence, unavailable};
-use super::{Applicant, Presence, Reply, Request, Welcome};
 use crate::error::{ApiError, Failure};
 use crate::parse::names;
+use crate::signals::calls::{Applicant, Presence, Reply, Request, Welcome};
 use crate::state::ClientApi;
 use lockstep_chat::{
     By, CallPlace, CallRefusal, CallService, ChannelName, Invalid, Label, Post, PostPart, ReadCallToJoin, Refusal,

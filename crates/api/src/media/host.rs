@@ -4,7 +4,7 @@ use super::addresses::CallPort;
 use super::child::Child;
 use super::roll_call::RollCall;
 use super::seats::Seats;
-use super::{Applicant, Asked, Presence, Reply, Request, Welcome};
+use crate::signals::calls::{Applicant, Asked, Presence, REQUESTS_MAX, Reply, Request, Welcome};
 use crate::state::ClientApi;
 use futures_util::future::{OptionFuture, join_all};
 use futures_util::stream::{self, StreamExt};
@@ -73,7 +73,7 @@ impl Shared<'_> {
                 self.api.signals.answer(number, bytes);
             }
         };
-        stream::poll_fn(|context| questions.poll_recv(context)).for_each_concurrent(super::REQUESTS_MAX, answer).await;
+        stream::poll_fn(|context| questions.poll_recv(context)).for_each_concurrent(REQUESTS_MAX, answer).await;
     }
 
     /// Compares the seats with the log.

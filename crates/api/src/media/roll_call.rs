@@ -1,7 +1,7 @@
 //! Asks which gateways can carry calls. Time counts only while signals flow, so a failover makes no gateway look dead.
 
-use super::{Presence, Reply, Request};
 use crate::error::ApiError;
+use crate::signals::calls::{Presence, Reply, Request};
 use crate::state::ClientApi;
 use lockstep_chat::{CallRefusal, Label};
 use lockstep_protocol::ids::Timestamp;

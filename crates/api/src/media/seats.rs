@@ -1,7 +1,7 @@
 //! The sessions of this server. It decides who is admitted, who may stay, and what the log must learn. It does no I/O.
 
-use super::Applicant;
 use crate::signals::ClientId;
+use crate::signals::calls::Applicant;
 use lockstep_chat::{
     CALL_PEOPLE_MAX, CallPlace, CallRefusal, CallService, Caller, ChannelName, Hosting, RunningCall, SteerCall,
     Steering,

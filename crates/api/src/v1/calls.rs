@@ -8,9 +8,10 @@ use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parame
 use crate::error::{ApiError, Code};
 use crate::json::Id;
 use crate::json::calls::CallJson;
+use crate::media;
 use crate::media::entry::{self, Entry};
-use crate::media::{self, Applicant};
 use crate::signals::ClientId;
+use crate::signals::calls::Applicant;
 use actix_web::http::Method;
 use lockstep_chat::{
     CallRefusal, CallService, Caller, ChannelName, Invalid, Label, Post, ReadCallToJoin, ReadCalls, SetRing, Text,

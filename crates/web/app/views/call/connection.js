@@ -104,7 +104,9 @@ export class Connection {
     const timer = setInterval(async () => {
       if (performance.now() - this.#heardAt < 1.5 * BEAT_MS) return void (this.#bytes = 0);
       let bytes = 1;
-      (await this.#peer.getStats()).forEach((one) => bytes += one.type === "candidate-pair" ? one.bytesReceived : 0);
+      for (const one of (await this.#peer.getStats()).values()) {
+        if (one.type === "candidate-pair") bytes += one.bytesReceived ?? 0;
+      }
       if (this.#bytes && bytes > this.#bytes) this.#heardAt = performance.now();
       else if (this.#bytes && performance.now() - this.#heardAt > SILENCE_MS) this.#end("silent");
       this.#bytes = bytes;

@@ -1,4 +1,4 @@
-// What the page says if a device does not start, or if a call is lost. It also tells screen readers who comes and goes.
+// The notices for a device that does not start, and for a lost call. Screen readers also learn who comes and goes.
 
 import { h } from "../../lib/dom.js";
 import { useRef } from "../../lib/hooks.js";
