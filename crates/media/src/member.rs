@@ -44,6 +44,7 @@ pub(crate) struct Member {
     pub(crate) peer: Peer,
     /// `None` until the page has sent its first message.
     pub(crate) wishes: Option<Wishes>,
+    admitted_at: Instant,
     pub(crate) heard_at: Instant,
     pub(crate) spoke_at: Option<Instant>,
     /// The last value of `is_reachable` that the gateway has got.
@@ -72,6 +73,7 @@ impl Member {
             user,
             peer,
             wishes: None,
+            admitted_at: now,
             heard_at: now,
             spoke_at: None,
             was_reachable: false,
@@ -93,6 +95,11 @@ impl Member {
     /// Only such a member gets media. So nobody listens without being on the list of people.
     pub(crate) fn is_reachable(&self, now: Instant) -> bool {
         self.wishes.is_some() && now - self.heard_at < REACHABLE_FOR
+    }
+
+    /// A connection without wishes shows nowhere, so its packets must not keep it alive.
+    pub(crate) fn absence(&self, now: Instant) -> Duration {
+        now - if self.wishes.is_some() { self.heard_at } else { self.admitted_at }
     }
 
     pub(crate) fn is_lost(&self, now: Instant) -> bool {

@@ -2,9 +2,9 @@
 
 use crate::orders::{Admission, OFFER_BYTES_MAX};
 use crate::pictures::{Fragment, Kind};
-use crate::slot::Counters;
+use crate::slot::{Counters, Slot};
 use crate::talk::{CAMERA_SLOTS, Notice, VOICE_SLOTS, Wishes};
-use crate::voices::Sound;
+use crate::voices::{self, Sound};
 use ring::rand::{SystemRandom, generate};
 use std::net::SocketAddr;
 use std::time::Instant;
@@ -59,6 +59,8 @@ pub(crate) struct Peer {
     channel: ChannelId,
     addresses: Vec<SocketAddr>,
     streams: Streams,
+    /// The cipher counts a stream's packets from 0, so a late joiner cannot get the numbers of the room.
+    voices: [Slot; VOICE_SLOTS],
     opus: PayloadParams,
     vp8: Option<PayloadParams>,
     /// The rate of the link to the person, in bit/s.
@@ -107,6 +109,7 @@ impl Peer {
             channel,
             addresses: admission.addresses.clone(),
             streams: Streams::default(),
+            voices: Default::default(),
             estimate: FIRST_ESTIMATE,
             wanted_rate: 0,
             due: now,
@@ -208,11 +211,12 @@ impl Peer {
     }
 
     pub(crate) fn send_sound(&mut self, slot: usize, sound: &Sound, now: Instant) {
+        let Some(counters) = self.voices[slot].renumber(sound.counters, voices::RATE, now) else { return };
         let (payload_type, payload) = match self.opus.red() {
             Some(red) => (red, sound.packed(*self.opus.pt())),
             None => (self.opus.pt(), sound.opus.clone()),
         };
-        let packet = RtpWrite::new(payload_type, sound.counters.sequence.into(), sound.counters.time, now, payload);
+        let packet = RtpWrite::new(payload_type, counters.sequence.into(), counters.time, now, payload);
         self.write(self.streams.voice_slots.get(slot).copied(), packet, now);
     }
 

@@ -185,7 +185,7 @@ impl Server {
         let mut over = Vec::from_iter(self.sessions.iter().filter(|(_, session)| is_gone(session)).map(|(id, _)| *id));
         for (&session, member) in self.rooms.values_mut().flat_map(|room| &mut room.members) {
             let has_hung_up = member.wishes().hang_up;
-            if has_hung_up || !member.peer.is_alive() || now - member.heard_at > SILENCE_MAX {
+            if has_hung_up || !member.peer.is_alive() || member.absence(now) > SILENCE_MAX {
                 self.outbox.reports.push(Report::Left { session, has_hung_up });
                 over.push(session);
             } else if member.is_reachable(now) != member.was_reachable {
@@ -199,6 +199,11 @@ impl Server {
             self.routes.retain(|_, (owner, _)| *owner != id);
         }
         self.rooms.retain(|_, room| !room.members.is_empty());
+    }
+
+    #[cfg(test)]
+    pub(crate) fn room(&mut self, id: RoomId) -> &mut Room {
+        self.rooms.entry(id).or_default()
     }
 
     #[cfg(test)]

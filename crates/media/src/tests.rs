@@ -2,8 +2,11 @@
 
 use crate::client::{Client, Received};
 use crate::orders::{Admission, Order, Report, RoomId, SessionId};
+use crate::peer::Heard;
 use crate::server::Server;
+use crate::slot::Counters;
 use crate::talk::{Ending, Notice, View, Wishes};
+use crate::voices::Sound;
 use std::collections::{BTreeSet, VecDeque};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -198,6 +201,26 @@ fn a_person_whose_packets_do_not_arrive_gets_none_either() {
     call.guests[1].is_heard = false;
     call.run(1_600);
     assert_eq!(call.run(3_000)[1].datagrams, 0);
+}
+
+#[test]
+fn a_late_joiner_hears_a_voice_whose_packets_have_outrun_16_bits() {
+    let mut call = Call::with(&[SPEAKS]);
+    let room = call.server.room(RoomId(1));
+    for number in 1..80 {
+        let counters = Counters { sequence: 900 * number, ..Counters::default() };
+        room.hear(
+            SessionId(0),
+            Heard::Sound(Sound { counters, opus: [0].into(), earlier: None, level: None }),
+            call.now,
+        );
+    }
+    // Its next packets follow those in their slot.
+    call.guests[0].client.wishes.microphone = false;
+    call.run(100);
+    call.guests[0].client.wishes.microphone = true;
+    call.join(1, LISTENS);
+    assert_eq!(voices(&call.run(1_000)[1]), [0]);
 }
 
 #[test]

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use str0m::rtp::{RedDecoder, RedEncoder, RedundantBlock};
 
-const RATE: u32 = 48_000;
+pub(crate) const RATE: u32 = 48_000;
 /// In dB below the loudest possible sound. The noise of a room stays below it.
 const SPEECH_LEVEL: i8 = -50;
 /// A shorter pause lies inside a sentence.

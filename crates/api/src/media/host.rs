@@ -8,7 +8,6 @@ use crate::signals::calls::{Applicant, Asked, Presence, REQUESTS_MAX, Reply, Req
 use crate::state::ClientApi;
 use futures_util::future::{OptionFuture, join_all};
 use futures_util::stream::{self, StreamExt};
-use lockstep_actors::wall_clock;
 use lockstep_chat::{CallPlace, CallRefusal, Label, ReadHosting, SteerCall, Steering};
 use lockstep_media::orders::{Admission, BEAT, Order, Report, RoomId, SILENCE_MAX, SessionId};
 use std::cell::RefCell;
@@ -87,7 +86,7 @@ impl Shared<'_> {
             let (sessions, people) = self.seats.borrow().people();
             let read = self.api.service.read_as_operator(ReadHosting { server: Some(self.name.clone()), people });
             if let Ok(Ok(found)) = timeout(UNCHECKED_MAX.saturating_sub(checked_at.elapsed()), read).await {
-                let now = (std::time::Instant::now(), wall_clock::now());
+                let now = std::time::Instant::now();
                 writes.send_replace(self.seats.borrow_mut().judge(&sessions, &found, now));
                 checked_at = Instant::now();
             } else if checked_at.elapsed() >= UNCHECKED_MAX {
@@ -188,21 +187,20 @@ impl Host<'_> {
     fn hear(&mut self, report: Option<Report>) {
         let Some(report) = report else { return self.fail("the media process has ended".to_owned()) };
         let mut seats = self.shared.seats.borrow_mut();
-        let now = std::time::Instant::now();
         match report {
             Report::Answer(session, answer) => {
                 let addresses = self.child.as_ref().map(|child| child.addresses.clone()).unwrap_or_default();
                 let is_in_container = ["/.dockerenv", "/run/.containerenv", "/run/secrets/kubernetes.io"]
                     .iter()
                     .any(|path| Path::new(path).exists());
-                let reply = answer.inspect_err(|_| seats.leave(session, true, now));
+                let reply = answer.inspect_err(|_| seats.forget(session, false));
                 let reply = reply.map_or_else(Reply::FaultyOffer, |answer| {
                     Reply::Admitted(Welcome { answer, addresses, is_in_container })
                 });
                 self.waiting.remove(&session).map(|tell| tell.send(reply));
             }
             Report::Reachable(session, is_reachable) => seats.set_reachable(session, is_reachable),
-            Report::Left { session, has_hung_up } => seats.leave(session, has_hung_up, now),
+            Report::Left { session, has_hung_up } => seats.forget(session, has_hung_up),
             Report::Listening(_) | Report::Beat => {}
         }
     }

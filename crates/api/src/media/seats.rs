@@ -1,5 +1,6 @@
 //! The sessions of this server. It decides who is admitted, who may stay, and what the log must learn. It does no I/O.
 
+use super::waits::Waits;
 use crate::signals::ClientId;
 use crate::signals::calls::Applicant;
 use lockstep_chat::{
@@ -10,12 +11,9 @@ use lockstep_media::orders::{Order, SessionId};
 use lockstep_media::talk::Ending;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 const SEATS_MAX: usize = 500;
-/// A page tries this long to return.
-const VACANCY_MAX: Duration = Duration::from_secs(30);
-const RING_US: u64 = 45_000_000;
 
 struct Seat {
     caller: Caller,
@@ -38,15 +36,15 @@ pub(super) struct Seats {
     /// In the order of their admission.
     all: BTreeMap<SessionId, Seat>,
     last_session: u64,
-    /// When each call of this server ends if it stays empty.
-    vacancies: BTreeMap<Timestamp, Instant>,
+    /// For each call of this server.
+    waits: BTreeMap<Timestamp, Waits>,
     /// For the media process.
     pub(super) orders: Vec<Order>,
 }
 
 impl Seats {
     pub(super) fn is_idle(&self) -> bool {
-        self.all.is_empty() && self.vacancies.is_empty()
+        self.all.is_empty() && self.waits.is_empty()
     }
 
     pub(super) fn is_reached(&self, call: Timestamp) -> bool {
@@ -55,7 +53,7 @@ impl Seats {
 
     fn dismiss(&mut self, session: SessionId, reason: Ending) -> Option<Seat> {
         self.orders.push(Order::Dismiss(session, reason));
-        self.all.remove(&session)
+        self.leave(session, reason != Ending::Moved)
     }
 
     /// Their pages send new offers.
@@ -97,11 +95,17 @@ impl Seats {
         }
     }
 
-    pub(super) fn leave(&mut self, session: SessionId, has_hung_up: bool, now: Instant) {
-        let Some(call) = self.all.remove(&session).and_then(|seat| seat.call) else { return };
-        if has_hung_up && !self.all.values().any(|seat| seat.is_in(call.id)) {
-            self.vacancies.insert(call.id, now);
+    fn leave(&mut self, session: SessionId, is_for_good: bool) -> Option<Seat> {
+        let seat = self.all.remove(&session)?;
+        if let Some(call) = seat.call.as_ref().filter(|_| is_for_good) {
+            self.waits.entry(call.id).or_default().give_up(seat.caller.user.clone());
         }
+        Some(seat)
+    }
+
+    /// The session has ended without an order.
+    pub(super) fn forget(&mut self, session: SessionId, has_hung_up: bool) {
+        self.leave(session, has_hung_up);
     }
 
     /// The sessions to judge, and their people for the read. A later session may be newer than the answer.
@@ -111,12 +115,7 @@ impl Seats {
     }
 
     /// Dismisses those of `sessions` that must go. Returns the writes that the calls of this server need.
-    pub(super) fn judge(
-        &mut self,
-        sessions: &[SessionId],
-        found: &Hosting,
-        now: (Instant, Timestamp),
-    ) -> Vec<SteerCall> {
+    pub(super) fn judge(&mut self, sessions: &[SessionId], found: &Hosting, now: Instant) -> Vec<SteerCall> {
         let running = &found.calls.running;
         for (session, may_stay) in sessions.iter().zip(&found.may_stay) {
             let Some(place) = self.all.get(session).and_then(|seat| seat.call.as_ref()) else { continue };
@@ -126,23 +125,21 @@ impl Seats {
                 self.dismiss(*session, Ending::Moved);
             }
         }
-        self.vacancies.retain(|id, _| running.iter().any(|call| call.id == *id));
+        self.waits.retain(|id, _| running.iter().any(|call| call.id == *id));
         let is_on = found.calls.service == CallService::BuiltIn;
         let steer = |call| Some(SteerCall::new(call, if is_on { self.steering(call, now)? } else { Steering::End }));
         running.iter().filter_map(steer).collect()
     }
 
-    fn steering(&mut self, call: &RunningCall, (now, wall): (Instant, Timestamp)) -> Option<Steering> {
+    fn steering(&mut self, call: &RunningCall, now: Instant) -> Option<Steering> {
         let seats = || self.all.values().filter(|seat| seat.is_in(call.id));
         let present = Vec::from_iter(seats().filter(|seat| seat.has_entered).map(|seat| seat.caller.user.clone()));
-        if !present.is_empty() {
-            self.vacancies.remove(&call.id);
-        } else if now >= *self.vacancies.entry(call.id).or_insert(now + VACANCY_MAX) && seats().next().is_none() {
+        let waits = self.waits.entry(call.id).or_default();
+        if !waits.expects_somebody(&call.note.present, &present, now) && seats().next().is_none() {
             // After a hang-up, the log still has the last person.
             return Some(if call.note.present.is_empty() { Steering::GiveUp } else { Steering::End });
         }
-        let rung_out = call.note.rings.iter().filter(|ring| wall.0 > ring.id.0 + RING_US);
-        let unanswered = Vec::from_iter(rung_out.map(|ring| ring.user.clone()));
+        let unanswered = waits.unanswered(&call.note.rings, now);
         let is_known =
             present.len() == call.note.present.len() && present.iter().all(|user| call.note.present.contains(user));
         (!is_known || !unanswered.is_empty()).then_some(Steering::Attend { present, unanswered })
@@ -152,6 +149,7 @@ impl Seats {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::media::waits::{RETURN_MAX, RING_MAX};
     use lockstep_chat::{CallNote, Calls, Label, Proof, Ring, UserName};
 
     fn user(name: &str) -> UserName {
@@ -177,11 +175,11 @@ mod tests {
         seats.admit(Some(call(1, &[]).place()), &applicant).inspect(|session| seats.set_reachable(*session, true))
     }
 
-    fn judge(seats: &mut Seats, call: RunningCall, now: (Instant, u64)) -> Option<Steering> {
+    fn judge(seats: &mut Seats, call: RunningCall, now: Instant) -> Option<Steering> {
         let (sessions, _) = seats.people();
         let calls = Calls { service: CallService::BuiltIn, running: vec![call] };
         let found = Hosting { calls, may_stay: vec![true; sessions.len()] };
-        seats.judge(&sessions, &found, (now.0, Timestamp(now.1))).pop().map(|write| *write.steering)
+        seats.judge(&sessions, &found, now).pop().map(|write| *write.steering)
     }
 
     #[test]
@@ -203,11 +201,22 @@ mod tests {
         for (has_hung_up, expected) in [(true, Steering::End), (false, nobody)] {
             let mut seats = Seats::default();
             let session = admit(&mut seats, "ada", 1, false).expect("a seat");
-            assert_eq!(judge(&mut seats, call(1, &["ada"]), (now, 0)), None);
-            seats.leave(session, has_hung_up, now);
-            assert_eq!(judge(&mut seats, call(1, &["ada"]), (now, 0)), Some(expected));
-            assert_eq!(judge(&mut seats, call(1, &[]), (now + VACANCY_MAX, 0)), Some(Steering::GiveUp));
+            assert_eq!(judge(&mut seats, call(1, &["ada"]), now), None);
+            seats.forget(session, has_hung_up);
+            assert_eq!(judge(&mut seats, call(1, &["ada"]), now), Some(expected));
+            assert_eq!(judge(&mut seats, call(1, &[]), now + RETURN_MAX), Some(Steering::GiveUp));
         }
+    }
+
+    #[test]
+    fn after_a_move_the_first_to_return_cannot_end_the_call_for_the_others() {
+        let now = Instant::now();
+        let mut seats = Seats::default();
+        let session = admit(&mut seats, "ada", 1, true).expect("a seat");
+        seats.forget(session, true);
+        assert!(matches!(judge(&mut seats, call(1, &["ada", "bob"]), now), Some(Steering::Attend { .. })));
+        assert_eq!(judge(&mut seats, call(1, &[]), now + RETURN_MAX / 2), None);
+        assert_eq!(judge(&mut seats, call(1, &[]), now + RETURN_MAX), Some(Steering::GiveUp));
     }
 
     #[test]
@@ -216,11 +225,11 @@ mod tests {
         let mut seats = Seats::default();
         admit(&mut seats, "ada", 1, false).expect("a seat");
         let mut ringing = call(1, &["ada"]);
-        ringing.note.rings.push(Ring { user: user("bob"), by: user("ada"), id: Timestamp(5) });
-        assert_eq!(judge(&mut seats, ringing.clone(), (now, RING_US)), None);
+        ringing.note.rings.push(Ring { user: user("bob"), by: user("ada"), id: Timestamp(u64::MAX) });
+        assert_eq!(judge(&mut seats, ringing.clone(), now), None);
         let expected = Steering::Attend { present: vec![user("ada")], unanswered: vec![user("bob")] };
-        assert_eq!(judge(&mut seats, ringing, (now, RING_US + 6)), Some(expected));
-        judge(&mut seats, call(3, &["ada"]), (now, 0));
+        assert_eq!(judge(&mut seats, ringing, now + RING_MAX), Some(expected));
+        judge(&mut seats, call(3, &["ada"]), now);
         assert!(matches!(seats.orders[..], [Order::Dismiss(_, Ending::Moved)]));
     }
 }

@@ -1,7 +1,9 @@
 //! One call for each conversation, one server for each call, and rings that stop.
 
 use crate::events::{Event, Subjects};
+use crate::table::kv::KeyRange;
 use crate::table::overlay::Overlay;
+use crate::table::scan;
 use crate::testing::prelude::*;
 
 fn server(name: &str) -> Label {
@@ -117,9 +119,29 @@ fn an_earlier_event_of_a_private_call_shows_no_later_people() {
     start(&mut cluster, "ada", &channel).expect("started");
     let posted = cluster.events[0].clone();
     attend(&mut cluster, &["ada"]);
+    let rung = cluster.events.last().expect("an event").clone();
+    attend(&mut cluster, &["ada", "eve"]);
     let present = |event: &Event| match Subjects::of(&cluster.disk).read(event) {
-        Ok(Some(crate::events::Subject::Message(_, notes))) => call_of(&notes).map(|call| call.present.len()),
+        Ok(Some(crate::events::Subject::Message(_, notes))) => {
+            call_of(&notes).map(|call| (call.present.len(), call.rings.len()))
+        }
         other => panic!("{other:?}"),
     };
-    assert_eq!([&posted, cluster.events.last().expect("an event")].map(present), [Some(0), Some(1)]);
+    assert_eq!(
+        [&posted, &rung, cluster.events.last().expect("an event")].map(present),
+        [(0, 0), (0, 1), (2, 1)].map(Some)
+    );
+}
+
+#[test]
+fn an_erased_person_has_been_in_no_call() {
+    let mut cluster = team();
+    start(&mut cluster, "ada", "general").expect("started");
+    attend(&mut cluster, &["ada", "bob"]);
+    cluster.operate(DisableUser { user: user("bob") });
+    let traces = |key: &[u8], value: &[u8]| crate::erasure::traces_in(key, value, &user("bob"));
+    let found = scan::all(&cluster.disk, &KeyRange::all(), traces).expect("reads");
+    let traces = Traces { user: user("bob"), ids: found.into_iter().flatten().map(|(_, id)| id).collect() };
+    cluster.operate(EraseTraces { channel: channel("general"), traces: traces.into() });
+    assert!(!format!("{:?}", running(&cluster, "ada")).contains("bob"));
 }

@@ -34,15 +34,22 @@ fn require_disabled(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure>
     require(accounts::require_known(store, user)?.is_disabled, Refusal::UserExists(user.clone()))
 }
 
-/// The messages in which a pair of the store names this user: as author, or for a star or a reaction.
+/// The messages in which a pair of the store names this user: as author, in a call, or for a star or a reaction.
 pub fn traces_in(key: &[u8], value: &[u8], user: &UserName) -> Result<Vec<(ChannelName, Timestamp)>> {
     if let Some(channel) = keys::channel_of_block(key)? {
         let records = blocks::records(key, value).map(|found| Ok(found?.0)).collect::<Result<Vec<_>>>()?;
         let own = records.into_iter().filter(|(_, author, _)| *author == user.as_str());
         return Ok(own.map(|(id, ..)| (channel.clone(), id)).collect());
     }
+    if let Some(message) = keys::message_of_notes(key)? {
+        return Ok(Vec::from_iter(remove_from_call(&mut decode::<Vec<Note>>(key, value)?, user).then_some(message)));
+    }
     let Some(message) = keys::message_of_user_list(key)? else { return Ok(Vec::new()) };
     Ok(Vec::from_iter(decode::<Vec<UserName>>(key, value)?.contains(user).then_some(message)))
+}
+
+fn remove_from_call(notes: &mut [Note], user: &UserName) -> bool {
+    notes.iter_mut().any(|note| if let Note::Call(call) = note { call.remove(user) } else { false })
 }
 
 /// Removes a user from some messages of one conversation. Own messages become placeholders without an author.
@@ -96,6 +103,9 @@ fn erase_from(context: &mut Context<'_, '_, '_>, block: &BlockRef, id: Timestamp
     let message = (&block.channel, id);
     stars::set(context.store, message, user, false)?;
     let mut notes = notes::of(context.store, &block.channel, id)?;
+    if remove_from_call(&mut notes, user) {
+        notes::put(context.store, &block.channel, id, notes.clone());
+    }
     for reaction in reactions::all(context.store, message)?.iter().filter(|reaction| reaction.users.contains(user)) {
         if reactions::set(context.store, message, (user, &reaction.name, false))?.is_some_and(|left| !left.has_any) {
             notes.retain(|note| *note != Note::HasReactions);

@@ -427,6 +427,12 @@ pub(crate) fn message_of_user_list(key: &[u8]) -> Result<Option<(ChannelName, Ti
 }
 
 /// `None` for a key of another kind.
+pub(crate) fn message_of_notes(key: &[u8]) -> Result<Option<(ChannelName, Timestamp)>> {
+    let [b'o', message @ ..] = key else { return Ok(None) };
+    Ok(Some((channel_at_start(key, message)?, id_of(message)?)))
+}
+
+/// `None` for a key of another kind.
 pub(crate) fn channel_of_block(key: &[u8]) -> Result<Option<ChannelName>> {
     let Some(rest) = key.strip_prefix(b"m") else { return Ok(None) };
     channel_at_start(key, rest.get(ID_BYTES..).unwrap_or_default()).map(Some)

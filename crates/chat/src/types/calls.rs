@@ -48,12 +48,21 @@ impl CallNote {
         size_of::<Self>() + names.map(|user| NAME_OVERHEAD_BYTES + user.as_str().len()).sum::<usize>()
     }
 
+    /// Returns whether the note has named the user.
+    pub(crate) fn remove(&mut self, user: &UserName) -> bool {
+        let before = self.bytes();
+        self.present.retain(|other| other != user);
+        self.joined.retain(|other| other != user);
+        self.rings.retain(|ring| ring.user != *user && ring.by != *user);
+        self.bytes() < before
+    }
+
     /// Removes the people, if they may have come after this time.
     pub(crate) fn hide_after(&mut self, at: Timestamp) {
         if self.changed.0 > at {
             self.present.clear();
             self.joined.clear();
-            self.rings.clear();
+            self.rings.retain(|ring| ring.id <= at);
         }
     }
 }

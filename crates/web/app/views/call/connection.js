@@ -42,7 +42,8 @@ async function fitLayers(sender) {
 export class Connection {
   #peer = new RTCPeerConnection({ bundlePolicy: "max-bundle" });
   #channel = this.#peer.createDataChannel("", { negotiated: true, id: 0 });
-  #heardAt = 0;
+  /** By the wall clock, which also runs while the computer sleeps. */
+  heardAt = 0;
   #bytes = 0;
   /** @type {(reason: string) => void} */
   #end = () => {};
@@ -60,7 +61,7 @@ export class Connection {
     this.screen = this.#addSlot("video");
     this.cameras = Array.from({ length: CAMERA_SLOTS }, () => this.#addSlot("video"));
     this.#channel.onmessage = ({ data }) => {
-      this.#heardAt = performance.now();
+      this.heardAt = Date.now();
       const notice = JSON.parse(data);
       if (notice.type === "end") this.#end(notice.reason);
       else hear(notice);
@@ -100,15 +101,15 @@ export class Connection {
 
   /** One lost beat holds the later ones back, so other packets count, too. */
   #watch() {
-    this.#heardAt = performance.now();
+    this.heardAt = Date.now();
     const timer = setInterval(async () => {
-      if (performance.now() - this.#heardAt < 1.5 * BEAT_MS) return void (this.#bytes = 0);
+      if (Date.now() - this.heardAt < 1.5 * BEAT_MS) return void (this.#bytes = 0);
       let bytes = 1;
       for (const one of (await this.#peer.getStats()).values()) {
         if (one.type === "candidate-pair") bytes += one.bytesReceived ?? 0;
       }
-      if (this.#bytes && bytes > this.#bytes) this.#heardAt = performance.now();
-      else if (this.#bytes && performance.now() - this.#heardAt > SILENCE_MS) this.#end("silent");
+      if (this.#bytes && bytes > this.#bytes) this.heardAt = Date.now();
+      else if (this.#bytes && Date.now() - this.heardAt > SILENCE_MS) this.#end("silent");
       this.#bytes = bytes;
     }, BEAT_MS);
     this.ended.then(() => clearInterval(timer));

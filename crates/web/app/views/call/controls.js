@@ -4,7 +4,7 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { callHere, isStageOpen } from "../../store/calls.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
-import { toggle, tracks } from "./devices.js";
+import { isOn, toggle } from "./devices.js";
 import { leave } from "./session.js";
 import { sign } from "./signs.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -14,15 +14,15 @@ const control = (word, picture, classes, onClick) =>
   h("button", { type: "button", class: `button ${classes}`, title: word, onClick }, picture, h("span", null, word));
 
 export const MuteButton = () =>
-  tracks.value.microphone
+  isOn("microphone")
     ? control("Mute", icon("microphone"), "mute", () => toggle("microphone"))
     : control("Unmute", sign("muted"), "mute off", () => toggle("microphone"));
 
 export const CameraButton = () =>
   control(
-    tracks.value.camera ? "Stop camera" : "Start camera",
+    isOn("camera") ? "Stop camera" : "Start camera",
     sign("video"),
-    tracks.value.camera ? "on" : "",
+    isOn("camera") ? "on" : "",
     () => toggle("camera"),
   );
 
@@ -30,9 +30,9 @@ export const CameraButton = () =>
 export const ShareButton = () =>
   "getDisplayMedia" in (navigator.mediaDevices ?? {}) &&
   control(
-    tracks.value.screen ? "Stop sharing" : "Share",
+    isOn("screen") ? "Stop sharing" : "Share",
     sign("screen"),
-    tracks.value.screen ? "share on" : "share",
+    isOn("screen") ? "share on" : "share",
     () => toggle("screen"),
   );
 

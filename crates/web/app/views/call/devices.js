@@ -1,6 +1,6 @@
 // The microphone, the camera, the screen and the speaker. Only a click turns one on, and they outlast a connection.
 
-import { effect, signal } from "../../lib/signal.js";
+import { effect, signal, Table } from "../../lib/signal.js";
 import { kept } from "../../store/keep.js";
 /** @import { Source } from "./connection.js" */
 
@@ -16,8 +16,8 @@ export const failure = signal(/** @type {{ source: Source, name: string } | null
 
 /** A muted microphone stays open, so that the first word after the click is heard. @type {MediaStreamTrack | null} */
 let mutedTrack = null;
-/** A later wish makes the answer to an earlier question of the browser worthless. */
-const wishes = { microphone: 0, camera: 0, screen: 0 };
+/** The devices that are starting. A later wish makes the browser's answer worthless. @type {Table<symbol>} */
+const starting = new Table();
 
 /** @param {Source} source */
 function capture(source) {
@@ -35,7 +35,7 @@ function capture(source) {
 
 /** @param {Source} source @param {MediaStreamTrack | null} track */
 function put(source, track) {
-  wishes[source] += 1;
+  starting.delete(source);
   const old = tracks.peek()[source];
   if (old !== mutedTrack) old?.stop();
   tracks.value = { ...tracks.peek(), [source]: track };
@@ -54,10 +54,11 @@ export async function turnOn(source) {
     put(source, Object.assign(mutedTrack, { enabled: true }));
     return void (mutedTrack = null);
   }
-  const wish = wishes[source] += 1;
+  const wish = Symbol();
+  starting.set(source, wish);
   try {
     const [track] = (await capture(source)).getTracks();
-    if (wish !== wishes[source]) return track.stop();
+    if (wish !== starting.get(source)) return track.stop();
     if (source === "screen") track.contentHint = "detail";
     track.onended = () => {
       if (tracks.peek()[source] !== track) return;
@@ -69,12 +70,17 @@ export async function turnOn(source) {
   } catch (error) {
     const { name } = /** @type {Error} */ (error);
     const isCancelled = source === "screen" && name === "NotAllowedError" && !/system/i.test(String(error));
-    if (wish === wishes[source] && !isCancelled) failure.value = { source, name };
+    if (wish !== starting.get(source)) return;
+    starting.delete(source);
+    if (!isCancelled) failure.value = { source, name };
   }
 }
 
+/** Whether the device is on, or about to be. @param {Source} source */
+export const isOn = (source) => Boolean(tracks.value[source] || starting.get(source));
+
 /** @param {Source} source */
-export const toggle = (source) => tracks.peek()[source] ? turnOff(source) : turnOn(source);
+export const toggle = (source) => isOn(source) ? turnOff(source) : turnOn(source);
 
 function closeMuted() {
   mutedTrack?.stop();

@@ -41,9 +41,11 @@ export const view = signal("none");
 /** The call that the page has given up. */
 export const dropped = signal(/** @type {{ key: string, id?: string, wasConnected: boolean } | null} */ (null));
 
-/** @typedef {{ key: string, id?: string, number?: number, unreachable?: number, wasConnected: boolean }} Stay */
+/** @typedef {{ key: string, id?: string, number?: number, unreachable?: number, givesUpAt: number, wasConnected: boolean }} Stay */
 /** @type {Stay | null} */
 let stay = null;
+/** A late offer would take the seat of a newer one. @type {Promise<unknown>} */
+let lastOffer = Promise.resolve();
 
 /** @param {Notice} notice */
 function hear(notice) {
@@ -73,6 +75,8 @@ async function serve(own, link) {
   ];
   const reason = await link.ended;
   stops.forEach((stop) => stop());
+  // A laptop that wakes up must not turn its microphone on in a call that its owner has long forgotten.
+  own.givesUpAt = link.heardAt + GIVE_UP_MS;
   return reason;
 }
 
@@ -81,9 +85,13 @@ async function connect(own, waitMs) {
   const link = new Connection((notice) => stay === own && hear(notice));
   try {
     const fields = { call: own.id, resumes: own.number !== undefined, unreachable: own.unreachable };
-    const { id, number, answer } = await sendOffer(own.key, { ...fields, offer: await link.offer() });
+    const [offer] = await Promise.all([link.offer(), lastOffer]);
+    if (stay !== own) return "closed";
+    const sent = sendOffer(own.key, { ...fields, offer });
+    lastOffer = sent.catch(() => {});
+    const { id, number, answer } = await sent;
     Object.assign(own, { id, number, unreachable: number });
-    if (!await link.accept(answer, waitMs)) return "";
+    if (Date.now() > own.givesUpAt || !await link.accept(answer, waitMs)) return "";
     own.unreachable = undefined;
     if (stay === own) return await serve(own, link);
     return "closed";
@@ -102,8 +110,7 @@ const isPassing = (error) =>
 
 /** @param {Stay} own */
 async function keepConnected(own) {
-  let givesUpAt = Date.now() + GIVE_UP_MS;
-  for (let failures = 0; stay === own && Date.now() < givesUpAt; failures += 1) {
+  for (let failures = 0; stay === own && Date.now() < own.givesUpAt; failures += 1) {
     const reason = await connect(own, CONNECT_MS + 1_000 * Math.min(failures, 4)).catch((error) => {
       if (error instanceof ApiError && ENDINGS[error.code ?? ""]) return error.code ?? "";
       if (own.number === undefined || !isPassing(error)) throw error;
@@ -115,7 +122,7 @@ async function keepConnected(own) {
     speaking.value = [];
     slots.value = NO_SLOTS;
     if (own.wasConnected) phase.value = "reconnecting";
-    if (reason) [givesUpAt, failures] = [Date.now() + GIVE_UP_MS, -1];
+    if (reason) failures = -1;
     else await sleep(RETRY_MS * Math.min(1 + failures, 4));
   }
   if (stay === own) dropped.value = own;
@@ -126,7 +133,7 @@ export async function enter(key, id) {
   if (!("RTCPeerConnection" in window)) throw new Error("This browser has calls turned off. Use another one.");
   leave();
   /** @type {Stay} */
-  const own = stay = { key, id, wasConnected: false };
+  const own = stay = { key, id, givesUpAt: Date.now() + GIVE_UP_MS, wasConnected: false };
   callHere.value = key;
   isCallNear.value = true;
   if ((calls.peek(key)?.call.people.filter((user) => user !== me()).length ?? 0) < TALKING_MIN) turnOn("microphone");
