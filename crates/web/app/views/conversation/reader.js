@@ -9,7 +9,7 @@ import { NOTHING_READ } from "../../store/unread.js";
 import { Anchor } from "./anchor.js";
 import { Marker } from "./marker.js";
 import { mentionsIn, screenOf, Sight, textOf } from "./sight.js";
-import { widen } from "./span.js";
+import { follow, FOLLOWED_MAX, widen } from "./span.js";
 import { TabStop } from "./tab-stop.js";
 import { isInFront, isWatching } from "./watching.js";
 /** @import { Message } from "../../store/messages.js" */
@@ -49,7 +49,7 @@ export class Reader {
   #left;
   /** @type {Span | null} */
   #span = null;
-  #drawn = { reachesStart: false, reachesEnd: false, isWhole: false };
+  #drawn = { reachesStart: false, reachesEnd: false, isWhole: false, isFull: false };
   /** Counts the jumps, so that a slow one does not undo a later one. */
   #jumps = 0;
   #isLoading = true;
@@ -82,7 +82,9 @@ export class Reader {
     const { isShown, loaded, close } = openTimeline(this.timeline, { target, readUpTo });
     const goal = left ? "back" : target ? "target" : "new";
     if (isShown) this.#aim(goal);
-    this.#jump(goal, loaded);
+    // A second jump to the same place would draw twice as many rows before the first paint.
+    if (isShown && !this.timeline.isBusy) this.#isLoading = false;
+    else this.#jump(goal, loaded, true);
     const showKept = () => this.#isLoading && !this.#span && !target && this.#aim("end");
     const timeout = setTimeout(showKept, TIMEOUT_MS);
     const ended = new AbortController();
@@ -122,14 +124,14 @@ export class Reader {
   }
 
   /** @param {Goal} goal @param {Promise<void>} loaded */
-  async #jump(goal, loaded) {
+  async #jump(goal, loaded, isOpening = false) {
     const jump = ++this.#jumps;
     this.#isLoading = true;
     await loaded;
     if (jump !== this.#jumps) return;
     this.#isLoading = false;
     // The user may have begun to read the kept messages while the fresh ones were loading.
-    if (jump > 1 || !this.#span || this.#openedAt > 0) this.#aim(goal);
+    if (!isOpening || !this.#span || this.#openedAt > 0) this.#aim(goal);
   }
 
   toEnd() {
@@ -187,10 +189,11 @@ export class Reader {
       this.marker.skipLine(this.#span?.last, last);
     }
     const wanted = this.#goal === "new" ? this.marker.firstNew() ?? last : this.#goalId;
-    const { from, to } = widen(all, this.#span, isFollowing ? last : wanted);
+    const { from, to } = isFollowing ? follow(all, this.#span) : widen(all, this.#span, wanted);
     this.#span = from < to ? { first: all[from].id, last: all[to - 1].id } : null;
     const [hasFirst, hasLast] = [isPlaced && from === 0, isPlaced && to === all.length];
-    this.#drawn = { reachesStart: isAtStart && hasFirst, reachesEnd: isAtEnd && hasLast, isWhole: hasFirst && hasLast };
+    const [isWhole, isFull] = [hasFirst && hasLast, hasLast && to - from >= FOLLOWED_MAX];
+    this.#drawn = { reachesStart: isAtStart && hasFirst, reachesEnd: isAtEnd && hasLast, isWhole, isFull };
     return { messages: all.slice(from, to), isPlaced, ...this.#drawn };
   }
 
@@ -248,7 +251,8 @@ export class Reader {
     const { anchor, timeline } = this;
     const { isAtStart, isAtEnd, status } = timeline.window.peek();
     if (!anchor?.scroller.clientHeight || status !== "ready") return;
-    if (this.#goal || (this.#span && !this.#drawn.isWhole)) return void (this.turn.value += 1);
+    const isEnough = this.#drawn.isWhole || (this.#drawn.isFull && anchor.isFollowing);
+    if (this.#goal || (this.#span && !isEnough)) return void (this.turn.value += 1);
     if (this.#isLoading) return;
     const { above, below } = anchor.room();
     if (above < SCREENS_AHEAD && !isAtStart) timeline.loadOlder();

@@ -7,6 +7,8 @@
 const STEP = Math.max(24, Math.floor((globalThis.screen?.height ?? 0) / 36));
 /** A text of this length costs as much as one more message. */
 const CHARACTERS_PER_ROW = 400;
+/** A new message moves all rows, and the browser paints each of them again. So a reader at the end gets only this many. */
+export const FOLLOWED_MAX = 120;
 
 /**
  * The index of the first message with this id or a later one.
@@ -47,4 +49,10 @@ export function widen(messages, drawn, wanted) {
   const next = around(from, to);
   const isKept = from < to && (!wanted || (next.from <= index && index < next.to));
   return isKept ? next : around(Math.max(index, 0), index + 1);
+}
+
+/** The next span of a reader who follows the end. @param {readonly Sized[]} messages @param {Span | null} drawn */
+export function follow(messages, drawn) {
+  const { from, to } = widen(messages, drawn, messages.at(-1)?.id ?? null);
+  return { from: Math.max(from, to - FOLLOWED_MAX), to };
 }

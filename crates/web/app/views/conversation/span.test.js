@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { widen } from "./span.js";
+import { follow, widen } from "./span.js";
 
 const id = (number) => String(number).padStart(4, "0");
 const list = (count, text = "short") => Array.from({ length: count }, (_, number) => ({ id: id(number), text }));
@@ -26,4 +26,10 @@ test("long texts are drawn one at a time", () => {
 test("a message with a header counts as two lines", () => {
   const talk = list(60).map((message, number) => ({ ...message, user: number % 2 ? "ada" : "bob" }));
   assert.deepEqual(widen(talk, null, null), { from: 47, to: 60 });
+});
+
+test("a reader at the end keeps 120 rows, and gets the others after leaving it", () => {
+  assert.deepEqual(follow(list(400), span(0, 398)), { from: 280, to: 400 });
+  assert.deepEqual(follow(list(400), null), { from: 375, to: 400 });
+  assert.deepEqual(widen(list(400), span(280, 399), null), { from: 256, to: 400 });
 });
