@@ -1,8 +1,10 @@
-// Keeps the text of drafts the same on all of a person's devices. No device loses typed text to another one.
+// Keeps the text of drafts the same on all of a person's devices.
 //
-// Each draft remembers its base: the text and the revision that this device has last agreed on with the cluster. A save
-// names that revision, and the cluster refuses it if another device was quicker. The texts are then merged.
-// In doubt, text stays: a first save that arrives after the removal of its draft brings the text back.
+// 1. Each draft remembers its base: the text and the revision that this device has last agreed on with the cluster.
+// 2. A save names that revision, and the cluster refuses it if another device was quicker.
+// 3. A line of the base goes if either device has sent, deleted or changed it.
+// 4. All other lines stay, first this device's and then the other's, and their common start stands once.
+// 5. In doubt, text stays: a first save that arrives after the removal of its draft brings the text back.
 
 /** @import { Base, Draft, Place } from "./drafts.js" */
 /** @typedef {Place & { text: string, revision: unknown, saved_at: string }} Stored */
@@ -27,12 +29,24 @@ const keyOf = ({ channel, thread }) => `${channel} ${thread ?? ""}`;
 /** @param {Draft} draft */
 const textOf = ({ text }) => text.trim() ? text : "";
 
-/** If both have changed, the other device's lines follow this one's. Equal first lines stand once. @param {string} base @param {string} mine @param {string} theirs */
+/** A text without the lines of the base that the other text no longer has. @param {string} text @param {string} base @param {string} other */
+function remainder(text, base, other) {
+  const [lines, kept] = [text.split("\n"), new Set(other.split("\n"))];
+  for (const line of base ? base.split("\n") : []) {
+    if (!kept.has(line) && lines.includes(line)) lines.splice(lines.indexOf(line), 1);
+  }
+  return lines.join("\n").replace(/^\n+/, "");
+}
+
+/** Rules 3 and 4. @param {string} base @param {string} mine @param {string} theirs */
 export function merged(base, mine, theirs) {
-  if (mine === base || (theirs !== base && theirs.startsWith(mine))) return theirs;
-  if (theirs === base || mine.startsWith(theirs)) return mine;
-  const [own, other] = [mine.split("\n"), theirs.split("\n")];
-  return [...own, ...other.slice(other.findIndex((line, at) => line !== own[at]))].join("\n");
+  if (mine === base || mine === theirs) return theirs;
+  if (theirs === base) return mine;
+  const [own, other] = [remainder(mine, base, theirs), remainder(theirs, base, mine)];
+  if (other.startsWith(own)) return other;
+  if (own.startsWith(other)) return own;
+  const [first, second] = [own.split("\n"), other.split("\n")];
+  return [...first, ...second.slice(second.findIndex((line, at) => line !== first[at]))].join("\n");
 }
 
 export class DraftSync {

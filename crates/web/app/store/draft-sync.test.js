@@ -132,3 +132,31 @@ Deno.test("a merge keeps both texts, and what they share once", () => {
   assert.equal(merged("Hi", "Hi a", "Hi all"), "Hi all");
   assert.equal(merged("Hi\n", "Hi\nmine", "Hi\ntheirs"), "Hi\nmine\ntheirs");
 });
+
+Deno.test("a merge drops the lines that either device has sent or changed", () => {
+  assert.equal(merged("Hi\n\nold", "Hi\n\nold\nnew\n\nend", ""), "new\n\nend");
+  assert.equal(merged("a\nb", "a 1\nb", "a\nb 2"), "a 1\nb 2");
+  assert.equal(merged("x\nx", "x\nmine", "x\ntheirs"), "x\nmine\ntheirs");
+});
+
+for (const isMergeSaved of [false, true]) {
+  Deno.test(`a sent line does not return with a merge that is ${isMergeSaved ? "saved" : "not yet saved"}`, async () => {
+    const [cluster, [place]] = [new Cluster(), PLACES];
+    const [laptop, phone] = [new Device(cluster), new Device(cluster)];
+    cluster.request = (work) => Promise.resolve(work());
+    const sync = (device, saves = true) => {
+      device.sync.noteEvent();
+      return device.sync.run(saves);
+    };
+    laptop.type(place, "Base");
+    for (const device of [laptop, phone]) await sync(device);
+    phone.type(place, "Base OFF");
+    laptop.type(place, "Base ON");
+    await sync(laptop);
+    await sync(phone, isMergeSaved);
+    assert.equal(phone.textAt(place), "Base OFF\nBase ON");
+    laptop.type(place, "");
+    for (const device of [laptop, phone, laptop]) await sync(device);
+    assert.deepEqual([laptop.textAt(place), phone.textAt(place)], ["Base OFF", "Base OFF"]);
+  });
+}

@@ -2,6 +2,7 @@
 
 import { ApiError, ask, channelApi, getOrNull, isPassing, newKey, withQuery } from "../api/client.js";
 import { coalesced } from "./batch.js";
+import { connection } from "./connection.js";
 import { DraftSync } from "./draft-sync.js";
 import { draft, keptPlaces, lastTyped, storeDraft } from "./drafts.js";
 import { keepLoaded } from "./events.js";
@@ -62,4 +63,6 @@ lastTyped.subscribe(() => {
   // Another device must not go on offering a text that was sent.
   saveAfter(draft(place).text ? SAVE_AFTER_MS : 0);
 });
-for (const type of ["blur", "pagehide", "visibilitychange"]) addEventListener(type, saveNow);
+// A save that has failed without a network would otherwise wait for its retry.
+connection.subscribe(() => connection.peek().state === "live" && saveNow());
+for (const type of ["online", "blur", "pagehide", "visibilitychange"]) addEventListener(type, saveNow);
