@@ -41,6 +41,8 @@ export class Editor {
   #history = new History();
   /** Whether the last key has turned signs into a format. */
   #hasFormatted = false;
+  /** Whether an input method has added text that has not settled yet. A dead key types a backtick in this way. */
+  #hasComposed = false;
   #isReadOnly = false;
   /** The marks at the caret, for the buttons. */
   #active = signal("");
@@ -90,10 +92,12 @@ export class Editor {
   #hear(tr) {
     const { state, composing } = this.#view;
     const isLonger = tr.doc.content.size > state.doc.content.size;
+    const isTyped = isLonger || this.#hasComposed;
+    if (tr.docChanged) this.#hasComposed = composing && isTyped;
     if (tr.docChanged) this.#history.note(state, true);
     else this.#history.interrupt();
     this.#hasFormatted = tr.docChanged && !composing &&
-      this.#withNames((namer) => (isLonger && typeFence(tr, namer)) || settle(tr, namer)) && isLonger;
+      this.#withNames((namer) => (isTyped && typeFence(tr, namer)) || settle(tr, namer)) && isLonger;
     // A field that looks empty has no format left over.
     if (tr.docChanged && !textOf(tr.doc)) tr.setStoredMarks(null);
     this.#enter(state.apply(tr.docChanged ? tr.scrollIntoView() : tr));
@@ -102,7 +106,12 @@ export class Editor {
   #settleLate() {
     const { state, composing, docView } = this.#view;
     const { tr } = state;
-    if (docView && !composing && this.#withNames((namer) => settle(tr, namer))) this.#enter(state.apply(tr));
+    if (!docView || composing) return;
+    const isTyped = this.#hasComposed;
+    this.#hasComposed = false;
+    if (this.#withNames((namer) => (isTyped && typeFence(tr, namer)) || settle(tr, namer))) {
+      this.#enter(state.apply(tr));
+    }
   }
 
   /** Makes a change as one step. Returns whether it applies. @param {(tr: Transaction, namer: Namer) => boolean} change */
