@@ -2,7 +2,7 @@
 
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::axe::Audit;
-use crate::support::browser::{ARROW_UP, Browser, ENTER, LAPTOP, PHONE, SHIFT};
+use crate::support::browser::{ARROW_UP, Browser, ENTER, LAPTOP, PHONE, SHIFT, TAB};
 use crate::support::element::{button, css, field, last, script};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL};
@@ -100,6 +100,8 @@ fn the_composer_shows_formats_and_names_and_stores_markup() {
     keys_edit_formats(ada);
     backspace_and_undo_take_formats_back(ada, &team);
     an_input_method_keeps_its_text(ada, &team);
+    dead_keys_open_a_code_block(ada, &team);
+    tab_nests_an_item(ada, &team);
     the_clipboard_has_markup(ada, &team);
     a_link_has_a_dialog(&mut audit, &team);
     assert_eq!(audit.browser.console(), Vec::<String>::new());
@@ -170,6 +172,27 @@ fn an_input_method_keeps_its_text(ada: &mut Browser, team: &Team) {
     shows(ada, "em", "so");
     send(ada, "");
     team.sent("*日本* _so_");
+}
+
+fn dead_keys_open_a_code_block(ada: &mut Browser, team: &Team) {
+    for _ in 0..3 {
+        ada.devtools("Input.imeSetComposition", &json!({ "text": "`", "selectionStart": 1, "selectionEnd": 1 }));
+        ada.devtools("Input.insertText", &json!({ "text": "`" }));
+    }
+    ada.wait_for(".rich pre");
+    ada.type_keys(&format!("{ENTER}- y{ENTER}z"));
+    ada.key_with(CONTROL, "Enter", 13);
+    team.sent("```\n- y\nz\n```");
+}
+
+fn tab_nests_an_item(ada: &mut Browser, team: &Team) {
+    ada.type_keys("- a");
+    ada.key_with(SHIFT, "Enter", 13);
+    ada.type_keys(&format!("{TAB}b"));
+    ada.key_with(SHIFT, "Enter", 13);
+    ada.key_with(SHIFT, "Tab", 9);
+    send(ada, "c");
+    team.sent("- a\n    - b\n- c");
 }
 
 fn the_clipboard_has_markup(ada: &mut Browser, team: &Team) {

@@ -16,11 +16,12 @@ import { Suggestions, useSuggestions } from "./suggestions.js";
 
 const CHARACTERS_MAX = 40_000;
 
-/** These two modules load after the first paint. */
+/** These modules load after the first paint. */
 const pasteModule = lazy(() => import("./paste.js"));
+const indentModule = lazy(() => import("./indent.js"));
 const richModule = lazy(() => import("./rich/field.js"), "views/composer/rich/rich.css");
 const isPainted = signal(false);
-isPainted.subscribe(pasteModule);
+isPainted.subscribe(() => [pasteModule(), indentModule()]);
 
 export const isTouch = () => matchMedia("(pointer: coarse)").matches;
 
@@ -45,6 +46,14 @@ function enter(event, field, submit) {
   if (!edit) return;
   event.preventDefault();
   apply(field, edit);
+}
+
+/** Returns whether the key has moved an item of a list. @param {KeyboardEvent} event @param {Field} field */
+function indent({ key, shiftKey, ctrlKey }, field) {
+  const edit = key === "Tab" && !ctrlKey && !field.readOnly && !isInCode(field) &&
+    indentModule()?.indentItem(field, shiftKey);
+  if (edit) apply(field, edit);
+  return Boolean(edit);
 }
 
 /** @param {ClipboardEvent} event @param {Field} field */
@@ -122,7 +131,9 @@ export function TextField({ field, channel, label, value, attributes, hasCommand
     if (event.isComposing || event.keyCode === 229 || !field.current) return event.stopPropagation();
     const format = formatOf(event);
     if (format) applyFormat(field.current, format);
-    else if (!list.press(event)) return event.key === "Enter" ? enter(event, field.current, submit) : onKey?.(event);
+    else if (!list.press(event) && !indent(event, field.current)) {
+      return event.key === "Enter" ? enter(event, field.current, submit) : onKey?.(event);
+    }
     event.preventDefault();
     event.stopPropagation();
   };
