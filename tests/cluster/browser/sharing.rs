@@ -293,6 +293,8 @@ fn a_finger_swipes_into_a_thread_and_back_and_finds_who_reacted() {
     drag(&mut team, &row(&id), 120);
     lift(&mut team);
     team.until("the list of conversations", r#"return one("sidebar").checkVisibility()"#);
+    let gestures = team.until("the list", r#"return getComputedStyle(one("messages")).touchAction"#);
+    assert_eq!(gestures, "pan-y pinch-zoom", "the browser must not take a long swipe as Back");
 }
 
 #[test]
