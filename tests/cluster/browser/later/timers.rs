@@ -2,11 +2,12 @@
 
 use super::{Team, button_beside, inspect, link, wait_for_texts};
 use crate::support::axe::Audit;
-use crate::support::element::{button, css, field};
+use crate::support::element::{button, css};
 use crate::support::gate::eventually;
 use crate::support::page::{picture, wait_for_messages};
 use serde_json::{Value, json};
 
+const CONTROL: u8 = 2;
 const TABS: &str = "[data-testid=later] .tabs a";
 const PAST: &str = "2020-01-01T00:00:00Z";
 
@@ -101,15 +102,15 @@ fn scheduled_messages_are_edited_and_sent_and_a_failed_one_waits_with_the_drafts
         (soon().as_str().map(|at| &at[..10]) < at.as_str().map(|at| &at[..10])).then_some(())
     });
     audit.browser.click(button_beside("tulip", "Edit"));
-    audit.browser.wait_for(field("edit-scheduled", "text"));
-    audit.browser.run("document.querySelector('dialog textarea').setSelectionRange(999, 999)");
+    audit.browser.wait_for("dialog [data-testid=editor].rich:focus");
     audit.browser.type_keys(", @ada <3");
     for kind in ["mousePressed", "mouseReleased"] {
         let beside = json!({ "type": kind, "x": 2, "y": 2, "button": "left", "clickCount": 1 });
         audit.browser.devtools("Input.dispatchMouseEvent", &beside);
     }
     audit.check(&[], "[data-testid=edit-scheduled]");
-    audit.browser.click(button("Save"));
+    audit.browser.run("document.querySelector('dialog [data-testid=editor]').focus()");
+    audit.browser.key_with(CONTROL, "Enter", 13);
     audit.browser.click(button_beside("<3", "Send now"));
     eventually("the post", || (team.ada().inbox("").len() == 1).then_some(()));
 

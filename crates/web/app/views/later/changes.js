@@ -2,9 +2,12 @@
 
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { useEffect, useRef, useState } from "../../lib/hooks.js";
 import { loadScheduled } from "../../store/later.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
 import { escape, typed } from "../../text/escape.js";
+import { lengthProblem, TextField } from "../composer/field.js";
+import { Formats } from "../composer/formats.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 import { attempt, toast } from "../ui/toast.js";
@@ -34,21 +37,45 @@ export async function askToDelete(id) {
   if (await confirmed({ title: "Delete this message?", text, action: "Delete", danger: true })) await cancel(id);
 }
 
-/** @param {{ id: string, text: string }} scheduled */
-export const edit = ({ id, text: stored }) =>
-  openDialog({ title: "Edit the scheduled message", testid: "edit-scheduled" }, (close) => {
-    const first = typed(stored);
-    const send = async (/** @type {Record<string, string>} */ fields) => {
-      if (fields.text === first) return close();
-      const { text, unknown } = await resolveNamesNow(escape(fields.text));
-      await write("PATCH", id, { text });
-      tellOfUnknown(unknown);
-      close();
-    };
-    const field = { name: "text", "aria-label": "Text", dir: "auto", rows: 6, required: true, autofocus: true };
-    return h(
-      Form,
-      { action: "Save", send, cancel: close },
-      h("textarea", { class: "input scheduled-text", ...field, defaultValue: first }),
-    );
-  });
+/** @typedef {{ id: string, text: string, channel?: string | null }} Edited */
+
+/** @param {{ scheduled: Edited, close: () => void }} props */
+function Edit({ scheduled: { id, text: stored, channel }, close }) {
+  const first = typed(stored);
+  const [value, setValue] = useState(first);
+  const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
+  // A layout effect would come before the dialog opens.
+  useEffect(() => {
+    field.current?.focus();
+    field.current?.setSelectionRange(first.length, first.length);
+  }, []);
+  const problem = lengthProblem(value);
+  const disabled = Boolean(problem) || !value.trim();
+  const send = async () => {
+    if (value === first) return close();
+    const { text, unknown } = await resolveNamesNow(escape(value));
+    await write("PATCH", id, { text });
+    tellOfUnknown(unknown);
+    close();
+  };
+  const onSubmit = () => disabled || field.current?.closest("form")?.requestSubmit();
+  const attributes = { "data-testid": "editor" };
+  return h(
+    Form,
+    { action: "Save", send, cancel: close, disabled },
+    h(
+      "div",
+      { class: "composer editor downward scheduled-text" },
+      h(TextField, { field, channel: channel ?? "", label: "Text", value, attributes, onText: setValue, onSubmit }),
+      problem && h("p", { class: "problem-line", role: "alert" }, problem),
+      h(Formats, { field }),
+    ),
+  );
+}
+
+/** @param {Edited} scheduled */
+export const edit = (scheduled) =>
+  openDialog(
+    { title: "Edit the scheduled message", testid: "edit-scheduled" },
+    (close) => h(Edit, { scheduled, close }),
+  );
