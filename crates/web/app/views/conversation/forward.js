@@ -23,6 +23,7 @@ import { Filter, Form } from "../ui/form.js";
 import { usePages } from "../ui/pages.js";
 import { toast } from "../ui/toast.js";
 import { GuestLine } from "./guests.js";
+import { isReceiver } from "./receivers.js";
 /** @import { Message } from "../../store/messages.js" */
 
 /** A person has no `key` until there is a conversation. @typedef {{ id: string, title: string, key?: string, handle?: string }} Target */
@@ -57,6 +58,7 @@ function targetsFor(typed, found, source) {
   const fit = (/** @type {Target} */ { title, handle }) => typed ? rank([title, handle ?? title], typed) : 0;
   const seen = new Set();
   return [...own, ...found]
+    .filter(isReceiver)
     .filter((one) => !seen.has(one.id) && seen.add(one.id) && fit(one) < NO_MATCH && !(one.key && closureOf(one.key)))
     .sort((a, b) => fit(a) - fit(b))
     .slice(0, TARGETS_MAX);
