@@ -98,3 +98,22 @@ fn a_card_asks_before_it_ends_a_mention_that_it_does_not_show() {
     }
     audit.finish();
 }
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn deleted_messages_leave_all_unread_and_threads() {
+    let (team, mut audit) = Team::start();
+    let first = team.bob().posts("design", &json!({ "text": "Which cover?" }));
+    let reply = team.ada().posts("design", &json!({ "text": "The red one", "thread": first }));
+    let wrong = team.say("general", "Wrong channel");
+    team.say("general", "Good morning");
+    for id in [reply, first, wrong] {
+        team.ada().does("DELETE", &format!("/v1/messages/{id}"), &Value::Null);
+    }
+    let open = |path: &str| format!("http://{}{path}", team.cluster.client_ports[0]);
+    audit.browser.open(&open("/unread"));
+    wait_for_texts(&mut audit, "[data-group=general] :is(.tag, [data-testid=text])", &["1 new", "Good morning"]);
+    audit.browser.open(&open("/threads"));
+    audit.browser.wait_for("[data-testid=threads] .empty");
+    wait_for_texts(&mut audit, TEXTS, &[]);
+}

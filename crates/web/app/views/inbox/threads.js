@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { Table } from "../../lib/signal.js";
 import { resets } from "../../store/connection.js";
 import { iconOf, labelOf, titleOf } from "../../store/channels.js";
 import { markDone, markThreadRead, newItems, summary } from "../../store/inbox.js";
@@ -24,6 +25,8 @@ import { OneLine, wholeMessages } from "./shown.js";
 /** @import { Action } from "./card.js" */
 
 const REPLIES_MAX = 3;
+/** A thread whose first message is deleted has this many replies checked for one that is left. */
+const CHECKED_MAX = 100;
 const PAGE = 20;
 
 /** Newest first. @param {string} thread */
@@ -37,24 +40,36 @@ function markRead(thread, items = newIn(thread)) {
   if (items.length) markThreadRead(thread, items[0].id);
 }
 
-/** The last replies, oldest first. @param {string} thread */
-function useLastReplies(thread) {
-  const [ids, setIds] = useState(/** @type {string[]} */ ([]));
-  const { channel, reply_count: count } = message(thread) ?? {};
+/** The ids of each thread's last replies, oldest first. @typedef {Table<string[]>} Replies */
+
+/** @param {string} thread @param {Replies} replies */
+function useLastReplies(thread, replies) {
+  const { channel, reply_count: count, deleted_at: deletedAt } = message(thread) ?? {};
   useEffect(() => {
-    if (!channel || !count) return setIds([]);
+    if (!channel || !count) return replies.delete(thread);
     let isCurrent = true;
-    readPage(channel, thread, { order: "desc", limit: REPLIES_MAX })
-      .then(({ messages }) => isCurrent && setIds(messages.map(({ id }) => id).reverse()), () => {});
+    readPage(channel, thread, { order: "desc", limit: deletedAt ? CHECKED_MAX : REPLIES_MAX })
+      .then(({ messages }) => isCurrent && replies.set(thread, messages.map(({ id }) => id).reverse()), () => {});
     return () => isCurrent = false;
-  }, [channel, count, resets.value]);
-  return ids;
+  }, [channel, count, deletedAt, resets.value]);
+  return replies.get(thread)?.slice(-REPLIES_MAX) ?? [];
 }
 
-/** @param {{ id: string, onUnfollowed: () => void }} props */
-function Thread({ id, onUnfollowed }) {
-  const [first, last, fresh] = [message(id), useLastReplies(id), newIn(id)];
-  if (!first || (needsMembership(first.channel) && !isJoined(first.channel))) return null;
+/** Whether the user may no longer read a thread, or all its messages are deleted. @param {string} id @param {Replies} replies */
+function isLost(id, replies) {
+  const first = message(id);
+  if (!first) return first === null;
+  if (needsMembership(first.channel) && !isJoined(first.channel)) return true;
+  if (!first.deleted_at) return false;
+  // The count includes deleted replies.
+  const deleted = replies.get(id)?.filter((reply) => message(reply)?.deleted_at) ?? [];
+  return deleted.length >= (first.reply_count ?? 0);
+}
+
+/** @param {{ id: string, loaded: Replies, onUnfollowed: () => void }} props */
+function Thread({ id, loaded, onUnfollowed }) {
+  const [first, last, fresh] = [message(id), useLastReplies(id, loaded), newIn(id)];
+  if (!first) return null;
   const [channel, count] = [first.channel, first.reply_count ?? 0];
   const href = channelPath(channel, fresh.at(-1)?.id ?? id, id);
   const unfollow = async () => await follow(id, false) && onUnfollowed();
@@ -112,15 +127,18 @@ function List() {
   const [left, setLeft] = useState(/** @type {string[]} */ ([]));
   // Whether each thread was unread when it first appeared. The summary also has those of later pages.
   const placed = useMemo(() => /** @type {Map<string, boolean>} */ (new Map()), []);
+  const loaded = useMemo(() => /** @type {Replies} */ (new Table()), []);
   const unread = unreadThreads();
   for (const id of [...unread, ...list.items]) if (!placed.has(id)) placed.set(id, unread.includes(id));
   const card = (/** @type {string} */ id) =>
-    h(Thread, { key: id, id, onUnfollowed: () => setLeft((old) => [...old, id]) });
+    h(Thread, { key: id, id, loaded, onUnfollowed: () => setLeft((old) => [...old, id]) });
   const all = [...placed.keys()].filter((id) => !left.includes(id)).sort((a, b) =>
     Number(placed.get(b)) - Number(placed.get(a))
   );
+  const shown = all.slice(0, count).filter((id) => !isLost(id, loaded));
+  const isEmpty = !shown.length && all.length <= count && (list.isEmpty || (all.length > 0 && !list.next));
   const group = (/** @type {string} */ title, /** @type {boolean} */ isUnread) => {
-    const ids = all.slice(0, count).filter((id) => placed.get(id) === isUnread);
+    const ids = shown.filter((id) => placed.get(id) === isUnread);
     return ids.length ? [h("h2", { key: title, class: "group-title" }, title), ...ids.map(card)] : [];
   };
   const more = () => {
@@ -129,8 +147,9 @@ function List() {
   };
   const text = "You follow the threads that you begin, answer or are mentioned in.";
   return [
-    list.isEmpty && !all.length && h(Empty, { icon: "thread", title: "You follow no threads", text }),
-    all.length > 0 && h(Cards, { hints: [["E", "Mark as read"]] }, [...group("Unread", true), ...group("Read", false)]),
+    isEmpty && h(Empty, { icon: "thread", title: "You follow no threads", text }),
+    shown.length > 0 &&
+    h(Cards, { hints: [["E", "Mark as read"]] }, [...group("Unread", true), ...group("Read", false)]),
     h(More, { list: { ...list, next: all.length > count ? "more" : list.next, more }, label: "Show older ones" }),
   ];
 }

@@ -6,7 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { iconOf, labelOf, titleOf } from "../../store/channels.js";
 import { resets } from "../../store/connection.js";
 import { isShownIn, newItems } from "../../store/inbox.js";
-import { readPage } from "../../store/messages.js";
+import { isGone, readPage, removals } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { sidebarKeys } from "../../store/sidebar.js";
 import { markRead, readUpTo, unread } from "../../store/unread.js";
@@ -54,7 +54,9 @@ function useUnread(key, limit) {
 /** @param {{ name: string }} props */
 function Conversation({ name: key }) {
   const [limit, setLimit] = useState(MESSAGES_PAGE);
-  const { ids, hasMore, end } = useUnread(key, limit);
+  const { ids: read, hasMore, end } = useUnread(key, limit);
+  removals.value;
+  const ids = read.filter((id) => !isGone(id));
   // A message that has just arrived was not shown yet, so it stays unread.
   const run = async () => {
     const upTo = hasMore || !end ? newestOf(key) : end;
@@ -70,7 +72,7 @@ function Conversation({ name: key }) {
   ];
   const rest = limit < MESSAGES_MAX
     ? h("button", { type: "button", class: "link", onClick: () => setLimit(MESSAGES_MAX) }, "Show more")
-    : h("a", { class: "link", href: channelPath(key, ids.at(-1)) }, "Read on in the conversation");
+    : h("a", { class: "link", href: channelPath(key, ids.at(-1) ?? read.at(-1)) }, "Read on in the conversation");
   return h(
     Card,
     {
@@ -83,6 +85,7 @@ function Conversation({ name: key }) {
       showsAnswers: true,
     },
     wholeMessages(ids, true),
+    read.length > 0 && !ids.length && !hasMore && h("p", { class: "context" }, "The new messages were deleted."),
     hasMore && h("p", { class: "context rest" }, rest),
   );
 }
