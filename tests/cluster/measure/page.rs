@@ -195,7 +195,9 @@ impl Bench {
         for text in pieces.map(|piece| piece.repeat(40_000 / piece.len())).into_iter().chain([code]) {
             let id = self.post(&text);
             let row = format!(r#"document.querySelector('[data-id={id}]')"#);
-            self.browser.until("the message", &format!(r#"{row}.querySelector(".unfold")?.click(); return true"#));
+            // The answer to the post can come before its event reaches the page.
+            self.browser.until("the message", &format!("return {row} !== null"));
+            self.browser.run(&format!(r#"{row}.querySelector(".unfold")?.click()"#));
             // The rest of a long text is drawn in portions.
             sleep(Duration::from_secs(2));
             self.browser.run(&format!(r#"{row}.querySelector(".unfold")?.click()"#));
