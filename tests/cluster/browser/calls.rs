@@ -2,7 +2,7 @@
 
 use crate::support::accounts::Person;
 use crate::support::axe::faults_of;
-use crate::support::browser::{Browser, ESCAPE};
+use crate::support::browser::{Browser, ESCAPE, PHONE};
 use crate::support::call_page::{hears, sees_camera, sees_screen, team_in_browsers};
 use crate::support::callers::{CALL_SETTINGS, media_process};
 use crate::support::element::{button, named};
@@ -83,7 +83,8 @@ fn a_direct_call_rings_and_a_refused_microphone_gets_advice() {
     look(&mut bob, "call-ring");
     ada.click(button("Leave"));
     bob.wait_for_no("[data-testid=ring]");
-    bob.click(format!("[data-row={}] a", direct["channel"]["name"]).as_str());
+    bob.click("[data-testid=sidebar] a[href='/inbox']");
+    assert!(bob.wait_for("[data-testid=call][data-state=missed]").contains("Missed call from ada"));
     bob.click(button("Call back"));
 
     ada.run(r#"navigator.mediaDevices.getUserMedia = async () => { throw new DOMException("", "NotAllowedError") }"#);
@@ -93,6 +94,24 @@ fn a_direct_call_rings_and_a_refused_microphone_gets_advice() {
     ada.click(button("Only listen"));
     hears(&mut ada, &[900]);
     ada.wait_for(button("Unmute"));
+
+    bob.look_like(PHONE);
+    bob.click("[data-row=general] a");
+    let docks =
+        r#"return [...document.querySelectorAll(".call-dock")].filter((one) => one.checkVisibility()).length === 1"#;
+    bob.until("one dock on a phone", docks);
+    look(&mut bob, "call-phone-dock");
+    ada.click(button("Leave"));
+
+    // A microphone that starts slowly counts as on, and the button stops it.
+    bob.click(button("Leave"));
+    bob.run(
+        "const ask = navigator.mediaDevices.getUserMedia; navigator.mediaDevices.getUserMedia = async (wanted) => {
+        const stream = await ask(wanted); await new Promise((go) => window.allow = go); return window.late = stream }",
+    );
+    bob.click(button("Start a call"));
+    bob.click(button("Mute"));
+    bob.until("the closed microphone", r#"allow(); return late.getTracks()[0].readyState === "ended""#);
 }
 
 #[test]

@@ -49,7 +49,7 @@ fn new_items(cluster: &Cluster, name: &str) -> usize {
 fn direct(cluster: &mut Cluster) -> String {
     let open = OpenConversation {
         channel: ChannelName::of_direct([1; 20]),
-        opening: Opening { title: None, members: vec![user("bob")] }.into(),
+        opening: Opening { title: None, members: vec![user("ada"), user("bob")] }.into(),
     };
     let channel = open.channel.to_string();
     cluster.by("ada", open).expect("opened");

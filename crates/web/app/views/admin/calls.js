@@ -90,6 +90,9 @@ export function Calls({ saved: first }) {
   const isLink = saved.includes(":");
   const [choice, setChoice] = useState(isLink ? "link" : saved);
   const send = async (/** @type {Record<string, string>} */ { pattern }) => {
+    if (choice === "link" && !/^\s*https:\/\/.*\{room\}/.test(pattern)) {
+      throw new Error("The address must begin with https://, and have {room} in it.");
+    }
     setSaved((await call("PATCH", "/v1/team", { calls: choice === "link" ? pattern : choice })).calls);
     toast("The setting for calls is saved.");
   };

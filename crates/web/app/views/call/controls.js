@@ -45,7 +45,9 @@ function leaveAndFocus() {
 export const LeaveButton = () => control("Leave", sign("hangUp"), "leave", leaveAndFocus);
 
 export function openStage() {
-  if (openChannel() !== callHere.peek() || document.querySelector(".app.home")) go(channelPath(callHere.peek()));
+  if (openChannel() !== callHere.peek() || isStageOpen.peek() || document.querySelector(".app.home")) {
+    go(channelPath(callHere.peek()));
+  }
   isStageOpen.value = true;
 }
 

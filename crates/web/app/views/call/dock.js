@@ -1,13 +1,13 @@
-// The call at the foot of the sidebar, while one reads elsewhere.
+// The call while one reads elsewhere: at the foot of the sidebar, and at the top of a phone. The styles show one of them.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { callHere, calls, isStageOpen } from "../../store/calls.js";
+import { callHere, calls } from "../../store/calls.js";
 import { labelOf } from "../../store/channels.js";
 import { me } from "../../store/session.js";
 import { CameraButton, LeaveButton, MuteButton, openStage, ShareButton } from "./controls.js";
-import { tracks } from "./devices.js";
-import { people, phase, sharing, speaking } from "./session.js";
+import { isOn } from "./devices.js";
+import { isUnanswered, people, phase, sharing, speaking } from "./session.js";
 import { sign } from "./signs.js";
 import { firstName } from "./words.js";
 
@@ -21,11 +21,12 @@ export function statusText() {
   }
   if (speaker) return `${firstName(speaker)} is speaking`;
   if (people.value.length > 1) return `${people.value.length} people`;
-  return ring ? `Calling ${firstName(ring.user)}…` : "Only you are here";
+  if (ring) return `Calling ${firstName(ring.user)}…`;
+  return isUnanswered.value ? "No answer" : "Only you are here";
 }
 
 export function CallDock() {
-  if (!callHere.value || isStageOpen.value) return null;
+  if (!callHere.value) return null;
   const isLost = phase.value === "reconnecting";
   return h(
     "section",
@@ -54,6 +55,6 @@ export function CallDock() {
       }, sign("expand")),
     ),
     // A camera that is on must be in sight.
-    h("div", { class: "row" }, h(MuteButton), tracks.value.camera && h(CameraButton), h(ShareButton), h(LeaveButton)),
+    h("div", { class: "row" }, h(MuteButton), isOn("camera") && h(CameraButton), h(ShareButton), h(LeaveButton)),
   );
 }

@@ -4,9 +4,10 @@ import { call, channelApi } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { isDirect, partnersOf } from "../../store/channels.js";
+import { searchPeople } from "../../store/people.js";
 import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
-import { PeoplePicker } from "../ui/people-picker.js";
+import { PeoplePicker, personLine } from "../ui/people-picker.js";
 import { attempt, toast } from "../ui/toast.js";
 import { people } from "./session.js";
 
@@ -17,6 +18,12 @@ export const ringPath = (key, user) => `${channelApi(key)}/call/rings/${encodeUR
 async function ring(key, users) {
   await Promise.all(users.map((user) => call("PUT", ringPath(key, user))));
   toast(users.length ? "It rings for them now." : "Everybody is here.");
+}
+
+/** @param {string} typed @param {AbortSignal} signal @param {string} [channel] */
+async function matchMembers(typed, signal, channel) {
+  const { users } = await searchPeople({ q: typed, channel, limit: 100 }, signal);
+  return users.filter(({ member }) => member).map(({ handle }) => ({ value: handle, content: [personLine(handle)] }));
 }
 
 const present = () => people.peek().map(({ user }) => user);
@@ -32,6 +39,8 @@ function Invitation({ channel: key, close }) {
       chosen,
       onChange: setChosen,
       exclude: present(),
+      channel: key,
+      find: matchMembers,
       autofocus: true,
     }),
   );

@@ -36,6 +36,8 @@ export const people = signal(/** @type {Person[]} */ ([]));
 export const speaking = signal(/** @type {string[]} */ ([]));
 export const sharing = signal(/** @type {string | null} */ (null));
 export const slots = signal(NO_SLOTS);
+/** Whether the call has rung, and nobody has come since. */
+export const isUnanswered = signal(false);
 /** The size of the cameras on the stage. */
 export const view = signal("none");
 /** The call that the page has given up. */
@@ -55,6 +57,7 @@ function hear(notice) {
   const isOfOther = Boolean(notice.sharing) && notice.sharing !== me();
   if (isOfOther && sharing.peek() === me()) turnOff("screen");
   if (isOfOther && !people.peek().length && openChannel() === stay?.key) isStageOpen.value = true;
+  if (notice.people.length > 1) isUnanswered.value = false;
   people.value = notice.people;
   sharing.value = notice.sharing;
 }
@@ -70,6 +73,7 @@ async function serve(own, link) {
     // The old server may be cut off from the cluster, and not know that the call has moved.
     effect(() => {
       const running = calls.get(own.key);
+      if (running?.call.ringing.length && people.peek().length < 2) isUnanswered.value = true;
       if (running && running.id === own.id && running.call.number > (own.number ?? 0)) link.close();
     }),
   ];
@@ -163,6 +167,7 @@ export function leave() {
   speaking.value = [];
   sharing.value = null;
   slots.value = NO_SLOTS;
+  isUnanswered.value = false;
   dropped.value = null;
 }
 

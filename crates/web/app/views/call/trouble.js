@@ -8,8 +8,9 @@ import { labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { attempt } from "../ui/toast.js";
-import { failure, tracks, turnOn } from "./devices.js";
-import { dropped, people, phase, sharing } from "./session.js";
+import { failure, isOn, turnOn } from "./devices.js";
+import { statusText } from "./dock.js";
+import { dropped, isUnanswered, people, phase, sharing } from "./session.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Source } from "./connection.js" */
 /** @import { Join } from "./ring.js" */
@@ -79,11 +80,12 @@ export function Announcements() {
     ...now.filter((user) => !before.includes(user)).map((user) => `${nameOf(user)} is in the call.`),
     ...before.filter((user) => !now.includes(user)).map((user) => `${nameOf(user)} has left.`),
   ];
-  last.current = { users: now, text: changes.join(" ") || last.current.text };
+  last.current = { users: now, text: callHere.value && (changes.join(" ") || last.current.text) };
   const lines = [
     { connecting: "Connecting.", connected: "You are in the call.", reconnecting: "Reconnecting." }[phase.value],
-    tracks.value.microphone ? "Your microphone is on." : "You are muted.",
+    isOn("microphone") ? "Your microphone is on." : "You are muted.",
     sharing.value && `${nameOf(sharing.value)} shares a screen.`,
+    isUnanswered.value && statusText(),
     last.current.text,
   ];
   return h(

@@ -66,7 +66,7 @@ const itemOf = (message, isInThread) => ({
   id: message.id,
   at: Date.parse(message.posted_at),
   author: `${message.user} ${aliasOf(message)}`,
-  standsAlone: Boolean(message.thread) && !isInThread,
+  standsAlone: Boolean(message.call) || (Boolean(message.thread) && !isInThread),
 });
 
 /** A reply has no thread to open if retention has removed the first message. It then stands in the channel. @param {Reader} reader */

@@ -11,6 +11,7 @@ import { channelPath } from "../../store/router.js";
 import { hits, pieces } from "../../text/found.js";
 import { partsOf } from "../../text/parse.js";
 import { plainText } from "../../text/plain.js";
+import { callViews } from "../call/entrance.js";
 import { Cards, Embeds, hasCards, shownText } from "../cards/content.js";
 import { MessageAvatar, MessageHead } from "../conversation/author.js";
 import { Attachments } from "../files/attachments.js";
@@ -57,6 +58,8 @@ function shortened(text, words) {
 /** Cards do not mark words, so a search shows the stored text, which holds them. @param {Message} found @param {string[]} words */
 export function content(found, words, isWhole = false) {
   if (found.deleted_at) return h("p", { class: "muted" }, "This message was deleted");
+  const views = isWhole && found.call && callViews();
+  if (views && found.call) return h(views.Card, { message: found, call: found.call });
   if (!words.length && hasCards(found)) return h(Cards, { message: found });
   const text = shownText(found);
   const shown = isWhole || !isLong(text) ? text && h(Text, { text, words }) : shortened(text, words);

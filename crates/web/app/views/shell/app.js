@@ -80,7 +80,7 @@ function Frame() {
     { class: isOpen ? "app home" : "app" },
     h("a", { class: "skip button", href: "#content", onClick: skip }, "Skip to content"),
     h(Sidebar),
-    h("div", { class: "workspace" }, h(ConnectionBar), h(UnsentBar), h(Panes)),
+    h("div", { class: "workspace" }, h(ConnectionBar), h(UnsentBar), h(CallPart, { part: "Dock" }), h(Panes)),
     h(Dock),
     h(CallPart, { part: "Notices" }),
     h(Announcer),

@@ -35,9 +35,11 @@ export async function matchPeople(typed, signal, channel) {
 /**
  * With `max` people chosen, a further one takes the place of the last.
  * @param {{ label: string, chosen: string[], onChange: (handles: string[]) => void, exclude?: string[], max?: number,
- *   channel?: string, autofocus?: boolean, quiet?: boolean }} props
+ *   channel?: string, autofocus?: boolean, quiet?: boolean, find?: typeof matchPeople }} props
  */
-export function PeoplePicker({ label, chosen, onChange, exclude = [], max = Infinity, channel, autofocus, quiet }) {
+export function PeoplePicker(props) {
+  const { label, chosen, onChange, exclude = [], max = Infinity, channel, autofocus, quiet, find = matchPeople } =
+    props;
   const pick = (/** @type {string} */ handle) => {
     const remove = (/** @type {any} */ event) => {
       event.currentTarget.parentElement.querySelector("input").focus();
@@ -58,7 +60,7 @@ export function PeoplePicker({ label, chosen, onChange, exclude = [], max = Infi
     autofocus,
     quiet,
     hidden: [...chosen, ...exclude],
-    find: (typed, signal) => matchPeople(typed, signal, channel),
+    find: (typed, signal) => find(typed, signal, channel),
     onPick: (handle) => onChange([...chosen.slice(0, max - 1), handle]),
     onErase: () => onChange(chosen.slice(0, -1)),
   }, chosen.length > 0 && chosen.map(pick));
