@@ -14,8 +14,10 @@ struct Provider;
 
 /// The library's settings with our ciphers, and with a new certificate. A browser learns its hash from the answer.
 pub(crate) fn config() -> Result<RtcConfig, rcgen::Error> {
-    let made = rcgen::generate_simple_self_signed(["lockstep".to_owned()])?;
-    let certificate = DtlsCert { certificate: made.cert.der().to_vec(), private_key: made.signing_key.serialize_der() };
+    // P-256 is the only curve that every peer must accept (RFC 8827).
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
+    let signed = rcgen::CertificateParams::new(["lockstep".to_owned()])?.self_signed(&key)?;
+    let certificate = DtlsCert { certificate: signed.der().to_vec(), private_key: key.serialize_der() };
     let provider = CryptoProvider {
         srtp_provider: &Provider,
         sha1_hmac_provider: &Provider,
