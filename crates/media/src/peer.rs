@@ -14,7 +14,7 @@ use str0m::channel::{ChannelConfig, ChannelId};
 use str0m::format::{Codec, PayloadParams};
 use str0m::media::{KeyframeRequestKind, MediaAdded, MediaKind, Mid, Rid};
 use str0m::net::{DatagramRecv, Protocol, Receive, TcpType, Transmit};
-use str0m::rtp::{ExtensionValues, RtpPacket, RtpWrite, Vp8Descriptor};
+use str0m::rtp::{ExtensionValues, RtpPacket, RtpWrite, Ssrc, Vp8Descriptor};
 use str0m::{Candidate, Event, IceCreds, Input, Output, Rtc, RtcConfig};
 
 /// The microphone, the camera, the screen, their slots, and the data channel.
@@ -50,6 +50,8 @@ struct Streams {
     voice_slots: Vec<Mid>,
     /// The first one is for the screen.
     picture_slots: Vec<Mid>,
+    /// The slots that have had no packet yet, with the numbers that the answer gave them for media and for repairs.
+    unused: Vec<(Mid, Ssrc, Option<Ssrc>)>,
 }
 
 const SENT_KINDS: [Kind; 2] = [Kind::Camera, Kind::Screen];
@@ -136,10 +138,13 @@ impl Peer {
     }
 
     /// Call it after `receive` and `advance` until it returns `None`.
-    pub(crate) fn next(&mut self, send: &mut dyn FnMut(Transmit)) -> Option<Heard> {
+    pub(crate) fn next(&mut self, send: &mut dyn FnMut(Transmit), now: Instant) -> Option<Heard> {
         loop {
             match self.rtc.poll_output() {
-                Ok(Output::Transmit(transmit)) => send(transmit),
+                Ok(Output::Transmit(transmit)) => {
+                    send(transmit);
+                    self.advance(now); // The library's pacer releases only one packet for each timeout.
+                }
                 Ok(Output::Event(event)) => match self.read(event) {
                     None => {}
                     heard => return heard,
@@ -174,6 +179,14 @@ impl Peer {
             (MediaKind::Video, false) => self.streams.sent_pictures.push(*mid),
             (MediaKind::Audio, false) => {}
         }
+        // The library walks all its streams several times for each packet. It keeps one as the sender of its reports.
+        let mut direct = self.rtc.direct_api();
+        if self.streams.voice_slots.first() != Some(mid)
+            && let Some((ssrc, rtx)) = direct.stream_tx_by_mid(*mid, None).map(|stream| (stream.ssrc(), stream.rtx()))
+        {
+            direct.remove_stream_tx(ssrc);
+            self.streams.unused.push((*mid, ssrc, rtx));
+        }
     }
 
     fn read_packet(&mut self, RtpPacket { seq_no, header, payload, .. }: RtpPacket) -> Option<Heard> {
@@ -201,6 +214,9 @@ impl Peer {
 
     fn write(&mut self, mid: Option<Mid>, packet: RtpWrite, now: Instant) {
         let mut direct = self.rtc.direct_api();
+        for (mid, ssrc, rtx) in self.streams.unused.extract_if(.., |(unused, ..)| Some(*unused) == mid) {
+            direct.declare_stream_tx(ssrc, rtx, mid, None);
+        }
         if let Some(stream) = mid.and_then(|mid| direct.stream_tx_by_mid(mid, None)) {
             stream.write_rtp(packet);
             self.due = now;

@@ -19,6 +19,8 @@ const LISTENER: Token = Token(2);
 const READ_BYTES: usize = 64 << 10;
 /// After this many reads of one socket, the others and the timers get their turn.
 const READS_MAX: usize = 64;
+/// A batch must stay below 64 KiB.
+const BATCH_PACKETS_MAX: usize = 32;
 const UDP_BUFFER_BYTES: usize = 2 << 20;
 /// A longer frame is no packet of WebRTC.
 const FRAME_BYTES_MAX: usize = 2_000;
@@ -87,6 +89,16 @@ pub(crate) struct Port {
     tokens: HashMap<SocketAddr, Token>,
     last_token: Token,
     buffer: Vec<u8>,
+    /// The batch that is being sent.
+    joined: Vec<u8>,
+}
+
+/// Counts the first packets that one system call can send. They have one link and one size, but the last may be shorter.
+fn batch_length(packets: &[Packet], length_max: usize) -> usize {
+    let size = packets[0].bytes.len();
+    let fits =
+        |pair: &&[Packet]| pair[0].link == pair[1].link && pair[0].bytes.len() == size && pair[1].bytes.len() <= size;
+    1 + packets.windows(2).take(length_max.saturating_sub(1)).take_while(fits).count()
 }
 
 /// An IPv6 socket shows IPv4 peers as `::ffff:a.b.c.d`.
@@ -127,6 +139,7 @@ impl Port {
             tokens: HashMap::new(),
             last_token: LISTENER,
             buffer: vec![0; READ_BYTES],
+            joined: Vec::new(),
         })
     }
 
@@ -202,16 +215,33 @@ impl Port {
         }
     }
 
-    pub(crate) fn send(&mut self, Packet { link: (protocol, remote), own_ip, bytes }: &Packet) {
-        if *protocol == Protocol::Tcp {
-            let connection = self.tokens.get(remote).and_then(|token| self.connections.get_mut(token));
-            return connection.into_iter().for_each(|connection| connection.send(bytes));
+    pub(crate) fn send(&mut self, mut packets: &[Packet]) {
+        while let [Packet { link: (protocol, remote), bytes, .. }, ..] = packets {
+            let mut count = 1;
+            if *protocol == Protocol::Udp {
+                count = batch_length(packets, self.udp_state.max_gso_segments().min(BATCH_PACKETS_MAX));
+                self.send_datagrams(&packets[..count]);
+            } else if let Some(connection) = self.tokens.get(remote).and_then(|token| self.connections.get_mut(token)) {
+                connection.send(bytes);
+            }
+            packets = &packets[count..];
         }
+    }
+
+    /// Sends a batch with one system call. The kernel cuts it into its datagrams (GSO).
+    fn send_datagrams(&mut self, batch: &[Packet]) {
+        let Packet { link: (_, remote), own_ip, bytes } = &batch[0];
         let destination = match remote.ip() {
             IpAddr::V4(ip) if self.address.is_ipv6() => SocketAddr::new(ip.to_ipv6_mapped().into(), remote.port()),
             IpAddr::V4(_) | IpAddr::V6(_) => *remote,
         };
-        let transmit = Transmit { destination, ecn: None, contents: bytes, segment_size: None, src_ip: *own_ip };
-        let _ = self.udp_state.try_send((&self.udp).into(), &transmit); // Any datagram may be lost.
+        self.joined.clear();
+        batch.iter().for_each(|packet| self.joined.extend_from_slice(&packet.bytes));
+        let segment_size = (batch.len() > 1).then_some(bytes.len());
+        let transmit = Transmit { destination, ecn: None, contents: &self.joined, segment_size, src_ip: *own_ip };
+        // Any datagram may be lost. But a network device may refuse a batch, and still take its parts.
+        if self.udp_state.try_send((&self.udp).into(), &transmit).is_err() && batch.len() > 1 {
+            batch.chunks(1).for_each(|one| self.send_datagrams(one));
+        }
     }
 }

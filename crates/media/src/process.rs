@@ -64,7 +64,8 @@ pub fn run(listen: SocketAddr) -> io::Result<()> {
         ready.retain(|token| port.serve(*token, poll.registry(), &mut server));
         let now = Instant::now();
         let due = server.advance(now);
-        server.outbox.packets.drain(..).for_each(|packet| port.send(&packet));
+        port.send(&server.outbox.packets);
+        server.outbox.packets.clear();
         if now >= beats_at {
             if now - ordered_at > SILENCE_MAX {
                 return Err(io::Error::other(

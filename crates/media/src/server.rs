@@ -139,10 +139,10 @@ impl Server {
         let Self { sessions, rooms, routes, outbox, .. } = self;
         let send = &mut |transmit| queue(routes, outbox, transmit);
         match sessions.get_mut(&id) {
-            Some(Session { farewell: Some((member, _)), .. }) => while member.peer.next(send).is_some() {},
+            Some(Session { farewell: Some((member, _)), .. }) => while member.peer.next(send, now).is_some() {},
             Some(Session { room, .. }) => {
                 let Some(room) = rooms.get_mut(room) else { return };
-                while let Some(heard) = room.members.get_mut(&id).and_then(|member| member.peer.next(send)) {
+                while let Some(heard) = room.members.get_mut(&id).and_then(|member| member.peer.next(send, now)) {
                     room.hear(id, heard, now);
                 }
             }
