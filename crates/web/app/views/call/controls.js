@@ -36,10 +36,13 @@ export const ShareButton = () =>
     () => toggle("screen"),
   );
 
-/** The focus would be lost with the button. */
+/** For a button that goes away with its click, and would take the focus with it. */
+export const focusCallButton = () =>
+  requestAnimationFrame(() => /** @type {HTMLElement | null} */ (document.querySelector(".bar .call"))?.focus());
+
 function leaveAndFocus() {
   leave();
-  requestAnimationFrame(() => /** @type {HTMLElement | null} */ (document.querySelector(".bar .call"))?.focus());
+  focusCallButton();
 }
 
 export const LeaveButton = () => control("Leave", sign("hangUp"), "leave", leaveAndFocus);

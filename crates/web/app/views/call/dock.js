@@ -15,13 +15,13 @@ import { firstName } from "./words.js";
 export function statusText() {
   if (phase.value !== "connected") return phase.value === "connecting" ? "Connecting…" : "Nobody hears you now";
   const [speaker] = speaking.value.filter((user) => user !== me());
-  const [ring] = calls.get(callHere.value)?.call.ringing ?? [];
+  const rings = calls.get(callHere.value)?.call.ringing ?? [];
   if (sharing.value) {
     return sharing.value === me() ? "You share your screen" : `${firstName(sharing.value)} shares a screen`;
   }
   if (speaker) return `${firstName(speaker)} is speaking`;
   if (people.value.length > 1) return `${people.value.length} people`;
-  if (ring) return `Calling ${firstName(ring.user)}…`;
+  if (rings.length) return `Calling ${rings.map(({ user }) => firstName(user)).join(", ")}…`;
   return isUnanswered.value ? "No answer" : "Only you are here";
 }
 

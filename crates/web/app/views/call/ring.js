@@ -5,7 +5,7 @@ import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { callHere, calls } from "../../store/calls.js";
-import { isDirect, labelOf } from "../../store/channels.js";
+import { isDirect, labelOf, partnersOf } from "../../store/channels.js";
 import { levelOf } from "../../store/inbox.js";
 import { nameOf } from "../../store/people.js";
 import { isQuiet } from "../../store/quiet.js";
@@ -13,8 +13,10 @@ import { channelPath, go } from "../../store/router.js";
 import { me, session } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
 import { attempt } from "../ui/toast.js";
+import { focusCallButton } from "./controls.js";
 import { ringPath } from "./invite.js";
 import { chime } from "./sounds.js";
+import { firstName } from "./words.js";
 
 /** @typedef {(key: string, id?: string) => Promise<unknown>} Join */
 
@@ -30,10 +32,15 @@ function Ring({ channel: key, id, by, join }) {
     chime();
     return () => clearInterval(timer);
   }, []);
-  const title = isDirect(key) ? `${nameOf(by)} is calling` : `${nameOf(by)} invites you to a call in ${labelOf(key)}`;
+  const others = isDirect(key) ? partnersOf(key).filter((user) => user !== by).map(firstName) : [];
+  const title = !isDirect(key)
+    ? `${nameOf(by)} invites you to a call in ${labelOf(key)}`
+    : `${nameOf(by)} is calling${others.length ? ` you and ${others.join(", ")}` : ""}`;
+  const note = callHere.value ? "You leave your present call" : "You join with the camera off";
   const accept = () => {
     go(channelPath(key));
     attempt(join(key, id));
+    focusCallButton();
   };
   return h(
     "section",
@@ -42,7 +49,7 @@ function Ring({ channel: key, id, by, join }) {
       "div",
       { class: "row", role: "alert" },
       h(Avatar, { handle: by }),
-      h("div", null, h("b", null, title), h("p", { class: "meta" }, "You join with the camera off")),
+      h("div", null, h("b", null, title), h("p", { class: "meta" }, note)),
     ),
     h(
       "div",

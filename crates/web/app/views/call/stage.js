@@ -9,7 +9,7 @@ import { nameOf } from "../../store/people.js";
 import { channelPath, go, route } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
-import { CameraButton, LeaveButton, MuteButton, ShareButton } from "./controls.js";
+import { CameraButton, focusCallButton, LeaveButton, MuteButton, ShareButton } from "./controls.js";
 import { openDeviceMenu } from "./device-menu.js";
 import { tracks } from "./devices.js";
 import { statusText } from "./dock.js";
@@ -146,7 +146,7 @@ function Bar({ channel: key }) {
   const hasThread = Boolean(id) && route.value.query.get("thread") === id;
   const minimise = () => {
     isStageOpen.value = false;
-    requestAnimationFrame(() => /** @type {HTMLElement | null} */ (document.querySelector(".bar .call"))?.focus());
+    focusCallButton();
   };
   return h(
     "header",

@@ -8,7 +8,7 @@ import { labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { attempt } from "../ui/toast.js";
-import { failure, isOn, turnOn } from "./devices.js";
+import { failure, isOn, tracks, turnOn } from "./devices.js";
 import { statusText } from "./dock.js";
 import { dropped, isUnanswered, people, phase, sharing } from "./session.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -83,7 +83,11 @@ export function Announcements() {
   last.current = { users: now, text: callHere.value && (changes.join(" ") || last.current.text) };
   const lines = [
     { connecting: "Connecting.", connected: "You are in the call.", reconnecting: "Reconnecting." }[phase.value],
-    isOn("microphone") ? "Your microphone is on." : "You are muted.",
+    tracks.value.microphone
+      ? "Your microphone is on."
+      : isOn("microphone")
+      ? "Your microphone starts."
+      : "You are muted.",
     sharing.value && `${nameOf(sharing.value)} shares a screen.`,
     isUnanswered.value && statusText(),
     last.current.text,
