@@ -206,21 +206,16 @@ fn a_person_whose_packets_do_not_arrive_gets_none_either() {
 #[test]
 fn a_late_joiner_hears_a_voice_whose_packets_have_outrun_16_bits() {
     let mut call = Call::with(&[SPEAKS]);
-    let room = call.server.room(RoomId(1));
-    for number in 1..80 {
-        let counters = Counters { sequence: 900 * number, ..Counters::default() };
-        room.hear(
-            SessionId(0),
-            Heard::Sound(Sound { counters, opus: [0].into(), earlier: None, level: None }),
-            call.now,
-        );
-    }
-    // Its next packets follow those in their slot.
-    call.guests[0].client.wishes.microphone = false;
-    call.run(100);
-    call.guests[0].client.wishes.microphone = true;
+    let speak = |call: &mut Call, sequence| {
+        let counters = Counters { sequence, ..Counters::default() };
+        let sound = Sound { counters, opus: [9].into(), earlier: None, level: None };
+        call.server.room(RoomId(1)).hear(SessionId(0), Heard::Sound(sound), call.now);
+    };
+    (1..=80).for_each(|number| speak(&mut call, 900 * number));
     call.join(1, LISTENS);
-    assert_eq!(voices(&call.run(1_000)[1]), [0]);
+    call.run(1_000);
+    speak(&mut call, 72_001);
+    assert_eq!(call.run(100)[1].sounds.get(&9), Some(&1));
 }
 
 #[test]

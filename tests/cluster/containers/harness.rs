@@ -168,6 +168,12 @@ impl Cluster {
         format!("{}-island", self.project)
     }
 
+    /// The output of an operator's command in the container of the first gateway.
+    pub fn operate(&self, arguments: &[&str]) -> String {
+        let container = self.container("gateway-1");
+        docker(&[&["exec", &container, "lockstep"], arguments, &["--config", "/config/gateway-1.toml"]].concat())
+    }
+
     /// The output of `lockstep health` inside the container. Empty if the node is unhealthy.
     pub fn health(&self, id: u32) -> String {
         let config = format!("/config/{}.toml", node(id));

@@ -10,6 +10,7 @@ pub mod harness;
 mod script;
 pub mod strict;
 
+mod calls;
 mod crashes;
 mod growth;
 mod partitions;

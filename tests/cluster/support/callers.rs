@@ -2,7 +2,7 @@
 
 use super::gate::eventually;
 use super::harness::Cluster;
-use super::http::{Reply, Request};
+use super::http::{self, Reply, Request};
 use lockstep_media::client::{Client, Received};
 use lockstep_media::talk::{View, Wishes};
 use nix::unistd::Pid;
@@ -33,14 +33,18 @@ pub struct Dial<'a> {
 
 impl Dial<'_> {
     /// `fields` are added to the request.
-    pub fn try_with(self, cluster: &Cluster, mut fields: Value) -> Result<Caller, Box<Reply>> {
+    pub fn try_with(self, cluster: &Cluster, fields: Value) -> Result<Caller, Box<Reply>> {
+        self.try_at(cluster.client(self.gateway), fields)
+    }
+
+    pub fn try_at(self, mut gateway: http::Client, mut fields: Value) -> Result<Caller, Box<Reply>> {
         let socket = UdpSocket::bind("127.0.0.1:0").expect("a port");
         let (mut client, offer) = Client::new(socket.local_addr().expect("an address"), self.mark, Instant::now());
         fields["offer"] = offer.into();
         fields["client"] = format!("{:x}", self.mark).into();
         let path = format!("/v1/channels/{}/call", self.channel);
         let request = Request::with_body("POST", &path, &fields).with("Authorization", self.bearer);
-        let reply = cluster.client(self.gateway).send(&request).expect("an answer");
+        let reply = gateway.send(&request).expect("an answer");
         let Some(answer) = reply.json["answer"].as_str() else { return Err(reply.into()) };
         client.accept(answer);
         client.wishes = SPEAKS;

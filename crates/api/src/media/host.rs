@@ -25,7 +25,7 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(15);
 /// A call ends if its server has missed this many sweeps.
 const MISSED_MAX: u32 = 3;
 const IDLE_MAX: Duration = Duration::from_secs(600);
-/// A roll call waits for no process that is silent for this long, because its people have noticed already.
+/// A page that asks for its call waits for no process that has been silent for this long.
 const SUSPECTED_AFTER: Duration = Duration::from_millis(1_500);
 /// After this many failures within a minute, the gateway leaves the calls to others for a while.
 const FAILURES_MAX: usize = 3;
@@ -172,12 +172,16 @@ impl Host<'_> {
         self.shared.seats.borrow_mut().dismiss_all();
     }
 
-    fn beat(&mut self) {
-        let Some(child) = &self.child else { return };
-        child.order(Order::Beat);
-        if child.heard_at.elapsed() > SILENCE_MAX {
+    fn end_if_silent_for(&mut self, silence: Duration) {
+        if self.child.as_ref().is_some_and(|child| child.heard_at.elapsed() > silence) {
             self.fail("the media process is silent, and is ended".to_owned());
-        } else if !self.shared.seats.borrow().is_idle() {
+        }
+    }
+
+    fn beat(&mut self) {
+        self.child.iter().for_each(|child| child.order(Order::Beat));
+        self.end_if_silent_for(SILENCE_MAX);
+        if !self.shared.seats.borrow().is_idle() {
             self.used_at = Instant::now();
         } else if self.used_at.elapsed() > IDLE_MAX {
             self.child = None;
@@ -209,9 +213,6 @@ impl Host<'_> {
     async fn prepare(&mut self) -> Result<&Child, String> {
         self.used_at = Instant::now();
         self.failures.retain(|(at, _)| at.elapsed() < Duration::from_secs(60));
-        if self.child.as_ref().is_some_and(|child| child.heard_at.elapsed() > SUSPECTED_AFTER) {
-            self.fail("the media process is silent, and is ended".to_owned());
-        }
         let is_resting =
             self.failures.len() >= FAILURES_MAX && self.failures.last().is_some_and(|(at, _)| at.elapsed() < REST);
         if self.child.is_none() && !is_resting {
@@ -224,6 +225,9 @@ impl Host<'_> {
     }
 
     async fn answer(&mut self, request: Request, tell: oneshot::Sender<Reply>) {
+        if matches!(request, Request::RollCall(Some(_))) {
+            self.end_if_silent_for(SUSPECTED_AFTER);
+        }
         let reply = match request {
             Request::RollCall(call) => Reply::Presence(Presence {
                 server: self.shared.name.clone(),

@@ -97,7 +97,7 @@ fn attend(context: &mut Context<'_, '_, '_>, call: &RunningCall, present: &[User
             note.joined.push(user.clone());
         }
     }
-    note.rings.retain(|ring| !present.is_empty() && !present.contains(&ring.user));
+    note.rings.retain(|ring| !present.contains(&ring.user));
     Ok(note)
 }
 

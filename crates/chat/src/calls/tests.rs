@@ -92,6 +92,10 @@ fn a_direct_call_rings_once_and_only_a_missed_one_stays_in_the_inbox() {
     attend(&mut cluster, &["ada"]);
     assert_eq!((ringing(&cluster), new_items(&cluster, "bob")), (vec!["bob".to_owned()], 1));
     attend(&mut cluster, &[]);
+    assert_eq!(ringing(&cluster), ["bob"], "the caller's connection may return");
+    let decline =
+        SetRing { channel: ChannelName::new(&channel).expect("a name"), user: user("bob").into(), is_on: false };
+    cluster.by("bob", decline).expect("declined");
     attend(&mut cluster, &["ada"]);
     assert_eq!((ringing(&cluster).len(), new_items(&cluster, "bob")), (0, 1));
     attend(&mut cluster, &["ada", "bob"]);
