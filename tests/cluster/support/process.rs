@@ -112,6 +112,10 @@ impl Process {
         self.start_as(self.release);
     }
 
+    pub fn release(&self) -> Release {
+        self.release
+    }
+
     pub fn start_as(&mut self, release: Release) {
         assert!(!self.is_running(), "{} runs already", self.name);
         self.release = release;

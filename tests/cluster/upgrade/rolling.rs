@@ -90,7 +90,7 @@ impl Rolling {
         for place in 0..DEMO.gateways {
             let mut client = self.cluster.client(place);
             let gateway = &mut self.cluster.gateways[place];
-            self.clients.while_replaced(place, || {
+            self.clients.while_replaced(place, release, || {
                 replace(gateway, release, end);
                 let ready = || client.get("/readyz").ok().filter(|reply| reply.status == 200);
                 eventually("the gateway is ready", ready);
@@ -120,7 +120,7 @@ impl Rolling {
     /// fail too.
     pub fn a_gateway_refuses_later_calls(&mut self) {
         let mut client = self.cluster.client(0);
-        self.clients.while_replaced(0, || {
+        self.clients.while_replaced(0, Release::Today, || {
             replace(&mut self.cluster.gateways[0], Release::Today, End::Stopped);
             eventually("the gateway is ready", || client.get("/readyz").ok().filter(|reply| reply.status == 200));
         });
