@@ -135,6 +135,12 @@ eventually is_healthy 3 2
 eventually prints 'status 200' get "$url/readyz"
 /usr/bin/python3 /docker/kubernetes/load.py check
 
+say "calls reach a gateway through a port of its host"
+kubectl label --overwrite namespace default pod-security.kubernetes.io/enforce=privileged
+change gateways.replicas=1,calls.hostPort=9443
+kubectl rollout status statefulset/lockstep-gateway --timeout 5m >/dev/null
+eventually /usr/bin/python3 /docker/kubernetes/calls.py 10.200.0.1:9443
+
 say "two data nodes do not share a host, and a new gateway waits until the cluster is closed"
 helm install spread "${chart[@]}" --set nodes.spread=required,gateways.replicas=1,backup.enabled=false,ingress.enabled=false >/dev/null
 eventually prints 'anti-affinity' kubectl get events --field-selector reason=FailedScheduling

@@ -52,7 +52,7 @@ fn lost_race(written: Result<impl Sized, Failure>) -> Result<(), ApiError> {
 
 impl Entry<'_> {
     pub async fn enter(&self) -> Result<(CallPlace, Welcome), ApiError> {
-        let mut chosen = None;
+        let mut has_chosen = false;
         for _ in 0..ATTEMPTS_MAX {
             let read = ReadCallToJoin { channel: self.channel.clone() };
             let mut calls = self.api.service.read(By { caller: self.applicant.caller.clone(), read }).await?;
@@ -65,32 +65,30 @@ impl Entry<'_> {
             }
             let own = own_presence(self.api, self.call).await?;
             let Some(call) = running else {
-                chosen = Some(self.begin(&own).await?);
+                self.begin(&own).await?;
+                has_chosen = true;
                 continue;
             };
-            let server = if chosen.is_some() { call.note.server.clone() } else { self.choose(&own, &call).await? };
+            let server = if has_chosen { call.note.server.clone() } else { self.choose(&own, &call).await? };
             if server == call.note.server {
-                let welcome = admit(self.api, server, Some(call.place()), self.applicant.clone()).await?;
+                let welcome = admit(self.api, &own, server, Some(call.place()), self.applicant.clone()).await?;
                 return Ok((call.place(), welcome));
             }
-            lost_race(
-                self.api.service.write_as_operator(SteerCall::new(&call, Steering::MoveTo(server.clone()))).await,
-            )?;
-            chosen = Some(server);
+            lost_race(self.api.service.write_as_operator(SteerCall::new(&call, Steering::MoveTo(server))).await)?;
+            has_chosen = true;
         }
         Err(CallRefusal::Changed.into())
     }
 
-    async fn begin(&self, own: &Presence) -> Result<Label, ApiError> {
+    async fn begin(&self, own: &Presence) -> Result<(), ApiError> {
         let roll_call = RollCall { api: self.api, own: &own.server, call: None };
         let roll = roll_call.run(ROUNDS_AFTER_LOSS, |roll| substitute(own, roll, None).is_some()).await?;
         let server =
             substitute(own, &roll, None).ok_or_else(|| unavailable(own.fault.as_deref().unwrap_or_default()))?;
         let post = Post { channel: self.channel.clone(), text: Text::new(TEXT)?, create_channel: false };
-        let post = RichPost { post: post.into(), with: vec![PostPart::Call(server.clone())] };
+        let post = RichPost { post: post.into(), with: vec![PostPart::Call(server)] };
         let caller = &self.applicant.caller;
-        lost_race(self.api.service.write(names::scoped_key(caller.user.clone(), None)?, caller.proof, post).await)?;
-        Ok(server)
+        lost_race(self.api.service.write(names::scoped_key(caller.user.clone(), None)?, caller.proof, post).await)
     }
 
     /// The server that the call should have.
@@ -113,14 +111,19 @@ impl Entry<'_> {
     }
 }
 
-/// Without a call, the connection only tests the server's port.
-pub async fn admit(
+/// A connection without a call, which only tests the server's port.
+pub async fn test(api: &ClientApi, server: Label, applicant: Applicant) -> Result<Welcome, ApiError> {
+    admit(api, &own_presence(api, None).await?, server, None, applicant).await
+}
+
+async fn admit(
     api: &ClientApi,
+    own: &Presence,
     server: Label,
     call: Option<CallPlace>,
     applicant: Applicant,
 ) -> Result<Welcome, ApiError> {
-    let is_own = own_presence(api, None).await?.server == server;
+    let is_own = own.server == server;
     let request = Request::Admit { server, call, applicant: applicant.into() };
     let ask =
         async { if is_own { api.media.ask(request).await } else { next_reply(&mut ask_all(api, &request)).await } };

@@ -13,7 +13,7 @@ use lockstep_media::orders::{Admission, BEAT, Order, Report, RoomId, SILENCE_MAX
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 use tokio::sync::{Notify, mpsc, oneshot, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
@@ -30,6 +30,10 @@ const SUSPECTED_AFTER: Duration = Duration::from_millis(1_500);
 /// After this many failures within a minute, the gateway leaves the calls to others for a while.
 const FAILURES_MAX: usize = 3;
 const REST: Duration = Duration::from_secs(10);
+
+static IS_IN_CONTAINER: LazyLock<bool> = LazyLock::new(|| {
+    ["/.dockerenv", "/run/.containerenv", "/run/secrets/kubernetes.io"].iter().any(|path| Path::new(path).exists())
+});
 
 struct Shared<'a> {
     api: &'a ClientApi,
@@ -194,12 +198,9 @@ impl Host<'_> {
         match report {
             Report::Answer(session, answer) => {
                 let addresses = self.child.as_ref().map(|child| child.addresses.clone()).unwrap_or_default();
-                let is_in_container = ["/.dockerenv", "/run/.containerenv", "/run/secrets/kubernetes.io"]
-                    .iter()
-                    .any(|path| Path::new(path).exists());
                 let reply = answer.inspect_err(|_| seats.forget(session, false));
                 let reply = reply.map_or_else(Reply::FaultyOffer, |answer| {
-                    Reply::Admitted(Welcome { answer, addresses, is_in_container })
+                    Reply::Admitted(Welcome { answer, addresses, is_in_container: *IS_IN_CONTAINER })
                 });
                 self.waiting.remove(&session).map(|tell| tell.send(reply));
             }

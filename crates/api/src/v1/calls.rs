@@ -330,7 +330,7 @@ impl Call for Test {
     async fn handle(self, context: &Context<'_>, TestOffer { server, offer }: TestOffer) -> Answered<Self> {
         require_tester(context).await?;
         let applicant = applicant(context, offer, ClientId(0), false)?;
-        let welcome = entry::admit(context.api, Label::new(&server)?, None, applicant).await?;
+        let welcome = entry::test(context.api, Label::new(&server)?, applicant).await?;
         let addresses = welcome.addresses.iter().map(ToString::to_string).collect();
         Reply::of(&TestAnswer { answer: welcome.answer, addresses, in_container: welcome.is_in_container })
     }
