@@ -105,6 +105,7 @@
 
 /**
  * @typedef {{
+ *   assistant?: boolean,
  *   commands?: Array<AppCommand>,
  *   description?: string,
  *   events?: Array<string> | null,
@@ -130,6 +131,60 @@
  *   at: Instant,
  *   cause: string,
  * }} AppTrouble
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ * }} AppendedPiece
+ */
+
+/**
+ * @typedef {{
+ *   activity: Array<AssistantActivity>,
+ *   channels?: Array<string> | null,
+ *   ended: boolean,
+ *   ends_at: Instant,
+ *   host: string,
+ *   id: Id,
+ *   name: string,
+ *   write: boolean,
+ * }} Assistant
+ */
+
+/**
+ * @typedef {{
+ *   at: Instant,
+ *   channel?: string | null,
+ *   count: number,
+ *   message?: Id | null,
+ *   tool: string,
+ *   words?: string | null,
+ * }} AssistantActivity
+ */
+
+/**
+ * @typedef {{
+ *   assistants: Array<Assistant>,
+ * }} AssistantList
+ */
+
+/**
+ * @typedef {{
+ *   cancel_url: string,
+ *   host: string,
+ *   name: string,
+ *   receiver: string,
+ *   request: string,
+ * }} AssistantRequest
+ */
+
+/**
+ * @typedef {{
+ *   channels: Array<string> | null,
+ *   ends_at: string,
+ *   write: boolean,
+ * }} AssistantTerms
  */
 
 /**
@@ -170,6 +225,12 @@
  *   has_more: boolean,
  *   next?: number | null,
  * }} AuditList
+ */
+
+/**
+ * @typedef {{
+ *   url: string,
+ * }} AuthorizationUrl
  */
 
 /**
@@ -287,6 +348,12 @@
  *   app: App,
  *   warnings: Array<string>,
  * }} ChangedApp
+ */
+
+/**
+ * @typedef {{
+ *   id: Id,
+ * }} ChangedAssistant
  */
 
 /**
@@ -635,6 +702,12 @@
 
 /**
  * @typedef {{
+ *   from_markdown?: boolean,
+ * }} Ending
+ */
+
+/**
+ * @typedef {{
  *   account?: ChangedAccount | null,
  *   at: Instant,
  *   channel?: Channel | null,
@@ -723,6 +796,12 @@
  *   name: string,
  *   url: string,
  * }} Gateway
+ */
+
+/**
+ * @typedef {{
+ *   url: string,
+ * }} GivenConsent
  */
 
 /**
@@ -1038,9 +1117,11 @@
  *   reactions?: Array<Reaction>,
  *   reply_count?: number | null,
  *   starred_by?: Array<string> | null,
+ *   stream?: Stream | null,
  *   text: string,
  *   thread?: Id | null,
  *   user: string,
+ *   via?: string | null,
  * }} Message
  */
 
@@ -1087,6 +1168,17 @@
  * @typedef {{
  *   of: string,
  * }} NewAlias
+ */
+
+/**
+ * @typedef {{
+ *   request: string,
+ *   terms: {
+ *   channels: Array<string> | null,
+ *   ends_at: string,
+ *   write: boolean,
+ * },
+ * }} NewConsent
  */
 
 /**
@@ -1164,10 +1256,15 @@
 
 /**
  * @typedef {{
+ *   answers_item?: string | null,
  *   broadcast?: boolean | null,
  *   extras?: Record<string, any> | null,
  *   files?: Array<string> | null,
  *   forward?: string | null,
+ *   from_markdown?: boolean | null,
+ *   last_seen_id?: string | null,
+ *   streaming?: boolean | null,
+ *   streaming_status?: string | null,
  *   text: string,
  *   thread?: string | null,
  * }} NewMessage
@@ -1181,6 +1278,14 @@
  *   password: string,
  *   secret?: string | null,
  * }} NewPassword
+ */
+
+/**
+ * @typedef {{
+ *   number?: number | null,
+ *   status?: string | null,
+ *   text?: string,
+ * }} NewPiece
  */
 
 /**
@@ -1383,7 +1488,9 @@
  *   code: string,
  *   detail: string,
  *   field?: string | null,
+ *   has_more?: boolean | null,
  *   idempotency_key?: string | null,
+ *   replies?: Array<Record<string, any>> | null,
  *   status: number,
  *   title: string,
  *   type: string,
@@ -1750,6 +1857,15 @@
 
 /**
  * @typedef {{
+ *   pieces?: number | null,
+ *   state: string,
+ *   status?: string | null,
+ *   stopped_by?: string | null,
+ * }} Stream
+ */
+
+/**
+ * @typedef {{
  *   bytes: number,
  *   bytes_total: number,
  *   index: number,
@@ -1762,6 +1878,7 @@
 
 /**
  * @typedef {{
+ *   assistants: string,
  *   calls: string,
  *   default_channels: Array<string>,
  *   link_previews: boolean,
@@ -1773,6 +1890,7 @@
 
 /**
  * @typedef {{
+ *   assistants?: string | null,
  *   calls?: string | null,
  *   default_channels?: Array<string> | null,
  *   link_previews?: boolean | null,

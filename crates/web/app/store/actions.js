@@ -5,6 +5,7 @@ import { read, write } from "./keep.js";
 import { guessing, reread } from "./messages.js";
 import { notify } from "./notice.js";
 import { confirmed, isAdmin, me, session } from "./session.js";
+import { isGrowing } from "./streams.js";
 /** @import { Guess, Message } from "./messages.js" */
 
 /** With their pauses, these attempts outlast the election of a primary. */
@@ -41,7 +42,8 @@ function change(id, guess, method, path, body, attempts = ATTEMPTS) {
 const report = (error) => notify(reasonOf(error));
 
 /** @param {Message} message */
-export const canEdit = (message) => Boolean(session.value?.edits) && message.user === me() && !message.deleted_at;
+export const canEdit = (message) =>
+  Boolean(session.value?.edits) && message.user === me() && !message.deleted_at && !isGrowing(message);
 
 /** @param {Message} message */
 export const canDelete = (message) =>

@@ -1,6 +1,7 @@
 // Applies the gateway's events to the store.
 
 import { guarded } from "../lib/dom.js";
+import { endStatus } from "./agents.js";
 import {
   channels,
   isDirect,
@@ -24,25 +25,28 @@ import {
   setJoined,
 } from "./joined.js";
 import { mayBeForMe, mentionsMe } from "./mentions.js";
-import { hearOfChange, hearOfReply, isInChannel } from "./messages.js";
+import { hearOfChange, hearOfPiece, hearOfReply, isInChannel } from "./messages.js";
 import { learnPerson, refreshPeople, refreshPerson, UNSET } from "./people.js";
 import { confirmed, isGuest, isShared, loadSession, loadTeam, me, restart } from "./session.js";
 import { endTyping } from "./signals.js";
-import { addMessage, dropTimelines, resetTimelines } from "./timelines.js";
+import { arrivesWith } from "./streams.js";
+import { addMessage, countArrival, dropTimelines, resetTimelines } from "./timelines.js";
 import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead, mayGoBack } from "./unread.js";
 /** @import { Channel, Event, Message } from "../api/types.js" */
+
+/** `isArrival`: the event brings a whole new message. @typedef {Event & { isArrival: boolean }} Heard */
 
 /** An import adds thousands of messages a second. */
 const IMPORT_PAUSE_MS = 2_000;
 /** In a larger channel, too many pages would ask for the new number of members. */
 const RECOUNTED_MAX = 200;
 
-/** @type {Set<(event: Event) => void>} */
+/** @type {Set<(event: Heard) => void>} */
 const listeners = new Set();
 /** @type {Set<string>} */
 const importing = new Set();
 
-/** Calls `hear` with each event, after the store has it. Returns the function that ends it. @param {(event: Event) => void} hear */
+/** Calls `hear` with each event, after the store has it. Returns the function that ends it. @param {(event: Heard) => void} hear */
 export function onEvent(hear) {
   listeners.add(hear);
   return () => void listeners.delete(hear);
@@ -60,11 +64,12 @@ function hearPost(message) {
   const { channel: key, id, thread, user } = message;
   addMessage(message);
   endTyping(user);
+  endStatus(message);
   if (thread) hearOfReply(thread);
   // The event of a new private conversation can come before the list that has it.
   const isOwn = isJoined(key) || isPrivate(key);
   const wasRead = !hasUnread(key);
-  if (isOwn && user !== me() && mentionsMe(message)) hearOfMention(key, id);
+  if (isOwn && user !== me() && !message.stream && mentionsMe(message)) hearOfMention(key, id);
   if (isInChannel(message)) {
     hearOfNewest(key, id);
     if (channels.peek(key)?.closed) patchChannel({ name: key, closed: false });
@@ -72,6 +77,13 @@ function hearPost(message) {
   if (user !== me() || thread || !isJoinedCurrent()) return;
   if (!isUnreadKnown(key)) skipUnread(key, true);
   else if (wasRead) markRead(key, id);
+}
+
+/** A streamed message counts at its end. @param {Message} message */
+function hearEnd(message) {
+  const { channel: key, id, user } = message;
+  countArrival(message);
+  if (isJoined(key) && user !== me() && mentionsMe(message)) hearOfMention(key, id, true);
 }
 
 /** @param {Event} event @param {string} key */
@@ -127,11 +139,14 @@ export function hearEvent(event) {
   const { type, message, channel, account } = event;
   // The cluster was closed after the page was opened.
   if (isPrivate(message?.channel ?? channel?.name ?? "") && !isShared()) return restart();
+  if (message && type === "message_grown") return hearOfPiece(message);
+  const heard = { ...event, isArrival: arrivesWith(event) };
   if (message && type === "message_posted") {
     if (event.channel_created) [refreshChannel, resetTimelines].forEach((renew) => renew(message.channel));
     hearPost(message);
   } else if (message) {
     hearOfChange(message.id, message);
+    if (heard.isArrival) hearEnd(message);
     if (message.thread && type === "message_deleted") hearOfChange(message.thread);
   } else if (account) {
     learnPerson({ display_name: null, ...UNSET, ...account });
@@ -144,7 +159,7 @@ export function hearEvent(event) {
   else if (type === "group_changed") loadGroupsSoon();
   else if (channel) hearChannel(event, channel);
   if (changesInbox(event)) loadInbox();
-  for (const hear of [...listeners]) guarded(() => hear(event));
+  for (const hear of [...listeners]) guarded(() => hear(heard));
 }
 
 /** Events may have been missed, so all that is shown is read again. */

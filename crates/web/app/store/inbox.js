@@ -4,9 +4,11 @@
 import { call, channelApi, getOrNull, pause, reasonOf, withQuery } from "../api/client.js";
 import { computed, signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
+import { peekMessage } from "./messages.js";
 import { need } from "./named.js";
 import { notify } from "./notice.js";
 import { isShared } from "./session.js";
+import { isGrowing } from "./streams.js";
 import { findNewest, justBefore, markRead, mentionsIn, readUpTo, unread } from "./unread.js";
 /** @import { InboxPage, InboxSummary, Level, NewItem } from "../api/types.js" */
 
@@ -122,14 +124,15 @@ export function mayBeCut(isOne) {
   return Boolean(has_more) && (items.length >= ITEMS_MAX || items.filter(isOne).length >= LISTED_MAX);
 }
 
-/** After a post or a join, earlier messages count as read. This stops before the first one that is meant for the user. @param {string} key */
+/** After a post or a join, earlier messages count as read. This stops before the first one that is meant for the user, or still grows. @param {string} key */
 export async function skipUnread(key, isKnown = false) {
   if (!isKnown && !unread.peek(key)?.newest) await findNewest(key);
   const newest = unread.peek(key)?.newest;
   if (!newest || newest <= readUpTo(key)) return;
   if (isShared()) await loadInbox();
   const isShown = (/** @type {NewItem} */ one) => isShownIn(one, key);
-  const first = newItems.value.findLast((one) => isShown(one) && !one.edited)?.id;
+  const first = newItems.value.findLast((one) => isShown(one) && !one.edited)?.id ??
+    (isGrowing(peekMessage(newest)) && newest);
   if (!mayBeCut(isShown)) markRead(key, first && first <= newest ? justBefore(first) : newest);
 }
 

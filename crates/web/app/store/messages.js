@@ -5,6 +5,7 @@ import { signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { needToo } from "./named.js";
 import { noteAuthor } from "./people.js";
+import { notOlder } from "./streams.js";
 /** @import { Message as Plain, MessagePage, Reaction } from "../api/types.js" */
 
 /** `copies` and `storedAt` exist for a message that this tab has sent. */
@@ -27,6 +28,8 @@ const rereading = new Map();
 export const lastIds = new Map();
 /** Messages that have got a reply while they were not on the screen. @type {Set<string>} */
 const replied = new Set();
+/** The last piece of each growing message, until the next frame. @type {Map<string, Plain>} */
+const grown = new Map();
 /** Changes when a message loses its row, or gets it back. */
 export const removals = signal(0);
 let tick = 0;
@@ -58,7 +61,7 @@ function show(id) {
 /** @param {Plain & { copies?: number, storedAt?: number }} plain */
 function put(plain) {
   const old = told.get(plain.id);
-  const { copies = old?.copies, storedAt = old?.storedAt, starred_by, reactions, ...rest } = plain;
+  const { copies = old?.copies, storedAt = old?.storedAt, starred_by, reactions, ...rest } = notOlder(plain, old);
   const next = { ...rest, starred_by: starred_by ?? [], reactions: reactions ?? [], copies, storedAt };
   // An equal record is kept, so that its row is not drawn again.
   if (old && JSON.stringify(old) === JSON.stringify(next)) return;
@@ -132,6 +135,21 @@ export function hearOfChange(id, plain) {
   if (!told.has(id)) return;
   if (plain?.starred_by) put(plain);
   else reread(id);
+}
+
+function showGrown() {
+  for (const { id, text, stream } of grown.values()) {
+    const old = told.get(id);
+    if (old) put({ ...old, text, stream });
+  }
+  grown.clear();
+}
+
+/** A piece changes only the text and the stream, and those have an order. So it outdates no read of a known message. @param {Plain} plain */
+export function hearOfPiece(plain) {
+  if (!told.has(plain.id)) return hearOfChange(plain.id);
+  if (!grown.size) requestAnimationFrame(showGrown);
+  grown.set(plain.id, notOlder(plain, grown.get(plain.id)));
 }
 
 /** Without the delay, each member of a channel would read the message again. @param {string} id the first of a thread */

@@ -88,7 +88,9 @@ export async function signOut() {
     throw new Error("You are still signed in: the cluster does not answer. Try again.");
   }
   forgetAll();
-  location.assign("/");
+  // The request of an assistant waits for the next user.
+  if (location.pathname.startsWith("/oauth/")) location.reload();
+  else location.assign("/");
 }
 
 link.onUnauthorized = restart;

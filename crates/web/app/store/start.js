@@ -3,6 +3,7 @@
 import { endPauses, link } from "../api/client.js";
 import { Socket } from "../api/socket.js";
 import { guarded } from "../lib/dom.js";
+import { hearStatus } from "./agents.js";
 import { APP_SIGNALS, refreshApps } from "./apps.js";
 import { refreshChannel } from "./channels.js";
 import { connection, isPageOld, loadCluster } from "./connection.js";
@@ -42,7 +43,7 @@ function connect(version) {
   const canFilter = isShared() && (sessionPosition() || summary.peek());
   const line = socket = new Socket({
     event: hearEvent,
-    signal: (news) => (APP_SIGNALS[news.type] ?? hearSignal)(news),
+    signal: (news) => (news.type === "agent_status" ? hearStatus : APP_SIGNALS[news.type] ?? hearSignal)(news),
     reset: () => [loadSession(), loadGroupsSoon(), hearReset()],
     gap: (key) => isJoined(key) || resetTimelines(key),
     signedOut: () => link.onUnauthorized(),

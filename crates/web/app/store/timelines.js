@@ -75,8 +75,13 @@ function sweepIfDue() {
 export function addMessage(message, receipt) {
   sweepIfDue();
   learnPosted(message, receipt);
+  for (const timeline of timelines.values()) timeline.add(message, Boolean(receipt));
+  if (!message.stream) countArrival(message);
+}
+
+/** @param {Message} message */
+export function countArrival(message) {
   for (const timeline of timelines.values()) {
-    timeline.add(message, Boolean(receipt));
     if (message.user !== me() && timeline.shows(message)) timeline.arrivals.value += 1;
   }
 }

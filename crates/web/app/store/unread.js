@@ -65,9 +65,9 @@ export function hearOfNewest(key, id) {
 }
 
 /** The cluster's count has the messages up to `newest`, so call this before `hearOfNewest`. @param {string} key @param {string} id */
-export function hearOfMention(key, id) {
+export function hearOfMention(key, id, isStreamed = false) {
   const { read, newest } = unread.peek(key) ?? {};
-  if (id > (read ?? "") && id > (newest ?? "")) change(key, { mentions: mentionsIn(key) + 1 });
+  if (id > (read ?? "") && (isStreamed || id > (newest ?? ""))) change(key, { mentions: mentionsIn(key) + 1 });
 }
 
 /** Gives whether the conversation exists. @param {string} key */

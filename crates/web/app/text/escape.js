@@ -2,14 +2,18 @@
 
 /** @import { Span } from "./parts.js" */
 import { angleAt } from "./angles.js";
-import { unescaped } from "./letters.js";
+import { SIGN_ENTITY, unescaped, withSigns } from "./letters.js";
+
+/** In a field, this invisible mark stands before a sign that is stored as an entity. */
+const KEPT = "\ufe00";
 
 /**
- * The text to send, so that it is shown as it was typed. Only Slack's escapes and angle brackets need a change.
+ * The text to send, so that it is shown as it was typed. Only entities and angle brackets need a change.
  * @param {string} text
  */
 export function escape(text) {
-  const safe = text.replace(/&(?=(?:lt|gt|amp);)/g, "&amp;");
+  const safe = text.replace(/&(?=(?:lt|gt|amp);)/g, "&amp;").replace(SIGN_ENTITY, "&amp;#$1;")
+    .replace(/\ufe00([*_~`|@])/g, (_, sign) => `&#${sign.charCodeAt(0)};`);
   return safe.replace(/<[^<>]+>/g, (found) => angleAt(found, 0) ? `&lt;${found.slice(1, -1)}&gt;` : found);
 }
 
@@ -24,17 +28,25 @@ function typedSpan({ kind, text, target, link }) {
 }
 
 /**
- * A stored text as one would type it, for the editor and for quotes.
+ * A stored text as one would type it, for the clipboard.
  * @param {string} stored
+ * @param {string} [mark] stands before each sign that was an entity
  */
-export function typed(stored) {
+export function typed(stored, mark = "") {
   let isCode = false;
-  return stored.replace(/`+|<[^<>]+>|&(?:lt|gt|amp);/g, (found) => {
+  return stored.replace(/`+|<[^<>]+>|&(?:lt|gt|amp|#\d+);/g, (found) => {
     if (found[0] === "`") isCode = !isCode;
     const span = angleAt(found, 0)?.span;
-    return !span ? unescaped(found) : isCode ? span.text : typedSpan(span);
+    if (span) return isCode ? span.text : typedSpan(span);
+    return unescaped(isCode ? found : found.replace(SIGN_ENTITY, (entity) => mark + withSigns(entity)));
   });
 }
+
+/**
+ * The same for a field whose text is stored again. A sign that was an entity becomes one again.
+ * @param {string} stored
+ */
+export const editable = (stored) => typed(stored, KEPT);
 
 /**
  * Whether a code block is open at the end of this text.

@@ -2,7 +2,7 @@
 
 /** @import { Span } from "./parts.js" */
 import { angleAt, literal } from "./angles.js";
-import { isBlank, isOfWord, letterAt, letterBefore, unescaped } from "./letters.js";
+import { isBlank, isOfWord, letterAt, letterBefore, unescaped, withSigns } from "./letters.js";
 import { bareLinkEnd, labelledLinkAt } from "./links.js";
 import { emojiAt, nameAt } from "./names.js";
 import { BOLD, ITALIC, span, STRUCK } from "./parts.js";
@@ -200,7 +200,7 @@ function styled(line, tokens) {
   };
   for (const token of tokens) {
     if (!token.spans && token.run < 0) continue;
-    if (token.start > done) push(span("text", unescaped(line.slice(done, token.start))));
+    if (token.start > done) push(span("text", unescaped(withSigns(line.slice(done, token.start)))));
     done = token.end;
     if (token.spans) token.spans.forEach(push);
     else {
@@ -209,6 +209,6 @@ function styled(line, tokens) {
       for (let run = 0; active >> run; run++) if (active & (1 << run)) style |= STYLES[run];
     }
   }
-  if (done < line.length) push(span("text", unescaped(line.slice(done))));
+  if (done < line.length) push(span("text", unescaped(withSigns(line.slice(done)))));
   return spans;
 }

@@ -55,6 +55,15 @@ export function matchAt(pattern, text, at) {
   return pattern.test(text) ? text.slice(at, pattern.lastIndex) : "";
 }
 
+/** The entities for signs that could be markup. Only converted Markdown has them. */
+export const SIGN_ENTITY = /&#(42|95|126|96|124|64);/g;
+
+/**
+ * Replaces these entities. They do not count in code. It must run before `unescaped`, which may produce one.
+ * @param {string} text
+ */
+export const withSigns = (text) => text.replace(SIGN_ENTITY, (_, code) => String.fromCharCode(code));
+
 /**
  * Replaces Slack's three escapes, once.
  * @param {string} text

@@ -24,6 +24,8 @@ export function nameAt(line, at, isItalic, followsName) {
   const before = letterBefore(line, at);
   if (isOfWord(before) || (before === "/" && !followsName) || (before === "_" && !isItalic)) return null;
   const isChannel = line[at] === "#";
+  // `&#42;` is an entity.
+  if (isChannel && before === "&") return null;
   const whole = matchAt(isChannel ? CHANNEL : HANDLE, line, at + 1);
   const trailing = isItalic ? ".-_" : ".-";
   let length = whole.length;

@@ -42,7 +42,10 @@ function addLine(parsed, source) {
   if (item && !RULE.test(content)) {
     const indent = item[1].replaceAll("\t", "    ").length;
     parsed.blocks.push({ kind: "item", quoted, indent, label: item[2] ?? "", spans: spansOf(content) });
-  } else parsed.blocks.push({ kind: "line", quoted, indent: 0, label: "", spans: spansOf(line) });
+  } else {
+    const row = line.includes("|") && { source: line };
+    parsed.blocks.push({ kind: "line", quoted, indent: 0, label: "", spans: spansOf(line), ...row });
+  }
 }
 
 /**

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import { notation } from "../../../text/tests/notation.js";
-import { escape, typed } from "./escape.js";
+import { editable, escape, typed } from "./escape.js";
 import { fold, hits, pieces, wordsOf } from "./found.js";
 import { parse } from "./parse.js";
 import { mentioned, plainText } from "./plain.js";
@@ -32,6 +32,7 @@ test("typed text is shown as it was typed, and comes back to the editor", () => 
       "<https://a.example|b>",
       "&lt; &amp;amp; <@U1> <!here> <#C2|x>",
       "<s3://a> <b>",
+      "&#42; &#124; &amp;#64;",
       "<https://a.example?b&lt;c>",
     ]
   ) {
@@ -45,6 +46,12 @@ test("the editor gets Slack's markup as one types it", () => {
   const stored = "<@UADAZ9Z9Z9> <#CRANDOMZ9|old> <https://x.example|a &amp; b> `<http://x.example|x.example>`";
   assert.equal(typed(stored), "@ada #random [a & b](https://x.example) `x.example`");
   assert.deepEqual(mentioned(typed(stored)), ["ada"]);
+});
+
+test("an edit keeps the entities of signs, and the clipboard gets plain signs", () => {
+  const stored = "*a &#42; b* &#96;c&#96; &#64;ada &amp;#95;\n| d &#124; e | f \\| g |";
+  assert.equal(escape(editable(stored)), stored);
+  assert.equal(typed("a&#95;b `&#95;`"), "a_b `&#95;`");
 });
 
 test("the time is linear", () => {

@@ -18,7 +18,15 @@
  * @property {number} indent The blanks before an item.
  * @property {string} label The number of an item, or the language of a code block. It may be empty.
  * @property {Span[]} spans
+ * @property {string} [source] The markup of a line that has a bar, and so may be a row of a table.
+ * @property {Table} [table] Only `withTables` sets this and `cells`.
+ * @property {Span[][]} [cells]
  */
+
+/** @typedef {{ head: Span[][], aligns: ("start" | "center" | "end")[] }} Table */
+
+/** Whether a line is like `|---|--:|`, which follows the header of a table. @param {Block} block */
+export const isDelimiter = ({ source }) => Boolean(source && /^[ |:-]+$/.test(source) && source.includes("-"));
 
 export const BOLD = 1;
 export const ITALIC = 2;

@@ -11,7 +11,8 @@ const ROUNDS_MAX = 5;
 
 /** @param {Token} token */
 export const tokenName = ({ kind, name }) =>
-  ({ program: name, webhook: `Webhook for #${name}`, browser: "Browser" })[kind] ?? "Link for a new password";
+  ({ program: name, assistant: name, webhook: `Webhook for #${name}`, browser: "Browser" })[kind] ??
+    "Link for a new password";
 
 /** @returns {Promise<Token[]>} */
 export async function ownTokens() {
@@ -20,7 +21,8 @@ export async function ownTokens() {
   return answer.body.tokens;
 }
 
-const lastingTokens = async () => (await ownTokens()).filter(({ kind }) => kind === "program" || kind === "webhook");
+const lastingTokens = async () =>
+  (await ownTokens()).filter(({ kind }) => ["program", "webhook", "assistant"].includes(kind));
 
 async function revokeAll() {
   for (let round = 0; round < ROUNDS_MAX; round += 1) {

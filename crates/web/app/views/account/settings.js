@@ -3,6 +3,7 @@
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { lazy } from "../../lib/lazy.js";
 import { learnPerson, person } from "../../store/people.js";
 import { enterKey, plainField, theme } from "../../store/preferences.js";
 import { me, session } from "../../store/session.js";
@@ -154,12 +155,23 @@ function Account() {
   ];
 }
 
-const TABS = [["/settings", "Account"], ["/settings/notifications", "Notifications"]];
+const assistants = lazy(() => import("../assistants/settings.js"), "views/assistants/assistants.css");
+
+function Assistants() {
+  const code = assistants();
+  return code && h(code.AssistantSettings, null);
+}
+
+const TABS = [["/settings", "Account"], ["/settings/notifications", "Notifications"], [
+  "/settings/assistants",
+  "Assistants",
+]];
 
 /** @param {{ route: Route }} props */
 export function Settings({ route: { parts: [tab] } }) {
-  const current = Number(tab === "notifications");
-  const links = TABS.map(([href, label], at) =>
+  const current = Math.max(0, TABS.findIndex(([href]) => href === `/settings/${tab}`));
+  // Only an account can connect an assistant.
+  const links = TABS.slice(0, session.value?.account ? 3 : 2).map(([href, label], at) =>
     h("a", { href, "aria-current": at === current ? "page" : null }, label)
   );
   const tabs = h("nav", { class: "tabs", "aria-label": "Settings" }, links);
@@ -167,6 +179,6 @@ export function Settings({ route: { parts: [tab] } }) {
   return h(
     Screen,
     { name: "settings", title: "Settings", tabs, tools },
-    h(current ? NotificationSettings : Account, null),
+    h([Account, NotificationSettings, Assistants][current], null),
   );
 }

@@ -15,6 +15,21 @@ import { Welcome } from "./welcome.js";
 /** @import { SignInRules } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 
+/** The server keeps no longer address. An assistant's request can exceed this, so its query waits in the tab. */
+const NEXT_LENGTH_MAX = 1_000;
+const KEPT_ADDRESS = "after-sso";
+
+/** The address to come back to. */
+function nextAddress() {
+  const { address, path } = route.peek();
+  if (address.length <= NEXT_LENGTH_MAX) return address;
+  sessionStorage.setItem(KEPT_ADDRESS, address);
+  return `${path}#${KEPT_ADDRESS}`;
+}
+
+/** @param {string} next as the server has kept it */
+const wholeAddress = (next) => next.endsWith(`#${KEPT_ADDRESS}`) && sessionStorage.getItem(KEPT_ADDRESS) || next;
+
 /** @returns {SignInRules} */
 export const rules = () => session.value?.sign_in ?? { passwords: "on", second_factor_required: false };
 
@@ -26,8 +41,8 @@ export function leaveForProvider(answer) {
 
 /** With the `secret` of a link, the person gets that link's account. @param {{ secret?: string }} props */
 export function ProviderButton({ secret }) {
-  const body = secret ? { secret } : { next: route.value.address };
-  const send = () => askWithCode("POST", "/v1/sso", body).then(leaveForProvider, () => null);
+  const body = () => secret ? { secret } : { next: nextAddress() };
+  const send = () => askWithCode("POST", "/v1/sso", body()).then(leaveForProvider, () => null);
   return h(Form, { testid: "sso", action: `Continue with ${rules().provider}`, large: true, send });
 }
 
@@ -65,7 +80,7 @@ async function finish(query) {
   // The snapshot may be another user's.
   write(SNAPSHOT, undefined);
   seal();
-  location.replace(answer.body.next);
+  location.replace(wholeAddress(answer.body.next));
   return "";
 }
 

@@ -49,7 +49,7 @@ function showToken(token) {
 }
 
 export function Tokens() {
-  const list = usePages("", async () => ({ items: await ownTokens() }));
+  const list = usePages("", async () => ({ items: (await ownTokens()).filter(({ kind }) => kind !== "assistant") }));
   useEffect(() => {
     if (!takeNote()) return;
     toast("Your password is changed. Your other browsers are signed out.");

@@ -6,6 +6,7 @@ import { useEffect, useState } from "../../lib/hooks.js";
 import { loadTeam } from "../../store/session.js";
 import { Check, Field, Form, Problem } from "../ui/form.js";
 import { attempt, toast } from "../ui/toast.js";
+import { Assistants } from "./assistants.js";
 import { Calls } from "./calls.js";
 import { ChannelPicker } from "./channel-picker.js";
 /** @import { Team as Settings } from "../../api/types.js" */
@@ -84,6 +85,7 @@ export function Team() {
     "link_previews" in team && h(Switch, { ...LINK_PREVIEWS, saved: team.link_previews }),
     h(Switch, { ...PUSH_TEXT, saved: team.push_text }),
     h(Switch, { ...MAIL_TEXT, saved: team.mail_text }),
+    "assistants" in team && h(Assistants, { saved: team.assistants }),
     "calls" in team && h(Calls, { saved: team.calls }),
   );
 }

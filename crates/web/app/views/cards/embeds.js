@@ -13,7 +13,7 @@ import { needToo } from "../../store/named.js";
 import { channelPath } from "../../store/router.js";
 import { linkedId } from "../../text/own-links.js";
 import { partsOf } from "../../text/parse.js";
-import { authorOf } from "../conversation/author.js";
+import { authorOf, viaMark } from "../conversation/author.js";
 import { counted } from "../conversation/words.js";
 import { pathOf } from "../text/known.js";
 import { Line, Text } from "../text/text.js";
@@ -29,6 +29,7 @@ const EXCERPT_MAX = 300;
 const byline = (message) => [
   h(Avatar, { handle: message.user, size: "xs" }),
   h("b", { class: "cut" }, h("bdi", null, authorOf(message))),
+  viaMark(message),
 ];
 
 /** @param {{ user: string, posted_at: string, text: string }} message @param {number} files @param {Child} source */

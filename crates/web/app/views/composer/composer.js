@@ -4,6 +4,7 @@ import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { lazy, loadSheet } from "../../lib/lazy.js";
+import { statusesIn } from "../../store/agents.js";
 import { callHere } from "../../store/calls.js";
 import { channel as channelOf, isDirect, labelOf, partnersOf } from "../../store/channels.js";
 import { draft, setDraft } from "../../store/drafts.js";
@@ -14,6 +15,7 @@ import { nameOf, person } from "../../store/people.js";
 import { isAdmin, isGuest } from "../../store/session.js";
 import { tellTyping } from "../../store/signals.js";
 import { escape } from "../../text/escape.js";
+import { agentViews } from "../agents/entrance.js";
 import { filesOf, filesToSend, pasteFiles } from "../files/drafts.js";
 import { AttachButton, Tray } from "../files/tray.js";
 import { Typing } from "../people/presence.js";
@@ -31,7 +33,9 @@ import { emojiButton, insert } from "./tools.js";
 /** @import { FieldRef } from "./formats.js" */
 /**
  * `onDone`: the server has stored a message, or has run a command. `onUp`: Up in the empty field.
- * @typedef {Place & { onSent?: () => void, onDone?: (text: string) => void, onUp?: () => void }} Props
+ * `onShow` scrolls to a message.
+ * @typedef {Place & { onSent?: () => void, onDone?: (text: string) => void, onUp?: () => void,
+ *   onShow?: (id: string) => void }} Props
  */
 
 /** Why the user cannot write in a conversation, or nothing. @param {string} key */
@@ -203,7 +207,7 @@ function useVoice(field) {
 
 /** @param {Props} props */
 function Box(props) {
-  const { channel, thread, onSent, onDone, onUp } = props;
+  const { channel, thread, onSent, onDone, onUp, onShow } = props;
   const place = { channel, thread: thread ?? undefined };
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
   const { broadcast, setBroadcast, ...sending } = useSending(place, field, props);
@@ -239,6 +243,7 @@ function Box(props) {
     onKey: (event) => field.current && leave(event, field.current, isClosed ? undefined : onUp),
     onPaste: (event) => isClosed || pasteFiles(place, event),
   });
+  const agent = (thread || statusesIn(channel).length > 0) && agentViews();
   const rest = isClosed ? closedLine(channel, closure) : [
     h(
       "div",
@@ -250,6 +255,7 @@ function Box(props) {
       tool("Send", "send", submit, { class: "tool send", disabled: !canSend }),
       sendLater && tool("Send later", "down", (event) => sendLater(event.currentTarget), LATER_BUTTON),
     ),
+    thread && agent && onShow && h(agent.Meanwhile, { place, isWriting: Boolean(text), onShow }),
     showsFormats.value && h(Formats, { field }),
     h("div", { class: "attached" }, h(Tray, { place })),
     h(CommandLine, { place }),
@@ -258,6 +264,7 @@ function Box(props) {
   return h(
     "div",
     { class: "write" },
+    agent && !isClosed && h(agent.AboveComposer, { place }),
     scheduledLine(place),
     h(
       "div",

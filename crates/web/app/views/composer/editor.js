@@ -9,7 +9,7 @@ import { keepEdit, unsavedEdit } from "../../store/edits.js";
 import { peekMessage, reread } from "../../store/messages.js";
 import { notify } from "../../store/notice.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
-import { escape, typed } from "../../text/escape.js";
+import { editable, escape } from "../../text/escape.js";
 import { ownText } from "../cards/content.js";
 import { lengthProblem, TextField } from "./field.js";
 import { Formats, tool } from "./formats.js";
@@ -21,7 +21,7 @@ const MEANWHILE = "The message was changed in another window. Save again to repl
 
 /** The text of an edit, and the way to save it. @param {Message} message @param {() => void} onClose */
 function useEdit(message, onClose) {
-  const [first] = useState(() => typed(ownText(message)));
+  const [first] = useState(() => editable(ownText(message)));
   const [edit, setEdit] = useState(() => unsavedEdit(message.id) ?? { text: first, known: message.edited_at ?? null });
   const [error, setError] = useState("");
   const [isSaving, setSaving] = useState(false);

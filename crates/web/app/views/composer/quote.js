@@ -2,7 +2,7 @@
 
 import { nameOf, people } from "../../store/people.js";
 import { channelPath } from "../../store/router.js";
-import { typed } from "../../text/escape.js";
+import { editable } from "../../text/escape.js";
 import { typedNames } from "../../text/typed-names.js";
 import { ownText } from "../cards/content.js";
 
@@ -24,7 +24,9 @@ function withoutMentions(text) {
 export function quoted(message) {
   const address = location.origin + channelPath(message.channel, message.id);
   const name = typeof message.extras?.username === "string" ? message.extras.username : nameOf(message.user);
-  const lines = [`[${name.replace(/[[\]\s]+/g, " ").trim()} wrote](${address}):`, typed(ownText(message))].join("\n");
+  const lines = [`[${name.replace(/[[\]\s]+/g, " ").trim()} wrote](${address}):`, editable(ownText(message))].join(
+    "\n",
+  );
   // The markup has one level of quotes.
   return `${withoutMentions(lines.replace(/^(> ?)?/gm, "> "))}\n`;
 }

@@ -1,6 +1,7 @@
 // The author of a message: picture, name, the badge of an app, and the time.
 
 import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
 import { lazy } from "../../lib/lazy.js";
 import { showClock, showWhole } from "../../lib/time.js";
 import { Emoji, isEmoji } from "../../emoji/view.js";
@@ -8,7 +9,7 @@ import { nameOf, person } from "../../store/people.js";
 import { Avatar, guestMark } from "../ui/avatar.js";
 /** @import { Child } from "../../lib/dom.js" */
 
-/** @typedef {{ user: string, posted_at: string, extras?: any }} Authored */
+/** @typedef {{ user: string, posted_at: string, extras?: any, via?: string | null, stream?: unknown }} Authored */
 
 const ALIAS_MAX = 80;
 /** The account that webhooks share. Only admins create them, so its name adds nothing. */
@@ -26,6 +27,16 @@ const isApp = ({ extras, user }) => typeof extras?.username === "string" || pers
 /** @param {Authored} message */
 export const authorOf = (message) => aliasOf(message) || nameOf(message.user);
 
+/** The assistant that has written a message for a person. @param {Pick<Authored, "user" | "via">} message */
+export const viaOf = ({ user, via }) => via && person(user).kind !== "bot" ? via : "";
+
+/** @param {Authored} message */
+export function viaMark(message) {
+  const name = viaOf(message);
+  const props = { class: "tag via", title: name, "data-testid": "via" };
+  return name && h("span", props, icon("assistant"), "via Assistant", h("span", { class: "unseen" }, ` ${name}`));
+}
+
 /** @param {MouseEvent} event @param {string} handle */
 async function showProfile({ currentTarget }, handle) {
   const { openProfile } = await import("../people/profile.js");
@@ -37,7 +48,11 @@ export function MessageAvatar({ message }) {
   const name = message.extras?.icons?.emoji;
   const bare = isApp(message) && typeof name === "string" && name.replace(/^:|:$/g, "");
   const emoji = bare && isEmoji(bare) && h("span", { class: "pictured" }, h(Emoji, { name: bare }));
-  return h(Avatar, { handle: message.user, app: isApp(message) }, emoji);
+  return h(
+    Avatar,
+    { handle: message.user, app: isApp(message) },
+    emoji || Boolean(message.stream) && icon("assistant"),
+  );
 }
 
 /** @param {{ at: string, class?: string }} props */
@@ -63,7 +78,8 @@ export function MessageHead({ message, children }) {
     "header",
     null,
     alias ? h("bdi", { class: "author cut", "data-testid": "alias" }, alias) : account,
-    isApp(message) && h("span", { class: "tag", "data-testid": "bot" }, "App"),
+    isApp(message) && h("span", { class: "tag", "data-testid": "bot" }, message.stream ? "Agent" : "App"),
+    viaMark(message),
     status && h(status.StatusMark, { handle: user }),
     guestMark(user),
     alias && user !== WEBHOOKS && account,

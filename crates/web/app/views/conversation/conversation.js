@@ -48,7 +48,12 @@ function parts(reader, isReady) {
     h(AddOffer, { place }),
     !place.thread && h(JoinOffer, { place }),
     h(GuestLine, { channel: place.channel }),
-    h(Composer, { ...place, onSent: () => reader.toEnd(), onUp: () => editLast(reader) }),
+    h(Composer, {
+      ...place,
+      onSent: () => reader.toEnd(),
+      onUp: () => editLast(reader),
+      onShow: (id) => reader.toDay(id),
+    }),
   ];
 }
 

@@ -65,8 +65,8 @@ const Day = memo((/** @type {{ at: number, name: string, reader: Reader }} */ { 
 const itemOf = (message, isInThread) => ({
   id: message.id,
   at: Date.parse(message.posted_at),
-  author: `${message.user} ${aliasOf(message)}`,
-  standsAlone: Boolean(message.call) || (Boolean(message.thread) && !isInThread),
+  author: `${message.user} ${aliasOf(message)}${message.via ?? ""}`,
+  standsAlone: Boolean(message.call || message.via || message.stream) || (Boolean(message.thread) && !isInThread),
 });
 
 /** A reply has no thread to open if retention has removed the first message. It then stands in the channel. @param {Reader} reader */

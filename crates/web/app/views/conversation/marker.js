@@ -6,6 +6,7 @@ import { isJoined } from "../../store/joined.js";
 import { mentionsMe } from "../../store/mentions.js";
 import { isGone, peekMessage } from "../../store/messages.js";
 import { me } from "../../store/session.js";
+import { isGrowing } from "../../store/streams.js";
 import {
   hasUnread,
   justBefore,
@@ -107,7 +108,10 @@ export class Marker {
   look(visible) {
     if (visible.length) [this.firstVisible.value, this.lastVisible.value] = [visible[0], visible[visible.length - 1]];
     if (this.#isHeld) return false;
-    const isWaiting = this.#seen.look(isWatching() ? visible : [], performance.now());
+    // A user who leaves before the end of an answer must find it unread.
+    const last = this.timeline.window.peek().ids.findLast((id) => !isOld(id)) ?? "";
+    const whole = visible.filter((id) => id !== last || !isGrowing(peekMessage(id)));
+    const isWaiting = this.#seen.look(isWatching() ? whole : [], performance.now());
     if (this.isKept) this.#readConversation(visible, isWaiting);
     else this.#readThread();
     if (this.timeline.isStale) return isWaiting;
@@ -115,7 +119,7 @@ export class Marker {
     const seen = this.items.map(({ id }) => id).filter((id) => this.#seen.due.includes(id) && !this.#marked.has(id));
     seen.forEach((id) => this.#marked.add(id));
     if (seen.length) markDone(seen).then((isStored) => isStored && seen.forEach((id) => this.#marked.delete(id)));
-    return isWaiting;
+    return isWaiting || whole.length < visible.length;
   }
 
   /** The next position. A stale window may lack messages between those that it has. @param {string} position */

@@ -5,6 +5,7 @@ import { useEffect, useErrorBoundary, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { lazy } from "../../lib/lazy.js";
 import { showClock, showWhole } from "../../lib/time.js";
+import { statusesIn } from "../../store/agents.js";
 import { cluster } from "../../store/connection.js";
 import { hasUnsavedEdit } from "../../store/edits.js";
 import { isSaved, reminderOf } from "../../store/later.js";
@@ -12,13 +13,15 @@ import { mentionsMe } from "../../store/mentions.js";
 import { message as messageOf } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { me } from "../../store/session.js";
+import { isGrowing } from "../../store/streams.js";
+import { agentViews } from "../agents/entrance.js";
 import { callViews } from "../call/entrance.js";
 import { Cards, Embeds, gistOf, hasCards, shownText } from "../cards/content.js";
 import { focusComposer } from "../composer/composer.js";
 import { Editor } from "../composer/editor.js";
 import { Attachments } from "../files/attachments.js";
 import { Line, spokenText, Text } from "../text/text.js";
-import { authorOf, Clock, MessageAvatar, MessageHead } from "./author.js";
+import { authorOf, Clock, MessageAvatar, MessageHead, viaOf } from "./author.js";
 import { Under } from "./under.js";
 import { counted } from "./words.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -81,8 +84,13 @@ function labelOf(message) {
   const reactions = message.reactions.reduce((sum, { count }) => sum + count, 0);
   return [
     authorOf(message),
+    viaOf(message) && `via Assistant ${message.via}`,
     showClock(message.posted_at),
-    message.deleted_at ? "deleted" : spokenText(gistOf(message).slice(0, 10 * LABEL_MAX)).slice(0, LABEL_MAX),
+    message.deleted_at
+      ? "deleted"
+      : isGrowing(message)
+      ? "still writing"
+      : spokenText(gistOf(message).slice(0, 10 * LABEL_MAX)).slice(0, LABEL_MAX),
     reactions && counted(reactions, "reaction"),
     message.reply_count && counted(message.reply_count, "reply", "replies"),
   ].filter(Boolean).join(", ");
@@ -101,12 +109,21 @@ function content(message, editor, isLastOwn) {
   const views = message.call && !editor && callViews();
   if (views && message.call) return h(views.Card, { message, call: message.call });
   const [text, after] = [shownText(message), notesOf(message, isLastOwn)];
-  const words = editor || (hasCards(message) ? h(Cards, { message, after }) : text && h(Text, { text, after }));
+  const agent = message.stream && message.stream.state !== "finished" && agentViews();
+  const plain = isGrowing(message)
+    ? h(Text, {
+      text: text === "…" ? "\u200b" : text.trimEnd(),
+      after: h("span", { class: "growing" }),
+      isGrowing: true,
+    })
+    : text && h(Text, { text, after });
+  const words = editor || (hasCards(message) ? h(Cards, { message, after }) : plain);
   return [
     words,
     message.files?.length ? h(Attachments, { files: message.files }) : null,
     h(Embeds, { message }),
     !words && after && h("div", { class: "notes" }, after),
+    agent && h(agent.StreamLine, { message }),
   ];
 }
 
@@ -142,6 +159,7 @@ function body(message, { reader, isContinued, isLastOwn, isEdited }) {
     content(message, isEdited && h(Editor, { message, onClose }), isLastOwn),
     !isEdited && !message.deleted_at && hasUnsavedEdit(message.id) && unsavedNote(message, reader),
     h(Under, { message, isInThread }),
+    !isInThread && statusesIn(message.id).length > 0 && agentViews()?.statusLines(message.id),
   );
 }
 
@@ -188,6 +206,8 @@ export const MessageRow = memo((/** @type {Props} */ props) => {
       "data-testid": "message",
       "data-id": id,
       "data-state": message.deleted_at ? "deleted" : "stored",
+      "data-stream": message.stream?.state,
+      "aria-busy": isGrowing(message) || null,
       "data-copies": message.copies,
       "data-starred": message.starred_by.includes(me()),
       onPointerEnter: meet,

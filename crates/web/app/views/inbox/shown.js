@@ -5,7 +5,7 @@ import { isSameDay, showDay } from "../../lib/time.js";
 import { message } from "../../store/messages.js";
 import { me } from "../../store/session.js";
 import { gistOf } from "../cards/content.js";
-import { authorOf, MessageAvatar, MessageHead } from "../conversation/author.js";
+import { authorOf, MessageAvatar, MessageHead, viaMark } from "../conversation/author.js";
 import { Attachments } from "../files/attachments.js";
 import { content } from "../search/hits.js";
 import { Line } from "../text/text.js";
@@ -16,13 +16,14 @@ const CONTINUED_MS = 300_000;
 /** @param {string} text */
 export const firstWords = (text) => h(Line, { text: text.slice(0, 300), inert: true });
 
-/** @param {string} handle @param {string} name @param {string} text */
-export const oneLine = (handle, name, text) =>
+/** @param {string} handle @param {string} name @param {string} text @param {import("../../lib/dom.js").Child} [mark] */
+export const oneLine = (handle, name, text, mark) =>
   h(
     "p",
     { class: "context" },
     h(Avatar, { handle, size: "xs" }),
     h("b", null, h("bdi", null, name)),
+    mark,
     h("span", { class: "cut" }, firstWords(text)),
   );
 
@@ -30,7 +31,7 @@ export const oneLine = (handle, name, text) =>
 export function OneLine({ id }) {
   const found = message(id);
   return found && !found.deleted_at &&
-    oneLine(found.user, found.user === me() ? "You" : authorOf(found), gistOf(found));
+    oneLine(found.user, found.user === me() ? "You" : authorOf(found), gistOf(found), viaMark(found));
 }
 
 /** `isDated` is for a screen without headings for its days. @param {{ id: string, previous?: string, isDated?: boolean }} props */
@@ -38,7 +39,7 @@ function Shown({ id, previous, isDated }) {
   const [found, before] = [message(id), previous ? message(previous) : null];
   if (!found) return null;
   const { user, posted_at: at } = found;
-  const isContinued = before?.user === user && authorOf(before) === authorOf(found) &&
+  const isContinued = before?.user === user && authorOf(before) === authorOf(found) && !before.via && !found.via &&
     Date.parse(at) - Date.parse(before.posted_at) < CONTINUED_MS;
   const day = isDated && !isSameDay(at, Date.now()) ? h("time", { datetime: at }, showDay(at)) : undefined;
   return h(

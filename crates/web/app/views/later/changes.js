@@ -5,7 +5,7 @@ import { h } from "../../lib/dom.js";
 import { useEffect, useRef, useState } from "../../lib/hooks.js";
 import { loadScheduled } from "../../store/later.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
-import { escape, typed } from "../../text/escape.js";
+import { editable, escape } from "../../text/escape.js";
 import { lengthProblem, TextField } from "../composer/field.js";
 import { Formats } from "../composer/formats.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
@@ -41,7 +41,7 @@ export async function askToDelete(id) {
 
 /** @param {{ scheduled: Edited, close: () => void }} props */
 function Edit({ scheduled: { id, text: stored, channel }, close }) {
-  const first = typed(stored);
+  const first = editable(stored);
   const [value, setValue] = useState(first);
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
   // A layout effect would come before the dialog opens.

@@ -6,7 +6,7 @@ import { later, scheduled } from "../../store/later.js";
 import { message } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { gistOf } from "../cards/content.js";
-import { authorOf, MessageAvatar } from "../conversation/author.js";
+import { authorOf, MessageAvatar, viaOf } from "../conversation/author.js";
 import { doneAction, finish, remindActions, setAllSaved } from "../inbox/actions.js";
 import { actionButton } from "../inbox/card.js";
 import { Empty } from "../ui/screen.js";
@@ -35,7 +35,12 @@ function OfMessage({ id, at }) {
   }
   const group = { ids: [id], channel: found.channel };
   const place = h("bdi", null, labelOf(found.channel));
-  const about = [time, " · ", isDirect(found.channel) ? "With " : [h("bdi", null, authorOf(found)), " in "], place];
+  const about = [
+    time,
+    " · ",
+    isDirect(found.channel) ? "With " : [h("bdi", null, authorOf(found)), viaOf(found) && " via Assistant", " in "],
+    place,
+  ];
   const text = found.deleted_at ? "This message was deleted" : gistOf(found);
   return h(
     Entry,

@@ -33,9 +33,9 @@ export const Announcer = memo(() => {
     };
     const ends = [
       lastEphemeral.subscribe(() => hear(lastEphemeral.peek())),
-      onEvent(({ type, message }) => {
+      onEvent(({ type, message, isArrival }) => {
         if (type === "message_deleted") unheard = unheard.filter(({ id }) => id !== message?.id);
-        if (type === "message_posted") hear(message);
+        if (isArrival) hear(message);
       }),
     ];
     return () => ends.forEach((end) => end());

@@ -11,7 +11,7 @@ import { Announcer } from "./announcer.js";
 import { allNew, isSidebarOpen, newText, openSidebar } from "./back.js";
 import { ConnectionBar } from "./connection.js";
 import { Home, Visit } from "./home.js";
-import { Invitation, JoinTeam, screenOf, SignIn, Unsubscribe } from "./routes.js";
+import { Consent, Invitation, JoinTeam, screenOf, SignIn, Unsubscribe } from "./routes.js";
 import { otherScreens } from "./rows.js";
 import { Sidebar } from "./sidebar.js";
 import { UnsentBar } from "./unsent.js";
@@ -93,5 +93,6 @@ export function App() {
   if (screen === "invite" && (hash || !me())) return h(Invitation, { route: route.value });
   if (screen === "join" && !me()) return h(JoinTeam, { route: route.value });
   if (screen === "unsubscribe") return h(Unsubscribe, { route: route.value });
+  if (screen === "oauth" && me()) return h(Consent, { route: route.value });
   return me() ? h(Frame) : h(SignIn, { route: route.value });
 }

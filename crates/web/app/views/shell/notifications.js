@@ -49,10 +49,10 @@ function isForUser(message, event) {
   return thread && threads.get(thread);
 }
 
-/** @param {Message} message */
-function isSeen(message) {
+/** No read position covers a mention that came after the post. @param {Message} message @param {boolean | null} [isLate] */
+function isSeen(message, isLate) {
   const { channel, id, thread } = message;
-  if (isInChannel(message) && readUpTo(channel) >= id) return true;
+  if (!isLate && isInChannel(message) && readUpTo(channel) >= id) return true;
   if (openChannel() !== channel || !isWatching() || isSidebarOpen.value) return false;
   // In a narrow window, a thread takes the place of its channel.
   const isChannelShown = Boolean(document.querySelector(".feed")?.clientHeight);
@@ -99,19 +99,20 @@ async function hearItem(at) {
   }
 }
 
-/** @param {Event} event */
+/** @param {import("../../store/events.js").Heard} event */
 async function hear(event) {
-  const { type, at, message } = event;
+  const { type, at, message, isArrival } = event;
   if (type === "inbox_item") return isOn() && !isQuiet(session.value) && hearItem(at);
-  const isEdit = type === "message_edited";
-  if (!message || !(isEdit || type === "message_posted")) return;
+  const isEdit = type === "message_edited" && !isArrival;
+  if (!message || !(isEdit || isArrival)) return;
+  const isLater = type === "message_edited";
   if (threads.size > THREADS_MAX) threads.clear();
   if (message.user === me()) return void (message.thread && threads.set(message.thread, Promise.resolve(true)));
-  if (Date.now() - Date.parse(isEdit ? at : message.posted_at) > OLD_MS || !isOn() || isQuiet(session.value)) return;
+  if (Date.now() - Date.parse(isLater ? at : message.posted_at) > OLD_MS || !isOn() || isQuiet(session.value)) return;
   const item = () => newItems.value.find((one) => one.id === message.id);
   if (isEdit && (!summary.value || item())) return;
-  if (!await isForUser(message, event) || (isEdit ? !item()?.edited : isSeen(message))) return;
-  if (isUserActive() || isForAway(message, item())) await show(message, isEdit ? idAt(at) : message.id);
+  if (!await isForUser(message, event) || (isEdit ? !item()?.edited : isSeen(message, item()?.edited))) return;
+  if (isUserActive() || isForAway(message, item())) await show(message, isLater ? idAt(at) : message.id);
 }
 
 /** The id of an event at this time. @param {string} at */

@@ -35,6 +35,10 @@ export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ Sig
 export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
 export const JoinTeam = onDemand(() => import("../account/join.js").then(({ JoinTeam }) => JoinTeam));
 export const Unsubscribe = onDemand(() => import("../account/unsubscribe.js").then(({ Unsubscribe }) => Unsubscribe));
+export const Consent = withSheets(
+  ["assistants"],
+  () => import("../assistants/consent.js").then(({ Consent }) => Consent),
+);
 const Admin = withSheets(["admin"], () => import("../admin/index.js").then(({ Admin }) => Admin));
 
 /** @type {Record<string, Screen>} */

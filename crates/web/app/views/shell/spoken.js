@@ -1,17 +1,19 @@
 // A message in plain words, for notifications and screen readers.
 
 import { nameOf } from "../../store/people.js";
+import { viaOf } from "../conversation/author.js";
 import { spokenText } from "../text/text.js";
 /** @import { Message } from "../../api/types.js" */
 
-/** @typedef {Pick<Message, "id" | "channel" | "user" | "text"> & Partial<Pick<Message, "extras" | "files">>} Said */
+/** @typedef {Pick<Message, "id" | "channel" | "user" | "text"> & Partial<Pick<Message, "extras" | "files" | "via">>} Said */
 
 const TEXT_MAX = 300;
 
 /** A program can choose any name, so its account stands beside it. @param {Said} message */
-export function senderOf({ user, extras }) {
+export function senderOf({ user, extras, via }) {
   const alias = typeof extras?.username === "string" ? extras.username.trim().slice(0, 80) : "";
-  return alias && alias !== user ? `${alias} (${nameOf(user)})` : nameOf(user);
+  const name = nameOf(user) + (viaOf({ user, via }) ? ` via ${via}` : "");
+  return alias && alias !== user ? `${alias} (${name})` : name;
 }
 
 /** @param {Said} message */

@@ -4,11 +4,14 @@
 /** @import { Block } from "../../text/parts.js" */
 /** @import { Options } from "./spans.js" */
 import { h } from "../../lib/dom.js";
+import { lazy } from "../../lib/lazy.js";
 import { CodeBlock } from "./code.js";
 import { LINES_MAX, linesOf, slices } from "./portions.js";
 import { drawSpans } from "./spans.js";
 
 const DEPTH_MAX = 5;
+
+export const tables = lazy(() => import("./table.js"), "views/text/table.css");
 
 /**
  * Splits the blocks wherever `isSame` is false for the first of a run and a later one.
@@ -25,6 +28,9 @@ function runs(blocks, isSame) {
   }
   return all;
 }
+
+/** @param {Block} first @param {Block} next */
+const isOneElement = (first, next) => first.kind === next.kind && first.kind !== "code" && first.table === next.table;
 
 /**
  * An item with more indent than the one before belongs to it.
@@ -71,14 +77,15 @@ export function foldedCode(portion, block) {
 export function drawBlocks(portion, options) {
   /** @param {Block[]} run */
   const draw = (run) => {
-    const [{ kind, label, spans }] = run;
+    const [{ kind, label, spans, table }] = run;
+    if (table) return tables()?.drawTable(table, run, options);
     if (kind !== "code") return kind === "item" ? lists(run, options, 1) : paragraph(run, options);
     const code = spans[0].text;
     const shown = options.isFolded ? foldedCode(portion, run[0]) : code;
     return h(CodeBlock, { code, shown, language: label, words: options.words, inert: options.inert });
   };
   return runs(portion, (first, next) => first.quoted === next.quoted).map((part) => {
-    const content = runs(part, (first, next) => first.kind === next.kind && first.kind !== "code").map(draw);
+    const content = runs(part, isOneElement).map(draw);
     return part[0].quoted ? h("blockquote", { dir: "auto" }, content) : content;
   });
 }

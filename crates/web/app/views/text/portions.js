@@ -63,12 +63,13 @@ function shareOf(spans) {
 
 /**
  * The blocks, with each line broken that exceeds a portion. Code stays whole, because its view has slices.
+ * A row of a table has its own limit.
  * @param {Block[]} blocks
  * @returns {Generator<Block>}
  */
 function* broken(blocks) {
   for (const block of blocks) {
-    if (block.kind === "code" || !block.spans.length) {
+    if (block.kind === "code" || block.table || !block.spans.length) {
       yield block;
       continue;
     }

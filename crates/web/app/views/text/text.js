@@ -8,9 +8,9 @@ import { h, memo } from "../../lib/dom.js";
 import { useErrorBoundary, useMemo, useState } from "../../lib/hooks.js";
 import { meansMe } from "../../store/groups.js";
 import { partsOf } from "../../text/parse.js";
-import { span } from "../../text/parts.js";
+import { isDelimiter, span } from "../../text/parts.js";
 import { markerOf } from "../../text/plain.js";
-import { drawBlocks, foldedCode } from "./blocks.js";
+import { drawBlocks, foldedCode, tables } from "./blocks.js";
 import { useGrowing } from "./growing.js";
 import { LINES_MAX, linesOf, portionsOf } from "./portions.js";
 import { drawSpans, shownOf } from "./spans.js";
@@ -44,9 +44,9 @@ function OrPlain({ text, children }) {
   return error ? h("span", { class: "lines" }, text) : children;
 }
 
-/** @param {string} text */
-function layout(text) {
-  const blocks = partsOf(text);
+/** @param {Block[]} parts @param {ReturnType<typeof tables> | false} code */
+function layout(parts, code) {
+  const blocks = code ? code.withTables(parts) : parts;
   const portions = portionsOf(blocks, 2);
   const last = portions[0].at(-1);
   const isLong = portions.length > 1 || (last?.kind === "code" && foldedCode(portions[0], last) !== last.spans[0].text);
@@ -59,11 +59,14 @@ const mentionsMe = (blocks) =>
 
 /**
  * A message's text. A long one is folded. `after` stands at the end of the last line, and is no part of the text.
- * @param {{ text: string, after?: Child, testid?: string | null } & Options} props
+ * A text that has grown before the user's eyes stays unfolded, and keeps its elements from piece to piece.
+ * @param {{ text: string, after?: Child, testid?: string | null, isGrowing?: boolean } & Options} props
  */
-export function Text({ text, after, testid = "text", words, inert }) {
-  const { blocks, first, isLong, lines } = useMemo(() => layout(text), [text]);
-  const [isOpen, setOpen] = useState(false);
+export function Text({ text, after, testid = "text", isGrowing = false, words, inert }) {
+  const parts = useMemo(() => partsOf(text), [text]);
+  const code = parts.some(isDelimiter) && tables();
+  const { blocks, first, isLong, lines } = useMemo(() => layout(parts, code), [parts, code]);
+  const [isOpen, setOpen] = useState(isGrowing);
   const isFolded = isLong && !isOpen;
   const portions = useMemo(() => isOpen ? portionsOf(blocks) : [first], [first, isOpen]);
   const shown = portions.slice(0, useGrowing(portions.length));
@@ -78,11 +81,11 @@ export function Text({ text, after, testid = "text", words, inert }) {
       { class: isLong ? "parts long" : "parts", "data-testid": testid },
       h(
         OrPlain,
-        { key: text, text },
+        { key: isGrowing ? "" : text, text },
         shown.map((blocks, place) => h(Portion, { blocks, isLater: place > 0, isFolded, words, inert })),
       ),
     ),
-    isLong &&
+    isLong && !isGrowing &&
       h(
         "div",
         null,
@@ -93,6 +96,9 @@ export function Text({ text, after, testid = "text", words, inert }) {
   );
 }
 
+/** @param {string} text */
+const beginningOf = (text) => portionsOf(partsOf(text).filter((block) => !isDelimiter(block)), 1);
+
 /** @param {{ spans: Span[] } & Options} props */
 const Spans = ({ spans, ...options }) => drawSpans(spans, options);
 
@@ -101,7 +107,7 @@ const Spans = ({ spans, ...options }) => drawSpans(spans, options);
  * @param {{ text: string } & Options} props
  */
 export function Line({ text, ...options }) {
-  const [blocks] = useMemo(() => portionsOf(partsOf(text), 1), [text]);
+  const [blocks] = useMemo(() => beginningOf(text), [text]);
   const spans = blocks.flatMap((block, place) => [
     span("text", (place ? " " : "") + markerOf(block)),
     ...block.kind === "code" ? [span("code", foldedCode(blocks, block))] : block.spans,
@@ -118,6 +124,6 @@ export function Line({ text, ...options }) {
  * @param {string} text
  */
 export function spokenText(text) {
-  const [blocks] = portionsOf(partsOf(text), 1);
+  const [blocks] = beginningOf(text);
   return blocks.map((block) => markerOf(block) + block.spans.map(shownOf).join("")).join("\n");
 }

@@ -1,0 +1,5 @@
+// Loads the views of streamed answers and of agents' statuses on demand.
+
+import { lazy } from "../../lib/lazy.js";
+
+export const agentViews = lazy(() => import("./views.js"), "views/agents/agents.css");

@@ -1,0 +1,106 @@
+// The fields that say what an assistant may do, where, and for how long. The consent screen and the settings share them.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { showDate } from "../../lib/time.js";
+import { counted } from "../conversation/words.js";
+import { Field } from "../ui/form.js";
+import { ConversationPicker } from "./picker.js";
+import { DAY_MS, dayOf, DAYS_MAX, endOf } from "./terms.js";
+/** @import { Child } from "../../lib/dom.js" */
+/** @import { Choice } from "./terms.js" */
+
+const DAYS = [1, 30, 90];
+
+export const assistantAvatar = () => h("span", { class: "avatar app-icon", "aria-hidden": true }, icon("assistant"));
+
+/** @param {string} legend @param {...Child} children */
+const group = (legend, ...children) => h("fieldset", null, h("legend", { class: "label" }, legend), children);
+
+/** @param {{ name: string, value: string, checked: boolean, onChange: () => void }} input @param {string} text @param {string} hint */
+const option = (input, text, hint) =>
+  h(
+    "label",
+    { class: "option choice" },
+    h("input", { type: "radio", ...input }),
+    h("span", { class: "grow" }, h("b", null, text), h("span", { class: "meta" }, hint)),
+  );
+
+/** @param {Choice} choice @param {(fields: Partial<Choice>) => void} set */
+function duration(choice, set) {
+  const chip = (/** @type {number | null} */ days, /** @type {Child} */ content) => {
+    const onClick = () => set({ days, date: choice.date || dayOf(endOf(choice) || Date.now()) });
+    return h("button", { type: "button", class: "chip", "aria-pressed": choice.days === days, onClick }, content);
+  };
+  const date = {
+    label: "Last day",
+    name: "ends_at",
+    type: "date",
+    value: choice.date,
+    min: dayOf(Date.now()),
+    max: dayOf(Date.now() + DAYS_MAX * DAY_MS),
+    required: true,
+    onInput: (/** @type {any} */ event) => set({ date: event.target.value }),
+  };
+  const chips = DAYS.map((days) => chip(days, [choice.days === days && icon("check"), counted(days, "day")]));
+  return [
+    h("div", { class: "chips" }, chips, chip(null, [icon("date"), "Choose a date"])),
+    !choice.days && h(Field, date),
+  ];
+}
+
+/** @param {string} name @param {Choice} choice */
+function summary(name, choice) {
+  const { write, isAll, channels } = choice;
+  const where = isAll ? "all your conversations" : counted(channels.length, "conversation");
+  const until = endOf(choice) ? ` until ${showDate(endOf(choice))}` : "";
+  return h(
+    "p",
+    { class: "offer", "data-testid": "terms-summary" },
+    h("b", null, h("bdi", null, name), ` may ${write ? "read and write in" : "read"} ${where}${until}`),
+    `It cannot ${write ? "change your settings" : "write, change your settings,"} or use Admin. `,
+    "You can end this at any time in Settings.",
+  );
+}
+
+/** Enter in a field must not give the access. @param {KeyboardEvent} event */
+const onKeyDown = (event) =>
+  event.key === "Enter" && event.target instanceof HTMLInputElement && event.preventDefault();
+
+/** @param {{ name: string, choice: Choice, onChange: (choice: Choice) => void }} props */
+export function TermsFields({ name, choice, onChange }) {
+  const set = (/** @type {Partial<Choice>} */ fields) => onChange({ ...choice, ...fields });
+  const may = (/** @type {boolean} */ write) => ({
+    name: "may",
+    value: write ? "write" : "read",
+    checked: choice.write === write,
+    onChange: () => set({ write }),
+  });
+  const where = (/** @type {boolean} */ isAll) => ({
+    name: "where",
+    value: isAll ? "all" : "chosen",
+    checked: choice.isAll === isAll,
+    onChange: () => set({ isAll }),
+  });
+  return h(
+    "div",
+    { class: "terms", onKeyDown },
+    group(
+      "What it may do",
+      h("div", { class: "options" }, [
+        option(may(false), "Only read", "Messages, files and search"),
+        option(may(true), "Read and write", "As you, marked “via Assistant”"),
+      ]),
+    ),
+    group(
+      "Where",
+      h("div", { class: "options" }, [
+        option(where(false), "Chosen conversations", "No others are visible to it"),
+        option(where(true), "All my conversations", "Also private and direct ones"),
+      ]),
+      !choice.isAll && h(ConversationPicker, { chosen: choice.channels, onChange: (channels) => set({ channels }) }),
+    ),
+    group("For how long", duration(choice, set)),
+    summary(name, choice),
+  );
+}

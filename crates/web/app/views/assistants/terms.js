@@ -1,0 +1,50 @@
+// What a person allows an assistant: the state of the form, and the terms that the server gets.
+
+/** @import { Assistant, AssistantTerms } from "../../api/types.js" */
+
+/**
+ * Without `days`, the access ends with the day `date`. `kept` is an earlier end, which holds while its day is chosen.
+ * @typedef {{ write: boolean, isAll: boolean, channels: string[], days: number | null, date: string, kept?: string }} Choice
+ */
+
+export const DAY_MS = 86_400_000;
+export const CHANNELS_MAX = 50;
+export const DAYS_MAX = 365;
+
+/** The local day, as a date field has it. @param {number | string} at */
+export function dayOf(at) {
+  const date = new Date(at);
+  return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
+}
+
+/** @type {Choice} */
+export const FIRST_CHOICE = { write: false, isAll: true, channels: [], days: 30, date: "" };
+
+/** @param {Assistant} assistant @returns {Choice} */
+export const choiceOf = ({ write, channels, ends_at }) => ({
+  write,
+  isAll: !channels,
+  channels: channels ?? [],
+  days: null,
+  date: dayOf(ends_at),
+  kept: ends_at,
+});
+
+/** It is NaN without a date. @param {Choice} choice */
+export function endOf({ days, date, kept }, now = Date.now()) {
+  if (days) return now + days * DAY_MS;
+  return Date.parse(kept && dayOf(kept) === date ? kept : `${date}T23:59:59`);
+}
+
+/** It throws a sentence for the person if the choice is incomplete. @param {Choice} choice @returns {AssistantTerms} */
+export function termsOf(choice, now = Date.now()) {
+  const { write, isAll, channels } = choice;
+  const end = endOf(choice, now);
+  if (!isAll && !channels.length) throw new Error("Choose at least one conversation.");
+  if (!isAll && channels.length > CHANNELS_MAX) throw new Error(`Choose at most ${CHANNELS_MAX} conversations.`);
+  if (!(end > now && end <= now + (DAYS_MAX + 1.5) * DAY_MS)) throw new Error("Choose a date within the next year.");
+  return { write, channels: isAll ? null : channels, ends_at: new Date(end).toISOString() };
+}
+
+/** @param {string} policy "off", "all", or hosts with commas between them @param {string} host */
+export const allows = (policy, host) => policy === "all" || (policy !== "off" && policy.split(", ").includes(host));
