@@ -229,7 +229,7 @@ fn keep_certificate(folder: Option<&Folder>, pem: &str) {
 
 /// The routes of our own API, and of Slack's.
 pub fn routes() -> Vec<Route> {
-    lockstep_api::v1::routes().into_iter().chain(lockstep_slack::routes()).collect()
+    lockstep_api::v1::routes().into_iter().chain(lockstep_slack::routes()).chain(lockstep_mcp::routes()).collect()
 }
 
 /// Mounts the APIs and the web page, without mail.

@@ -64,6 +64,10 @@ pub struct ClientApi {
     pub watched: Watched,
     /// For joining calls, and for rings.
     pub call_quotas: Quotas<UserName>,
+    /// For the registrations of assistants, by the client's address.
+    pub registration_quotas: Quotas<Option<IpNet>>,
+    /// For the requests of assistants, each of which may fetch a document.
+    pub consent_quotas: Quotas<UserName>,
     /// For adding and testing devices.
     pub device_quotas: Quotas<UserName>,
     /// For the steps of single sign-on, by the client's address.
@@ -118,6 +122,8 @@ impl ClientApi {
             media: Media::default(),
             outgoing,
             call_quotas: Quotas::new(table::CALLS),
+            registration_quotas: Quotas::new(table::REGISTRATIONS),
+            consent_quotas: Quotas::new(table::CONSENTS),
             device_quotas: Quotas::new(table::DEVICES),
             watched: Watched::default(),
             sign_on_quotas: Quotas::new(table::SIGN_ONS),

@@ -101,8 +101,17 @@ impl Subject {
 
     /// Whether [`Self::as_of`] hides the text.
     pub fn hides_text(&self, event: &Event) -> bool {
-        let is_later_edit = |note: &Note| matches!(note, Note::EditedAt(at) if *at > event.at);
-        matches!(self, Self::Message(message, notes) if message.channel.is_private() && notes.iter().any(is_later_edit))
+        let Self::Message(message, notes) = self else { return false };
+        message.channel.is_private() && notes::text_changed_at(notes) > Some(event.at)
+    }
+
+    /// Whether the event brings a whole new message. A streamed message arrives with its end, and not with its post.
+    pub fn arrives_with(&self, event: &Event) -> bool {
+        let Self::Message(_, notes) = self else { return false };
+        match event.change {
+            Change::MessagePosted { .. } => notes::growing(notes).is_none() && notes::stream_end(notes).is_none(),
+            _ => matches!(event.change, Change::MessageFinished { .. }),
+        }
     }
 
     /// In a private conversation, hides the content that came after `event`, because a former member can still get
@@ -122,8 +131,10 @@ impl Subject {
             }
             message.starred_by.clear();
             for note in notes.iter_mut() {
-                if let Note::Call(call) = note {
-                    call.hide_after(event.at);
+                match note {
+                    Note::Call(call) => call.hide_after(event.at),
+                    Note::Growing(growing) if hides_text => growing.status = None,
+                    _ => {}
                 }
             }
             notes.retain(|note| !matches!(note, Note::Reactions(_) | Note::HasReactions | Note::Replies { .. }));
@@ -142,8 +153,11 @@ fn message_bytes(message: &Message, notes: &[Note]) -> usize {
 /// The key of a mentioned group stands for its members. With `only`, it looks up that user alone.
 pub fn concerned(kv: &dyn ReadKv, event: &Event, only: Option<&UserName>) -> Result<Vec<UserName>> {
     let (store, channel, mut users) = (Overlay::new(kv), event.change.channel(), Vec::new());
-    if let (Some(id), Change::MessagePosted { .. } | Change::MessageEdited { .. } | Change::MessageDeleted { .. }) =
-        (event.message(), &event.change)
+    if let Change::MessagePosted { .. }
+    | Change::MessageEdited { .. }
+    | Change::MessageDeleted { .. }
+    | Change::MessageFinished { .. } = event.change
+        && let Some(id) = event.message()
     {
         users.extend(inbox::mentions::named_by(&store, (channel, id))?.into_iter().flatten());
         match only {
@@ -185,7 +199,8 @@ impl<'k> Subjects<'k> {
         Self { kv, ahead: BTreeMap::new(), read_bytes: 0 }
     }
 
-    /// The event must come from this table. Returns `None` if its message has expired.
+    /// The event must come from this table. Returns `None` if its message has expired, or if a later piece of a
+    /// streamed message has replaced it.
     pub fn read(&mut self, event: &Event) -> Result<Option<Subject>> {
         Ok(self.read_now(event)?.map(|subject| subject.as_of(event)))
     }
@@ -195,8 +210,15 @@ impl<'k> Subjects<'k> {
         let missing = |key: &[u8]| damaged(key, "an event needs this missing record");
         Ok(Some(match &event.change {
             Change::MessagePosted { channel, .. } => return self.posted(channel, event.at),
+            Change::MessageGrown { channel, id }
+                if notes::text_changed_at(&notes::of(&store, channel, *id)?) != Some(event.at) =>
+            {
+                return Ok(None);
+            }
             Change::MessageStarred { id, .. }
             | Change::MessageUnstarred { id, .. }
+            | Change::MessageGrown { id, .. }
+            | Change::MessageFinished { id, .. }
             | Change::MessageEdited { id, .. }
             | Change::MessageDeleted { id, .. }
             | Change::MessageReacted { id, .. }

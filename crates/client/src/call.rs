@@ -57,12 +57,12 @@ pub struct Page {
 }
 
 impl<T> Call<T> {
-    fn new(method: &'static str, path: String) -> Self {
+    pub(crate) fn new(method: &'static str, path: String) -> Self {
         Self { method, path, body: None, key: None, answer: PhantomData }
     }
 
     /// Adds a query parameter, if it has a value.
-    fn with(mut self, name: &str, value: Option<impl ToString>) -> Self {
+    pub(crate) fn with(mut self, name: &str, value: Option<impl ToString>) -> Self {
         if let Some(value) = value {
             let mark = if self.path.contains('?') { '&' } else { '?' };
             self.path.push_str(&format!("{mark}{name}={}", escaped(&value.to_string())));
@@ -70,7 +70,7 @@ impl<T> Call<T> {
         self
     }
 
-    fn with_body(self, body: &impl Serialize) -> Self {
+    pub(crate) fn with_body(self, body: &impl Serialize) -> Self {
         Self { body: Some(Body::Json(json!(body).to_string())), ..self }
     }
 

@@ -19,6 +19,7 @@
 //!
 //! It runs on tokio.
 
+mod agent;
 pub mod call;
 mod client;
 pub mod connection;
@@ -32,6 +33,7 @@ mod response;
 pub mod stream;
 mod tries;
 
+pub use agent::{Answered, Item};
 pub use call::{Call, Page, PostOptions};
 pub use client::Client;
 pub use error::{Error, Problem};

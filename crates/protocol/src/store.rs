@@ -161,7 +161,7 @@ fn validate_one(
 ) -> Result<Verdict> {
     let Operation { owner, action, proof } = operation;
     // The permission is checked first, also for a repeated request.
-    if let Err(refusal) = Failure::separate_fatal(authorizer.check((&owner.user, *proof), action.right()))? {
+    if let Err(refusal) = Failure::separate_fatal(authorizer.check_action((&owner.user, *proof), action))? {
         // The first request may have revoked its own token. A retry must still learn that it succeeded.
         return Ok(match answers::known(store, operation)? {
             Some(known @ Verdict::Known(Outcome::Done(_), _)) if action.may_revoke_own_token() => known,

@@ -13,7 +13,8 @@ use lockstep_api::call::{Rights, Route, Spec};
 use lockstep_api::error::ApiError;
 
 /// Frameworks choose their protocol by this list. The token's own scope decides what it may do.
-const SCOPES: &str = "app_mentions:read,channels:history,channels:join,channels:manage,channels:read,chat:write,\
+const SCOPES: &str = "app_mentions:read,assistant:write,\
+    channels:history,channels:join,channels:manage,channels:read,chat:write,\
     chat:write.customize,chat:write.public,commands,emoji:read,files:read,files:write,groups:history,groups:read,\
     groups:write,im:history,im:read,im:write,mpim:history,mpim:read,mpim:write,pins:read,pins:write,reactions:read,\
     reactions:write,search:read,team:read,usergroups:read,users.profile:read,users:read,users:read.email";

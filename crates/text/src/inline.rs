@@ -1,7 +1,7 @@
 //! Splits one line into spans, in one pass.
 
 use crate::angles::{angle, literal};
-use crate::letters::{ascii_run, first, is_of_word, last, unescaped};
+use crate::letters::{ascii_run, first, is_of_word, last, unescaped, with_signs};
 use crate::links::{bare_link, labelled_link};
 use crate::names::{self, Place};
 use crate::parts::{Span, SpanKind};
@@ -139,7 +139,7 @@ impl Scanner<'_> {
                     Vec::new()
                 }
             };
-            let gap = (range.start > done).then(|| Span::plain(unescaped(&self.line[done..range.start])));
+            let gap = (range.start > done).then(|| Span::plain(unescaped(&with_signs(&self.line[done..range.start]))));
             for mut span in gap.into_iter().chain(own) {
                 span.style.is_bold |= one || two || three;
                 span.style.is_italic |= three || underscore;

@@ -1,5 +1,7 @@
 //! Classes of characters that decide where markup begins and ends.
 
+use std::borrow::Cow;
+
 use icu_properties::CodePointMapData;
 use icu_properties::props::{GeneralCategory, GeneralCategoryGroup};
 
@@ -47,6 +49,18 @@ pub fn behind_any<'t>(text: &'t str, beginnings: &[&str]) -> Option<&'t str> {
         let (head, rest) = text.split_at_checked(beginning.len())?;
         head.eq_ignore_ascii_case(beginning).then_some(rest)
     })
+}
+
+/// The entities for signs that could be markup. Slack has none, so only converted Markdown has them.
+pub const SIGNS: [(&str, &str); 6] =
+    [("&#42;", "*"), ("&#95;", "_"), ("&#126;", "~"), ("&#96;", "`"), ("&#124;", "|"), ("&#64;", "@")];
+
+/// Replaces the `SIGNS`. They do not count in code. It must run before `unescaped`, which may produce one.
+pub fn with_signs(text: &str) -> Cow<'_, str> {
+    if !text.contains("&#") {
+        return text.into();
+    }
+    SIGNS.iter().fold(text.to_owned(), |text, (entity, sign)| text.replace(entity, sign)).into()
 }
 
 /// Replaces Slack's three escapes, once.

@@ -26,6 +26,7 @@ pub use blocks::parse;
 pub use emoji::emoji_of;
 pub use fold::{contains_at_word_start, fold, is_word_edge, without_accents};
 pub use harmless::{harmless, is_unsafe};
+pub use letters::SIGNS;
 pub use parts::{Block, BlockKind, Span, SpanKind, Style};
 pub use plain::{MENTIONED_MAX, Parts, has_markup};
 pub use strict::strict;

@@ -26,7 +26,8 @@ pub fn name(text: &str, Place { before, is_italic, follows_name }: Place) -> Opt
     }
     let is_alphanumeric = |letter: char| letter.is_ascii_alphanumeric();
     let (is_channel, rest) = (text.starts_with('#'), text.strip_prefix(['#', '@', '＠'])?);
-    if is_channel && !rest.starts_with(is_alphanumeric) {
+    // `&#42;` is an entity.
+    if is_channel && (before == '&' || !rest.starts_with(is_alphanumeric)) {
         return None;
     }
     let whole = ascii_run(rest, |byte| is_of_handle(byte) && !(is_channel && byte == b'.'));

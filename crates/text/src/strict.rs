@@ -3,6 +3,7 @@
 use crate::angles::escaped;
 use crate::blocks::next_fence;
 use crate::inline::markup_of;
+use crate::letters::with_signs;
 use crate::parts::{Span, SpanKind};
 
 /// `id_of` gives the id of a mentioned person or channel. Unknown names, code and emphasis stay as they were typed.
@@ -13,12 +14,14 @@ pub fn strict(text: &str, mut id_of: impl FnMut(&Span) -> Option<String>) -> Str
         for line in before.split_inclusive('\n') {
             let mut done = 0;
             for (range, spans) in markup_of(line) {
-                if let Some(inner) = in_angles(&line[range.clone()], &spans, &mut id_of) {
-                    all.extend([&line[done..range.start], "<", &inner, ">"]);
-                    done = range.end;
+                all += &with_signs(&line[done..range.start]);
+                done = range.end;
+                match in_angles(&line[range.clone()], &spans, &mut id_of) {
+                    Some(inner) => all.extend(["<", &inner, ">"]),
+                    None => all += &line[range],
                 }
             }
-            all += &line[done..];
+            all += &with_signs(&line[done..]);
         }
         all += &rest[before.len()..rest.len() - behind.len()];
         rest = behind;

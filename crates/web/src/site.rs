@@ -30,6 +30,8 @@ pub const SCREENS: &[&str] = &[
     "/cluster",
     "/settings",
     "/settings/notifications",
+    "/settings/assistants",
+    "/oauth/authorize",
     "/users",
     "/admin/",
     "/invite",

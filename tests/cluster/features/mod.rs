@@ -1,7 +1,9 @@
 //! The features of the product, through the API and the commands. These tests need only Rust.
 
 mod accounts;
+mod agents;
 mod apps;
+mod assistants;
 mod attributes;
 mod backups;
 mod basic_calls;

@@ -1,10 +1,11 @@
-//! Walks every call, every method of Slack and every stream, for each kind of caller with a limited view.
+//! Walks every call, every method of Slack, every tool and every stream, for each kind of caller with a limited view.
 //!
 //! Each name and text outside a caller's reach has a mark. No answer may show a mark that the request did not send, and
 //! a hidden thing must get the same answer as one that does not exist. A new call or method is walked by itself.
 
 use super::rights::asked;
 use crate::support::accounts::{Person, add_user, closed, operate, operator};
+use crate::support::assistant::{Assistant, Flow, allow, terms, tool_call};
 use crate::support::callers::{CALL_SETTINGS, Dial};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, Plan, SMALL};
@@ -156,7 +157,10 @@ impl World {
                     let request =
                         Request::new(&method, &path).spelt(body.clone()).with("Content-Type", "application/json");
                     let reply = self.cluster.client(0).send(&request.with("Authorization", token)).expect("an answer");
-                    let outcome = format!("{} {} {}", reply.status, reply.json["code"], reply.json["error"]);
+                    let of_tool = Some(&reply.json["result"]).filter(|result| result["isError"] == true);
+                    let of_tool = of_tool.and_then(|result| result["content"][0]["text"].as_str()?.split(':').next());
+                    let outcome =
+                        format!("{} {} {} {of_tool:?}", reply.status, reply.json["code"], reply.json["error"]);
                     (
                         format!("{method} {path} {body}").to_lowercase(),
                         outcome,
@@ -345,4 +349,59 @@ fn reach_no_stream_shows_anything_outside() {
         check(sent);
         sockets.iter_mut().for_each(|socket| check(&mut std::iter::repeat_with(|| socket.next_json())));
     }
+}
+
+/// The arguments that a tool's schema asks for. With `is_full`, also the optional ones that name a thing.
+fn arguments(schema: &Value, things: &Things, at: &str, is_full: bool) -> Value {
+    let mut all = json!({});
+    for name in schema["properties"].as_object().expect("properties").keys() {
+        let is_required = schema["required"].as_array().is_some_and(|all| all.contains(&json!(name)));
+        all[name] = match name.as_str() {
+            "limit" | "cursor" | "key" | "time_zone" | "reason" | "last_seen_id" | "after_id" => continue,
+            _ if !is_required && !is_full => continue,
+            // With a thread or an item, the channel is one that the caller sees.
+            "channel" if is_full && schema["properties"]["thread_id"].is_object() => json!("shared"),
+            "channel" => json!(things.channel),
+            "message_id" | "thread_id" | "answers_item" => json!(things.message),
+            "message_ids" => json!([things.message]),
+            "file_id" => json!(things.file),
+            "handle" => json!(things.user),
+            "query" if is_required && is_full => json!(format!("word in:{}", things.channel)),
+            "query" if is_full => json!("mark"),
+            "query" | "text" | "emoji" => json!("word"),
+            "at" => json!(at),
+            other => panic!("give the argument {other} a value here"),
+        };
+    }
+    all
+}
+
+#[test]
+fn no_tool_shows_anything_outside_the_reach() {
+    let mut world = World::new();
+    let admin = Person(&world.cluster, &world.admin);
+    allow(&admin, "all");
+    // The owner of all hidden things has them in the inbox, and gives an assistant only another channel.
+    admin.posts(&world.public.channel, &json!({ "text": format!("word {PUBLIC} @{}", world.public.user) }));
+    let connect =
+        |bearer, channels| Flow::register(Person(&world.cluster, bearer)).connect(&terms(true, channels)).bearer;
+    let of_owner = connect(&world.owner, json!(["shared"]));
+    let of_guest = connect(&world.callers[0].1, Value::Null);
+    world.callers.push(("assistant", of_owner.clone(), &[PRIVATE, PUBLIC]));
+    world.callers.push(("assistant of a guest", of_guest, &[PRIVATE, PUBLIC, PEOPLE]));
+
+    let assistant = Assistant { cluster: &world.cluster, bearer: of_owner };
+    let tools = assistant.send(0, &json!({ "jsonrpc": "2.0", "id": 1, "method": "tools/list" }), &[]).json;
+    let at = in_seconds(3_600);
+    let mut wrong = Vec::new();
+    for tool in tools["result"]["tools"].as_array().expect("tools") {
+        for is_full in [false, true] {
+            world.walk(&mut wrong, |things| {
+                let call = tool_call(&text(&tool["name"]), &arguments(&tool["inputSchema"], things, &at, is_full));
+                ("POST".into(), "/mcp".into(), call.to_string())
+            });
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert_eq!(assistant.uses("search_messages", json!({ "query": "word" }))["messages"][0]["channel"], "shared");
 }

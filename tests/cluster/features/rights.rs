@@ -49,8 +49,9 @@ fn code(address: SocketAddr, request: &str) -> (u16, String) {
     let mut body = vec![0; length];
     std::io::Read::read_exact(&mut reader, &mut body).expect("a body");
     let json: Value = serde_json::from_slice(&body).unwrap_or_default();
-    // Slack's errors have another form.
-    (status, json["code"].as_str().or(json["error"].as_str()).unwrap_or_default().to_owned())
+    // The errors of Slack and of `/mcp` have other forms.
+    let code = [&json["code"], &json["error"], &json["error"]["data"]["code"]].into_iter().find_map(Value::as_str);
+    (status, code.unwrap_or_default().to_owned())
 }
 
 /// The path and the body of a call, from the examples of its parameters and its body.
@@ -116,9 +117,9 @@ fn judge(wrong: &mut Vec<String>, route: &Route, role: &str, (place, status, cod
     });
     // Such a call is open to members, but not for every object.
     let is_about_object = code == Code::AdminNeeded.name() && route.spec.errors.contains(&Code::AdminNeeded);
-    if lets_in(status, if is_about_object { "" } else { code }) != Some(roles(route.spec.rights).contains(&role))
-        || !is_declared
-    {
+    // `/mcp` takes any token, and each tool needs its own rights.
+    let is_allowed = roles(route.spec.rights).contains(&role) || (route.spec.path, role) == ("/mcp", "post");
+    if lets_in(status, if is_about_object { "" } else { code }) != Some(is_allowed) || !is_declared {
         wrong.push(format!("{place}: {} for {role}: {status} {code}", name(route)));
     }
 }

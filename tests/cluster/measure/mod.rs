@@ -2,6 +2,7 @@
 //!
 //! The benchmarks are ignored by default. They print their figures, and assert none.
 
+mod agents;
 mod bench;
 mod calls;
 mod company;

@@ -1,5 +1,7 @@
 //! Lockstep beside programs of others: bots, mail, sign-on, nginx and systemd. Most tests are ignored by default.
 
+mod agents;
+mod assistants;
 mod buckets;
 mod clients;
 mod directories;

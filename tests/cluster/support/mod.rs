@@ -1,6 +1,7 @@
 //! The fixtures and clients that tests share.
 
 pub mod accounts;
+pub mod assistant;
 pub mod axe;
 pub mod bad_link;
 pub mod basic_calls;

@@ -228,6 +228,14 @@ impl Drop for Program {
     }
 }
 
+/// A program below the environment of `LOCKSTEP_TEST_PYTHON`, where `.ci/full programs` installs it.
+pub fn installed(path: &str) -> Command {
+    let python = std::env::var("LOCKSTEP_TEST_PYTHON").expect("see CONTRIBUTING.md");
+    let mut command = Command::new(Path::new(&python).ancestors().nth(2).expect("an environment").join(path));
+    command.env_clear().env("PYTHONDONTWRITEBYTECODE", "1");
+    command
+}
+
 pub fn script(name: &str) -> String {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients").join(name).to_string_lossy().into_owned()
 }

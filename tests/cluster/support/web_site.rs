@@ -53,12 +53,17 @@ fn serve(mut stream: TcpStream, requests: &Mutex<Vec<String>>) -> Option<()> {
     );
     let huge = [&PICTURE[..6], b"\xff\xff\xff\xff", &PICTURE[10..]].concat();
     let redirect = format!("302 Found\r\nLocation: {query}");
+    let host = head.iter().find_map(|line| line.to_lowercase().strip_prefix("host: ").map(str::to_owned))?;
+    let client = format!(
+        r#"{{"client_id": "http://{host}/client.json", "client_name": "Forge", "redirect_uris": ["http://127.0.0.1/back"]}}"#
+    );
     let (status, body): (&str, &[u8]) = match name {
         "/page" => (html, with_picture.as_bytes()),
         "/picture.gif" => ("200 OK\r\nContent-Type: image/gif", PICTURE),
         "/huge.gif" => ("200 OK\r\nContent-Type: image/gif", &huge),
         "/japanese" => ("200 OK\r\nContent-Type: text/html; charset=Shift_JIS", b"<title>\x93\xfa\x96\x7b</title>"),
         "/markup" => (html, b"<title>&lt;img src=x&gt; *@bob* \x1b\xe2\x80\xae!</title>"),
+        "/client.json" | "/copy.json" => ("200 OK\r\nContent-Type: application/json", client.as_bytes()),
         "/bare" => (html, b"<p>no tags"),
         "/endless" => (html, b"<title>Endless</title>"),
         "/to" => (&redirect, b""),

@@ -23,7 +23,10 @@ use std::sync::Arc;
 pub(crate) const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
 /// The headers of answers that a page may read.
-const EXPOSED: &str = "Lockstep-View, Lockstep-Index, Lockstep-Copies, Lockstep-Ignored, Retry-After, Allow";
+const EXPOSED: &str =
+    "Lockstep-View, Lockstep-Index, Lockstep-Copies, Lockstep-Ignored, Retry-After, Allow, WWW-Authenticate";
+
+const OF_MCP: &str = "MCP-Protocol-Version, Mcp-Method, Mcp-Name";
 
 /// How long a browser may cache the answer to a preflight.
 const MAX_AGE_S: u64 = 600;
@@ -105,8 +108,9 @@ impl Origins {
         let mut answer = HttpResponse::NoContent();
         answer.insert_header((ALLOW, methods));
         if self.allowed(asked).is_some() {
-            let headers =
-                format!("Content-Type, Content-Encoding, Authorization, Last-Event-ID, {USER_HEADER}, {KEY_HEADER}");
+            let headers = format!(
+                "Content-Type, Content-Encoding, Authorization, Last-Event-ID, {USER_HEADER}, {KEY_HEADER}, {OF_MCP}"
+            );
             answer.insert_header((ACCESS_CONTROL_ALLOW_METHODS, methods));
             answer.insert_header((ACCESS_CONTROL_ALLOW_HEADERS, headers));
             answer.insert_header((ACCESS_CONTROL_MAX_AGE, MAX_AGE_S));

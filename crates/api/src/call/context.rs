@@ -131,6 +131,16 @@ impl<'a> Context<'a> {
         self.write_as((self.me()?, self.caller.proof), self.key, write).await
     }
 
+    /// Like `write`, for a write with conditions. If one fails only in `apply`, the next try gets its refusal.
+    pub async fn write_past_aborts<W: TypedWrite + Clone>(&self, write: W) -> Result<W::Answer, ApiError> {
+        let owner = names::scoped_key(self.me()?, self.key)?;
+        let key = owner.key.clone();
+        let written = self.api.service.write_past_aborts(owner, self.caller.proof, write).await;
+        let (answer, receipt) = written.map_err(|failure| ApiError::of_write(failure, key))?;
+        self.keep(receipt);
+        Ok(answer)
+    }
+
     /// Without a key, the write gets a unique one.
     pub async fn write_as<W: TypedWrite>(
         &self,

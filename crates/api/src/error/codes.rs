@@ -47,6 +47,7 @@ codes! {
     SecondFactorNeeded: FORBIDDEN, "second_factor_needed", "The team requires a second factor. Send `factor_secret` and `one_time_code`.";
     Restricted: FORBIDDEN, "restricted", "A guest, or an app that sees only its own conversations, may not do this.";
     ChannelReadOnly: FORBIDDEN, "channel_read_only", "Only admins and apps post to this channel.";
+    AssistantForbidden: FORBIDDEN, "assistant_forbidden", "The team does not allow this assistant. An admin can change that.";
     SsoRefused: FORBIDDEN, "sso_refused", "This sign-in at the provider opens no account. `detail` has the reason.";
     NotFound: NOT_FOUND, "not_found", "No call has this path.";
     ChannelNotFound: NOT_FOUND, "channel_not_found", "The channel does not exist, or the caller may not see it.";
@@ -96,6 +97,13 @@ codes! {
     ChannelArchived: UNPROCESSABLE_ENTITY, "channel_archived", "The channel is archived. Its creator or an admin can change that.";
     ChannelTaken: UNPROCESSABLE_ENTITY, "channel_taken", "An import found other messages in its channel.";
     EditedMeanwhile: UNPROCESSABLE_ENTITY, "edited_meanwhile", "Read the message again before you edit it.";
+    ThreadMoved: UNPROCESSABLE_ENTITY, "thread_moved", "The thread has replies after `last_seen_id`. `replies` has them. Post again.";
+    ItemDone: UNPROCESSABLE_ENTITY, "item_done", "The caller is done with the message in `answers_item`. Do not answer it again.";
+    StillStreaming: UNPROCESSABLE_ENTITY, "still_streaming", "Finish the message before you edit it.";
+    StreamEnded: UNPROCESSABLE_ENTITY, "stream_ended", "The message has ended, or was never streamed.";
+    StreamStopped: UNPROCESSABLE_ENTITY, "stream_stopped", "Somebody has stopped the message. Send no further piece.";
+    StreamFull: UNPROCESSABLE_ENTITY, "stream_full", "The message has 40,000 characters or 20,000 pieces. Finish it.";
+    PieceMissing: UNPROCESSABLE_ENTITY, "piece_missing", "An earlier piece has not arrived. Send the pieces one after another.";
     MessageDeleted: UNPROCESSABLE_ENTITY, "message_deleted", "The message was deleted.";
     NothingToChange: UNPROCESSABLE_ENTITY, "nothing_to_change", "The message has the requested state already.";
     ThreadElsewhere: UNPROCESSABLE_ENTITY, "thread_elsewhere", "The message that a reply answers is in another channel.";

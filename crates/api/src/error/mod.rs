@@ -10,9 +10,10 @@ pub use codes::Code;
 use actix_web::http::StatusCode;
 use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::{HttpResponse, ResponseError};
-use lockstep_chat::{CallRefusal, Invalid, PeopleRefusal, Refusal, SignInRefusal};
+use lockstep_chat::{AgentRefusal, CallRefusal, Invalid, PeopleRefusal, Refusal, SignInRefusal};
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use serde::Serialize;
+use serde_json::value::RawValue;
 use std::borrow::Cow;
 use std::fmt;
 use utoipa::ToSchema;
@@ -52,6 +53,11 @@ pub enum ApiError {
     /// The request cannot be read. Examples: invalid JSON, a truncated body, a failed web socket handshake.
     Malformed(String),
     InvalidArgument(Invalid),
+    /// The refusal of a post with `last_seen_id`. `replies` is a JSON list of messages.
+    ThreadMoved {
+        replies: String,
+        has_more: bool,
+    },
     /// No such path.
     NotFound,
     /// `allow` is the value of the header `Allow`.
@@ -170,6 +176,7 @@ impl ApiError {
             Self::TooMuchMemory { .. } => (Code::TooManyRequests, "This client has too much data under way"),
             Self::TooOften { .. } => (Code::TooManyRequests, "This client has made this call too often"),
             Self::Interaction(code, _) => (*code, "The interaction with the app failed"),
+            Self::ThreadMoved { .. } => (Code::ThreadMoved, "The thread has moved on"),
             Self::MailOff => (Code::MailOff, "This gateway sends no mail"),
             Self::DeviceNotFound => (Code::DeviceNotFound, "There is no such device"),
             Self::DeadLink => (Code::DeadLink, "This link cannot be used any more"),
@@ -190,6 +197,7 @@ impl ApiError {
             Self::MethodNotAllowed { allow } => format!("allowed here: {allow}"),
             Self::BodyTooLarge { bytes_max } => format!("a body has at most {bytes_max} bytes"),
             Self::HeaderTooLarge { bytes_max } => format!("a header has at most {bytes_max} bytes"),
+            Self::ThreadMoved { .. } => "the thread has new replies; read them, and post again with the id of the newest one in `last_seen_id`".to_owned(),
             Self::JoinForOther => "only a member adds others, and only active accounts; join first, and check the handle".to_owned(),
             Self::FileTooLarge { bytes_max } => {
                 format!("a file has at most {bytes_max} bytes; send a smaller one, or raise the setting files.max_file_bytes")
@@ -236,7 +244,7 @@ impl ApiError {
     }
 
     /// The invalid field, by the name that the caller knows.
-    fn field(&self) -> Option<&str> {
+    pub fn field(&self) -> Option<&str> {
         if let Self::InvalidArgument(invalid) = self { Some(&invalid.field) } else { None }
     }
 
@@ -246,8 +254,16 @@ impl ApiError {
         key.as_ref().map(IdempotencyKey::as_str)
     }
 
+    pub fn code(&self) -> Code {
+        self.row().0
+    }
+
     pub fn status(&self) -> StatusCode {
-        self.row().0.status()
+        self.code().status()
+    }
+
+    pub fn refusal(&self) -> Option<&Refusal> {
+        if let Self::Operation { error: OperationError::Refused(refusal), .. } = self { Some(refusal) } else { None }
     }
 
     pub fn retry_after_s(&self) -> Option<u64> {
@@ -265,6 +281,7 @@ impl ApiError {
     pub fn json(&self) -> String {
         let (code, title) = self.row();
         let (status, code) = (code.status(), code.name());
+        let news = if let Self::ThreadMoved { replies, has_more } = self { Some((replies, *has_more)) } else { None };
         let problem = Problem {
             r#type: format!("urn:lockstep:error:{code}"),
             title,
@@ -273,6 +290,8 @@ impl ApiError {
             code,
             field: self.field().map(brief),
             idempotency_key: self.key_to_retry_with(),
+            replies: news.and_then(|(replies, _)| serde_json::from_str(replies).ok()),
+            has_more: news.map(|(_, has_more)| has_more),
         };
         serde_json::to_string(&problem).unwrap_or_default()
     }
@@ -322,6 +341,7 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::SignIn(refusal) => sign_in_code(refusal),
         Refusal::People(refusal) => people_code(refusal),
         Refusal::Call(refusal) => call_code(refusal),
+        Refusal::Agent(refusal) => agent_code(refusal),
         Refusal::ScheduledNotFound(_) => Code::ScheduledNotFound,
         Refusal::TooManyKept(_) => Code::TooManyKept,
         Refusal::ChangedMeanwhile => Code::ChangedMeanwhile,
@@ -365,6 +385,21 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::TooManyMails => Code::TooManyMails,
         Refusal::AppNotFound(_) => Code::AppNotFound,
         Refusal::AppExists(_) | Refusal::CommandTaken(_) | Refusal::TooManyApps => Code::AppConflict,
+    }
+}
+
+fn agent_code(refusal: &AgentRefusal) -> Code {
+    match refusal {
+        AgentRefusal::ThreadMoved { .. } => Code::ThreadMoved,
+        AgentRefusal::ItemDone(_) => Code::ItemDone,
+        AgentRefusal::Repeated(_) => Code::NothingToChange,
+        AgentRefusal::NotGrowing(_) => Code::StreamEnded,
+        AgentRefusal::Stopped(_) => Code::StreamStopped,
+        AgentRefusal::StillGrowing(_) => Code::StillStreaming,
+        AgentRefusal::PieceMissing(_) => Code::PieceMissing,
+        AgentRefusal::StreamFull => Code::StreamFull,
+        AgentRefusal::Forbidden => Code::AssistantForbidden,
+        AgentRefusal::TooManyGrants => Code::TooManyTokens,
     }
 }
 
@@ -519,6 +554,13 @@ pub struct Problem<'a> {
     /// With `outcome_unknown`: the key for a retry.
     #[serde(skip_serializing_if = "Option::is_none")]
     idempotency_key: Option<&'a str>,
+    /// With `thread_moved`: up to 20 new replies, the oldest first. Each is a `Message`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Vec<Object>>)]
+    replies: Option<&'a RawValue>,
+    /// With `thread_moved`: whether the thread has further replies.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    has_more: Option<bool>,
 }
 
 impl ResponseError for ApiError {

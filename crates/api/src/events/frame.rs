@@ -6,7 +6,7 @@ use crate::json::channels::ChannelJson;
 use crate::json::messages::MessageJson;
 use crate::json::plain_json::{self, PlainStr};
 use crate::json::{Id, Instant};
-use crate::signals::Notice;
+use crate::signals::{AgentStatus, Notice, StatusPlace};
 use bytes::Bytes;
 use bytestring::ByteString;
 use lockstep_chat::{ChannelName, Label, Note, Profile};
@@ -212,6 +212,14 @@ impl StreamItem {
                 json!({ "type": "typing", "user": user, "conversation": channel, "thread": thread.map(Id) })
                     .to_string()
                     .into()
+            }
+            Self::Signal(Notice::Status { status, lasts }) => {
+                let AgentStatus { place: StatusPlace { channel, thread, user }, text, prompts } = &**status;
+                let json = json!({
+                    "type": "agent_status", "user": user, "conversation": channel, "thread": thread.map(Id),
+                    "status": text, "prompts": prompts, "seconds": lasts.as_secs(),
+                });
+                json.to_string().into()
             }
             Self::Signal(Notice::OfApp { json, .. }) => json.clone(),
             Self::Signal(Notice::AppsChanged) => json!({ "type": "apps_changed" }).to_string().into(),

@@ -164,7 +164,8 @@ impl Subscription {
             Some(Some(notice)) = signal => match &notice {
                 Notice::Typing { channel, .. } if !self.scope.may_see(channel) => {}
                 Notice::Typing { user, .. } | Notice::Presence { user, .. } if !self.scope.knows(user) => {}
-                Notice::Typing { .. } | Notice::Presence { .. } | Notice::OfApp { .. } | Notice::AppsChanged => items.push(StreamItem::Signal(notice)),
+                Notice::Status { status, .. } if !(self.scope.may_see(&status.place.channel) && self.scope.knows(&status.place.user)) => {}
+                Notice::Typing { .. } | Notice::Presence { .. } | Notice::OfApp { .. } | Notice::AppsChanged | Notice::Status { .. } => items.push(StreamItem::Signal(notice)),
             },
             () = sleep_until(keep_alive.into()) => {}
         }

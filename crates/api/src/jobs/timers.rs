@@ -61,7 +61,7 @@ async fn fire_due(service: &ClientService, mut timers: Vec<Timer>, now: Timestam
         for timer in timers {
             match timer.task {
                 Task::Send(user, id) => queues.entry(user).or_default().push(id),
-                Task::EndAccess(_) | Task::Remind(..) => {
+                Task::EndAccess(_) | Task::Remind(..) | Task::CheckStream(_) | Task::EndGrant(..) => {
                     others.push(service.write_as_operator(FireTimer { timer: timer.into() }))
                 }
             }

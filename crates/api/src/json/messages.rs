@@ -4,7 +4,9 @@ use super::calls::CallJson;
 use super::plain_json::{self, PlainStr};
 use super::{Id, Instant};
 use crate::parse::json_guard::has_reserved_key;
-use lockstep_chat::{ChannelName, File, FileInfo, Forward, Message, Note, Preview, Reaction, UserName};
+use lockstep_chat::{
+    ChannelName, File, FileInfo, Forward, Growing, Label, Message, Note, Preview, Reaction, StreamEnd, UserName,
+};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use serde::Serialize;
@@ -66,6 +68,45 @@ pub struct MessageJson<'a> {
     /// The call that the message has started.
     #[serde(skip_serializing_if = "Option::is_none")]
     call: Option<CallJson<'a>>,
+    /// The name of the assistant that has written the message for its author.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    via: Option<&'a str>,
+    /// For a message that is or was streamed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stream: Option<StreamJson<'a>>,
+}
+
+#[derive(Debug, Default, Serialize, ToSchema)]
+#[schema(as = Stream)]
+struct StreamJson<'a> {
+    /// `growing`, `finished`, `stopped` or `abandoned`.
+    state: &'a str,
+    /// While it grows: how many pieces it has.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pieces: Option<u32>,
+    /// While it grows: what its author is doing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    status: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stopped_by: Option<&'a str>,
+}
+
+impl<'a> From<&'a Growing> for StreamJson<'a> {
+    fn from(growing: &'a Growing) -> Self {
+        let status = growing.status.as_ref().map(Label::as_str);
+        Self { state: "growing", pieces: Some(growing.pieces), status, stopped_by: None }
+    }
+}
+
+impl<'a> From<&'a StreamEnd> for StreamJson<'a> {
+    fn from(end: &'a StreamEnd) -> Self {
+        let (state, stopped_by) = match end {
+            StreamEnd::Finished => ("finished", None),
+            StreamEnd::StoppedBy(user) => ("stopped", Some(user.as_str())),
+            StreamEnd::Abandoned => ("abandoned", None),
+        };
+        Self { state, stopped_by, ..Self::default() }
+    }
 }
 
 #[derive(Debug, Serialize, ToSchema)]
@@ -187,6 +228,8 @@ impl<'a> MessageJson<'a> {
             forwarded: None,
             preview: None,
             call: None,
+            via: None,
+            stream: None,
         };
         for note in notes {
             match note {
@@ -205,6 +248,9 @@ impl<'a> MessageJson<'a> {
                 Note::Forward(forward) => json.forwarded = Some(ForwardJson::from(&**forward)),
                 Note::Preview(preview) => json.preview = Some(PreviewJson::new(id, preview)),
                 Note::Call(call) => json.call = Some(CallJson::from(&**call)),
+                Note::Via(name) => json.via = Some(name.as_str()),
+                Note::Growing(growing) => json.stream = Some(StreamJson::from(&**growing)),
+                Note::Streamed(end, _) => json.stream = Some(end.into()),
                 Note::HasReactions | Note::HasExtras | Note::HasForward | Note::NoPreview => {} // They are for the store.
             }
         }

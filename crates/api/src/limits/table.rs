@@ -71,6 +71,8 @@ pub const SIGN_ONS: Quota = Quota { burst: 600, step: Duration::from_secs(1) };
 pub const PASSWORD_MAILS: Quota = Quota { burst: 10, step: Duration::from_secs(60) };
 pub const UNSUBSCRIBES: Quota = Quota { burst: 10, step: Duration::from_secs(60) };
 pub const CALLS: Quota = Quota { burst: 60, step: Duration::from_secs(1) };
+pub const REGISTRATIONS: Quota = Quota { burst: 100, step: Duration::from_secs(10) };
+pub const CONSENTS: Quota = Quota { burst: 30, step: Duration::from_secs(10) };
 pub const APP_SIGNALS: Quota = Quota { burst: 300, step: Duration::from_millis(100) };
 
 /// Streams and sockets leave a quarter of the connections to other requests, above all to health checks.
@@ -110,7 +112,9 @@ pub fn markdown(limits: &ClientLimits, file_bytes_max: u32) -> String {
 | mails for a lost password | address | {PASSWORD_MAILS} | 429 `too_many_requests` | |
 | unsubscribing from mails | user | {UNSUBSCRIBES} | 429 `too_many_requests` | |
 | joining calls, and rings | user | {CALLS} | 429 `too_many_requests` | |
-| interactions, views and ephemeral messages | sender and person | {APP_SIGNALS}; a large one counts several times | 429 | |
+| registrations of assistants | address | {REGISTRATIONS} | 429 | |
+| requests to connect an assistant | user | {CONSENTS} | 429 `too_many_requests` | |
+| interactions, views, statuses and ephemeral messages | sender and person | {APP_SIGNALS}; a large one counts several times | 429 | |
 | clients that are counted apart | limit over time | {CLIENTS_MAX} | further clients count as one | |
 ",
         header = size(limits.header_bytes_max),

@@ -6,6 +6,7 @@ pub mod file_type;
 pub mod images;
 pub mod instants;
 pub mod json_guard;
+pub mod markdown;
 pub mod media_type;
 pub mod names;
 pub mod people_list;

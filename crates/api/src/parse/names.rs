@@ -70,6 +70,18 @@ pub fn line<T>(field: &str, text: Option<&str>, new: fn(&str) -> Result<T, Inval
     text.map(new).transpose().map_err(|invalid| Invalid::new(field, invalid.reason).into())
 }
 
+/// A program's text on one line, cut to the length of a label. `None` if it is blank. Such a text must not fail its call.
+pub fn status(text: &str) -> Option<Label> {
+    const CHARS_MAX: usize = 80;
+    let words = text.split(|sign: char| sign.is_whitespace() || lockstep_text::is_unsafe(sign));
+    let signs = words.filter(|word| !word.is_empty()).flat_map(|word| " ".chars().chain(word.chars()));
+    let mut line = Vec::from_iter(signs.skip(1).take(CHARS_MAX + 1));
+    if line.len() > CHARS_MAX {
+        line.splice(CHARS_MAX - 1.., ['…']);
+    }
+    Label::new(&String::from_iter(line)).ok()
+}
+
 /// A time zone, in the spelling of the IANA database.
 pub fn time_zone(text: &str) -> Result<Label, Invalid> {
     let zone = jiff::tz::TimeZone::get(text.trim()).ok().and_then(|zone| Label::new(zone.iana_name()?).ok());

@@ -3,7 +3,7 @@
 //! Not here: how bodies are read (`posted.rs`).
 
 use crate::error::ApiError;
-use crate::parse::{instants, json_guard};
+use crate::parse::{instants, json_guard, names};
 use lockstep_chat::{Extras, ExtrasEdit, FILES_MAX, Invalid, KnownEdit, PostPart};
 use lockstep_protocol::ids::Timestamp;
 use serde_json::Value;
@@ -18,10 +18,18 @@ const BROADCAST: &str = "broadcast";
 const FILES: &str = "files";
 /// The message that a post forwards.
 const FORWARD: &str = "forward";
+/// The newest message of the thread that the author has read.
+const LAST_SEEN: &str = "last_seen_id";
+/// The inbox item that a post answers.
+const ANSWERS: &str = "answers_item";
+const STREAM: &str = "streaming";
+/// The first status of a streamed message.
+const STATUS: &str = "streaming_status";
+const MARKDOWN: &str = "from_markdown";
 /// Extras for programs. The value is kept as JSON text, even if the body is JSON.
 pub(crate) const EXTRAS: &str = "extras";
 
-pub const OF_POST: &[&str] = &[THREAD, BROADCAST, FILES, EXTRAS, FORWARD];
+pub const OF_POST: &[&str] = &[THREAD, BROADCAST, FILES, EXTRAS, FORWARD, LAST_SEEN, ANSWERS, STREAM, STATUS, MARKDOWN];
 pub const OF_EDIT: &[&str] = &[EDITED_AT, EXTRAS];
 
 /// The fields that some call reads, and their values. In forms, all values are strings.
@@ -52,16 +60,43 @@ impl PostOptions {
         }
     }
 
-    /// The thread, files, extras and source of a post.
     pub fn parts(&self) -> Result<Vec<PostPart>, ApiError> {
         let extras = if let ExtrasEdit::Set(extras) = self.extras()? { Some(PostPart::Extras(extras)) } else { None };
-        Ok([self.reply()?, self.files()?, extras, self.forward()?].into_iter().flatten().collect())
+        let reply = self.reply()?;
+        let last_seen = self.id(LAST_SEEN)?.map(PostPart::LastSeen);
+        if last_seen.is_some() && reply.is_none() {
+            return Err(Invalid::new(LAST_SEEN, "is for replies; name the message that you answer in `thread`").into());
+        }
+        let forward = self.id(FORWARD)?.map(PostPart::Forward);
+        let answers = self.id(ANSWERS)?.map(PostPart::Answers);
+        Ok([reply, self.files()?, extras, forward, last_seen, answers, self.stream()?].into_iter().flatten().collect())
     }
 
-    fn forward(&self) -> Result<Option<PostPart>, Invalid> {
-        let Some(id) = self.0.get(FORWARD).filter(|id| !id.is_null()) else { return Ok(None) };
+    /// Whether the text must be converted now. That of a streamed message is converted at its end.
+    pub fn is_markdown(&self) -> Result<bool, Invalid> {
+        Ok(self.flag(MARKDOWN)? && !self.flag(STREAM)?)
+    }
+
+    fn id(&self, field: &str) -> Result<Option<Timestamp>, Invalid> {
+        let Some(id) = self.0.get(field).filter(|id| !id.is_null()) else { return Ok(None) };
         let id = id.as_str().and_then(|id| Timestamp::parse(id).ok());
-        Ok(Some(PostPart::Forward(id.ok_or_else(|| Invalid::new(FORWARD, "must be a string: the id of a message"))?)))
+        id.map(Some).ok_or_else(|| Invalid::new(field, "must be a string: the id of a message"))
+    }
+
+    fn flag(&self, field: &str) -> Result<bool, Invalid> {
+        match self.0.get(field) {
+            None | Some(Value::Null) => Ok(false),
+            Some(Value::Bool(is_on)) => Ok(*is_on),
+            Some(Value::String(text)) if text == "true" || text == "false" => Ok(text == "true"),
+            Some(_) => Err(Invalid::new(field, "must be true or false")),
+        }
+    }
+
+    fn stream(&self) -> Result<Option<PostPart>, ApiError> {
+        if !self.flag(STREAM)? {
+            return Ok(None);
+        }
+        Ok(Some(PostPart::Stream(self.0.get(STATUS).and_then(Value::as_str).and_then(names::status))))
     }
 
     fn files(&self) -> Result<Option<PostPart>, ApiError> {
@@ -88,12 +123,7 @@ impl PostOptions {
     }
 
     fn reply(&self) -> Result<Option<PostPart>, ApiError> {
-        let is_shown = match self.0.get(BROADCAST) {
-            None | Some(Value::Null) => false,
-            Some(Value::Bool(is_shown)) => *is_shown,
-            Some(Value::String(text)) if text == "true" || text == "false" => text == "true",
-            Some(_) => return Err(Invalid::new(BROADCAST, "must be true or false").into()),
-        };
+        let is_shown = self.flag(BROADCAST)?;
         match self.0.get(THREAD) {
             None | Some(Value::Null) if is_shown => {
                 Err(Invalid::new(BROADCAST, "is for replies; name the message that you answer in `thread`").into())

@@ -115,7 +115,7 @@ fn refusal(route: Option<&Route>, error: ApiError) -> HttpResponse {
 }
 
 /// The limits of rate, time and memory apply to these paths. Health checks must always be answered.
-const COUNTED: [&str; 5] = ["/v1/", "/api/", "/services/", "/hooks/", "/scim/"];
+const COUNTED: [&str; 7] = ["/v1/", "/api/", "/services/", "/hooks/", "/scim/", "/mcp", "/oauth/"];
 
 fn is_counted(path: &str) -> bool {
     COUNTED.iter().any(|counted| path.starts_with(counted))

@@ -94,11 +94,13 @@ impl Caller<'_> {
 const TIMEOUT: Duration = Duration::from_millis(200);
 
 impl ClientService {
-    /// The user of a token for the API. The token of a webhook is refused: it works only at the webhook's own addresses.
+    /// The user of a token for the API. The token of a webhook works only at its own addresses, and that of an
+    /// assistant only at `/mcp`.
     pub async fn user_of_token(&self, hash: TokenHash) -> Result<UserName, Failure> {
         let token = self.resolve_token(hash).await?;
         match token.kind {
             TokenKind::Webhook { .. } => Err(Failure::Operation(Refusal::TokenTooWeak.into())),
+            TokenKind::Assistant(_) => Err(Failure::Operation(Refusal::Unauthenticated.into())),
             TokenKind::Link | TokenKind::Browser | TokenKind::Program { .. } => Ok(token.user),
         }
     }
@@ -126,7 +128,9 @@ impl ClientService {
             return Ok(self.read(caller.attach_or_anonymous(ReadAccess)?).await.map(drop)?);
         };
         match self.valid_token(hash).await?.kind {
-            TokenKind::Link => Err(Failure::Operation(Refusal::Unauthenticated.into()).into()),
+            TokenKind::Link | TokenKind::Assistant(_) => {
+                Err(Failure::Operation(Refusal::Unauthenticated.into()).into())
+            }
             TokenKind::Browser | TokenKind::Program { .. } | TokenKind::Webhook { .. } => Ok(()),
         }
     }

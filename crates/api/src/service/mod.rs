@@ -3,6 +3,8 @@
 //! Not here: HTTP (`server`), the calls (`v1`), and retries while there is no primary
 //! (`lockstep_actors::gateway`).
 
+mod aborts;
+mod activity;
 pub mod audit;
 mod batcher;
 mod caller;
@@ -53,6 +55,7 @@ pub struct ClientService {
     event_bytes: EventBytesLimit,
     pub(crate) batcher: batcher::Batcher,
     recent: recent::RecentReport,
+    activity: activity::Unrecorded,
     cluster_id: Arc<OnceCell<ClusterId>>,
     pub(crate) policy: Arc<Policy>,
 }
@@ -77,6 +80,7 @@ impl ClientService {
             event_bytes: EventBytesLimit::default(),
             batcher: Default::default(),
             recent: Default::default(),
+            activity: Default::default(),
             cluster_id: Arc::default(),
             policy: Arc::default(),
         }

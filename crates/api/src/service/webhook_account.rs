@@ -33,7 +33,7 @@ impl State {
 
     fn is_of_person(&self) -> bool {
         let is_personal = |token: &Token| match token.kind {
-            TokenKind::Browser => true,
+            TokenKind::Browser | TokenKind::Assistant(_) => true,
             TokenKind::Program { .. } => !self.is_bot(),
             TokenKind::Link | TokenKind::Webhook { .. } => false,
         };

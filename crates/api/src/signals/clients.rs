@@ -1,12 +1,14 @@
 //! The clients at this gateway that send or want signals. A client is one tab or one app of a user.
 
+use super::AgentStatus;
 use bytestring::ByteString;
 use lockstep_chat::{ChannelName, UserName};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{BuildHasher, RandomState};
-use std::time::Instant;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 
 /// A further client of a user replaces the one that was silent for longest.
@@ -47,6 +49,10 @@ pub enum Notice {
         json: ByteString,
     },
     AppsChanged,
+    Status {
+        status: Arc<AgentStatus>,
+        lasts: Duration,
+    },
 }
 
 /// The hash of a user or of a conversation.
@@ -168,6 +174,7 @@ impl Clients {
         let (topic, except) = match notice {
             Notice::Presence { user, .. } => (self.hasher.hash_one(user), None),
             Notice::Typing { user, channel, .. } => (self.of_channel(channel), Some(user)),
+            Notice::Status { status, .. } => (self.of_channel(&status.place.channel), None),
             Notice::OfApp { user, client, .. } => {
                 let all = self.by_user.get(user).into_iter().flatten();
                 let chosen = all.filter(|(id, _)| client.is_none_or(|client| client == **id));
@@ -177,6 +184,11 @@ impl Clients {
         };
         let all = self.receivers.by_topic.range((topic, 0)..=(topic, u64::MAX));
         self.send(all.map(|(_, number)| number), except, notice);
+    }
+
+    pub(super) fn tell_one(&self, (user, id): (&UserName, ClientId), notice: &Notice) {
+        let client = self.by_user.get(user).and_then(|all| all.get(&id));
+        self.send(client.iter().map(|client| &client.number), None, notice);
     }
 
     fn send<'a>(&self, numbers: impl Iterator<Item = &'a u64>, except: Option<&UserName>, notice: &Notice) {

@@ -8,10 +8,12 @@ pub mod calls;
 mod clients;
 mod questions;
 mod seal_records;
+mod statuses;
 
 pub use apps::{Repeat, Shown, SocketLine, SocketReply, SocketRequest};
 pub use clients::{ClientId, Interest, Notice};
 pub use seal_records::{Serial, Step, Surface, Verdict};
+pub use statuses::{AgentStatus, Prompt, StatusPlace};
 
 use clients::Clients;
 use lockstep_actors::gateway::{GatewayHandle, SIGNAL_WAIT, SignalCursor};
@@ -42,6 +44,7 @@ enum Signal {
     Holds(JobName, Timestamp),
     App(Box<apps::AppSignal>),
     Exchange(questions::Exchange),
+    Status(Box<AgentStatus>),
 }
 
 /// A packet has only the last signal of each topic. So no user can flood the gateways.
@@ -50,6 +53,7 @@ enum Topic {
     Active(UserName),
     Typing(UserName),
     Holds(JobName),
+    Status(StatusPlace),
 }
 
 #[derive(Default)]
@@ -58,6 +62,7 @@ struct State {
     clients: Clients,
     apps: apps::Apps,
     questions: questions::Questions,
+    statuses: statuses::Statuses,
     /// For each active user: the gateways that say so, and when they last did.
     active: HashMap<UserName, BTreeMap<u64, Instant>>,
     /// How long this gateway has been able to hear signals. A failover does not count.
@@ -84,6 +89,7 @@ impl State {
             Signal::Holds(job, lease) => drop(self.heartbeats.insert(job, (lease, self.listened))),
             Signal::App(signal) => self.hear_of_app(*signal),
             Signal::Exchange(exchange) => self.questions.hear(exchange),
+            Signal::Status(status) => self.hear_status(*status, now),
         }
     }
 
@@ -92,6 +98,7 @@ impl State {
             self.clients.expire(now).into_iter().map(|user| (Topic::Active(user.clone()), Signal::Active(user, false)));
         self.unsent.extend(inactive);
         self.apps.sweep(now);
+        self.statuses.sweep(now);
         let all = self.active.iter().flat_map(|(user, all)| all.iter().map(move |(gateway, at)| (user, gateway, at)));
         let old = all.filter(|(.., at)| now.duration_since(**at) > ACTIVE_FOR);
         for (user, gateway) in Vec::from_iter(old.map(|(user, gateway, _)| (user.clone(), *gateway))) {
@@ -145,6 +152,7 @@ impl Signals {
     /// Stores the state of a client for `ACTIVE_FOR`.
     pub fn update(&self, user: &UserName, client: ClientId, interest: &Interest) {
         let is_active = self.state().clients.update((user, client), interest, Instant::now() + ACTIVE_FOR);
+        interest.channel.iter().for_each(|channel| self.state().repeat_statuses((user, client), channel));
         self.emit(Topic::Active(user.clone()), Signal::Active(user.clone(), is_active));
     }
 

@@ -66,6 +66,8 @@ pub enum Step {
     },
     /// Also closes the views above it.
     Close(Serial),
+    /// Takes back the uses of an id.
+    Release(Serial),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,6 +98,7 @@ impl SealRecords {
         trim(&mut self.surfaces);
         match step {
             Step::CatchUp => {}
+            Step::Release(id) => drop(self.uses.remove(&id)),
             Step::Use { id, uses_max } => match self.uses.entry(id).or_default() {
                 uses if *uses >= uses_max => return Verdict::Ended,
                 uses => *uses += 1,

@@ -71,7 +71,7 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
             AccountChange::TokenCreated { id, kind, .. } => {
                 json.token = Some(Id(*id));
                 match kind {
-                    TokenKind::Program { name, .. } => json.name = Some(name.as_str()),
+                    TokenKind::Program { name, .. } | TokenKind::Assistant(name) => json.name = Some(name.as_str()),
                     TokenKind::Webhook { channel } => json.channel = Some(channel.as_str()),
                     TokenKind::Link | TokenKind::Browser => {}
                 }

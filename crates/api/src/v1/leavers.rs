@@ -56,7 +56,7 @@ impl<'a> From<&'a KnownSecret> for SecretJson<'a> {
         let (kind, name, channel) = match &token.kind {
             TokenKind::Webhook { channel } => ("webhook", None, Some(channel.as_str())),
             TokenKind::Program { name, .. } => (if *is_of_app { "app" } else { "token" }, Some(name.as_str()), None),
-            TokenKind::Link | TokenKind::Browser => ("token", None, None),
+            TokenKind::Link | TokenKind::Browser | TokenKind::Assistant(_) => ("token", None, None),
         };
         let used_at = token.used_at.map(Instant);
         Self { kind, user: token.user.as_str(), id: Id(token.id), name, channel, used_at, certain: *is_certain }

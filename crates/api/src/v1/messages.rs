@@ -6,14 +6,14 @@ use super::paging::{List, PageJson, Paging};
 use crate::call::spec::MESSAGE_BYTES;
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
-use crate::json::Id;
 use crate::json::messages::MessageJson;
+use crate::json::{Id, plain_json};
 use crate::state::ClientApi;
 use actix_web::http::{Method, StatusCode};
 use bodies::{MessageEdit, NewMessage};
 use lockstep_chat::{
-    ChannelName, DeleteMessage, EditMessage, Post, Proof, ReadHistory, ReadMessage, ReadWithoutHiddenReplies, RichPost,
-    WrittenMessage,
+    AgentRefusal, ChannelName, DeleteMessage, EditMessage, MessagePage, Page, Post, Proof, ReadHistory, ReadMessage,
+    ReadReplies, ReadWithoutHiddenReplies, Refusal, RichPost, WrittenMessage, thread_of,
 };
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
@@ -123,6 +123,8 @@ impl Call for PostMessage {
             Code::FileNotFound,
             Code::FileIncomplete,
             Code::FileTaken,
+            Code::ThreadMoved,
+            Code::ItemDone,
         ])
         .answer_bytes(0)
         .lenient()
@@ -135,10 +137,39 @@ impl Call for PostMessage {
         // The first release does not know `RichPost`.
         let written = match parts.is_empty() {
             true => context.write(post).await?,
-            false => context.write(RichPost { post: post.into(), with: parts }).await?,
+            false => rich_post(context, RichPost { post: post.into(), with: parts }).await?,
         };
+        // Only a reply, so that a plain post takes no lock.
+        let reply = written.message.iter().filter(|noted| thread_of(&noted.notes).is_some());
+        reply.for_each(|noted| context.api.signals.has_replied(noted));
         Reply::of(&WrittenJson::from(&written))
     }
+}
+
+async fn rich_post(context: &Context<'_>, post: RichPost) -> Result<WrittenMessage, ApiError> {
+    if post.is_streamed() {
+        may_edit(context.api, context.caller.proof).await?;
+    }
+    if post.last_seen().is_none() && post.item().is_none() {
+        return context.write(post).await;
+    }
+    let refused = match Box::pin(context.write_past_aborts(post)).await {
+        Err(refused) => refused,
+        written => return written,
+    };
+    let Some(page) = Box::pin(missed_replies(context, &refused)).await else { return Err(refused) };
+    let replies = page.messages.iter().map(|reply| MessageJson::new(reply, page.notes_of(reply.id)));
+    let replies = plain_json::write(&Vec::from_iter(replies), 0).ok().and_then(|json| String::from_utf8(json).ok());
+    let replies = replies.ok_or(refused)?;
+    Err(ApiError::ThreadMoved { replies, has_more: page.has_more })
+}
+
+/// The first replies that have refused a post, the oldest first. `None` for another error, and if they cannot be read.
+pub async fn missed_replies(context: &Context<'_>, error: &ApiError) -> Option<MessagePage> {
+    const MISSED_MAX: u32 = 20;
+    let Refusal::Agent(AgentRefusal::ThreadMoved { thread, last_seen }) = *error.refusal()? else { return None };
+    let page = Page { limit: MISSED_MAX, before: None, after: Some(last_seen), ascending: true };
+    context.read(ReadReplies { id: thread, page }).await.ok()
 }
 
 parameters! {
@@ -156,6 +187,7 @@ impl Call for Edit {
             Code::NotAuthor,
             Code::EditsOff,
             Code::EditedMeanwhile,
+            Code::StillStreaming,
             Code::MessageDeleted,
             Code::ChannelArchived,
             Code::ChannelReadOnly,

@@ -16,7 +16,7 @@ mod events;
 pub mod groups;
 pub mod guests;
 mod health;
-mod inbox;
+pub mod inbox;
 mod invitation_lists;
 mod invitations;
 pub mod jobs;
@@ -35,7 +35,7 @@ pub mod pictures;
 mod preferences;
 mod previews;
 mod reactions;
-mod search;
+pub mod search;
 mod session;
 mod sidebar;
 pub mod sign_in;
@@ -43,6 +43,7 @@ mod signals;
 mod socket;
 mod stars;
 pub mod storage;
+mod streams;
 mod team;
 mod threads;
 mod thumbnails;
@@ -118,7 +119,7 @@ pub fn routes() -> Vec<Route> {
         Route::of::<webhooks::Create>(),
         Route::of::<webhooks::Revoke>(),
     ];
-    all.extend(operation_routes());
+    all.extend(streams::routes().into_iter().chain(operation_routes()));
     all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
     all.extend(everyday_routes().into_iter().chain(later::routes()).chain(emoji::routes()));
     all.extend(notification_routes().into_iter().chain(invitation_routes()));

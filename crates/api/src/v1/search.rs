@@ -57,8 +57,7 @@ impl Call for Search {
     type Answer<'a> = PageJson<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let searcher = Searcher { me: &|| context.me(), direct_name, zone: &self.time_zone };
-        let (terms, days) = search_terms::terms(&shown_names::replaced(context, &self.q.0).await?, &searcher)?;
+        let (terms, days) = terms_of(context, &self.q.0, &self.time_zone).await?;
         let is_plain = days == Period::default() && are_old(&terms);
         if let Some(read) = self.read(&terms, days)? {
             match by_time(context, read).await {
@@ -94,6 +93,12 @@ impl Search {
             }),
         })
     }
+}
+
+/// The meaning that a typed search has for the caller.
+pub async fn terms_of(context: &Context<'_>, typed: &str, zone: &TimeZone) -> Result<(Vec<Term>, Period), ApiError> {
+    let searcher = Searcher { me: &|| context.me(), direct_name, zone };
+    search_terms::terms(&shown_names::replaced(context, typed).await?, &searcher)
 }
 
 /// Whether a data node of cluster version 9 can decode these terms.

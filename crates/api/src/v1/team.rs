@@ -7,10 +7,11 @@ use crate::error::{ApiError, Code};
 use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_chat::{
-    ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadCalls, ReadHasPreviews, ReadMailTextHidden, ReadTeam,
-    TeamChange,
+    AssistantPolicy, ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadAssistantPolicy, ReadCalls, ReadHasPreviews,
+    ReadMailTextHidden, ReadTeam, TeamChange,
 };
 use serde::{Deserialize, Serialize};
+use url::Url;
 use utoipa::ToSchema;
 
 #[derive(Serialize, ToSchema)]
@@ -27,6 +28,8 @@ pub(super) struct TeamJson {
     link_previews: bool,
     /// `off`, `built_in`, or the address of another service.
     calls: String,
+    /// The assistants that people may connect: `off`, `all`, or hosts with commas between them.
+    assistants: String,
 }
 
 async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
@@ -40,6 +43,11 @@ async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
         mail_text,
         link_previews: context.read_if_supported(ReadHasPreviews).await?,
         calls: calls::service_text(&context.read_if_supported(ReadCalls).await?.service).to_owned(),
+        assistants: match context.read_if_supported(ReadAssistantPolicy).await? {
+            AssistantPolicy::Off => "off".to_owned(),
+            AssistantPolicy::All => "all".to_owned(),
+            AssistantPolicy::Only(hosts) => hosts.join(", "),
+        },
     })
 }
 
@@ -79,6 +87,8 @@ pub(super) struct TeamPatch {
     link_previews: Option<bool>,
     /// `off`, `built_in`, or an https address in which `{room}` stands for a random name.
     calls: Option<String>,
+    /// `off`, `all`, or up to 50 hosts with commas between them. `localhost` stands for programs on a person's computer.
+    assistants: Option<String>,
 }
 
 impl JsonBody for TeamPatch {
@@ -91,6 +101,26 @@ fn default_channels(all: &[String]) -> Result<TeamChange, ApiError> {
         return Err(Invalid::new("default_channels", reason).into());
     }
     Ok(TeamChange::DefaultChannels(all.iter().map(|name| names::channel(name)).collect::<Result<_, _>>()?))
+}
+
+fn assistants(text: &str) -> Result<AssistantPolicy, Invalid> {
+    const HOSTS_MAX: usize = 50;
+    // People paste whole addresses, too.
+    let host = |word: &str| {
+        let url = Url::parse(&if word.contains("://") { word.to_owned() } else { format!("https://{word}") }).ok()?;
+        let is_name =
+            |host: &&str| host.len() <= 253 && !host.contains('*') && (host.contains('.') || *host == "localhost");
+        url.host_str().filter(is_name).map(str::to_owned)
+    };
+    let words = text.split(|sign: char| sign == ',' || sign.is_whitespace()).filter(|word| !word.is_empty());
+    let hosts: Option<Vec<_>> = words.take(HOSTS_MAX + 1).map(host).collect();
+    let rule = "must be off, all, or up to 50 whole hosts with commas between them, such as claude.ai, localhost";
+    match (text.trim(), hosts) {
+        ("off", _) => Ok(AssistantPolicy::Off),
+        ("all", _) => Ok(AssistantPolicy::All),
+        (_, Some(hosts)) if (1..=HOSTS_MAX).contains(&hosts.len()) => Ok(AssistantPolicy::Only(hosts)),
+        _ => Err(Invalid::new("assistants", rule)),
+    }
 }
 
 impl Call for Change {
@@ -108,6 +138,7 @@ impl Call for Change {
             patch.mail_text.map(|has_text| TeamChange::HidesMailText(!has_text)),
             patch.link_previews.map(TeamChange::LinkPreviews),
             patch.calls.as_deref().map(calls::service).transpose()?.map(TeamChange::Calls),
+            patch.assistants.as_deref().map(assistants).transpose()?.map(TeamChange::Assistants),
         ])?;
         context.write(ChangeTeam { change: change.into() }).await?;
         Reply::of(&read(context).await?)

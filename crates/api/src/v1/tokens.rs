@@ -17,9 +17,9 @@ const SCOPES: [(&str, Scope); 3] = [("all", Scope::All), ("read", Scope::Read), 
 #[schema(as = Token)]
 struct TokenJson<'a> {
     id: Id,
-    /// `program`, `browser`, `webhook` or `link`.
+    /// `program`, `browser`, `webhook`, `assistant` or `link`.
     kind: &'a str,
-    /// The name of a program, or the channel of a webhook.
+    /// The name of a program or an assistant, or the channel of a webhook.
     name: Option<&'a str>,
     /// For a program: `all`, `read` or `post`.
     scope: Option<&'a str>,
@@ -33,6 +33,7 @@ impl<'a> From<&'a Token> for TokenJson<'a> {
         let (kind, name, scope) = match &token.kind {
             TokenKind::Link => ("link", None, None),
             TokenKind::Browser => ("browser", None, None),
+            TokenKind::Assistant(name) => ("assistant", Some(name.as_str()), None),
             TokenKind::Webhook { channel } => ("webhook", Some(channel.as_str()), None),
             TokenKind::Program { name, scope } => {
                 ("program", Some(name.as_str()), SCOPES.iter().find(|(_, known)| known == scope).map(|(text, _)| *text))

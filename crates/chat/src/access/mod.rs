@@ -11,11 +11,13 @@
 pub mod ops;
 pub mod reads;
 
+use crate::accounts::grants::{self, GrantTerms};
 use crate::accounts::{self, Token};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::types::agents::AgentRefusal;
 use crate::types::caller::{Proof, Scope, TokenHash, TokenKind};
 use crate::types::names::UserName;
 use crate::types::refusal::Refusal;
@@ -23,7 +25,7 @@ use std::collections::btree_map::{BTreeMap, Entry};
 
 /// Checks callers against one state of the table, and caches the records that they share.
 pub struct Authorizer<'s> {
-    store: &'s Overlay<'s>,
+    pub(crate) store: &'s Overlay<'s>,
     is_closed: Option<bool>,
     tokens: BTreeMap<TokenHash, Option<Token>>,
 }
@@ -43,6 +45,16 @@ impl<'s> Authorizer<'s> {
             Entry::Occupied(known) => known.get().clone(),
             Entry::Vacant(new) => new.insert(usable_token(self.store, &hash)?).clone(),
         })
+    }
+
+    /// The terms of the caller's grant, if the caller is an assistant. It is refused if the grant does not hold now.
+    /// `check` does not look at the conversations, so its callers must.
+    pub(crate) fn terms(&mut self, proof: Proof) -> Result<Option<GrantTerms>, Failure> {
+        let Proof::Token(hash) = proof else { return Ok(None) };
+        let Some(Token { user, id, kind: TokenKind::Assistant(_), .. }) = self.token(hash)? else { return Ok(None) };
+        let grant = grants::find(self.store, &user, id)?.ok_or(Refusal::Unauthenticated)?;
+        require(grants::policy(self.store)?.allows(&grant.host), AgentRefusal::Forbidden.into())?;
+        Ok(Some(grant.terms))
     }
 
     pub fn check(&mut self, (user, proof): (&UserName, Proof), right: Right<'_>) -> Result<(), Failure> {
@@ -67,6 +79,11 @@ impl<'s> Authorizer<'s> {
             (Right::Token(token), _) => proof == Proof::Token(*token),
             (Right::Link(_), _) => false,
             (Right::Gateway, _) => proof == Proof::Gateway && admits_people(user),
+            (Right::Read, TokenKind::Assistant(_)) => self.terms(proof)?.is_some(),
+            (Right::Write | Right::Post(_), TokenKind::Assistant(_)) => {
+                self.terms(proof)?.is_some_and(|terms| terms.may_write)
+            }
+            (_, TokenKind::Assistant(_)) => false,
             (Right::Read, TokenKind::Program { scope, .. }) => *scope != Scope::Post,
             (Right::Post(channel), TokenKind::Webhook { channel: own }) => {
                 channel == own || !(channel.is_private() || own.is_private())
@@ -89,11 +106,13 @@ fn admits_people(user: &UserName) -> bool {
 
 /// The token with this hash, if a caller may use it.
 fn usable_token(store: &Overlay<'_>, hash: &TokenHash) -> Result<Option<Token>> {
-    let is_usable = |token: &Token| match token.kind {
+    let Some(token) = accounts::token(store, hash)? else { return Ok(None) };
+    let is_usable = match token.kind {
         TokenKind::Browser | TokenKind::Link => admits_people(&token.user),
         TokenKind::Program { .. } | TokenKind::Webhook { .. } => token.user != UserName::own_bot(),
+        TokenKind::Assistant(_) => grants::find(store, &token.user, token.id)?.is_some_and(|grant| !grant.has_ended),
     };
-    Ok(accounts::token(store, hash)?.filter(is_usable))
+    Ok(is_usable.then_some(token))
 }
 
 /// Checks the admin role again when an operation is applied, because an earlier operation may have ended that role.

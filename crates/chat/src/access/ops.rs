@@ -43,8 +43,11 @@ impl Operation for CreateToken {
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         accounts::require_active(store, &self.user)?;
-        // This operation must not create a password link. That case has no refusal of its own.
-        require(*self.kind != TokenKind::Link, Refusal::UserNotFound(self.user.clone()))?;
+        // This operation must not create a password link or a grant. That case has no refusal of its own.
+        require(
+            !matches!(*self.kind, TokenKind::Link | TokenKind::Assistant(_)),
+            Refusal::UserNotFound(self.user.clone()),
+        )?;
         if let TokenKind::Webhook { channel } = &*self.kind {
             conversations::require_writable(store, channel, &self.user)?;
         }

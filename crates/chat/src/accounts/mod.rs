@@ -6,6 +6,7 @@
 
 pub mod attributes;
 pub mod audit;
+pub mod grants;
 pub mod join_link;
 pub(crate) mod links;
 pub mod ops;
@@ -201,7 +202,8 @@ pub(crate) fn revoke(store: &mut Overlay<'_>, user: &UserName, id: Timestamp) ->
     let Some(hash) = store.read::<TokenHash>(&key)? else { return Ok(false) };
     store.delete(keys::token(&hash));
     store.delete(key);
-    for key in [keys::session_start(user, id), keys::token_maker(user, id)] {
+    let of_grant = [grants::key(user, id), grants::activity_key(user, id)];
+    for key in [keys::session_start(user, id), keys::token_maker(user, id)].into_iter().chain(of_grant) {
         if store.has(&key)? {
             store.delete(key);
         }
@@ -220,11 +222,11 @@ pub(crate) fn revoke_all(
     Ok(())
 }
 
-/// Ends the browser sessions and password links of all users. Reads every token, so only a restore does this.
+/// Ends the sessions, grants and password links of all users. Reads every token, so only a restore does this.
 pub(crate) fn sign_out_everybody(store: &mut Overlay<'_>) -> Result<()> {
     for (key, token) in store.pairs(&keys::all_tokens())? {
         let token: Token = decode(&key, &token)?;
-        if matches!(token.kind, TokenKind::Link | TokenKind::Browser) {
+        if token.kind == TokenKind::Link || token.kind.is_of_session() {
             revoke(store, &token.user, token.id)?;
         }
     }

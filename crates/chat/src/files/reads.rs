@@ -61,7 +61,7 @@ impl Read for ReadFilePlace {
         let files::Record { info, channel, user, received, message, .. } =
             files::find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
         // An open cluster does not know its readers.
-        let is_foreign = matches!(reader, Reader::User(Some(reader)) if *reader != user);
+        let is_foreign = reader.name().is_some_and(|reader| *reader != user);
         let is_hidden = message.is_none() && is_foreign && accounts::is_closed(store)?;
         require(!is_hidden && reader.may_see(store, &channel)?, Refusal::FileNotFound(id))?;
         Ok(FilePlace { file: File { id, info }, received, user, message: Some(channel).zip(message) }.into())

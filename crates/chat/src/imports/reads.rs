@@ -202,7 +202,9 @@ fn copy(store: &Overlay<'_>, key: MessageKey<'_>, posted_at: Timestamp) -> Resul
                 with.extend(reactions.map(|reaction| ImportedDetail::Reaction(reaction.name, reaction.users)));
             }
             Note::PostedAt(_) | Note::Replies { .. } | Note::Files(_) | Note::Reactions(_) | Note::Extras(_) => {}
-            Note::HasForward | Note::Forward(_) | Note::Preview(_) | Note::NoPreview | Note::Call(_) => {} // No import brings these.
+            // No import brings these.
+            Note::HasForward | Note::Forward(_) | Note::Preview(_) | Note::NoPreview | Note::Call(_) => {}
+            Note::Via(_) | Note::Growing(_) | Note::Streamed(..) => {}
         }
     }
     if records::is_changed_here(store, key, &all)? {

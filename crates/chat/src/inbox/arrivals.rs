@@ -3,9 +3,12 @@
 use super::follows::{self, Followers};
 use super::keys::{self, between};
 use super::marks::{self, Pending};
-use super::mentions::{self, Call, Called};
+use super::mentions::{self, Call, Called, Stored};
+use super::ops::thread_of;
+use super::reminders;
 use crate::request::context::Context;
-use crate::table::keys::{id_of, member_of, members, replies};
+use crate::table::failure::Failure;
+use crate::table::keys::{id_of, member_of, members, mention, replies};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, notes};
@@ -111,6 +114,39 @@ pub(crate) fn answered(context: &mut Context<'_, '_, '_>, user: &UserName, id: T
         marks::set_done(context.store, user, id, true)?;
         context.emit(Change::InboxChanged { user: user.clone() });
     }
+    Ok(())
+}
+
+/// Whether the user is not done with a message. It is refused if the user may not read the message.
+pub(crate) fn is_open(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<bool, Failure> {
+    thread_of(store, user, id)?;
+    Ok(!marks::is_done(store, user, id)?)
+}
+
+/// Marks an item as done when the user's answer begins, or takes that back when the answer is abandoned.
+///
+/// An agent moves no read position, so each read of its inbox would pass all mentions that it has ever answered.
+/// The mention therefore leaves their index. The mark keeps it for an undo.
+pub(crate) fn set_handled(
+    context: &mut Context<'_, '_, '_>,
+    user: &UserName,
+    id: Timestamp,
+    is_done: bool,
+) -> Result<()> {
+    let store = &mut *context.store;
+    let Ok((channel, thread)) = Failure::separate_fatal(thread_of(store, user, id))? else { return Ok(()) };
+    if is_done && mentions::stored(store, user, (&channel, id))? == Some(Stored::Current) {
+        store.delete(mention(user, &channel, id));
+        marks::set_pending(store, user, id, Some(Pending::Edit(id)))?;
+    }
+    marks::set_done(store, user, id, is_done)?;
+    if is_done {
+        reminders::dismiss(store, user, id)?;
+    }
+    if thread != id {
+        follows::settle(store, user, (&channel, thread))?;
+    }
+    context.emit(Change::InboxChanged { user: user.clone() });
     Ok(())
 }
 

@@ -85,10 +85,12 @@ impl Read for ReadInbox {
         own(caller, &self.user)
     }
 
-    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Self::Output, Failure> {
         let limit = self.limit.clamp(1, PAGE_MAX) as usize;
-        let keeps = |item: &Item| Ok(self.reasons.is_empty() || self.reasons.contains(&item.reason));
-        let wanted = Wanted { before: self.before, keeps: &keeps, ..Wanted::newest(limit + 1, limit + 1) };
+        let has_reason = |item: &Item| self.reasons.is_empty() || self.reasons.contains(&item.reason);
+        let keeps = |item: &Item| Ok(has_reason(item) && reader.is_granted(&item.channel));
+        let channels = reader.granted().unwrap_or_default();
+        let wanted = Wanted { before: self.before, channels, keeps: &keeps, ..Wanted::newest(limit + 1, limit + 1) };
         let Collected { mut items, complete_from, .. } = sources::collect(store, &self.user, wanted)?;
         items.retain(|id, _| Some(*id) >= complete_from);
         let is_full = items.len() > limit;

@@ -94,7 +94,8 @@ impl<'a> Standing<'a> {
     /// Like `item`, with fewer lookups. The message must not mention the user, must not be done, and must lie behind the
     /// user's join, read position and last mute.
     pub(super) fn item_of_call(&self, id: Timestamp, call: &Call) -> Result<Option<Item>> {
-        if notes::thread(&notes::of(self.store, &self.channel, id)?).is_some() {
+        let notes = notes::of(self.store, &self.channel, id)?;
+        if notes::thread(&notes).is_some() || notes::growing(&notes).is_some() {
             return self.item(id);
         }
         let reason = if self.channel.is_direct() { Reason::Direct } else { Reason::Everyone };
@@ -113,7 +114,7 @@ impl<'a> Standing<'a> {
     pub(super) fn item(&self, id: Timestamp) -> Result<Option<Item>> {
         let Self { store, user, channel, .. } = self;
         let notes = notes::of(store, channel, id)?;
-        if notes::is_deleted(&notes) || marks::is_done(store, user, id)? {
+        if notes::is_deleted(&notes) || notes::growing(&notes).is_some() || marks::is_done(store, user, id)? {
             return Ok(None);
         }
         let is_named = mentions::named_by(store, (channel, id))?.is_none_or(|named| named.contains(user));

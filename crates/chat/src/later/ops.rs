@@ -3,7 +3,7 @@
 use super::{Destination, Scheduled, Unsent, count, require_current, require_known};
 use crate::accounts::{self, attributes};
 use crate::files::uploads;
-use crate::messages::ops::Ticket;
+use crate::messages::ops::{PostPart, Ticket};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::right::Right;
@@ -66,7 +66,14 @@ impl Operation for ScheduleMessage {
         self.validate(context.store, user)?;
         context.require_newest()?;
         self.destination.files().try_for_each(|id| uploads::hold(context.store, id, user))?;
-        let Self { due_at, text, destination } = self.clone();
+        let Self { due_at, text, mut destination } = self.clone();
+        if let Destination::Conversation(_, parts) = &mut *destination {
+            // The mark belongs to this request. The later post must not count as its repeat.
+            for part in parts.extract_if(.., |part| matches!(part, PostPart::Once(_))) {
+                let PostPart::Once(once) = part else { continue };
+                once.record(context.store, user, at)?;
+            }
+        }
         Scheduled { id: at, revision: at, due_at, text, destination: *destination, unsent: None }
             .put(context.store, user)?;
         context.emit_list(user, PersonalList::Later);

@@ -1,11 +1,13 @@
 //! Whole messages: posts, edits and pages. A message combines its block with the records of the features below.
 
 pub mod answers;
+pub mod conditions;
 pub(crate) mod extras;
 pub mod forwards;
 pub(crate) mod history;
 pub mod ops;
 pub mod reads;
+pub mod streams;
 
 use crate::inbox::arrivals;
 use crate::messages::answers::{MessagePage, NotedMessage};
@@ -137,5 +139,7 @@ pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<
     Ok(())
 }
 
+#[cfg(test)]
+mod agent_tests;
 #[cfg(test)]
 mod tests;

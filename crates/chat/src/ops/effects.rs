@@ -53,6 +53,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             let call = rich.with.contains(&PostPart::Everyone).then_some(is_for_active);
             arrivals::posted(context, &rich.post.channel, call)?;
             rich.ticket().map(|ticket| later::sent(context, ticket)).transpose()?;
+            rich.item().map(|item| arrivals::set_handled(context, context.user, item, true)).transpose()?;
         }
         Action::SetAccountAttribute(set) if matches!(*set.attribute, AccountAttribute::Keywords(_)) => {
             keywords::index(context, &set.user)?;

@@ -1,7 +1,7 @@
 //! Fires a timer of any feature.
 
 use crate::inbox::reminders;
-use crate::leavers;
+use crate::messages::streams;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::right::Right;
@@ -10,6 +10,7 @@ use crate::table::overlay::Overlay;
 use crate::timers::{Task, Timer};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
+use crate::{assistants, leavers};
 use serde::{Deserialize, Serialize};
 
 /// Carries out a timer's task, once. The gateway decides that the timer is due.
@@ -42,6 +43,8 @@ impl Operation for FireTimer {
         match &self.timer.task {
             Task::EndAccess(user) => leavers::end_guest(context, user, self.timer.due_at)?,
             Task::Remind(user, id) => reminders::fire(context, user, *id)?,
+            Task::CheckStream(id) => streams::check(context, *id)?,
+            Task::EndGrant(user, id) => assistants::end(context, user, *id, self.timer.due_at)?,
             Task::Send(..) => {}
         }
         Ok(context.done())

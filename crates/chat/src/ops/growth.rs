@@ -23,7 +23,7 @@ impl Action {
             Self::SetPicture(set) if set.picture.is_some() => Growth::File,
             Self::AddPreview(_) => Growth::File,
             Self::ChangeEmoji(emoji) if matches!(*emoji.change, EmojiChange::Add(_)) => Growth::File,
-            Self::ScheduleMessage(_) => Growth::Text,
+            Self::ScheduleMessage(_) | Self::AddPiece(_) => Growth::Text,
             Self::Post(_) | Self::RichPost(_) | Self::EditMessage(_) | Self::RichEdit(_) => Growth::Text,
             Self::Import(_) | Self::UpdateImported(_) => Growth::Text,
             // Only jobs and operators send these. A job that cannot save its progress would repeat its deliveries.

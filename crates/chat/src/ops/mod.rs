@@ -6,6 +6,7 @@
 pub(crate) mod apply;
 mod effects;
 mod fire;
+mod grants;
 mod growth;
 pub(crate) mod outcome;
 mod rules;
@@ -18,6 +19,7 @@ pub use crate::accounts::own_bot::PrepareOwnBot;
 pub use crate::accounts::pictures::SetPicture;
 pub use crate::apps::late::SaveLateEvents;
 pub use crate::apps::ops::*;
+pub use crate::assistants::ops::*;
 pub use crate::calls::ops::*;
 pub use crate::channels::bindings::BindName;
 pub use crate::channels::closing::SetClosed;
@@ -40,6 +42,7 @@ pub use crate::leavers::DisableUser;
 pub use crate::mail::addresses::ChangeEmail;
 pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
+pub use crate::messages::streams::{AddPiece, FinalText, FinishMessage, StopMessage, TextPiece};
 pub use crate::previews::{AddPreview, FetchedPreview, RemovePreview};
 pub use crate::provisioning::ops::*;
 pub use crate::push::{AddDevice, ProposePushKey, RemoveDevice};
@@ -290,6 +293,12 @@ operations! {
     MarkThreadUnread since 11 unsimulated,
     SteerCall since 11 unsimulated,
     SetRing since 11 unsimulated,
+    AddPiece since 11 unsimulated,
+    FinishMessage since 11 unsimulated,
+    StopMessage since 11 unsimulated,
+    CreateGrant since 11 unsimulated,
+    ChangeGrant since 11 unsimulated,
+    RecordActivity since 11 unsimulated,
 }
 
 #[cfg(feature = "sim")]
@@ -324,9 +333,15 @@ impl Action {
 
     /// Adds what only the primary can log: whom a text calls, and `wall` as the time of an operation that has none.
     pub fn enrich(&mut self, version: u16, wall: Option<Timestamp>) {
+        if let Self::FinishMessage(FinishMessage { last, .. }) = self {
+            last.called = Called::by(last.text.as_str(), version);
+        }
         let (text, wall) = match &*self {
-            Self::Post(post) if version >= RichPost::SINCE => (&post.text, wall),
-            Self::RichPost(rich) => (&rich.post.text, wall.filter(|_| rich.posted_at().is_none())),
+            Self::Post(post) if version >= RichPost::SINCE => (post.text.as_str(), wall),
+            Self::RichPost(rich) => {
+                let text = if rich.is_streamed() { "" } else { rich.post.text.as_str() };
+                (text, wall.filter(|_| rich.posted_at().is_none()))
+            }
             Self::EditMessage(edit) if version >= RichEdit::SINCE => {
                 let called = Called::by(edit.text.as_str(), version).into();
                 *self = RichEdit { edit: edit.clone().into(), called }.into();
@@ -334,7 +349,7 @@ impl Action {
             }
             _ => return wall.filter(|_| version >= Timed::SINCE).into_iter().for_each(|wall| self.add_time(wall)),
         };
-        let Called { users, is_everyone, is_for_active } = Called::by(text.as_str(), version);
+        let Called { users, is_everyone, is_for_active } = Called::by(text, version);
         let mentions = (!users.is_empty()).then_some(PostPart::Mentions(users));
         let calls = [is_everyone.then_some(PostPart::Everyone), is_for_active.then_some(PostPart::ForActive)];
         let added = [wall.map(PostPart::PostedAt), mentions].into_iter().chain(calls);

@@ -5,6 +5,7 @@
 use crate::access::reads::Access;
 use crate::accounts::attributes::{AccountAttributes, Profile};
 use crate::accounts::audit::AuditEntry;
+use crate::accounts::grants::AssistantPolicy;
 use crate::accounts::join_link::JoinLink;
 use crate::accounts::pictures::Picture;
 use crate::accounts::reads::{AccountPage, AuditPage};
@@ -13,6 +14,7 @@ use crate::alerts::audience::Audience;
 use crate::alerts::news::News;
 use crate::apps::StoredApp;
 use crate::apps::late::LateEvent;
+use crate::assistants::reads::Assistant;
 use crate::calls::reads::{Calls, Hosting};
 use crate::channels::attributes::ChannelAttributes;
 use crate::channels::closing::Closings;
@@ -182,6 +184,8 @@ pub enum Found {
     PostWork(PostWork),
     Calls(Calls),
     Hosting(Box<Hosting>),
+    Assistants(Vec<Assistant>),
+    AssistantPolicy(AssistantPolicy),
 }
 
 impl Found {
@@ -390,6 +394,8 @@ plain_answers! {
     PostWork(PostWork),
     Calls(Calls),
     Hosting(Box<Hosting>),
+    Assistants(Vec<Assistant>),
+    AssistantPolicy(AssistantPolicy),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

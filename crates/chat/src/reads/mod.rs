@@ -14,6 +14,7 @@ pub use crate::alerts::audience::{Audience, GROUPS_MAX, ReadAudience, RecipientG
 pub use crate::alerts::news::{Excerpt, Missed, News, ReadNews};
 pub use crate::apps::ReadApps;
 pub use crate::apps::late::ReadLateEvents;
+pub use crate::assistants::reads::*;
 pub use crate::calls::reads::*;
 pub use crate::channels::bindings::{ReadBinding, TypedName};
 pub use crate::channels::closing::{Closings, ReadClosings};
@@ -62,7 +63,7 @@ use crate::reads::found::{Complete, WireAnswer};
 use crate::request::read::{Read, Reader};
 use crate::request::right::Right;
 use crate::search::Term;
-use crate::table::failure::Failure;
+use crate::table::failure::{Failure, require};
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, Visit};
 use crate::table::overlay::Overlay;
 use crate::types::caller::{Caller, Proof};
@@ -279,6 +280,8 @@ reads! {
     Calls(ReadCalls) since 11 unsimulated,
     CallToJoin(ReadCallToJoin) since 11 unsimulated,
     Hosting(ReadHosting) since 11 unsimulated,
+    Assistants(ReadAssistants) since 11 unsimulated,
+    AssistantPolicy(ReadAssistantPolicy) since 11 unsimulated,
 }
 
 impl Query {
@@ -299,6 +302,14 @@ impl Query {
             }
             _ => Vec::new(),
         }
+    }
+
+    /// Whether a grant allows the query. Each of these shows only what its `Reader` may see.
+    fn is_for_assistants(&self) -> bool {
+        matches!(self, Self::WithoutHiddenReplies(_) | Self::Replies(_) | Self::Message(_) | Self::FindMessages(_))
+            || matches!(self, Self::Inbox(_) | Self::Joined(_) | Self::JoinedPage(_))
+            || matches!(self, Self::FindChannels(_) | Self::FindUsers(_))
+            || matches!(self, Self::File(_) | Self::FilePart(_) | Self::Piece(_) | Self::AssistantPolicy(_))
     }
 
     /// Wraps the query with its caller.
@@ -380,10 +391,17 @@ impl<R: TypedRead<Answer = MessagePage>> TypedRead for During<R> {
 pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Found, Failure> {
     let (caller, query) = query.split();
     let store = Overlay::new(kv);
+    let mut authorizer = Authorizer::of(&store);
     if let Some(right) = query.right(caller.map(|caller| &caller.user)) {
         let anybody = UserName::anonymous();
         let caller = caller.map_or((&anybody, Proof::Claimed), |caller| (&caller.user, caller.proof));
-        Authorizer::of(&store).check(caller, right)?;
+        authorizer.check(caller, right)?;
+    }
+    if let Some(Caller { user, proof }) = caller
+        && let Some(terms) = authorizer.terms(*proof)?
+    {
+        require(query.is_for_assistants(), Refusal::TokenTooWeak)?;
+        return query.answer(&store, Reader::Assistant(user, terms.channels.as_deref()));
     }
     let proven = caller.filter(|caller| caller.proof != Proof::Claimed);
     query.answer(&store, Reader::User(proven.map(|caller| &caller.user)))

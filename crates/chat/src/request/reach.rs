@@ -1,7 +1,8 @@
 //! The one rule for what a caller sees. Every read, write and stream asks it.
 //!
 //! A member of a conversation sees it. An account with [`Reach::Team`] also sees all public channels. A guest knows only
-//! the members of the guest's conversations, and every other account knows all people. A thing that a caller may not see gets
+//! the members of the guest's conversations, and every other account knows all people. An assistant sees what its person
+//! sees, within the conversations that the person has chosen. A thing that a caller may not see gets
 //! the same refusal as something that does not exist.
 
 use crate::table::blocks::{self, BlockRef};
@@ -31,6 +32,8 @@ pub enum Reader<'a> {
     User(Option<&'a UserName>),
     /// Sees every conversation, as an export does. The calling code must restrict access.
     Unrestricted,
+    /// An assistant of this user, with the conversations of its grant. `None` for all.
+    Assistant(&'a UserName, Option<&'a [ChannelName]>),
 }
 
 impl<'a> Reader<'a> {
@@ -38,8 +41,27 @@ impl<'a> Reader<'a> {
         Self::User(Some(user))
     }
 
+    /// The user, or the person of an assistant.
+    pub(crate) fn name(self) -> Option<&'a UserName> {
+        match self {
+            Self::User(user) => user,
+            Self::Assistant(user, _) => Some(user),
+            Self::Unrestricted => None,
+        }
+    }
+
+    /// The conversations to which a grant narrows the reader. Its person may have left some of them.
+    pub(crate) fn granted(self) -> Option<&'a [ChannelName]> {
+        if let Self::Assistant(_, channels) = self { channels } else { None }
+    }
+
+    /// For a read of the user's own lists, which hold only what the user may see.
+    pub(crate) fn is_granted(self, channel: &ChannelName) -> bool {
+        self.granted().is_none_or(|granted| granted.contains(channel))
+    }
+
     pub(crate) fn reach(self, store: &Overlay<'_>) -> Result<Reach> {
-        if let Self::User(Some(user)) = self { of(store, user) } else { Ok(Reach::Team) }
+        self.name().map_or(Ok(Reach::Team), |user| of(store, user))
     }
 
     /// Does not check that the conversation exists. Files without a conversation belong to `ACCOUNTS`.
@@ -50,6 +72,7 @@ impl<'a> Reader<'a> {
                 let is_open = !channel.is_private() && (of(store, user)? == Reach::Team || *channel == *ACCOUNTS);
                 Ok(is_open || store.has(&keys::member(channel, user))?)
             }
+            Self::Assistant(user, _) => Ok(self.is_granted(channel) && Self::user(user).may_see(store, channel)?),
             Self::Unrestricted => Ok(true),
         }
     }
@@ -66,6 +89,11 @@ impl<'a> Reader<'a> {
         match self {
             Self::User(Some(user)) if of(store, user)? != Reach::Team => conversations(store, user).map(Some),
             Self::User(_) | Self::Unrestricted => Ok(None),
+            Self::Assistant(user, None) => Self::user(user).limited_to(store),
+            Self::Assistant(_, Some(granted)) => {
+                let seen = |channel: &ChannelName| Ok(self.may_see(store, channel)?.then(|| channel.clone()));
+                granted.iter().filter_map(|channel| seen(channel).transpose()).collect::<Result<_>>().map(Some)
+            }
         }
     }
 
@@ -91,7 +119,7 @@ impl<'a> Reader<'a> {
     }
 
     fn as_guest(self, store: &Overlay<'_>) -> Result<Option<&'a UserName>> {
-        let Self::User(Some(user)) = self else { return Ok(None) };
+        let Some(user) = self.name() else { return Ok(None) };
         Ok(is_guest(store, user)?.then_some(user))
     }
 }

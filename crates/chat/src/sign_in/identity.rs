@@ -199,7 +199,7 @@ impl Visitor {
             account.password = None;
             store.delete(key("f", user.as_str())); // A factor guards only the password.
             accounts::put(store, user, &account);
-            accounts::revoke_all(store, user, |kind| *kind == TokenKind::Browser)?;
+            accounts::revoke_all(store, user, TokenKind::is_of_session)?;
         }
         Ok(())
     }
@@ -235,7 +235,7 @@ impl Visitor {
         }
         if let Some(replaced) = find(store, user)? {
             store.delete(subject_key(&replaced.subject));
-            accounts::revoke_all(store, user, |kind| *kind == TokenKind::Browser)?;
+            accounts::revoke_all(store, user, TokenKind::is_of_session)?;
         }
         let (issuer, subject) = (self.issuer.clone(), self.subject);
         let identity = Identity {

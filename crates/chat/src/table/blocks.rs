@@ -57,6 +57,7 @@ impl Segment {
 type EntryIndex<'a> = Vec<(&'a str, Vec<Vec<u64>>)>;
 
 /// Identifies the block that holds a message.
+#[derive(Clone)]
 pub(crate) struct BlockRef {
     pub(crate) channel: ChannelName,
     segment: Timestamp,

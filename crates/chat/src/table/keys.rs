@@ -91,6 +91,9 @@
 //! | `G` `preview`, id | the picture of the message's link preview; under `G` `previews`: the team has them on |
 //! | `G` `emoji`, name | a custom emoji; its picture is under `G` `emoji-picture`, name (`emoji`) |
 //! | `G` `calls` | the team's service for calls |
+//! | `G` `grant`, user, id | the grant of this token; its last uses are under `G` `activity` (`accounts/grants.rs`) |
+//! | `G` `assistants` | the assistants that the team allows |
+//! | `S` `once`, user, bucket | the user's recent writes without a key (`messages/conditions.rs`) |
 //! | `S` `call`, channel | the message of the conversation's running call (`calls`) |
 //! | `S` `timer`, time, task | a timer that waits (`timers`) |
 //! | `S` `later`, user, id | a scheduled message (`later`) |

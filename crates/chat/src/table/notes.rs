@@ -3,6 +3,7 @@
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::agents::{Growing, StreamEnd};
 use crate::types::calls::CallNote;
 use crate::types::names::ChannelName;
 use crate::types::notes::{File, Note};
@@ -43,4 +44,22 @@ pub fn edited_at(notes: &[Note]) -> Option<Timestamp> {
 
 pub fn call(notes: &[Note]) -> Option<&CallNote> {
     notes.iter().find_map(|note| if let Note::Call(call) = note { Some(&**call) } else { None })
+}
+
+pub fn growing(notes: &[Note]) -> Option<&Growing> {
+    notes.iter().find_map(|note| if let Note::Growing(growing) = note { Some(&**growing) } else { None })
+}
+
+pub fn stream_end(notes: &[Note]) -> Option<&StreamEnd> {
+    notes.iter().find_map(|note| if let Note::Streamed(end, _) = note { Some(end) } else { None })
+}
+
+/// The timestamp of the last edit, piece or end of a stream. `None` if the text is that of the post.
+pub fn text_changed_at(notes: &[Note]) -> Option<Timestamp> {
+    let changed_at = |note: &Note| match note {
+        Note::EditedAt(at) | Note::Streamed(_, at) => Some(*at),
+        Note::Growing(growing) => Some(growing.changed_at),
+        _ => None,
+    };
+    notes.iter().filter_map(changed_at).max()
 }

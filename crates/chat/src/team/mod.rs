@@ -1,5 +1,7 @@
-//! The settings of the whole team: its name, its default channels, the content of pushes and mails, link previews, and calls.
+//! The settings of the whole team: its name, its default channels, the content of pushes and mails, link previews, calls
+//! and assistants.
 
+use crate::accounts::grants::{self, AssistantPolicy};
 use crate::channels::ops::admit_at_end;
 use crate::channels::{self, renames};
 use crate::jobs::{self, JobName};
@@ -46,6 +48,7 @@ pub enum TeamChange {
     HidesMailText(bool),
     LinkPreviews(bool),
     Calls(CallService),
+    Assistants(AssistantPolicy),
 }
 
 /// Idempotent. Existing accounts keep their channels.
@@ -61,7 +64,10 @@ impl ChangeTeam {
         match &*self.change {
             TeamChange::Name(name) => team.name.clone_from(name),
             TeamChange::HidesPushText(hides) => team.hides_push_text = *hides,
-            TeamChange::HidesMailText(_) | TeamChange::LinkPreviews(_) | TeamChange::Calls(_) => {}
+            TeamChange::HidesMailText(_)
+            | TeamChange::LinkPreviews(_)
+            | TeamChange::Calls(_)
+            | TeamChange::Assistants(_) => {}
             TeamChange::DefaultChannels(names) => {
                 team.default_channels.clear();
                 for name in names.iter().take(DEFAULT_CHANNELS_MAX) {
@@ -80,10 +86,11 @@ impl Operation for ChangeTeam {
     type Output = Done;
 
     fn content_since(&self) -> u16 {
-        if matches!(*self.change, TeamChange::HidesMailText(_) | TeamChange::LinkPreviews(_) | TeamChange::Calls(_)) {
-            Feature::People.since()
-        } else {
-            0
+        match *self.change {
+            TeamChange::Name(_) | TeamChange::DefaultChannels(_) | TeamChange::HidesPushText(_) => 0,
+            TeamChange::HidesMailText(_) | TeamChange::LinkPreviews(_) => Feature::People.since(),
+            TeamChange::Calls(_) => Feature::Calls.since(),
+            TeamChange::Assistants(_) => Feature::Agents.since(),
         }
     }
 
@@ -111,6 +118,10 @@ impl Operation for ChangeTeam {
         }
         if let TeamChange::Calls(service) = &*self.change {
             context.store.put(CALL_SERVICE.to_vec(), encode(service));
+            context.emit(Change::TeamChanged);
+        }
+        if let TeamChange::Assistants(policy) = &*self.change {
+            context.store.put(grants::POLICY.to_vec(), encode(policy));
             context.emit(Change::TeamChanged);
         }
         let team = self.changed(context.store)?;

@@ -73,7 +73,7 @@ impl Cluster {
     pub(crate) fn validate(&self, requests: &[Request]) -> Vec<Result<ChannelName, Refusal>> {
         let store = Overlay::new(&self.disk);
         let validate = |Request { user, proof, action }: &Request| {
-            Authorizer::of(&store).check((user, *proof), action.right())?;
+            Authorizer::of(&store).check_action((user, *proof), action)?;
             action.validate(&store, user, self.version)
         };
         requests.iter().map(|request| not_fatal(validate(request))).collect()

@@ -26,6 +26,10 @@ pub enum Task {
     Remind(UserName, Timestamp),
     /// Sends this scheduled message of the user. Its operation is the post itself, and not `FireTimer`.
     Send(UserName, Timestamp),
+    /// Ends this streamed message if its author is silent.
+    CheckStream(Timestamp),
+    /// Ends this grant of the user.
+    EndGrant(UserName, Timestamp),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -39,7 +43,7 @@ impl Timer {
     fn key(&self) -> Vec<u8> {
         let order = match self.task {
             Task::Send(_, id) => id.0,
-            Task::EndAccess(_) | Task::Remind(..) => 0,
+            Task::EndAccess(_) | Task::Remind(..) | Task::CheckStream(_) | Task::EndGrant(..) => 0,
         };
         [&compose(b'S', &["timer"], Some(self.due_at.0))[..], &order.to_be_bytes(), &encode(&self.task)].concat()
     }

@@ -59,4 +59,13 @@ pub enum TokenKind {
     Webhook {
         channel: ChannelName,
     },
+    /// An assistant of this name. Its `Grant` says what it may do. From cluster version 11 on.
+    Assistant(Label),
+}
+
+impl TokenKind {
+    /// A session makes a grant without a password. So all that shuts out a thief's sessions must also end the grants.
+    pub(crate) fn is_of_session(&self) -> bool {
+        matches!(self, Self::Browser | Self::Assistant(_))
+    }
 }

@@ -28,6 +28,8 @@ impl Event {
             | Change::MessageDeleted { id, .. }
             | Change::MessageReacted { id, .. }
             | Change::PreviewChanged { id, .. }
+            | Change::MessageGrown { id, .. }
+            | Change::MessageFinished { id, .. }
             | Change::CallChanged { id, .. } => Some(id),
             _ => None,
         }
@@ -151,6 +153,16 @@ pub enum Change {
         channel: ChannelName,
         id: Timestamp,
     },
+    /// A streamed message has another piece or status.
+    MessageGrown {
+        channel: ChannelName,
+        id: Timestamp,
+    },
+    /// A streamed message has ended. For apps and alerts, it arrives only now.
+    MessageFinished {
+        channel: ChannelName,
+        id: Timestamp,
+    },
 }
 
 /// Stored on disk: add new variants at the end.
@@ -211,7 +223,9 @@ impl Change {
             Self::MessagePosted { .. } => "message_posted",
             Self::MessageStarred { .. } => "message_starred",
             Self::MessageUnstarred { .. } => "message_unstarred",
-            Self::MessageEdited { .. } => "message_edited",
+            // Clients that know no streams must still learn the whole text.
+            Self::MessageEdited { .. } | Self::MessageFinished { .. } => "message_edited",
+            Self::MessageGrown { .. } => "message_grown",
             Self::MessageDeleted { .. } => "message_deleted",
             Self::MessageReacted { on: true, .. } => "reaction_added",
             Self::MessageReacted { on: false, .. } => "reaction_removed",
@@ -251,6 +265,8 @@ impl Change {
             | Self::MessageReacted { channel, .. }
             | Self::PreviewChanged { channel, .. }
             | Self::CallChanged { channel, .. }
+            | Self::MessageGrown { channel, .. }
+            | Self::MessageFinished { channel, .. }
             | Self::ChannelCreated { channel }
             | Self::ChannelRemoved { channel }
             | Self::ConversationOpened { channel, .. }

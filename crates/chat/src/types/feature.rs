@@ -48,6 +48,8 @@ pub enum Feature {
     Later,
     /// A post can begin a call.
     Calls,
+    /// A post can have conditions, be streamed, or come from an assistant.
+    Agents,
 }
 
 impl Feature {
@@ -69,6 +71,7 @@ impl Feature {
             | Self::SharedEntryCount
             | Self::SearchRevisions => 10,
             Self::ProviderAddress | Self::Manifests | Self::Erasing | Self::People | Self::Later | Self::Calls => 11,
+            Self::Agents => 11,
         }
     }
 

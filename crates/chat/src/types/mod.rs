@@ -1,5 +1,6 @@
 //! The types that several features share. This folder imports nothing else of the crate.
 
+pub mod agents;
 pub(crate) mod attributes;
 pub mod audit;
 pub mod caller;

@@ -2,8 +2,9 @@
 //!
 //! Before cluster version 9, no note is written or sent.
 
+use crate::types::agents::{Growing, StreamEnd};
 use crate::types::calls::CallNote;
-use crate::types::names::{ChannelName, Emoji, Extras, FileName, MimeType, Text, UserName};
+use crate::types::names::{ChannelName, Emoji, Extras, FileName, Label, MimeType, Text, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -43,6 +44,11 @@ pub enum Note {
     /// Somebody has removed the preview, so the message gets no other one.
     NoPreview,
     Call(Box<CallNote>),
+    /// This assistant has written the message for its author.
+    Via(Label),
+    Growing(Box<Growing>),
+    /// A message that was streamed, and the timestamp of its end.
+    Streamed(StreamEnd, Timestamp),
 }
 
 /// The copy of a forwarded message. It does not follow the edits or the deletion of its source.
@@ -94,10 +100,8 @@ impl Note {
 
     /// Whether the note stands for content of the message. `DeleteMessage` removes these notes, and also `EditedAt`.
     pub(crate) fn is_content(&self) -> bool {
-        matches!(
-            self,
-            Self::HasReactions | Self::HasExtras | Self::Files(_) | Self::HasForward | Self::Preview(_) | Self::Call(_)
-        )
+        matches!(self, Self::HasReactions | Self::HasExtras | Self::Files(_) | Self::HasForward | Self::Preview(_))
+            || matches!(self, Self::Call(_) | Self::Growing(_) | Self::Streamed(..))
     }
 
     /// Notes are sorted by rank, so that equal states have equal bytes.
@@ -114,6 +118,8 @@ impl Note {
             Self::HasForward | Self::Forward(_) => 8,
             Self::Preview(_) | Self::NoPreview => 9,
             Self::Call(_) => 10,
+            Self::Via(_) => 11,
+            Self::Growing(_) | Self::Streamed(..) => 12,
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The reasons for which an operation or a read is refused.
 
+use crate::types::agents::AgentRefusal;
 use crate::types::calls::CallRefusal;
 use crate::types::model::STARS_MAX;
 use crate::types::names::{ChannelName, Emoji, Label, UserName};
@@ -148,6 +149,8 @@ pub enum Refusal {
     EmojiNotFound(Emoji),
     #[error("{0}")]
     Call(CallRefusal),
+    #[error("{0}")]
+    Agent(AgentRefusal),
 }
 
 /// A list that is full. Sent between processes: add new variants at the end.
@@ -175,6 +178,12 @@ impl From<CallRefusal> for Refusal {
     }
 }
 
+impl From<AgentRefusal> for Refusal {
+    fn from(refusal: AgentRefusal) -> Self {
+        Self::Agent(refusal)
+    }
+}
+
 impl Refusal {
     /// A stable name for programs.
     pub fn code(&self) -> &'static str {
@@ -187,6 +196,7 @@ impl Refusal {
             Self::SignIn(refusal) => refusal.code(),
             Self::People(refusal) => refusal.code(),
             Self::Call(refusal) => refusal.code(),
+            Self::Agent(refusal) => refusal.code(),
             Self::ScheduledNotFound(_) => "scheduled_not_found",
             Self::TooManyKept(_) => "too_many_kept",
             Self::ChangedMeanwhile => "changed_meanwhile",

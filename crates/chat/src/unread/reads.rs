@@ -38,8 +38,9 @@ impl Read for ReadJoined {
         Some(if caller == Some(&self.user) { Right::Read } else { Right::OwnerOrAdmin(&self.user) })
     }
 
-    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
-        let names = memberships::listed(store.kv(), &keys::all_joined(&self.user), JOINED_MAX)?;
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
+        let mut names = memberships::listed(store.kv(), &keys::all_joined(&self.user), JOINED_MAX)?;
+        names.retain(|name| reader.is_granted(name));
         Ok(describe(store, &self.user, names)?)
     }
 }
@@ -191,13 +192,13 @@ impl Read for ReadJoinedPage {
         own(caller, &self.user)
     }
 
-    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
         let (mut range, mut listed) = (self.range(), Vec::new());
         // The filter can leave a page short. So can a channel that was removed before cluster version 10.
         while let wanted @ 1.. = self.count() - listed.len() {
             let (names, mut kept) = (memberships::listed(store.kv(), &range, wanted)?, Vec::new());
             let last = names.get(wanted - 1).map(|last| keys::joined(&self.user, last));
-            for name in names {
+            for name in names.into_iter().filter(|name| reader.is_granted(name)) {
                 let is_decided = !matches!(self.filter, JoinedFilter::Titled(_));
                 kept.extend(
                     (is_decided || self.filter.admits(&name, &conversations::details(store, &name)?)).then_some(name),

@@ -185,7 +185,8 @@ impl Checker {
         let outcome = self.oracle.apply(index, logged).ok_or_else(|| {
             Violation::new(Invariant::WrongAnswer, format!("slot {index} holds an impossible operation: {logged:?}"))
         })?;
-        for change in [self.oracle.change.take(), self.oracle.later.change.take()].into_iter().flatten() {
+        let Oracle { change, second_change, later, .. } = &mut self.oracle;
+        for change in [change.take(), second_change.take(), later.change.take()].into_iter().flatten() {
             let event = Event { at: logged.at, user: owner.user.clone(), change };
             self.events.push(index, event);
         }
@@ -340,6 +341,7 @@ impl Checker {
             OperationError::Refused(refusal) => match refusal {
                 Refusal::ChannelNotEmpty(channel) => justified(oracle.has_messages(channel))?,
                 Refusal::ScheduledNotFound(id) => justified(oracle.later.may_be_missing(*id, floor))?,
+                Refusal::Agent(refusal) => justified(oracle.explains_to_agent(refusal, &caller.user, floor))?,
                 Refusal::ChangedMeanwhile => justified(oracle.later.was_changed(action))?,
                 // Accounts need a proof in open clusters, too.
                 Refusal::Unauthenticated

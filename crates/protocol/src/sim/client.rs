@@ -26,7 +26,7 @@ use fastrand::Rng;
 use lockstep_chat::ops::draw::Targets;
 use lockstep_chat::request::right::Right;
 use lockstep_chat::{
-    Action, AddMember, Caller, ChannelName, CreateChannel, PAGE_MAX, Page, Post, Proof, Query, ReadChannel,
+    Action, AddMember, Caller, ChannelName, CreateChannel, Feature, PAGE_MAX, Page, Post, Proof, Query, ReadChannel,
     ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage, ReadReplies,
     ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, RemoveChannel, Term, Text,
     UserName,
@@ -139,6 +139,10 @@ impl Clients {
         let (user, proof, action) = if wants_later {
             let user = self.users.first()?;
             (user.clone(), proof, oracle.draw_later(&mut rng, user, self.channels.first()?.clone())?)
+        } else if Feature::Agents.is_in(version) && plan.calls[0].dice % 4 == 2 && rng.u8(0..3) > 0 {
+            // In another fourth, most writes come from the copies of one agent, and the rest from one person.
+            let user = self.users.get(usize::from(rng.u8(0..3) == 0))?;
+            (user.clone(), proof, oracle.draw_answer(&mut rng, self.channels.first()?.clone())?)
         } else if has_accounts && rng.u8(0..4) > 0 {
             access::draw(&mut rng, &self.users, access, version)?
         } else {

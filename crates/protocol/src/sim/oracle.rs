@@ -5,6 +5,7 @@
 //!
 //! Not here: the decisions (`checker.rs`), and idempotency keys (`invariant.rs`).
 
+mod answers;
 mod inbox;
 mod later;
 mod query;
@@ -168,6 +169,8 @@ pub struct Oracle {
     messages: BTreeMap<Timestamp, Posted>,
     /// The change of the last operation, as its event reports it. The checker takes it.
     pub(super) change: Option<Change>,
+    /// The event that follows it, if an answer has marked its item.
+    pub(super) second_change: Option<Change>,
     pub(super) later: later::Later,
     pub(super) access: Access,
     pub(super) uploads: Uploads,
@@ -246,10 +249,15 @@ impl Oracle {
     }
 
     fn rich_post(&mut self, index: Index, logged: &LoggedOperation, rich: &RichPost) -> Option<Outcome> {
-        if rich.ticket().is_some_and(|ticket| !self.later.is_current(ticket)) {
+        let user = &logged.operation.owner.user;
+        if rich.ticket().is_some_and(|ticket| !self.later.is_current(ticket)) || !self.may_answer(index, user, rich) {
             return Some(Outcome::Aborted);
         }
         let outcome = self.post(index, logged, &rich.post, &rich.with)?;
+        if let Some(item) = rich.item().filter(|_| outcome != Outcome::Aborted) {
+            self.inboxes.answered(index, user, self.messages.get(&item)?);
+            self.second_change = Some(Change::InboxChanged { user: user.clone() });
+        }
         rich.ticket()
             .filter(|_| outcome != Outcome::Aborted)
             .into_iter()
@@ -500,8 +508,10 @@ impl Oracle {
                 PostPart::PostedAt(at) => posted_at = Some(*at),
                 PostPart::Mentions(users) => mentions.clone_from(users),
                 PostPart::Everyone => calls_everyone.push((index, true)),
-                PostPart::ForActive | PostPart::Scheduled(_) => {}
-                PostPart::Forward(_) | PostPart::Call(_) => return None, // No simulated client sends these.
+                PostPart::ForActive | PostPart::Scheduled(_) | PostPart::LastSeen(_) | PostPart::Answers(_) => {}
+                // No simulated client sends these.
+                PostPart::Forward(_) | PostPart::Call(_) => return None,
+                PostPart::Stream(_) | PostPart::Via(_) | PostPart::Once(_) => return None,
                 PostPart::Extras(added) => extras = Some(added.clone()),
                 PostPart::Files(ids) => {
                     let taken = self.uploads.take(index, (channel, &logged.operation.owner.user), ids);

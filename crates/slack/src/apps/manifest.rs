@@ -30,6 +30,7 @@ struct Features {
     shortcuts: Vec<Shortcut>,
     app_home: Home,
     assistant_view: Option<IgnoredAny>,
+    agent_view: Option<IgnoredAny>,
     workflow_steps: Option<IgnoredAny>,
     unfurl_domains: Option<IgnoredAny>,
 }
@@ -116,7 +117,6 @@ impl Manifest {
         let Self { features, settings, functions, .. } = self;
         let lacks = [
             (features.app_home.home_tab_enabled, "home tab"),
-            (features.assistant_view.is_some(), "assistant view"),
             (features.workflow_steps.is_some() || functions.is_some(), "workflows"),
             (features.unfurl_domains.is_some(), "link previews from apps"),
             (!settings.event_subscriptions.user_events.is_empty(), "events on behalf of users"),
@@ -142,6 +142,7 @@ impl Draft {
             events: Some(connection.event_subscriptions.bot_events),
             commands: features.slash_commands,
             shortcuts: features.shortcuts,
+            assistant: features.assistant_view.is_some() || features.agent_view.is_some(),
         };
         let first = settings.urls().next().cloned().filter(|_| !connection.socket_mode_enabled);
         if first.is_none() || settings.urls().all(|url| Some(url) == first.as_ref()) {

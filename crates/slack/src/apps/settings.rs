@@ -32,6 +32,9 @@ pub struct Settings {
     pub events: Option<Vec<String>>,
     pub commands: Vec<Command>,
     pub shortcuts: Vec<Shortcut>,
+    /// Whether each direct message to the app begins a thread, as Slack's assistants expect.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub assistant: bool,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]

@@ -265,6 +265,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                 Note::PostedAt(_) | Note::EditedAt(_) | Note::HasExtras | Note::HasReactions => {}
                 Note::HasForward | Note::Forward(_) | Note::Preview(_) | Note::NoPreview => {} // They are attachments.
                 Note::Call(_) => {} // Its text says that there was one.
+                Note::Via(_) | Note::Growing(_) | Note::Streamed(..) => {}
             }
         }
         self.messages += 1;

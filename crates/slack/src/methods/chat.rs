@@ -2,16 +2,17 @@
 
 use super::content::{self, Content, current};
 use super::links::permalink;
-use super::markdown::{Sender, convert_block, converted};
+use super::markdown::convert_block;
 use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::request::{SlackRequest, addressee, key_of};
 use super::table::Answer;
 use super::view;
+use lockstep_api::parse::markdown::{Sender, converted};
 use lockstep_api::v1::messages::may_edit;
 use lockstep_chat::{
     Action, ChannelName, DeleteMessage, Destination, EditMessage, ExtrasEdit, KnownEdit, Message, Note, NotedMessage,
-    Outcome, Post, PostPart, RichPost, Text, TypedWrite, WrittenMessage, slack, thread_of,
+    Outcome, Post, PostPart, RichPost, Text, TypedWrite, WrittenMessage, edited_at, slack, thread_of,
 };
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Map, Value, json};
@@ -19,22 +20,24 @@ use serde_json::{Map, Value, json};
 /// How often an edit is tried while the message is edited by others.
 const EDITS_MAX: u32 = 5;
 
-/// Makes the new content of a message from its text and extras.
-pub(super) trait Change: AsyncFn(&str, Map<String, Value>) -> Result<Content, SlackError> {}
-impl<F: AsyncFn(&str, Map<String, Value>) -> Result<Content, SlackError>> Change for F {}
+/// The extras of a message as Slack's clients know them.
+pub(super) fn extras_of(NotedMessage { message, notes }: &NotedMessage) -> Map<String, Value> {
+    let extras = notes.iter().find_map(|note| if let Note::Extras(extras) = note { Some(extras) } else { None });
+    extras.map(|extras| current(extras, message.text.as_str())).unwrap_or_default()
+}
 
 /// A `Post` or a `RichPost`.
 #[derive(Clone)]
 pub struct AnyPost(Action);
 
 impl AnyPost {
-    pub(super) fn with_files(self, ids: Vec<Timestamp>) -> Self {
+    pub(super) fn with(self, part: PostPart) -> Self {
         let mut rich = match self.0 {
             Action::Post(post) => RichPost { post: post.into(), with: Vec::new() },
             Action::RichPost(rich) => rich,
             other => return Self(other),
         };
-        rich.with.push(PostPart::Files(ids));
+        rich.with.push(part);
         Self(rich.into())
     }
 
@@ -138,63 +141,65 @@ impl SlackRequest<'_> {
     }
 
     pub async fn post(&self) -> Answer {
-        self.post_with(async || self.content("", Map::new()).await).await
+        self.post_with(None, async || self.content("", Map::new()).await).await
     }
 
     /// The page writes `/me` in the same way.
     pub async fn post_action(&self) -> Answer {
         let text = format!("_{}_", self.parameters.needed("text")?.trim());
-        self.post_with(async || Ok(Content { text: Text::new(&text)?, extras: None })).await
+        self.post_with(None, async || Ok(Content { text: Text::new(&text)?, extras: None })).await
     }
 
-    pub(super) async fn post_with(&self, content: impl AsyncFnOnce() -> Result<Content, SlackError>) -> Answer {
+    pub(super) async fn post_with(
+        &self,
+        more: Option<PostPart>,
+        content: impl AsyncFnOnce() -> Result<Content, SlackError>,
+    ) -> Answer {
         let channel = self.conversation_for(self.parameters.needed("channel")?).await?;
         let client_id = self.parameters.text("client_msg_id");
         let key = client_id.map(|id| key_of(&channel, id)).or(self.key.clone());
         let (thread, is_shown) = (self.parameters.text("thread_ts"), self.parameters.is_true("reply_broadcast"));
         let post = posted((channel.clone(), thread), is_shown, content().await?)?;
-        let written = self.write_with_key(key.as_deref(), post).await;
-        Ok(self
-            .shown(&channel, &written.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?)
-            .await)
+        let written = self.write_with_key(key.as_deref(), more.into_iter().fold(post, AnyPost::with)).await;
+        let written = written.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?;
+        written.message.iter().for_each(|noted| self.api.signals.has_replied(noted));
+        Ok(self.shown(&channel, &written).await)
     }
 
     pub async fn update(&self) -> Answer {
-        self.edit_with(async |old: &str, extras| self.content(old, extras).await).await
+        self.edit_with(async |old: &NotedMessage| {
+            self.replace(old, self.content(old.message.text.as_str(), extras_of(old)).await?).await
+        })
+        .await
     }
 
-    /// Edits a message. Omitted fields may keep their values, so the message is read first.
-    pub(super) async fn edit_with(&self, change: impl Change) -> Answer {
+    /// Omitted fields may keep their values, so an edit reads its message first. It begins again after another edit.
+    pub(super) async fn edit_with(&self, edit: impl AsyncFn(&NotedMessage) -> Answer) -> Answer {
         may_edit(self.api, self.caller.proof).await?;
         for _ in 1..EDITS_MAX {
-            match self.try_to_update(&change).await {
+            match edit(&self.message("ts").await?).await {
                 Err(refused) if refused.code == "edited_meanwhile" => {}
                 updated => return updated,
             }
         }
-        self.try_to_update(&change).await
+        edit(&self.message("ts").await?).await
     }
 
-    async fn try_to_update(&self, change: &impl Change) -> Answer {
-        let NotedMessage { message, notes } = self.message("ts").await?;
-        let (mut extras, mut edited_at) = (None, None);
-        for note in &notes {
-            match note {
-                Note::Extras(known) => extras = Some(known),
-                Note::EditedAt(at) => edited_at = Some(*at),
-                _ => {}
-            }
-        }
-        let extras = extras.map(|extras| current(extras, message.text.as_str()));
-        let content = change(message.text.as_str(), extras.unwrap_or_default()).await?;
-        let (text, extras) = (content.text.into(), content.extras.map_or(ExtrasEdit::Remove, ExtrasEdit::Set).into());
-        let edit = EditMessage { id: message.id, text, known_edit: KnownEdit::of(edited_at), extras };
-        // `known_edit` differs in a retry, so the edit cannot use the key of the request.
-        let written = self
-            .write_with_key(None, edit)
-            .await
-            .map_err(|refused| refused.replace_code("not_author", "cant_update_message"))?;
-        let mut json = self.shown(&message.channel, &written).await;
+    pub(super) async fn replace(&self, old: &NotedMessage, content: Content) -> Answer {
+        let known_edit = KnownEdit::of(edited_at(&old.notes));
+        let extras = ExtrasEdit::from(Some(content.extras)).into();
+        self.write_edit(old, EditMessage { id: old.message.id, text: content.text.into(), known_edit, extras }).await
+    }
+
+    /// The edit differs in a retry, so it cannot use the key of the request.
+    pub(super) async fn write_edit(
+        &self,
+        old: &NotedMessage,
+        edit: impl TypedWrite<Answer = WrittenMessage> + Clone,
+    ) -> Answer {
+        let written = self.write_with_key(None, edit).await;
+        let written = written.map_err(|refused| refused.replace_code("not_author", "cant_update_message"))?;
+        let mut json = self.shown(&old.message.channel, &written).await;
         json["text"] = json["message"]["text"].clone();
         Ok(json)
     }

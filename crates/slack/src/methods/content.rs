@@ -184,7 +184,7 @@ pub fn current(extras: &Extras, text: &str) -> Map<String, Value> {
     extras
 }
 
-fn packed(extras: &Map<String, Value>) -> Result<Option<Extras>, SlackError> {
+pub(super) fn packed(extras: &Map<String, Value>) -> Result<Option<Extras>, SlackError> {
     if extras.is_empty() {
         return Ok(None);
     }

@@ -46,6 +46,9 @@ pub async fn with_message(api: &ClientApi, me: &UserName, bare: &FeedEvent) -> R
 /// The Slack events for one change that `me` may see. Fails if the cluster does not answer.
 pub async fn for_reader(api: &ClientApi, me: &UserName, feed_event: &FeedEvent) -> Result<Vec<Value>, SlackError> {
     let FeedEvent { event, subject, .. } = feed_event;
+    if matches!(event.change, Change::MessageGrown { .. }) {
+        return Ok(Vec::new());
+    }
     // Bots act on `message` and `app_mention`, and mostly ignore the edit that follows.
     let edited = match event.message() {
         Some(id) if subject.hides_text(event) => message_now(api, me, id).await?,
@@ -120,7 +123,7 @@ impl EventRenderer<'_> {
 
     fn all(&self, subject: &Subject) -> Vec<Value> {
         let mut all = match subject {
-            Subject::Message(message, notes) => self.of_message(message, notes),
+            Subject::Message(message, notes) => self.of_message(message, notes, subject.arrives_with(self.event)),
             Subject::Account | Subject::User(_) | Subject::Profile(_) => Vec::from_iter(self.of_user(subject)),
             Subject::Channel(_) | Subject::WithDetails(..) | Subject::DescribedChannel(_) => self.of_channel(),
         };
@@ -147,7 +150,7 @@ impl EventRenderer<'_> {
         Some(json!({ "type": kind, "user": user(name, Some(&profile)) }))
     }
 
-    fn of_message(&self, message: &Message, notes: &[Note]) -> Vec<Value> {
+    fn of_message(&self, message: &Message, notes: &[Note], has_arrived: bool) -> Vec<Value> {
         let shown = self.view.message(message.into(), notes);
         let ts = message.id.to_string();
         let author = slack::user_id(message.user.as_str());
@@ -163,12 +166,12 @@ impl EventRenderer<'_> {
             vec![json]
         };
         match &self.event.change {
-            Change::MessagePosted { is_first, .. } => {
+            change @ (Change::MessagePosted { .. } | Change::MessageFinished { .. }) => {
                 let posted = shown
                     .into_iter()
-                    .filter(|json| json["subtype"] != "tombstone")
+                    .filter(|json| has_arrived && json["subtype"] != "tombstone")
                     .flat_map(|json| self.posted(message, json));
-                is_first.then(|| self.created()).into_iter().chain(posted).collect()
+                change.creates_channel().then(|| self.created()).into_iter().chain(posted).collect()
             }
             Change::MessageDeleted { .. } => hidden("message_deleted", "deleted_ts", json!(ts)),
             Change::MessageReacted { name, .. } => vec![json!({

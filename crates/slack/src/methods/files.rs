@@ -12,8 +12,8 @@ use lockstep_actors::wall_clock::now;
 use lockstep_api::parse::file_type::{BYTES, kind_of, or_by_name};
 use lockstep_api::parse::media_type::MediaType;
 use lockstep_chat::{
-    BeginFile, Called, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, MimeType, PlaceFile, Proof,
-    ReadFilePlace, slack,
+    BeginFile, Called, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, MimeType, PlaceFile, PostPart,
+    Proof, ReadFilePlace, slack,
 };
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
@@ -131,7 +131,7 @@ impl SlackRequest<'_> {
         }
         let ids = Vec::from_iter(files.iter().map(|(one, _)| one.file.id));
         let key = key_of(channel, &String::from_iter(ids.iter().map(|id| compact('F', *id))));
-        let written = self.write_with_key(Some(&key), post.with_files(ids)).await.map_err(|refused| {
+        let written = self.write_with_key(Some(&key), post.with(PostPart::Files(ids))).await.map_err(|refused| {
             refused
                 .replace_code("message_not_found", "thread_not_found")
                 .replace_code("duplicate_message_not_found", "file_not_found")

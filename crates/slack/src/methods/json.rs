@@ -60,6 +60,9 @@ impl Renderer<'_> {
                 | Note::HasExtras
                 | Note::HasForward
                 | Note::NoPreview
+                | Note::Via(_)
+                | Note::Growing(_)
+                | Note::Streamed(..)
                 | Note::Call(_) => {}
             }
         }

@@ -14,6 +14,7 @@
 //! attachments into text. `webhook` is for programs that only post. Sockets and apps get
 //! `events`. `json` renders records, and `view` adds the forms that bots expect.
 
+pub mod assistant;
 pub mod blocks;
 pub(crate) mod chat;
 pub mod content;

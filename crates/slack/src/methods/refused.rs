@@ -3,7 +3,7 @@
 use actix_web::HttpResponse;
 use actix_web::http::header::RETRY_AFTER;
 use lockstep_api::error::{ApiError, Failure, brief};
-use lockstep_chat::{Invalid, PeopleRefusal, Refusal};
+use lockstep_chat::{AgentRefusal, Invalid, PeopleRefusal, Refusal};
 use lockstep_protocol::operation::OperationError;
 use serde_json::json;
 
@@ -73,6 +73,10 @@ fn code_of_operation(error: &OperationError) -> &'static str {
             Refusal::ChannelArchived(_) => "is_archived",
             Refusal::MessageDeleted(_) => "message_not_found",
             Refusal::ThreadElsewhere(_) => "thread_not_found",
+            Refusal::Agent(AgentRefusal::NotGrowing(_)) => "message_not_in_streaming_state",
+            Refusal::Agent(AgentRefusal::Stopped(_)) => "stopped_by_user",
+            Refusal::Agent(AgentRefusal::StillGrowing(_)) => "streaming_state_conflict",
+            Refusal::Agent(AgentRefusal::StreamFull) => "msg_too_long",
             refusal => refusal.code(),
         },
     }

@@ -18,11 +18,8 @@ use lockstep_chat::{
     Refusal, TypedRead, TypedWrite, UserName, slack,
 };
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{IdempotencyKey, OperationError, ScopedKey};
+use lockstep_protocol::operation::{IdempotencyKey, ScopedKey};
 use std::borrow::Cow;
-
-/// Limits the tries of an aborted write. Aborts follow a failed vote or a conflict with an earlier write.
-const TRIES_MAX: u32 = 5;
 
 /// The prefix of pseudo-tokens in an open cluster. `open-ada` claims to be ada, without a proof.
 const OPEN: &str = "open";
@@ -40,15 +37,9 @@ pub struct SlackRequest<'a> {
     pub budget: Budget,
 }
 
-/// The key for the retry of an aborted write, because the old key stays aborted. A repeated request derives the same
-/// sequence of keys.
-fn next(key: &str) -> String {
-    blake3::hash(key.as_bytes()).to_hex().to_string()
-}
-
 /// The idempotency key for a `client_msg_id`, or for the key of a webhook's request. It differs for each channel.
 pub fn key_of(channel: &ChannelName, client_id: &str) -> String {
-    next(&format!("{channel}\0{client_id}"))
+    blake3::hash(format!("{channel}\0{client_id}").as_bytes()).to_hex().to_string()
 }
 
 /// Executes a write, with the idempotency key if there is one. Retries after an abort.
@@ -58,15 +49,8 @@ pub async fn write<W: TypedWrite + Clone>(
     key: Option<&str>,
     write: W,
 ) -> Result<W::Answer, SlackError> {
-    let mut key = key.map_or_else(fresh_key, str::to_owned);
-    for _ in 0..TRIES_MAX {
-        let owner = ScopedKey { user: user.clone(), key: IdempotencyKey::new(&key)? };
-        match service.write(owner, proof, write.clone()).await {
-            Err(Failure::Operation(OperationError::Aborted)) => key = next(&key),
-            written => return Ok(written?.0),
-        }
-    }
-    Err(Failure::Operation(OperationError::Aborted).into())
+    let key = IdempotencyKey::new(&key.map_or_else(fresh_key, str::to_owned))?;
+    Ok(service.write_past_aborts(ScopedKey { user: user.clone(), key }, proof, write).await?.0)
 }
 
 async fn caller_of(

@@ -1,29 +1,38 @@
-//! `chat.startStream`, `chat.appendStream` and `chat.stopStream`: a message that grows by edits.
+//! `chat.startStream`, `chat.appendStream` and `chat.stopStream`: a message that grows in pieces.
 //!
 //! Until the stop, the message's text is the Markdown as it came, because a piece can end inside a link or a style.
+//! Cluster version 10 has no streamed messages. There, the message grows by edits, and its extras mark it.
 
-use super::content::Content;
-use super::markdown::{Sender, convert_block, converted};
+use super::chat::extras_of;
+use super::content::{Content, packed};
+use super::markdown::convert_block;
 use super::parameters::Parameters;
 use super::plain::{escaped, shown};
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
+use lockstep_api::error::Failure;
+use lockstep_api::parse::{markdown, names};
 use lockstep_api::v1::messages::may_edit;
-use lockstep_chat::TEXT_CHARS_MAX;
-use serde::{Deserialize, Serialize};
+use lockstep_chat::{
+    AddPiece, AgentRefusal, ExtrasEdit, FinishMessage, Label, NO_TEXT_YET, NotedMessage, PostPart, Refusal, StreamEnd,
+    TextPiece, growing, slack, stream_end,
+};
 use serde_json::{Map, Value, json};
 use std::slice::from_ref;
 
-/// The key in the extras of a message that is still growing.
+/// The key in the extras under which the blocks wait for the stop.
 const KEY: &str = "stream";
+/// Slack's pieces have no numbers, and its libraries repeat a request after a broken connection. They collect 256
+/// characters for a piece. So a piece of this size that ends the text already counts as a repeat.
+const REPEAT_BYTES_MIN: usize = 64;
 
-#[derive(Default, Serialize, Deserialize)]
-#[serde(default)]
-struct Stream {
-    /// Until then, the message shows the title of the latest task.
-    has_text: bool,
-    /// They appear at the stop.
+/// The content that one request adds.
+#[derive(Default)]
+struct Added {
+    text: String,
+    /// The title of the task that runs.
+    status: Option<Option<Label>>,
     blocks: Vec<Value>,
 }
 
@@ -35,60 +44,79 @@ fn text_of(blocks: &[Value]) -> String {
     shown("", blocks, &[])
 }
 
-impl Stream {
-    /// Refuses wrong blocks at once. Otherwise the stream could never stop.
-    fn add_blocks(&mut self, mut more: Vec<Value>) -> Result<(), SlackError> {
-        more.iter_mut().for_each(convert_block);
-        self.blocks.extend(more);
-        let alone =
-            Parameters(Map::from_iter([("text".to_owned(), "…".into()), ("blocks".to_owned(), json!(self.blocks))]));
-        Content::of(&alone)?.require_whole(&alone)
-    }
+/// Refuses wrong blocks at once. Otherwise the stream could never stop.
+fn joined(mut blocks: Vec<Value>, mut more: Vec<Value>) -> Result<Vec<Value>, SlackError> {
+    more.iter_mut().for_each(convert_block);
+    blocks.extend(more);
+    let alone = Parameters(Map::from_iter([("text".to_owned(), "…".into()), ("blocks".to_owned(), json!(blocks))]));
+    Content::of(&alone)?.require_whole(&alone).map(|()| blocks)
+}
 
-    /// Returns the message's text with the pieces of this request.
-    fn add(&mut self, old: &str, sent: &Parameters) -> Result<String, SlackError> {
-        let (mut text, mut title) =
-            if self.has_text { (old.to_owned(), String::new()) } else { (String::new(), old.to_owned()) };
-        text += sent.text("markdown_text").unwrap_or_default();
+impl Added {
+    fn of(sent: &Parameters) -> Result<Self, SlackError> {
+        let mut added = Self { text: sent.text("markdown_text").unwrap_or_default().to_owned(), ..Self::default() };
         for chunk in list(sent, "chunks", "invalid_chunks")? {
             match (chunk["type"].as_str(), chunk["text"].as_str(), chunk["title"].as_str()) {
-                (Some("markdown_text"), Some(more), _) => text += more,
-                (Some("task_update" | "plan_update"), _, Some(new)) if !new.trim().is_empty() => title = escaped(new),
-                (Some("blocks"), ..) => self.add_blocks(chunk["blocks"].as_array().cloned().unwrap_or_default())?,
+                (Some("markdown_text"), Some(more), _) => added.text += more,
+                (Some("task_update" | "plan_update"), _, Some(title)) => {
+                    added.status = Some(names::status(title).filter(|_| chunk["status"] != "complete"));
+                }
+                (Some("blocks"), ..) => added.blocks.extend(chunk["blocks"].as_array().cloned().unwrap_or_default()),
                 _ => {}
             }
         }
-        self.has_text = !text.trim().is_empty();
-        Ok(if self.has_text { text } else { title })
+        Ok(added)
     }
 
-    fn grown(mut self, old: &str, mut extras: Map<String, Value>, sent: &Parameters) -> Result<Content, SlackError> {
+    fn behind(&self, old: &str) -> String {
+        let text = [if old == NO_TEXT_YET { "" } else { old }, &self.text].concat();
+        if text.trim().is_empty() { NO_TEXT_YET.to_owned() } else { text }
+    }
+
+    /// Takes the waiting blocks out of the extras, and adds those of the request.
+    fn all_blocks(&self, extras: &mut Map<String, Value>) -> Result<Vec<Value>, SlackError> {
+        let waiting =
+            extras.remove(KEY).and_then(|mut kept| serde_json::from_value(kept.get_mut("blocks")?.take()).ok());
+        joined(waiting.unwrap_or_default(), self.blocks.clone())
+    }
+
+    /// With `is_marked`, the extras have the key also without a block.
+    fn grown(
+        &self,
+        (old, mut extras): (&str, Map<String, Value>),
+        sent: &Parameters,
+        is_marked: bool,
+    ) -> Result<Content, SlackError> {
         let mut fields = sent.0.clone();
-        fields.insert("text".to_owned(), self.add(old, sent)?.into());
+        fields.insert("text".to_owned(), self.behind(old).into());
         fields.retain(|name, _| name != "blocks" && name != "attachments");
-        extras.insert(KEY.to_owned(), json!(self));
+        let blocks = self.all_blocks(&mut extras)?;
+        extras.extend((is_marked || !blocks.is_empty()).then(|| (KEY.to_owned(), json!({ "blocks": blocks }))));
         Content::changed(&Parameters(fields), old, extras)
     }
 
-    fn stopped(mut self, old: &str, extras: Map<String, Value>, sent: &Parameters) -> Result<Content, SlackError> {
-        let text = self.add(old, sent)?;
-        let text = converted(&text, Sender::Bot).filter(|text| text.chars().count() <= TEXT_CHARS_MAX).unwrap_or(text);
-        self.add_blocks(list(sent, "blocks", "invalid_blocks_format")?)?;
+    fn stopped(&self, old: &NotedMessage, sent: &Parameters) -> Result<Content, SlackError> {
+        let mut extras = extras_of(old);
+        let blocks = joined(self.all_blocks(&mut extras)?, list(sent, "blocks", "invalid_blocks_format")?)?;
+        let raw = self.behind(old.message.text.as_str());
+        let task = growing(&old.notes).and_then(|growing| growing.status.as_ref()).filter(|_| raw == NO_TEXT_YET);
+        let text = task.map_or_else(
+            || markdown::text_of(&raw).map_or(raw.clone(), |text| text.to_string()),
+            |task| escaped(task.as_str()),
+        );
         let with = |text: &str, blocks: &[Value]| {
             let mut fields = Parameters(sent.0.clone());
             fields.0.extend([("text".to_owned(), text.into()), ("blocks".to_owned(), blocks.into())]);
-            Content::changed(&fields, old, extras.clone())
+            Content::changed(&fields, "", extras.clone())
         };
         let (controls, texts): (Vec<_>, Vec<_>) =
-            self.blocks.iter().cloned().partition(|one| text_of(from_ref(one)).is_empty());
-        if !self.has_text || texts.is_empty() {
-            return with(&text, &self.blocks);
+            blocks.iter().cloned().partition(|one| text_of(from_ref(one)).is_empty());
+        if raw == NO_TEXT_YET || texts.is_empty() {
+            return with(&text, &blocks);
         }
         // Blocks with a text replace the message's text, so the answer becomes a block, too.
-        match with(
-            &text,
-            &[&[json!({ "type": "section", "text": { "type": "mrkdwn", "text": text } })], &self.blocks[..]].concat(),
-        ) {
+        let section = json!({ "type": "section", "text": { "type": "mrkdwn", "text": text } });
+        match with(&text, &[&[section], &blocks[..]].concat()) {
             Ok(whole) if whole.has_blocks() => Ok(whole),
             // A long answer does not fit into the extras. The text has room for the words of the blocks.
             _ => with(&format!("{text}\n{}", text_of(&texts)), &controls).or_else(|_| with(&text, &controls)),
@@ -96,26 +124,68 @@ impl Stream {
     }
 }
 
+fn require_streaming(noted: &NotedMessage) -> Result<(), SlackError> {
+    let refusal = match stream_end(&noted.notes) {
+        None if growing(&noted.notes).is_some() || extras_of(noted).contains_key(KEY) => return Ok(()),
+        Some(StreamEnd::StoppedBy(user)) => AgentRefusal::Stopped(user.clone()),
+        Some(StreamEnd::Finished | StreamEnd::Abandoned) | None => AgentRefusal::NotGrowing(noted.message.id),
+    };
+    Err(Failure::Operation(Refusal::Agent(refusal).into()).into())
+}
+
 impl SlackRequest<'_> {
     pub async fn start_stream(&self) -> Answer {
         may_edit(self.api, self.caller.proof).await?;
-        self.post_with(async || Stream::default().grown("…", Map::new(), &self.parameters)).await
+        let added = Added::of(&self.parameters)?;
+        let content = |is_marked| added.grown((NO_TEXT_YET, Map::new()), &self.parameters, is_marked);
+        match self.post_with(Some(PostPart::Stream(added.status.clone().flatten())), async || content(false)).await {
+            Err(refused) if refused.is_upgrade_unfinished => self.post_with(None, async || content(true)).await,
+            posted => posted,
+        }
     }
 
     pub async fn continue_stream(&self, is_last: bool) -> Answer {
-        let change = async |old: &str, mut extras: Map<String, Value>| {
-            let ended =
-                || SlackError::because("message_not_in_streaming_state", "call chat.startStream for a new message");
-            let stream: Stream =
-                extras.remove(KEY).and_then(|kept| serde_json::from_value(kept).ok()).ok_or_else(ended)?;
-            if is_last {
-                stream.stopped(old, extras, &self.parameters)
-            } else {
-                stream.grown(old, extras, &self.parameters)
+        let added = Added::of(&self.parameters)?;
+        let edit = async |old: &NotedMessage| {
+            require_streaming(old)?;
+            match (growing(&old.notes), is_last) {
+                (Some(_), false) => self.append(old, &added).await,
+                (Some(growing), true) => {
+                    let Content { text, extras } = added.stopped(old, &self.parameters)?;
+                    self.api.signals.has_replied(old);
+                    self.write_edit(old, FinishMessage::new(old.message.id, growing, text, Some(extras).into())).await
+                }
+                (None, false) => {
+                    self.replace(old, added.grown((old.message.text.as_str(), extras_of(old)), &self.parameters, true)?)
+                        .await
+                }
+                (None, true) => self.replace(old, added.stopped(old, &self.parameters)?).await,
             }
         };
-        self.edit_with(change)
+        let code = "message_not_owned_by_app";
+        self.edit_with(edit)
             .await
-            .map_err(|refused| refused.replace_code("cant_update_message", "message_not_owned_by_app"))
+            .map_err(|refused| refused.replace_code("cant_update_message", code).replace_code("not_author", code))
+    }
+
+    async fn append(&self, old: &NotedMessage, added: &Added) -> Answer {
+        let known = old.message.text.as_str();
+        let is_repeat = self.key.is_none() && added.text.len() >= REPEAT_BYTES_MIN && known.ends_with(&added.text);
+        let text = if is_repeat { String::new() } else { added.text.clone() };
+        let mut extras = extras_of(old);
+        let extras = match added.all_blocks(&mut extras)? {
+            _ if added.blocks.is_empty() || is_repeat => ExtrasEdit::Keep,
+            blocks => {
+                extras.insert(KEY.to_owned(), json!({ "blocks": blocks }));
+                Some(packed(&extras)?).into()
+            }
+        };
+        let piece = TextPiece { number: None, text, status: added.status.clone(), extras };
+        let written = self.write(AddPiece { id: old.message.id, piece: piece.into() }).await?;
+        // A piece costs no further read, so the answer shows the message without the names of its people.
+        let NotedMessage { message, notes } = written.message.as_ref().unwrap_or(old);
+        let shown = json!(self.renderer().message(message.into(), notes));
+        let channel = slack::channel_id(&message.channel);
+        Ok(json!({ "channel": channel, "ts": message.id.to_string(), "text": shown["text"], "message": shown }))
     }
 }

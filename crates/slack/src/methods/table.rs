@@ -130,6 +130,16 @@ impl SlackRequest<'_> {
             "rtm.connect" | "rtm.start" => self.connect(Kind::Rtm).await,
             "apps.connections.open" => self.connect(Kind::App).await,
             "emoji.list" => self.emoji().await,
+            _ => self.answer_assistant(method).await,
+        }
+    }
+
+    async fn answer_assistant(&self, method: &str) -> Answer {
+        match method {
+            "assistant.threads.setStatus" => self.set_status().await,
+            "assistant.threads.setSuggestedPrompts" => self.suggest_prompts().await,
+            "assistant.threads.setTitle" | "agents.sessions.rename" => self.set_thread_title().await,
+            "agents.sessions.setStatus" => self.set_session_status().await,
             _ => Err(SlackError::because(
                 "unknown_method",
                 "docs/build/slack-methods.md lists the methods of Slack that this server has",

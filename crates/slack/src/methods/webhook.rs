@@ -9,7 +9,7 @@
 use super::chat::posted;
 use super::content::Content;
 use super::discord;
-use super::markdown::{self, Sender};
+use super::markdown;
 use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::request::{addressee, channel, key_of, write};
@@ -20,6 +20,7 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_api::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_api::http::caller;
 use lockstep_api::limits::key::ClientKey;
+use lockstep_api::parse::markdown::Sender;
 use lockstep_api::parse::names::{KEY_HEADER, single};
 use lockstep_api::service::Caller;
 use lockstep_api::state::ClientApi;

@@ -12,7 +12,7 @@ use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodePort};
 use lockstep_actors::wall_clock::now_s;
 use lockstep_api::jobs::certificate::Certificates;
 use lockstep_api::v1::cluster::state_json::ClusterJson;
-use lockstep_chat::{AddUser, CallService, ChangeTeam, CreatePasswordLink, TeamChange, UserName};
+use lockstep_chat::{AddUser, AssistantPolicy, CallService, ChangeTeam, CreatePasswordLink, TeamChange, UserName};
 use lockstep_console::output::{complain, say};
 use lockstep_net::forms::public_name;
 use lockstep_outgoing::acme::Wanted;
@@ -110,6 +110,7 @@ impl Welcome {
         if accounts.is_empty() {
             operator.write(ChangeTeam { change: TeamChange::LinkPreviews(true).into() }).await?;
             operator.write(ChangeTeam { change: TeamChange::Calls(CallService::BuiltIn).into() }).await?;
+            operator.write(ChangeTeam { change: TeamChange::Assistants(AssistantPolicy::All).into() }).await?;
         }
         let is_meant = |user: &UserName| self.admin.as_ref().is_none_or(|admin| admin == user);
         for other in accounts.iter().filter(|account| account.is_admin && !is_meant(&account.user)) {

@@ -267,6 +267,25 @@ fn a_view_belongs_to_one_person_and_one_app_and_outlasts_its_gateway() {
 }
 
 #[test]
+fn of_several_submissions_of_a_view_at_once_only_one_reaches_the_app() {
+    let team = Team::start(false);
+    let mut bob_sees = team.screen(&team.bob);
+    team.command("general", "/bot", Value::Null);
+    let view = json!({ "type": "modal", "title": plain("Sure?"), "submit": plain("Yes"), "blocks": [] });
+    team.call("views.open", json!({ "trigger_id": team.app.last()["trigger_id"], "view": view }));
+    let submission = json!({ "type": "submit", "seal": bob_sees()["seal"] });
+    let reached = || team.app.state().heard.iter().filter(|one| one["type"] == "view_submission").count();
+    team.app.state().is_slow = true;
+    std::thread::scope(|scope| {
+        scope.spawn(|| team.interact(&team.bob, submission.clone(), Value::Null));
+        eventually("the first submission", || (reached() == 1).then_some(()));
+        let second = team.interact(&team.bob, submission.clone(), Value::Null);
+        team.app.state().is_slow = false;
+        assert_eq!((&second["code"], reached()), (&json!("interaction_outdated"), 1));
+    });
+}
+
+#[test]
 fn an_app_whose_token_is_revoked_gets_nothing() {
     for has_socket in [false, true] {
         let team = Team::start(has_socket);

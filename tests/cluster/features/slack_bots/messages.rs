@@ -1,7 +1,7 @@
 //! Texts, threads, blocks, pins, search, webhooks and the export.
 
 use super::has;
-use crate::support::accounts::operator;
+use crate::support::accounts::{Person, operator};
 use crate::support::bots::{ADA, BOB, BOT, Team};
 use crate::support::http::Request;
 use crate::support::slack::{Socket, history, webhook};
@@ -83,7 +83,8 @@ fn a_streamed_answer_grows_and_ends_in_slacks_markup() {
     let ts = team.ask("chat.startStream", json!({ "channel": "general", "chunks": task }))["ts"].take();
     let newest = || history(&team.cluster, &team.bob, "general").remove(0);
     let with = |name: &str, value: Value| json!({ "channel": "general", "ts": ts, name: value });
-    assert_eq!(newest()["text"], "Looking for &lt;!channel&gt;");
+    let begun = Person(&team.cluster, &team.bob).does("GET", "/v1/channels/general/messages", &Value::Null);
+    has(&begun["messages"][0], json!({ "text": "…", "stream/status": "Looking for <!channel>" }));
     team.ask("chat.appendStream", with("markdown_text", json!("It is **li")));
     team.ask("chat.appendStream", with("chunks", json!([{ "type": "markdown_text", "text": "ve** " }])));
     assert_eq!(

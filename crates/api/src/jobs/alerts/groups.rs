@@ -47,10 +47,10 @@ fn groups_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<RecipientGroup
     let channel = || message.channel.clone();
     let text = message.text.as_str();
     match event.change {
-        Change::MessagePosted { .. } if message.channel.is_direct() => return vec![RecipientGroup::Members(channel())],
-        Change::MessagePosted { .. } => {}
         Change::MessageEdited { .. } => return vec![RecipientGroup::Named(channel(), message.id)],
-        _ => return Vec::new(),
+        _ if !subject.arrives_with(event) => return Vec::new(),
+        _ if message.channel.is_direct() => return vec![RecipientGroup::Members(channel())],
+        _ => {}
     }
     let is_edited = notes.iter().any(|note| matches!(note, Note::EditedAt(_)));
     let may_call = is_edited || text.contains(['@', '＠', '<']);
@@ -67,6 +67,12 @@ fn groups_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<RecipientGroup
         (is_shown && !calls_all).then(|| RecipientGroup::Listeners(channel())),
     ];
     all.into_iter().flatten().collect()
+}
+
+/// The items of a streamed message count from its post, but its mentions from its end.
+fn span_of(FeedEvent { event, .. }: &FeedEvent, is_bulk: bool) -> Span {
+    let span = Span::of(event.change.channel(), event.at, is_bulk);
+    if let Change::MessageFinished { id, .. } = event.change { Span { since: id, ..span } } else { span }
 }
 
 fn call_in(FeedEvent { subject, .. }: &FeedEvent) -> Option<&CallNote> {
@@ -120,7 +126,7 @@ impl RecipientGroups {
                 let channel = one.event.change.channel();
                 let is_bulk =
                     !channel.is_direct() && matches!(group, RecipientGroup::Members(_) | RecipientGroup::Listeners(_));
-                let span = Span::of(channel, one.event.at, is_bulk);
+                let span = span_of(one, is_bulk);
                 let is_direct_call = channel.is_direct() && call_in(one).is_some();
                 self.add(group, if is_direct_call { span.at_once() } else { span }, Some(&one.event.user));
             }

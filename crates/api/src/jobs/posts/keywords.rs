@@ -3,7 +3,7 @@
 use crate::jobs::lease::Lease;
 use aho_corasick::AhoCorasick;
 use lockstep_chat::{KEYWORD_USERS_MAX, Label, NoteKeywords, ReadKeywords, UserName, fold, thread_of};
-use lockstep_protocol::feed::{Change, FeedEvent, Subject};
+use lockstep_protocol::feed::{FeedEvent, Subject};
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_text::is_word_edge;
 use std::collections::{BTreeMap, BTreeSet};
@@ -62,10 +62,9 @@ impl Keywords {
 
     /// A direct message alerts its readers anyway. A reply counts only if its channel shows it.
     pub(super) fn found_in(&self, FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<NoteKeywords> {
-        let (Change::MessagePosted { channel, .. }, Subject::Message(message, notes)) = (&event.change, subject) else {
-            return Vec::new();
-        };
-        if channel.is_direct() || thread_of(notes).is_some_and(|(_, is_shown)| !is_shown) {
+        let Subject::Message(message, notes) = subject else { return Vec::new() };
+        let is_hidden = thread_of(notes).is_some_and(|(_, is_shown)| !is_shown);
+        if !subject.arrives_with(event) || message.channel.is_direct() || is_hidden {
             return Vec::new();
         }
         let users = Vec::from_iter(

@@ -85,11 +85,8 @@ impl<'a> Previews<'a> {
 
     /// Each result must be passed to `fetch`. A message with extras is a program's, which draws its own cards.
     pub(super) fn admit(&self, FeedEvent { event, subject, .. }: &FeedEvent) -> Option<Wanted> {
-        let (Change::MessagePosted { .. } | Change::MessageEdited { .. }, Subject::Message(message, notes)) =
-            (&event.change, subject)
-        else {
-            return None;
-        };
+        let Subject::Message(message, notes) = subject else { return None };
+        (subject.arrives_with(event) || matches!(event.change, Change::MessageEdited { .. })).then_some(())?;
         // A later edit has an event of its own.
         let is_current = edited_at(notes).is_none_or(|at| at == event.at);
         (is_current && lacks_preview(notes) && !notes.iter().any(|note| matches!(note, Note::Extras(_))))

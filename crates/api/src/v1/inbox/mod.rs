@@ -37,7 +37,7 @@ pub(super) fn routes() -> Vec<Route> {
     ]
 }
 
-const REASONS: [Reason; 7] = [
+pub const REASONS: [Reason; 7] = [
     Reason::Mention,
     Reason::Direct,
     Reason::Reply,
@@ -47,7 +47,7 @@ const REASONS: [Reason; 7] = [
     Reason::Reminder,
 ];
 
-fn reason_name(reason: Reason) -> &'static str {
+pub fn reason_name(reason: Reason) -> &'static str {
     match reason {
         Reason::Mention => "mention",
         Reason::Direct => "direct",

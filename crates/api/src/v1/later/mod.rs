@@ -20,7 +20,7 @@ pub(super) fn routes() -> Vec<Route> {
 }
 
 /// The field `at`. A time that has passed is due at once, because the caller's clock may be behind.
-fn due_at(text: &str) -> Result<Timestamp, Invalid> {
+pub fn due_at(text: &str) -> Result<Timestamp, Invalid> {
     let at = instants::of_field("at", text)?;
     let is_near = at.0 <= now().0.saturating_add(AHEAD_US_MAX);
     is_near.then_some(at).ok_or_else(|| Invalid::new("at", "is more than 366 days ahead; choose an earlier time"))

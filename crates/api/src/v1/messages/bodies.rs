@@ -6,6 +6,7 @@ use crate::call::document::Schemas;
 use crate::call::ignored::shortened;
 use crate::call::{Body, Context};
 use crate::error::ApiError;
+use crate::parse::markdown;
 use crate::parse::post_options::{OF_EDIT, OF_POST};
 use crate::parse::posted::{self, Posted};
 use actix_web::HttpRequest;
@@ -26,7 +27,7 @@ pub struct NewMessage {
 #[schema(as = NewMessage)]
 #[expect(dead_code, reason = "only the schema is used")]
 struct NewMessageJson {
-    /// Lockstep never changes it.
+    /// Lockstep never changes it, unless `from_markdown` is true.
     #[schema(min_length = 1, max_length = 40_000)]
     text: String,
     /// The id of the message that this one answers.
@@ -38,6 +39,16 @@ struct NewMessageJson {
     files: Option<Vec<String>>,
     /// The id of a message, which this one then carries as a copy. It needs the scope `all`.
     forward: Option<String>,
+    /// For a reply: the id of the newest message of the thread that the caller has read. A later reply refuses the post.
+    last_seen_id: Option<String>,
+    /// The id of an inbox item. The post marks it as done, and is refused if it is done already.
+    answers_item: Option<String>,
+    /// Whether the text goes on in pieces. The first piece replaces the text `…`.
+    streaming: Option<bool>,
+    /// With `streaming`: what the author is doing. It is cut at 80 characters.
+    streaming_status: Option<String>,
+    /// Whether to convert the text from Markdown. For a streamed message, say so when you finish it.
+    from_markdown: Option<bool>,
     /// For programs: any JSON object of up to 32 KiB.
     #[schema(value_type = Option<Object>)]
     extras: (),
@@ -46,6 +57,7 @@ struct NewMessageJson {
 impl Body for NewMessage {
     async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
         let Posted { text, options, .. } = read(context, source, OF_POST).await?;
+        let text = if options.is_markdown()? { markdown::text_of(text.as_str())? } else { text };
         Ok(Self { text, parts: options.parts()? })
     }
 

@@ -89,12 +89,12 @@ impl Operation for CreatePasswordLink {
     }
 }
 
-/// Sets the caller's password, and revokes the password links and browser sessions. Tokens of programs stay valid.
+/// Sets the caller's password, and revokes the password links, sessions and grants. Tokens of programs stay valid.
 fn set_password(context: &mut Context<'_, '_, '_>, password: &Password) -> Result<Done, Failure> {
     let mut account = accounts::require_active(context.store, context.user)?;
     account.password = Some(password.clone());
     accounts::put(context.store, context.user, &account);
-    accounts::revoke_all(context.store, context.user, |kind| matches!(kind, TokenKind::Link | TokenKind::Browser))?;
+    accounts::revoke_all(context.store, context.user, |kind| *kind == TokenKind::Link || kind.is_of_session())?;
     let user = context.user.clone();
     audit::add_and_emit(context, AccountChange::PasswordSet { user })
 }

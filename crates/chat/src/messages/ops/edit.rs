@@ -16,9 +16,11 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes};
+use crate::types::agents::AgentRefusal;
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
 use crate::types::feature::Feature;
+use crate::types::model::MessageKey;
 use crate::types::names::{Extras, Text, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
@@ -96,6 +98,20 @@ impl From<ExtrasEdit> for Option<Option<Extras>> {
     }
 }
 
+impl ExtrasEdit {
+    pub(crate) fn bytes(&self) -> usize {
+        if let Self::Set(extras) = self { extras.as_str().len() } else { 0 }
+    }
+
+    /// The caller stores the notes.
+    pub(crate) fn apply(&self, store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, notes: &mut Vec<Note>) {
+        let Some(extras) = Option::<Option<Extras>>::from(self.clone()) else { return };
+        store.set(keys::extras(channel, id), extras.as_ref().map(|extras| extras.as_str().into()));
+        notes.retain(|note| *note != Note::HasExtras);
+        notes.extend(extras.map(|_| Note::HasExtras));
+    }
+}
+
 impl EditMessage {
     /// An edit of only the text, without a precondition.
     pub fn new(id: Timestamp, text: Text) -> Self {
@@ -106,6 +122,7 @@ impl EditMessage {
         let message = MessageToChange::find(store, self.id, user)?;
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         require(message.author == *user, Refusal::NotAuthor(self.id))?;
+        require(notes::growing(&message.notes).is_none(), AgentRefusal::StillGrowing(self.id).into())?;
         conversations::require_unarchived(store, &message.block.channel)?;
         conversations::check_read_only(store, &message.block.channel, user)?;
         let edited_at = notes::edited_at(&message.notes);
@@ -121,7 +138,7 @@ impl Operation for EditMessage {
     type Output = ChangedMessage;
 
     fn text_bytes(&self) -> usize {
-        self.text.as_str().len() + if let ExtrasEdit::Set(extras) = &*self.extras { extras.as_str().len() } else { 0 }
+        self.text.as_str().len() + self.extras.bytes()
     }
 
     fn request_identity(&self) -> Vec<u8> {
@@ -140,21 +157,13 @@ impl Operation for EditMessage {
         notes.retain(|note| !matches!(note, Note::EditedAt(_)));
         notes.push(Note::EditedAt(context.at));
         previews::follow_text(context.store, id, &mut notes, &self.text);
-        let (key, had_extras) = (keys::extras(channel, id), notes.contains(&Note::HasExtras));
-        let mut replace = |store: &mut Overlay<'_>, extras: Option<Extras>| {
-            store.set(key.clone(), extras.as_ref().map(|extras| extras.as_str().into()));
-            notes.retain(|note| *note != Note::HasExtras);
-            notes.extend(extras.map(|_| Note::HasExtras));
-        };
-        match &*self.extras {
-            ExtrasEdit::Keep if had_extras && context.has(Feature::EditsReplaceBlocks) => {
-                let rest = without_content(context.store.text(&key, Extras::new)?);
-                replace(context.store, rest);
+        let extras = match &*self.extras {
+            ExtrasEdit::Keep if notes.contains(&Note::HasExtras) && context.has(Feature::EditsReplaceBlocks) => {
+                &Some(without_content(context.store.text(&keys::extras(channel, id), Extras::new)?)).into()
             }
-            ExtrasEdit::Keep => {}
-            ExtrasEdit::Remove => replace(context.store, None),
-            ExtrasEdit::Set(extras) => replace(context.store, Some(extras.clone())),
-        }
+            extras => extras,
+        };
+        extras.apply(context.store, (channel, id), &mut notes);
         notes::put(context.store, channel, id, notes);
         context.emit(Change::MessageEdited { channel: channel.clone(), id });
         Ok(ChangedMessage { block, id, starred_by: None })

@@ -1,8 +1,9 @@
 //! Post a message with more than a text.
 
 use crate::inbox::mentions;
-use crate::messages::forwards;
+use crate::messages::conditions::{self, Once};
 use crate::messages::ops::{Post, PostedMessage};
+use crate::messages::{forwards, streams};
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated};
 use crate::request::right::Right;
@@ -53,6 +54,15 @@ pub enum PostPart {
     Scheduled(Ticket),
     /// The message begins a call at this gateway.
     Call(Label),
+    /// The post is refused if its thread has a later reply than this message (S8).
+    LastSeen(Timestamp),
+    /// The post marks this message as done for its author, and is refused if it is done already (S8).
+    Answers(Timestamp),
+    /// The text goes on in pieces (`streams`), with this first status.
+    Stream(Option<Label>),
+    /// This assistant writes for the author.
+    Via(Label),
+    Once(Once),
 }
 
 /// One version of a scheduled message.
@@ -72,8 +82,12 @@ impl PostPart {
             | Self::Files(_)
             | Self::Forward(_)
             | Self::Scheduled(_)
-            | Self::Call(_) => true,
-            Self::PostedAt(_) | Self::Mentions(_) | Self::Everyone | Self::ForActive => false,
+            | Self::Call(_)
+            | Self::LastSeen(_)
+            | Self::Answers(_)
+            | Self::Stream(_)
+            | Self::Via(_) => true,
+            Self::PostedAt(_) | Self::Mentions(_) | Self::Everyone | Self::ForActive | Self::Once(_) => false,
         }
     }
 }
@@ -89,6 +103,8 @@ struct Resolved {
 impl RichPost {
     fn resolve(&self, store: &Overlay<'_>, user: &UserName) -> Result<Resolved, Failure> {
         let channel_and_user = (&self.post.channel, user);
+        // A repeat must hear of its first result, and not that its own post has moved the thread.
+        self.once().map(|once| once.require_first(store, user)).transpose()?;
         let mut resolved = Resolved { thread: None, files: Vec::new(), forward: None };
         for part in &self.with {
             match part {
@@ -98,7 +114,12 @@ impl RichPost {
                 PostPart::Files(ids) => resolved.files = files::attachable(store, channel_and_user, ids)?,
                 PostPart::Forward(id) => resolved.forward = Some(forwards::copy(store, user, *id)?),
                 PostPart::Call(_) => calls::check_beginning(store, &self.post.channel)?,
+                PostPart::Answers(item) => conditions::require_open(store, user, *item)?,
                 PostPart::PostedAt(_)
+                | PostPart::LastSeen(_)
+                | PostPart::Stream(_)
+                | PostPart::Via(_)
+                | PostPart::Once(_)
                 | PostPart::Scheduled(_)
                 | PostPart::Mentions(_)
                 | PostPart::Extras(_)
@@ -106,7 +127,43 @@ impl RichPost {
                 | PostPart::ForActive => {}
             }
         }
+        if let Some(((first, _), last_seen)) = resolved.thread.zip(self.last_seen()) {
+            conditions::require_unmoved(store, (&self.post.channel, first), last_seen)?;
+        }
         Ok(resolved)
+    }
+
+    pub fn last_seen(&self) -> Option<Timestamp> {
+        self.with.iter().find_map(|part| if let PostPart::LastSeen(id) = part { Some(*id) } else { None })
+    }
+
+    /// The inbox item that the post answers.
+    pub fn item(&self) -> Option<Timestamp> {
+        self.with.iter().find_map(|part| if let PostPart::Answers(id) = part { Some(*id) } else { None })
+    }
+
+    pub(crate) fn once(&self) -> Option<&Once> {
+        self.with.iter().find_map(|part| if let PostPart::Once(once) = part { Some(once) } else { None })
+    }
+
+    pub fn is_streamed(&self) -> bool {
+        self.with.iter().any(|part| matches!(part, PostPart::Stream(_)))
+    }
+
+    /// Carries out a part that `apply` does not handle itself. Returns its note, if it has one.
+    fn apply_part(&self, context: &mut Context<'_, '_, '_>, part: &PostPart) -> Result<Option<Note>> {
+        let channel = &self.post.channel;
+        match part {
+            PostPart::Mentions(users) => mentions::put(context, channel, users).map(|()| None),
+            PostPart::Once(once) => once.record(context.store, context.user, context.at).map(|()| None),
+            PostPart::Call(server) => calls::begin(context, channel, server).map(Some),
+            PostPart::Stream(status) => Ok(Some(streams::begin(context, self, status.clone()))),
+            PostPart::Via(name) => Ok(Some(Note::Via(name.clone()))),
+            PostPart::Reply { .. } | PostPart::Extras(_) | PostPart::Files(_) | PostPart::Forward(_) => Ok(None),
+            // `ops/effects.rs` acts on these.
+            PostPart::Everyone | PostPart::ForActive | PostPart::Scheduled(_) | PostPart::Answers(_) => Ok(None),
+            PostPart::PostedAt(_) | PostPart::LastSeen(_) => Ok(None),
+        }
     }
 
     fn extras(&self) -> Option<&Extras> {
@@ -134,6 +191,11 @@ impl Operation for RichPost {
         let since = |part: &PostPart| match part {
             PostPart::Forward(_) | PostPart::Scheduled(_) => Feature::Later.since(),
             PostPart::Call(_) => Feature::Calls.since(),
+            PostPart::LastSeen(_)
+            | PostPart::Answers(_)
+            | PostPart::Stream(_)
+            | PostPart::Via(_)
+            | PostPart::Once(_) => Feature::Agents.since(),
             PostPart::Everyone | PostPart::ForActive => Feature::Inbox.since(),
             PostPart::PostedAt(_)
             | PostPart::Reply { .. }
@@ -160,9 +222,10 @@ impl Operation for RichPost {
         }
     }
 
-    /// A forward shows its source, which a token that may only post must not read.
+    /// A token that may only post must not read. A forward shows its source, and a refusal shows the new replies.
     fn right(&self) -> Right<'_> {
-        if self.is_forward() { Right::Write } else { Right::Post(&self.post.channel) }
+        let is_for_readers = self.is_forward() || self.last_seen().is_some() || self.item().is_some();
+        if is_for_readers { Right::Write } else { Right::Post(&self.post.channel) }
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
@@ -198,11 +261,8 @@ impl Operation for RichPost {
             files::attach(context.store, context.at, &files)?;
             message_notes.push(Note::Files(files));
         }
-        if let Some(PostPart::Mentions(users)) = self.with.iter().find(|part| matches!(part, PostPart::Mentions(_))) {
-            mentions::put(context, channel, users)?;
-        }
-        if let Some(PostPart::Call(server)) = self.with.iter().find(|part| matches!(part, PostPart::Call(_))) {
-            message_notes.push(calls::begin(context, channel, server)?);
+        for part in &self.with {
+            message_notes.extend(self.apply_part(context, part)?);
         }
         notes::put(context.store, channel, context.at, message_notes);
         Ok(PostedMessage { notes: messages::shown_notes(context.store, (channel, context.at))?, ..posted })

@@ -80,6 +80,24 @@ impl Inboxes {
         }
     }
 
+    pub(super) fn is_done(&self, user: &UserName, id: Timestamp, at: Index) -> bool {
+        self.done.at(user, &id, at)
+    }
+
+    pub(super) fn was_done_since(&self, user: &UserName, id: Timestamp, floor: Index) -> bool {
+        let mut changes = self.done.0.get(&(user.clone(), id)).into_iter().flatten();
+        self.is_done(user, id, floor) || changes.any(|(index, is_done)| *index > floor && *is_done)
+    }
+
+    /// After an undo, only "done" ends an answered mention.
+    pub(super) fn answered(&mut self, index: Index, user: &UserName, item: &Posted) {
+        let id = item.message.id;
+        if self.is_current(item) && !item.is_deleted(index) && self.is_named_by_post(user, item, index) {
+            self.edited.change(user, &id, index, |edited| *edited = Edited::Added);
+        }
+        self.done.change(user, &id, index, |is_done| *is_done = true);
+    }
+
     fn is_current(&self, posted: &Posted) -> bool {
         self.since.is_some_and(|since| posted.index > since)
     }

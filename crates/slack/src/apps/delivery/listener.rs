@@ -2,6 +2,7 @@
 
 use super::queue::{Attempt, Event};
 use crate::apps::app::{App, read_as};
+use crate::methods::assistant;
 use crate::methods::refused::SlackError;
 use crate::methods::{envelopes, events};
 use lockstep_api::state::ClientApi;
@@ -104,7 +105,10 @@ impl<'a> Listener<'a> {
         if !self.hears(change, joined) {
             return Ok(Vec::new());
         }
-        let all = events::for_reader(self.api, self.app.name(), change).await?;
+        let mut all = events::for_reader(self.api, self.app.name(), change).await?;
+        if self.app.settings.assistant {
+            all.iter_mut().for_each(assistant::begin_thread);
+        }
         let bare = Rc::new(events::without_message(change));
         let wanted = envelopes::with_ids(change, &all).filter(|(_, event)| self.app.settings.wants(event));
         let rendered = wanted.map(|(id, event)| {

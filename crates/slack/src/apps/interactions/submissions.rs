@@ -7,7 +7,7 @@ use crate::methods::refused::SlackError;
 use crate::methods::table::Answer;
 use lockstep_api::error::ApiError;
 use lockstep_api::parse::json_guard;
-use lockstep_api::signals::{Serial, Step, Surface};
+use lockstep_api::signals::{Serial, Step, Surface, Verdict};
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -30,11 +30,26 @@ impl Person<'_> {
         view["state"] = state;
         let payload =
             json!({ "view": view, "response_urls": [], "trigger_id": self.trigger(&app, stack_of(&surface))? });
-        let answer = self.ask(&app, "view_submission", payload).await?;
+        // The version is taken before the app is asked, so that only one of several submissions at once reaches it.
+        let version = surface.version;
+        if self.api.signals.agree(Step::Use { id: version, uses_max: 1 }, None).await? != Verdict::Done {
+            return Err(outdated());
+        }
+        let submitted = self.hand_in(&app, surface, payload).await;
+        // After `errors`, a failure or a pushed view, the person submits this version again.
+        let is_over = |answer: &Value| answer["errors"].is_null() && answer["view_action"] != "push";
+        if !submitted.as_ref().is_ok_and(is_over) {
+            let _ = self.api.signals.agree(Step::Release(version), None).await; // Or the person opens the view again.
+        }
+        submitted
+    }
+
+    async fn hand_in(&self, app: &App, surface: Surface, payload: Value) -> Result<Value, ApiError> {
+        let answer = self.ask(app, "view_submission", payload).await?;
         match self.obey(surface, &answer).await {
             // The app's call of `views.update` has overtaken its acknowledgement.
             Err(SlackError { code: "hash_conflict", .. }) => Ok(json!({})),
-            obeyed => obeyed.map_err(|error| invalid_answer(&app, &error)),
+            obeyed => obeyed.map_err(|error| invalid_answer(app, &error)),
         }
     }
 

@@ -1,0 +1,192 @@
+//! The names and redirect addresses of clients. A client registers (RFC 7591), or its id is the address of a document.
+
+use super::OauthError;
+use actix_web::{HttpRequest, web};
+use lockstep_actors::wall_clock::now;
+use lockstep_api::auth::seals::Sealed;
+use lockstep_api::error::ApiError;
+use lockstep_api::http::{body, caller};
+use lockstep_api::limits::key::subscriber;
+use lockstep_api::parse::names;
+use lockstep_api::state::ClientApi;
+use lockstep_chat::Label;
+use lockstep_outgoing::http::{Client as HttpClient, TIMEOUT};
+use lockstep_protocol::ids::Timestamp;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::time::Instant;
+use url::{Host, Url};
+
+const DOCUMENT_BYTES_MAX: usize = 16 << 10;
+/// The addresses of a registered client are part of its id, which must fit into an address.
+const REDIRECTS_BYTES_MAX: usize = 1_000;
+const REGISTRATION_LIFE_US: u64 = 400 * 24 * 3_600 * 1_000_000;
+/// Stands for every program on the person's own computer.
+const LOCAL: &str = "localhost";
+/// A browser would run or show these itself.
+const BROWSER_SCHEMES: [&str; 9] = ["javascript", "vbscript", "data", "blob", "file", "about", "ftp", "ws", "wss"];
+
+#[derive(Serialize, Deserialize)]
+pub struct Client {
+    /// Nobody has checked it.
+    pub name: Option<Label>,
+    redirects: Vec<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Registration {
+    client: Client,
+    ends_at: Timestamp,
+}
+
+impl Sealed for Registration {
+    const PURPOSE: &'static str = "client of OAuth";
+}
+
+/// The fields of a registration, or of a document, that count.
+#[derive(Deserialize)]
+struct Metadata {
+    client_id: Option<String>,
+    client_name: Option<String>,
+    #[serde(default)]
+    redirect_uris: Vec<String>,
+}
+
+impl From<Metadata> for Client {
+    fn from(metadata: Metadata) -> Self {
+        Self { name: metadata.client_name.as_deref().and_then(names::status), redirects: metadata.redirect_uris }
+    }
+}
+
+fn is_loopback(url: &Url) -> bool {
+    match url.host() {
+        Some(Host::Domain(name)) => name == LOCAL,
+        Some(Host::Ipv4(address)) => address.is_loopback(),
+        Some(Host::Ipv6(address)) => address.is_loopback(),
+        None => false,
+    }
+}
+
+/// The host that gets the code. `None` for an address that must get none.
+pub fn receiver(url: &Url) -> Option<&str> {
+    let is_plain = url.fragment().is_none() && url.username().is_empty() && url.password().is_none();
+    match url.scheme() {
+        _ if !is_plain => None,
+        "http" | "https" if is_loopback(url) => Some(LOCAL),
+        "https" => url.host_str(),
+        // Desktop programs have schemes of their own (RFC 8252). One with `+` can lead to a website.
+        scheme => (scheme != "http" && !scheme.contains('+') && !BROWSER_SCHEMES.contains(&scheme)).then_some(LOCAL),
+    }
+}
+
+impl Client {
+    /// The address for the code, if it is one of the client's. A program on loopback may choose any port (RFC 8252).
+    pub fn redirect(&self, asked: Option<&str>) -> Option<Url> {
+        let asked =
+            asked.or_else(|| self.redirects.first().filter(|_| self.redirects.len() == 1).map(String::as_str))?;
+        let url = Url::parse(asked).ok().filter(|url| receiver(url).is_some())?;
+        let differs_in_port = |known: &str| {
+            Url::parse(known)
+                .is_ok_and(|mut known| is_loopback(&url) && known.set_port(url.port()).is_ok() && known == url)
+        };
+        self.redirects.iter().any(|known| known == asked || differs_in_port(known)).then_some(url)
+    }
+
+    /// The error is a sentence for the person.
+    pub fn registered(api: &ClientApi, id: &str) -> Result<Self, String> {
+        let registration = api.seals.open::<Registration>(id).filter(|known| known.ends_at > now());
+        let unknown = "this server does not know the assistant, or its registration has expired. Remove the server in the \
+            assistant, and add it again";
+        registration.map(|known| known.client).ok_or_else(|| unknown.to_owned())
+    }
+
+    /// Reads the document through the guard for outgoing calls. The error is a sentence for the person.
+    pub async fn fetched(api: &ClientApi, id: &str) -> Result<Self, String> {
+        let unreadable = |cause: &str| format!("the server cannot read the assistant's description at {id}: {cause}");
+        let bytes =
+            tokio::time::timeout(TIMEOUT, download(api, id)).await.map_err(|_| unreadable("no answer in time"))?;
+        let metadata = serde_json::from_slice::<Metadata>(&bytes.map_err(|cause| unreadable(&cause))?).ok();
+        let metadata = metadata.filter(|metadata| metadata.client_id.as_deref() == Some(id));
+        metadata.map(Self::from).ok_or_else(|| unreadable("it must be JSON with this address as its client_id"))
+    }
+}
+
+/// The host of a client whose id is the address of a document.
+pub fn document_host(id: &str) -> Option<String> {
+    let url = Url::parse(id).ok().filter(|url| url.as_str() == id && url.path() != "/" && url.fragment().is_none())?;
+    url.host_str().map(str::to_owned)
+}
+
+async fn download(api: &ClientApi, address: &str) -> Result<Vec<u8>, String> {
+    let client = HttpClient::new(api.outgoing.policy.clone());
+    let mut download = client.download(address).await.map_err(|fault| fault.to_string())?;
+    if download.status != 200 {
+        return Err(format!("its status is {}", download.status));
+    }
+    let mut bytes = Vec::new();
+    while let Some(part) = download.next_part().await.map_err(|fault| fault.to_string())? {
+        if bytes.len() + part.len() > DOCUMENT_BYTES_MAX {
+            return Err("it has more than 16 KiB".to_owned());
+        }
+        bytes.extend(part);
+    }
+    Ok(bytes)
+}
+
+pub(super) async fn register(
+    api: &ClientApi,
+    request: &HttpRequest,
+    payload: web::Payload,
+) -> Result<Value, OauthError> {
+    let network = api.proxies.client(request).map(subscriber);
+    api.registration_quotas.count(network, Instant::now()).map_err(|seconds| ApiError::TooOften { seconds })?;
+    caller::admit(api, request, None)?;
+    let body = body::read(payload, &api.limits).await?;
+    let metadata = Some(&body).filter(|body| body.len() <= DOCUMENT_BYTES_MAX);
+    let metadata = metadata.and_then(|body| serde_json::from_slice::<Metadata>(body).ok());
+    let rule = "send a JSON object of at most 16 KiB, with `redirect_uris` and `client_name`";
+    let client = Client::from(metadata.ok_or_else(|| OauthError::new("invalid_client_metadata", rule))?);
+    let is_usable = |address: &String| Url::parse(address).is_ok_and(|url| receiver(&url).is_some());
+    let bytes: usize = client.redirects.iter().map(String::len).sum();
+    if !(1..=REDIRECTS_BYTES_MAX).contains(&bytes) || !client.redirects.iter().all(is_usable) {
+        let rule = "`redirect_uris` needs addresses with https, on loopback, or with the program's own scheme. They have no \
+            fragment, and 1,000 bytes together";
+        return Err(OauthError::new("invalid_redirect_uri", rule));
+    }
+    let mut answer = json!({
+        "client_id_issued_at": now().0 / 1_000_000, "redirect_uris": client.redirects, "token_endpoint_auth_method": "none",
+        "grant_types": ["authorization_code"], "response_types": ["code"],
+    });
+    client.name.iter().for_each(|name| answer["client_name"] = json!(name));
+    let ends_at = Timestamp(now().0 + REGISTRATION_LIFE_US);
+    answer["client_id"] = api.seals.seal(&Registration { client, ends_at })?.into();
+    Ok(answer)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_code_goes_only_to_a_listed_address_and_loopback_has_any_port() {
+        let listed = [
+            "https://a.example/back",
+            "http://127.0.0.1/back",
+            "cursor://app/back",
+            "javascript:alert(1)",
+            "http://b.example/",
+        ];
+        let client = Client { name: None, redirects: listed.map(str::to_owned).into() };
+        let host = |asked| client.redirect(Some(asked)).and_then(|url| receiver(&url).map(str::to_owned));
+        assert_eq!(host("https://a.example/back").as_deref(), Some("a.example"));
+        for local in ["http://127.0.0.1:5012/back", "cursor://app/back"] {
+            assert_eq!(host(local).as_deref(), Some(LOCAL));
+        }
+        for wrong in
+            ["https://a.example:8443/back", "https://a.example/back/x", "http://127.0.0.1/x", listed[3], listed[4]]
+        {
+            assert_eq!(host(wrong), None, "{wrong}");
+        }
+        assert_eq!(client.redirect(None), None, "several are listed");
+    }
+}

@@ -1,0 +1,169 @@
+//! Messages in the short form that models read.
+
+use lockstep_api::json::{Id, instant};
+use lockstep_chat::{ChannelName, MessagePage, Note, thread_of};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::page::MessageRef;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::ops::Not;
+
+/// In a list of hits or of a channel. `read_thread` gives whole texts.
+const EXCERPT_BYTES_MAX: usize = 2_000;
+/// A page of a thread ends after this much text, so that it fits into a model's context.
+const PAGE_BYTES_MAX: usize = 40_000;
+
+#[derive(Serialize)]
+struct FileJson<'a> {
+    id: Id,
+    name: &'a str,
+    bytes: u32,
+}
+
+#[derive(Serialize)]
+pub struct Brief<'a> {
+    id: Id,
+    /// Left out if the whole result has one channel.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    channel: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<&'static str>,
+    from: &'a str,
+    at: String,
+    text: &'a str,
+    #[serde(skip_serializing_if = "Not::not")]
+    truncated: bool,
+    #[serde(flatten)]
+    more: More<'a>,
+    link: String,
+}
+
+/// The fields that come from the notes of a message.
+#[derive(Default, Serialize)]
+struct More<'a> {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    thread_id: Option<Id>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replies: Option<u32>,
+    /// `edited`, `deleted` or `still_being_written`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    state: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    via_assistant: Option<&'a str>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    reactions: BTreeMap<&'a str, u32>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    files: Vec<FileJson<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    forwarded: Option<BTreeMap<&'static str, &'a str>>,
+}
+
+impl<'a> More<'a> {
+    fn of(notes: &'a [Note], bytes_max: usize) -> Self {
+        let mut more = Self::default();
+        for note in notes {
+            match note {
+                Note::Thread { first, .. } => more.thread_id = Some(Id(*first)),
+                Note::Replies { count, .. } => more.replies = Some(*count),
+                Note::EditedAt(_) => more.state = Some("edited"),
+                Note::DeletedAt(_) => more.state = Some("deleted"),
+                Note::Growing(_) => more.state = Some("still_being_written"),
+                Note::Via(name) => more.via_assistant = Some(name.as_str()),
+                Note::Reactions(all) => more.reactions = all.iter().map(|one| (one.name.as_str(), one.count)).collect(),
+                Note::Files(all) => {
+                    more.files = all
+                        .iter()
+                        .map(|file| FileJson { id: Id(file.id), name: file.info.name.as_str(), bytes: file.info.bytes })
+                        .collect();
+                }
+                Note::Forward(copy) => {
+                    more.forwarded =
+                        Some([("from", copy.user.as_str()), ("text", cut(copy.text.as_str(), bytes_max))].into());
+                }
+                Note::PostedAt(_) | Note::Extras(_) | Note::Preview(_) | Note::Call(_) | Note::Streamed(..) => {}
+                Note::HasReactions | Note::HasExtras | Note::HasForward | Note::NoPreview => {}
+            }
+        }
+        more
+    }
+}
+
+fn cut(text: &str, bytes_max: usize) -> &str {
+    &text[..text.floor_char_boundary(bytes_max)]
+}
+
+/// The address of a message on the page.
+pub fn link(url: &str, channel: &ChannelName, id: Timestamp, notes: &[Note]) -> String {
+    let thread = thread_of(notes).map(|(first, _)| format!("?thread={first}")).unwrap_or_default();
+    format!("{url}/c/{channel}/{id}{thread}")
+}
+
+/// To the second.
+pub fn time(at: Timestamp) -> String {
+    let exact = instant(at);
+    exact.split_once('.').map_or_else(|| exact.clone(), |(seconds, _)| format!("{seconds}Z"))
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Form {
+    /// With its channel, and the beginning of a long text.
+    Hit,
+    InChannel,
+    /// With its whole text.
+    InThread,
+}
+
+impl<'a> Brief<'a> {
+    pub fn new(url: &str, message: MessageRef<'a>, notes: &'a [Note], form: Form) -> Self {
+        let MessageRef { id, channel, user, text, .. } = message;
+        let bytes_max = if form == Form::InThread { usize::MAX } else { EXCERPT_BYTES_MAX };
+        let posted_at = notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None });
+        Self {
+            id: Id(id),
+            channel: (form == Form::Hit).then_some(channel.as_str()),
+            reason: None,
+            from: user,
+            at: time(posted_at.unwrap_or(id)),
+            text: cut(text, bytes_max),
+            truncated: text.len() > bytes_max,
+            more: More::of(notes, bytes_max),
+            link: link(url, channel, id, notes),
+        }
+    }
+
+    pub fn id(&self) -> Timestamp {
+        self.id.0
+    }
+
+    pub fn all(url: &str, page: &'a MessagePage, form: Form) -> Vec<Self> {
+        page.messages.iter().map(|message| Self::new(url, message, page.notes_of(message.id), form)).collect()
+    }
+}
+
+/// A page of a thread.
+#[derive(Serialize)]
+pub struct Replies<'a> {
+    /// The oldest first.
+    pub replies: Vec<Brief<'a>>,
+    /// Only on the last page, because an agent must have read the whole thread.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_seen_id: Option<Id>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    next_cursor: Option<Id>,
+}
+
+impl<'a> Replies<'a> {
+    /// `after` is the message before the page.
+    pub fn of(url: &str, page: &'a MessagePage, after: Timestamp) -> Self {
+        let mut bytes = 0;
+        let has_room = |reply: &Brief<'_>| {
+            let had_room = bytes < PAGE_BYTES_MAX;
+            bytes += reply.text.len();
+            had_room
+        };
+        let replies = Vec::from_iter(Brief::all(url, page, Form::InThread).into_iter().take_while(has_room));
+        let has_more = page.has_more || replies.len() < page.messages.len();
+        let last = Id(replies.last().map_or(after, Brief::id));
+        Self { replies, last_seen_id: (!has_more).then_some(last), next_cursor: has_more.then_some(last) }
+    }
+}
