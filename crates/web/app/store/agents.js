@@ -1,4 +1,4 @@
-// What agents are doing, and the prompts that they suggest. Both are signals, and the cluster stores neither.
+// The statuses of agents, and the prompts that they suggest. Both are signals, and the cluster stores neither.
 
 import { Table } from "../lib/signal.js";
 /** @import { Message } from "../api/types.js" */

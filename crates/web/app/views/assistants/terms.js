@@ -1,4 +1,4 @@
-// What a person allows an assistant: the state of the form, and the terms that the server gets.
+// The rights of an assistant: the state of the form, and the terms that the server gets.
 
 /** @import { Assistant, AssistantTerms } from "../../api/types.js" */
 
