@@ -41,7 +41,8 @@ fn write(cluster: &mut Cluster, action: impl Into<Action>) -> Option<Refusal> {
 }
 
 fn marked(to: &str, more: Option<PostPart>) -> RichPost {
-    rich_post(to, "hi", [PostPart::Via(name())].into_iter().chain(more).collect())
+    let post = Post { channel: channel(to), text: text("hi"), create_channel: false };
+    RichPost { post: post.into(), with: [PostPart::Via(name())].into_iter().chain(more).collect() }
 }
 
 #[test]
@@ -67,7 +68,7 @@ fn an_assistant_writes_only_with_its_mark_and_within_its_terms() {
     );
     let wider = ChangeGrant { id, terms: GrantTerms { channels: None, ..terms(true) }.into() };
     let unlisted: [Action; 3] = [
-        rich_post("general", "unmarked", Vec::new()).into(),
+        RichPost { with: Vec::new(), ..marked("general", None) }.into(),
         marked("general", Some(PostPart::Forward(hidden))).into(),
         wider.into(),
     ];
@@ -97,7 +98,7 @@ fn a_grant_ends_with_its_time_the_policy_or_a_new_password() {
     assert!(cluster.read("bob", ReadAssistants).expect("a list")[0].grant.has_ended);
 
     let (mut cluster, ..) = granted(false);
-    cluster.by("bob", SetPassword { old: password(2), password: password(1) }).expect("set");
+    cluster.by("bob", SetPassword { old: password(102), password: password(1) }).expect("set");
     assert_eq!(refusal(&cluster), Some(Refusal::Unauthenticated));
     assert_eq!(cluster.read("bob", ReadAssistants), Ok(Vec::new()));
 }

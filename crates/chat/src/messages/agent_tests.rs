@@ -122,7 +122,7 @@ fn a_streamed_message_leaves_little_more_in_the_store_than_a_plain_one() {
         bytes(&cluster) - before
     };
     let plain = bytes_after(&|cluster| {
-        cluster.post("bob", &whole);
+        post(cluster, "bob", &whole, Vec::new()).expect("posted");
     });
     let streamed = bytes_after(&|cluster| {
         let id = post(cluster, "bob", NO_TEXT_YET, vec![PostPart::Stream(None)]).expect("posted");
