@@ -15,6 +15,7 @@ use lockstep_api::call::{Route, Site};
 use lockstep_api::jobs::watch::Watch;
 use lockstep_api::jobs::watch::outage::Contacts;
 use lockstep_api::jobs::{self, certificate, retention};
+use lockstep_api::languages::Languages;
 use lockstep_api::limits::request::ClientLimits;
 use lockstep_api::media::{self, addresses::CallPort};
 use lockstep_api::parse::names::fresh_key;
@@ -237,7 +238,8 @@ pub fn site(handle: Arc<dyn GatewayHandle>, settings: &Settings) -> Site {
     mount(client_api(handle, settings, OutgoingOptions::default()))
 }
 
-pub fn mount(api: ClientApi) -> Site {
+pub fn mount(mut api: ClientApi) -> Site {
+    api.outgoing.languages = Languages::new(lockstep_web::translations());
     Site::new(api, routes(), Page { version: lockstep_web::version(), answer: lockstep_web::answer })
 }
 

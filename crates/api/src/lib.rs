@@ -17,6 +17,7 @@
 //! | [`state`] | the state that all requests share |
 //! | [`upkeep`] | the team's settings, its backups, its machines and their problems |
 //! | [`outgoing`] | the settings and keys for pushes and mails |
+//! | [`languages`] | the texts of pushes and mails in each language |
 //! | [`provisioning`] | people and groups from SCIM, LDAP and the provider's claim |
 //! | [`events`] | the feed, and its subscribers |
 //! | [`signals`] | presence and typing, which are never stored |
@@ -34,6 +35,7 @@ pub mod events;
 pub mod http;
 pub mod jobs;
 pub mod json;
+pub mod languages;
 pub mod limits;
 pub mod media;
 pub mod outgoing;

@@ -2,6 +2,7 @@
 
 use crate::auth::mail_keys::MailKeys;
 use crate::error::Failure;
+use crate::languages::Languages;
 use crate::service::ClientService;
 use lockstep_chat::{JobName, Packed, ProposePushKey, PushKey, ReadPushKey};
 use lockstep_outgoing::http::{Client, Policy};
@@ -31,6 +32,8 @@ pub struct Outgoing {
     pub mail_timing: MailTiming,
     pub previews_any_host: bool,
     pub mail_keys: MailKeys,
+    /// They come with the page.
+    pub languages: Languages,
     /// In the order of `JobName::ALL`.
     pub counts: Arc<[Counts; JobName::ALL.len()]>,
     push_key: OnceCell<PushKey>,
@@ -48,6 +51,7 @@ impl Outgoing {
             mail_timing,
             previews_any_host,
             mail_keys: MailKeys::new(secret),
+            languages: Languages::default(),
             counts: Arc::default(),
             push_key: OnceCell::new(),
         }

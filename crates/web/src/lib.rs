@@ -28,6 +28,11 @@ pub fn version() -> &'static str {
     if development::FOLDER.is_some() { "" } else { COMPILED.as_ref().map_or("", |site| &site.version) }
 }
 
+/// The tag and the JSON of each language.
+pub fn translations() -> impl Iterator<Item = (&'static str, &'static [u8])> {
+    FILES.iter().filter_map(|(name, json)| Some((name.strip_prefix(site::LANGUAGES)?.strip_suffix(".json")?, *json)))
+}
+
 /// The page or one of its files. None for any other path, and for methods other than `GET` and `HEAD`.
 /// With `team_url`, the page may also reach the machines at the subdomains of that URL.
 pub fn answer(request: &HttpRequest, team_url: Option<&str>) -> Option<HttpResponse> {

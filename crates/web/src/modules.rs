@@ -11,6 +11,9 @@ use std::fmt::Write as _;
 
 pub const ENTRY: &str = "main.js";
 
+/// The only module that may use `await` at its top level. All later modules then have their texts.
+const AWAITED: &str = "lib/language.js";
+
 /// The object of the joined script that holds each module's exports under its path.
 const TABLE: &str = "$modules";
 
@@ -59,7 +62,9 @@ fn add(path: &str, sources: Sources<'_>, importers: &mut Vec<String>, joined: &m
     importers.pop();
     let imports: String = module.imports.iter().map(from_table).collect();
     let (body, exports) = (relocated(path, &module.body), module.exports.join(", "));
-    let _ = writeln!(joined.script, "{TABLE}[\"{path}\"] = (() => {{\n{imports}{body}return {{ {exports} }};\n}})();");
+    let start = if path == AWAITED { "await (async ()" } else { "(()" };
+    let _ =
+        writeln!(joined.script, "{TABLE}[\"{path}\"] = {start} => {{\n{imports}{body}return {{ {exports} }};\n}})();");
     joined.paths.insert(path.to_owned());
     Ok(())
 }

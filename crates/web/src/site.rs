@@ -12,6 +12,8 @@ use std::sync::OnceLock;
 pub const HTML: &str = "index.html";
 pub const WORKER: &str = "worker.js";
 const STYLE: &str = "style.css";
+/// The folder of the translations.
+pub const LANGUAGES: &str = "languages/";
 
 /// Paths of screens. One that ends with a slash stands for all paths below it, except for `/` itself.
 pub const SCREENS: &[&str] = &[
@@ -109,7 +111,8 @@ fn built(name: &str, sources: &Sources, joined: &Joined, version: &str) -> Resul
     })
 }
 
-/// The worker keeps what the page needs without a network. It keeps the highlighter's languages after their first use.
+/// The worker keeps what the page needs without a network. It keeps translations and the highlighter's languages after
+/// their first use.
 fn worker(source: &str, sources: &Sources, joined: &Joined, version: &str) -> String {
     let is_late_module = |name: &str| name.ends_with(".js") && !joined.paths.contains(name) && name != WORKER;
     let is_late_sheet =
@@ -119,7 +122,8 @@ fn worker(source: &str, sources: &Sources, joined: &Joined, version: &str) -> St
             || [".json", ".svg", ".woff2"].iter().any(|end| name.ends_with(end))
             || (is_late_module(name) || is_late_sheet(name)) && !name.starts_with("vendor/")
     };
-    let files: Vec<_> = sources.keys().map(String::as_str).filter(is_needed).collect();
+    let names = sources.keys().map(String::as_str).filter(|name| !name.starts_with(LANGUAGES));
+    let files: Vec<_> = names.filter(is_needed).collect();
     source.replace("{version}", version).replace("{files}", &files.join(" ")).replace("{screens}", &SCREENS.join(" "))
 }
 

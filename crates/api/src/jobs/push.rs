@@ -3,6 +3,7 @@
 use super::alerts::{self, Delivered, Medium, ReceiverTask, Span};
 use super::lease::Lease;
 use super::quiet::is_quiet;
+use crate::languages::Language;
 use crate::limits::semaphore::KeyedSemaphore;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Device, Excerpt, Missed, News, Reason, Receiver, RemoveDevice, Subscribed, Team};
@@ -116,13 +117,20 @@ impl Notification<'_> {
 }
 
 /// The title and the body of a push.
-fn words(Missed { channel, title, .. }: &Missed, item: &Excerpt, team: &Team) -> (String, String) {
+fn words(language: &Language, Missed { channel, title, .. }: &Missed, item: &Excerpt, team: &Team) -> (String, String) {
     if team.hides_push_text {
-        return (team.name.as_ref().map_or("Lockstep", |name| name.as_str()).to_owned(), "New message".to_owned());
+        let name = team.name.as_ref().map_or("Lockstep", |name| name.as_str());
+        return (name.to_owned(), language.text("New message", &[]));
     }
     let is_author_alone = channel.is_direct() && *title == item.author;
-    let title = if is_author_alone { title.clone() } else { format!("{} in {title}", item.author) };
-    (if item.reason == Reason::Reminder { format!("Reminder: {title}") } else { title }, item.text.clone())
+    let names = &[("author", item.author.as_str()), ("conversation", title)];
+    let title = match (item.reason == Reason::Reminder, is_author_alone) {
+        (false, true) => title.clone(),
+        (false, false) => language.text("{author} in {conversation}", names),
+        (true, true) => language.text("Reminder: {author}", names),
+        (true, false) => language.text("Reminder: {author} in {conversation}", names),
+    };
+    (title, item.text.clone())
 }
 
 impl Push<'_> {
@@ -134,9 +142,10 @@ impl Push<'_> {
         (!has_ended && !is_quiet(&news.profile.attributes, now())).then_some((device, news))
     }
 
-    async fn send(&self, device: &Device, missed: &Missed, team: &Team) -> Result<(), Fault> {
+    async fn send(&self, device: &Device, missed: &Missed, news: &News) -> Result<(), Fault> {
         let Some(item) = missed.excerpts.last() else { return Ok(()) };
-        let (title, body) = words(missed, item, team);
+        let language = self.lease.api.outgoing.languages.get(news.profile.attributes.spoken());
+        let (title, body) = words(language, missed, item, &news.team);
         let channel = missed.channel.as_str();
         let data = json!({ "id": item.id.to_string(), "arrived": item.arrived_at.to_string() });
         let notification =
@@ -169,7 +178,7 @@ impl Medium for Push<'_> {
                 (news, read_at) = (fresh, Instant::now());
             }
             let Some(missed) = news.missed.pop() else { break };
-            let sent = self.send(&device, &missed, &news.team).await;
+            let sent = self.send(&device, &missed, &news).await;
             let ends = self.refusals.ends(device.id, sent.as_ref().err(), Instant::now());
             match sent {
                 Ok(()) => self.lease.record_success(&host),

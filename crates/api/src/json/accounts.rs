@@ -92,6 +92,12 @@ pub struct AttributesJson {
     /// Whether missed messages are mailed. The default is true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) missed_mail: Option<bool>,
+    /// The language that the user has chosen, such as `de`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    language: Option<String>,
+    /// The language of pushes and mails, if the user has chosen none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    browser_language: Option<String>,
 }
 
 pub fn picture_path(id: Timestamp) -> String {
@@ -117,6 +123,8 @@ impl From<&AccountAttributes> for AttributesJson {
             time_zone,
             keywords,
             quiet_days,
+            language,
+            browser_language,
         } = attributes;
         let status = attributes.status_at(now());
         let kind = kind.map(|kind| match kind {
@@ -139,6 +147,8 @@ impl From<&AccountAttributes> for AttributesJson {
             email: email.as_ref().map(ToString::to_string),
             new_email: new_email.as_ref().map(ToString::to_string),
             missed_mail: *missed_mail,
+            language: language.as_ref().map(Label::to_string),
+            browser_language: browser_language.as_ref().map(Label::to_string),
         }
     }
 }

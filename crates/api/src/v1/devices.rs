@@ -8,7 +8,8 @@ use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use data_encoding::BASE64URL_NOPAD;
 use lockstep_chat::{
-    AddDevice, Device, Endpoint, Invalid, Label, Packed, Proof, ReadAccess, ReadDevices, RemoveDevice, Subscribed,
+    AddDevice, Device, Endpoint, Invalid, Label, Packed, Proof, ReadAccess, ReadDevices, ReadLanguage, RemoveDevice,
+    Subscribed,
 };
 use lockstep_outgoing::Next;
 use lockstep_protocol::ids::Timestamp;
@@ -192,8 +193,10 @@ pub(super) struct PushTest {
 async fn test(context: &Context<'_>, Device { id, subscribed }: &Device) -> Result<PushTest, ApiError> {
     count_contact(context)?;
     let api = context.api;
-    let body = "Notifications reach this device.";
-    let test = Notification { title: "Test", body, tag: "@test", path: "/settings/notifications", data: json!({}) };
+    let tag = api.service.read_as_operator_if_supported(ReadLanguage { user: context.me()? }).await?;
+    let language = api.outgoing.languages.get(tag.as_ref());
+    let (title, body) = (&language.text("Test", &[]), &language.text("Notifications reach this device.", &[]));
+    let test = Notification { title, body, tag: "@test", path: "/settings/notifications", data: json!({}) };
     let fault = test.send(&api.outgoing.pusher(&api.service, &api.url).await?, subscribed, &api.url).await.err();
     if fault.as_ref().is_some_and(|fault| fault.next == Next::Forget) {
         context.write(RemoveDevice { user: context.me()?, id: *id }).await?;

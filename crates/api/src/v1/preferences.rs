@@ -1,10 +1,11 @@
-//! The caller's pause, quiet hours, keywords, and wish for mails. `GET /v1/session` shows them.
+//! The caller's pause, quiet hours, keywords, language, and wish for mails. `GET /v1/session` shows them.
 
 use crate::call::bodies::{only_one, present};
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::json::accounts::AttributesJson;
 use crate::json::quiet::{QuietDaysJson, QuietHoursJson};
+use crate::languages::Languages;
 use crate::parse::instants;
 use actix_web::http::Method;
 use lockstep_chat::{AccountAttribute, Invalid, KEYWORDS_MAX, Label, ReadAccess, SetAccountAttribute};
@@ -36,6 +37,14 @@ pub(super) struct PreferencesPatch {
     keywords: Option<Option<Vec<String>>>,
     /// Whether missed messages are mailed.
     missed_mail: Option<bool>,
+    /// The language of the page, of pushes and of mails, such as `de`.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>)]
+    language: Option<Option<String>>,
+    /// Pushes and mails have it while `language` is not set. The page sends it.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>)]
+    browser_language: Option<Option<String>>,
 }
 
 impl JsonBody for PreferencesPatch {
@@ -52,14 +61,17 @@ fn keywords(typed: Option<Vec<String>>) -> Result<Option<Vec<Label>>, Invalid> {
 }
 
 impl PreferencesPatch {
-    fn attribute(self) -> Result<AccountAttribute, ApiError> {
+    fn attribute(self, languages: &Languages) -> Result<AccountAttribute, ApiError> {
         let time = |text: Option<String>| text.map(|text| instants::of_field("paused_until", &text)).transpose();
+        let tag = |field, tag: Option<String>| tag.map(|tag| languages.tag(field, &tag)).transpose();
         Ok(only_one::<Self, _>([
             self.paused_until.map(|until| time(until).map(AccountAttribute::PausedUntil)),
             self.quiet_hours.map(|hours| hours.map(TryInto::try_into).transpose().map(AccountAttribute::QuietHours)),
             self.quiet_days.map(|days| days.map(TryInto::try_into).transpose().map(AccountAttribute::QuietDays)),
             self.keywords.map(|words| keywords(words).map(AccountAttribute::Keywords)),
             self.missed_mail.map(|is_wanted| Ok(AccountAttribute::MissedMail(Some(is_wanted)))),
+            self.language.map(|sent| tag("language", sent).map(AccountAttribute::Language)),
+            self.browser_language.map(|sent| tag("browser_language", sent).map(AccountAttribute::BrowserLanguage)),
         ])??)
     }
 }
@@ -72,7 +84,8 @@ impl Call for Change {
     type Answer<'a> = AttributesJson;
 
     async fn handle(self, context: &Context<'_>, patch: PreferencesPatch) -> Answered<Self> {
-        context.write(SetAccountAttribute { user: context.me()?, attribute: patch.attribute()?.into() }).await?;
+        let attribute = patch.attribute(&context.api.outgoing.languages)?.into();
+        context.write(SetAccountAttribute { user: context.me()?, attribute }).await?;
         let profile = context.read(ReadAccess).await?.profile;
         Reply::of(&profile.map(|profile| AttributesJson::from(&profile.attributes)).unwrap_or_default())
     }

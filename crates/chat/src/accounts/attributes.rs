@@ -46,6 +46,10 @@ crate::types::attributes::attributes! {
     TimeZone(time_zone: Label) since 11,
     Keywords(keywords: Vec<Label>) since 11,
     QuietDays(quiet_days: QuietDays) since 11,
+    /// The tag of the language that the user has chosen, such as `de`.
+    Language(language: Label) since 11,
+    /// It counts without a choice. An invitation gives it the language of the admin.
+    BrowserLanguage(browser_language: Label) since 11,
 }
 
 /// Quiet hours that replace `QuietHours` on single days of the week.
@@ -95,7 +99,9 @@ impl AccountAttribute {
             | Self::NewEmail(_)
             | Self::MissedMail(_)
             | Self::Keywords(_)
-            | Self::QuietDays(_) => Rules { needs_admin: false, is_public: false },
+            | Self::QuietDays(_)
+            | Self::Language(_)
+            | Self::BrowserLanguage(_) => Rules { needs_admin: false, is_public: false },
         }
     }
 
@@ -107,6 +113,11 @@ impl AccountAttribute {
 }
 
 impl AccountAttributes {
+    /// The language of the user's pushes and mails.
+    pub fn spoken(&self) -> Option<&Label> {
+        self.language.as_ref().or(self.browser_language.as_ref())
+    }
+
     /// The status, unless it has ended.
     pub fn status_at(&self, now: Timestamp) -> Option<&Label> {
         self.status.as_ref().filter(|_| self.status_until.is_none_or(|until| now < until))

@@ -3,7 +3,7 @@
 //! The store never has a link's secret. Gateways derive it from the cluster's secret and the mail's `Nonce`.
 
 use super::addresses;
-use crate::accounts::attributes::{self, Profile};
+use crate::accounts::attributes::{self, AccountAttribute, Profile};
 use crate::accounts::{self, Token, audit};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -84,6 +84,10 @@ pub(super) fn queue(
     kind: LinkKind,
     (address, nonce): (&EmailAddress, &Nonce),
 ) -> Result<()> {
+    if kind == LinkKind::Invitation && attributes::of(context.store, user)?.spoken().is_none() {
+        let of_admin = attributes::of(context.store, context.user)?.spoken().cloned();
+        attributes::set(context, user, [AccountAttribute::BrowserLanguage(of_admin)])?;
+    }
     let store = &mut *context.store;
     let caller = accounts::find(store, context.user)?.filter(|_| kind == LinkKind::Invitation);
     let inviter = caller.and_then(|admin| admin.display_name.or_else(|| Label::new(context.user.as_str()).ok()));
@@ -258,5 +262,25 @@ impl Read for ReadLinkMails {
             all.push((mail, is_wanted));
         }
         Ok(all)
+    }
+}
+
+/// The tag of the language of a user's mails.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadLanguage {
+    pub user: UserName,
+}
+
+impl Read for ReadLanguage {
+    type Output = Option<Label>;
+
+    const COST: Cost = Cost::Record;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Option<Label>, Failure> {
+        Ok(attributes::of(store, &self.user)?.spoken().cloned())
     }
 }

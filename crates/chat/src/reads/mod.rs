@@ -38,7 +38,7 @@ pub use crate::later::reads::*;
 pub use crate::leavers::reads::*;
 pub use crate::mail::addresses::{ReadAddressOwner, ReadAddresses};
 pub use crate::mail::invitees::ReadInvitee;
-pub use crate::mail::links::ReadLinkMails;
+pub use crate::mail::links::{ReadLanguage, ReadLinkMails};
 pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 pub use crate::messages::reads::*;
 pub use crate::previews::{PostWork, ReadPostWork, ReadPreviewPicture};
@@ -282,6 +282,7 @@ reads! {
     Hosting(ReadHosting) since 11 unsimulated,
     Assistants(ReadAssistants) since 11 unsimulated,
     AssistantPolicy(ReadAssistantPolicy) since 11 unsimulated,
+    Language(ReadLanguage) since 11 unsimulated,
 }
 
 impl Query {

@@ -1,5 +1,6 @@
 //! Writes the text and the HTML of a mail from one list of parts. Only this file writes HTML, and it escapes all parts.
 
+use crate::languages::Language;
 use lockstep_outgoing::mail::Mail;
 use lockstep_text::harmless;
 
@@ -12,11 +13,11 @@ pub enum Part {
         link: String,
     },
     Button {
-        label: &'static str,
+        label: String,
         link: String,
     },
     /// Small print, with the label and the address of a link.
-    Footer(&'static str, Option<(&'static str, String)>),
+    Footer(String, Option<(String, String)>),
 }
 
 fn escaped(text: &str) -> String {
@@ -42,7 +43,7 @@ impl Part {
         }
     }
 
-    fn html(&self) -> String {
+    fn html(&self, language: &Language) -> String {
         let anchor = |label: &str, link: &str, style: &str| {
             format!(r#"<a href="{}" style="{style}">{}</a>"#, escaped(link), escaped(label))
         };
@@ -54,7 +55,7 @@ impl Part {
             Self::Message { author, text, link } => format!(
                 r#"<div style="border-left:3px solid #d5d9e2;padding-left:12px;margin:12px 0"><b><bdi>{}</bdi></b> &middot; {}<div dir="auto">{}</div></div>"#,
                 escaped(author),
-                anchor("Open", link, "color:#0b6959"),
+                anchor(&language.text("Open", &[]), link, "color:#0b6959"),
                 escaped(text)
             ),
             Self::Button { label, link } => {
@@ -70,12 +71,13 @@ impl Part {
 }
 
 /// Mails with the same `identity` get the same `Message-ID`.
-pub fn mail(to: &str, subject: String, parts: &[Part], identity: &[u8]) -> Mail {
+pub fn mail(to: &str, language: &Language, subject: String, parts: &[Part], identity: &[u8]) -> Mail {
     let text = Vec::from_iter(parts.iter().map(Part::text)).join("\n\n") + "\n";
-    let body = Vec::from_iter(parts.iter().map(Part::html)).join("\n");
+    let body = Vec::from_iter(parts.iter().map(|part| part.html(language))).join("\n");
     let style = "font:15px/1.5 system-ui,sans-serif;color:#1b1f2a;max-width:600px;margin:0 auto;padding:16px;overflow-wrap:anywhere";
+    let tag = language.tag;
     let html = format!(
-        "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">\
+        "<!doctype html>\n<html lang=\"{tag}\"><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">\
          <body><div style=\"{style}\">\n{body}\n</div></body></html>\n"
     );
     let id = blake3::hash(&[to.as_bytes(), b"\0", identity].concat()).to_hex()[..32].to_owned();
@@ -85,6 +87,7 @@ pub fn mail(to: &str, subject: String, parts: &[Part], identity: &[u8]) -> Mail 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::languages::ENGLISH;
 
     #[test]
     fn names_and_texts_stay_text() {
@@ -94,7 +97,7 @@ mod tests {
             Part::Paragraph(evil()),
             Part::Message { author: evil(), text: evil(), link: evil() },
         ];
-        let Mail { html, text, .. } = mail("a@example.org", evil(), &parts, b"");
+        let Mail { html, text, .. } = mail("a@example.org", &ENGLISH, evil(), &parts, b"");
         assert!(!html.contains("<img") && html.matches("&quot;&gt;&lt;img").count() == 5, "{html}");
         assert!(text.contains("\n> Open the inbox:"), "{text}");
     }
@@ -103,7 +106,7 @@ mod tests {
     fn no_unsafe_character_reaches_a_mail() {
         let message =
             Part::Message { author: "A\u{202e}b".into(), text: "x\u{1b}\0\u{2028}y".into(), link: String::new() };
-        let Mail { subject, html, text, .. } = mail("a@example.org", "A\u{202e}b".into(), &[message], b"");
+        let Mail { subject, html, text, .. } = mail("a@example.org", &ENGLISH, "A\u{202e}b".into(), &[message], b"");
         assert_eq!((&*subject, &*text), ("Ab", "Ab:\n> x\n> y\n\n"));
         assert!(html.contains("x<br>y"), "{html}");
     }

@@ -5,11 +5,12 @@ use super::content::{self, Part};
 use crate::auth::secrets;
 use crate::jobs::lease::Lease;
 use crate::jobs::retries::{RETRIED_FOR, Retry};
+use crate::languages::Language;
 use crate::state::ClientApi;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{FinishLinkMail, LinkKind, LinkMail, PAGE_MAX, ReadLinkMails, ReadTeamName};
+use lockstep_chat::{FinishLinkMail, LinkKind, LinkMail, PAGE_MAX, ReadLanguage, ReadLinkMails, ReadTeamName};
 use lockstep_outgoing::mail::{Mail, Mailer};
 use lockstep_protocol::ids::Index;
 use std::collections::{HashMap, HashSet};
@@ -76,7 +77,11 @@ async fn send<'a>(
         && Duration::from_micros(now().0.saturating_sub(mail.nonce.at.0)) < RETRIED_FOR
     {
         let team = lease.read(ReadTeamName, Index(0)).await;
-        match mailer.send(compose(lease.api, mail, team.as_ref().map_or("Lockstep", |name| name.as_str()))).await {
+        let team = team.as_ref().map_or("Lockstep", |name| name.as_str());
+        // An English mail is better than a late one.
+        let tag = lease.api.service.read_as_operator_if_supported(ReadLanguage { user: mail.user.clone() }).await;
+        let language = lease.api.outgoing.languages.get(tag.ok().flatten().as_ref());
+        match mailer.send(compose(lease.api, language, mail, team)).await {
             Ok(()) => lease.record_success(mailer.host()),
             Err(fault) => {
                 if let Some(retry) = Retry::after(retry, &fault, lease) {
@@ -91,33 +96,42 @@ async fn send<'a>(
     None
 }
 
-fn compose(api: &ClientApi, LinkMail { user, kind, address, nonce, inviter }: &LinkMail, team: &str) -> Mail {
+fn compose(api: &ClientApi, language: &Language, mail: &LinkMail, team: &str) -> Mail {
+    let LinkMail { user, kind, address, nonce, inviter } = mail;
     let keys = &api.outgoing.mail_keys;
     let password_link = || secrets::link(&api.url, user, &keys.link_secret(*kind, nonce));
-    let inviter = inviter.as_ref().map_or("An admin", |name| name.as_str());
+    let names =
+        &[("team", team), ("user", user.as_str()), ("admin", inviter.as_ref().map_or("", |name| name.as_str()))];
     let (subject, text, label, link, footer) = match kind {
         LinkKind::Invitation => (
-            format!("Join {team}"),
-            format!("{inviter} invites you to the team chat of {team}. Your username is {user}."),
-            "Choose your password",
+            language.text("Join {team}", names),
+            if inviter.is_some() {
+                language.text("{admin} invites you to the team chat of {team}. Your username is {user}.", names)
+            } else {
+                language.text("An admin invites you to the team chat of {team}. Your username is {user}.", names)
+            },
+            language.text("Choose your password", &[]),
             password_link(),
-            "The link works once, within a week.",
+            language.text("The link works once, within a week.", &[]),
         ),
         LinkKind::Confirmation => (
-            format!("Confirm your address for {team}"),
-            format!("The account @{user} at {team} wants to use this address."),
-            "Confirm the address",
+            language.text("Confirm your address for {team}", names),
+            language.text("The account @{user} at {team} wants to use this address.", names),
+            language.text("Confirm the address", &[]),
             format!("{}/settings/notifications#{}", api.url, keys.confirmation_code(user, address, nonce.at)),
-            "The link works for a day. If this is not your account, ignore this mail.",
+            language.text("The link works for a day. If this is not your account, ignore this mail.", &[]),
         ),
         LinkKind::Reset => (
-            format!("A new password for {team}"),
-            format!("Somebody has asked for a new password for your account @{user} at {team}."),
-            "Choose a new password",
+            language.text("A new password for {team}", names),
+            language.text("Somebody has asked for a new password for your account @{user} at {team}.", names),
+            language.text("Choose a new password", &[]),
             password_link(),
-            "The link works once, within a day. If you did not ask for it, ignore this mail: your password stays.",
+            language.text(
+                "The link works once, within a day. If you did not ask for it, ignore this mail: your password stays.",
+                &[],
+            ),
         ),
     };
     let parts = [Part::Paragraph(text), Part::Button { label, link }, Part::Footer(footer, None)];
-    content::mail(address.as_str(), subject, &parts, &nonce.random)
+    content::mail(address.as_str(), language, subject, &parts, &nonce.random)
 }

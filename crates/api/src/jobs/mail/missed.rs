@@ -5,6 +5,7 @@ use super::content::{self, Part};
 use crate::error::Failure;
 use crate::jobs::alerts::{Delivered, Medium, ReceiverTask, Span};
 use crate::jobs::quiet::is_quiet;
+use crate::languages::Language;
 use crate::service::ClientService;
 use crate::state::ClientApi;
 use lockstep_actors::wall_clock::now;
@@ -93,13 +94,25 @@ async fn is_admitted(service: &ClientService, Profile { account, attributes }: &
     Ok(!state.is_connected || state.uses_password() || is_listed)
 }
 
-fn subject(first: &Missed, others: usize) -> String {
-    let place = format!("{} {}", if first.channel.is_direct() { "from" } else { "in" }, first.title);
-    match (first.excerpts.len(), others) {
-        (1, 0) => format!("New message {place}"),
-        (_, 0) => format!("New messages {place}"),
-        (_, 1) => format!("New messages {place} and 1 other conversation"),
-        (_, _) => format!("New messages {place} and {others} other conversations"),
+fn subject(language: &Language, first: &Missed, others: usize) -> String {
+    let (names, channel) = (&[("names", first.title.as_str())], &[("channel", first.title.as_str())]);
+    match (first.channel.is_direct(), first.excerpts.len(), others) {
+        (true, 1, 0) => language.text("New message from {names}", names),
+        (true, _, 0) => language.text("New messages from {names}", names),
+        (true, ..) => language.plural(
+            others,
+            "New messages from {names} and {count} other conversation",
+            "New messages from {names} and {count} other conversations",
+            names,
+        ),
+        (false, 1, 0) => language.text("New message in {channel}", channel),
+        (false, _, 0) => language.text("New messages in {channel}", channel),
+        (false, ..) => language.plural(
+            others,
+            "New messages in {channel} and {count} other conversation",
+            "New messages in {channel} and {count} other conversations",
+            channel,
+        ),
     }
 }
 
@@ -107,17 +120,24 @@ fn subject(first: &Missed, others: usize) -> String {
 fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News, hides_text: bool) -> Option<Mail> {
     let url = &api.url;
     let team = team.name.as_ref().map_or("Lockstep", |name| name.as_str());
+    let language = api.outgoing.languages.get(profile.attributes.spoken());
     let (subject, lead, shown) = match (missed.first()?, hides_text) {
-        (_, true) => ("New messages".to_owned(), format!("You have new messages in {team}."), &[][..]),
-        (first, false) => {
-            (subject(first, missed.len() - 1), format!("You have not seen these messages in {team} yet."), &missed[..])
-        }
+        (_, true) => (
+            language.text("New messages", &[]),
+            language.text("You have new messages in {team}.", &[("team", team)]),
+            &[][..],
+        ),
+        (first, false) => (
+            subject(language, first, missed.len() - 1),
+            language.text("You have not seen these messages in {team} yet.", &[("team", team)]),
+            &missed[..],
+        ),
     };
     let subject = format!("[{team}] {subject}");
     let mut parts = vec![Part::Paragraph(lead)];
     for Missed { channel, title, excerpts, has_more } in shown.iter().take(CONVERSATIONS_MAX) {
         parts.push(Part::Heading(title.clone()));
-        parts.extend(has_more.then(|| Part::Paragraph("Your inbox has earlier ones, too.".to_owned())));
+        parts.extend(has_more.then(|| Part::Paragraph(language.text("Your inbox has earlier ones, too.", &[]))));
         parts.extend(excerpts.iter().map(|item| Part::Message {
             author: item.author.clone(),
             text: item.text.clone(),
@@ -125,15 +145,16 @@ fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News, hides_tex
         }));
     }
     if shown.len() > CONVERSATIONS_MAX {
-        parts.push(Part::Paragraph("Your inbox has further conversations.".to_owned()));
+        parts.push(Part::Paragraph(language.text("Your inbox has further conversations.", &[])));
     }
     let code = api.outgoing.mail_keys.unsubscribe_code(&profile.account.user);
-    parts.push(Part::Button { label: "Open your inbox", link: format!("{url}/inbox") });
+    parts.push(Part::Button { label: language.text("Open your inbox", &[]), link: format!("{url}/inbox") });
     parts.push(Part::Footer(
-        "Replies to this mail reach nobody.",
-        Some(("Unsubscribe", format!("{url}/unsubscribe#{code}"))),
+        language.text("Replies to this mail reach nobody.", &[]),
+        Some((language.text("Unsubscribe", &[]), format!("{url}/unsubscribe#{code}"))),
     ));
     let arrivals = missed.iter().flat_map(|one| &one.excerpts).flat_map(|item| item.arrived_at.0.to_be_bytes());
-    let mail = content::mail(profile.attributes.email.as_ref()?.as_str(), subject, &parts, &Vec::from_iter(arrivals));
+    let address = profile.attributes.email.as_ref()?.as_str();
+    let mail = content::mail(address, language, subject, &parts, &Vec::from_iter(arrivals));
     Some(Mail { unsubscribe: Some(format!("{url}/v1/mail/unsubscribe/{code}")), ..mail })
 }

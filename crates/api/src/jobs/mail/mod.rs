@@ -6,6 +6,7 @@ mod missed;
 
 use super::alerts;
 use super::lease::{self, Lease};
+use crate::languages::ENGLISH;
 use crate::parse::names::fresh_key;
 use crate::state::ClientApi;
 use content::Part;
@@ -52,7 +53,9 @@ pub async fn test(mailer: &Mailer, to: Option<&str>, url: &str) -> Result<(), Fa
     let Some(to) = to else { return mailer.test_connection().await };
     let parts = [
         Part::Paragraph("Your gateway can send mail.".to_owned()),
-        Part::Button { label: "Open Lockstep", link: url.to_owned() },
+        Part::Button { label: "Open Lockstep".to_owned(), link: url.to_owned() },
     ];
-    mailer.send(content::mail(to, "A test mail from Lockstep".to_owned(), &parts, fresh_key().as_bytes())).await
+    mailer
+        .send(content::mail(to, &ENGLISH, "A test mail from Lockstep".to_owned(), &parts, fresh_key().as_bytes()))
+        .await
 }

@@ -1,6 +1,7 @@
 //! Mails alerts to the admins at once, also while nothing can be posted. The gateway has kept their addresses for that.
 
 use crate::jobs::mail::content::{self, Part};
+use crate::languages::ENGLISH;
 use crate::upkeep::alerts::{Alert, Alerts, Sightings};
 use crate::upkeep::problems::Problem;
 use lockstep_actors::wall_clock::now;
@@ -71,11 +72,11 @@ impl Outage {
         let parts = [
             Part::Paragraph(text.clone()),
             Part::Paragraph(origin),
-            Part::Button { label: "Open Lockstep", link: self.url.clone() },
+            Part::Button { label: "Open Lockstep".to_owned(), link: self.url.clone() },
         ];
         let mut is_sent = false;
         for address in &self.addresses {
-            match mailer.send(content::mail(address, subject.clone(), &parts, id.as_bytes())).await {
+            match mailer.send(content::mail(address, &ENGLISH, subject.clone(), &parts, id.as_bytes())).await {
                 Ok(()) => is_sent = true,
                 Err(fault) => {
                     log::warn!("an alert cannot be mailed: {fault}");
