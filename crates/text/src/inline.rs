@@ -50,7 +50,7 @@ impl Scanner<'_> {
         if let Some(opening) = self.open[run].take_if(|_| !before.is_whitespace() && !is_of_word(after)) {
             self.tokens[opening].1 = Token::Paired(run);
             self.tokens.push((start..end, Token::Paired(run)));
-        } else if !after.is_whitespace() && !is_of_word(before) && !is_technical(before, signs, after) {
+        } else if opens(before, signs, after) {
             self.open[run] = Some(self.tokens.len());
             self.tokens.push((start..end, Token::Unpaired));
         }
@@ -150,6 +150,15 @@ impl Scanner<'_> {
         }
         spans
     }
+}
+
+fn opens(before: char, signs: &str, after: char) -> bool {
+    !after.is_whitespace() && !is_of_word(before) && !is_technical(before, signs, after)
+}
+
+/// Whether people would see `inner` emphasized, if it stood in these signs between these texts.
+pub fn is_emphasis(before: &str, (signs, inner): (&str, &str), behind: &str) -> bool {
+    opens(last(before), signs, first(inner)) && !is_of_word(first(behind))
 }
 
 /// Whether a run of signs between these characters belongs to a path, a pattern or a call, such as `count(*)`.

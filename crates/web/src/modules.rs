@@ -79,6 +79,10 @@ pub fn on_demand(path: &str, text: &str, joined: &Joined) -> Result<String, Stri
         // A second copy would have a second state.
         return Ok(format!("{script}export const {{ {exports} }} = {TABLE}[\"{path}\"];\n"));
     }
+    // The joined script may wait for such a module, which must then not wait for the script.
+    if module.imports.is_empty() {
+        script.clear();
+    }
     for import in &module.imports {
         if joined.paths.contains(&import.path) {
             script += &from_table(import);

@@ -3,6 +3,7 @@
 use crate::support::accounts::{Person, closed};
 use crate::support::bots::Team;
 use crate::support::harness::{Plan, SMALL};
+use crate::support::http::Request;
 use crate::support::push_service::PushService;
 use crate::support::slack::Socket;
 use crate::support::streams::{events, signals};
@@ -87,11 +88,17 @@ async fn an_app_gets_one_event_for_a_streamed_message_and_a_person_can_stop_it()
     let mut of_page = events(&team.cluster, &team.bob);
     let task = json!([{ "type": "task_update", "id": "1", "title": "Reading", "status": "in_progress" }]);
     let ts = team.ask("chat.startStream", json!({ "chunks": task }))["ts"].take();
-    let long = "A long piece, as the libraries of Slack collect them before they send. ";
-    for piece in ["ha", "ha", long, long] {
-        team.ask("chat.appendStream", json!({ "ts": ts, "markdown_text": piece }));
+    let row = "0, ".repeat(100);
+    for _equal in 0..2 {
+        team.ask("chat.appendStream", json!({ "ts": ts, "markdown_text": row }));
     }
-    let whole = format!("haha{long}");
+    let last = json!({ "channel": "general", "ts": ts, "markdown_text": "1" });
+    let keyed = Request::with_body("POST", "/api/chat.appendStream", &last).with("Idempotency-Key", "last");
+    let keyed = keyed.with("Authorization", &team.bot);
+    for _repeat in 0..2 {
+        assert_eq!(team.cluster.insist(&keyed).json["ok"], true);
+    }
+    let whole = format!("{row}{row}1");
     let grown = of_page.find(|event| event["message"]["text"] == whole).expect("an event");
     assert_eq!(grown["message"]["stream"]["status"], "Reading");
     assert_eq!(team.error("chat.update", json!({ "ts": ts, "text": "no" })), "streaming_state_conflict");

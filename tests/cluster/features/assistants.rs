@@ -86,6 +86,10 @@ fn the_tools_read_in_pages_and_an_error_names_the_next_step() {
         assistant.uses("list_conversations", json!({ "query": "gen" }))["conversations"][0]["channel"],
         "general"
     );
+    assert_eq!(assistant.uses("read_channel", json!({ "channel": "@ada" }))["messages"], json!([]));
+    let bold = ada.posts("general", &json!({ "text": "*run* `a &amp;&amp; b`" }));
+    let link = format!("https://chat.example.com/c/general/{bold}?thread={bold}");
+    assert_eq!(assistant.uses("read_thread", json!({ "message_id": link }))["first"]["text"], "**run** `a && b`");
     assert_eq!(assistant.uses("find_people", json!({ "query": "ad" }))["people"], json!([{ "handle": "ada" }]));
     assert_eq!(assistant.uses("read_person", json!({}))["handle"], "bob");
 
@@ -101,6 +105,7 @@ fn the_tools_read_in_pages_and_an_error_names_the_next_step() {
     for (tool, arguments, advice) in [
         ("read_channel", json!({ "channel": "absent" }), "Call list_conversations"),
         ("read_channel", json!({ "name": "general" }), "`channel`"),
+        ("read_inbox", json!({ "limit": "1" }), "limit: invalid type"),
         ("send_message", json!({ "channel": "general", "text": "hi" }), "Settings, Assistants"),
     ] {
         let error = assistant.tries(tool, arguments).expect_err("refused");
@@ -230,6 +235,10 @@ fn a_grant_ends_at_every_gateway_by_the_person_its_time_or_the_team() {
     bob.does("PUT", &format!("/v1/assistants/{}", newest()["id"].as_str().expect("an id")), &brief);
     eventually("the end", || (newest()["ended"] == true).then_some(()));
     assert_eq!(statuses(&second), [401; 4]);
+
+    let third = flow.connect(&terms(false, Value::Null));
+    ada.does("DELETE", "/v1/users/bob/sessions", &Value::Null);
+    assert_eq!(statuses(&third), [401; 4], "a stolen session may have made the grant");
 }
 
 #[test]

@@ -4,7 +4,7 @@
 //! markup in angle brackets that Mattermost also reads.
 
 use lockstep_chat::{Invalid, Text};
-use lockstep_text::SIGNS;
+use lockstep_text::{SIGNS, is_emphasis};
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
 use std::ops::Range;
 
@@ -53,6 +53,8 @@ struct Edits<'t> {
     /// The language and the text of a bot's code block that is being read.
     code: Option<(String, String)>,
     has_deep_heading: bool,
+    /// Markdown has found no partner for a `**` of this line, as is common in Chinese. Its later pairs may be wrong.
+    has_loose_stars: bool,
     /// The end of the last piece of text.
     text_end: usize,
 }
@@ -90,7 +92,8 @@ impl Edits<'_> {
     /// Slack's markup has no backslash. So an escaped sign that could begin markup becomes an entity.
     fn unescape(&mut self, backslash: usize) {
         let (before, rest) = self.text.split_at_checked(backslash).unwrap_or_default();
-        let Some(sign) = rest.get(1..2) else { return };
+        // A path of Windows keeps its backslashes.
+        let Some(sign) = rest.get(1..2).filter(|_| !last_word(before).contains(":\\")) else { return };
         let is_in_word = sign == "_" && before.ends_with(char::is_alphanumeric);
         let entity = SIGNS.iter().find(|(_, known)| *known == sign && !is_in_word);
         self.replace(
@@ -126,24 +129,25 @@ impl Edits<'_> {
         );
     }
 
-    /// Whether these are stars at the edges of words. `2**3**4` and `__init__` stay as they are.
-    fn has_stars(&self, range: &Range<usize>) -> bool {
-        let is_word = |letter: char| letter.is_ascii_alphanumeric();
+    /// Whether the page would show these stars as an emphasis, too. `2**3**4`, `count(*)` and `__init__` stay as they are.
+    fn has_stars(&self, range: &Range<usize>, stars: &str) -> bool {
+        let Some(inner) = self.source(range).strip_prefix(stars) else { return false };
+        let before = self.text.get(..range.start).unwrap_or_default();
         range.len() <= EMPHASIS_BYTES_MAX
-            && self.source(range).starts_with('*')
-            && !self.source(range).contains('\n')
-            && self.text.get(..range.start).is_some_and(|before| !before.ends_with(is_word))
-            && self.text.get(range.end..).is_some_and(|behind| !behind.starts_with(is_word))
+            && !self.has_loose_stars
+            && !inner.contains('\n')
+            && !last_word(before).contains("://")
+            && is_emphasis(before, (stars, inner), self.text.get(range.end..).unwrap_or_default())
     }
 
     fn start(&mut self, tag: Tag<'_>, range: Range<usize>) {
         match tag {
             Tag::Heading { level, .. } => self.heading(level, &range),
-            Tag::Strong if self.has_stars(&range) => {
+            Tag::Strong if self.has_stars(&range, "**") => {
                 let sign = if self.is_in_heading { "" } else { "*" };
                 self.replace_margins(&range, (2, range.len().saturating_sub(4)), sign);
             }
-            Tag::Emphasis if self.has_stars(&range) => {
+            Tag::Emphasis if self.has_stars(&range, "*") => {
                 self.italics.extend([range.start, range.end - 1].map(|at| (at..at + 1, "_".to_owned())));
             }
             Tag::Link { link_type: LinkType::Inline, dest_url, .. }
@@ -196,7 +200,11 @@ impl Edits<'_> {
             Event::Text(text) if self.code.is_some() => self.code.iter_mut().for_each(|(_, code)| *code += &text),
             Event::Rule => self.replace(range.start..range.start + self.source(&range).len(), "———"),
             Event::TaskListMarker(is_done) => self.replace(range, if is_done { "☑" } else { "☐" }),
+            Event::SoftBreak | Event::End(TagEnd::Paragraph | TagEnd::Item | TagEnd::TableCell) => {
+                self.has_loose_stars = false;
+            }
             Event::Text(_) => {
+                self.has_loose_stars |= self.is_of_bot && self.text.as_bytes()[range.start..].starts_with(b"**");
                 if range.start > self.text_end && self.text.as_bytes()[range.start - 1] == b'\\' {
                     self.unescape(range.start - 1);
                 }
@@ -205,6 +213,12 @@ impl Edits<'_> {
             _ => {}
         }
     }
+}
+
+/// The end of the text behind its last blank, of at most 200 bytes.
+fn last_word(text: &str) -> &str {
+    let end = &text[text.ceil_char_boundary(text.len().saturating_sub(200))..];
+    end.rsplit(|sign: char| sign.is_whitespace() || !sign.is_ascii()).next().unwrap_or_default()
 }
 
 /// The parser fills each short row of a table with empty cells. So a few signs can stand for very many cells.
@@ -298,6 +312,17 @@ mod tests {
         for text in ["*bold* _a_", "__init__.py 2**3**4", "```\n## a **b**\n```", "`[a](https://x.example)`", "a\n---"]
         {
             assert_eq!(converted(text, Sender::OfMarkdown).as_deref().unwrap_or(text), text);
+        }
+        for text in [
+            "SELECT COUNT(*), SUM(*) FROM t",
+            "rm build/*/cache/*",
+            "use **/*.py and src/**/*.ts",
+            "https://a.example/s?q=-*z*",
+            "$a^*b^*$",
+            r"C:\Users\ada\.ssh",
+            "**注意：**请先备份，**“引号”**后",
+        ] {
+            assert_eq!(converted(text, Sender::Bot).as_deref(), Some(text));
         }
         assert_eq!(converted("# comment\n*a* **b**", Sender::OfSlack), None);
         assert_eq!(converted("## Title", Sender::OfSlack).as_deref(), Some("*Title*"));

@@ -20,7 +20,7 @@ parameters! {
         handle: UserName,
     }
 
-    /// Signs a user out of all browsers. The user can sign in again.
+    /// Signs a user out of all browsers, and disconnects their assistants. The user can sign in again.
     pub(super) struct EndSessions {
         /// The user's handle.
         handle: UserName,
@@ -132,7 +132,7 @@ impl Call for EndSessions {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.require_admin().await?;
         let mut sessions = context.read(ReadTokens { user: self.handle.clone() }).await?;
-        sessions.retain(|token| token.kind == TokenKind::Browser);
+        sessions.retain(|token| token.kind.is_of_session());
         let admin = context.me()?;
         for session in &sessions {
             // The admin's own session may be among them, so the gateway vouches for the admin.

@@ -6,6 +6,7 @@ use super::marks::{self, Pending};
 use super::mentions::{self, Call, Called, Stored};
 use super::ops::thread_of;
 use super::reminders;
+use super::rules::Standing;
 use crate::request::context::Context;
 use crate::table::failure::Failure;
 use crate::table::keys::{id_of, member_of, members, mention, replies};
@@ -91,6 +92,32 @@ pub(crate) fn edited(context: &mut Context<'_, '_, '_>, (channel, id): MessageKe
     let call = called.is_everyone.then(|| Call { author: context.user.clone(), is_for_active: called.is_for_active });
     if !channel.is_direct() && reply.is_none_or(|(_, is_shown)| is_shown) && call != store.read(&key)? {
         store.set(key, call.as_ref().map(encode));
+    }
+    Ok(())
+}
+
+/// Runs when a streamed message has ended. A person who wrote or read on below it has not seen the whole of it.
+///
+/// This covers a direct conversation, and the first people of a thread. A channel can have too many members.
+pub(crate) fn finished(context: &mut Context<'_, '_, '_>, author: &UserName, place: MessageKey<'_>) -> Result<()> {
+    let (channel, id) = place;
+    let mut users = BTreeSet::new();
+    if channel.is_direct() {
+        for key in context.store.pairs(&members(channel, None))?.keys() {
+            users.insert(member_of(key)?);
+        }
+    } else if let Some((thread, _)) = notes::thread(&notes::of(context.store, channel, id)?) {
+        let participants = keys::participants(thread);
+        for key in context.store.first_pairs(&participants.range(None), follows::RESTING_MAX)?.keys() {
+            users.insert(participants.user_of(key)?);
+        }
+    }
+    users.retain(|user| user != author && user != context.user);
+    for user in users {
+        if Standing::of(context.store, &user, channel.clone())?.has_passed(id)? {
+            marks::set_pending(context.store, &user, id, Some(Pending::Finished(context.at)))?;
+            context.emit(Change::InboxChanged { user });
+        }
     }
     Ok(())
 }

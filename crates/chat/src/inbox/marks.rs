@@ -15,6 +15,8 @@ pub(super) enum Pending {
     Edit(Timestamp),
     /// It is in a hidden reply from before cluster version 10, whose thread the user does not follow.
     OldReply,
+    /// It is no mention, but a streamed message that ended at this time. The user's position had passed it by then.
+    Finished(Timestamp),
 }
 
 /// Writes a record that goes with the message `id`.

@@ -40,7 +40,7 @@ pub struct Item {
     pub reason: Reason,
     /// For a reply: its thread, and whether the channel shows it, too.
     pub thread: Option<(Timestamp, bool)>,
-    /// An edit added the mention, so no read position ends this item.
+    /// An edit added the mention, or a streamed message ended behind the position. So no read position ends this item.
     pub is_from_edit: bool,
 }
 
@@ -51,7 +51,7 @@ impl Item {
             return Ok(store.read(&keys::reminded(user).key(self.id))?.unwrap_or(self.id));
         }
         let pending = if self.is_from_edit { marks::pending(store, user, self.id)? } else { None };
-        Ok(if let Some(Pending::Edit(at)) = pending { at } else { self.id })
+        Ok(if let Some(Pending::Edit(at) | Pending::Finished(at)) = pending { at } else { self.id })
     }
 
     /// Whether `@here` is the only reason.
@@ -118,11 +118,11 @@ impl<'a> Standing<'a> {
             return Ok(None);
         }
         let is_named = mentions::named_by(store, (channel, id))?.is_none_or(|named| named.contains(user));
-        let pending = marks::pending(store, user, id)?.filter(|_| is_named);
-        let is_from_edit = matches!(pending, Some(Pending::Edit(_)));
-        let reason = match is_from_edit {
-            true => Some(Reason::Mention),
-            false => self.reason(id, &notes, (is_named, pending.is_some()))?,
+        let (reason, is_from_edit) = match marks::pending(store, user, id)? {
+            Some(Pending::Edit(_)) if is_named => (Some(Reason::Mention), true),
+            Some(Pending::Finished(_)) => (self.reason(id, &notes, (is_named, false))?, true),
+            _ if self.covers(id, &notes)? => return Ok(None),
+            pending => (self.reason(id, &notes, (is_named, is_named && pending.is_some()))?, false),
         };
         // A mention from before cluster version 10 outlasts its message.
         let Some(reason) = reason else { return Ok(None) };
@@ -130,15 +130,24 @@ impl<'a> Standing<'a> {
         Ok(blocks::find_block(store, id)?.map(|_| item))
     }
 
-    /// `None` if the message is not meant for the user, or if a position covers it.
+    /// Whether the position in the conversation or in the thread covers a message.
+    fn covers(&self, id: Timestamp, notes: &[Note]) -> Result<bool> {
+        let Some((thread, is_shown)) = notes::thread(notes) else { return Ok(id <= self.read) };
+        Ok((is_shown && id <= self.read) || follows::of(self.store, self.user, thread)?.covers(id))
+    }
+
+    /// Whether only a position keeps a message out of the inbox.
+    pub(super) fn has_passed(&self, id: Timestamp) -> Result<bool> {
+        let notes = notes::of(self.store, &self.channel, id)?;
+        Ok(self.covers(id, &notes)? && self.reason(id, &notes, (true, false))?.is_some())
+    }
+
+    /// `None` if the message is not meant for the user.
     fn reason(&self, id: Timestamp, notes: &[Note], (is_named, is_pending): (bool, bool)) -> Result<Option<Reason>> {
         let Self { store, user, channel, choice, .. } = self;
         let thread = notes::thread(notes);
         let follow = thread.map(|(thread, _)| follows::of(store, user, thread)).transpose()?.unwrap_or_default();
         let (is_shown, is_passed) = (thread.is_none_or(|(_, is_shown)| is_shown), id <= self.read);
-        if follow.covers(id) || (is_shown && is_passed) {
-            return Ok(None);
-        }
         let stored = mentions::stored(store, user, (channel, id))?.filter(|_| is_named);
         let is_mention = match stored {
             Some(Stored::Current) => true,

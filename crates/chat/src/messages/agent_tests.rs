@@ -51,7 +51,10 @@ fn s8_a_reply_in_the_same_entry_refuses_the_answer_and_leaves_its_item() {
     assert_eq!(race(&mut cluster, [("ada", reply(thread, &[])), ("bob", answer(thread))]), [true, false]);
     assert!(inbox(&cluster, "bob").contains(&thread));
     let moved = AgentRefusal::ThreadMoved { thread, last_seen: thread };
-    assert_eq!(post(&mut cluster, "bob", "late", answer(thread)), Err(moved.into()));
+    let elsewhere = post(&mut cluster, "ada", "another topic", Vec::new()).expect("posted");
+    for last_seen in [thread, elsewhere] {
+        assert_eq!(post(&mut cluster, "bob", "late", answer(last_seen)), Err(moved.clone().into()));
+    }
     let newest = cluster
         .read("bob", ReadReplies { id: thread, page: page(1) })
         .expect("replies")
@@ -110,6 +113,20 @@ fn a_stream_takes_each_piece_once_and_arrives_only_with_its_end() {
 }
 
 #[test]
+fn an_answer_arrives_also_for_a_person_who_has_read_on_below_it() {
+    let (mut cluster, thread, id) = streaming();
+    let below = post(&mut cluster, "ada", "one more thing", reply(thread, &[])).expect("posted");
+    cluster.by("ada", MarkThreadRead { thread, id: below }).expect("marked");
+    let notes = cluster.shown(id).1;
+    let finish = FinishMessage::new(id, growing(&notes).expect("it grows"), text("because"), ExtrasEdit::Keep);
+    cluster.by("bob", finish).expect("finished");
+    let items = cluster.read("ada", ReadSummary { user: user("ada") }).expect("a summary").items;
+    assert_eq!(Vec::from_iter(items.iter().map(|item| (item.id, item.reason))), [(id, Reason::Reply)]);
+    cluster.by("ada", MarkItems { ids: vec![id], mark: Mark::Done, is_on: true }).expect("done");
+    assert_eq!(inbox(&cluster, "ada"), []);
+}
+
+#[test]
 fn a_streamed_message_leaves_little_more_in_the_store_than_a_plain_one() {
     const PIECE: &str = "some words ";
     let whole = PIECE.repeat(40);
@@ -139,8 +156,9 @@ fn a_stopped_or_deleted_stream_takes_no_further_piece() {
     let (mut cluster, _, id) = streaming();
     cluster.by("ada", StopMessage { id }).expect("stopped");
     assert_eq!(cluster.by("bob", piece(id, 1, "more")), refused(AgentRefusal::Stopped(user("ada")).into()));
-    let (mut cluster, _, id) = streaming();
+    let (mut cluster, question, id) = streaming();
     cluster.by("bob", DeleteMessage { id }).expect("deleted");
+    assert_eq!(inbox(&cluster, "bob"), [question]);
     assert_eq!(cluster.by("bob", piece(id, 1, "more")), refused(AgentRefusal::NotGrowing(id).into()));
 }
 

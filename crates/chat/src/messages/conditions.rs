@@ -25,6 +25,8 @@ pub(super) fn require_unmoved(
     (channel, thread): MessageKey<'_>,
     last_seen: Timestamp,
 ) -> Result<(), Failure> {
+    // A model can mix up ids. One from elsewhere says that it has seen no reply.
+    let last_seen = if store.has(&keys::reply(channel, thread, last_seen))? { last_seen } else { thread };
     let later = Page { limit: 1, before: None, after: Some(last_seen), ascending: false };
     let is_unmoved = store.first_pairs(&keys::replies(channel, thread, &later), 1)?.is_empty();
     require(is_unmoved, AgentRefusal::ThreadMoved { thread, last_seen }.into())

@@ -90,13 +90,14 @@ impl Stream {
         notes::put(store, &self.message.block.channel, self.id, self.message.notes);
     }
 
-    fn end(self, context: &mut Context<'_, '_, '_>, end: StreamEnd) -> ChangedMessage {
-        let Self { id, message: MessageToChange { block, mut notes, .. }, growing } = self;
+    fn end(self, context: &mut Context<'_, '_, '_>, end: StreamEnd) -> Result<ChangedMessage> {
+        let Self { id, message: MessageToChange { block, mut notes, author }, growing } = self;
         timer(id, growing.checked_at).cancel(context.store);
         notes.push(Note::Streamed(end, context.at));
         notes::put(context.store, &block.channel, id, notes);
         context.emit(Change::MessageFinished { channel: block.channel.clone(), id });
-        ChangedMessage { block, id, starred_by: None }
+        arrivals::finished(context, &author, (&block.channel, id))?;
+        Ok(ChangedMessage { block, id, starred_by: None })
     }
 }
 
@@ -110,7 +111,7 @@ pub(crate) fn check(context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<
     };
     if stream.growing.is_idle {
         let item = stream.growing.item;
-        stream.end(context, StreamEnd::Abandoned);
+        stream.end(context, StreamEnd::Abandoned)?;
         return item.map_or(Ok(()), |item| arrivals::set_handled(context, &author, item, false));
     }
     stream.growing.is_idle = true;
@@ -176,9 +177,12 @@ impl Operation for AddPiece {
         let Some(text) = text else { return Ok(changed) };
         stream.set_content(context.store, &text, &self.piece.extras)?;
         let old = stream.growing;
-        let status = self.piece.status.clone().unwrap_or(old.status);
+        let status = self.piece.status.clone().unwrap_or_else(|| old.status.clone());
+        // The event carries the whole message, so a piece that only keeps it alive has none.
+        if !self.piece.text.is_empty() || status != old.status || self.piece.extras != ExtrasEdit::Keep {
+            context.emit(Change::MessageGrown { channel: stream.message.block.channel.clone(), id: self.id });
+        }
         stream.growing = Growing { pieces: old.pieces + 1, status, changed_at: context.at, is_idle: false, ..old };
-        context.emit(Change::MessageGrown { channel: stream.message.block.channel.clone(), id: self.id });
         stream.save(context.store);
         Ok(changed)
     }
@@ -231,7 +235,7 @@ impl Operation for FinishMessage {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
         let mut stream = self.check(context.store, context.user)?;
         stream.set_content(context.store, &self.last.text, &self.last.extras)?;
-        let ended = stream.end(context, StreamEnd::Finished);
+        let ended = stream.end(context, StreamEnd::Finished)?;
         // Most texts call nobody, and then need no record of their mentions.
         if self.last.called != Called::default() {
             arrivals::edited(context, (&ended.block.channel, self.id), &self.last.called)?;
@@ -259,6 +263,6 @@ impl Operation for StopMessage {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
         let stream = Stream::for_writer(context.store, self.id, context.user)?;
-        Ok(stream.end(context, StreamEnd::StoppedBy(context.user.clone())))
+        Ok(stream.end(context, StreamEnd::StoppedBy(context.user.clone()))?)
     }
 }

@@ -65,7 +65,7 @@ pub enum TokenKind {
 
 impl TokenKind {
     /// A session makes a grant without a password. So all that shuts out a thief's sessions must also end the grants.
-    pub(crate) fn is_of_session(&self) -> bool {
+    pub fn is_of_session(&self) -> bool {
         matches!(self, Self::Browser | Self::Assistant(_))
     }
 }

@@ -23,8 +23,9 @@ const REDIRECTS_BYTES_MAX: usize = 1_000;
 const REGISTRATION_LIFE_US: u64 = 400 * 24 * 3_600 * 1_000_000;
 /// Stands for every program on the person's own computer.
 const LOCAL: &str = "localhost";
-/// A browser would run or show these itself.
-const BROWSER_SCHEMES: [&str; 9] = ["javascript", "vbscript", "data", "blob", "file", "about", "ftp", "ws", "wss"];
+/// Desktop programs whose scheme is no reversed domain. Many other schemes pass their address on to a website.
+const PROGRAM_SCHEMES: [&str; 8] =
+    ["claude", "cursor", "lmstudio", "raycast", "vscode", "vscode-insiders", "windsurf", "zed"];
 
 #[derive(Serialize, Deserialize)]
 pub struct Client {
@@ -74,8 +75,9 @@ pub fn receiver(url: &Url) -> Option<&str> {
         _ if !is_plain => None,
         "http" | "https" if is_loopback(url) => Some(LOCAL),
         "https" => url.host_str(),
-        // Desktop programs have schemes of their own (RFC 8252). One with `+` can lead to a website.
-        scheme => (scheme != "http" && !scheme.contains('+') && !BROWSER_SCHEMES.contains(&scheme)).then_some(LOCAL),
+        scheme if PROGRAM_SCHEMES.contains(&scheme) => Some(LOCAL),
+        // RFC 8252 asks for a reversed domain. A website can register any scheme that begins with `web+`.
+        scheme => (scheme.contains('.') && !scheme.contains('+')).then_some(LOCAL),
     }
 }
 
@@ -102,7 +104,13 @@ impl Client {
 
     /// Reads the document through the guard for outgoing calls. The error is a sentence for the person.
     pub async fn fetched(api: &ClientApi, id: &str) -> Result<Self, String> {
-        let unreadable = |cause: &str| format!("the server cannot read the assistant's description at {id}: {cause}");
+        let remedy = "Let the assistant register itself instead (DCR), or give it a token";
+        let unreadable = |cause: &str| {
+            format!(
+                "the server cannot read the assistant's description at {id} ({}). {remedy}",
+                cause.trim_end_matches('.')
+            )
+        };
         let bytes =
             tokio::time::timeout(TIMEOUT, download(api, id)).await.map_err(|_| unreadable("no answer in time"))?;
         let metadata = serde_json::from_slice::<Metadata>(&bytes.map_err(|cause| unreadable(&cause))?).ok();
@@ -149,7 +157,7 @@ pub(super) async fn register(
     let is_usable = |address: &String| Url::parse(address).is_ok_and(|url| receiver(&url).is_some());
     let bytes: usize = client.redirects.iter().map(String::len).sum();
     if !(1..=REDIRECTS_BYTES_MAX).contains(&bytes) || !client.redirects.iter().all(is_usable) {
-        let rule = "`redirect_uris` needs addresses with https, on loopback, or with the program's own scheme. They have no \
+        let rule = "`redirect_uris` needs addresses with https, on loopback, or with a scheme such as com.example.app. They have no \
             fragment, and 1,000 bytes together";
         return Err(OauthError::new("invalid_redirect_uri", rule));
     }
@@ -175,16 +183,23 @@ mod tests {
             "cursor://app/back",
             "javascript:alert(1)",
             "http://b.example/",
+            "microsoft-edge:https://b.example/",
+            "com.example.app:/back",
         ];
         let client = Client { name: None, redirects: listed.map(str::to_owned).into() };
         let host = |asked| client.redirect(Some(asked)).and_then(|url| receiver(&url).map(str::to_owned));
         assert_eq!(host("https://a.example/back").as_deref(), Some("a.example"));
-        for local in ["http://127.0.0.1:5012/back", "cursor://app/back"] {
+        for local in ["http://127.0.0.1:5012/back", "cursor://app/back", listed[6]] {
             assert_eq!(host(local).as_deref(), Some(LOCAL));
         }
-        for wrong in
-            ["https://a.example:8443/back", "https://a.example/back/x", "http://127.0.0.1/x", listed[3], listed[4]]
-        {
+        for wrong in [
+            "https://a.example:8443/back",
+            "https://a.example/back/x",
+            "http://127.0.0.1/x",
+            listed[3],
+            listed[4],
+            listed[5],
+        ] {
             assert_eq!(host(wrong), None, "{wrong}");
         }
         assert_eq!(client.redirect(None), None, "several are listed");

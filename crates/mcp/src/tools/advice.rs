@@ -32,7 +32,8 @@ pub fn for_model(error: &ApiError) -> String {
         Code::TokenTooWeak => "your access does not allow this".to_owned(),
         _ => error.detail(),
     };
-    let field = error.field().map(|field| format!("`{field}`: ")).unwrap_or_default();
+    let field = error.field().map(|field| if field == "q" { "query" } else { field });
+    let field = field.map(|field| format!("`{field}`: ")).unwrap_or_default();
     let sentence = format!("{}: {}", error.code().name(), brief(&(field + &detail)));
     next_step(error).map_or_else(|| sentence.clone(), |step| format!("{sentence}. {step}"))
 }

@@ -45,7 +45,7 @@ fn compact(mut object: Value) -> Value {
 #[serde(deny_unknown_fields)]
 pub struct SearchMessages {
     /// Words. It also takes `"a phrase"`, `-word`, `from:ada`, `in:general`, `has:file`, `before:2026-03-01`,
-    /// `after:` and `on:`.
+    /// `after:` and `on:`. It has no OR and no AND. `from:` takes a handle.
     query: String,
     /// The time zone of the days in the query, such as `Europe/Berlin`. The default is UTC.
     time_zone: Option<String>,
@@ -126,7 +126,13 @@ impl Tool for ListConversations {
         let words = self.query.as_deref().and_then(|query| names::status(query.trim_start_matches(['#', '@'])));
         let folded = fold(words.as_ref().map_or("", |words| words.as_str()));
         let mut joined = context.read_own(ReadJoined { user: context.me()? }).await?;
-        joined.retain(|listed| has_words(listed, &folded) || words.is_none());
+        if words.is_some() {
+            let window = Window { skip: 0, limit: 100 };
+            let find = FindUsers { words: words.clone(), names: None, filter: UserFilter::All, channel: None, window };
+            let named = context.read(find).await?.found;
+            let is_named = |member| named.iter().any(|one| one.profile.account.user == member);
+            joined.retain(|one| has_words(one, &folded) || one.conversation.members.iter().cloned().any(is_named));
+        }
         joined.sort_by_key(|ListedConversation { conversation: one, .. }| {
             (one.newest <= one.read, std::cmp::Reverse(one.newest))
         });

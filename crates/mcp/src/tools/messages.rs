@@ -30,7 +30,8 @@ pub struct Brief<'a> {
     pub reason: Option<&'static str>,
     from: &'a str,
     at: String,
-    text: &'a str,
+    /// Markdown.
+    text: String,
     #[serde(skip_serializing_if = "Not::not")]
     truncated: bool,
     #[serde(flatten)]
@@ -55,7 +56,7 @@ struct More<'a> {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     files: Vec<FileJson<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    forwarded: Option<BTreeMap<&'static str, &'a str>>,
+    forwarded: Option<BTreeMap<&'static str, String>>,
 }
 
 impl<'a> More<'a> {
@@ -77,8 +78,9 @@ impl<'a> More<'a> {
                         .collect();
                 }
                 Note::Forward(copy) => {
-                    more.forwarded =
-                        Some([("from", copy.user.as_str()), ("text", cut(copy.text.as_str(), bytes_max))].into());
+                    more.forwarded = Some(
+                        [("from", copy.user.to_string()), ("text", markdown(copy.text.as_str(), bytes_max))].into(),
+                    );
                 }
                 Note::PostedAt(_) | Note::Extras(_) | Note::Preview(_) | Note::Call(_) | Note::Streamed(..) => {}
                 Note::HasReactions | Note::HasExtras | Note::HasForward | Note::NoPreview => {}
@@ -88,8 +90,8 @@ impl<'a> More<'a> {
     }
 }
 
-fn cut(text: &str, bytes_max: usize) -> &str {
-    &text[..text.floor_char_boundary(bytes_max)]
+fn markdown(stored: &str, bytes_max: usize) -> String {
+    lockstep_text::parse(&stored[..stored.floor_char_boundary(bytes_max)]).markdown()
 }
 
 /// The address of a message on the page.
@@ -124,7 +126,7 @@ impl<'a> Brief<'a> {
             reason: None,
             from: user,
             at: time(posted_at.unwrap_or(id)),
-            text: cut(text, bytes_max),
+            text: markdown(text, bytes_max),
             truncated: text.len() > bytes_max,
             more: More::of(notes, bytes_max),
             link: link(url, channel, id, notes),

@@ -49,7 +49,9 @@ impl Session<'_> {
 
 fn id(field: &str, text: &str) -> Result<Timestamp, Invalid> {
     let rule = "must be an id from a result, such as \"1700000000.000123\"";
-    Timestamp::parse(text.trim()).map_err(|_| Invalid::new(field, rule))
+    // A person pastes a message's link.
+    let last = text.trim().split(['?', '#']).next().and_then(|path| path.rsplit('/').next());
+    Timestamp::parse(last.unwrap_or_default()).map_err(|_| Invalid::new(field, rule))
 }
 
 fn optional_id(field: &str, text: Option<&str>) -> Result<Option<Timestamp>, Invalid> {
@@ -143,7 +145,9 @@ pub fn describe_all() -> Vec<Value> {
 fn run<'a, T: Tool>(session: &'a Session<'a>, arguments: &'a str) -> LocalBoxFuture<'a, Result<Outcome, Refused>> {
     Box::pin(async move {
         let wrong = |error| ApiError::Malformed(format!("the arguments do not fit the tool's schema: {error}"));
-        serde_json::from_str::<T>(arguments).map_err(wrong)?.run(session).await
+        let tool: T =
+            serde_path_to_error::deserialize(&mut serde_json::Deserializer::from_str(arguments)).map_err(wrong)?;
+        tool.run(session).await
     })
 }
 

@@ -2,10 +2,12 @@
 
 use super::messages::{Brief, Form, Replies};
 use super::{Outcome, Refused, Session, Tool, id, limit, optional_id};
+use lockstep_api::error::Code;
 use lockstep_api::json::Id;
 use lockstep_api::v1::inbox::{REASONS, reason_name};
 use lockstep_chat::{Annotated, Invalid, Page, ReadMessage, ReadReplies, ReadWithoutHiddenReplies, thread_of};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 use utoipa::ToSchema;
 
 #[derive(Serialize)]
@@ -45,7 +47,14 @@ impl Tool for ReadChannel {
         let before = optional_id("cursor", self.cursor.as_deref())?;
         let after = optional_id("after_id", self.after_id.as_deref())?;
         let page = Page { limit: limit(self.limit), before, after, ascending: false };
-        let page = session.context.read(ReadWithoutHiddenReplies { channel: channel.clone(), page }).await?;
+        let page = match session.context.read(ReadWithoutHiddenReplies { channel: channel.clone(), page }).await {
+            // Some frameworks give up after two errors, and this is none.
+            Err(error) if error.code() == Code::ChannelNotFound && self.channel.trim().starts_with('@') => {
+                let note = "The person has no conversation with this handle, or has not given it to you.";
+                return Ok(Outcome::of(&json!({ "messages": [], "note": note })));
+            }
+            page => page?,
+        };
         let messages = Brief::all(&session.context.api.url, &page, Form::InChannel);
         Ok(Outcome { channel: Some(channel), ..Listed { messages, next_cursor: page.next().map(Id) }.outcome() })
     }
@@ -56,7 +65,7 @@ impl Tool for ReadChannel {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReadThread {
-    /// The `id` of any message of the thread.
+    /// The `id` or the `link` of any message of the thread.
     message_id: String,
     /// The `next_cursor` of the previous page.
     cursor: Option<String>,

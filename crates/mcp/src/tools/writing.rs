@@ -55,7 +55,8 @@ impl Session<'_> {
     /// The parts that each message has: its thread, and the mark of the assistant.
     fn parts(&self, thread: Option<&str>) -> Result<Vec<PostPart>, Invalid> {
         let name = match &self.token {
-            Some(Token { kind: TokenKind::Assistant(name) | TokenKind::Program { name, .. }, .. }) => name.clone(),
+            Some(Token { kind: TokenKind::Assistant(name), .. }) => name.clone(),
+            // The name of a program's token is private.
             Some(_) | None => Label::new("Assistant")?,
         };
         let reply = optional_id("thread_id", thread)?.map(|to| PostPart::Reply { to, is_shown: false });

@@ -23,9 +23,6 @@ use std::slice::from_ref;
 
 /// The key in the extras under which the blocks wait for the stop.
 const KEY: &str = "stream";
-/// Slack's pieces have no numbers, and its libraries repeat a request after a broken connection. They collect 256
-/// characters for a piece. So a piece of this size that ends the text already counts as a repeat.
-const REPEAT_BYTES_MIN: usize = 64;
 
 /// The content that one request adds.
 #[derive(Default)]
@@ -168,19 +165,17 @@ impl SlackRequest<'_> {
             .map_err(|refused| refused.replace_code("cant_update_message", code).replace_code("not_author", code))
     }
 
+    /// Slack's pieces have no numbers, and equal pieces are common in tables. So only a key marks a repeat.
     async fn append(&self, old: &NotedMessage, added: &Added) -> Answer {
-        let known = old.message.text.as_str();
-        let is_repeat = self.key.is_none() && added.text.len() >= REPEAT_BYTES_MIN && known.ends_with(&added.text);
-        let text = if is_repeat { String::new() } else { added.text.clone() };
         let mut extras = extras_of(old);
         let extras = match added.all_blocks(&mut extras)? {
-            _ if added.blocks.is_empty() || is_repeat => ExtrasEdit::Keep,
+            _ if added.blocks.is_empty() => ExtrasEdit::Keep,
             blocks => {
                 extras.insert(KEY.to_owned(), json!({ "blocks": blocks }));
                 Some(packed(&extras)?).into()
             }
         };
-        let piece = TextPiece { number: None, text, status: added.status.clone(), extras };
+        let piece = TextPiece { number: None, text: added.text.clone(), status: added.status.clone(), extras };
         let written = self.write(AddPiece { id: old.message.id, piece: piece.into() }).await?;
         // A piece costs no further read, so the answer shows the message without the names of its people.
         let NotedMessage { message, notes } = written.message.as_ref().unwrap_or(old);

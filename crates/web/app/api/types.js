@@ -9,10 +9,12 @@
 
 /**
  * @typedef {{
+ *   browser_language?: string | null,
  *   email?: string | null,
  *   ends_at?: Instant | null,
  *   keywords?: Array<string> | null,
  *   kind?: AccountKind | null,
+ *   language?: string | null,
  *   missed_mail?: boolean | null,
  *   new_email?: string | null,
  *   paused_until?: Instant | null,
@@ -1444,7 +1446,9 @@
 
 /**
  * @typedef {{
+ *   browser_language?: string | null,
  *   keywords?: Array<string> | null,
+ *   language?: string | null,
  *   missed_mail?: boolean | null,
  *   paused_until?: string | null,
  *   quiet_days?: QuietDays | null,

@@ -28,7 +28,7 @@ struct NewItem<'a> {
     /// For a reply: whether the channel shows it, too.
     #[serde(skip_serializing_if = "Not::not")]
     broadcast: bool,
-    /// An edit added the mention. No read position ends such an item: mark it as done.
+    /// An edit added the mention, or a streamed message ended behind the read position. No position ends such an item: mark it as done.
     #[serde(skip_serializing_if = "Not::not")]
     edited: bool,
 }

@@ -231,7 +231,10 @@ impl Operation for DeleteMessage {
         let MessageToChange { block, author, notes } = self.check(context.store, context.user)?;
         let id = self.id;
         if !notes::is_deleted(&notes) {
+            // An agent deletes its unfinished answer when its model fails.
+            let item = notes::growing(&notes).and_then(|growing| growing.item).filter(|_| author == *context.user);
             remove_content(context, &block, id, notes)?;
+            item.map(|item| arrivals::set_handled(context, &author, item, false)).transpose()?;
             if author != *context.user {
                 audit::add(context, AccountChange::MessageDeleted { user: author, id })?;
             }

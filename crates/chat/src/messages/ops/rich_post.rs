@@ -225,7 +225,8 @@ impl Operation for RichPost {
     /// A token that may only post must not read. A forward shows its source, and a refusal shows the new replies.
     fn right(&self) -> Right<'_> {
         let is_for_readers = self.is_forward() || self.last_seen().is_some() || self.item().is_some();
-        if is_for_readers { Right::Write } else { Right::Post(&self.post.channel) }
+        // Nor could such a token finish a streamed message.
+        if is_for_readers || self.is_streamed() { Right::Write } else { Right::Post(&self.post.channel) }
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {

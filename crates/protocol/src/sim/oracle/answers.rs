@@ -28,7 +28,8 @@ impl Oracle {
             _ => None,
         });
         let has_moved = |(thread, last_seen)| {
-            self.replies_to(thread).any(|reply| reply.message.id > last_seen && reply.is_there(index))
+            let newest = self.replies_to(thread).rfind(|reply| reply.is_there(index));
+            newest.is_some_and(|reply| reply.message.id != last_seen)
         };
         post.item().is_none_or(is_open) && !thread.zip(post.last_seen()).is_some_and(has_moved)
     }
