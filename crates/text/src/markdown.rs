@@ -1,10 +1,11 @@
 //! Writes the parts of a text as Markdown, which models read and write. The page needs no copy.
 
+use crate::letters::{first, is_of_word, last};
 use crate::parts::{Block, BlockKind, Span, SpanKind, Style};
 use crate::plain::Parts;
 
 impl Parts {
-    /// Signs in plain text get no backslash, because a model copies commands and paths as it sees them.
+    /// A model may quote the result. So a sign that would then get a meaning has a backslash.
     pub fn markdown(&self) -> String {
         Vec::from_iter(self.blocks.iter().map(block)).join("\n")
     }
@@ -26,30 +27,47 @@ fn block(Block { kind, is_quoted, spans }: &Block) -> String {
     if *is_quoted { format!("> {}", text.replace('\n', "\n> ")) } else { text }
 }
 
+/// A link's address is written once, however often the style of its label changes.
 fn line(spans: &[Span]) -> String {
-    let runs = spans.chunk_by(|one, next| one.style == next.style);
-    runs.map(|run| emphasized(&linked(run), run[0].style)).collect()
-}
-
-fn linked(spans: &[Span]) -> String {
     // Comparing the addresses themselves could take quadratic time.
     let place = |span: &Span| span.link.as_deref().map(str::as_ptr);
-    let link = |run: &[Span]| {
-        let label: String = run.iter().map(span).collect();
-        match run[0].link.as_deref() {
-            Some(address) if address != label => format!("[{label}]({address})"),
-            Some(_) | None => label,
-        }
+    let link = |run: &[Span]| match run[0].link.as_deref() {
+        Some(address) if address != run[0].text => format!("[{}]({address})", styled(run)),
+        Some(_) | None => styled(run),
     };
     spans.chunk_by(|one, next| place(one) == place(next)).map(link).collect()
 }
 
-fn span(Span { kind, text, .. }: &Span) -> String {
+fn styled(spans: &[Span]) -> String {
+    let runs = spans.chunk_by(|one, next| one.style == next.style);
+    runs.map(|run| emphasized(&String::from_iter(run.iter().map(span)), run[0].style)).collect()
+}
+
+fn span(Span { kind, text, link, .. }: &Span) -> String {
     match kind {
-        SpanKind::Code if text.contains('`') => format!("`` {text} ``"),
+        SpanKind::Text if link.is_none() => text.split_inclusive(' ').map(escaped).collect(),
+        SpanKind::Code if text.starts_with('`') || text.ends_with('`') => format!("`` {text} ``"),
+        SpanKind::Code if text.contains('`') => format!("``{text}``"),
         SpanKind::Code => format!("`{text}`"),
         _ => text.clone(),
     }
+}
+
+/// The conversion from Markdown leaves a path of Windows alone, too.
+fn escaped(word: &str) -> String {
+    let is_path = word.contains(":\\");
+    let mut result = String::with_capacity(word.len());
+    for (at, sign) in word.char_indices() {
+        let (before, behind) = (last(&word[..at]), first(&word[at + sign.len_utf8()..]));
+        let has_meaning = match sign {
+            '\\' => behind.is_ascii_punctuation(),
+            '*' | '`' => true,
+            '@' | '_' | '~' => !is_of_word(before) && behind.is_alphanumeric(),
+            _ => false,
+        };
+        result.extend((has_meaning && !is_path).then_some('\\').into_iter().chain([sign]));
+    }
+    result
 }
 
 /// The signs of an emphasis must touch its words.
@@ -67,7 +85,8 @@ mod tests {
     fn a_stored_text_becomes_markdown_without_entities() {
         for (stored, markdown) in [
             ("*urgent* _now_ ~no~ *a _b_ c*", "**urgent** _now_ ~~no~~ **a** **_b_** **c**"),
-            ("`make &amp;&amp; ./a &lt; in` &#42;x &lt;y", "`make && ./a < in` *x <y"),
+            ("`make &amp;&amp; ./a &lt; in` &#42;x &lt;y", r"`make && ./a < in` \*x <y"),
+            (r"&#64;bob a@b \\host\d+\. C:\a\.b snake_case", r"\@bob a@b \\\host\d+\\. C:\a\.b snake_case"),
             (
                 "<https://a.example|the `site`> https://b.example <@ada>",
                 "[the `site`](https://a.example) https://b.example @ada",
@@ -76,6 +95,14 @@ mod tests {
             ("| a | b |\n|-|-|\n\nend", "| a | b |\n|-|-|\n\nend"),
         ] {
             assert_eq!(crate::parse(stored).markdown(), markdown);
+        }
+    }
+
+    #[test]
+    fn the_markdown_is_never_much_longer_than_the_text() {
+        for piece in ["*a* b ", "~*_a_ b*~ ", "* ", "`a` "] {
+            let stored = format!("<https://a.example/{}|{}>", "x".repeat(1_000), piece.repeat(100));
+            assert!(crate::parse(&stored).markdown().len() < 3 * stored.len(), "{piece}");
         }
     }
 }

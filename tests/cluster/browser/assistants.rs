@@ -28,7 +28,7 @@ impl Team {
         let (cluster, tokens) = closed(SMALL_WITH_EDITS);
         let team = Self { cluster, admin: tokens["admin"].clone() };
         Person(&team.cluster, &tokens["member"]).posts("general", &json!({ "text": "welcome" }));
-        for handle in ["bob", "ada"] {
+        for handle in ["ada", "bob"] {
             team.ada().does("POST", "/v1/channels/general/members", &json!({ "handle": handle }));
         }
         let mut audit = Audit::start();

@@ -92,13 +92,13 @@ async fn an_app_gets_one_event_for_a_streamed_message_and_a_person_can_stop_it()
     for _equal in 0..2 {
         team.ask("chat.appendStream", json!({ "ts": ts, "markdown_text": row }));
     }
-    let last = json!({ "channel": "general", "ts": ts, "markdown_text": "1" });
+    let last = json!({ "channel": "general", "ts": ts, "markdown_text": "@other" });
     let keyed = Request::with_body("POST", "/api/chat.appendStream", &last).with("Idempotency-Key", "last");
     let keyed = keyed.with("Authorization", &team.bot);
     for _repeat in 0..2 {
         assert_eq!(team.cluster.insist(&keyed).json["ok"], true);
     }
-    let whole = format!("{row}{row}1");
+    let whole = format!("{row}{row}@other");
     let grown = of_page.find(|event| event["message"]["text"] == whole).expect("an event");
     assert_eq!(grown["message"]["stream"]["status"], "Reading");
     assert_eq!(team.error("chat.update", json!({ "ts": ts, "text": "no" })), "streaming_state_conflict");
@@ -109,8 +109,9 @@ async fn an_app_gets_one_event_for_a_streamed_message_and_a_person_can_stop_it()
     assert_eq!(team.error("chat.appendStream", json!({ "ts": ts, "markdown_text": "more" })), "stopped_by_user");
     team.typed("last");
     let (first, second) = (socket.next_event().await, socket.next_event().await);
-    assert_eq!([&first["text"], &first["ts"], &first["edited"]], [&json!(whole), &ts, &Value::Null]);
-    assert_eq!(second["text"], "last");
+    assert_eq!([&first["ts"], &first["edited"]], [&ts, &Value::Null]);
+    assert!(first["text"].as_str().is_some_and(|text| text.starts_with(&row.repeat(2))));
+    assert_eq!(second["text"], "last", "a stopped text brings no `app_mention`");
 }
 
 #[test]

@@ -90,6 +90,9 @@ fn the_tools_read_in_pages_and_an_error_names_the_next_step() {
     let bold = ada.posts("general", &json!({ "text": "*run* `a &amp;&amp; b`" }));
     let link = format!("https://chat.example.com/c/general/{bold}?thread={bold}");
     assert_eq!(assistant.uses("read_thread", json!({ "message_id": link }))["first"]["text"], "**run** `a && b`");
+    let begun = ada.posts("general", &json!({ "text": "It is", "streaming": true }));
+    ada.does("POST", &format!("/v1/messages/{begun}/stop"), &Value::Null);
+    assert_eq!(assistant.uses("read_thread", json!({ "message_id": begun }))["first"]["state"], "cut_off");
     assert_eq!(assistant.uses("find_people", json!({ "query": "ad" }))["people"], json!([{ "handle": "ada" }]));
     assert_eq!(assistant.uses("read_person", json!({}))["handle"], "bob");
 

@@ -46,6 +46,7 @@ fn post(cluster: &Cluster, bearer: &str, key: &str, body: &Value) -> String {
 fn s8_three_copies_of_the_example_answer_each_mention_once_while_all_is_killed() {
     const MENTIONS: usize = 1_000;
     let (mut cluster, tokens) = closed(DEMO);
+    cluster.authorization = Some(tokens["admin"].clone());
     let token = add_user(&cluster, "agent");
     let mut agents = [(); 3].map(|()| example(&cluster, &token));
     let mut threads = Vec::<String>::new();

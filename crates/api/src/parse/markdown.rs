@@ -198,6 +198,8 @@ impl Edits<'_> {
             Event::Code(_) => self.inline_code(&range),
             Event::Text(_) if self.code.is_some() && self.quotes > 0 => self.escape_code(&range),
             Event::Text(text) if self.code.is_some() => self.code.iter_mut().for_each(|(_, code)| *code += &text),
+            // A cell has only one line.
+            Event::InlineHtml(tag) if self.is_in_table && tag.starts_with("<br") => self.replace(range, " "),
             Event::Rule => self.replace(range.start..range.start + self.source(&range).len(), "———"),
             Event::TaskListMarker(is_done) => self.replace(range, if is_done { "☑" } else { "☐" }),
             Event::SoftBreak | Event::End(TagEnd::Paragraph | TagEnd::Item | TagEnd::TableCell) => {
@@ -326,6 +328,18 @@ mod tests {
         }
         assert_eq!(converted("# comment\n*a* **b**", Sender::OfSlack), None);
         assert_eq!(converted("## Title", Sender::OfSlack).as_deref(), Some("*Title*"));
+    }
+
+    #[test]
+    fn a_text_that_a_model_reads_and_sends_again_looks_the_same() {
+        for stored in [
+            r"Open \\server\share and a\_b, regex \d+\.\d+ \(x\) C:\a\.b",
+            "&#64;bob, @ada, &#42;a&#42; &#95;b_ COUNT(*) __init__.py ``a`b`` *bold* _it_ ~no~ `a &amp;&amp; b`",
+        ] {
+            let seen = lockstep_text::parse(stored);
+            let again = converted(&seen.markdown(), Sender::Bot).expect("converted");
+            assert_eq!(lockstep_text::parse(&again), seen, "{again}");
+        }
     }
 
     #[test]

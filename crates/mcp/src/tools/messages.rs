@@ -1,7 +1,7 @@
 //! Messages in the short form that models read.
 
 use lockstep_api::json::{Id, instant};
-use lockstep_chat::{ChannelName, MessagePage, Note, thread_of};
+use lockstep_chat::{ChannelName, MessagePage, Note, StreamEnd, thread_of};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use serde::Serialize;
@@ -46,7 +46,7 @@ struct More<'a> {
     thread_id: Option<Id>,
     #[serde(skip_serializing_if = "Option::is_none")]
     replies: Option<u32>,
-    /// `edited`, `deleted` or `still_being_written`.
+    /// `edited`, `deleted`, `still_being_written` or `cut_off`.
     #[serde(skip_serializing_if = "Option::is_none")]
     state: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -69,6 +69,7 @@ impl<'a> More<'a> {
                 Note::EditedAt(_) => more.state = Some("edited"),
                 Note::DeletedAt(_) => more.state = Some("deleted"),
                 Note::Growing(_) => more.state = Some("still_being_written"),
+                Note::Streamed(StreamEnd::StoppedBy(_) | StreamEnd::Abandoned, _) => more.state = Some("cut_off"),
                 Note::Via(name) => more.via_assistant = Some(name.as_str()),
                 Note::Reactions(all) => more.reactions = all.iter().map(|one| (one.name.as_str(), one.count)).collect(),
                 Note::Files(all) => {
@@ -163,7 +164,8 @@ impl<'a> Replies<'a> {
             bytes += reply.text.len();
             had_room
         };
-        let replies = Vec::from_iter(Brief::all(url, page, Form::InThread).into_iter().take_while(has_room));
+        let all = page.messages.iter().map(|reply| Brief::new(url, reply, page.notes_of(reply.id), Form::InThread));
+        let replies = Vec::from_iter(all.take_while(has_room));
         let has_more = page.has_more || replies.len() < page.messages.len();
         let last = Id(replies.last().map_or(after, Brief::id));
         Self { replies, last_seen_id: (!has_more).then_some(last), next_cursor: has_more.then_some(last) }

@@ -7,7 +7,7 @@ use super::view::{View, referred};
 use lockstep_api::state::ClientApi;
 use lockstep_chat::{
     AccountChange, By, ChannelEdit, DescribedChannel, Message, Note, NotedMessage, ReadChannel, ReadMembers,
-    ReadMessage, Referred, TypedRead, UserName, mentioned, slack, thread_of,
+    ReadMessage, Referred, StreamEnd, TypedRead, UserName, mentioned, slack, stream_end, thread_of,
 };
 use lockstep_protocol::feed::{Change, Event, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
@@ -167,10 +167,12 @@ impl EventRenderer<'_> {
         };
         match &self.event.change {
             change @ (Change::MessagePosted { .. } | Change::MessageFinished { .. }) => {
+                let is_whole = stream_end(notes).is_none_or(|end| *end == StreamEnd::Finished);
                 let posted = shown
                     .into_iter()
                     .filter(|json| has_arrived && json["subtype"] != "tombstone")
-                    .flat_map(|json| self.posted(message, json));
+                    .flat_map(|json| self.posted(message, json))
+                    .filter(|json| is_whole || json["type"] != "app_mention");
                 change.creates_channel().then(|| self.created()).into_iter().chain(posted).collect()
             }
             Change::MessageDeleted { .. } => hidden("message_deleted", "deleted_ts", json!(ts)),
