@@ -32,7 +32,8 @@ const FAILURES_MAX: usize = 3;
 const REST: Duration = Duration::from_secs(10);
 
 static IS_IN_CONTAINER: LazyLock<bool> = LazyLock::new(|| {
-    ["/.dockerenv", "/run/.containerenv", "/run/secrets/kubernetes.io"].iter().any(|path| Path::new(path).exists())
+    std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
+        || ["/.dockerenv", "/run/.containerenv"].iter().any(|path| Path::new(path).exists())
 });
 
 struct Shared<'a> {
