@@ -2,9 +2,11 @@
 
 import { registerWorker } from "./install/register.js";
 import { h, render } from "./lib/dom.js";
+import { browserLanguage } from "./lib/language.js";
 import { startCalls } from "./store/calls.js";
+import { read } from "./store/keep.js";
 import { route } from "./store/router.js";
-import { confirmed, isShared, session, sessionPosition } from "./store/session.js";
+import { confirmed, isShared, me, session, sessionPosition } from "./store/session.js";
 import { startStore } from "./store/start.js";
 import { App } from "./views/shell/app.js";
 import { listenToApps, listenToKeys, listenToLinks } from "./views/shell/input.js";
@@ -16,6 +18,18 @@ import { watchFocus } from "./views/ui/pointer.js";
 function tellTimeZone() {
   if (!isShared() || !sessionPosition() || session.peek()?.time_zone) return;
   import("./views/account/zone.js").then(({ saveBrowserZone }) => saveBrowserZone()).catch(() => {});
+}
+
+/** The account's language may need a reload. After the user has typed, it waits for the next visit. */
+async function followLanguage() {
+  let hasTyped = false;
+  addEventListener("input", () => hasTyped ||= Boolean(me()), true);
+  await confirmed;
+  const { account, language, browser_language } = session.peek() ?? {};
+  const isSettled = !language && !read("language", null) && !read("language-unsent", false) &&
+    browserLanguage === (browser_language ?? "en");
+  if (!account || !sessionPosition() || isSettled) return;
+  await (await import("./store/language.js")).followAccount(() => !hasTyped);
 }
 
 function start() {
@@ -31,6 +45,7 @@ function start() {
   startNotifications();
   registerWorker();
   confirmed.then(tellTimeZone);
+  followLanguage().catch(() => {});
 }
 
 keepTheme();

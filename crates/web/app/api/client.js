@@ -1,5 +1,6 @@
 // Requests to the gateway. They go over the socket if it is open and takes them, else over HTTP.
 
+import { language, t } from "../lib/language.js";
 import { signal as state } from "../lib/signal.js";
 
 /**
@@ -41,7 +42,7 @@ export const fetchHere = (path, options) =>
 export class ApiError extends Error {
   /** @param {number} status @param {{ code?: string, detail?: string }} body */
   constructor(status, body) {
-    super(sentence(body.detail ?? (status ? `the server answered with status ${status}. Try again.` : NO_ANSWER)));
+    super(sentence(explain(body) ?? withoutDetail(status)));
     this.status = status;
     this.code = body.code;
     /** @type {any} */
@@ -49,7 +50,18 @@ export class ApiError extends Error {
   }
 }
 
-const NO_ANSWER = "the server does not answer. Check your connection, and try again.";
+/** @param {number} status */
+const withoutDetail = (status) =>
+  status
+    ? t("The server answered with status {status}. Try again.", { status })
+    : t("The server does not answer. Check your connection, and try again.");
+
+/** @type {typeof import("./refusals.js") | undefined} */
+let refusals;
+if (language !== "en") import("./refusals.js").then((code) => refusals = code, () => {});
+
+/** A refusal in the page's language. In English, that is its `detail`. @param {{ code?: string, detail?: string }} body */
+export const explain = ({ code, detail }) => (code && detail && refusals ? refusals.word(code, detail) : detail);
 
 /** A text of the API that stands alone begins with a capital letter. @param {string} text */
 export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
@@ -94,10 +106,12 @@ export function bodyOf(status, text) {
     // The answer is empty, or the page of a proxy.
   }
   if (status < 400 || status >= 500 || (body.code && body.detail)) return body;
-  const advice = status === 413
-    ? "It is too large for the proxy: ask your admin to raise the limit."
-    : "Ask your admin.";
-  return { detail: `A proxy in front of Lockstep refused it (${status}). ${advice}` };
+  const detail = status === 413
+    ? t(
+      "A proxy in front of Lockstep refused it (413). It is too large for the proxy: ask your admin to raise the limit.",
+    )
+    : t("A proxy in front of Lockstep refused it ({status}). Ask your admin.", { status });
+  return { detail };
 }
 
 /** Names the page's user, because another tab may have put somebody else into the cookie. */

@@ -1,6 +1,7 @@
 // The connection to the gateway: one web socket for events and requests. After a break, it goes on from the last
 // position. Some proxies do not pass on web sockets: then the events come as a stream, and requests go over HTTP.
 
+import { t } from "../lib/language.js";
 import { ANSWER_MS, askOverHttp, endPauses, machine, repeatRequests, withQuery } from "./client.js";
 import { Silence } from "./silence.js";
 /** @import { Answer, Options } from "./client.js" */
@@ -111,7 +112,7 @@ export class Socket {
         clearTimeout(late);
         this.#asked.delete(n);
         if (answer) resolve(answer);
-        else reject(new Error("The server does not answer."));
+        else reject(new Error(t("The server does not answer.")));
       });
     });
   }

@@ -1,6 +1,7 @@
 // Subscribes this browser to pushes, and ends that.
 
 import { call, get, pause, reasonOf } from "../api/client.js";
+import { t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";
 import { kept } from "../store/keep.js";
 import { me } from "../store/session.js";
@@ -23,21 +24,25 @@ const SYSTEMS = /Android|iPhone|iPad|Windows|Mac|CrOS/;
 
 function deviceName() {
   const agent = navigator.userAgent;
-  const browser = BROWSERS.find(([sign]) => sign.test(agent))?.[1] ?? "A browser";
-  return `${browser} on ${agent.match(SYSTEMS)?.[0].replace("CrOS", "ChromeOS") ?? "Linux"}`;
+  const browser = BROWSERS.find(([sign]) => sign.test(agent))?.[1];
+  const system = agent.match(SYSTEMS)?.[0].replace("CrOS", "ChromeOS") ?? "Linux";
+  return browser ? t("{browser} on {system}", { browser, system }) : t("A browser on {system}", { system });
 }
 
-/** @template T @param {Promise<T>} work @param {string} what @returns {Promise<T>} */
-const step = (work, what) =>
-  Promise.race([work, new Promise((_, fail) => setTimeout(fail, TIMEOUT_MS, "no answer"))]).catch((error) => {
-    throw new Error(`${what} (${reasonOf(error)}).`);
+/** @template T @param {Promise<T>} work @param {(reason: string) => string} word @returns {Promise<T>} */
+const step = (work, word) =>
+  Promise.race([work, new Promise((_, fail) => setTimeout(fail, TIMEOUT_MS, t("no answer")))]).catch((error) => {
+    throw new Error(word(reasonOf(error)));
   });
 
 async function add() {
   if (!await registration() || !("PushManager" in window)) {
-    throw new Error("This browser has no push messages here. A private window has none.");
+    throw new Error(t("This browser has no push messages here. A private window has none."));
   }
-  const { pushManager } = await step(navigator.serviceWorker.ready, "The browser did not install the page");
+  const { pushManager } = await step(
+    navigator.serviceWorker.ready,
+    (reason) => t("The browser did not install the page ({reason}).", { reason }),
+  );
   const { key } = await get("/v1/push/key");
   // The subscription of another user must not go on under two names.
   const isOwn = device.value?.user === me() && device.value.key === key;
@@ -45,7 +50,10 @@ async function add() {
     (await get("/v1/me/devices")).devices.some((/** @type {any} */ one) => one.id === device.value?.id);
   if (!isListed) await (await pushManager.getSubscription())?.unsubscribe().catch(() => null);
   const asked = pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key });
-  const subscription = await step(asked, "The browser could not reach its own push service");
+  const subscription = await step(
+    asked,
+    (reason) => t("The browser could not reach its own push service ({reason}).", { reason }),
+  );
   const { id } = await call("POST", "/v1/me/devices", { ...subscription.toJSON(), name: deviceName() });
   device.value = { id, user: me(), key };
 }

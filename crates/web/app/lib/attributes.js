@@ -18,6 +18,7 @@ function bubbled(event) {
 
 /** @this {EventTarget} @param {Event} event */
 function captured(event) {
+  // deno-lint-ignore texts/untranslated
   handlers.get(this)?.[`${event.type} capture`]?.(event);
 }
 
@@ -27,6 +28,7 @@ function listen(element, name, handler) {
   const type = name.slice(2, isCapture ? -7 : undefined).toLowerCase();
   const own = handlers.get(element) ?? {};
   handlers.set(element, own);
+  // deno-lint-ignore texts/untranslated
   own[isCapture ? `${type} capture` : type] = handler || undefined;
   element[handler ? "addEventListener" : "removeEventListener"](type, isCapture ? captured : bubbled, isCapture);
 }

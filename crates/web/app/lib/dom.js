@@ -241,6 +241,7 @@ export function flush() {
   for (let round = 0; due.size; round += 1) {
     if (round === 100) {
       due.clear();
+      // deno-lint-ignore texts/untranslated
       reportError(new Error("A component changes its own state each time that it is drawn."));
     }
     for (const drawn of [...due].sort((a, b) => a.depth - b.depth)) {

@@ -7,6 +7,7 @@ import { drawing, guarded, schedule } from "./dom.js";
 /** @returns {[any, import("./dom.js").Drawn]} */
 function next() {
   const { component } = drawing;
+  // deno-lint-ignore texts/untranslated
   if (!component) throw new Error("A hook was called outside a component.");
   return [(component.hooks ??= [])[drawing.hook++] ??= {}, component];
 }

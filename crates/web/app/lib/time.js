@@ -1,16 +1,18 @@
 // Times and days, as the page writes them.
 
+import { language, locale, t } from "./language.js";
+
 /** @typedef {Date | string | number} Moment */
 
-/** The page is English, so months and weekdays are, too. Only the clock follows any language of the browser. */
-const english = () => navigator.languages?.find((one) => /^en\b/.test(one)) ?? "en-GB";
+/** English also serves people whose language the page lacks, so its clock follows any language of the browser. */
+export const clockLocale = language === "en" ? undefined : locale;
 
 /** A format takes milliseconds to make, so it is made when it is needed. @param {Intl.DateTimeFormatOptions} options */
 function format(options) {
   /** @type {Intl.DateTimeFormat | undefined} */
   let made;
   return (/** @type {Moment} */ at) =>
-    (made ??= new Intl.DateTimeFormat(options.hour ? undefined : english(), options)).format(new Date(at));
+    (made ??= new Intl.DateTimeFormat(options.hour ? clockLocale : locale, options)).format(new Date(at));
 }
 
 /** "9:41 AM" */
@@ -27,11 +29,14 @@ const noon = (at) => new Date(at).setHours(12, 0, 0, 0);
 /** @param {Moment} a @param {Moment} b */
 export const isSameDay = (a, b) => noon(a) === noon(b);
 
+/** 0 for today, and 1 for yesterday. @param {Moment} at */
+export const daysAgo = (at) => Math.round((noon(Date.now()) - noon(at)) / 86_400_000);
+
 /** @param {Moment} at */
 export function showDay(at) {
-  const days = Math.round((noon(Date.now()) - noon(at)) / 86_400_000);
-  if (days === 0) return "Today";
-  if (days === 1) return "Yesterday";
+  const days = daysAgo(at);
+  if (days === 0) return t("Today");
+  if (days === 1) return t("Yesterday");
   return new Date(at).getFullYear() === new Date().getFullYear() ? showWeekday(at) : showDate(at);
 }
 

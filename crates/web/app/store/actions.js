@@ -1,6 +1,7 @@
 // The user's changes of stored messages. Each shows at once, and is taken back if the server refuses it.
 
 import { call, reasonOf, withQuery } from "../api/client.js";
+import { t } from "../lib/language.js";
 import { read, write } from "./keep.js";
 import { guessing, reread } from "./messages.js";
 import { notify } from "./notice.js";
@@ -87,7 +88,14 @@ export function react({ id }, name, isOn, at = Date.now()) {
     return { ...message, reactions: next.filter(({ count }) => count) };
   };
   return change(id, guess, isOn ? "PUT" : "DELETE", withQuery("/reactions", { name }), undefined, Infinity)
-    .catch((error) => notify(`Your reaction :${name}: was not ${isOn ? "added" : "removed"}. ${reasonOf(error)}`))
+    .catch((error) => {
+      const values = { name, reason: reasonOf(error) };
+      notify(
+        isOn
+          ? t("Your reaction :{name}: was not added. {reason}", values)
+          : t("Your reaction :{name}: was not removed. {reason}", values),
+      );
+    })
     .finally(() => keepWaiting(waiting().filter((one) => isOther(one) || one.at !== at)));
 }
 

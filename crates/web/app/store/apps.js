@@ -1,6 +1,7 @@
 // The team's apps, and their messages that only this user sees. The list of apps loads at its first use.
 
 import { ApiError, ask, isPassing } from "../api/client.js";
+import { t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";
 import { session } from "./session.js";
 import { CLIENT } from "./signals.js";
@@ -54,7 +55,7 @@ export const allCommands = () => (apps.value ?? []).flatMap((app) => app.command
  */
 export async function interact(type, fields) {
   // The server's 401 would reload the page.
-  if (!session.peek()?.account) throw new Error("Apps work only for people with an account. Ask for an invitation.");
+  if (!session.peek()?.account) throw new Error(t("Apps work only for people with an account. Ask for an invitation."));
   const answer = await ask("POST", "/v1/interactions", { body: { client: CLIENT, type, ...fields } }).catch(() => null);
   if (answer?.status !== 200) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
   return answer.body;

@@ -50,6 +50,7 @@ async function keepSharing() {
 async function check(origin, signal) {
   const ready = await fetch(`${origin}/readyz?strict=true`, { credentials: "include", signal });
   const known = ready.ok && await (await fetch(`${origin}/v1/session`, { credentials: "include", signal })).json();
+  // deno-lint-ignore texts/untranslated
   if (known?.user !== me()) throw new Error(`${origin} cannot serve this page.`);
   return origin;
 }

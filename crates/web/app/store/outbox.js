@@ -1,7 +1,18 @@
 // Pending messages. Each is saved before its first request, and sent with one idempotency key until it is answered.
 // So nothing is lost when the gateway, the network or the tab dies, and nothing is stored twice.
 
-import { ask, askOverHttp, channelApi, isPassing, newKey, pause, pauseAfter, sentence } from "../api/client.js";
+import {
+  ask,
+  askOverHttp,
+  channelApi,
+  explain,
+  isPassing,
+  newKey,
+  pause,
+  pauseAfter,
+  sentence,
+} from "../api/client.js";
+import { t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";
 import { typedNames } from "../text/typed-names.js";
 import { join } from "./joined.js";
@@ -34,8 +45,8 @@ const STOP_AFTER_MS = 10_000;
 const CLOCKS_APART_MS = 60_000;
 /** The server's sentences name a private conversation by its key. @type {Record<string, string>} */
 const REASONS = {
-  channel_archived: "The channel is archived.",
-  channel_not_found: "You are no longer in this conversation, or it was deleted.",
+  channel_archived: t("The channel is archived."),
+  channel_not_found: t("You are no longer in this conversation, or it was deleted."),
 };
 
 export const outbox = signal(/** @type {Entry[]} */ ([]));
@@ -90,7 +101,7 @@ export function tryAgain({ id, channel, at }) {
 }
 
 /** @param {Entry} entry */
-export const stopTrying = ({ id }) => change(id, { state: "failed", reason: "It may have been stored." });
+export const stopTrying = ({ id }) => change(id, { state: "failed", reason: t("It may have been stored.") });
 
 /** @param {Entry} entry */
 export const discard = ({ id }) => store(id, null);
@@ -147,7 +158,10 @@ async function deliver(id) {
   for (let failures = 1, entry; (entry = entryOf(id)) && entry.state !== "failed"; failures += 1) {
     const { channel, key, text, thread, broadcast, files } = entry;
     if (Date.now() - entry.at > AGE_MAX_MS) {
-      return change(id, { state: "failed", reason: "It is too old to be sent again safely. It may have been stored." });
+      return change(id, {
+        state: "failed",
+        reason: t("It is too old to be sent again safely. It may have been stored."),
+      });
     }
     if (entry.after === undefined) change(id, { after: lastIds.get(channel) ?? "" });
     const body = {
@@ -163,7 +177,7 @@ async function deliver(id) {
       change(id, { key: keyAfter(key) });
       if (failures === 1) continue;
     } else if (answer && answer.status >= 400 && answer.status !== 401 && !isPassing(answer)) {
-      const reason = REASONS[answer.body.code] ?? sentence(answer.body.detail ?? "the server refused it.");
+      const reason = REASONS[answer.body.code] ?? sentence(explain(answer.body) ?? t("The server refused it."));
       return change(id, { state: "failed", reason });
     }
     wait(id);
@@ -194,11 +208,11 @@ async function passOwn({ channel, id }) {
 /** @param {string} id */
 async function wait(id) {
   if (entryOf(id)?.state !== "sending") return;
-  change(id, { state: "waiting", reason: "Waiting for the connection" });
+  change(id, { state: "waiting", reason: t("Waiting for the connection") });
   /** @type {import("../api/client.js").Answer<import("../api/types.js").Cluster> | null} */
   const cluster = await askOverHttp("GET", "/v1/cluster").catch(() => null);
   const isLeaderless = cluster?.status === 200 && !cluster.body.nodes?.some(({ state }) => state === "primary");
-  if (isLeaderless && entryOf(id)?.state === "waiting") change(id, { reason: "Waiting for a new primary" });
+  if (isLeaderless && entryOf(id)?.state === "waiting") change(id, { reason: t("Waiting for a new primary") });
 }
 
 const savedEntries = () => read(NAME, /** @type {Entry[]} */ ([])).filter(({ user }) => user === me());

@@ -1,6 +1,7 @@
 // People. The page never loads all: it asks for those that it shows, and lets the server search.
 
 import { get, withQuery } from "../api/client.js";
+import { t } from "../lib/language.js";
 import { Table } from "../lib/signal.js";
 import { batched } from "./batch.js";
 import { isShared } from "./session.js";
@@ -82,9 +83,9 @@ export const isGuestAccount = (handle) => person(handle).reach === "guest";
 /** Why a person reads no messages, or "". @param {Person} user */
 export const absenceOf = ({ disabled, has_password, seen_at, kind }) =>
   disabled
-    ? "Was removed"
+    ? t("Was removed")
     : isShared() && has_password === false && !seen_at && kind !== "bot"
-    ? "Has not joined yet"
+    ? t("Has not joined yet")
     : "";
 
 /** An open cluster has authors without an account. @param {string} handle */

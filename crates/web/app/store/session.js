@@ -1,6 +1,7 @@
 // The user of this page, and the team.
 
 import { askOverHttp, fetchHere, getOrNull, link, pause, pauseAfter, untilRepeat } from "../api/client.js";
+import { t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";
 import { forgetAll, onOtherTab, read, seal, SNAPSHOT, write } from "./keep.js";
 /** @import { Session as Plain } from "../api/types.js" */
@@ -85,7 +86,7 @@ export async function signOut() {
   const answer = await askOverHttp("DELETE", "/v1/session").catch(() => null);
   if (!answer || (answer.status >= 400 && answer.status !== 401)) {
     link.onUnauthorized = onUnauthorized;
-    throw new Error("You are still signed in: the cluster does not answer. Try again.");
+    throw new Error(t("You are still signed in: the cluster does not answer. Try again."));
   }
   forgetAll();
   // The request of an assistant waits for the next user.

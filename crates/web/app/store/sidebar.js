@@ -1,6 +1,7 @@
 // The sections of the sidebar, and their conversations. A closed cluster keeps them for all devices of the user.
 
 import { getOrNull } from "../api/client.js";
+import { t } from "../lib/language.js";
 import { computed, signal } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { channels, isDirect, titleOf } from "./channels.js";
@@ -16,7 +17,7 @@ import { unread } from "./unread.js";
 /** It must do no harm if the sections already have the change. @typedef {(sections: Section[]) => Section[]} Change */
 
 /** @type {Record<string, string>} */
-const BUILT_IN = { favourites: "Favourites", channels: "Channels", direct: "Direct messages" };
+const BUILT_IN = { favourites: t("Favourites"), channels: t("Channels"), direct: t("Direct messages") };
 
 /** Null while the cluster keeps no sections. The user can then only fold the built-in ones, in this browser. */
 export const stored = signal(/** @type {{ sections: Section[], revision?: string | null } | null} */ (null));

@@ -77,7 +77,7 @@ export class Timeline {
 
   /** Loads the newest messages. If they do not reach back to `readUpTo`, it loads those around it. @param {string | null} [readUpTo] */
   loadNewest(readUpTo) {
-    return this.#run(`newest ${readUpTo}`, true, async () => {
+    return this.#run(`newest:${readUpTo}`, true, async () => {
       const window = await this.#newest(PAGE);
       return readUpTo && !window.isAtStart && window.ids[0] > readUpTo ? this.#around(readUpTo) : window;
     });
@@ -85,7 +85,7 @@ export class Timeline {
 
   /** Loads this message and its neighbours. The id need not be that of a message. @param {string} id */
   loadAround(id) {
-    return this.#run(`around ${id}`, true, () => this.#around(id));
+    return this.#run(`around:${id}`, true, () => this.#around(id));
   }
 
   loadOlder() {
@@ -166,7 +166,7 @@ export class Timeline {
 
   /** @param {boolean} isNewer */
   #extend(isNewer) {
-    return this.#run(`extend ${isNewer}`, false, async () => {
+    return this.#run(`extend:${isNewer}`, false, async () => {
       const edge = () => this.window.peek().ids.at(isNewer ? -1 : 0);
       const from = edge();
       if (!from || this.window.peek()[isNewer ? "isAtEnd" : "isAtStart"]) return null;

@@ -1,6 +1,7 @@
 // Finds the people whose names a text has, before the text is sent. The page knows only some people, so the server searches.
 
 import { ANSWER_MS, ApiError } from "../api/client.js";
+import { plural, t } from "../lib/language.js";
 import { isOfWord, letterAt } from "../text/letters.js";
 import { typedNames, withUsernames } from "../text/typed-names.js";
 import { groups } from "./groups.js";
@@ -43,7 +44,10 @@ export async function resolveNames(typed, signal) {
   await lookUp(typed, signal).catch(() => {});
   const { text, unknown, ambiguous: [first] } = withUsernames(typed, [...people.values(), ...groups.peek()]);
   const problem = first &&
-    `Several people are called ${first.name}: ${signed(first.handles)}. Write the username of the one you mean.`;
+    t("Several people are called {name}: {usernames}. Write the username of the one you mean.", {
+      name: first.name,
+      usernames: signed(first.handles),
+    });
   return { text, unknown, problem };
 }
 
@@ -60,5 +64,12 @@ export async function resolveNamesNow(typed) {
 export function tellOfUnknown(unknown) {
   const names = [...new Set(unknown)];
   if (!names.length || !isShared()) return;
-  notify(`${signed(names)} ${names.length > 1 ? "were" : "was"} not notified: nobody here has that name.`);
+  notify(
+    plural(
+      names.length,
+      "{names} was not notified: nobody here has that name.",
+      "{names} were not notified: nobody here has that name.",
+      { names: signed(names) },
+    ),
+  );
 }

@@ -11,6 +11,7 @@ import { Avatar } from "../ui/avatar.js";
 import { Check, Field, Form } from "../ui/form.js";
 import { Screen } from "../ui/screen.js";
 import { attempt, toast } from "../ui/toast.js";
+import { LanguageSetting } from "./language.js";
 import { setPassword } from "./new-password.js";
 import { NotificationSettings } from "./notifications.js";
 import { setting } from "./parts.js";
@@ -123,6 +124,7 @@ function Account() {
         ? h(Profile, null)
         : h("p", null, "A full name and a picture need an account. An admin can create one."),
     ),
+    h(LanguageSetting, null),
     setting(
       "Theme",
       "For this browser.",
