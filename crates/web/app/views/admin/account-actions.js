@@ -2,6 +2,7 @@
 
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { loadSession, me, session } from "../../store/session.js";
 import { askAsAdmin } from "../account/password.js";
@@ -24,67 +25,90 @@ export async function makeLink({ handle, has_password }, mail = false) {
 /** An earlier invitation may have gone to a mistyped address, so the admin names it again. @param {FoundUser} user */
 async function mailLink(user) {
   if (user.has_password) return makeLink(user, true);
-  await openDialog({ title: `Invite ${nameOf(user.handle)}`, testid: "mail-link", class: "narrow" }, (close) => {
-    const send = async (/** @type {Record<string, string>} */ { email }) => {
-      const body = { mail: true, email: email.trim() || undefined };
-      const answer = await askAsAdmin("POST", `${userPath(user.handle)}/link`, body);
-      if (answer.status !== 201) return answer;
-      close();
-      showLink(answer.body);
-    };
-    const hint = "Leave it empty if an import or an operator has set it. Earlier links stop working.";
-    const field = h(Field, { label: "E-mail address", name: "email", inputmode: "email", hint });
-    return h(Form, { action: "Send", cancel: close, send }, field);
-  }).closed;
+  await openDialog(
+    { title: t("Invite {name}", { name: nameOf(user.handle) }), testid: "mail-link", class: "narrow" },
+    (close) => {
+      const send = async (/** @type {Record<string, string>} */ { email }) => {
+        const body = { mail: true, email: email.trim() || undefined };
+        const answer = await askAsAdmin("POST", `${userPath(user.handle)}/link`, body);
+        if (answer.status !== 201) return answer;
+        close();
+        showLink(answer.body);
+      };
+      const hint = t("Leave it empty if an import or an operator has set it. Earlier links stop working.");
+      const field = h(Field, { label: t("E-mail address"), name: "email", inputmode: "email", hint });
+      return h(Form, { action: t("Send"), cancel: close, send }, field);
+    },
+  ).closed;
 }
 
 /** @param {FoundUser} user */
 async function toggleAdmin({ handle, admin }) {
   const isOwn = handle === me();
-  const text = "Only another admin can give it back.";
-  if (isOwn && !await confirmed({ title: "End your own admin role?", text, action: "End it", danger: true })) return;
+  const text = t("Only another admin can give it back.");
+  if (
+    isOwn &&
+    !await confirmed({ title: t("End your own admin role?"), text, action: t("End it|admin role"), danger: true })
+  ) return;
   if (!isDone(await askAsAdmin("PATCH", userPath(handle), { admin: !admin }).catch(() => null))) return;
-  toast(`${nameOf(handle)} is ${admin ? "no longer" : "now"} an admin.`);
+  const name = nameOf(handle);
+  toast(admin ? t("{name} is no longer an admin.", { name }) : t("{name} is now an admin.", { name }));
   if (isOwn) await loadSession();
 }
 
 /** @param {FoundUser} user */
 async function removePicture({ handle }) {
-  const question = { title: `Remove the photo of ${nameOf(handle)}?`, action: "Remove", danger: true };
+  const question = {
+    title: t("Remove the photo of {name}?", { name: nameOf(handle) }),
+    action: t("Remove"),
+    danger: true,
+  };
   if (await confirmed(question)) await attempt(call("DELETE", `${userPath(handle)}/picture`));
 }
 
 /** @param {FoundUser} user */
 async function resetFactor({ handle }) {
-  const text =
-    "This signs the person out, and their password then needs no code. Make sure that the request is theirs.";
+  const text = t(
+    "This signs the person out, and their password then needs no code. Make sure that the request is theirs.",
+  );
   if (
-    !await confirmed({ title: `Reset the second factor of ${nameOf(handle)}?`, text, action: "Reset", danger: true })
+    !await confirmed({
+      title: t("Reset the second factor of {name}?", { name: nameOf(handle) }),
+      text,
+      action: t("Reset"),
+      danger: true,
+    })
   ) return;
   const answer = await askAsAdmin("POST", `${userPath(handle)}/second-factor/reset`).catch(() => null);
-  if (isDone(answer)) toast(`${nameOf(handle)} has no second factor now.`);
+  if (isDone(answer)) toast(t("{name} has no second factor now.", { name: nameOf(handle) }));
 }
 
 /** @param {FoundUser} user */
 async function signOut({ handle }) {
-  const text = "All browsers of this person are signed out. The person can sign in again, and tokens keep working.";
-  if (!await confirmed({ title: `Sign ${nameOf(handle)} out everywhere?`, text, action: "Sign out" })) return;
-  if (await attempt(call("DELETE", `${userPath(handle)}/sessions`))) toast(`${nameOf(handle)} is signed out.`);
+  const text = t("All browsers of this person are signed out. The person can sign in again, and tokens keep working.");
+  if (
+    !await confirmed({ title: t("Sign {name} out everywhere?", { name: nameOf(handle) }), text, action: t("Sign out") })
+  ) return;
+  if (await attempt(call("DELETE", `${userPath(handle)}/sessions`))) {
+    toast(t("{name} is signed out.", { name: nameOf(handle) }));
+  }
 }
 
 /** @param {FoundUser} user */
 async function unblock({ handle }) {
   const answer = await askAsAdmin("POST", `${userPath(handle)}/unblock`, {}).catch(() => null);
-  if (isDone(answer)) toast(`The company’s directory decides again whether ${nameOf(handle)} has access.`);
+  if (isDone(answer)) {
+    toast(t("The company’s directory decides again whether {name} has access.", { name: nameOf(handle) }));
+  }
 }
 
 /** A new date alone brings no removed guest back. That needs a link, or the directory. @param {FoundUser} user */
 export async function extendAccess(user) {
   if (!await extendGuest(user) || !user.disabled) return;
   const [action, text, run] = isOfDirectory(user)
-    ? ["Unblock", "The company’s directory then decides again whether this person has access.", unblock]
-    : ["Invite again", "The account stays removed until its new link is used.", makeLink];
-  if (await confirmed({ title: `Bring ${nameOf(user.handle)} back?`, text, action })) await run(user);
+    ? [t("Unblock"), t("The company’s directory then decides again whether this person has access."), unblock]
+    : [t("Invite again"), t("The account stays removed until its new link is used."), makeLink];
+  if (await confirmed({ title: t("Bring {name} back?", { name: nameOf(user.handle) }), text, action })) await run(user);
 }
 
 /** @param {HTMLElement} anchor @param {FoundUser} user @param {() => void} onChange */
@@ -95,29 +119,29 @@ export function openAccountMenu(anchor, user, onChange) {
   const hasEnded = Date.parse(user.ends_at ?? "") <= Date.now();
   const showProfile = async () => (await import("../people/profile.js")).openProfile(anchor, user.handle);
   openMenu(anchor, {
-    label: `Actions for ${nameOf(user.handle)}`,
+    label: t("Actions for {name}", { name: nameOf(user.handle) }),
     align: "end",
     items: [
-      { label: "View profile", icon: "person", run: showProfile },
+      { label: t("View profile"), icon: "person", run: showProfile },
       (user.admin || !user.disabled && !isGuest) &&
-      { label: user.admin ? "End admin role" : "Make admin", icon: "shield", run: run(toggleAdmin) },
+      { label: user.admin ? t("End admin role") : t("Make admin"), icon: "shield", run: run(toggleAdmin) },
       isActivePerson && user.handle !== me() &&
-      { label: isGuest ? "Change channels" : "Make guest", icon: "hash", run: run(changeGuest) },
-      isGuest && user.ends_at && { label: "Extend access", icon: "date", run: run(extendAccess) },
-      isActivePerson && isGuest && { label: "Make member", icon: "people", run: run(makeMember) },
+      { label: isGuest ? t("Change channels") : t("Make guest"), icon: "hash", run: run(changeGuest) },
+      isGuest && user.ends_at && { label: t("Extend access"), icon: "date", run: run(extendAccess) },
+      isActivePerson && isGuest && { label: t("Make member"), icon: "people", run: run(makeMember) },
       !(user.disabled && (isManaged || hasEnded)) &&
       { label: statusOf(user, Date.now()).action, icon: "key", run: run(makeLink) },
       session.value?.mail && isActivePerson &&
-      { label: "Mail a link", icon: "send", run: run(mailLink) },
+      { label: t("Mail a link"), icon: "send", run: run(mailLink) },
       !user.disabled && (user.has_password || user.seen_at) &&
-      { label: "Reset second factor", icon: "key", run: run(resetFactor) },
-      user.picture && { label: "Remove photo", icon: "image", run: run(removePicture) },
-      isActivePerson && { label: "Sign out everywhere", icon: "leave", run: run(signOut) },
+      { label: t("Reset second factor"), icon: "key", run: run(resetFactor) },
+      user.picture && { label: t("Remove photo"), icon: "image", run: run(removePicture) },
+      isActivePerson && { label: t("Sign out everywhere"), icon: "leave", run: run(signOut) },
       "-",
-      user.details?.blocked && isManaged && !hasEnded && { label: "Unblock", icon: "lock", run: run(unblock) },
+      user.details?.blocked && isManaged && !hasEnded && { label: t("Unblock"), icon: "lock", run: run(unblock) },
       !user.disabled &&
       {
-        label: isManaged ? "Block now" : "Remove",
+        label: isManaged ? t("Block now") : t("Remove"),
         icon: isManaged ? "lock" : "delete",
         danger: true,
         run: run(remove),

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { askAsAdmin } from "../account/password.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Check, Field, Form } from "../ui/form.js";
@@ -16,7 +17,9 @@ import { isDone, toast } from "../ui/toast.js";
  * @typedef {object} Kind
  * @property {"commands" | "shortcuts"} list
  * @property {string} title
- * @property {string} noun
+ * @property {string} testid
+ * @property {string} addTitle
+ * @property {string} editTitle
  * @property {(one: any) => string[]} words its name, and a remark
  * @property {(one: any) => Child} fields
  * @property {(fields: Fields) => object} read
@@ -28,34 +31,39 @@ export const appPath = ({ name }) => `/v1/apps/${encodeURIComponent(name)}`;
 /** @param {any} record @param {string} name @param {string} label @param {object} [more] */
 const field = (record, name, label, more) => h(Field, { label, name, value: record[name] ?? "", ...more });
 
-const OWN_ADDRESS = { type: "url", placeholder: "The same as the app's" };
+const OWN_ADDRESS = { type: "url", placeholder: t("The same as the app's") };
 
 /** @type {Kind[]} */
 const KINDS = [{
   list: "commands",
-  title: "Commands",
-  noun: "command",
+  title: t("Commands"),
+  testid: "app-command",
+  addTitle: t("Add command"),
+  editTitle: t("Edit command"),
   words: (one) => [one.command, one.usage_hint],
   fields: (one) => [
-    field(one, "command", "Command", { required: true, placeholder: "/deploy", autocapitalize: "none" }),
-    field(one, "description", "Description"),
-    field(one, "usage_hint", "Arguments", { placeholder: "[service] [version]" }),
-    field(one, "url", "Address", OWN_ADDRESS),
-    h(Check, { name: "should_escape", label: "Send people and channels as ids", defaultChecked: one.should_escape }),
+    // deno-lint-ignore texts/untranslated
+    field(one, "command", t("Command"), { required: true, placeholder: "/deploy", autocapitalize: "none" }),
+    field(one, "description", t("Description")),
+    field(one, "usage_hint", t("Arguments"), { placeholder: t("[service] [version]") }),
+    field(one, "url", t("Address"), OWN_ADDRESS),
+    h(Check, { name: "should_escape", label: t("Send people and channels as ids"), defaultChecked: one.should_escape }),
   ],
   read: ({ command, url, should_escape, ...rest }) => (
     { ...rest, command: command.trim().replace(/^\/?/, "/"), url: url || null, should_escape: Boolean(should_escape) }
   ),
 }, {
   list: "shortcuts",
-  title: "Shortcuts",
-  noun: "shortcut",
-  words: (one) => [one.name, one.type === "message" ? "on messages" : "global"],
+  title: t("Shortcuts|of an app"),
+  testid: "app-shortcut",
+  addTitle: t("Add shortcut"),
+  editTitle: t("Edit shortcut"),
+  words: (one) => [one.name, one.type === "message" ? t("on messages|kind of shortcut") : t("global|kind of shortcut")],
   fields: (one) => [
-    field(one, "name", "Name", { required: true }),
-    field(one, "description", "Description"),
-    field(one, "callback_id", "Callback id", { required: true, autocapitalize: "none" }),
-    h(Check, { name: "type", value: "message", label: "Acts on a message", defaultChecked: one.type === "message" }),
+    field(one, "name", t("Name"), { required: true }),
+    field(one, "description", t("Description")),
+    field(one, "callback_id", t("Callback id"), { required: true, autocapitalize: "none" }),
+    h(Check, { name: "type", value: "message", label: t("Acts on a message"), defaultChecked: one.type === "message" }),
   ],
   read: (fields) => ({ type: "global", ...fields }),
 }];
@@ -65,7 +73,7 @@ async function save({ app, reload }, change) {
   const answer = await askAsAdmin("PUT", appPath(app), { settings: { ...app.settings, ...change } }).catch(() => null);
   if (answer?.status === 200) {
     await reload();
-    toast(["The app is saved.", ...answer.body.warnings].join(" "));
+    toast([t("The app is saved."), ...answer.body.warnings].join(" "));
   }
   return answer;
 }
@@ -77,7 +85,7 @@ const edit = (props, title, fields, read) =>
       const answer = await save(props, read(typed));
       return answer?.status === 200 ? close() : answer;
     };
-    return h(Form, { testid: "app-settings", action: "Save", cancel: close, send }, fields);
+    return h(Form, { testid: "app-settings", action: t("Save"), cancel: close, send }, fields);
   });
 
 /** @param {string} title @param {string} action @param {() => unknown} onClick @param {Child[]} rows */
@@ -91,7 +99,7 @@ const section = (title, action, onClick, rows) =>
       h("h3", { class: "grow" }, title),
       h("button", { type: "button", class: "button s", onClick }, action),
     ),
-    h("ul", { class: "rows box" }, rows.length ? rows : h("li", { class: "muted" }, "None yet")),
+    h("ul", { class: "rows box" }, rows.length ? rows : h("li", { class: "muted" }, t("None yet"))),
   );
 
 /** @param {AppProps} props */
@@ -99,15 +107,17 @@ function general(props) {
   const { settings } = props.app;
   const events = settings.events?.join(", ");
   const fields = [
-    field(settings, "title", "Name", { required: true }),
-    field(settings, "description", "Description"),
-    field(settings, "url", "Address", {
+    field(settings, "title", t("Name"), { required: true }),
+    field(settings, "description", t("Description")),
+    field(settings, "url", t("Address"), {
       type: "url",
-      hint: "Lockstep sends signed requests there. Leave it empty for Socket Mode.",
+      hint: t("Lockstep sends signed requests there. Leave it empty for Socket Mode."),
     }),
-    field(settings, "events_url", "Address for events", OWN_ADDRESS),
-    field(settings, "options_url", "Address for the options of menus", OWN_ADDRESS),
-    field({ events: events ?? "all" }, "events", "Events", { hint: "“all”, or names such as app_mention, message.im" }),
+    field(settings, "events_url", t("Address for events"), OWN_ADDRESS),
+    field(settings, "options_url", t("Address for the options of menus"), OWN_ADDRESS),
+    field({ events: events ?? "all" }, "events", t("Events"), {
+      hint: t("“{keyword}”, or names such as {examples}", { keyword: "all", examples: "app_mention, message.im" }),
+    }),
   ];
   const read = (/** @type {Fields} */ typed) => ({
     ...typed,
@@ -115,31 +125,31 @@ function general(props) {
     events: typed.events.trim().toLowerCase() === "all" ? null : typed.events.split(/[\s,]+/).filter(Boolean),
   });
   const rows = [
-    ["Address", settings.url ?? "None: the app connects with Socket Mode"],
-    ["Address for events", settings.events_url],
-    ["Address for the options of menus", settings.options_url],
-    ["Events", (events ?? "All") || "None"],
+    [t("Address"), settings.url ?? t("None: the app connects with Socket Mode")],
+    [t("Address for events"), settings.events_url],
+    [t("Address for the options of menus"), settings.options_url],
+    [t("Events"), (events ?? t("All|events")) || t("None|events")],
   ].map(([label, value]) =>
     value && h("li", null, h("div", { class: "grow" }, h("span", { class: "meta" }, label), value))
   );
-  return section("Settings", "Edit settings", () => edit(props, "Edit settings", fields, read), rows);
+  return section(t("Settings"), t("Edit settings"), () => edit(props, t("Edit settings"), fields, read), rows);
 }
 
 /** @param {AppProps} props @param {Kind} kind */
-function listed(props, { list, title, noun, words, fields, read }) {
+function listed(props, { list, title, testid, addTitle, editTitle, words, fields, read }) {
   /** @type {any[]} */
   const all = props.app.settings[list] ?? [];
-  const open = (/** @type {string} */ verb, /** @type {number} */ at) =>
-    edit(props, `${verb} ${noun}`, fields(all[at] ?? {}), (typed) => ({ [list]: all.toSpliced(at, 1, read(typed)) }));
+  const open = (/** @type {string} */ heading, /** @type {number} */ at) =>
+    edit(props, heading, fields(all[at] ?? {}), (typed) => ({ [list]: all.toSpliced(at, 1, read(typed)) }));
   const rows = all.map((one, at) => {
     const [name, remark] = words(one);
     const remove = async () =>
-      await confirmed({ title: `Remove ${name}?`, action: "Remove", danger: true }) &&
+      await confirmed({ title: t("Remove {name}?", { name }), action: t("Remove"), danger: true }) &&
       isDone(await save(props, { [list]: all.toSpliced(at, 1) }));
     const tool = { type: "button", class: "tool" };
     return h(
       "li",
-      { "data-testid": `app-${noun}` },
+      { "data-testid": testid },
       h(
         "div",
         { class: "grow" },
@@ -148,11 +158,15 @@ function listed(props, { list, title, noun, words, fields, read }) {
         h("span", { class: "muted" }, remark),
         h("span", { class: "meta" }, one.description),
       ),
-      h("button", { ...tool, "aria-label": `Edit ${name}`, onClick: () => open("Edit", at) }, icon("edit")),
-      h("button", { ...tool, "aria-label": `Remove ${name}`, onClick: remove }, icon("delete")),
+      h(
+        "button",
+        { ...tool, "aria-label": t("Edit {name}", { name }), onClick: () => open(editTitle, at) },
+        icon("edit"),
+      ),
+      h("button", { ...tool, "aria-label": t("Remove {name}", { name }), onClick: remove }, icon("delete")),
     );
   });
-  return section(title, `Add ${noun}`, () => open("Add", all.length), rows);
+  return section(title, addTitle, () => open(addTitle, all.length), rows);
 }
 
 /** @param {AppProps} props */

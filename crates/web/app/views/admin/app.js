@@ -3,6 +3,7 @@
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { showSince } from "../../lib/time.js";
 import { go } from "../../store/router.js";
 import { askAsAdmin } from "../account/password.js";
@@ -21,7 +22,7 @@ export const manifestField = () =>
   h(
     "label",
     { class: "field" },
-    h("span", { class: "label" }, "Manifest, as JSON or YAML"),
+    h("span", { class: "label" }, t("Manifest, as JSON or YAML")),
     h("textarea", {
       name: "manifest",
       class: "input admin-list admin-code",
@@ -34,12 +35,12 @@ export const manifestField = () =>
 /** @param {App} app */
 export function appState({ active, settings, sockets, trouble }) {
   const [dot, words] = active === false
-    ? ["bad", "No valid token"]
+    ? ["bad", t("No valid token")]
     : !settings.url && !sockets
-    ? ["off", "Not connected"]
+    ? ["off", t("Not connected")]
     : trouble
-    ? ["bad", "Had a failure"]
-    : ["", settings.url ? "Over HTTP" : "Connected"];
+    ? ["bad", t("Had a failure")]
+    : ["", settings.url ? t("Over HTTP") : t("Connected")];
   return h("span", { class: "row", "data-testid": "app-state" }, h("span", { class: `dot ${dot}` }), words);
 }
 
@@ -47,9 +48,9 @@ export function appState({ active, settings, sockets, trouble }) {
 const notes = (warnings = []) => warnings.map((text) => h("p", { class: "problem admin-note" }, icon("info"), text));
 
 /** @param {Record<string, any>} answer */
-export function showCredentials(answer, title = "Tokens and secret") {
+export function showCredentials(answer, title = t("Tokens and secret")) {
   const secret = CREDENTIALS.map((name) => `SLACK_${name.toUpperCase()}=${answer[name]}`).join("\n");
-  const label = "Start the app with these variables. You cannot see them again.";
+  const label = t("Start the app with these variables. You cannot see them again.");
   return openDialog(
     { title, testid: "new-secret", class: "admin-credentials" },
     (close) => [h(Secret, { label, secret }), notes(answer.warnings), done(close)],
@@ -58,34 +59,43 @@ export function showCredentials(answer, title = "Tokens and secret") {
 
 /** @param {AppProps} props */
 const replaceManifest = ({ app, reload }) =>
-  openDialog({ title: "Update from a manifest" }, (close) => {
+  openDialog({ title: t("Update from a manifest") }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { manifest }) => {
       const answer = await askAsAdmin("PUT", appPath(app), { manifest });
       if (answer.status !== 200) return answer;
       close();
       reload();
       const { warnings } = answer.body;
-      if (warnings.length) openDialog({ title: "The app is saved" }, (end) => [notes(warnings), done(end)]);
-      else toast("The app is saved.");
+      if (warnings.length) openDialog({ title: t("The app is saved") }, (end) => [notes(warnings), done(end)]);
+      else toast(t("The app is saved."));
     };
-    const note = h("p", { class: "meta" }, "It replaces all settings, commands and shortcuts. The tokens stay.");
-    return h(Form, { testid: "app-manifest", action: "Update", cancel: close, send }, manifestField(), note);
+    const note = h("p", { class: "meta" }, t("It replaces all settings, commands and shortcuts. The tokens stay."));
+    return h(Form, { testid: "app-manifest", action: t("Update"), cancel: close, send }, manifestField(), note);
   });
 
 /** @param {AppProps} props */
 async function renew({ app }) {
-  const text = "The old ones stop working at once. The app works again when you start it with the new ones.";
-  if (!await confirmed({ title: "Replace the tokens and the secret?", text, action: "Replace", danger: true })) return;
+  const text = t("The old ones stop working at once. The app works again when you start it with the new ones.");
+  if (!await confirmed({ title: t("Replace the tokens and the secret?"), text, action: t("Replace"), danger: true })) {
+    return;
+  }
   const answer = await askAsAdmin("POST", `${appPath(app)}/secrets`, {}).catch(() => null);
   if (isDone(answer)) showCredentials(answer?.body);
 }
 
 /** @param {AppProps} props */
 async function remove({ app, reload }) {
-  const text = "Its tokens, commands and buttons stop working. Its messages stay.";
-  if (!await confirmed({ title: `Remove ${app.settings.title}?`, text, action: "Remove", danger: true })) return;
+  const text = t("Its tokens, commands and buttons stop working. Its messages stay.");
+  if (
+    !await confirmed({
+      title: t("Remove {name}?", { name: app.settings.title ?? app.name }),
+      text,
+      action: t("Remove"),
+      danger: true,
+    })
+  ) return;
   if (!await attempt(call("DELETE", appPath(app)))) return;
-  toast("The app is removed.");
+  toast(t("The app is removed."));
   go("/admin/apps");
   reload();
 }
@@ -99,57 +109,70 @@ async function toggleReach({ app, reload }) {
 /** @param {AppProps} props */
 async function check({ app, reload }) {
   const { ok, cause } = await call("POST", `${appPath(app)}/check`);
-  toast(ok ? "The app is reachable." : `The app is not reachable: ${cause}.`, { bad: !ok });
+  toast(ok ? t("The app is reachable.") : t("The app is not reachable: {cause}.", { cause }), { bad: !ok });
   reload();
 }
 
 /** @param {GivenUpEvents} events */
 function givenUpNote({ count, at, cause }) {
-  const which = count === 1 ? "one event" : `${count.toLocaleString()} events. The last one`;
-  return `The app did not take ${which} (${showSince(at)}): ${cause}.`;
+  return plural(
+    count,
+    "The app did not take one event ({when}): {cause}.",
+    "The app did not take {count} events. The last one ({when}): {cause}.",
+    { when: showSince(at), cause },
+  );
 }
 
 /** @param {AppProps} props */
 export function AppDetails(props) {
   const { name, active, settings: { title, description }, trouble, gap_at, given_up } = props.app;
-  const label = "App actions";
+  const label = t("App actions");
   const isLimited = props.app.reach === "invited";
   const openActions = (/** @type {any} */ event) =>
     openMenu(event.currentTarget, {
       label,
       align: "end",
       items: [
-        { label: "Update from a manifest", icon: "file", run: () => replaceManifest(props) },
-        { label: "New tokens and secret", icon: "key", run: () => renew(props) },
+        { label: t("Update from a manifest"), icon: "file", run: () => replaceManifest(props) },
+        { label: t("New tokens and secret"), icon: "key", run: () => renew(props) },
         {
-          label: isLimited ? "Allow all public channels" : "Limit to its channels",
+          label: isLimited ? t("Allow all public channels") : t("Limit to its channels"),
           icon: "hash",
           run: () => toggleReach(props),
         },
         "-",
-        { label: "Remove", icon: "delete", danger: true, run: () => remove(props) },
+        { label: t("Remove"), icon: "delete", danger: true, run: () => remove(props) },
       ],
     });
   return [
-    h("p", null, h("a", { class: "tool worded", href: "/admin/apps" }, icon("back"), "All apps")),
+    h("p", null, h("a", { class: "tool worded", href: "/admin/apps" }, icon("back"), t("All apps"))),
     h(
       Lead,
       {
         icon: "bolt",
         title: title || name,
-        text: [`@${name}`, description, isLimited ? "Sees only its channels" : "Sees all public channels"].filter(
+        text: [`@${name}`, description, isLimited ? t("Sees only its channels") : t("Sees all public channels")].filter(
           Boolean,
         ).join(" · "),
       },
       appState(props.app),
-      h("button", { type: "button", class: "button end", onClick: () => attempt(check(props)) }, "Test"),
+      h("button", { type: "button", class: "button end", onClick: () => attempt(check(props)) }, t("Test")),
       h("button", { type: "button", class: "tool", "aria-label": label, onClick: openActions }, icon("more")),
     ),
     active === false
-      ? h(Problem, null, "The app has no valid token, so it gets nothing. Make new tokens for it, or remove it.")
-      : trouble && h(Problem, null, `A delivery failed (${showSince(trouble.at)}): ${trouble.cause}.`),
+      ? h(Problem, null, t("The app has no valid token, so it gets nothing. Make new tokens for it, or remove it."))
+      : trouble &&
+        h(
+          Problem,
+          null,
+          t("A delivery failed ({when}): {cause}.", { when: showSince(trouble.at), cause: trouble.cause }),
+        ),
     gap_at &&
-    notes([`The app has missed events (${showSince(gap_at)}). It was away for too long, or a backup was restored.`]),
+    notes([
+      t("The app has missed events ({when}). It was away for too long, or a backup was restored.", {
+        when: showSince(gap_at),
+      }),
+    ]),
     given_up && notes([givenUpNote(given_up)]),
     h(AppSettings, props),
   ];

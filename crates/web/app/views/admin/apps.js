@@ -4,6 +4,7 @@ import { get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { go, route } from "../../store/router.js";
 import { askAsAdmin } from "../account/password.js";
 import { Avatar } from "../ui/avatar.js";
@@ -29,29 +30,29 @@ function NewApp({ close, onCreated }) {
   };
   const way = (/** @type {string} */ label, /** @type {boolean} */ is) =>
     h(Check, { type: "radio", name: "way", label, checked: hasManifest === is, onChange: () => setHasManifest(is) });
-  const hint = "People mention the app with it. Without one, it comes from the app's name.";
+  const hint = t("People mention the app with it. Without one, it comes from the app's name.");
   return h(
     Form,
-    { testid: "new-app", action: "Create", cancel: close, send, blame: { user_exists: "name" } },
+    { testid: "new-app", action: t("Create"), cancel: close, send, blame: { user_exists: "name" } },
     h(
       "div",
-      { class: "app-choices", role: "radiogroup", "aria-label": "Start" },
-      way("From a Slack app manifest", true),
-      way("From scratch", false),
+      { class: "app-choices", role: "radiogroup", "aria-label": t("Start|how to begin a new app") },
+      way(t("From a Slack app manifest"), true),
+      way(t("From scratch"), false),
     ),
-    hasManifest ? manifestField() : h(Field, { label: "Name", name: "title", required: true, maxlength: 80 }),
-    h(Field, { label: "Username (optional)", name: "name", icon: "at", autocapitalize: "none", hint }),
+    hasManifest ? manifestField() : h(Field, { label: t("Name"), name: "title", required: true, maxlength: 80 }),
+    h(Field, { label: t("Username (optional)"), name: "name", icon: "at", autocapitalize: "none", hint }),
     h(
       "div",
-      { class: "app-choices", role: "radiogroup", "aria-label": "Channels that the app sees" },
+      { class: "app-choices", role: "radiogroup", "aria-label": t("Channels that the app sees") },
       h(Check, {
         type: "radio",
         name: "reach",
         value: "invited",
-        label: "Sees only channels that it is added to",
+        label: t("Sees only channels that it is added to"),
         defaultChecked: true,
       }),
-      h(Check, { type: "radio", name: "reach", value: "team", label: "Sees all public channels" }),
+      h(Check, { type: "radio", name: "reach", value: "team", label: t("Sees all public channels") }),
     ),
   );
 }
@@ -74,7 +75,7 @@ function row(app) {
     "tr",
     { key: name, "data-testid": "app", "data-name": name },
     h("td", null, link),
-    h("td", { class: "wide-only cut" }, commands.map(({ command }) => command).join(", ") || "None"),
+    h("td", { class: "wide-only cut" }, commands.map(({ command }) => command).join(", ") || t("None|commands")),
     h("td", null, appState(app)),
   );
 }
@@ -87,17 +88,21 @@ export function Apps() {
   useWatch(() => false, list.reload, { polls: true });
   const app = list.items.find(({ name }) => name === route.value.parts[1]);
   if (app) return h(AppDetails, { key: app.name, app, reload: list.reload });
-  const create = () => openDialog({ title: "New app" }, (close) => h(NewApp, { close, onCreated: list.reload }));
-  const columns = [column("Name"), column("Commands", "wide-only"), column("Status", "state")];
-  const text = "Paste the manifest of your Slack app, and start the app with its new tokens.";
+  const create = () => openDialog({ title: t("New app") }, (close) => h(NewApp, { close, onCreated: list.reload }));
+  const columns = [column(t("Name")), column(t("Commands"), "wide-only"), column(t("Status"), "state")];
+  const text = t("Paste the manifest of your Slack app, and start the app with its new tokens.");
   return [
     h(
       Lead,
-      { icon: "bolt", title: "Apps", text: "An app is a bot with commands, buttons and forms. It uses Slack's API." },
-      h("button", { type: "button", class: "button primary", onClick: create }, icon("plus"), "New app"),
+      {
+        icon: "bolt",
+        title: t("Apps"),
+        text: t("An app is a bot with commands, buttons and forms. It uses Slack's API."),
+      },
+      h("button", { type: "button", class: "button primary", onClick: create }, icon("plus"), t("New app")),
     ),
-    list.items.length > 0 && h(AdminTable, { label: "Apps", columns }, list.items.map(row)),
-    list.isEmpty && h(Empty, { icon: "bolt", title: "No apps yet", text }),
+    list.items.length > 0 && h(AdminTable, { label: t("Apps"), columns }, list.items.map(row)),
+    list.isEmpty && h(Empty, { icon: "bolt", title: t("No apps yet"), text }),
     h(More, { list }),
   ];
 }

@@ -3,19 +3,21 @@
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { Check, Field, Form } from "../ui/form.js";
 import { toast } from "../ui/toast.js";
 
 const CHOICES = [
-  ["all", "Any assistant", "Each person decides what theirs may read and write."],
-  ["some", "Only from these hosts", ""],
-  ["off", "No assistants", "Those that are connected stop working."],
+  ["all", t("Any assistant"), t("Each person decides what theirs may read and write.")],
+  ["some", t("Only from these hosts"), ""],
+  ["off", t("No assistants"), t("Those that are connected stop working.")],
 ];
 const HOSTS = {
-  label: "Allowed hosts",
+  label: t("Allowed hosts"),
   name: "assistants",
+  // deno-lint-ignore texts/untranslated
   placeholder: "claude.ai, localhost",
-  hint: "With commas between them. localhost stands for programs on a person's computer.",
+  hint: t("With commas between them. localhost stands for programs on a person's computer."),
   autocapitalize: "none",
   required: true,
 };
@@ -26,7 +28,7 @@ export function Assistants({ saved }) {
   const [choice, setChoice] = useState(isList ? "some" : saved);
   const send = async (/** @type {Record<string, string>} */ { assistants }) => {
     await call("PATCH", "/v1/team", { assistants: choice === "some" ? assistants : choice });
-    toast("The setting for assistants is saved.");
+    toast(t("The setting for assistants is saved."));
   };
   const option = (/** @type {string[]} */ [value, label, hint]) =>
     h(Check, {
@@ -40,13 +42,13 @@ export function Assistants({ saved }) {
     });
   return h(
     Form,
-    { testid: "team-assistants", action: "Save assistants", send },
-    h("fieldset", { class: "fields" }, h("legend", { class: "label" }, "Assistants"), CHOICES.map(option)),
+    { testid: "team-assistants", action: t("Save assistants"), send },
+    h("fieldset", { class: "fields" }, h("legend", { class: "label" }, t("Assistants")), CHOICES.map(option)),
     choice === "some" && h(Field, { ...HOSTS, value: isList ? saved : "" }),
     h(
       "p",
       { class: "meta" },
-      "This governs the AI assistants that people connect. It does not govern tokens that they make by hand.",
+      t("This governs the AI assistants that people connect. It does not govern tokens that they make by hand."),
     ),
   );
 }

@@ -3,6 +3,7 @@
 import { get, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { rich, t } from "../../lib/language.js";
 import { showClock, showDay, showWhole } from "../../lib/time.js";
 import { labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
@@ -12,22 +13,29 @@ import { More, usePages } from "../ui/pages.js";
 import { wordsFor } from "./audit-words.js";
 import { AdminTable, column } from "./parts.js";
 /** @import { AuditEntry, AuditList } from "../../api/types.js" */
+/** @import { Child } from "../../lib/dom.js" */
 
 const PAGE_ROWS = 50;
 const OPERATOR = "operator";
 /** The types of entries, by the choices of the filter. */
-const KINDS = {
-  "All actions": "",
-  "Admin roles": "admin_made,admin_ended",
-  "People": "user_added,user_disabled,user_enabled,member_admitted,email_changed,join_link_created,join_link_ended",
-  "Guests and groups": "guest_set,access_widened,group_added,group_changed,group_removed",
-  "Sign-ins": "signed_in,sign_in_paused,recovery_code_used,second_factor_paused",
-  "Passwords": "link_created,password_set,password_mail_requested,second_factor_added,second_factor_removed",
-  "Tokens and apps": "token_created,token_revoked,app_added,app_changed,app_limited,app_removed",
-  "Exports and backups": "export_started,private_export_started,user_export_started,backup_started,backup_restored",
-  "Deletions": "message_deleted,retention_set,erase_started,user_erase_started",
-  "Settings and machines": "setting_changed,sso_set,sso_removed,join_code_created,join_code_used,join_codes_ended",
-};
+const KINDS = [
+  [t("All actions"), ""],
+  [t("Admin roles"), "admin_made,admin_ended"],
+  [
+    t("People"),
+    "user_added,user_disabled,user_enabled,member_admitted,email_changed,join_link_created,join_link_ended",
+  ],
+  [t("Guests and groups"), "guest_set,access_widened,group_added,group_changed,group_removed"],
+  [t("Sign-ins"), "signed_in,sign_in_paused,recovery_code_used,second_factor_paused"],
+  [t("Passwords"), "link_created,password_set,password_mail_requested,second_factor_added,second_factor_removed"],
+  [t("Tokens and apps"), "token_created,token_revoked,app_added,app_changed,app_limited,app_removed"],
+  [
+    t("Exports and backups"),
+    "export_started,private_export_started,user_export_started,backup_started,backup_restored",
+  ],
+  [t("Deletions"), "message_deleted,retention_set,erase_started,user_erase_started"],
+  [t("Settings and machines"), "setting_changed,sso_set,sso_removed,join_code_created,join_code_used,join_codes_ended"],
+];
 
 /** Keeps a name in another writing direction from reordering the sentence. @param {string} name */
 const isolated = (name) => `\u2068${name}\u2069`;
@@ -37,14 +45,24 @@ function Row({ entry }) {
   const { at, by, user, channel, address, type } = entry;
   const shown = { user: user ? `@${user}` : "", channel: channel ? isolated(labelOf(channel)) : "" };
   const actor = by === OPERATOR
-    ? [h(Avatar, { handle: by, size: "s", app: true }), h("b", null, "Operator")]
+    ? [h(Avatar, { handle: by, size: "s", app: true }), h("b", null, t("Operator"))]
     : [h(Avatar, { handle: by, size: "s" }), h("b", { class: "cut", title: nameOf(by) }, `@${by}`)];
+  const action = wordsFor(entry, shown);
+  const muted = (/** @type {Child[]} */ text) => h("span", { class: "muted" }, text);
   return h(
     "tr",
     { "data-testid": "audit-entry", "data-type": type },
     h("td", null, h("span", { class: "row" }, actor)),
-    h("td", { class: "words" }, wordsFor(entry, shown), address && h("span", { class: "muted" }, ` from ${address}`)),
-    h("td", null, h("time", { datetime: at, title: showWhole(at) }, `${showDay(at)}, ${showClock(at)}`)),
+    h(
+      "td",
+      { class: "words" },
+      address ? rich("{action} <muted>from {ipAddress}</muted>", { action, ipAddress: address, muted }) : action,
+    ),
+    h(
+      "td",
+      null,
+      h("time", { datetime: at, title: showWhole(at) }, t("{day}, {time}", { day: showDay(at), time: showClock(at) })),
+    ),
   );
 }
 
@@ -84,24 +102,24 @@ export function Audit() {
     "select",
     {
       class: "input",
-      "aria-label": "Kind of action",
+      "aria-label": t("Kind of action"),
       onChange: (/** @type {any} */ event) => change("types")(event.target.value),
     },
-    Object.entries(KINDS).map(([label, types]) => h("option", { value: types }, label)),
+    KINDS.map(([label, types]) => h("option", { value: types }, label)),
   );
-  const columns = [column("By", "actor"), column("Action"), column("Time", "moment")];
+  const columns = [column(t("By|person who acted"), "actor"), column(t("Action")), column(t("Time"), "moment")];
   const rows = list.items.map((entry) => h(Row, { key: entry.number, entry }));
   return [
     h(
       "div",
       { class: "audit-filters" },
-      h(Filter, { label: "Username", value: filter.user, onInput: change("user") }),
+      h(Filter, { label: t("Username"), value: filter.user, onInput: change("user") }),
       kinds,
-      day("from", "From"),
-      day("to", "To"),
+      day("from", t("From|date")),
+      day("to", t("To|date")),
     ),
-    !rows.length && !list.isLoading && !list.error && h("p", { class: "muted" }, "No entry fits."),
-    rows.length > 0 && h(AdminTable, { label: "Audit log", columns }, rows),
-    h(More, { list, label: "Show older entries" }),
+    !rows.length && !list.isLoading && !list.error && h("p", { class: "muted" }, t("No entry fits.")),
+    rows.length > 0 && h(AdminTable, { label: t("Audit log"), columns }, rows),
+    h(More, { list, label: t("Show older entries") }),
   ];
 }

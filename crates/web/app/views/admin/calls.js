@@ -4,6 +4,7 @@ import { call, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
 import { judge, probe } from "../call/port-test.js";
 import { Check, Field, Form, Problem } from "../ui/form.js";
@@ -13,20 +14,22 @@ import { toast } from "../ui/toast.js";
 
 /** @typedef {{ name: string, verdict: string, findings: Finding[] }} Result */
 
+/** The server replaces this word, so it is the same in every language. */
+const ROOM = "{room}";
 const CHOICES = [
-  ["built_in", "On this server", "Up to 25 people. It needs one open port."],
-  ["link", "At another service", "The Call button posts a link to a new room, for example at Jitsi."],
-  ["off", "Off", ""],
+  ["built_in", t("On this server"), t("Up to 25 people. It needs one open port.")],
+  ["link", t("At another service"), t("The Call button posts a link to a new room, for example at Jitsi.")],
+  ["off", t("Off"), ""],
 ];
 
 /** @param {CallServer} server @returns {Promise<Result>} */
 async function test({ name, fault }) {
   if (!fault) return { name, ...judge(await probe(name, "udp"), await probe(name, "tcp")) };
-  const text = `The server says: ${fault}. The setting calls.listen chooses another port.`;
+  const text = t("The server says: {fault}. The setting calls.listen chooses another port.", { fault });
   return {
     name,
-    verdict: "Calls do not work",
-    findings: [{ title: "The port for calls", result: "Not open", isGood: false, text }],
+    verdict: t("Calls do not work"),
+    findings: [{ title: t("The port for calls"), result: t("Not open"), isGood: false, text }],
   };
 }
 
@@ -56,8 +59,8 @@ function PortTest() {
     }
   };
   const note = at
-    ? `Tested from this browser at ${showClock(at)}. Another network can give another result.`
-    : "This browser tries the port for calls of each machine.";
+    ? t("Tested from this browser at {time}. Another network can give another result.", { time: showClock(at) })
+    : t("This browser tries the port for calls of each machine.");
   return h(
     "section",
     { class: "box port-test", "data-testid": "port-test" },
@@ -69,7 +72,7 @@ function PortTest() {
         "button",
         { type: "button", class: "button", onClick: run },
         icon("retry"),
-        isBusy ? "Testing…" : at ? "Test again" : "Test calls",
+        isBusy ? t("Testing…") : at ? t("Test again") : t("Test calls"),
       ),
     ),
     error && h(Problem, null, error),
@@ -91,27 +94,28 @@ export function Calls({ saved: first }) {
   const [choice, setChoice] = useState(isLink ? "link" : saved);
   const send = async (/** @type {Record<string, string>} */ { pattern }) => {
     if (choice === "link" && !/^\s*https:\/\/.*\{room\}/.test(pattern)) {
-      throw new Error("The address must begin with https://, and have {room} in it.");
+      throw new Error(t("The address must begin with https://, and have {room} in it.", { room: ROOM }));
     }
     setSaved((await call("PATCH", "/v1/team", { calls: choice === "link" ? pattern : choice })).calls);
-    toast("The setting for calls is saved.");
+    toast(t("The setting for calls is saved."));
   };
   const pattern = {
-    label: "Address of a room",
+    label: t("Address of a room"),
     name: "pattern",
     value: isLink ? saved : "",
+    // deno-lint-ignore texts/untranslated
     placeholder: "https://meet.example.com/{room}",
-    hint: "{room} becomes a random name.",
+    hint: t("{room} becomes a random name.", { room: ROOM }),
     required: true,
   };
   return [
     h(
       Form,
-      { testid: "team-calls", action: "Save calls", send },
+      { testid: "team-calls", action: t("Save calls"), send },
       h(
         "fieldset",
         { class: "fields" },
-        h("legend", { class: "label" }, "Calls"),
+        h("legend", { class: "label" }, t("Calls")),
         CHOICES.map(([value, label, hint]) =>
           h(Check, {
             type: "radio",

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { channels, isDirect, isPrivate, labelOf, titleOf } from "../../store/channels.js";
 import { fold } from "../../text/found.js";
 import { Combobox } from "../ui/combobox.js";
@@ -23,13 +24,18 @@ export function ChannelPicker({ label, chosen, onChange, find = matchChannels })
       event.currentTarget.parentElement.querySelector("input").focus();
       onChange(chosen.filter((other) => other !== key));
     };
-    const button = { key, type: "button", class: "pick admin-pick", "aria-label": `Remove ${labelOf(key)}` };
+    const button = {
+      key,
+      type: "button",
+      class: "pick admin-pick",
+      "aria-label": t("Remove {name}", { name: labelOf(key) }),
+    };
     return h("button", { ...button, onClick: remove }, channelLine(key), icon("close", "s"));
   };
   return h(Combobox, {
     label,
     name: "channel",
-    placeholder: chosen.length ? "Add…" : "None. Type a name to add one",
+    placeholder: chosen.length ? t("Add…") : t("None. Type a name to add one"),
     quiet: true,
     hidden: chosen,
     find,

@@ -4,6 +4,7 @@ import { getOrNull } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, showNumber, t } from "../../lib/language.js";
 import { showDay } from "../../lib/time.js";
 import { channel, labelOf, searchChannels } from "../../store/channels.js";
 import { channelPath } from "../../store/router.js";
@@ -12,10 +13,10 @@ import { openCreateChannel } from "../channels/create.js";
 import { openDetails } from "../channels/details.js";
 import { Filter } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
-import { counted, More, usePages } from "../ui/pages.js";
+import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { attempt, toast } from "../ui/toast.js";
-import { actionsCell, actionsColumn, AdminTable, channelLine, column } from "./parts.js";
+import { actionsCell, actionsColumn, AdminTable, channelLine, column, wideColumn } from "./parts.js";
 /** @import { FoundChannel } from "../../api/types.js" */
 
 const PAGE_ROWS = 50;
@@ -28,13 +29,19 @@ function ReadOnly({ name: key }) {
   const onChange = async () => {
     setGuess(!checked);
     const isSaved = await attempt(changeChannel(key, { read_only: !checked }));
-    if (isSaved) toast(`${checked ? "Everybody" : "Only admins and apps"} can write in ${labelOf(key)}.`);
+    if (isSaved) {
+      toast(
+        checked
+          ? t("Everybody can write in {channel}.", { channel: labelOf(key) })
+          : t("Only admins and apps can write in {channel}.", { channel: labelOf(key) }),
+      );
+    }
     setGuess(null);
   };
   return h("input", {
     type: "checkbox",
     role: "switch",
-    "aria-label": `${labelOf(key)} is read-only`,
+    "aria-label": t("{channel} is read-only", { channel: labelOf(key) }),
     checked,
     disabled: archived,
     onChange,
@@ -44,16 +51,16 @@ function ReadOnly({ name: key }) {
 /** @param {{ found: FoundChannel, isDefault: boolean }} props */
 function Row({ found: { name: key, member_count, details }, isDefault }) {
   const { archived } = channel(key);
-  const guests = details?.guests.length;
+  const [people, guests] = [showNumber(member_count), details?.guests.length];
   const open = (/** @type {HTMLElement} */ anchor) =>
     openMenu(anchor, {
-      label: `Actions for ${labelOf(key)}`,
+      label: t("Actions for {name}", { name: labelOf(key) }),
       align: "end",
       items: [
-        { label: "Details", icon: "settings", run: () => openDetails(key) },
-        { label: "Members", icon: "people", run: () => openDetails(key, "members") },
+        { label: t("Details"), icon: "settings", run: () => openDetails(key) },
+        { label: t("Members"), icon: "people", run: () => openDetails(key, "members") },
         "-",
-        { label: archived ? "Unarchive" : "Archive", icon: "archive", run: () => setArchived(key, !archived) },
+        { label: archived ? t("Unarchive") : t("Archive"), icon: "archive", run: () => setArchived(key, !archived) },
       ],
     });
   return h(
@@ -66,12 +73,16 @@ function Row({ found: { name: key, member_count, details }, isDefault }) {
         "a",
         { class: "row", href: channelPath(key) },
         channelLine(key),
-        isDefault && h("span", { class: "tag" }, "Default"),
-        archived && h("span", { class: "tag" }, "Archived"),
+        isDefault && h("span", { class: "tag" }, t("Default|channel")),
+        archived && h("span", { class: "tag" }, t("Archived")),
       ),
     ),
-    h("td", { class: "wide-only" }, member_count.toLocaleString(), guests ? `, with ${counted(guests, "guest")}` : ""),
-    h("td", { class: "wide-only" }, details?.last_post_at ? showDay(details.last_post_at) : "Never"),
+    h(
+      "td",
+      { class: "wide-only" },
+      guests ? plural(guests, "{people}, with {count} guest", "{people}, with {count} guests", { people }) : people,
+    ),
+    h("td", { class: "wide-only" }, details?.last_post_at ? showDay(details.last_post_at) : t("Never")),
     h("td", null, h(ReadOnly, { name: key })),
     actionsCell(labelOf(key), open),
   );
@@ -90,10 +101,10 @@ export function Channels() {
     return { items: /** @type {FoundChannel[]} */ (channels), next };
   });
   const columns = [
-    column("Name"),
-    column("People", "seen wide-only"),
-    column("Last message", "seen wide-only"),
-    column("Read-only", "flag"),
+    column(t("Name")),
+    wideColumn(t("People"), "seen"),
+    wideColumn(t("Last message"), "seen"),
+    column(t("Read-only"), "flag"),
     actionsColumn(),
   ];
   const rows = list.items.map((found) => h(Row, { key: found.name, found, isDefault: defaults.includes(found.name) }));
@@ -101,17 +112,17 @@ export function Channels() {
     h(
       "div",
       { class: "row admin-filters" },
-      h(Filter, { label: "Filter by name", class: "s", value: typed, onInput }),
-      h("p", { class: "meta grow" }, "Private channels are not listed."),
+      h(Filter, { label: t("Filter by name"), class: "s", value: typed, onInput }),
+      h("p", { class: "meta grow" }, t("Private channels are not listed.")),
       h(
         "button",
         { type: "button", class: "button primary end", onClick: openCreateChannel },
         icon("plus"),
-        "New channel",
+        t("New channel"),
       ),
     ),
-    rows.length > 0 && h(AdminTable, { label: "Channels", columns }, rows),
-    list.isEmpty && h(Empty, { icon: "hash", title: q ? "No channel matches" : "No channels yet" }),
+    rows.length > 0 && h(AdminTable, { label: t("Channels"), columns }, rows),
+    list.isEmpty && h(Empty, { icon: "hash", title: q ? t("No channel matches") : t("No channels yet") }),
     h(More, { list }),
   ];
 }

@@ -4,6 +4,7 @@ import { call, get, getOrNull, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { showNumber, t } from "../../lib/language.js";
 import { labelOf } from "../../store/channels.js";
 import { loadGroups } from "../../store/groups.js";
 import { askAsAdmin } from "../account/password.js";
@@ -17,14 +18,14 @@ import { Empty } from "../ui/screen.js";
 import { attempt, toast } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
 import { ChannelPicker } from "./channel-picker.js";
-import { actionsCell, actionsColumn, AdminTable, column, managerOf } from "./parts.js";
+import { actionsCell, actionsColumn, AdminTable, column, managerOf, wideColumn } from "./parts.js";
 /** @import { Group, GroupList } from "../../api/types.js" */
 
 const MEMBERS_PAGE = 1_000;
 const FACES_MAX = 3;
 /** The faces of a group cost a request, and a team may have 2,000 groups. */
 const PICTURED_MAX = 20;
-const ROLES = { "": "None", admin: "Admin", guest: "Guest" };
+const ROLES = { "": t("None|role"), admin: t("Admin|role"), guest: t("Guest") };
 
 /** @param {Group} group */
 const pathOf = ({ key }) => `/v1/groups/${encodeURIComponent(key)}`;
@@ -51,7 +52,7 @@ const roleField = (role) =>
   h(
     "label",
     { class: "field" },
-    h("span", { class: "label" }, "Role of its people"),
+    h("span", { class: "label" }, t("Role of its people")),
     h(
       "select",
       { class: "input", name: "role" },
@@ -76,10 +77,10 @@ function GroupForm({ group, members, close }) {
     const answer = await askAsAdmin(group ? "PATCH" : "POST", group ? pathOf(group) : "/v1/groups", body);
     if (answer.status >= 300) return answer;
     close();
-    toast("The group is saved.");
+    toast(t("The group is saved."));
   };
   const handle = {
-    label: "Handle",
+    label: t("Handle|name for mentions"),
     name: "handle",
     icon: /** @type {const} */ ("at"),
     maxlength: 41,
@@ -89,7 +90,7 @@ function GroupForm({ group, members, close }) {
     Form,
     {
       testid: "group-form",
-      action: group ? "Save" : "Create",
+      action: group ? t("Save") : t("Create"),
       cancel: close,
       send,
       blame: { user_exists: "handle", group_conflict: "handle" },
@@ -99,7 +100,7 @@ function GroupForm({ group, members, close }) {
       { class: "halves" },
       h(Field, { ...handle, value: group?.handle, required: true }),
       h(Field, {
-        label: "Title (optional)",
+        label: t("Title (optional)"),
         name: "title",
         value: group?.title ?? "",
         maxlength: 80,
@@ -107,9 +108,9 @@ function GroupForm({ group, members, close }) {
       }),
     ),
     isOwn
-      ? h(PeoplePicker, { label: "People", chosen: people, onChange: setPeople, quiet: true })
-      : h("p", { class: "muted" }, "To change the title or the people, use the company’s directory."),
-    h(ChannelPicker, { label: "Channels that its people join", chosen: channels, onChange: setChannels }),
+      ? h(PeoplePicker, { label: t("People"), chosen: people, onChange: setPeople, quiet: true })
+      : h("p", { class: "muted" }, t("To change the title or the people, use the company’s directory.")),
+    h(ChannelPicker, { label: t("Channels that its people join"), chosen: channels, onChange: setChannels }),
     roleField(group?.role ?? ""),
   );
 }
@@ -117,18 +118,27 @@ function GroupForm({ group, members, close }) {
 /** Without a group, it creates one. @param {Group} [group] */
 async function edit(group) {
   const members = group?.source === "admin" ? await readMembers(group) : [];
-  const title = group ? `Edit @${group.handle}` : "New group";
+  const title = group ? t("Edit {name}", { name: `@${group.handle}` }) : t("New group");
   await openDialog({ title, class: "admin-dialog" }, (close) => h(GroupForm, { group, members, close })).closed;
 }
 
 /** @param {Group} group */
 async function remove(group) {
-  const role = group.role === "admin" ? " Admins who have their role from this group lose it." : "";
-  const back = group.source === "sso" ? " The next sign-in of one of its people brings it back." : "";
-  const text = `Its people keep their channels. A mention of the group then reaches nobody.${role}${back}`;
-  if (!await confirmed({ title: `Remove @${group.handle}?`, text, action: "Remove", danger: true })) return;
+  const text = [
+    t("Its people keep their channels. A mention of the group then reaches nobody."),
+    group.role === "admin" && t("Admins who have their role from this group lose it."),
+    group.source === "sso" && t("The next sign-in of one of its people brings it back."),
+  ].filter(Boolean).join(" ");
+  if (
+    !await confirmed({
+      title: t("Remove {name}?", { name: `@${group.handle}` }),
+      text,
+      action: t("Remove"),
+      danger: true,
+    })
+  ) return;
   await call("DELETE", pathOf(group));
-  toast("The group is removed.");
+  toast(t("The group is removed."));
 }
 
 /** @param {{ group: Group, isShown: boolean }} props */
@@ -143,7 +153,7 @@ function Faces({ group, isShown }) {
     "span",
     { class: "row" },
     faces.length > 0 && h("span", { class: "faces" }, faces),
-    group.member_count.toLocaleString(),
+    showNumber(group.member_count),
   );
 }
 
@@ -152,13 +162,13 @@ function row(group, at, run) {
   const { key, handle, title, role, channels, source } = group;
   const open = (/** @type {HTMLElement} */ anchor) =>
     openMenu(anchor, {
-      label: `Actions for @${handle}`,
+      label: t("Actions for {name}", { name: `@${handle}` }),
       align: "end",
       items: [
-        { label: "Edit", icon: "edit", run: () => run(edit(group)) },
+        { label: t("Edit"), icon: "edit", run: () => run(edit(group)) },
         "-",
         ["admin", "sso"].includes(source) &&
-        { label: "Remove", icon: "delete", danger: true, run: () => run(remove(group)) },
+        { label: t("Remove"), icon: "delete", danger: true, run: () => run(remove(group)) },
       ],
     });
   const names = [h("b", { class: "cut" }, `@${handle}`), title && h("bdi", { class: "muted cut" }, title)];
@@ -190,28 +200,28 @@ export function Groups() {
   useWatch(({ type }) => type === "group_changed", list.reload);
   const run = (/** @type {Promise<void>} */ work) => attempt(work).then(() => [list.reload(), loadGroups()]);
   const columns = [
-    column("Name"),
-    column("People", "short"),
-    column("Channels", "state wide-only"),
-    column("Managed by", "short wide-only"),
+    column(t("Name")),
+    column(t("People"), "short"),
+    wideColumn(t("Channels"), "state"),
+    wideColumn(t("Managed by"), "short"),
     actionsColumn(),
   ];
   return [
     h(
       "div",
       { class: "row admin-filters" },
-      h("p", { class: "muted grow admin-about" }, "A mention of a group reaches all its people."),
+      h("p", { class: "muted grow admin-about" }, t("A mention of a group reaches all its people.")),
       h(
         "button",
         { type: "button", class: "button primary end", onClick: () => run(edit()) },
         icon("plus"),
-        "New group",
+        t("New group"),
       ),
     ),
     list.items.length > 0 &&
-    h(AdminTable, { label: "Groups", columns }, list.items.map((group, at) => row(group, at, run))),
+    h(AdminTable, { label: t("Groups"), columns }, list.items.map((group, at) => row(group, at, run))),
     list.isEmpty &&
-    h(Empty, { icon: "people", title: "No groups yet", text: "Create one, such as @support or @on-call." }),
+    h(Empty, { icon: "people", title: t("No groups yet"), text: t("Create one, such as @support or @on-call.") }),
     h(More, { list }),
   ];
 }

@@ -3,13 +3,13 @@
 import { get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { plural, t } from "../../lib/language.js";
 import { lastMoment } from "../../lib/time.js";
 import { nameOf } from "../../store/people.js";
 import { session } from "../../store/session.js";
 import { askAsAdmin } from "../account/password.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
-import { counted } from "../ui/pages.js";
 import { isDone, toast } from "../ui/toast.js";
 import { ACCESS_DAYS, dayOf, endOf } from "./access-end.js";
 import { ChannelPicker, matchWithPrivate } from "./channel-picker.js";
@@ -17,23 +17,23 @@ import { distinct, endSecrets, secretsField } from "./known-secrets.js";
 import { showLink, userPath } from "./parts.js";
 /** @import { FoundUser, KnownSecret, Removal } from "../../api/types.js" */
 
-const ABOUT = "A guest reads the whole history of the chosen channels, and sees no others.";
-const NO_CHANNEL = "Choose at least one channel from the list.";
+const ABOUT = t("A guest reads the whole history of the chosen channels, and sees no others.");
+const NO_CHANNEL = t("Choose at least one channel from the list.");
 
 /** @param {string} value */
 const endField = (value) =>
   h(Field, {
-    label: "Access ends",
+    label: t("Access ends"),
     name: "ends_at",
     type: "date",
     value,
     min: dayOf(Date.now()),
-    hint: "Clear it for no end.",
+    hint: t("Clear it for no end."),
   });
 
 /** @param {string[]} chosen @param {(keys: string[]) => void} onChange */
 const channelsField = (chosen, onChange) =>
-  h(ChannelPicker, { label: "Channels", chosen, onChange, find: matchWithPrivate });
+  h(ChannelPicker, { label: t("Channels"), chosen, onChange, find: matchWithPrivate });
 
 /** @param {{ close: () => void }} props */
 function NewGuest({ close }) {
@@ -47,11 +47,11 @@ function NewGuest({ close }) {
     showLink(answer.body);
   };
   const who = session.value?.mail
-    ? { label: "E-mail address", name: "email", inputmode: "email" }
-    : { label: "Username", name: "handle", maxlength: 41 };
+    ? { label: t("E-mail address"), name: "email", inputmode: "email" }
+    : { label: t("Username"), name: "handle", maxlength: 41 };
   return h(
     Form,
-    { testid: "new-guest", action: "Invite", cancel: close, send, blame: { user_exists: who.name } },
+    { testid: "new-guest", action: t("Invite"), cancel: close, send, blame: { user_exists: who.name } },
     h("p", { class: "muted" }, ABOUT),
     h(
       "div",
@@ -64,7 +64,7 @@ function NewGuest({ close }) {
 }
 
 export const inviteGuest = () =>
-  openDialog({ title: "Invite a guest", class: "admin-dialog" }, (close) => h(NewGuest, { close })).closed;
+  openDialog({ title: t("Invite a guest"), class: "admin-dialog" }, (close) => h(NewGuest, { close })).closed;
 
 /** @param {FoundUser} user @param {object} access */
 const setAccess = ({ handle }, access) => askAsAdmin("PUT", `${userPath(handle)}/access`, access);
@@ -82,21 +82,35 @@ function Access({ user, secrets, close }) {
     const answer = await setAccess(user, { reach: "guest", channels, ends_at: end });
     if (answer.status !== 200) return answer;
     close();
-    toast(isGuest ? "The access is saved." : `${nameOf(user.handle)} is now a guest.`);
+    toast(isGuest ? t("The access is saved.") : t("{name} is now a guest.", { name: nameOf(user.handle) }));
     await endSecrets(secrets.filter(({ id }) => ticked[id]));
   };
   return h(
     Form,
-    { testid: "guest-access", action: isGuest ? "Save" : "Make guest", cancel: close, send },
+    { testid: "guest-access", action: isGuest ? t("Save") : t("Make guest"), cancel: close, send },
     h(
       "p",
       { class: "muted" },
       ABOUT,
-      !isGuest && ` ${nameOf(user.handle)} leaves all other channels${user.admin ? ", and is no admin any more" : ""}.`,
+      !isGuest &&
+        [
+          " ",
+          user.admin
+            ? t("{name} leaves all other channels, and is no admin any more.", { name: nameOf(user.handle) })
+            : t("{name} leaves all other channels.", { name: nameOf(user.handle) }),
+        ],
     ),
     channelsField(channels, setChannels),
     hidden > 0 &&
-      h("p", { class: "meta" }, `The guest also stays in ${counted(hidden, "conversation")} that you cannot see.`),
+      h(
+        "p",
+        { class: "meta" },
+        plural(
+          hidden,
+          "The guest also stays in {count} conversation that you cannot see.",
+          "The guest also stays in {count} conversations that you cannot see.",
+        ),
+      ),
     endField(isGuest ? lastDay : dayOf(Date.now(), ACCESS_DAYS)),
     secrets.length > 0 && secretsField(secrets, nameOf(user.handle)),
   );
@@ -107,35 +121,40 @@ export async function changeGuest(user) {
   /** @type {Removal | null} */
   const removal = user.reach === "guest" ? null : await get(`${userPath(user.handle)}/removal`);
   const secrets = distinct(removal?.secrets ?? []);
-  const title = user.reach === "guest" ? `Access of ${nameOf(user.handle)}` : `Make ${nameOf(user.handle)} a guest`;
+  const title = user.reach === "guest"
+    ? t("Access of {name}", { name: nameOf(user.handle) })
+    : t("Make {name} a guest", { name: nameOf(user.handle) });
   return openDialog({ title, class: "admin-dialog" }, (close) => h(Access, { user, secrets, close })).closed;
 }
 
 /** Gives whether a new end was saved. @param {FoundUser} user */
 export async function extendGuest(user) {
   let isSaved = false;
-  await openDialog({ title: `Extend the access of ${nameOf(user.handle)}`, class: "narrow" }, (close) => {
-    const send = async (/** @type {Record<string, string>} */ { ends_at }) => {
-      const answer = await setAccess(user, { reach: "guest", ends_at: endOf(ends_at) });
-      if (answer.status !== 200) return answer;
-      isSaved = true;
-      close();
-      toast("The access is saved.");
-    };
-    const from = Math.max(Date.now(), user.ends_at ? lastMoment(user.ends_at) : 0);
-    return h(
-      Form,
-      { testid: "extend-guest", action: "Extend", cancel: close, send },
-      endField(dayOf(from, ACCESS_DAYS)),
-    );
-  }).closed;
+  await openDialog(
+    { title: t("Extend the access of {name}", { name: nameOf(user.handle) }), class: "narrow" },
+    (close) => {
+      const send = async (/** @type {Record<string, string>} */ { ends_at }) => {
+        const answer = await setAccess(user, { reach: "guest", ends_at: endOf(ends_at) });
+        if (answer.status !== 200) return answer;
+        isSaved = true;
+        close();
+        toast(t("The access is saved."));
+      };
+      const from = Math.max(Date.now(), user.ends_at ? lastMoment(user.ends_at) : 0);
+      return h(
+        Form,
+        { testid: "extend-guest", action: t("Extend"), cancel: close, send },
+        endField(dayOf(from, ACCESS_DAYS)),
+      );
+    },
+  ).closed;
   return isSaved;
 }
 
 /** @param {FoundUser} user */
 export async function makeMember(user) {
   const name = nameOf(user.handle);
-  const text = "A member can read all public channels, and sees all people. The access has no end.";
-  if (!await confirmed({ title: `Make ${name} a member?`, text, action: "Make member" })) return;
-  if (isDone(await setAccess(user, { reach: "team" }).catch(() => null))) toast(`${name} is now a member.`);
+  const text = t("A member can read all public channels, and sees all people. The access has no end.");
+  if (!await confirmed({ title: t("Make {name} a member?", { name }), text, action: t("Make member") })) return;
+  if (isDone(await setAccess(user, { reach: "team" }).catch(() => null))) toast(t("{name} is now a member.", { name }));
 }

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
+import { showNumber, t } from "../../lib/language.js";
 import { isAdmin, session } from "../../store/session.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { Apps } from "./apps.js";
@@ -20,15 +21,15 @@ import { Webhooks } from "./webhooks.js";
 /** The first tabs list what the team has. A rule separates them from the settings. */
 const LISTS = 3;
 const TABS = [
-  { name: "people", label: "People", View: People },
-  { name: "groups", label: "Groups", View: Groups },
-  { name: "channels", label: "Channels", View: Channels },
-  { name: "apps", label: "Apps", View: Apps },
-  { name: "webhooks", label: "Webhooks", View: Webhooks },
-  { name: "team", label: "Team", View: Team },
-  { name: "sign-in", label: "Sign-in", View: SignInRules },
-  { name: "storage", label: "Storage", View: Storage },
-  { name: "audit", label: "Audit log", View: Audit },
+  { name: "people", label: t("People"), View: People },
+  { name: "groups", label: t("Groups"), View: Groups },
+  { name: "channels", label: t("Channels"), View: Channels },
+  { name: "apps", label: t("Apps"), View: Apps },
+  { name: "webhooks", label: t("Webhooks"), View: Webhooks },
+  { name: "team", label: t("Team"), View: Team },
+  { name: "sign-in", label: t("Sign-in"), View: SignInRules },
+  { name: "storage", label: t("Storage"), View: Storage },
+  { name: "audit", label: t("Audit log"), View: Audit },
 ];
 
 /** @param {{ current: string }} props */
@@ -44,22 +45,22 @@ function Tabs({ current }) {
       "a",
       { href: `/admin/${name}`, "aria-current": name === current ? "page" : null },
       label,
-      Boolean(total) && h("span", { class: "meta" }, total?.toLocaleString()),
+      Boolean(total) && h("span", { class: "meta" }, showNumber(total ?? 0)),
     );
   };
   const [lists, others] = [TABS.slice(0, LISTS).map(link), TABS.slice(LISTS).map(link)];
-  return h("nav", { class: "tabs", "aria-label": "Admin" }, lists, h("span", { class: "divider" }), others);
+  return h("nav", { class: "tabs", "aria-label": t("Admin") }, lists, h("span", { class: "divider" }), others);
 }
 
 /** @param {{ route: Route }} props */
 export function Admin({ route: { screen: name, parts: [tab] } }) {
   if (!isAdmin()) {
     const text = session.value?.cluster === "closed"
-      ? "Ask an admin to invite people or to create webhooks."
-      : "This cluster is open: anybody can take any username, so there are no accounts to manage.";
-    return h(Screen, { name, title: "Admin" }, h(Empty, { icon: "shield", title: "Only for admins", text }));
+      ? t("Ask an admin to invite people or to create webhooks.")
+      : t("This cluster is open: anybody can take any username, so there are no accounts to manage.");
+    return h(Screen, { name, title: t("Admin") }, h(Empty, { icon: "shield", title: t("Only for admins"), text }));
   }
   const current = TABS.find((one) => one.name === tab) ?? TABS[0];
   const tabs = h(Tabs, { current: current.name });
-  return h(Screen, { name, title: "Admin", tabs, wide: true }, h(DeliveryTroubles, null), h(current.View, null));
+  return h(Screen, { name, title: t("Admin"), tabs, wide: true }, h(DeliveryTroubles, null), h(current.View, null));
 }

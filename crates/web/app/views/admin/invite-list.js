@@ -4,13 +4,13 @@ import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useId, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { searchPeople } from "../../store/people.js";
 import { session } from "../../store/session.js";
 import { askAsAdmin } from "../account/password.js";
 import { openDialog } from "../ui/dialog.js";
 import { useFocus } from "../ui/focus.js";
 import { copy, Form, Problem } from "../ui/form.js";
-import { counted } from "../ui/pages.js";
 import { attempt, toast } from "../ui/toast.js";
 import { statusOf } from "./status.js";
 /** @import { FoundUser, ListedPerson } from "../../api/types.js" */
@@ -23,8 +23,8 @@ async function uninvited() {
   for (let cursor = ""; handles.length < PEOPLE_MAX;) {
     const { users, next } = await searchPeople({ show: "without_password", limit: PEOPLE_MAX, cursor });
     for (const user of /** @type {FoundUser[]} */ (users)) {
-      const { isPending, label } = statusOf(user, Date.now());
-      if (isPending && label !== "Invited") handles.push(`@${user.handle}`);
+      const { isPending, isInvited } = statusOf(user, Date.now());
+      if (isPending && !isInvited) handles.push(`@${user.handle}`);
     }
     if (!(cursor = next ?? "")) break;
   }
@@ -38,23 +38,24 @@ function ListField({ list, setList }) {
   const addImported = async () => {
     const handles = await uninvited();
     if (handles.length) setList([list, ...handles].join("\n").trim());
-    else toast("Everybody who has an account is invited.");
+    else toast(t("Everybody who has an account is invited."));
   };
+  // deno-lint-ignore texts/untranslated
   const placeholder = "Maria Roe <maria@example.com>\nkenji@example.com\nLena Novak @lena";
   const onInput = (/** @type {any} */ event) => setList(event.target.value);
   const next = session.value?.mail
-    ? "People with an address get their link by mail."
-    : "You get a link for each person.";
+    ? t("People with an address get their link by mail.")
+    : t("You get a link for each person.");
   return h(
     "div",
     { class: "field" },
-    h("label", { class: "label", for: id }, "One person on each line"),
+    h("label", { class: "label", for: id }, t("One person on each line")),
     h("textarea", { id, name: "list", class: "input admin-list", required: true, placeholder, value: list, onInput }),
     h(
       "p",
       { class: "meta" },
-      `You can paste from a spreadsheet or a mail. ${next} `,
-      h("button", { type: "button", class: "link", onClick: () => attempt(addImported()) }, "Add imported people"),
+      `${t("You can paste from a spreadsheet or a mail.")} ${next} `,
+      h("button", { type: "button", class: "link", onClick: () => attempt(addImported()) }, t("Add imported people")),
     ),
   );
 }
@@ -63,12 +64,12 @@ function ListField({ list, setList }) {
 function row({ line, text, handle, existing, invitation, error }) {
   const { link, mailed, mail_error } = invitation ?? {};
   const state = mailed
-    ? "Mail is on its way"
+    ? t("Mail is on its way")
     : mail_error
-    ? `No mail: ${mail_error}`
+    ? t("No mail: {reason}", { reason: mail_error })
     : existing
-    ? "Existing account"
-    : "New account";
+    ? t("Existing account")
+    : t("New account");
   return h(
     "li",
     { class: "row" },
@@ -76,13 +77,15 @@ function row({ line, text, handle, existing, invitation, error }) {
       "div",
       { class: "grow" },
       h("b", null, h("bdi", null, text)),
-      error ? h(Problem, null, `Line ${line}: ${error}`) : h("p", { class: "meta" }, `@${handle} · ${state}`),
+      error
+        ? h(Problem, null, t("Line {line}: {error}", { line, error }))
+        : h("p", { class: "meta" }, `@${handle} · ${state}`),
     ),
     link &&
       h("button", {
         type: "button",
         class: "tool",
-        "aria-label": `Copy the link of ${handle}`,
+        "aria-label": t("Copy the link of {handle}", { handle: handle ?? "" }),
         onClick: () => copy(link),
       }, icon("copy")),
   );
@@ -92,7 +95,7 @@ function row({ line, text, handle, existing, invitation, error }) {
 function Rows({ people }) {
   useFocus(".admin-listed");
   const faultyFirst = people.toSorted((a, b) => Number(!a.error) - Number(!b.error));
-  return h("ul", { class: "admin-listed", tabindex: 0, "aria-label": "People" }, faultyFirst.map(row));
+  return h("ul", { class: "admin-listed", tabindex: 0, "aria-label": t("People") }, faultyFirst.map(row));
 }
 
 /** @param {{ close: () => void }} props */
@@ -101,21 +104,21 @@ function Steps({ close }) {
   const [people, setPeople] = useState(/** @type {ListedPerson[] | null} */ (null));
   if (!people) {
     const send = async () => setPeople((await call("POST", "/v1/invitations", { list, dry_run: true })).people);
-    return h(Form, { key: "list", action: "Continue", cancel: close, send }, h(ListField, { list, setList }));
+    return h(Form, { key: "list", action: t("Continue"), cancel: close, send }, h(ListField, { list, setList }));
   }
   const links = people.flatMap(({ text, invitation }) => invitation?.link ? [`${invitation.link}\t${text}`] : []);
   if (links.length) {
     const form = {
       key: "links",
-      action: "Copy all links",
+      action: t("Copy all links"),
       cancel: close,
-      cancelLabel: "Done",
+      cancelLabel: t("Done"),
       send: () => copy(links.join("\n")),
     };
     return h(
       Form,
       form,
-      h("p", null, "Each link works once, within a week. You cannot see them again."),
+      h("p", null, t("Each link works once, within a week. You cannot see them again.")),
       h(Rows, { people }),
     );
   }
@@ -127,13 +130,13 @@ function Steps({ close }) {
   const count = people.filter(({ error }) => !error).length;
   const form = {
     key: "preview",
-    action: `Create ${counted(count, "invitation")}`,
+    action: plural(count, "Create {count} invitation", "Create {count} invitations"),
     disabled: !count,
-    cancelLabel: "Back",
+    cancelLabel: t("Back"),
     send,
   };
   return h(Form, { ...form, cancel: () => setPeople(null) }, h(Rows, { people }));
 }
 
 export const inviteList = () =>
-  openDialog({ title: "Invite from a list", testid: "invite-list" }, (close) => h(Steps, { close })).closed;
+  openDialog({ title: t("Invite from a list"), testid: "invite-list" }, (close) => h(Steps, { close })).closed;

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { session } from "../../store/session.js";
 import { askAsAdmin } from "../account/password.js";
 import { rules } from "../account/single-sign-on.js";
@@ -23,36 +24,37 @@ function NewMember({ close }) {
     close();
     showLink(answer.body);
   };
+  // deno-lint-ignore texts/untranslated
   const handle = { name: "handle", placeholder: "maria", maxlength: 41, autocapitalize: "none", required: true };
   return h(
     Form,
-    { testid: "invite", action: "Invite", cancel: close, send, blame: { user_exists: "handle" } },
-    h("p", { class: "muted" }, "You get a link at which the person chooses a password."),
-    h(Field, { label: "Username", icon: "at", ...handle }),
-    session.value?.mail && h(Field, { label: "E-mail address (optional)", name: "email", inputmode: "email" }),
-    h(Check, { label: "Admin", name: "admin", hint: "Admins manage the team’s people, apps and settings." }),
+    { testid: "invite", action: t("Invite"), cancel: close, send, blame: { user_exists: "handle" } },
+    h("p", { class: "muted" }, t("You get a link at which the person chooses a password.")),
+    h(Field, { label: t("Username"), icon: "at", ...handle }),
+    session.value?.mail && h(Field, { label: t("E-mail address (optional)"), name: "email", inputmode: "email" }),
+    h(Check, { label: t("Admin|role"), name: "admin", hint: t("Admins manage the team’s people, apps and settings.") }),
   );
 }
 
-const inviteMember = () => openDialog({ title: "Invite a member" }, (close) => h(NewMember, { close })).closed;
+const inviteMember = () => openDialog({ title: t("Invite a member") }, (close) => h(NewMember, { close })).closed;
 
 const showJoinLink = () =>
-  openDialog({ title: "Invite with one link" }, (close) => [h(JoinLink, null), done(close)]).closed;
+  openDialog({ title: t("Invite with one link") }, (close) => [h(JoinLink, null), done(close)]).closed;
 
 /** @param {() => void} onInvited */
 export function inviteButton(onInvited) {
   const run = (/** @type {() => Promise<unknown>} */ invite) => () => invite().then(onInvited);
   const onClick = (/** @type {any} */ event) =>
     openMenu(event.currentTarget, {
-      label: "Invite people",
+      label: t("Invite people"),
       align: "end",
       items: [
-        { label: "Invite a member", icon: "person", run: run(inviteMember) },
-        { label: "Invite a guest", icon: "eye", run: run(inviteGuest) },
-        { label: "Invite from a list", icon: "list", run: run(inviteList) },
-        rules().passwords === "on" && { label: "Join link", icon: "link", run: showJoinLink },
+        { label: t("Invite a member"), icon: "person", run: run(inviteMember) },
+        { label: t("Invite a guest"), icon: "eye", run: run(inviteGuest) },
+        { label: t("Invite from a list"), icon: "list", run: run(inviteList) },
+        rules().passwords === "on" && { label: t("Join link|noun"), icon: "link", run: showJoinLink },
       ],
     });
   const button = { type: "button", class: "button primary end", "aria-haspopup": "menu", onClick };
-  return h("button", button, icon("plus"), "Invite people");
+  return h("button", button, icon("plus"), t("Invite people"));
 }

@@ -4,6 +4,7 @@ import { call, getOrNull } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { showClock, showDate } from "../../lib/time.js";
 import { askAsAdmin } from "../account/password.js";
 import { rules } from "../account/single-sign-on.js";
@@ -18,15 +19,21 @@ const PATH = "/v1/team/join-link";
 
 /** @param {Link | null} link */
 function describe(link) {
-  if (!link) return "One link for the whole team. Each person chooses a username and a password.";
-  const used = `Used ${link.uses} of ${link.max_uses} times.`;
-  const end = `${showDate(link.expires_at)}, ${showClock(link.expires_at)}`;
-  return link.usable ? `Anyone with it can join until ${end}. ${used}` : `The last link has ended. ${used}`;
+  if (!link) return t("One link for the whole team. Each person chooses a username and a password.");
+  const used = plural(link.max_uses, "Used {uses} of {count} times.", "Used {uses} of {count} times.", {
+    uses: link.uses,
+    count: link.max_uses,
+  });
+  const [date, time] = [showDate(link.expires_at), showClock(link.expires_at)];
+  const state = link.usable
+    ? t("Anyone with it can join until {date}, {time}.", { date, time })
+    : t("The last link has ended.");
+  return `${state} ${used}`;
 }
 
 /** @param {(link: Link) => void} onMade */
 const openCreate = (onMade) =>
-  openDialog({ title: "New join link", testid: "new-join-link", class: "narrow" }, (close) => {
+  openDialog({ title: t("New join link"), testid: "new-join-link", class: "narrow" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { days, max_uses }) => {
       const answer = await askAsAdmin("POST", PATH, { days: Number(days), max_uses: Number(max_uses) });
       if (answer.status !== 200) return answer;
@@ -36,13 +43,13 @@ const openCreate = (onMade) =>
     const number = { type: "number", min: 1, required: true };
     return h(
       Form,
-      { action: "Create link", cancel: close, send },
-      h(Field, { label: "Days until it ends", name: "days", value: 7, max: 365, ...number }),
-      h(Field, { label: "Most people who can join", name: "max_uses", value: 50, max: 100_000, ...number }),
+      { action: t("Create link"), cancel: close, send },
+      h(Field, { label: t("Days until it ends"), name: "days", value: 7, max: 365, ...number }),
+      h(Field, { label: t("Most people who can join"), name: "max_uses", value: 50, max: 100_000, ...number }),
       h(
         "p",
         { class: "meta" },
-        "It replaces the earlier link. It also ends when you remove a person or an admin role.",
+        t("It replaces the earlier link. It also ends when you remove a person or an admin role."),
       ),
     );
   });
@@ -55,27 +62,27 @@ export function JoinLink() {
   const end = async () => void (await attempt(call("DELETE", PATH)) && setLink(null));
   const more = (/** @type {any} */ event) =>
     openMenu(event.currentTarget, {
-      label: "Actions for the join link",
+      label: t("Actions for the join link"),
       align: "end",
-      items: [{ label: "New link", icon: "retry", run: create }, {
-        label: "End link",
+      items: [{ label: t("New link"), icon: "retry", run: create }, {
+        label: t("End link"),
         icon: "delete",
         danger: true,
         run: end,
       }],
     });
-  const menu = { type: "button", class: "tool", "aria-label": "Actions for the join link", "aria-haspopup": "menu" };
+  const menu = { type: "button", class: "tool", "aria-label": t("Actions for the join link"), "aria-haspopup": "menu" };
   return h(
     Lead,
-    { icon: "link", title: "Join link", text: describe(link) },
+    { icon: "link", title: t("Join link|noun"), text: describe(link) },
     link?.usable
       ? h(
         "div",
         { class: "row admin-join" },
         h("code", { class: "cut", "data-testid": "join-link" }, link.url),
-        h("button", { type: "button", class: "button", onClick: () => copy(link.url) }, icon("copy"), "Copy link"),
+        h("button", { type: "button", class: "button", onClick: () => copy(link.url) }, icon("copy"), t("Copy link")),
         h("button", { ...menu, onClick: more }, icon("more")),
       )
-      : h("button", { type: "button", class: "button", onClick: create }, "Create join link"),
+      : h("button", { type: "button", class: "button", onClick: create }, t("Create join link")),
   );
 }

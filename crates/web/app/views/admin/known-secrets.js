@@ -2,13 +2,13 @@
 
 import { call, reasonOf, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { plural, t } from "../../lib/language.js";
 import { showSince } from "../../lib/time.js";
 import { labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { askAsAdmin } from "../account/password.js";
 import { openDialog } from "../ui/dialog.js";
 import { Check } from "../ui/form.js";
-import { counted } from "../ui/pages.js";
 import { problem } from "../ui/toast.js";
 import { showCredentials } from "./app.js";
 import { done } from "./parts.js";
@@ -16,16 +16,19 @@ import { done } from "./parts.js";
 
 /** @param {KnownSecret} secret */
 function titleOf({ kind, user, name, channel }) {
-  if (kind === "app") return `${nameOf(user)}: tokens and secret`;
-  return channel ? `Webhook for ${labelOf(channel)}` : `${nameOf(user)}: token${name ? ` “${name}”` : ""}`;
+  if (kind === "app") return t("{name}: tokens and secret", { name: nameOf(user) });
+  if (channel) return t("Webhook for {channel}", { channel: labelOf(channel) });
+  return name
+    ? t("{owner}: token “{name}”", { owner: nameOf(user), name })
+    : t("{owner}: token", { owner: nameOf(user) });
 }
 
 /** @param {KnownSecret} secret */
 function secretBox(secret) {
   const hint = [
-    secret.kind === "app" ? "A tick replaces it." : "A tick revokes it.",
-    secret.used_at ? `Last used: ${showSince(secret.used_at)}.` : "Never used.",
-    !secret.certain && "Any admin may have made it.",
+    secret.kind === "app" ? t("A tick replaces it.") : t("A tick revokes it."),
+    secret.used_at ? t("Last used: {when}.", { when: showSince(secret.used_at) }) : t("Never used."),
+    !secret.certain && t("Any admin may have made it."),
   ].filter(Boolean).join(" ");
   return h(Check, { name: secret.id, label: titleOf(secret), hint, defaultChecked: secret.certain });
 }
@@ -35,8 +38,12 @@ export const secretsField = (secrets, name) =>
   h(
     "section",
     { class: "admin-secrets" },
-    h("h3", null, `${counted(secrets.length, "secret")} that ${name} knows`),
-    h("p", { class: "meta" }, "A ticked secret stops working. You get the new secrets of an app in the next step."),
+    h(
+      "h3",
+      null,
+      plural(secrets.length, "{count} secret that {name} knows", "{count} secrets that {name} knows", { name }),
+    ),
+    h("p", { class: "meta" }, t("A ticked secret stops working. You get the new secrets of an app in the next step.")),
     secrets.map(secretBox),
   );
 
@@ -46,7 +53,7 @@ async function endSecret({ kind, user, id }) {
   if (kind !== "app") return await call("DELETE", withQuery(`/v1/webhooks/${id}`, { user }));
   const answer = await askAsAdmin("POST", `/v1/apps/${encodeURIComponent(user)}/secrets`, {});
   if (answer.status !== 200) throw new Error(problem(answer));
-  await showCredentials(answer.body, `New secrets of ${nameOf(user)}`).closed;
+  await showCredentials(answer.body, t("New secrets of {name}", { name: nameOf(user) })).closed;
 }
 
 /** Apps come last, because their renewal ends their other tokens. A failure stops no other secret. @param {KnownSecret[]} secrets */
@@ -58,7 +65,7 @@ export async function endSecrets(secrets) {
   }
   if (!failures.length) return;
   const lines = failures.map((text) => h("p", null, text));
-  openDialog({ title: "These secrets may still work", testid: "kept-secrets" }, (close) => [lines, done(close)]);
+  openDialog({ title: t("These secrets may still work"), testid: "kept-secrets" }, (close) => [lines, done(close)]);
 }
 
 /** One renewal replaces all tokens of an app, so an app needs one row. @param {KnownSecret[]} secrets */

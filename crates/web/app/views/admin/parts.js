@@ -2,11 +2,11 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { iconOf, searchChannels, titleOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { openDialog } from "../ui/dialog.js";
 import { Secret } from "../ui/form.js";
-import { counted } from "../ui/pages.js";
 /** @import { FoundUser, Invitation } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -16,8 +16,11 @@ const MATCHES_MAX = 20;
 /** @param {string} label @param {string} [classes] */
 export const column = (label, classes) => h("th", { scope: "col", class: classes }, label);
 
+/** A column that a phone leaves out. @param {string} label @param {string} width its class */
+export const wideColumn = (label, width) => column(label, `${width} wide-only`);
+
 export const actionsColumn = () =>
-  h("th", { scope: "col", class: "actions" }, h("span", { class: "unseen" }, "Actions"));
+  h("th", { scope: "col", class: "actions" }, h("span", { class: "unseen" }, t("Actions")));
 
 /** @param {string} name @param {(anchor: HTMLElement) => unknown} open opens the row's menu */
 export function actionsCell(name, open) {
@@ -25,7 +28,7 @@ export function actionsCell(name, open) {
   const button = {
     type: "button",
     class: "tool",
-    "aria-label": `Actions for ${name}`,
+    "aria-label": t("Actions for {name}", { name }),
     "aria-haspopup": "menu",
     onClick,
   };
@@ -40,7 +43,7 @@ export const isOfDirectory = ({ details }) => (details?.source ?? "admin") !== "
 
 /** @param {string} [source] */
 export const managerOf = (source = "admin") =>
-  source === "admin" ? "Admins" : h("span", { class: "row" }, icon("company", "s"), "Directory");
+  source === "admin" ? t("Admins") : h("span", { class: "row" }, icon("company", "s"), t("Directory|of a company"));
 
 /** @param {{ label: string, columns: Child[], children?: Child }} props */
 export const AdminTable = ({ label, columns, children }) =>
@@ -70,29 +73,32 @@ export async function matchChannels(typed, signal) {
   const { channels } = await searchChannels({ q: typed, limit: MATCHES_MAX }, signal);
   return channels.map(({ name, member_count = 0 }) => ({
     value: name,
-    content: [channelLine(name), h("span", { class: "meta end" }, counted(member_count, "member"))],
+    content: [
+      channelLine(name),
+      h("span", { class: "meta end" }, plural(member_count, "{count} member", "{count} members")),
+    ],
   }));
 }
 
 /** @param {() => void} close */
 export const done = (close) =>
-  h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, "Done"));
+  h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, t("Done")));
 
 /** The server shows a secret only once. @param {{ title: string, label: string, secret: string | null }} shown */
 export const showSecret = ({ title, label, secret }) =>
   openDialog({ title, testid: "new-secret" }, (close) => [
     secret
       ? h(Secret, { label, secret })
-      : h("p", { role: "alert" }, "The link was created, but the server cannot show it again. Create another one."),
+      : h("p", { role: "alert" }, t("The link was created, but the server cannot show it again. Create another one.")),
     done(close),
   ]);
 
 /** @param {Invitation} invitation @param {boolean} [isReset] */
 export function showLink({ handle, link, mailed, mail_error }, isReset) {
-  const problem = mail_error ? `No mail was sent: ${mail_error}. ` : "";
+  const problem = mail_error ? `${t("No mail was sent: {reason}.", { reason: mail_error })} ` : "";
   const next = mailed
-    ? `A mail with this link is on its way to ${nameOf(handle)}.`
-    : `Send this link to ${nameOf(handle)}.`;
-  const label = `${problem}${next} It works once, within a week. You cannot see it again.`;
-  showSecret({ title: isReset ? "Password link" : "Invitation link", label, secret: link ?? null });
+    ? t("A mail with this link is on its way to {name}.", { name: nameOf(handle) })
+    : t("Send this link to {name}.", { name: nameOf(handle) });
+  const label = `${problem}${next} ${t("It works once, within a week. You cannot see it again.")}`;
+  showSecret({ title: isReset ? t("Password link") : t("Invitation link"), label, secret: link ?? null });
 }

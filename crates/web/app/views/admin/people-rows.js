@@ -2,15 +2,15 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { lastMoment, showDate, showDay } from "../../lib/time.js";
 import { labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
-import { counted } from "../ui/pages.js";
 import { daysUntil } from "./access-end.js";
 import { extendAccess, makeLink, openAccountMenu } from "./account-actions.js";
-import { actionsCell, actionsColumn, AdminTable, column, managerOf } from "./parts.js";
+import { actionsCell, actionsColumn, AdminTable, column, managerOf, wideColumn } from "./parts.js";
 import { statusOf } from "./status.js";
 /** @import { FoundUser } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
@@ -23,15 +23,15 @@ const SOON_DAYS = 7;
 /** @param {FoundUser} user */
 const roleOf = ({ admin, kind }) =>
   admin
-    ? h("span", { class: "tag good" }, icon("shield", "s"), "Admin")
-    : kind === "bot" && h("span", { class: "tag" }, "App");
+    ? h("span", { class: "tag good" }, icon("shield", "s"), t("Admin|role"))
+    : kind === "bot" && h("span", { class: "tag" }, t("App"));
 
 /** @param {FoundUser} user */
 function nameCell(user) {
   const { handle, disabled } = user;
   const names = [
     h("b", { class: disabled ? "cut removed" : "cut" }, h("bdi", null, nameOf(handle))),
-    h("span", { class: "muted cut" }, h("bdi", null, `@${handle}`), handle === me() && " · you"),
+    h("span", { class: "muted cut" }, h("bdi", null, `@${handle}`), handle === me() && ` · ${t("you")}`),
   ];
   const parts = [h(Avatar, { handle, size: "s" }), h("span", { class: "names" }, names)];
   return h("td", null, h("span", { class: "row" }, parts, h("span", { class: "wide-only" }, roleOf(user))));
@@ -41,14 +41,14 @@ function nameCell(user) {
 function seenCell(user, onChange) {
   const { label, action, isPending } = statusOf(user, Date.now());
   const link = { type: "button", class: "link wide-only", onClick: () => makeLink(user).then(onChange) };
-  const state = h("span", { class: "tag" }, user.details?.blocked ? "Blocked" : label);
+  const state = h("span", { class: "tag" }, user.details?.blocked ? t("Blocked") : label);
   return h(
     "td",
     null,
     h(
       "span",
       { class: "row" },
-      isPending || user.disabled ? state : user.seen_at ? showDay(user.seen_at) : "Never",
+      isPending || user.disabled ? state : user.seen_at ? showDay(user.seen_at) : t("Never"),
       isPending && h("button", link, action),
       roleOf(user) && h("span", { class: "phone-only" }, roleOf(user)),
     ),
@@ -61,11 +61,15 @@ const listCell = (words) => h("td", { class: "wide-only cut", title: words.join(
 /** @param {FoundUser} user @param {() => void} onChange */
 function endCell(user, onChange) {
   const { ends_at, disabled } = user;
-  if (!ends_at) return h("td", { class: "wide-only" }, disabled ? "–" : "No end");
+  if (!ends_at) return h("td", { class: "wide-only" }, disabled ? "–" : t("No end"));
   const last = lastMoment(ends_at);
   const days = daysUntil(last, Date.now());
   if (days > SOON_DAYS) return h("td", { class: "wide-only" }, showDate(last));
-  const when = days > 0 ? `In ${counted(days, "day")}` : last > Date.now() ? "Today" : "Ended";
+  const when = days > 0
+    ? plural(days, "In {count} day", "In {count} days")
+    : last > Date.now()
+    ? t("Today")
+    : t("Ended|access");
   const extend = { type: "button", class: "link", onClick: () => extendAccess(user).then(onChange) };
   return h(
     "td",
@@ -74,7 +78,7 @@ function endCell(user, onChange) {
       "span",
       { class: "row" },
       h("strong", { title: showDate(last) }, when),
-      h("button", extend, "Extend"),
+      h("button", extend, t("Extend")),
     ),
   );
 }
@@ -92,16 +96,26 @@ const row = (user, onChange, cells) =>
 
 /** @param {string} label @param {Child[]} columns @param {Child[]} rows */
 const table = (label, columns, rows) =>
-  h(AdminTable, { label, columns: [column("Name"), columns, column("Last seen", "seen"), actionsColumn()] }, rows);
+  h(
+    AdminTable,
+    { label, columns: [column(t("Name")), columns, column(t("Last seen"), "seen"), actionsColumn()] },
+    rows,
+  );
 
 /** @param {Props} props */
 export function GuestTable({ users, onChange }) {
   const cells = (/** @type {FoundUser} */ user) => {
     const { channels = [], hidden_channels: hidden = 0 } = user.details ?? {};
-    return [listCell([...channels.map(labelOf), ...hidden ? [`${hidden} hidden`] : []]), endCell(user, onChange)];
+    return [
+      listCell([
+        ...channels.map(labelOf),
+        ...hidden ? [plural(hidden, "{count} hidden", "{count} hidden|channels", { count: hidden })] : [],
+      ]),
+      endCell(user, onChange),
+    ];
   };
-  const columns = [column("Channels", "seen wide-only"), column("Access ends", "seen wide-only")];
-  return table("Guests", columns, users.map((user) => row(user, onChange, cells(user))));
+  const columns = [wideColumn(t("Channels"), "seen"), wideColumn(t("Access ends"), "seen")];
+  return table(t("Guests"), columns, users.map((user) => row(user, onChange, cells(user))));
 }
 
 /** @param {Props} props */
@@ -111,8 +125,8 @@ export function MemberTable({ users, onChange }) {
     h("td", { class: "wide-only" }, managerOf(user.details?.source)),
   ];
   const columns = [
-    column("Groups", "seen wide-only"),
-    column("Managed by", "seen wide-only"),
+    wideColumn(t("Groups"), "seen"),
+    wideColumn(t("Managed by"), "seen"),
   ];
-  return table("People", columns, users.map((user) => row(user, onChange, cells(user))));
+  return table(t("People"), columns, users.map((user) => row(user, onChange, cells(user))));
 }

@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { showNumber, t } from "../../lib/language.js";
 import { searchPeople } from "../../store/people.js";
 import { Filter } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
@@ -15,15 +16,15 @@ import { loadTotals } from "./totals.js";
 /** @import { FoundUser } from "../../api/types.js" */
 
 const PAGE_ROWS = 50;
-const MANAGED = "Rename or remove the directory’s people in the company’s directory.";
+const MANAGED = t("Rename or remove the directory’s people in the company’s directory.");
 
 /** @type {Record<string, string>} */
 const FILTERS = {
-  all: "Everyone",
-  admins: "Admins",
-  without_password: "No password yet",
-  bots: "Apps",
-  disabled: "Removed",
+  all: t("Everyone"),
+  admins: t("Admins"),
+  without_password: t("No password yet"),
+  bots: t("Apps"),
+  disabled: t("Removed|accounts"),
 };
 
 /** @param {string} q @param {string} show the server's filter, or "" for an empty list */
@@ -42,7 +43,7 @@ const heading = (title, total, note) =>
     "div",
     { class: "row admin-heading" },
     h("h2", null, title),
-    h("span", { class: "meta", role: "status" }, total?.toLocaleString()),
+    h("span", { class: "meta", role: "status" }, total !== undefined && showNumber(total)),
     note && h("span", { class: "meta end wide-only" }, note),
   );
 
@@ -54,7 +55,7 @@ export function People() {
   const reload = () => [list.reload(), guests.reload(), loadTotals()];
   const choose = (/** @type {any} */ event) =>
     openMenu(event.currentTarget, {
-      label: "Show",
+      label: t("Show|name of a filter menu"),
       items: Object.entries(FILTERS).map(([name, label]) => ({
         label,
         hint: name === show && icon("check", "s"),
@@ -66,21 +67,21 @@ export function People() {
     h(
       "div",
       { class: "row admin-filters" },
-      h(Filter, { label: "Filter by name or username", class: "s", value: typed, onInput: setTyped }),
+      h(Filter, { label: t("Filter by name or username"), class: "s", value: typed, onInput: setTyped }),
       h("button", filter, FILTERS[show], icon("down", "s")),
       inviteButton(reload),
     ),
     guests.items.length > 0 && [
-      heading("Guests", guests.total, "They see only their channels, and the people in them."),
+      heading(t("Guests"), guests.total, t("They see only their channels, and the people in them.")),
       h(GuestTable, { users: guests.items, onChange: reload }),
       h(More, { list: guests }),
     ],
     list.items.length > 0 && [
-      heading(show === "all" ? "Members" : FILTERS[show], list.total, list.items.some(isOfDirectory) ? MANAGED : ""),
+      heading(show === "all" ? t("Members") : FILTERS[show], list.total, list.items.some(isOfDirectory) ? MANAGED : ""),
       h(MemberTable, { users: list.items, onChange: reload }),
     ],
     list.isEmpty && !guests.items.length &&
-    h(Empty, { icon: "people", title: "Nobody matches", text: "Try other words, or another filter." }),
+    h(Empty, { icon: "people", title: t("Nobody matches"), text: t("Try other words, or another filter.") }),
     h(More, { list }),
   ];
 }

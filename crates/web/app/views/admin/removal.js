@@ -3,10 +3,10 @@
 import { call, get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
-import { counted } from "../ui/pages.js";
 import { toast } from "../ui/toast.js";
 import { distinct, endSecrets, secretsField } from "./known-secrets.js";
 import { isOfDirectory, userPath } from "./parts.js";
@@ -18,28 +18,59 @@ const ending = (sign, title, text) =>
   h("li", null, icon(sign), h("div", null, h("b", null, title), h("p", { class: "meta" }, text)));
 
 /** @param {string[]} names */
-const quoted = (names) => names.map((name) => `“${name}”`).join(", ");
+const quoted = (names) => names.map((name) => t("“{name}”", { name })).join(", ");
 
 /** @param {Removal} removal @param {string} name */
 const endings = ({ admin, sessions, tokens, webhooks, devices, mail, invitations, join_link, scheduled }, name) =>
   [
-    admin && ending("shield", "The admin role", `${name} can no longer manage the team.`),
-    sessions > 0 && ending("leave", `Sign-ins in ${counted(sessions, "browser")}`, `${name} is signed out everywhere.`),
+    admin && ending("shield", t("The admin role"), t("{name} can no longer manage the team.", { name })),
+    sessions > 0 &&
+    ending(
+      "leave",
+      plural(sessions, "Sign-ins in {count} browser", "Sign-ins in {count} browsers"),
+      t("{name} is signed out everywhere.", { name }),
+    ),
     tokens.length > 0 &&
-    ending("key", counted(tokens.length, "token"), `${quoted(tokens)} can no longer act for ${name}.`),
-    webhooks > 0 && ending("pulse", counted(webhooks, "webhook"), `Programs can no longer post as ${name}.`),
-    devices.length > 0 && ending("bell", `Pushes to ${counted(devices.length, "device")}`, quoted(devices)),
-    mail && ending("send", "Mails", `${name} gets no more mails about messages.`),
+    ending(
+      "key",
+      plural(tokens.length, "{count} token", "{count} tokens"),
+      plural(tokens.length, "{tokens} can no longer act for {name}.", "{tokens} can no longer act for {name}.", {
+        tokens: quoted(tokens),
+        name,
+      }),
+    ),
+    webhooks > 0 &&
+    ending(
+      "pulse",
+      plural(webhooks, "{count} webhook", "{count} webhooks"),
+      t("Programs can no longer post as {name}.", { name }),
+    ),
+    devices.length > 0 &&
+    ending("bell", plural(devices.length, "Pushes to {count} device", "Pushes to {count} devices"), quoted(devices)),
+    mail && ending("send", t("Mails"), t("{name} gets no more mails about messages.", { name })),
     scheduled > 0 &&
-    ending("clock", counted(scheduled, "scheduled message"), "Nothing more is sent. This also ends reminders."),
+    ending(
+      "clock",
+      plural(scheduled, "{count} scheduled message", "{count} scheduled messages"),
+      t("Nothing more is sent. This also ends reminders."),
+    ),
     invitations.length > 0 &&
     ending(
       "person",
-      counted(invitations.length, "open invitation"),
-      `${invitations.map(nameOf).join(", ")} cannot join with the link from ${name}.`,
+      plural(invitations.length, "{count} open invitation", "{count} open invitations"),
+      plural(
+        invitations.length,
+        "{people} cannot join with the link from {name}.",
+        "{people} cannot join with the link from {name}.",
+        { people: invitations.map(nameOf).join(", "), name },
+      ),
     ),
     join_link &&
-    ending("link", "The team’s join link", `${name} could still have it. You can make a new one afterwards.`),
+    ending(
+      "link",
+      t("The team’s join link"),
+      t("{name} could still have it. You can make a new one afterwards.", { name }),
+    ),
   ].filter(Boolean);
 
 /** @param {FoundUser} user */
@@ -52,22 +83,23 @@ export async function remove(user) {
     return null;
   });
   const [rows, secrets] = [removal ? endings(removal, name) : [], distinct(removal?.secrets ?? [])];
-  const action = isBlock ? "Block" : "Remove";
+  const title = isBlock ? t("Block {name}?", { name }) : t("Remove {name}?", { name });
+  const action = isBlock ? t("Block person") : t("Remove person");
   let ticked = /** @type {KnownSecret[]} */ ([]);
-  await openDialog({ title: `${action} ${name}?`, testid: "confirm" }, (close) => {
+  await openDialog({ title, testid: "confirm" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ fields) => {
       await call("DELETE", userPath(user.handle));
       ticked = secrets.filter(({ id }) => fields[id]);
       close();
-      toast(`${name} is ${isBlock ? "blocked" : "removed"}.`);
+      toast(isBlock ? t("{name} is blocked.", { name }) : t("{name} is removed.", { name }));
     };
-    const block = isBlock && "The access ends now, whatever the company’s directory says. ";
+    const block = isBlock && `${t("The access ends now, whatever the company’s directory says.")} `;
     return h(
       Form,
-      { testid: "removal", action: `${action} person`, danger: true, cancel: close, send },
-      h("p", { class: "muted" }, block, `The messages and files of ${name} stay.`),
+      { testid: "removal", action, danger: true, cancel: close, send },
+      h("p", { class: "muted" }, block, t("The messages and files of {name} stay.", { name })),
       rows.length > 0 &&
-        h("section", null, h("h3", null, "This ends at once"), h("ul", { class: "admin-endings" }, rows)),
+        h("section", null, h("h3", null, t("This ends at once")), h("ul", { class: "admin-endings" }, rows)),
       secrets.length > 0 && secretsField(secrets, name),
     );
   }).closed;

@@ -3,6 +3,7 @@
 import { call, channelApi, get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { searchChannels } from "../../store/channels.js";
 import { join } from "../../store/joined.js";
 import { searchPeople } from "../../store/people.js";
@@ -10,7 +11,7 @@ import { go, route } from "../../store/router.js";
 import { isAdmin, loadTeam, me, session, teamName } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
 import { Check, Field, Form, Secret } from "../ui/form.js";
-import { counted, usePages } from "../ui/pages.js";
+import { usePages } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
 import { inviteList } from "./invite-list.js";
@@ -37,15 +38,15 @@ function Head({ title, text }) {
 }
 
 const first = () => [
-  h(Head, { title: "Set up your team", text: "You can change all of this later, under Admin." }),
+  h(Head, { title: t("Set up your team"), text: t("You can change all of this later, under Admin.") }),
   h(
     Form,
-    { testid: "setup", action: "Continue", send: save },
+    { testid: "setup", action: t("Continue"), send: save },
     h(Field, {
-      label: "Team name",
+      label: t("Team name"),
       name: "name",
       value: session.peek()?.team ?? "",
-      placeholder: "Acme",
+      placeholder: t("Acme|example of a team name"),
       required: true,
       maxlength: 80,
     }),
@@ -54,34 +55,38 @@ const first = () => [
       name: "start",
       value: "fresh",
       defaultChecked: true,
-      label: "Start with #general",
-      hint: "Every new person is in this channel.",
+      label: t("Start with #general"),
+      hint: t("Every new person is in this channel."),
     }),
     h(Check, {
       type: "radio",
       name: "start",
       value: "slack",
-      label: "Import from Slack",
-      hint: "Bring your people, channels, messages and files.",
+      label: t("Import from Slack"),
+      hint: t("Bring your people, channels, messages and files."),
     }),
   ),
 ];
 
 const finish = () =>
-  h("div", { class: "buttons" }, h("a", { class: "button primary", href: "/" }, `Open ${teamName()}`));
+  h(
+    "div",
+    { class: "buttons" },
+    h("a", { class: "button primary", href: "/" }, t("Open {team}", { team: teamName() })),
+  );
 
 /** @param {string} text */
 const personal = (text) =>
   h(
     Lead,
-    { icon: "people", title: "Personal invitations", text },
-    h("button", { type: "button", class: "button", onClick: inviteList }, "Invite from a list"),
+    { icon: "people", title: t("Personal invitations"), text },
+    h("button", { type: "button", class: "button", onClick: inviteList }, t("Invite from a list")),
   );
 
 const invite = () => [
-  h(Head, { title: "Invite your team", text: "You also find this under Admin." }),
+  h(Head, { title: t("Invite your team"), text: t("You also find this under Admin.") }),
   h(JoinLink, null),
-  personal("Paste names or e-mail addresses."),
+  personal(t("Paste names or e-mail addresses.")),
   finish(),
 ];
 
@@ -96,29 +101,35 @@ function Imported() {
   });
   useWatch(() => false, list.reload, { polls: true });
   const [channels = 0, people = 0] = list.items;
-  const result = `The team now has ${counted(channels, "public channel")}, and ${
-    counted(people, "person", "people")
-  } to invite.`;
+  const result = plural(
+    channels,
+    "The team now has {count} public channel, and {people} to invite.",
+    "The team now has {count} public channels, and {people} to invite.",
+    { people: plural(people, "{count} person", "{count} people|that are left to invite") },
+  );
   return h(
     "p",
     { class: "row admin-imported", role: "status", "data-testid": "imported" },
-    channels ? [icon("ok"), result] : [icon("clock"), "Nothing is imported yet. The result appears here."],
+    channels ? [icon("ok"), result] : [icon("clock"), t("Nothing is imported yet. The result appears here.")],
   );
 }
 
 const fromSlack = () => [
   h(Head, {
-    title: "Import from Slack",
-    text: "Import before people write here, so that the channels keep their names.",
+    title: t("Import from Slack"),
+    text: t("Import before people write here, so that the channels keep their names."),
   }),
-  h("p", null, "1. An owner of the workspace exports it in Slack's settings. Copy the zip to this server."),
+  h("p", null, t("1. An owner of the workspace exports it in Slack's settings. Copy the zip to this server.")),
   h(Secret, {
-    label: "2. Run this on the server, with your username at Slack in the place of YOU. Add --dry-run for a preview.",
+    label: t(
+      "2. Run this on the server, with your username at Slack in the place of YOU. Add --dry-run for a preview.",
+    ),
+    // deno-lint-ignore texts/untranslated
     secret: `sudo lockstep import slack export.zip --fetch-files --user YOU=${me()}`,
   }),
   h(Imported, null),
-  h("p", null, "3. Invite the people into their imported accounts."),
-  personal("Choose “Add imported people”."),
+  h("p", null, t("3. Invite the people into their imported accounts.")),
+  personal(t("Choose “Add imported people”.")),
   finish(),
 ];
 
@@ -127,9 +138,9 @@ export function Setup() {
   const content = step === "fresh" ? invite : step === "slack" ? fromSlack : first;
   return h(
     Screen,
-    { name: "setup", title: "Welcome" },
+    { name: "setup", title: t("Welcome") },
     isAdmin()
       ? h("div", { key: step, class: "admin-setup" }, content())
-      : h(Empty, { icon: "shield", title: "Only admins set up the team" }),
+      : h(Empty, { icon: "shield", title: t("Only admins set up the team") }),
   );
 }

@@ -3,6 +3,7 @@
 import { call, get, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { loadTeam } from "../../store/session.js";
 import { Check, Field, Form, Problem } from "../ui/form.js";
 import { attempt, toast } from "../ui/toast.js";
@@ -16,13 +17,13 @@ function Name({ name }) {
   const send = async (/** @type {Record<string, string>} */ fields) => {
     await call("PATCH", "/v1/team", { name: fields.name });
     await loadTeam();
-    toast("The team's name is saved.");
+    toast(t("The team's name is saved."));
   };
-  const hint = "It stands above the sidebar, and on the sign-in page for anybody to see.";
+  const hint = t("It stands above the sidebar, and on the sign-in page for anybody to see.");
   return h(
     Form,
-    { testid: "team-name", action: "Save name", send },
-    h(Field, { label: "Team name", name: "name", value: name, placeholder: "Lockstep", maxlength: 80, hint }),
+    { testid: "team-name", action: t("Save name"), send },
+    h(Field, { label: t("Team name"), name: "name", value: name, placeholder: "Lockstep", maxlength: 80, hint }),
   );
 }
 
@@ -31,31 +32,32 @@ function DefaultChannels({ saved }) {
   const [chosen, setChosen] = useState(saved);
   const send = async () => {
     await call("PATCH", "/v1/team", { default_channels: chosen });
-    toast("The default channels are saved.");
+    toast(t("The default channels are saved."));
   };
   return h(
     Form,
-    { testid: "default-channels", action: "Save channels", send },
-    h(ChannelPicker, { label: "Default channels", chosen, onChange: setChosen }),
-    h("p", { class: "meta" }, "New people begin in these public channels. Existing accounts keep their channels."),
+    { testid: "default-channels", action: t("Save channels"), send },
+    h(ChannelPicker, { label: t("Default channels"), chosen, onChange: setChosen }),
+    h("p", { class: "meta" }, t("New people begin in these public channels. Existing accounts keep their channels.")),
   );
 }
 
 const PUSH_TEXT = {
   name: "push_text",
-  label: "Show names and texts in pushes",
-  hint:
+  label: t("Show names and texts in pushes"),
+  hint: t(
     "Pushes are encrypted on their way, but a locked screen may show them. Without this, they say only “New message”.",
+  ),
 };
 const MAIL_TEXT = {
   name: "mail_text",
-  label: "Show names and texts in mails",
-  hint: "Mail servers can read and keep them. Without this, a mail says only that messages came.",
+  label: t("Show names and texts in mails"),
+  hint: t("Mail servers can read and keep them. Without this, a mail says only that messages came."),
 };
 const LINK_PREVIEWS = {
   name: "link_previews",
-  label: "Show previews of links",
-  hint: "The server fetches each linked page once, so that site learns of the link. Readers contact no other site.",
+  label: t("Show previews of links"),
+  hint: t("The server fetches each linked page once, so that site learns of the link. Readers contact no other site."),
 };
 
 /** @param {{ name: string, label: string, hint: string, saved: boolean }} props */
@@ -76,7 +78,7 @@ export function Team() {
     get("/v1/team", { signal: reading.signal }).then(setTeam, (thrown) => setError(reasonOf(thrown)));
     return () => reading.abort();
   }, []);
-  if (!team) return error ? h(Problem, null, error) : h("p", { class: "muted late" }, "Loading…");
+  if (!team) return error ? h(Problem, null, error) : h("p", { class: "muted late" }, t("Loading…"));
   return h(
     "div",
     { class: "admin-team" },

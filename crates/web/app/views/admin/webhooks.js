@@ -4,6 +4,7 @@ import { call, get, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showDay } from "../../lib/time.js";
 import { isPrivate, labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
@@ -15,30 +16,32 @@ import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { attempt, toast } from "../ui/toast.js";
 import { matchWithPrivate } from "./channel-picker.js";
-import { actionsColumn, AdminTable, channelLine, column, Lead, showSecret } from "./parts.js";
+import { actionsColumn, AdminTable, channelLine, column, Lead, showSecret, wideColumn } from "./parts.js";
 /** @import { Webhook, WebhookList } from "../../api/types.js" */
 
 /** @param {{ close: () => void, onCreated: () => void }} props */
 function NewWebhook({ close, onCreated }) {
   const [channel, setChannel] = useState("");
   const send = async () => {
-    if (!channel) throw new Error("Choose a channel from the list first.");
+    if (!channel) throw new Error(t("Choose a channel from the list first."));
     const answer = await askAsAdmin("POST", "/v1/webhooks", { channel });
     if (answer.status === 201) {
       close();
       onCreated();
-      const label = `Anyone with this address can post to ${labelOf(channel)}. You cannot see it again.`;
-      showSecret({ title: "Webhook address", label, secret: answer.body.url });
+      const label = t("Anyone with this address can post to {channel}. You cannot see it again.", {
+        channel: labelOf(channel),
+      });
+      showSecret({ title: t("Webhook address"), label, secret: answer.body.url });
     }
     return answer;
   };
-  const field = { label: "Post to", name: "channel", placeholder: channel ? "" : "Type a channel's name" };
+  const field = { label: t("Post to"), name: "channel", placeholder: channel ? "" : t("Type a channel's name") };
   const note = isPrivate(channel)
-    ? "The account “webhook” joins this private channel. The webhook can post only there."
-    : "A message can also name another public channel.";
+    ? t("The account “webhook” joins this private channel. The webhook can post only there.")
+    : t("A message can also name another public channel.");
   return h(
     Form,
-    { testid: "new-webhook", action: "Create", cancel: close, send },
+    { testid: "new-webhook", action: t("Create"), cancel: close, send },
     h(
       Combobox,
       { ...field, autofocus: true, find: matchWithPrivate, onPick: setChannel, onErase: () => setChannel("") },
@@ -51,10 +54,10 @@ function NewWebhook({ close, onCreated }) {
 /** @param {{ webhook: Webhook, onChange: () => void }} props */
 function Row({ webhook: { id, user, channel, created_at, created_by, used_at }, onChange }) {
   const revoke = async () => {
-    const title = `Revoke the webhook for ${labelOf(channel)}?`;
-    const text = "Programs that use its address can no longer post. Their messages stay.";
-    if (!await confirmed({ title, text, action: "Revoke", danger: true })) return;
-    if (await attempt(call("DELETE", withQuery(`/v1/webhooks/${id}`, { user })))) toast("The webhook is revoked.");
+    const title = t("Revoke the webhook for {channel}?", { channel: labelOf(channel) });
+    const text = t("Programs that use its address can no longer post. Their messages stay.");
+    if (!await confirmed({ title, text, action: t("Revoke"), danger: true })) return;
+    if (await attempt(call("DELETE", withQuery(`/v1/webhooks/${id}`, { user })))) toast(t("The webhook is revoked."));
     onChange();
   };
   return h(
@@ -64,8 +67,8 @@ function Row({ webhook: { id, user, channel, created_at, created_by, used_at }, 
     h("td", { class: "wide-only cut" }, h("bdi", null, nameOf(user))),
     h("td", { class: "wide-only cut" }, created_by ? h("bdi", null, nameOf(created_by)) : "–"),
     h("td", { class: "wide-only" }, showDay(created_at)),
-    h("td", null, used_at ? showDay(used_at) : "Never"),
-    h("td", { class: "actions" }, h("button", { type: "button", class: "button s", onClick: revoke }, "Revoke")),
+    h("td", null, used_at ? showDay(used_at) : t("Never")),
+    h("td", { class: "actions" }, h("button", { type: "button", class: "button s", onClick: revoke }, t("Revoke"))),
   );
 }
 
@@ -76,25 +79,29 @@ export function Webhooks() {
     return { items: webhooks, next };
   });
   const create = () =>
-    openDialog({ title: "New webhook" }, (close) => h(NewWebhook, { close, onCreated: list.reload }));
+    openDialog({ title: t("New webhook") }, (close) => h(NewWebhook, { close, onCreated: list.reload }));
   const columns = [
-    column("Channel"),
-    column("Posts as", "short wide-only"),
-    column("Created by", "short wide-only"),
-    column("Created", "short wide-only"),
-    column("Last used", "short"),
+    column(t("Channel")),
+    wideColumn(t("Posts as"), "short"),
+    wideColumn(t("Created by"), "short"),
+    wideColumn(t("Created"), "short"),
+    column(t("Last used"), "short"),
     actionsColumn(),
   ];
   const rows = list.items.map((webhook) => h(Row, { key: webhook.id, webhook, onChange: list.reload }));
-  const text = "Create one for your alerts or your build server.";
+  const text = t("Create one for your alerts or your build server.");
   return [
     h(
       Lead,
-      { icon: "pulse", title: "Incoming webhooks", text: "Programs post to a secret address, as they do with Slack." },
-      h("button", { type: "button", class: "button primary", onClick: create }, icon("plus"), "New webhook"),
+      {
+        icon: "pulse",
+        title: t("Incoming webhooks"),
+        text: t("Programs post to a secret address, as they do with Slack."),
+      },
+      h("button", { type: "button", class: "button primary", onClick: create }, icon("plus"), t("New webhook")),
     ),
-    rows.length > 0 && h(AdminTable, { label: "Webhooks", columns }, rows),
-    list.isEmpty && h(Empty, { icon: "link", title: "No webhooks yet", text }),
+    rows.length > 0 && h(AdminTable, { label: t("Webhooks"), columns }, rows),
+    list.isEmpty && h(Empty, { icon: "link", title: t("No webhooks yet"), text }),
     h(More, { list }),
   ];
 }
