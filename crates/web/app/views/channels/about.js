@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, rich, t } from "../../lib/language.js";
 import { showDate } from "../../lib/time.js";
 import { channel, isPrivate } from "../../store/channels.js";
 import { isJoined } from "../../store/joined.js";
@@ -42,31 +43,35 @@ function Describe({ name: key, close }) {
     const onInput = (/** @type {any} */ event) => setEdits({ ...edits, [name]: event.target.value });
     return h(Field, { label, name, value: edits[name] ?? texts[name], onInput, maxlength: 80, ...more });
   };
-  const form = { testid: "describe", action: "Save", cancel: close, send };
-  const topic = field("Topic", "topic", {
+  const form = { testid: "describe", action: t("Save"), cancel: close, send };
+  const topic = field(t("Topic"), "topic", {
     maxlength: 250,
     autofocus: !isPhone(),
-    placeholder: "What is going on right now?",
+    placeholder: t("What is going on right now?"),
   });
   if (!mayChange(key)) return [facts(key, false), h(Form, form, topic)];
   return h(
     Form,
     form,
     isPrivate(key)
-      ? field("Name", "title", { icon: "lock", required: true, hint: "Bots that post by this name need the new one." })
+      ? field(t("Name"), "title", {
+        icon: "lock",
+        required: true,
+        hint: t("Bots that post by this name need the new one."),
+      })
       : h(
         "div",
         { class: "halves" },
-        field("Name", "name", {
+        field(t("Name"), "name", {
           icon: "hash",
           required: true,
           autocapitalize: "none",
-          hint: "Old links keep working.",
+          hint: t("Old links keep working."),
         }),
-        field("Title (optional)", "title", { hint: "Shown in place of the name." }),
+        field(t("Title (optional)"), "title", { hint: t("Shown in place of the name.") }),
       ),
     topic,
-    field("Description", "purpose", { maxlength: 250, placeholder: "What is this channel for?" }),
+    field(t("Description"), "purpose", { maxlength: 250, placeholder: t("What is this channel for?") }),
   );
 }
 
@@ -78,14 +83,18 @@ function facts(key, hasTopic = true) {
       "div",
       null,
       h("dt", { class: "label" }, label),
-      h("dd", null, text ? h(Text, { text, testid: null }) : h("span", { class: "muted" }, "None")),
+      h(
+        "dd",
+        null,
+        text ? h(Text, { text, testid: null }) : h("span", { class: "muted" }, t("None|no topic or description")),
+      ),
     );
   return h(
     "dl",
     null,
-    !isPrivate(key) && h("div", null, h("dt", { class: "label" }, "Name"), h("dd", null, `#${current_name ?? key}`)),
-    hasTopic && fact("Topic", topic),
-    fact("Description", purpose),
+    !isPrivate(key) && h("div", null, h("dt", { class: "label" }, t("Name")), h("dd", null, `#${current_name ?? key}`)),
+    hasTopic && fact(t("Topic"), topic),
+    fact(t("Description"), purpose),
   );
 }
 
@@ -106,17 +115,32 @@ export function About({ name: key, close }) {
         "p",
         { class: "meta" },
         created_by && created_at &&
-          ["Created by ", h("bdi", null, nameOf(created_by)), ` on ${showDate(created_at)}. `],
-        retention_days && `Messages are deleted after ${retention_days} days. `,
-        !mayChange(key) && "Its creator and admins can rename this channel.",
+          [
+            rich("Created by {name} on {date}.", {
+              name: h("bdi", null, nameOf(created_by)),
+              date: showDate(created_at),
+            }),
+            " ",
+          ],
+        retention_days &&
+          [
+            plural(
+              retention_days,
+              "Messages are deleted after {count} days.",
+              "Messages are deleted after {count} days.",
+              { count: retention_days },
+            ),
+            " ",
+          ],
+        !mayChange(key) && t("Its creator and admins can rename this channel."),
       ),
-      isJoined(key) && h("button", button(() => leaveChannel(key)), icon("leave"), "Leave channel"),
+      isJoined(key) && h("button", button(() => leaveChannel(key)), icon("leave"), t("Leave channel")),
       mayChange(key) &&
         h(
           "button",
           button(() => setArchived(key, !archived)),
           icon("archive"),
-          archived ? "Unarchive channel" : "Archive channel",
+          archived ? t("Unarchive channel") : t("Archive channel"),
         ),
     ),
   ];

@@ -1,6 +1,7 @@
 // Changes a channel, archives it and leaves it. A step that is hard to undo asks first.
 
 import { call, channelApi } from "../../api/client.js";
+import { t } from "../../lib/language.js";
 import { isPrivate, labelOf, reloadChannel } from "../../store/channels.js";
 import { join, leave } from "../../store/joined.js";
 import { go, openChannel } from "../../store/router.js";
@@ -16,8 +17,16 @@ export async function changeChannel(key, change) {
 
 /** Whether it was done. @param {string} key @param {boolean} archived */
 export async function setArchived(key, archived) {
-  const text = "Nobody can write here until it is unarchived. Its messages stay, and search finds them.";
-  if (archived && !await confirmed({ title: `Archive ${labelOf(key)}?`, text, action: "Archive", danger: true })) {
+  const text = t("Nobody can write here until it is unarchived. Its messages stay, and search finds them.");
+  if (
+    archived &&
+    !await confirmed({
+      title: t("Archive {channel}?", { channel: labelOf(key) }),
+      text,
+      action: t("Archive"),
+      danger: true,
+    })
+  ) {
     return false;
   }
   return attempt(changeChannel(key, { archived }));
@@ -25,8 +34,16 @@ export async function setArchived(key, archived) {
 
 /** Whether it was done. @param {string} key */
 export async function leaveChannel(key) {
-  const text = "This channel is private. Only a member can add you again.";
-  if (isPrivate(key) && !await confirmed({ title: `Leave ${labelOf(key)}?`, text, action: "Leave", danger: true })) {
+  const text = t("This channel is private. Only a member can add you again.");
+  if (
+    isPrivate(key) &&
+    !await confirmed({
+      title: t("Leave {channel}?", { channel: labelOf(key) }),
+      text,
+      action: t("Leave"),
+      danger: true,
+    })
+  ) {
     return false;
   }
   const isLeft = await attempt(leave(key));

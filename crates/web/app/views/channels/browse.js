@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
+import { plural, rich, t } from "../../lib/language.js";
 import {
   channel,
   channels,
@@ -21,7 +22,7 @@ import { Line } from "../text/text.js";
 import { useFocus } from "../ui/focus.js";
 import { Filter } from "../ui/form.js";
 import { isPhone } from "../ui/layer.js";
-import { counted, More, usePages } from "../ui/pages.js";
+import { More, usePages } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
 import { joinChannel, leaveChannel } from "./actions.js";
@@ -34,7 +35,8 @@ const PAGE = 50;
 function Row({ name: key }) {
   const { archived, current_name, member_count, purpose, topic } = channel(key);
   const [title, address, about, isIn] = [titleOf(key), current_name ?? key, topic || purpose, isJoined(key)];
-  const action = isIn ? "Leave" : "Join";
+  const action = isIn ? t("Leave") : t("Join");
+  const label = isIn ? t("Leave {channel}", { channel: labelOf(key) }) : t("Join {channel}", { channel: labelOf(key) });
   const onClick = () => isIn ? leaveChannel(key) : joinChannel(key);
   return h(
     "li",
@@ -51,14 +53,15 @@ function Row({ name: key }) {
       h(
         "p",
         { class: "channel-facts cut" },
-        isIn && !archived && h("span", { class: "joined" }, "Joined"),
-        isPrivate(key) ? h("span", null, "Private") : address !== title && h("span", null, `#${address}`),
-        isShared() && member_count !== undefined && h("span", null, counted(member_count, "member")),
+        isIn && !archived && h("span", { class: "joined" }, t("Joined|state")),
+        isPrivate(key) ? h("span", null, t("Private")) : address !== title && h("span", null, `#${address}`),
+        isShared() && member_count !== undefined &&
+          h("span", null, plural(member_count, "{count} member", "{count} members")),
         about && h(Line, { text: about, inert: true }),
       ),
     ),
     !archived &&
-      h("button", { type: "button", class: "button", "aria-label": `${action} ${labelOf(key)}`, onClick }, action),
+      h("button", { type: "button", class: "button", "aria-label": label, onClick }, action),
   );
 }
 
@@ -88,11 +91,15 @@ function FirstChannel() {
     "div",
     { class: "first-channel" },
     logo(),
-    h("h2", null, `Welcome to ${teamName()}`),
-    h("p", { class: "muted" }, "A channel is a place for one team or one topic. Most teams begin with #general."),
+    h("h2", null, t("Welcome to {team}", { team: teamName() })),
+    h("p", { class: "muted" }, t("A channel is a place for one team or one topic. Most teams begin with #general.")),
     h(NewChannel, { suggestion: "general" }),
     isAdmin() &&
-      h("p", { class: "muted" }, "Then ", h("a", { class: "link", href: "/admin/people" }, "invite your team"), "."),
+      h(
+        "p",
+        { class: "muted" },
+        rich("Then <a>invite your team</a>.", { a: (text) => h("a", { class: "link", href: "/admin/people" }, text) }),
+      ),
   );
 }
 
@@ -103,7 +110,7 @@ export function Browse({ route }) {
   const [active, archive] = [useChannels(q, false), useChannels(q, true)];
   const isEmpty = active.isEmpty && archive.isEmpty;
   if (isEmpty && !typed && active.key === "" && archive.key === "") {
-    return h(Screen, { name: "channels", title: "Channels" }, h(FirstChannel, null));
+    return h(Screen, { name: "channels", title: t("Channels") }, h(FirstChannel, null));
   }
   const create = {
     type: "button",
@@ -113,13 +120,18 @@ export function Browse({ route }) {
   };
   return h(
     Screen,
-    { name: "channels", title: "Channels", tools: h("button", create, icon("plus"), "Create channel") },
-    h(Filter, { label: "Find a channel", value: typed, onInput }),
-    h("p", { class: "meta", role: "status" }, active.key !== null && !isEmpty && counted(active.count, "channel")),
-    isEmpty && h(Empty, { icon: "search", title: "No results", text: "Check the spelling, or create this channel." }),
+    { name: "channels", title: t("Channels"), tools: h("button", create, icon("plus"), t("Create channel")) },
+    h(Filter, { label: t("Find a channel"), value: typed, onInput }),
+    h(
+      "p",
+      { class: "meta", role: "status" },
+      active.key !== null && !isEmpty && plural(active.count, "{count} channel", "{count} channels"),
+    ),
+    isEmpty &&
+      h(Empty, { icon: "search", title: t("No results"), text: t("Check the spelling, or create this channel.") }),
     rows(active.keys, "active"),
     h(More, { list: active }),
     archive.keys.length > 0 &&
-      [h("h2", { class: "archive-title" }, "Archived"), rows(archive.keys, "archive"), h(More, { list: archive })],
+      [h("h2", { class: "archive-title" }, t("Archived")), rows(archive.keys, "archive"), h(More, { list: archive })],
   );
 }

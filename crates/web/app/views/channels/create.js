@@ -3,6 +3,7 @@
 import { ask, call, channelApi } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { labelOf, reloadChannel } from "../../store/channels.js";
 import { join, openConversation } from "../../store/joined.js";
 import { channelPath, go } from "../../store/router.js";
@@ -21,7 +22,7 @@ async function createPublic(name, purpose) {
   const key = answer.body.channel.name;
   if (answer.status === 201) await Promise.all([attempt(join(key)), describe(key, purpose)]);
   await reloadChannel(key);
-  if (answer.status !== 201) toast(`${labelOf(key)} exists already.`);
+  if (answer.status !== 201) toast(t("{channel} exists already.", { channel: labelOf(key) }));
   return key;
 }
 
@@ -43,16 +44,17 @@ export function NewChannel({ cancel, suggestion }) {
   const name = isPrivate ? wanted : channelName(wanted);
   const send = async (/** @type {Record<string, string>} */ { purpose = "" }) =>
     go(channelPath(await (isPrivate ? createPrivate : createPublic)(name, purpose.trim())));
-  const rule = isPrivate ? "Any words, in any script." : "Lower-case letters, digits and hyphens.";
+  const rule = isPrivate ? t("Any words, in any script.") : t("Lower-case letters, digits and hyphens.");
   return h(
     Form,
-    { testid: "new-channel", action: "Create channel", cancel, large: !cancel, blame: { name: "name" }, send },
+    { testid: "new-channel", action: t("Create channel"), cancel, large: !cancel, blame: { name: "name" }, send },
     h(Field, {
-      label: "Name",
+      label: t("Name"),
       name: "name",
       icon: isPrivate ? "lock" : "hash",
+      // deno-lint-ignore texts/untranslated
       placeholder: suggestion ?? "release-2",
-      hint: name && name !== wanted ? `The channel will be #${name}.` : rule,
+      hint: name && name !== wanted ? t("The channel will be #{name}.", { name }) : rule,
       required: !suggestion,
       pattern: isPrivate || suggestion ? null : ".*[^#\\s].*",
       maxlength: 80,
@@ -61,15 +63,21 @@ export function NewChannel({ cancel, suggestion }) {
       onInput: (/** @type {any} */ event) => setTyped(event.target.value),
     }),
     cancel &&
-      h(Field, { label: "Description (optional)", name: "purpose", placeholder: "What is it about?", maxlength: 250 }),
+      h(Field, {
+        label: t("Description (optional)"),
+        name: "purpose",
+        placeholder: t("What is it about?"),
+        maxlength: 250,
+      }),
     isShared() && h(Check, {
       name: "private",
-      label: "Make private",
-      hint: "Only the people who are added can find and read it.",
+      label: t("Make private"),
+      hint: t("Only the people who are added can find and read it."),
       checked: isPrivate,
       onChange: () => setPrivate(!isPrivate),
     }),
   );
 }
 
-export const openCreateChannel = () => openDialog({ title: "Create a channel" }, (cancel) => h(NewChannel, { cancel }));
+export const openCreateChannel = () =>
+  openDialog({ title: t("Create a channel") }, (cancel) => h(NewChannel, { cancel }));

@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useId, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { channel, iconOf, isDirect, isPrivate, labelOf, titleOf } from "../../store/channels.js";
 import { isJoined } from "../../store/joined.js";
 import { isShared } from "../../store/session.js";
@@ -50,8 +51,8 @@ function Details({ name: key, first, close }) {
     hasTabs && h(
       "div",
       { class: "tabs", role: "tablist", onKeyDown },
-      tabButton("about", "About", undefined),
-      tabButton("members", "Members", channel(key).member_count),
+      tabButton("about", t("About|a channel"), undefined),
+      tabButton("members", t("Members"), channel(key).member_count),
     ),
     h(
       "div",
@@ -64,6 +65,11 @@ function Details({ name: key, first, close }) {
 /** @param {string} key @param {Tab} [tab] */
 export const openDetails = (key, tab = "about") =>
   openDialog(
-    { title: `Details of ${labelOf(key)}`, testid: "details", class: "channel-details", bare: true },
+    {
+      title: t("Details of {conversation}", { conversation: labelOf(key) }),
+      testid: "details",
+      class: "channel-details",
+      bare: true,
+    },
     (close) => h(Details, { name: key, first: tab, close }),
   );

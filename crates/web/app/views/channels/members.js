@@ -4,6 +4,7 @@ import { call, channelApi, get, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { labelOf } from "../../store/channels.js";
 import { nameOf, searchPeople } from "../../store/people.js";
 import { me } from "../../store/session.js";
@@ -11,7 +12,7 @@ import { openProfile } from "../people/profile.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Filter, Form } from "../ui/form.js";
 import { isPhone } from "../ui/layer.js";
-import { counted, More, usePages } from "../ui/pages.js";
+import { More, usePages } from "../ui/pages.js";
 import { PeoplePicker, personLine } from "../ui/people-picker.js";
 import { attempt, toast } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
@@ -22,7 +23,7 @@ const PAGE = 50;
 
 /** @param {string} key */
 export const openAddPeople = (key) =>
-  openDialog({ title: `Add people to ${labelOf(key)}` }, (close) => {
+  openDialog({ title: t("Add people to {channel}", { channel: labelOf(key) }) }, (close) => {
     const [chosen, onChange] = useState(/** @type {string[]} */ ([]));
     const send = async () => {
       for (const handle of chosen) {
@@ -31,17 +32,20 @@ export const openAddPeople = (key) =>
         onChange((old) => old.filter((other) => other !== handle));
       }
       close();
+      const channel = labelOf(key);
       toast(
-        `Added ${chosen.length === 1 ? nameOf(chosen[0]) : counted(chosen.length, "person", "people")} to ${
-          labelOf(key)
-        }.`,
+        chosen.length === 1
+          ? t("Added {name} to {channel}.", { name: nameOf(chosen[0]), channel })
+          : plural(chosen.length, "Added {count} person to {channel}.", "Added {count} people to {channel}.", {
+            channel,
+          }),
       );
     };
     return h(
       Form,
-      { testid: "add-member", action: "Add", cancel: close, disabled: !chosen.length, send },
-      h("p", { class: "muted" }, "New members see all earlier messages."),
-      h(PeoplePicker, { label: "People", chosen, onChange, channel: key, exclude: [me()], autofocus: true }),
+      { testid: "add-member", action: t("Add"), cancel: close, disabled: !chosen.length, send },
+      h("p", { class: "muted" }, t("New members see all earlier messages.")),
+      h(PeoplePicker, { label: t("People"), chosen, onChange, channel: key, exclude: [me()], autofocus: true }),
     );
   });
 
@@ -61,8 +65,11 @@ async function readMembers(key, q, cursor, signal) {
 
 /** @param {string} key @param {string} handle */
 async function remove(key, handle) {
-  const question = { title: `Remove ${nameOf(handle)}?`, text: `${handle} can no longer read ${labelOf(key)}.` };
-  if (!await confirmed({ ...question, action: "Remove", danger: true })) return;
+  const question = {
+    title: t("Remove {name}?", { name: nameOf(handle) }),
+    text: t("{name} can no longer read {channel}.", { name: handle, channel: labelOf(key) }),
+  };
+  if (!await confirmed({ ...question, action: t("Remove"), danger: true })) return;
   await attempt(call("DELETE", withQuery(`${channelApi(key)}/members`, { user: handle })));
 }
 
@@ -79,11 +86,16 @@ export function Members({ name: key }) {
       "li",
       { key: handle, "data-testid": "member", "data-handle": handle },
       h("button", { type: "button", class: "person", "aria-haspopup": "dialog", onClick: show }, personLine(handle)),
-      handle === me() ? h("span", { class: "tag" }, "You") : mayRemovePeople(key) &&
+      handle === me() ? h("span", { class: "tag" }, t("You")) : mayRemovePeople(key) &&
         h(
           "button",
-          { type: "button", class: "button s danger", "aria-label": `Remove ${nameOf(handle)}`, onClick },
-          "Remove",
+          {
+            type: "button",
+            class: "button s danger",
+            "aria-label": t("Remove {name}", { name: nameOf(handle) }),
+            onClick,
+          },
+          t("Remove"),
         ),
     );
   };
@@ -92,14 +104,14 @@ export function Members({ name: key }) {
     h(
       "div",
       { class: "row" },
-      h(Filter, { label: "Find members", class: "s grow", value: typed, onInput, autofocus: !isPhone() }),
-      mayAddPeople(key) && h("button", add, icon("plus"), "Add people"),
+      h(Filter, { label: t("Find members"), class: "s grow", value: typed, onInput, autofocus: !isPhone() }),
+      mayAddPeople(key) && h("button", add, icon("plus"), t("Add people")),
     ),
     list.isEmpty
       ? h(
         "p",
         { class: "muted", role: "status" },
-        q ? `No member matches “${q}”.` : "Nobody has joined this channel yet.",
+        q ? t("No member matches “{words}”.", { words: q }) : t("Nobody has joined this channel yet."),
       )
       : h("ul", { class: "rows" }, list.items.map(row)),
     h(More, { list }),

@@ -1,12 +1,12 @@
 // The actions on a card's messages: save, remind, and done.
 
+import { plural, t } from "../../lib/language.js";
 import { isCounted, markDone } from "../../store/inbox.js";
 import { isSaved, later, remind, reminderOf, setSaved } from "../../store/later.js";
 import { readThrough } from "../../store/read-through.js";
 import { chooseTime } from "../later/times.js";
 import { showWhen } from "../later/when.js";
 import { confirmed } from "../ui/dialog.js";
-import { counted } from "../ui/pages.js";
 import { attempt, toast } from "../ui/toast.js";
 /** @import { Action } from "./card.js" */
 
@@ -19,8 +19,12 @@ import { attempt, toast } from "../ui/toast.js";
  */
 export function mayPass(items, shown) {
   const { length } = items.filter((item) => isCounted(item) && !shown.includes(item.id));
-  const text = `This also takes ${counted(length, "message")} out of your inbox that the card does not show.`;
-  return !length || confirmed({ title: "Mark as read?", text, action: "Mark as read", isCautious: true });
+  const text = plural(
+    length,
+    "This also takes {count} message out of your inbox that the card does not show.",
+    "This also takes {count} messages out of your inbox that the card does not show.",
+  );
+  return !length || confirmed({ title: t("Mark as read?"), text, action: t("Mark as read"), isCautious: true });
 }
 
 /** A conversation with nothing else unread is then read. Gives whether it succeeded. @param {Messages[]} groups */
@@ -36,18 +40,18 @@ export const setAllSaved = (ids, isOn) => attempt(Promise.all(ids.map((id) => se
 
 /** It also takes the card out of the new ones. @param {Messages} group @returns {Action} */
 export const saveAction = (group) => ({
-  label: "Save for later",
+  label: t("Save for later"),
   icon: "later",
   key: "s",
   async run() {
     if (!await setAllSaved(group.ids, true)) return;
-    toast("Saved. You find it under Later.");
+    toast(t("Saved. You find it under Later."));
     await dismiss([group]);
   },
 });
 
 /** @param {() => unknown} run @returns {Action} */
-export const doneAction = (run) => ({ label: "Done", icon: "check", key: "e", isMain: true, run });
+export const doneAction = (run) => ({ label: t("Done"), icon: "check", key: "e", isMain: true, run });
 
 /** The messages leave the inbox and Later, with their reminders. @param {Messages} group */
 export const finish = async (group) => await dismiss([group]) && setAllSaved(group.ids, false);
@@ -56,12 +60,12 @@ export const finish = async (group) => await dismiss([group]) && setAllSaved(gro
 export function remindActions({ ids }) {
   const id = ids.find(reminderOf) ?? ids[0];
   const at = reminderOf(id);
-  const remove = at && isSaved(id) && { label: "Remove the reminder", run: () => attempt(remind(id, null)) };
+  const remove = at && isSaved(id) && { label: t("Remove the reminder"), run: () => attempt(remind(id, null)) };
   const run = async (/** @type {Element} */ button) => {
     const time = await chooseTime(button, "remind", [remove]);
-    if (time && await attempt(remind(id, time))) toast(`Reminder set: ${showWhen(time)}`);
+    if (time && await attempt(remind(id, time))) toast(t("Reminder set: {when}", { when: showWhen(time) }));
   };
   const words = at && showWhen(at);
-  const label = words ? `Change the reminder: ${words}` : "Remind me";
+  const label = words ? t("Change the reminder: {when}", { when: words }) : t("Remind me");
   return later.value ? [{ label, icon: "clock", key: "h", words, run }] : [];
 }

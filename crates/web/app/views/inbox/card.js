@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { pendingIn } from "../../store/outbox.js";
 import { go } from "../../store/router.js";
 import { me } from "../../store/session.js";
@@ -27,7 +28,7 @@ function Answer({ place: first, echoes }) {
   const [stored, setStored] = useState(/** @type {string[]} */ ([]));
   const pending = pendingIn(timelineOf(place.channel, place.thread ?? null));
   return [
-    echoes && stored.map((text) => oneLine(me(), "You", text)),
+    echoes && stored.map((text) => oneLine(me(), t("You"), text)),
     pending.map((entry) => h(PendingRow, { key: entry.id, entry, isContinued: false })),
     h(GuestLine, { channel: place.channel }),
     h(Composer, { ...place, onDone: (text) => setStored((earlier) => [...earlier, text]) }),
@@ -37,7 +38,7 @@ function Answer({ place: first, echoes }) {
 /** @param {Action} action */
 export function actionButton({ label, icon: sign, key, run, words, isMain }) {
   const props = {
-    key: key || label,
+    key: key || sign,
     type: "button",
     class: isMain ? "button s" : words ? "tool worded" : "tool",
     title: key ? `${label} (${key.toUpperCase()})` : label,
@@ -71,7 +72,7 @@ export function Card({ name, label, href, where, actions, place, showsAnswers, c
     queueMicrotask(() => part("[data-testid=composer]")?.focus());
   };
   /** @type {Action[]} */
-  const all = [{ label: "Reply", icon: "reply", key: "r", run: reply }, ...actions];
+  const all = [{ label: t("Reply"), icon: "reply", key: "r", run: reply }, ...actions];
   const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
     const card = /** @type {HTMLElement} */ (event.currentTarget);
     if (event.key === "Escape" && !event.defaultPrevented && !event.isComposing) return card.focus();

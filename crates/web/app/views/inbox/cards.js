@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { isShared } from "../../store/session.js";
 import { isPhone } from "../ui/layer.js";
 import { focus } from "../ui/pointer.js";
@@ -38,7 +39,7 @@ export function Cards({ hints, children }) {
     if (focus.isClicked) focus.select();
     else cards()[place + STEPS[event.key]]?.focus();
   };
-  const keys = [["↑ ↓", "Move"], ["R", "Reply"], ...hints, ["Enter", "Open"]];
+  const keys = [["↑ ↓", t("Move|between cards")], ["R", t("Reply")], ...hints, [t("Enter|key"), t("Open")]];
   return h(
     "div",
     { class: "inbox", ref: list, onFocusIn, onKeyDown },
@@ -63,11 +64,11 @@ export const tabLink = (href, label, isCurrent, count) =>
 /** Stands for the inbox and the threads where the cluster has none. @param {{ name: string, title: string }} props */
 export function NoInbox(props) {
   const text = isShared()
-    ? "It appears once the cluster answers, and an operator has finished its upgrade."
-    : "It needs accounts. Ask your admin to switch sign-in on.";
+    ? t("It appears once the cluster answers, and an operator has finished its upgrade.")
+    : t("It needs accounts. Ask your admin to switch sign-in on.");
   return h(
     Screen,
     props,
-    h("div", { class: "late" }, h(Empty, { icon: "inbox", title: "There is no inbox yet", text })),
+    h("div", { class: "late" }, h(Empty, { icon: "inbox", title: t("There is no inbox yet"), text })),
   );
 }

@@ -4,6 +4,7 @@ import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { inboxItems, isReminder, summary } from "../../store/inbox.js";
 import { later } from "../../store/later.js";
 import { message } from "../../store/messages.js";
@@ -11,7 +12,7 @@ import { wantsNotifications } from "../../store/preferences.js";
 import { unreadAgain } from "../../store/read-through.js";
 import { useMessages } from "../search/hits.js";
 import { confirmed } from "../ui/dialog.js";
-import { counted, More } from "../ui/pages.js";
+import { More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
@@ -27,11 +28,11 @@ const PAGE = 20;
 
 /** @type {{ name: string, label: string, has?: (item: Listed) => boolean }[]} */
 const TABS = [
-  { name: "", label: "All", has: () => true },
-  { name: "mentions", label: "Mentions", has: ({ reason }) => ["mention", "keyword", "everyone"].includes(reason) },
-  { name: "threads", label: "Threads", has: ({ reason }) => reason === "reply" },
-  { name: "direct", label: "Direct", has: ({ reason }) => reason === "direct" },
-  { name: "done", label: "Done" },
+  { name: "", label: t("All"), has: () => true },
+  { name: "mentions", label: t("Mentions"), has: ({ reason }) => ["mention", "keyword", "everyone"].includes(reason) },
+  { name: "threads", label: t("Threads"), has: ({ reason }) => reason === "reply" },
+  { name: "direct", label: t("Direct|messages"), has: ({ reason }) => reason === "direct" },
+  { name: "done", label: t("Done|state") },
 ];
 
 /** @param {Group} group @returns {Action[]} */
@@ -70,13 +71,14 @@ function New({ items, past = [] }) {
       },
     }));
   if (!shown.current.length) {
-    const text = "Mentions, direct messages and replies in your threads stay here until you have seen them.";
-    return h(Empty, { icon: "inbox", title: "You are all caught up", text });
+    const text = t("Mentions, direct messages and replies in your threads stay here until you have seen them.");
+    return h(Empty, { icon: "inbox", title: t("You are all caught up"), text });
   }
-  const titleOf = (/** @type {Group} */ group) => past.includes(group) ? "Read" : isReminder(group) && "Due";
+  const titleOf = (/** @type {Group} */ group) =>
+    past.includes(group) ? t("Read|state") : isReminder(group) && t("Due|reminders");
   return [
-    h(Cards, { hints: [["S", "Later"], ["E", "Done"]] }, underHeadings(shown.current, actionsOf, titleOf)),
-    groups.length > count && moreButton("Show older ones", () => setCount(count + PAGE)),
+    h(Cards, { hints: [["S", t("Later")], ["E", t("Done")]] }, underHeadings(shown.current, actionsOf, titleOf)),
+    groups.length > count && moreButton(t("Show older ones"), () => setCount(count + PAGE)),
   ];
 }
 
@@ -86,10 +88,11 @@ function Mentions({ items }) {
   useWatch(({ type }) => type === "inbox_changed" || type === "conversation_read", list.reload);
   const read = list.items.filter((id) => !items.some((item) => item.id === id));
   // With its old key, a dismissed card would move down, and the next one would not get the focus.
+  // deno-lint-ignore texts/untranslated
   const past = groupsFor(read, "mention").map((group) => ({ ...group, key: `read ${group.key}` }));
   return [
     (items.length > 0 || list.isCurrent) && h(New, { items, past }),
-    h(More, { list, label: "Show older mentions" }),
+    h(More, { list, label: t("Show older mentions") }),
   ];
 }
 
@@ -103,25 +106,25 @@ function Done() {
     list.edit((all) => all.filter((other) => other !== id));
   };
   /** @type {(group: Group) => Action[]} */
-  const actionsOf = ({ ids }) => [{ label: "Undo", icon: "retry", key: "e", isMain: true, run: () => undo(ids[0]) }];
+  const actionsOf = ({ ids }) => [{ label: t("Undo"), icon: "retry", key: "e", isMain: true, run: () => undo(ids[0]) }];
   const groups = groupsFor(list.items, "done");
-  const text = "Messages that you mark as done are listed here.";
+  const text = t("Messages that you mark as done are listed here.");
   return [
-    list.isEmpty && h(Empty, { icon: "ok", title: "Nothing is done yet", text }),
-    groups.length > 0 && h(Cards, { hints: [["E", "Undo"]] }, underHeadings(groups, actionsOf)),
-    h(More, { list, label: "Show older ones" }),
+    list.isEmpty && h(Empty, { icon: "ok", title: t("Nothing is done yet"), text }),
+    groups.length > 0 && h(Cards, { hints: [["E", t("Undo")]] }, underHeadings(groups, actionsOf)),
+    h(More, { list, label: t("Show older ones") }),
   ];
 }
 
 /** The messages of due reminders stay saved. @param {Listed[]} items */
 async function markAll(items) {
-  const text = `${counted(items.length, "message")} will move to Done.`;
-  if (await confirmed({ title: "Mark all as done?", text, action: "Mark as done" })) dismiss(groupsOf(items));
+  const text = plural(items.length, "{count} message will move to Done.", "{count} messages will move to Done.");
+  if (await confirmed({ title: t("Mark all as done?"), text, action: t("Mark as done") })) dismiss(groupsOf(items));
 }
 
 /** @param {{ route: Route }} props */
 export function Inbox({ route }) {
-  if (!summary.value) return h(NoInbox, { name: "inbox", title: "Inbox" });
+  if (!summary.value) return h(NoInbox, { name: "inbox", title: t("Inbox") });
   const current = TABS.find(({ name }) => name === route.query.get("tab")) ?? TABS[0];
   const links = TABS.map(({ name, label, has }) =>
     tabLink(
@@ -135,7 +138,7 @@ export function Inbox({ route }) {
   const all = {
     type: "button",
     class: "tool worded",
-    "aria-label": "Mark all as done",
+    "aria-label": t("Mark all as done"),
     onClick: () => markAll(items ?? []),
   };
   // Past mentions came with the same version of the cluster as reminders.
@@ -144,19 +147,20 @@ export function Inbox({ route }) {
     Screen,
     {
       name: "inbox",
-      title: "Inbox",
-      tabs: h("nav", { class: "tabs", "aria-label": "Kind" }, links),
+      title: t("Inbox"),
+      tabs: h("nav", { class: "tabs", "aria-label": t("Kind") }, links),
       tools: [
-        h("a", { class: "tool worded", href: "/unread" }, icon("unread"), "All unread"),
-        Boolean(items?.length) && h("button", all, icon("ok"), h("span", { class: "roomy" }, "Mark all as done")),
+        h("a", { class: "tool worded", href: "/unread" }, icon("unread"), t("All unread")),
+        Boolean(items?.length) && h("button", all, icon("ok"), h("span", { class: "roomy" }, t("Mark all as done"))),
       ],
     },
     !wantsNotifications.value && !current.name &&
       h(
         "p",
         { class: "meta" },
-        "This device is silent. ",
-        h("a", { class: "link", href: "/settings/notifications" }, "Turn on notifications"),
+        t("This device is silent."),
+        " ",
+        h("a", { class: "link", href: "/settings/notifications" }, t("Turn on notifications")),
       ),
     items ? h(List, { key: current.name, items }) : h(Done),
   );

@@ -2,49 +2,72 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, rich, t } from "../../lib/language.js";
 import { showDay } from "../../lib/time.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { message } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
-import { counted } from "../ui/pages.js";
 import { Card } from "./card.js";
 import { OneLine, wholeMessages } from "./shown.js";
+/** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Action } from "./card.js" */
 /** @import { Group } from "./groups.js" */
 
 const SHOWN_MAX = 5;
 
-/** The icon, the words before a channel, and those before people. @type {Record<string, [IconName, string, string]>} */
+/** @typedef {(place: Child) => Child[]} Words */
+
+/** @type {Words} */
+const inChannel = (channel) => rich("In {channel}", { channel });
+/** @type {Words} */
+const withPeople = (names) => rich("With {names}", { names });
+/** @type {Words} */
+const threadWith = (names) => rich("Thread with {names}", { names });
+
+/** The icon, the words for a channel, and those for people. @type {Record<string, [IconName, Words, Words]>} */
 const REASONS = {
-  mention: ["at", "Mention in ", "With "],
-  keyword: ["search", "Keyword in ", "With "],
-  direct: ["person", "", "With "],
-  reply: ["thread", "Reply in ", "Thread with "],
-  everyone: ["people", "To everyone in ", "With "],
-  channel: ["hash", "New in ", "With "],
-  reminder: ["clock", "Reminder from ", "Reminder · With "],
-  thread: ["thread", "Thread in ", "Thread with "],
-  saved: ["later", "In ", "With "],
-  done: ["check", "In ", "With "],
+  mention: ["at", (channel) => rich("Mention in {channel}", { channel }), withPeople],
+  keyword: ["search", (channel) => rich("Keyword in {channel}", { channel }), withPeople],
+  direct: ["person", (channel) => [channel], withPeople],
+  reply: ["thread", (channel) => rich("Reply in {channel}|noun", { channel }), threadWith],
+  everyone: ["people", (channel) => rich("To everyone in {channel}", { channel }), withPeople],
+  channel: ["hash", (channel) => rich("New in {channel}", { channel }), withPeople],
+  reminder: [
+    "clock",
+    (channel) => rich("Reminder from {channel}", { channel }),
+    (names) => [t("Reminder"), " · ", ...withPeople(names)],
+  ],
+  thread: ["thread", (channel) => rich("Thread in {channel}", { channel }), threadWith],
+  saved: ["later", inChannel, withPeople],
+  done: ["check", inChannel, withPeople],
 };
 
 /** @param {{ group: Group, actions: Action[], isDated?: boolean }} props */
 function Item({ group: { key, ids, channel, reason, thread }, actions, isDated }) {
   const href = channelPath(channel, ids[0]);
-  const [sign, inChannel, withPeople] = REASONS[reason] ?? REASONS.done;
-  const words = isDirect(channel) ? withPeople : inChannel;
-  const size = ids.length > 1 && h("span", { class: "wide-only" }, ` · ${counted(ids.length, "message")}`);
-  const where = [icon(sign), h("span", { class: "cut" }, words, h("b", null, h("bdi", null, labelOf(channel))), size)];
+  const [sign, ofChannel, ofPeople] = REASONS[reason] ?? REASONS.done;
+  const words = isDirect(channel) ? ofPeople : ofChannel;
+  const size = ids.length > 1 &&
+    h("span", { class: "wide-only" }, ` · ${plural(ids.length, "{count} message", "{count} messages")}`);
+  const where = [icon(sign), h("span", { class: "cut" }, words(h("b", null, h("bdi", null, labelOf(channel)))), size)];
   // An answer goes to the thread, except in a direct conversation.
   const place = { channel, thread: thread ?? (isDirect(channel) ? undefined : ids.at(-1)) };
   const earlier = ids.length - SHOWN_MAX;
   return h(
     Card,
-    { name: key, label: words + labelOf(channel), href, where, actions, place },
+    { name: key, label: words(labelOf(channel)).join(""), href, where, actions, place },
     thread && h(OneLine, { id: thread }),
     earlier > 0 &&
-      h("p", { class: "context" }, h("a", { class: "link", href }, `Open ${counted(earlier, "earlier message")}`)),
+      h(
+        "p",
+        { class: "context" },
+        h(
+          "a",
+          { class: "link", href },
+          plural(earlier, "Open {count} earlier message", "Open {count} earlier messages"),
+        ),
+      ),
     wholeMessages(ids.slice(-SHOWN_MAX), isDated),
   );
 }
@@ -66,6 +89,7 @@ export function underHeadings(groups, actionsOf, titleOf) {
   return groups.flatMap((group) => {
     const own = titleOf?.(group);
     const title = own || dayOf(group) || last;
+    // deno-lint-ignore texts/untranslated
     const heading = title === last ? [] : [h("h2", { key: `title ${group.key}`, class: "group-title" }, last = title)];
     return [...heading, h(Item, { key: group.key, group, actions: actionsOf(group), isDated: Boolean(own) })];
   });

@@ -1,6 +1,7 @@
 // The messages inside a card: whole, or in one line.
 
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { isSameDay, showDay } from "../../lib/time.js";
 import { message } from "../../store/messages.js";
 import { me } from "../../store/session.js";
@@ -31,7 +32,7 @@ export const oneLine = (handle, name, text, mark) =>
 export function OneLine({ id }) {
   const found = message(id);
   return found && !found.deleted_at &&
-    oneLine(found.user, found.user === me() ? "You" : authorOf(found), gistOf(found), viaMark(found));
+    oneLine(found.user, found.user === me() ? t("You") : authorOf(found), gistOf(found), viaMark(found));
 }
 
 /** `isDated` is for a screen without headings for its days. @param {{ id: string, previous?: string, isDated?: boolean }} props */

@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { resets } from "../../store/connection.js";
 import { iconOf, labelOf, titleOf } from "../../store/channels.js";
@@ -15,7 +16,7 @@ import { useMessages } from "../search/hits.js";
 import { confirmed } from "../ui/dialog.js";
 import { copy } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
-import { counted, More } from "../ui/pages.js";
+import { More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
 import { mayPass } from "./actions.js";
@@ -75,18 +76,18 @@ function Thread({ id, loaded, onUnfollowed }) {
   const unfollow = async () => await follow(id, false) && onUnfollowed();
   const openMore = (/** @type {Element} */ button) =>
     openMenu(button, {
-      label: "Thread actions",
+      label: t("Thread actions"),
       align: "end",
       items: [
-        { label: "Copy link", icon: "link", run: () => copy(location.origin + channelPath(channel, id, id)) },
-        { label: "Unfollow", icon: "mute", run: unfollow },
+        { label: t("Copy link"), icon: "link", run: () => copy(location.origin + channelPath(channel, id, id)) },
+        { label: t("Unfollow"), icon: "mute", run: unfollow },
       ],
     });
   /** @type {Action[]} */
-  const actions = [{ label: "More actions", icon: "more", key: "m", run: openMore }];
+  const actions = [{ label: t("More actions"), icon: "more", key: "m", run: openMore }];
   if (fresh.length) {
     actions.push({
-      label: "Mark as read",
+      label: t("Mark as read"),
       icon: "check",
       key: "e",
       isMain: true,
@@ -101,20 +102,34 @@ function Thread({ id, loaded, onUnfollowed }) {
       "span",
       { class: "cut" },
       h("b", null, h("bdi", null, titleOf(channel))),
-      ` · ${counted(count, "reply", "replies")}`,
+      ` · ${plural(count, "{count} reply", "{count} replies")}`,
     ),
-    fresh.length > 0 && h("span", { class: "tag good" }, `${fresh.length > 99 ? "99+" : fresh.length} new`),
+    fresh.length > 0 &&
+    h(
+      "span",
+      { class: "tag good" },
+      plural(fresh.length, "{count} new", "{count} new", { count: fresh.length > 99 ? "99+" : fresh.length }),
+    ),
   ];
   const replies = whole.length
     ? [
-      earlier > 0 && h("a", { class: "link", href }, `Show ${counted(earlier, "earlier reply", "earlier replies")}`),
+      earlier > 0 &&
+      h("a", { class: "link", href }, plural(earlier, "Show {count} earlier reply", "Show {count} earlier replies")),
       wholeMessages(whole, true),
     ]
     : last.slice(-1).map((reply) => h(OneLine, { id: reply }));
   const place = { channel, thread: id };
   return h(
     Card,
-    { name: id, label: `Thread: ${labelOf(channel)}`, href, where, actions, place, showsAnswers: true },
+    {
+      name: id,
+      label: t("Thread: {conversation}", { conversation: labelOf(channel) }),
+      href,
+      where,
+      actions,
+      place,
+      showsAnswers: true,
+    },
     wholeMessages([id], true),
     last.length > 0 && h("div", { class: "answers" }, replies),
   );
@@ -139,38 +154,47 @@ function List() {
   const isEmpty = !shown.length && all.length <= count && (list.isEmpty || (all.length > 0 && !list.next));
   const group = (/** @type {string} */ title, /** @type {boolean} */ isUnread) => {
     const ids = shown.filter((id) => placed.get(id) === isUnread);
-    return ids.length ? [h("h2", { key: title, class: "group-title" }, title), ...ids.map(card)] : [];
+    return ids.length
+      ? [h("h2", { key: isUnread ? "unread" : "read", class: "group-title" }, title), ...ids.map(card)]
+      : [];
   };
   const more = () => {
     setCount(count + PAGE);
     list.more();
   };
-  const text = "You follow the threads that you begin, answer or are mentioned in.";
+  const text = t("You follow the threads that you begin, answer or are mentioned in.");
   return [
-    isEmpty && h(Empty, { icon: "thread", title: "You follow no threads", text }),
+    isEmpty && h(Empty, { icon: "thread", title: t("You follow no threads"), text }),
     shown.length > 0 &&
-    h(Cards, { hints: [["E", "Mark as read"]] }, [...group("Unread", true), ...group("Read", false)]),
-    h(More, { list: { ...list, next: all.length > count ? "more" : list.next, more }, label: "Show older ones" }),
+    h(Cards, { hints: [["E", t("Mark as read")]] }, [
+      ...group(t("Unread|state"), true),
+      ...group(t("Read|state"), false),
+    ]),
+    h(More, { list: { ...list, next: all.length > count ? "more" : list.next, more }, label: t("Show older ones") }),
   ];
 }
 
 /** @param {string[]} threads */
 async function markAll(threads) {
-  const text = `This covers the new replies in ${counted(threads.length, "thread")}, with the mentions there.`;
-  if (await confirmed({ title: "Mark all as read?", text, action: "Mark as read" })) {
+  const text = plural(
+    threads.length,
+    "This covers the new replies in {count} thread, with the mentions there.",
+    "This covers the new replies in {count} threads, with the mentions there.",
+  );
+  if (await confirmed({ title: t("Mark all as read?"), text, action: t("Mark as read") })) {
     threads.forEach((thread) => markRead(thread));
   }
 }
 
 export function Threads() {
-  const props = { name: "threads", title: "Threads" };
+  const props = { name: "threads", title: t("Threads") };
   if (!summary.value) return h(NoInbox, props);
   const unread = unreadThreads();
   const all = { type: "button", class: "tool worded", onClick: () => markAll(unread) };
-  const tabs = h("p", { class: "topic lead wide-only" }, "The ones that you follow");
+  const tabs = h("p", { class: "topic lead wide-only" }, t("The ones that you follow|threads"));
   return h(
     Screen,
-    { ...props, tabs, tools: unread.length > 0 && h("button", all, icon("ok"), "Mark all as read") },
+    { ...props, tabs, tools: unread.length > 0 && h("button", all, icon("ok"), t("Mark all as read")) },
     h(List),
   );
 }

@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { iconOf, labelOf, titleOf } from "../../store/channels.js";
 import { resets } from "../../store/connection.js";
 import { isShownIn, newItems } from "../../store/inbox.js";
@@ -12,7 +13,6 @@ import { sidebarKeys } from "../../store/sidebar.js";
 import { markRead, readUpTo, unread } from "../../store/unread.js";
 import { isBold } from "../shell/back.js";
 import { confirmed } from "../ui/dialog.js";
-import { counted } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { mayPass } from "./actions.js";
 import { Card } from "./card.js";
@@ -64,15 +64,20 @@ function Conversation({ name: key }) {
     if (await mayPass(items, ids)) markRead(key, upTo);
   };
   /** @type {Action[]} */
-  const actions = [{ label: "Mark as read", icon: "check", key: "e", isMain: true, run }];
+  const actions = [{ label: t("Mark as read"), icon: "check", key: "e", isMain: true, run }];
   const where = [
     icon(iconOf(key)),
     h("b", { class: "cut" }, h("bdi", null, titleOf(key))),
-    ids.length > 0 && h("span", { class: "tag good" }, `${ids.length}${hasMore ? "+" : ""} new`),
+    ids.length > 0 &&
+    h(
+      "span",
+      { class: "tag good" },
+      plural(ids.length, "{count} new", "{count} new", { count: `${ids.length}${hasMore ? "+" : ""}` }),
+    ),
   ];
   const rest = limit < MESSAGES_MAX
-    ? h("button", { type: "button", class: "link", onClick: () => setLimit(MESSAGES_MAX) }, "Show more")
-    : h("a", { class: "link", href: channelPath(key, ids.at(-1) ?? read.at(-1)) }, "Read on in the conversation");
+    ? h("button", { type: "button", class: "link", onClick: () => setLimit(MESSAGES_MAX) }, t("Show more"))
+    : h("a", { class: "link", href: channelPath(key, ids.at(-1) ?? read.at(-1)) }, t("Read on in the conversation"));
   return h(
     Card,
     {
@@ -85,7 +90,7 @@ function Conversation({ name: key }) {
       showsAnswers: true,
     },
     wholeMessages(ids, true),
-    read.length > 0 && !ids.length && !hasMore && h("p", { class: "context" }, "The new messages were deleted."),
+    read.length > 0 && !ids.length && !hasMore && h("p", { class: "context" }, t("The new messages were deleted.")),
     hasMore && h("p", { class: "context rest" }, rest),
   );
 }
@@ -93,10 +98,12 @@ function Conversation({ name: key }) {
 /** @param {string[]} keys */
 async function markAll(keys) {
   const ends = keys.map(newestOf);
-  const text = `This covers ${
-    counted(keys.length, "conversation")
-  }, with the mentions there. Replies in threads stay unread.`;
-  if (await confirmed({ title: "Mark all as read?", text, action: "Mark as read" })) {
+  const text = plural(
+    keys.length,
+    "This covers {count} conversation, with the mentions there. Replies in threads stay unread.",
+    "This covers {count} conversations, with the mentions there. Replies in threads stay unread.",
+  );
+  if (await confirmed({ title: t("Mark all as read?"), text, action: t("Mark as read") })) {
     keys.forEach((key, at) => markRead(key, ends[at]));
   }
 }
@@ -114,13 +121,17 @@ export function Unread() {
   for (const key of keys) placed.add(key);
   const all = { type: "button", class: "tool worded", onClick: () => markAll(keys) };
   const cards = [...placed].slice(0, count).map((key) => h(Conversation, { key, name: key }));
-  const text = "New messages of your conversations appear here, except those of muted ones.";
+  const text = t("New messages of your conversations appear here, except those of muted ones.");
   return h(
     Screen,
-    { name: "unread", title: "All unread", tools: keys.length > 0 && h("button", all, icon("ok"), "Mark all as read") },
+    {
+      name: "unread",
+      title: t("All unread"),
+      tools: keys.length > 0 && h("button", all, icon("ok"), t("Mark all as read")),
+    },
     cards.length
-      ? h(Cards, { hints: [["E", "Mark as read"]] }, cards)
-      : h(Empty, { icon: "ok", title: "You have read everything", text }),
-    placed.size > count && moreButton("Show more conversations", () => setCount(count + CONVERSATIONS_PAGE)),
+      ? h(Cards, { hints: [["E", t("Mark as read")]] }, cards)
+      : h(Empty, { icon: "ok", title: t("You have read everything"), text }),
+    placed.size > count && moreButton(t("Show more conversations"), () => setCount(count + CONVERSATIONS_PAGE)),
   );
 }

@@ -3,6 +3,7 @@
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useRef, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { loadScheduled } from "../../store/later.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
 import { editable, escape } from "../../text/escape.js";
@@ -16,14 +17,16 @@ import { chooseTime } from "./times.js";
 /** It also reads the list after a refusal, because the message may have gone out. @param {string} method @param {string} path @param {object} [body] */
 const write = (method, path, body) =>
   call(method, `/v1/scheduled/${path}`, body).finally(loadScheduled).catch((error) => {
-    throw error.code === "scheduled_not_found" ? new Error("This message has been sent or deleted meanwhile.") : error;
+    throw error.code === "scheduled_not_found"
+      ? new Error(t("This message has been sent or deleted meanwhile."))
+      : error;
   });
 
 /** @param {string} id */
 export const cancel = (id) => attempt(write("DELETE", id));
 
 /** @param {string} id */
-export const sendNow = async (id) => await attempt(write("POST", `${id}/send`)) && toast("Sent");
+export const sendNow = async (id) => await attempt(write("POST", `${id}/send`)) && toast(t("Sent"));
 
 /** @param {Element} anchor @param {string} id @param {"remind" | "send"} kind */
 export async function reschedule(anchor, id, kind) {
@@ -33,8 +36,8 @@ export async function reschedule(anchor, id, kind) {
 
 /** @param {string} id */
 export async function askToDelete(id) {
-  const text = "It will not be sent, and its text is lost.";
-  if (await confirmed({ title: "Delete this message?", text, action: "Delete", danger: true })) await cancel(id);
+  const text = t("It will not be sent, and its text is lost.");
+  if (await confirmed({ title: t("Delete this message?"), text, action: t("Delete"), danger: true })) await cancel(id);
 }
 
 /** @typedef {{ id: string, text: string, channel?: string | null }} Edited */
@@ -62,11 +65,11 @@ function Edit({ scheduled: { id, text: stored, channel }, close }) {
   const attributes = { "data-testid": "editor" };
   return h(
     Form,
-    { action: "Save", send, cancel: close, disabled },
+    { action: t("Save"), send, cancel: close, disabled },
     h(
       "div",
       { class: "composer editor downward scheduled-text" },
-      h(TextField, { field, channel: channel ?? "", label: "Text", value, attributes, onText: setValue, onSubmit }),
+      h(TextField, { field, channel: channel ?? "", label: t("Text"), value, attributes, onText: setValue, onSubmit }),
       problem && h("p", { class: "problem-line", role: "alert" }, problem),
       h(Formats, { field }),
     ),
@@ -76,6 +79,6 @@ function Edit({ scheduled: { id, text: stored, channel }, close }) {
 /** @param {Edited} scheduled */
 export const edit = (scheduled) =>
   openDialog(
-    { title: "Edit the scheduled message", testid: "edit-scheduled" },
+    { title: t("Edit the scheduled message"), testid: "edit-scheduled" },
     (close) => h(Edit, { scheduled, close }),
   );

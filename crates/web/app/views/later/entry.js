@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { rich, t } from "../../lib/language.js";
 import { iconOf, isDirect, labelOf, partnersOf } from "../../store/channels.js";
 import { moreButton } from "../inbox/cards.js";
 import { firstWords } from "../inbox/shown.js";
@@ -25,10 +26,13 @@ export function pictureOf({ channel, thread }) {
 }
 
 /** "To #general", or "Thread in #general". @param {Place} place */
-export const destination = ({ channel, thread }) => [
-  thread ? isDirect(channel) ? "Thread with " : "Thread in " : "To ",
-  h("bdi", null, labelOf(channel)),
-];
+export function destination({ channel, thread }) {
+  const name = h("bdi", null, labelOf(channel));
+  if (!thread) return rich("To {conversation}", { conversation: name });
+  return isDirect(channel)
+    ? rich("Thread with {names}", { names: name })
+    : rich("Thread in {channel}", { channel: name });
+}
 
 /** @param {string} label @param {() => unknown} onClick */
 export const textButton = (label, onClick) => h("button", { type: "button", class: "button s", onClick }, label);
@@ -62,6 +66,6 @@ export function Entries({ rows }) {
   const onFocusIn = (/** @type {Event} */ { target }) => focused.current = /** @type {Element} */ (target);
   return [
     h("ul", { class: "rows box entries", tabindex: -1, ref: list, onFocusIn }, rows.slice(0, count)),
-    rows.length > count && moreButton("Show more", () => setCount(count + PAGE)),
+    rows.length > count && moreButton(t("Show more"), () => setCount(count + PAGE)),
   ];
 }

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { summary } from "../../store/inbox.js";
 import { later } from "../../store/later.js";
 import { tabLink } from "../inbox/cards.js";
@@ -15,10 +16,10 @@ import { Scheduled, waiting } from "./scheduled.js";
 /** An open cluster has only drafts, and one with an unfinished upgrade has no timers. */
 const tabs = () =>
   [
-    summary.value && { name: "", label: "Saved", count: later.value?.saved.length ?? 0, view: Saved },
-    later.value && { name: "reminders", label: "Reminders", count: allReminders().length, view: Reminders },
-    later.value && { name: "scheduled", label: "Scheduled", count: waiting().length, view: Scheduled },
-    { name: "drafts", label: "Drafts", count: countDrafts(), view: Drafts },
+    summary.value && { name: "", label: t("Saved|messages"), count: later.value?.saved.length ?? 0, view: Saved },
+    later.value && { name: "reminders", label: t("Reminders"), count: allReminders().length, view: Reminders },
+    later.value && { name: "scheduled", label: t("Scheduled|messages"), count: waiting().length, view: Scheduled },
+    { name: "drafts", label: t("Drafts"), count: countDrafts(), view: Drafts },
   ].flatMap((tab) => tab ?? []);
 
 /** @param {{ route: Route }} props */
@@ -32,9 +33,9 @@ export function Later({ route }) {
     Screen,
     {
       name: "later",
-      title: "Later",
-      tabs: h("nav", { class: "tabs", "aria-label": "Kind" }, links),
-      tools: summary.value && h("span", { class: "meta only-you" }, icon("lock", "s"), "Only you see this"),
+      title: t("Later"),
+      tabs: h("nav", { class: "tabs", "aria-label": t("Kind") }, links),
+      tools: summary.value && h("span", { class: "meta only-you" }, icon("lock", "s"), t("Only you see this")),
     },
     h(current.view, { key: current.name }),
   );

@@ -1,5 +1,7 @@
 // The times that the menus "Remind me" and "Send later" offer, in the browser's time zone.
 
+import { t } from "../../lib/language.js";
+
 const MINUTE_MS = 60_000;
 const MORNING_HOUR = 9;
 const AFTERNOON_HOUR = 14;
@@ -13,14 +15,14 @@ export function presets(kind, now) {
   const toMonday = (8 - now.getDay()) % 7 || 7;
   const today = kind === "remind"
     ? [
-      { label: "In 20 minutes", at: after(20) },
-      { label: "In 1 hour", at: after(60) },
-      { label: "In 3 hours", at: after(180) },
+      { label: t("In 20 minutes"), at: after(20) },
+      { label: t("In 1 hour"), at: after(60) },
+      { label: t("In 3 hours"), at: after(180) },
     ]
     : [
-      { label: "This morning", at: dayAt(now, 0, MORNING_HOUR) },
-      { label: "This afternoon", at: dayAt(now, 0, AFTERNOON_HOUR) },
+      { label: t("This morning"), at: dayAt(now, 0, MORNING_HOUR) },
+      { label: t("This afternoon"), at: dayAt(now, 0, AFTERNOON_HOUR) },
     ].filter(({ at }) => at > after(10));
-  const monday = { label: toMonday === 7 ? "Next Monday" : "Monday", at: dayAt(now, toMonday, MORNING_HOUR) };
-  return [...today, { label: "Tomorrow", at: dayAt(now, 1, MORNING_HOUR) }, ...toMonday > 1 ? [monday] : []];
+  const monday = { label: toMonday === 7 ? t("Next Monday") : t("Monday"), at: dayAt(now, toMonday, MORNING_HOUR) };
+  return [...today, { label: t("Tomorrow"), at: dayAt(now, 1, MORNING_HOUR) }, ...toMonday > 1 ? [monday] : []];
 }

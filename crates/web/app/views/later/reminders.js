@@ -1,6 +1,7 @@
 // The reminders that are not due yet, soonest first: those of messages, and those of `/remind`.
 
 import { h } from "../../lib/dom.js";
+import { rich, t } from "../../lib/language.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { later, scheduled } from "../../store/later.js";
 import { message } from "../../store/messages.js";
@@ -25,23 +26,27 @@ export const allReminders = () =>
 /** A row has the time in its first line, and takes no keys. @param {Action[]} actions */
 const buttons = (actions) => actions.map((action) => actionButton({ ...action, key: "", words: undefined }));
 
+/** @param {import("../../store/messages.js").Message} found */
+function origin(found) {
+  const channel = h("bdi", null, labelOf(found.channel));
+  if (isDirect(found.channel)) return rich("With {names}", { names: channel });
+  const sender = h("bdi", null, authorOf(found));
+  return viaOf(found)
+    ? rich("{sender} via Assistant in {channel}", { sender, channel })
+    : rich("{sender} in {channel}", { sender, channel });
+}
+
 /** @param {{ id: string, at: string }} props */
 function OfMessage({ id, at }) {
   const found = message(id);
   const time = h("b", null, showWhen(at));
   if (!found) {
-    const gone = { picture: tile("clock"), about: time, text: "You can no longer read this message." };
+    const gone = { picture: tile("clock"), about: time, text: t("You can no longer read this message.") };
     return found === null && h(Entry, gone, buttons([doneAction(() => setAllSaved([id], false))]));
   }
   const group = { ids: [id], channel: found.channel };
-  const place = h("bdi", null, labelOf(found.channel));
-  const about = [
-    time,
-    " · ",
-    isDirect(found.channel) ? "With " : [h("bdi", null, authorOf(found)), viaOf(found) && " via Assistant", " in "],
-    place,
-  ];
-  const text = found.deleted_at ? "This message was deleted" : gistOf(found);
+  const about = [time, " · ", origin(found)];
+  const text = found.deleted_at ? t("This message was deleted") : gistOf(found);
   return h(
     Entry,
     { picture: h(MessageAvatar, { message: found }), about, text, href: channelPath(found.channel, id) },
@@ -56,7 +61,7 @@ const OfText = ({ id, at, text }) =>
     { picture: tile("clock"), about: h("b", null, showWhen(at)), text },
     buttons([
       {
-        label: `Change the reminder: ${showWhen(at)}`,
+        label: t("Change the reminder: {when}", { when: showWhen(at) }),
         icon: "clock",
         key: "",
         run: (button) => reschedule(button, id, "remind"),
@@ -69,6 +74,6 @@ export function Reminders() {
   const rows = allReminders().map(({ id, at, text }) =>
     text === undefined ? h(OfMessage, { key: id, id, at }) : h(OfText, { key: id, id, at, text })
   );
-  const text = "Choose “Remind me” in the menu of a message, or type /remind. A due reminder comes to your inbox.";
-  return rows.length ? h(Entries, { rows }) : h(Empty, { icon: "clock", title: "No reminders", text });
+  const text = t("Choose “Remind me” in the menu of a message, or type /remind. A due reminder comes to your inbox.");
+  return rows.length ? h(Entries, { rows }) : h(Empty, { icon: "clock", title: t("No reminders"), text });
 }

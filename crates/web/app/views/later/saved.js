@@ -1,6 +1,7 @@
 // The saved messages. Those of one day in a direct conversation or a thread share a card.
 
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { isDirect } from "../../store/channels.js";
 import { reminderOf } from "../../store/later.js";
 import { mentionsMe } from "../../store/mentions.js";
@@ -42,12 +43,13 @@ export function Saved() {
     await finish(group) && list.edit((all) => all.filter((id) => !group.ids.includes(id)));
   const actionsOf = (/** @type {Group} */ group) => [...remindActions(group), doneAction(() => done(group))];
   const groups = groupsOf(list.items.flatMap((id) => message(id) ?? []));
-  const text = "Press the bookmark of a message to find it here.";
+  const text = t("Press the bookmark of a message to find it here.");
   return [
-    list.isEmpty && h(Empty, { icon: "later", title: "Nothing is saved", text }),
-    groups.length > 0 && h(Cards, { hints: [["H", "Remind me"], ["E", "Done"]] }, underHeadings(groups, actionsOf)),
-    h(More, { list, label: "Show older ones" }),
+    list.isEmpty && h(Empty, { icon: "later", title: t("Nothing is saved"), text }),
+    groups.length > 0 &&
+    h(Cards, { hints: [["H", t("Remind me")], ["E", t("Done")]] }, underHeadings(groups, actionsOf)),
+    h(More, { list, label: t("Show older ones") }),
     list.isCurrent &&
-    h("p", { class: "more-rows" }, h("a", { class: "link", href: "/inbox?tab=done" }, "Show what is done")),
+    h("p", { class: "more-rows" }, h("a", { class: "link", href: "/inbox?tab=done" }, t("Show what is done"))),
   ];
 }

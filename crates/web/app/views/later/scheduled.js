@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { scheduled } from "../../store/later.js";
 import { channelPath } from "../../store/router.js";
 import { typed } from "../../text/escape.js";
@@ -9,7 +10,6 @@ import { actionButton } from "../inbox/card.js";
 import { newMessage } from "../shell/section.js";
 import { copy } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
-import { counted } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { askToDelete, edit, reschedule, sendNow } from "./changes.js";
 import { destination, Entries, Entry, pictureOf, textButton } from "./entry.js";
@@ -24,33 +24,35 @@ function row(one) {
   const place = { channel: one.channel ?? "", thread };
   const openMore = (/** @type {Element} */ button) =>
     openMenu(button, {
-      label: "Scheduled message",
+      label: t("Scheduled message"),
       align: "end",
       items: [
-        { label: "Change the time", icon: "clock", run: () => reschedule(button, id, "send") },
-        { label: "Copy text", icon: "copy", run: () => copy(typed(text)) },
+        { label: t("Change the time"), icon: "clock", run: () => reschedule(button, id, "send") },
+        { label: t("Copy text"), icon: "copy", run: () => copy(typed(text)) },
         "-",
-        { label: "Delete", icon: "delete", danger: true, run: () => askToDelete(id) },
+        { label: t("Delete"), icon: "delete", danger: true, run: () => askToDelete(id) },
       ],
     });
   const about = [
     h("b", null, showWhen(at)),
     " · ",
     destination(place),
-    files.length > 0 && ` · ${counted(files.length, "file")}`,
+    files.length > 0 && ` · ${plural(files.length, "{count} file", "{count} files")}`,
   ];
   return h(
     Entry,
     { key: id, picture: pictureOf(place), about, text, href: channelPath(place.channel, null, thread) },
-    actionButton({ label: "More actions", icon: "more", key: "", run: openMore }),
-    textButton("Edit", () => edit(one)),
-    textButton("Send now", () => sendNow(id)),
+    actionButton({ label: t("More actions"), icon: "more", key: "", run: openMore }),
+    textButton(t("Edit"), () => edit(one)),
+    textButton(t("Send now"), () => sendNow(id)),
   );
 }
 
 export function Scheduled() {
   const rows = waiting().map(row);
-  const text = "Choose “Send later” beside Send. It works even while your devices are off.";
-  const begin = h("button", { type: "button", class: "button", onClick: newMessage }, icon("edit"), "New message");
-  return rows.length ? h(Entries, { rows }) : h(Empty, { icon: "clock", title: "Nothing is scheduled", text }, begin);
+  const text = t("Choose “Send later” beside Send. It works even while your devices are off.");
+  const begin = h("button", { type: "button", class: "button", onClick: newMessage }, icon("edit"), t("New message"));
+  return rows.length
+    ? h(Entries, { rows })
+    : h(Empty, { icon: "clock", title: t("Nothing is scheduled"), text }, begin);
 }

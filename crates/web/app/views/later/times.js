@@ -1,6 +1,7 @@
 // Asks for the time of a reminder or of a scheduled message.
 
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
@@ -9,7 +10,7 @@ import { presets } from "./presets.js";
 /** @import { Item } from "../ui/menu.js" */
 
 const AHEAD_MAX_MS = 365 * 86_400_000;
-const TITLES = { remind: "Remind me", send: "Send later" };
+const TITLES = { remind: t("Remind me"), send: t("Send later") };
 
 /** The value of a field for a date. @param {number} ms */
 const dayOf = (ms) => new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
@@ -24,7 +25,9 @@ async function askForTime(kind) {
   await openDialog({ title: TITLES[kind], testid: "choose-time", class: "narrow" }, (close) => {
     const send = (/** @type {Record<string, string>} */ { day, time }) => {
       const at = new Date(`${day}T${time}`);
-      if (!(at.getTime() > Date.now())) return Promise.reject(new Error("That time has passed. Choose a later one."));
+      if (!(at.getTime() > Date.now())) {
+        return Promise.reject(new Error(t("That time has passed. Choose a later one.")));
+      }
       chosen = at;
       return Promise.resolve(close());
     };
@@ -32,15 +35,15 @@ async function askForTime(kind) {
     const value = `${String(nextHour.getHours()).padStart(2, "0")}:00`;
     return h(
       Form,
-      { action: kind === "send" ? "Schedule" : "Set the reminder", send, cancel: close },
-      h(Field, { label: "Day", name: "day", type: "date", required: true, ...days }),
+      { action: kind === "send" ? t("Schedule") : t("Set the reminder"), send, cancel: close },
+      h(Field, { label: t("Day"), name: "day", type: "date", required: true, ...days }),
       h(Field, {
-        label: "Time",
+        label: t("Time|of day"),
         name: "time",
         type: "time",
         required: true,
         value,
-        hint: `Your time zone is ${zone}.`,
+        hint: t("Your time zone is {zone}.", { zone }),
       }),
     );
   }).closed;
@@ -65,7 +68,7 @@ export async function chooseTime(anchor, kind, further = []) {
     testid: "times",
     align: "end",
     head: () => h("h2", { class: "meta menu-title" }, TITLES[kind]),
-    items: [...offered, "-", { label: "Choose a time…", run: () => chosen = askForTime(kind) }, ...further],
+    items: [...offered, "-", { label: t("Choose a time…"), run: () => chosen = askForTime(kind) }, ...further],
   }).closed;
   return chosen;
 }

@@ -1,6 +1,7 @@
-// Writes a time that lies ahead, in the browser's language and time zone.
+// Writes a time that lies ahead, in the page's language and the browser's time zone.
 
 import { sentence } from "../../api/client.js";
+import { locale, t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
 
 /** "Today, 11:30 AM", "Monday, 9:00 AM" or "March 4, 9:00 AM". @param {Date | string} at */
@@ -9,10 +10,10 @@ export function showWhen(at) {
   const days = Math.round((new Date(at).setHours(12, 0, 0, 0) - new Date().setHours(12, 0, 0, 0)) / 86_400_000);
   const year = date.getFullYear() === new Date().getFullYear() ? undefined : "numeric";
   const day = Math.abs(days) < 2
-    ? new Intl.RelativeTimeFormat(undefined, { numeric: "auto" }).format(days, "day")
+    ? new Intl.RelativeTimeFormat(locale, { numeric: "auto" }).format(days, "day")
     : date.toLocaleDateString(
-      undefined,
+      locale,
       days > 0 && days < 7 ? { weekday: "long" } : { day: "numeric", month: "long", year },
     );
-  return `${sentence(day)}, ${showClock(at)}`;
+  return t("{day}, {time}", { day: sentence(day), time: showClock(at) });
 }

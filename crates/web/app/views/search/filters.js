@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { rich, t } from "../../lib/language.js";
 import { findChannel, iconOf, isDirect, isPrivate, labelOf, searchChannels, titleOf } from "../../store/channels.js";
 import { joined } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
@@ -55,23 +56,23 @@ const finder = (label, find, choose) => (/** @type {Element} */ anchor) =>
     return h(
       "div",
       { class: "finder" },
-      h(Combobox, { label, name: "find", placeholder: "Type a name", find, onPick, autofocus: true }),
+      h(Combobox, { label, name: "find", placeholder: t("Type a name"), find, onPick, autofocus: true }),
     );
   });
 
 /** @param {(first: string, last: string) => void} choose */
 const askForDays = (choose) =>
-  openDialog({ title: "Choose days", class: "narrow" }, (close) => {
+  openDialog({ title: t("Choose days"), class: "narrow" }, (close) => {
     const send = (/** @type {Record<string, string>} */ { first, last }) => {
       close();
       return Promise.resolve(choose(first, last));
     };
-    const hint = "Both days are included. You can leave one of them empty.";
+    const hint = t("Both days are included. You can leave one of them empty.");
     return h(
       Form,
-      { action: "Search", testid: "period", send, cancel: close },
-      h(Field, { ...DAY_FIELD, label: "First day", name: "first" }),
-      h(Field, { ...DAY_FIELD, label: "Last day", name: "last", hint }),
+      { action: t("Search"), testid: "period", send, cancel: close },
+      h(Field, { ...DAY_FIELD, label: t("First day"), name: "first" }),
+      h(Field, { ...DAY_FIELD, label: t("Last day"), name: "last", hint }),
     );
   });
 
@@ -80,13 +81,13 @@ function openPeriods(anchor, typed, search) {
   /** @param {string} first @param {string} last */
   const choose = (first, last) => search(withPeriod(typed, first, last));
   openMenu(anchor, {
-    label: "Time",
+    label: t("Time|period"),
     items: [
-      { label: "Today", run: () => choose("today", "today") },
-      { label: "Yesterday", run: () => choose("yesterday", "yesterday") },
+      { label: t("Today"), run: () => choose("today", "today") },
+      { label: t("Yesterday"), run: () => choose("yesterday", "yesterday") },
       ...[...RECENT].map(([count, label]) => ({ label, run: () => search(withRecent(typed, count)) })),
       "-",
-      { label: "Choose days", run: () => askForDays(choose) },
+      { label: t("Choose days"), run: () => askForDays(choose) },
     ],
   });
 }
@@ -116,16 +117,18 @@ const bold = (text) => h("b", null, h("bdi", null, text));
 const shownName = (value) => /^[!-+\--~]+$/.test(value) ? nameOf(value) : value;
 
 /** @param {string} author the value of `from:` */
-const showAuthor = (author) => ["From ", bold(shownName(/^me$/i.test(author) ? me() : author.replace(/^@/, "")))];
+const showAuthor = (author) =>
+  rich("From {name}", { name: bold(shownName(/^me$/i.test(author) ? me() : author.replace(/^@/, ""))) });
 
 /** @param {string} place the value of `in:` */
 function showPlace(place) {
   const name = place.replace(/^[@#]/, "");
   if (!name) return null;
-  if (place.startsWith("@")) return ["With ", bold(shownName(name))];
+  if (place.startsWith("@")) return rich("With {names}", { names: bold(shownName(name)) });
   const key = /^[\w-]+$/.test(name) && findChannel(name)?.name;
-  if (!key) return ["In ", bold(name)];
-  return [isDirect(key) ? "With " : "In ", bold(labelOf(key).replace(/^#/, ""))];
+  if (!key) return rich("In {channel}", { channel: bold(name) });
+  const label = bold(labelOf(key).replace(/^#/, ""));
+  return isDirect(key) ? rich("With {names}", { names: label }) : rich("In {channel}", { channel: label });
 }
 
 /** @param {{ query: string, typed: string, search: (query: string) => void }} props */
@@ -138,29 +141,29 @@ export function Filters({ query, typed, search }) {
     { class: "chips" },
     h(Chip, {
       sign: "person",
-      label: "From",
+      label: t("From|author"),
       value: author && showAuthor(author),
-      open: finder("Written by", matchAuthors, (handle) => authorValue(handle).then(set("from"))),
+      open: finder(t("Written by"), matchAuthors, (handle) => authorValue(handle).then(set("from"))),
       clear: set("from"),
     }),
     h(Chip, {
       sign: place?.startsWith("@") ? "at" : "hash",
-      label: "In",
+      label: t("In|conversation"),
       value: place && showPlace(place),
-      open: finder("In the conversation", matchChannels, (key) => placeValue(key).then(set("in"))),
+      open: finder(t("In the conversation"), matchChannels, (key) => placeValue(key).then(set("in"))),
       clear: set("in"),
     }),
     h(Chip, {
       sign: "date",
-      label: "Any time",
+      label: t("Any time"),
       value: period && bold(period),
       open: (anchor) => openPeriods(anchor, typed, search),
       clear: () => search(withPeriod(typed)),
     }),
     h(Chip, {
       sign: "attach",
-      label: "Has file",
-      value: valuesOf(query, "has").length > 0 && bold("Has file"),
+      label: t("Has file"),
+      value: valuesOf(query, "has").length > 0 && bold(t("Has file")),
       open: () => set("has")("file"),
       clear: set("has"),
       hasChoices: false,

@@ -3,6 +3,7 @@
 import { withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { showDay } from "../../lib/time.js";
 import { iconOf, isDirect, titleOf } from "../../store/channels.js";
 import { message, readMessages } from "../../store/messages.js";
@@ -17,7 +18,7 @@ import { MessageAvatar, MessageHead } from "../conversation/author.js";
 import { Attachments } from "../files/attachments.js";
 import { CodeBlock } from "../text/code.js";
 import { Text } from "../text/text.js";
-import { counted, usePages } from "../ui/pages.js";
+import { usePages } from "../ui/pages.js";
 import { codeExcerpt, excerpt, isLong, partsAround } from "./excerpt.js";
 /** @import { Message } from "../../store/messages.js" */
 
@@ -57,7 +58,7 @@ function shortened(text, words) {
 
 /** Cards do not mark words, so a search shows the stored text, which holds them. @param {Message} found @param {string[]} words */
 export function content(found, words, isWhole = false) {
-  if (found.deleted_at) return h("p", { class: "muted" }, "This message was deleted");
+  if (found.deleted_at) return h("p", { class: "muted" }, t("This message was deleted"));
   const views = isWhole && found.call && callViews();
   if (views && found.call) return h(views.Card, { message: found, call: found.call });
   if (!words.length && hasCards(found)) return h(Cards, { message: found });
@@ -70,9 +71,8 @@ export function content(found, words, isWhole = false) {
 function threadWords(id) {
   const start = plainText(message(id)?.text.slice(0, 200) ?? "", nameOf).trim().split("\n")[0];
   const signs = [...start];
-  return start
-    ? `in the thread “${signs.slice(0, TITLE_MAX).join("")}${signs.length > TITLE_MAX ? "…" : ""}”`
-    : "in a thread";
+  const title = signs.slice(0, TITLE_MAX).join("") + (signs.length > TITLE_MAX ? "…" : "");
+  return start ? t("in the thread “{title}”", { title }) : t("in a thread");
 }
 
 /** @param {{ id: string, words: string[] }} props */
@@ -83,9 +83,13 @@ function Hit({ id, words }) {
   const about = [
     showDay(posted_at),
     thread && threadWords(thread),
-    reply_count && counted(reply_count, "reply", "replies"),
+    reply_count && plural(reply_count, "{count} reply", "{count} replies"),
   ];
-  const way = thread ? "thread" : isDirect(key) ? "conversation" : "channel";
+  const way = thread
+    ? t("Open in the thread")
+    : isDirect(key)
+    ? t("Open in the conversation")
+    : t("Open in the channel");
   return h(
     "li",
     { class: "item" },
@@ -99,7 +103,7 @@ function Hit({ id, words }) {
         h("b", null, h("bdi", null, titleOf(key))),
         about.map((fact) => fact ? ` · ${fact}` : null),
       ),
-      h("span", { class: "link end wide-only" }, `Open in the ${way}`),
+      h("span", { class: "link end wide-only" }, way),
     ),
     h(
       "div",

@@ -1,16 +1,19 @@
 // The period of a search. People choose its first and last day, but `after:` and `before:` exclude their own day.
 
+import { locale, t } from "../../lib/language.js";
 import { addDays, parseDay, startOf, today } from "./days.js";
 import { valuesOf, withFilters } from "./query.js";
 
 /** By the number of days, with today. */
-export const RECENT = new Map([[7, "Last 7 days"], [30, "Last 30 days"], [90, "Last 90 days"], [
-  365,
-  "Last 12 months",
-]]);
+export const RECENT = new Map([
+  [7, t("Last 7 days")],
+  [30, t("Last 30 days")],
+  [90, t("Last 90 days")],
+  [365, t("Last 12 months")],
+]);
 
 const FILTERS = /** @type {const} */ (["after", "before", "on"]);
-const FORMAT = new Intl.DateTimeFormat(undefined, { day: "numeric", month: "short", year: "numeric" });
+const FORMAT = new Intl.DateTimeFormat(locale, { day: "numeric", month: "short", year: "numeric" });
 
 /** @param {string} query */
 export const hasPeriod = (query) => FILTERS.some((filter) => valuesOf(query, filter).length > 0);
@@ -31,14 +34,18 @@ const show = (day) => FORMAT.format(startOf(day));
 /** The words for the days that pass all filters. Null without a period. @param {string} query */
 export function showPeriod(query) {
   const days = FILTERS.map((filter) => valuesOf(query, filter).map((typed) => parseDay(typed) ?? ""));
-  if (days.flat().includes("")) return "Invalid date";
+  if (days.flat().includes("")) return t("Invalid date");
   const [after, before, on] = days;
   const from = [...after, ...on.map((day) => addDays(day, -1))].sort().at(-1);
   const to = [...before, ...on.map((day) => addDays(day, 1))].sort().at(0);
-  if (!from) return to ? `Before ${show(to)}` : null;
-  if (!to) return [...RECENT].find(([count]) => addDays(today(), -count) === from)?.[1] ?? `After ${show(from)}`;
+  if (!from) return to ? t("Before {date}", { date: show(to) }) : null;
+  if (!to) {
+    return [...RECENT].find(([count]) => addDays(today(), -count) === from)?.[1] ??
+      t("After {date}", { date: show(from) });
+  }
   const [first, last] = [addDays(from, 1), addDays(to, -1)];
-  if (from >= to || first > last) return "No day in this range";
+  if (from >= to || first > last) return t("No day in this range");
   if (first < last) return FORMAT.formatRange(startOf(first), startOf(last));
-  return ["Today", "Yesterday"].find((name) => parseDay(name) === first) ?? show(first);
+  if (first === today()) return t("Today");
+  return first === addDays(today(), -1) ? t("Yesterday") : show(first);
 }

@@ -3,12 +3,13 @@
 import { withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
+import { plural, t } from "../../lib/language.js";
 import { replace } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
 import { Filter } from "../ui/form.js";
 import { isPhone } from "../ui/layer.js";
-import { counted, More } from "../ui/pages.js";
+import { More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { styled } from "../ui/styled.js";
 import { useWatch } from "../ui/watch.js";
@@ -31,20 +32,20 @@ function tips() {
   return h(
     "div",
     { class: "tips" },
-    h("h2", null, "Type to narrow it down"),
+    h("h2", null, t("Type to narrow it down")),
     h(
       "dl",
       null,
-      tip(`from:${me()}`, "Written by a person, or from:me"),
-      tip('from:"Ann Alpha"', "A name with blanks needs quotes"),
-      tip("in:#general", "In a channel"),
-      tip("in:@name", "In a direct conversation"),
-      tip(`before:${today().slice(0, 8)}01`, "Before a day. Also after: and on:"),
-      tip("on:yesterday", "On that day. Also on:today"),
-      tip("has:file", "With a file or an image"),
-      tip('"exact words"', "This phrase, in this order"),
-      tip("deploy -staging", 'Without a word, or -"a phrase"'),
-      tip("depl", "Words that begin like this"),
+      tip(`from:${me()}`, t("Written by a person, or from:me")),
+      tip(`from:"${t("Ann Alpha|example of a name")}"`, t("A name with blanks needs quotes")),
+      tip("in:#general", t("In a channel")),
+      tip(`in:@${t("name|of a person")}`, t("In a direct conversation")),
+      tip(`before:${today().slice(0, 8)}01`, t("Before a day. Also after: and on:")),
+      tip("on:yesterday", t("On that day. Also on:today")),
+      tip("has:file", t("With a file or an image")),
+      tip(`"${t("exact words")}"`, t("This phrase, in this order")),
+      tip("deploy -staging", t('Without a word, or -"a phrase"')),
+      tip("depl", t("Words that begin like this")),
     ),
   );
 }
@@ -57,16 +58,22 @@ function Results({ query }) {
   const words = useMemo(() => markedWords(query), [query]);
   const bare = withoutFilters(query);
   const wider = bare && hasFilters(query) &&
-    h("a", { class: "button", href: withQuery("/search", { q: bare }) }, "Search without filters");
-  const count = list.next ? `The newest ${list.items.length} results` : counted(list.items.length, "result");
+    h("a", { class: "button", href: withQuery("/search", { q: bare }) }, t("Search without filters"));
+  const { length } = list.items;
+  const count = list.next
+    ? plural(length, "The newest {count} results", "The newest {count} results", { count: length })
+    : plural(length, "{count} result", "{count} results");
   const summary = list.items.length > 0 &&
-    [h("b", null, count), !list.next && list.items.length > 1 && h("span", { class: "muted" }, " · Newest first")];
+    [
+      h("b", null, count),
+      !list.next && list.items.length > 1 && h("span", { class: "muted" }, ` · ${t("Newest first")}`),
+    ];
   return [
-    h("p", { role: "status" }, summary, list.isEmpty && h("span", { class: "unseen" }, "No results")),
+    h("p", { role: "status" }, summary, list.isEmpty && h("span", { class: "unseen" }, t("No results"))),
     list.isEmpty &&
-    h(Empty, { icon: "search", title: "No results", text: "Check the spelling, or try fewer words." }, wider),
+    h(Empty, { icon: "search", title: t("No results"), text: t("Check the spelling, or try fewer words.") }, wider),
     h(Hits, { ids: list.items, words }),
-    h(More, { list, label: "Search further back" }),
+    h(More, { list, label: t("Search further back") }),
   ];
 }
 
@@ -88,7 +95,7 @@ function Searching({ route }) {
     search(typed);
   };
   const field = {
-    label: "Search messages",
+    label: t("Search messages"),
     name: "q",
     class: "query",
     maxlength: null,
@@ -96,10 +103,10 @@ function Searching({ route }) {
     value: typed,
     onInput,
   };
-  const text = "Find messages in all public channels, and in your own conversations.";
+  const text = t("Find messages in all public channels, and in your own conversations.");
   return h(
     Screen,
-    { name: "search", title: "Search", wide: true },
+    { name: "search", title: t("Search|noun"), wide: true },
     h(
       "div",
       { class: "search" },
@@ -114,7 +121,7 @@ function Searching({ route }) {
         { class: "results" },
         query
           ? h(Results, { key: `${round} ${query}`, query })
-          : h(Empty, { icon: "search", title: "What are you looking for?", text }),
+          : h(Empty, { icon: "search", title: t("What are you looking for?"), text }),
       ),
       tips(),
     ),

@@ -2,6 +2,7 @@
 
 import { channelApi } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { labelOf } from "../../store/channels.js";
 import { channelPath } from "../../store/router.js";
 import { More } from "../ui/pages.js";
@@ -15,21 +16,21 @@ export function Stars({ route }) {
   const key = route.query.get("in");
   const list = useMessages(key ? `${channelApi(key)}/stars` : "/v1/stars", { order: "desc" });
   useWatch(({ type, message }) => type.includes("star") && (!key || message?.channel === key), list.reload);
-  const back = key && h("a", { class: "button", href: channelPath(key) }, "Open the conversation");
+  const back = key && h("a", { class: "button", href: channelPath(key) }, t("Open the conversation"));
   const text = key
-    ? "Messages that anybody stars in this conversation are listed here."
-    : "Star a message to find it here again. Everybody in its conversation sees your star.";
+    ? t("Messages that anybody stars in this conversation are listed here.")
+    : t("Star a message to find it here again. Everybody in its conversation sees your star.");
   return h(
     Screen,
     {
       name: "stars",
-      title: key ? `Starred in ${labelOf(key)}` : "Starred",
+      title: key ? t("Starred in {conversation}", { conversation: labelOf(key) }) : t("Starred"),
       tools: back && h("span", { class: "wide-only" }, back),
     },
     list.isCurrent &&
       (list.isEmpty
-        ? h(Empty, { icon: "star", title: "No starred messages", text }, back)
+        ? h(Empty, { icon: "star", title: t("No starred messages"), text }, back)
         : h(Hits, { ids: list.items })),
-    h(More, { list, label: "Show older ones" }),
+    h(More, { list, label: t("Show older ones") }),
   );
 }

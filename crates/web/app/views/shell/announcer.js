@@ -2,6 +2,7 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
+import { plural } from "../../lib/language.js";
 import { lastEphemeral } from "../../store/apps.js";
 import { onEvent } from "../../store/events.js";
 import { openChannel } from "../../store/router.js";
@@ -20,7 +21,9 @@ export const Announcer = memo(() => {
     let isWaiting = false;
     const speak = () => {
       const [first, second] = unheard;
-      setText(second ? `${unheard.length} new messages` : first ? `${senderOf(first)}: ${gistOf(first)}` : "");
+      const count = unheard.length;
+      const many = plural(count, "{count} new message", "{count} new messages", { count });
+      setText(second ? many : first ? `${senderOf(first)}: ${gistOf(first)}` : "");
       unheard = [];
       isWaiting = Boolean(first);
       if (isWaiting) setTimeout(speak, PAUSE_MS);

@@ -3,6 +3,7 @@
 import { h, memo } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { summary } from "../../store/inbox.js";
 import { openChannel, route } from "../../store/router.js";
 import { me, session } from "../../store/session.js";
@@ -43,16 +44,20 @@ function Dock() {
     );
   return h(
     "nav",
-    { class: "dock", "aria-label": "Main" },
+    { class: "dock", "aria-label": t("Main|navigation") },
     h(
       "button",
       { type: "button", "aria-current": here ? null : "page", onClick: openSidebar },
       icon("home"),
-      "Home",
+      t("Home|screen"),
       !summary.value && count,
     ),
     summary.value
-      ? [link("inbox", "inbox", "Inbox"), link("threads", "thread", "Threads"), link("later", "later", "Later")]
+      ? [
+        link("inbox", "inbox", t("Inbox")),
+        link("threads", "thread", t("Threads")),
+        link("later", "later", t("Later")),
+      ]
       : otherScreens().map(({ screen, sign, label }) => link(screen, sign, label)),
   );
 }
@@ -78,10 +83,12 @@ function Frame() {
   return h(
     "div",
     { class: isOpen ? "app home" : "app" },
-    h("a", { class: "skip button", href: "#content", onClick: skip }, "Skip to content"),
+    h("a", { class: "skip button", href: "#content", onClick: skip }, t("Skip to content")),
     h(Sidebar),
+    // deno-lint-ignore texts/untranslated
     h("div", { class: "workspace" }, h(ConnectionBar), h(UnsentBar), h(CallPart, { part: "Dock" }), h(Panes)),
     h(Dock),
+    // deno-lint-ignore texts/untranslated
     h(CallPart, { part: "Notices" }),
     h(Announcer),
   );

@@ -1,6 +1,7 @@
 // The menus of a conversation's row and of a section.
 
 import { flush, h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { arrange } from "../../store/arrange.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { levelOf, setLevel, summary } from "../../store/inbox.js";
@@ -32,33 +33,35 @@ function move(...changes) {
 const askForName = ({ title, action, value }, take) =>
   openDialog({ title, testid: "section", class: "narrow" }, (close) => {
     const send = (/** @type {Record<string, string>} */ { name }) => {
-      if (!name.trim()) return Promise.reject(new Error("A section needs a name."));
+      if (!name.trim()) return Promise.reject(new Error(t("A section needs a name.")));
       close();
       return Promise.resolve(take(name.trim()));
     };
-    const field = h(Field, { label: "Name", name: "name", value, required: true, maxlength: NAME_MAX });
+    const field = h(Field, { label: t("Name"), name: "name", value, required: true, maxlength: NAME_MAX });
     return h(Form, { action, send, cancel: close }, field);
   });
 
 /** @param {string} [key] its first conversation */
 export const newSection = (key) =>
-  askForName({ title: "New section", action: "Create" }, (name) => {
+  askForName({ title: t("New section"), action: t("Create") }, (name) => {
     const id = crypto.getRandomValues(new Uint32Array(2)).join("-");
     move(added(id, name), ...key ? [conversationMoved(key, id)] : []);
   });
 
 /** @param {string} id @param {string} title @param {boolean} isEmpty */
 async function removeSection(id, title, isEmpty) {
-  const text = "Its conversations return to “Channels” and “Direct messages”.";
-  if (isEmpty || await confirmed({ title: `Remove “${title}”?`, text, action: "Remove" })) move(removed(id));
+  const text = t("Its conversations return to “Channels” and “Direct messages”.");
+  if (isEmpty || await confirmed({ title: t("Remove “{section}”?", { section: title }), text, action: t("Remove") })) {
+    move(removed(id));
+  }
 }
 
 /** @param {string[]} all @param {string} one @param {(next?: string) => void} moveBefore @returns {Item[]} */
 function steps(all, one, moveBefore) {
   const at = all.indexOf(one);
   return [
-    at > 0 && { label: "Move up", icon: "up", run: () => moveBefore(all[at - 1]) },
-    at < all.length - 1 && { label: "Move down", icon: "down", run: () => moveBefore(all[at + 2]) },
+    at > 0 && { label: t("Move up"), icon: "up", run: () => moveBefore(all[at - 1]) },
+    at < all.length - 1 && { label: t("Move down"), icon: "down", run: () => moveBefore(all[at + 2]) },
   ];
 }
 
@@ -69,16 +72,20 @@ export function openSectionMenu(anchor, id) {
   if (!section || !stored.value) return;
   const [title, isOwn] = [sectionTitle(section), Boolean(section.name)];
   const rename = () =>
-    askForName({ title: "Rename the section", action: "Save", value: title }, (name) => move(patched(id, { name })));
+    askForName(
+      { title: t("Rename the section"), action: t("Save"), value: title },
+      (name) => move(patched(id, { name })),
+    );
   openMenu(anchor, {
     label: title,
     items: [
-      isOwn && { label: "Rename", icon: "edit", run: rename },
+      isOwn && { label: t("Rename"), icon: "edit", run: rename },
       ...steps(shown.map((one) => one.id), id, (next) => move(sectionMoved(id, next))),
       "-",
-      { label: "New section", icon: "folder", run: () => newSection() },
+      { label: t("New section"), icon: "folder", run: () => newSection() },
       "-",
-      isOwn && { label: "Remove section", icon: "delete", run: () => removeSection(id, title, !section.keys.length) },
+      isOwn &&
+      { label: t("Remove section"), icon: "delete", run: () => removeSection(id, title, !section.keys.length) },
     ],
   });
 }
@@ -96,9 +103,9 @@ function openMoveMenu(anchor, key) {
     run: () => one.keys.includes(key) || move(conversationMoved(key, one.id)),
   }));
   openMenu(anchor, {
-    label: "Move to",
-    head: () => h("h2", { class: "meta menu-title" }, "Move to"),
-    items: [...targets, "-", { label: "New section…", run: () => newSection(key) }],
+    label: t("Move to"),
+    head: () => h("h2", { class: "meta menu-title" }, t("Move to")),
+    items: [...targets, "-", { label: t("New section…"), run: () => newSection(key) }],
   });
 }
 
@@ -107,11 +114,11 @@ export function sectionItems(anchor, key) {
   const section = stored.value && sectionOf(key);
   if (!section) return [];
   const [label, id] = section.id === "favourites"
-    ? ["Remove from Favourites", homeOf(key)]
-    : ["Add to Favourites", "favourites"];
+    ? [t("Remove from Favourites"), homeOf(key)]
+    : [t("Add to Favourites"), "favourites"];
   return [
     { label, icon: "flag", run: () => move(conversationMoved(key, id)) },
-    { label: "Move to…", icon: "folder", run: () => openMoveMenu(anchor, key) },
+    { label: t("Move to…"), icon: "folder", run: () => openMoveMenu(anchor, key) },
   ];
 }
 
@@ -136,12 +143,12 @@ export function openRowMenu(anchor, key) {
       ...sectionItems(anchor, key),
       ...isAutomatic(id) ? [] : steps(keys, key, (next) => move(conversationMoved(key, id, next))),
       "-",
-      hasUnread(key) && { label: "Mark as read", icon: "check", run: () => markAllRead(key) },
-      summary.value && { label: isMuted ? "Unmute" : "Mute", icon: isMuted ? "bell" : "mute", run: mute },
+      hasUnread(key) && { label: t("Mark as read"), icon: "check", run: () => markAllRead(key) },
+      summary.value && { label: isMuted ? t("Unmute") : t("Mute"), icon: isMuted ? "bell" : "mute", run: mute },
       "-",
       isDirect(key)
-        ? { label: "Close conversation", icon: "close", run: () => close(anchor, key) }
-        : { label: "Leave channel", icon: "leave", danger: true, run: () => leaveChannel(key) },
+        ? { label: t("Close conversation"), icon: "close", run: () => close(anchor, key) }
+        : { label: t("Leave channel"), icon: "leave", danger: true, run: () => leaveChannel(key) },
     ],
   });
 }

@@ -2,6 +2,7 @@
 
 import { flush, h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { computed, signal } from "../../lib/signal.js";
 import { countIn, inboxItems, levelOf, summary } from "../../store/inbox.js";
 import { joined } from "../../store/joined.js";
@@ -16,7 +17,7 @@ export const allNew = computed(() =>
 );
 
 /** @param {number} count */
-export const newText = (count) => `${count} new for you`;
+export const newText = (count) => plural(count, "{count} new for you", "{count} new for you", { count });
 
 /** A muted conversation does not show that it has unread messages. @param {string} key */
 export const isBold = (key) => hasUnread(key) && levelOf(key) !== "mute";
@@ -44,10 +45,14 @@ export function BackButton() {
     ? inboxItems.value.filter(({ channel }) => channel !== openChannel()).length
     : others.reduce((sum, key) => sum + countIn(key), 0);
   const isUnread = others.some(isBold);
-  const news = count ? `, ${newText(count)}` : isUnread ? ", unread messages" : "";
+  const label = count
+    ? plural(count, "Conversations, {count} new for you", "Conversations, {count} new for you", { count })
+    : isUnread
+    ? t("Conversations, unread messages")
+    : t("Conversations");
   return h(
     "button",
-    { type: "button", class: "tool back phone-only", "aria-label": `Conversations${news}`, onClick: openSidebar },
+    { type: "button", class: "tool back phone-only", "aria-label": label, onClick: openSidebar },
     icon("back"),
     count ? h("span", { class: "count" }, count) : isUnread && h("span", { class: "dot" }),
   );

@@ -2,6 +2,7 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { rich, t } from "../../lib/language.js";
 import { connection, gateways, isPageOld } from "../../store/connection.js";
 import { route } from "../../store/router.js";
 import { connectNow } from "../../store/start.js";
@@ -16,9 +17,10 @@ function otherGateways() {
     if (!/^https?:/.test(url) || !URL.canParse(url)) return [];
     const other = new URL(route.value.address, url);
     if (isLocal(other.hostname) && isLocal(location.hostname)) other.hostname = location.hostname;
-    return other.host === location.host ? [] : [" ", h("a", { href: other.href }, name)];
+    return other.host === location.host ? [] : [h("a", { href: other.href }, name)];
   });
-  return links.length > 0 && [" Continue at", links];
+  const servers = links.map((link, at) => [at > 0 && " ", link]);
+  return links.length > 0 && [" ", rich("Continue at {servers}", { servers })];
 }
 
 /** @param {import("../../lib/icons.js").IconName} sign @param {Child} text @param {string} [action] @param {() => void} [onClick] */
@@ -31,22 +33,24 @@ const line = (sign, text, action, onClick) => [
 function content() {
   const { state, isTroubled, hasEvents } = connection.value;
   if (state === "live" && isPageOld.value) {
-    return line("info", "There is a new version of this page.", "Reload", () => location.reload());
+    return line("info", t("There is a new version of this page."), t("Reload"), () => location.reload());
   }
   if (!isTroubled) return null;
   if (state === "offline") {
-    const kept = " Keep writing. Your messages go out when you are back.";
+    const kept = [" ", t("Keep writing. Your messages go out when you are back.")];
     const text = navigator.onLine
-      ? [h("b", null, "The server does not answer."), kept, otherGateways()]
-      : [h("b", null, "You are offline."), kept];
-    return line("offline", text, "Try now", connectNow);
+      ? [h("b", null, t("The server does not answer.")), kept, otherGateways()]
+      : [h("b", null, t("You are offline.")), kept];
+    return line("offline", text, t("Try now"), connectNow);
   }
-  if (hasEvents) return line("retry", h("b", null, "Connecting …"), "Try now", connectNow);
-  return line("info", [
-    "This cluster has no live events yet. An operator finishes the upgrade with ",
-    h("code", null, "lockstep upgrade"),
-    ".",
-  ]);
+  if (hasEvents) return line("retry", h("b", null, t("Connecting …")), t("Try now"), connectNow);
+  return line(
+    "info",
+    rich("This cluster has no live events yet. An operator finishes the upgrade with {command}.", {
+      // deno-lint-ignore texts/untranslated
+      command: h("code", null, "lockstep upgrade"),
+    }),
+  );
 }
 
 export const ConnectionBar = memo(() => {

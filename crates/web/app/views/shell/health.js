@@ -1,6 +1,7 @@
 // The cluster's state in a few words, for the foot of the sidebar.
 
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { cluster, connection } from "../../store/connection.js";
 import { isAdmin, session } from "../../store/session.js";
@@ -14,6 +15,8 @@ export function clusterState() {
   if (!isAdmin() && session.value?.cluster !== "open") return null;
   const known = connection.value.isTroubled ? null : cluster.value;
   if (known && !judge.value) loadJudge().catch(() => {}); // The next state tries again.
-  const { level, words } = known && judge.value ? judge.value.health(known) : { level: "off", words: "Connecting …" };
+  const { level, words } = known && judge.value
+    ? judge.value.health(known)
+    : { level: "off", words: t("Connecting …") };
   return { level, words, dot: h("span", { class: `dot ${level}` }) };
 }

@@ -3,6 +3,13 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
+
+/** @type {Record<string, { above: string, below: string }>} */
+const LABELS = {
+  mentions: { above: t("Mentions above"), below: t("Mentions below") },
+  unread: { above: t("More unread above"), below: t("More unread below") },
+};
 
 /** The nearest row out of sight on one side. A mention goes before other news. @param {Element} list @param {boolean} isBelow */
 function hiddenRow(list, isBelow) {
@@ -25,7 +32,7 @@ export function HiddenUnread({ list, isBelow }) {
       frame ||= requestAnimationFrame(() => {
         frame = 0;
         const row = hiddenRow(element, isBelow);
-        setKind(row ? row.querySelector(".count") ? "Mentions" : "More unread" : "");
+        setKind(row ? row.querySelector(".count") ? "mentions" : "unread" : "");
       });
     const [sizes, changes] = [new ResizeObserver(measure), new MutationObserver(measure)];
     sizes.observe(element);
@@ -44,6 +51,6 @@ export function HiddenUnread({ list, isBelow }) {
       "button",
       { type: "button", class: `hidden-unread ${side}`, onClick: show },
       icon(isBelow ? "down" : "up", "s"),
-      `${kind} ${side}`,
+      LABELS[kind][side],
     );
 }

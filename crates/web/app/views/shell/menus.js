@@ -2,6 +2,7 @@
 
 import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { language, t } from "../../lib/language.js";
 import { nameOf, person } from "../../store/people.js";
 import { isPaused } from "../../store/quiet.js";
 import { isAdmin, isGuest, isShared, me, session, teamName } from "../../store/session.js";
@@ -17,6 +18,9 @@ const setStatus = async () => (await import("../account/status.js")).openStatus(
 const pause = () => import("../account/pause.js");
 const newChannel = async () => (await import("../channels/create.js")).openCreateChannel();
 
+/** The item's label names the subject already. A translation cannot be cut, so it stays whole. @param {string} words */
+const briefly = (words) => language === "en" ? sentence(words.replace(/^(Cluster|Server) /, "")) : words;
+
 /** @param {Element} anchor */
 export function openOwnMenu(anchor) {
   const state = clusterState();
@@ -29,35 +33,35 @@ export function openOwnMenu(anchor) {
         "span",
         { class: "grow" },
         h("b", { class: "cut" }, nameOf(me())),
-        h("span", { class: "meta" }, `@${me()}`, isAdmin() && " · Admin"),
+        h("span", { class: "meta" }, `@${me()}`, isAdmin() && ` · ${t("Admin|role")}`),
       ),
     ),
     h("hr"),
   ];
   openMenu(anchor, {
-    label: "Your menu",
+    label: t("Your menu"),
     head,
     items: [
-      isShared() && { label: person(me()).status ?? "Set a status", icon: "smile", run: setStatus },
+      isShared() && { label: person(me()).status ?? t("Set a status"), icon: "smile", run: setStatus },
       isShared() &&
       (isPaused(session.value)
-        ? { label: "Resume notifications", icon: "bell", run: async () => (await pause()).resume() }
-        : { label: "Pause notifications", icon: "mute", run: async () => (await pause()).openPauseMenu(anchor) }),
+        ? { label: t("Resume notifications"), icon: "bell", run: async () => (await pause()).resume() }
+        : { label: t("Pause notifications"), icon: "mute", run: async () => (await pause()).openPauseMenu(anchor) }),
       "-",
-      { label: "Notifications", icon: "bell", href: "/settings/notifications" },
-      { label: "Settings", icon: "settings", href: "/settings" },
-      { label: "Keyboard shortcuts", icon: "keyboard", run: showKeys },
+      { label: t("Notifications"), icon: "bell", href: "/settings/notifications" },
+      { label: t("Settings"), icon: "settings", href: "/settings" },
+      { label: t("Keyboard shortcuts"), icon: "keyboard", run: showKeys },
       "-",
-      isAdmin() && { label: "Admin", icon: "shield", href: "/admin" },
+      isAdmin() && { label: t("Admin"), icon: "shield", href: "/admin" },
       !isGuest() && {
-        label: "Cluster",
+        label: t("Cluster"),
         icon: "node",
         href: "/cluster",
         hint: state &&
-          [h("span", { class: "meta" }, sentence(state.words.replace(/^(Cluster|Server) /, ""))), state.dot],
+          [h("span", { class: "meta" }, briefly(state.words)), state.dot],
       },
       "-",
-      { label: "Sign out", icon: "leave", run: askToSignOut },
+      { label: t("Sign out"), icon: "leave", run: askToSignOut },
     ],
   });
 }
@@ -67,27 +71,27 @@ export const openTeamMenu = (anchor) =>
   openMenu(anchor, {
     label: teamName(),
     items: [
-      { label: "All unread", icon: "unread", href: "/unread" },
-      { label: "Starred", icon: "star", href: "/stars" },
+      { label: t("All unread"), icon: "unread", href: "/unread" },
+      { label: t("Starred"), icon: "star", href: "/stars" },
       "-",
-      { label: "People", icon: "people", href: "/people" },
-      !isGuest() && { label: "Browse channels", icon: "globe", href: "/channels" },
-      isShared() && !isGuest() && { label: "Custom emoji", icon: "smile", href: "/emoji" },
+      { label: t("People"), icon: "people", href: "/people" },
+      !isGuest() && { label: t("Browse channels"), icon: "globe", href: "/channels" },
+      isShared() && !isGuest() && { label: t("Custom emoji"), icon: "smile", href: "/emoji" },
       "-",
-      isAdmin() && { label: "Invite people", icon: "plus", href: "/admin/people" },
-      isAdmin() && { label: "Team settings", icon: "shield", href: "/admin/team" },
+      isAdmin() && { label: t("Invite people"), icon: "plus", href: "/admin/people" },
+      isAdmin() && { label: t("Team settings"), icon: "shield", href: "/admin/team" },
     ],
   });
 
 /** @param {Element} anchor */
 export const openChannelsMenu = (anchor) =>
   openMenu(anchor, {
-    label: "Add a channel",
+    label: t("Add a channel"),
     items: [
-      { label: "Create a channel", icon: "plus", run: newChannel },
-      { label: "Browse channels", icon: "globe", href: "/channels" },
-      { label: "People", icon: "people", href: "/people" },
+      { label: t("Create a channel"), icon: "plus", run: newChannel },
+      { label: t("Browse channels"), icon: "globe", href: "/channels" },
+      { label: t("People"), icon: "people", href: "/people" },
       "-",
-      stored.value && { label: "New section", icon: "folder", run: () => newSection() },
+      stored.value && { label: t("New section"), icon: "folder", run: () => newSection() },
     ],
   });

@@ -1,6 +1,7 @@
 // The screens for a place that cannot be shown.
 
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { isGuest } from "../../store/session.js";
 import { Empty, Screen } from "../ui/screen.js";
 
@@ -8,15 +9,15 @@ import { Empty, Screen } from "../ui/screen.js";
 export const Missing = () =>
   h(
     Screen,
-    { name: "missing", title: "Not found" },
+    { name: "missing", title: t("Not found") },
     h(
       Empty,
       {
         icon: "search",
-        title: "Nothing here",
-        text: "This conversation or message does not exist, or you cannot read it.",
+        title: t("Nothing here"),
+        text: t("This conversation or message does not exist, or you cannot read it."),
       },
-      !isGuest() && h("a", { class: "button primary", href: "/channels" }, "Browse channels"),
+      !isGuest() && h("a", { class: "button primary", href: "/channels" }, t("Browse channels")),
     ),
   );
 
@@ -24,10 +25,10 @@ export const Missing = () =>
 export const Unloaded = () =>
   h(
     Screen,
-    { name: "unloaded", title: "Not loaded" },
+    { name: "unloaded", title: t("Not loaded") },
     h(
       Empty,
-      { icon: "offline", title: "This screen did not load", text: "Check your connection, and reload the page." },
-      h("button", { type: "button", class: "button primary", onClick: () => location.reload() }, "Reload"),
+      { icon: "offline", title: t("This screen did not load"), text: t("Check your connection, and reload the page.") },
+      h("button", { type: "button", class: "button primary", onClick: () => location.reload() }, t("Reload")),
     ),
   );

@@ -2,6 +2,7 @@
 // Pushes take over while it is closed.
 
 import { loadEmoji } from "../../emoji/emoji.js";
+import { t } from "../../lib/language.js";
 import { effect } from "../../lib/signal.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
@@ -30,6 +31,7 @@ const THREADS_MAX = 1_000;
 const threads = new Map();
 
 /** The permission comes last, because reading it takes about half a millisecond. */
+// deno-lint-ignore texts/untranslated
 const isOn = () => read("notices", false) && "Notification" in window && Notification.permission === "granted";
 
 /** @param {string} channel @param {string} thread */
@@ -60,12 +62,22 @@ function isSeen(message, isLate) {
     (Boolean(thread) && route.value.query.get("thread") === thread && timelineOf(channel, thread).isFollowing);
 }
 
+/** @param {Message} message @param {boolean} isDue whether a reminder brings it back */
+function titleOf(message, isDue) {
+  const sender = senderOf(message);
+  if (isDirect(message.channel)) return isDue ? t("Reminder: {sender}", { sender }) : sender;
+  const channel = labelOf(message.channel);
+  return isDue
+    ? t("Reminder: {sender} in {channel}", { sender, channel })
+    : t("{sender} in {channel}", { sender, channel });
+}
+
 /** @param {Message} message @param {string} arrived the id of the post, or of the later event that made it an item */
-async function show(message, arrived, prefix = "") {
+async function show(message, arrived, isDue = false) {
   const { channel, id, user, text } = message;
   // A notification cannot change after it is shown.
   await Promise.allSettled([loadPeople([user, ...mentioned(text)]), text.includes(":") && loadEmoji()]);
-  const title = prefix + (isDirect(channel) ? senderOf(message) : `${senderOf(message)} in ${labelOf(channel)}`);
+  const title = titleOf(message, isDue);
   // The tag allows one for each conversation, also with several tabs and with a push. `worker.js` reads the data.
   const data = { id, arrived, path: channelPath(channel, id) };
   const options = { body: gistOf(message), tag: channel, renotify: true, data };
@@ -94,7 +106,7 @@ async function hearItem(at) {
     if (!isReminder(item) && item.reason !== "keyword") continue;
     await reread(item.id);
     const message = peekMessage(item.id);
-    if (message && isReminder(item)) await show(message, idAt(at), "Reminder: ");
+    if (message && isReminder(item)) await show(message, idAt(at), true);
     else if (message && !isSeen(message)) await show(message, item.id);
   }
 }

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { channels, isDirect, isPrivate, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
 import { countIn } from "../../store/inbox.js";
 import { isJoined, joined, openConversation, setClosed } from "../../store/joined.js";
@@ -23,18 +24,18 @@ import { signOf } from "./rows.js";
 const PLACES_MAX = 12;
 /** @type {[string, string, IconName][]} */
 const SCREENS = [
-  ["Inbox", "/inbox", "inbox"],
-  ["Threads", "/threads", "thread"],
-  ["Later", "/later", "later"],
-  ["Drafts", "/later/drafts", "edit"],
-  ["All unread", "/unread", "unread"],
-  ["Browse channels", "/channels", "globe"],
-  ["People", "/people", "people"],
-  ["Starred", "/stars", "star"],
-  ["Search", "/search", "search"],
-  ["Settings", "/settings", "settings"],
-  ["Cluster", "/cluster", "node"],
-  ["Admin", "/admin", "shield"],
+  [t("Inbox"), "/inbox", "inbox"],
+  [t("Threads"), "/threads", "thread"],
+  [t("Later"), "/later", "later"],
+  [t("Drafts"), "/later/drafts", "edit"],
+  [t("All unread"), "/unread", "unread"],
+  [t("Browse channels"), "/channels", "globe"],
+  [t("People"), "/people", "people"],
+  [t("Starred"), "/stars", "star"],
+  [t("Search|noun"), "/search", "search"],
+  [t("Settings"), "/settings", "settings"],
+  [t("Cluster"), "/cluster", "node"],
+  [t("Admin"), "/admin", "shield"],
 ];
 
 /** @param {string} key @returns {Place} */
@@ -46,7 +47,7 @@ function conversation(key) {
     id: isDirect(key) ? `@${partners}` : `#${key}`,
     sign: signOf(key),
     title,
-    note: handle || (archived ? "Archived" : !isJoined(key) && "Not joined"),
+    note: handle || (archived ? t("Archived") : !isJoined(key) && t("Not joined")),
     names: [title, current_name ?? "", ...partners, isPrivate(key) ? "" : key].filter(Boolean),
     count: countIn(key),
     open() {
@@ -61,7 +62,7 @@ const someone = ({ handle, display_name, ...user }) => ({
   id: `@${handle}`,
   sign: h(Avatar, { handle, size: "xs" }),
   title: display_name || handle,
-  note: [display_name && handle, user.reach === "guest" && "Guest", absenceOf({ handle, ...user })].filter(Boolean)
+  note: [display_name && handle, user.reach === "guest" && t("Guest"), absenceOf({ handle, ...user })].filter(Boolean)
     .join(" · "),
   names: [handle, display_name || handle],
   begin: () => openConversation([handle]),
@@ -100,5 +101,11 @@ export function placesFor(typed, found) {
   const seen = new Set();
   const best = ranked.map(({ place }) => place).filter(({ id }) => !seen.has(id) && seen.add(id)).slice(0, PLACES_MAX);
   const open = () => go(`/search?q=${encodeURIComponent(typed)}`);
-  return [...best, { id: "search", sign: icon("search"), title: `Search for “${typed}”`, names: [], open }];
+  return [...best, {
+    id: "search",
+    sign: icon("search"),
+    title: t("Search for “{words}”", { words: typed }),
+    names: [],
+    open,
+  }];
 }

@@ -2,6 +2,7 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { effect, Table, untracked } from "../../lib/signal.js";
 import { calls } from "../../store/calls.js";
 import { iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
@@ -56,13 +57,13 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
   const hasGuest = partners.some(isGuestAccount);
   const inCall = calls.get(key)?.call.people.length ?? 0;
   const notes = [
-    inCall && `${inCall} in a call`,
-    hasGuest && "guest",
-    isPrivate(key) && !isDirect(key) && "private",
-    isUnread && "unread",
+    inCall && plural(inCall, "{count} in a call", "{count} in a call"),
+    hasGuest && t("guest"),
+    isPrivate(key) && !isDirect(key) && t("private|conversation"),
+    isUnread && t("unread|conversation"),
     mentions && newText(mentions),
-    isMuted && "muted",
-    isDrafted && "draft",
+    isMuted && t("muted|conversation"),
+    isDrafted && t("draft|noun"),
   ];
   const link = h(
     "a",
@@ -82,7 +83,7 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
       h("bdi", null, shortTitleOf(key)),
       partners.length === 1 && h(StatusMark, { handle: partners[0] }),
     ),
-    hasGuest && h("span", { class: "meta guest" }, "Guest"),
+    hasGuest && h("span", { class: "meta guest" }, t("Guest")),
     isDrafted && icon("edit", "s"),
     isMuted && icon("mute", "s"),
     inCall > 0 && h("span", { class: "in-call" }, icon("call", "s"), inCall),
@@ -91,7 +92,7 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
   // Tab passes the rows quickly. The keyboard reaches the menu of the open one, and of any with the menu key.
   const button = {
     class: "tool",
-    "aria-label": `Actions for ${title}`,
+    "aria-label": t("Actions for {name}", { name: title }),
     tabindex: isOpen ? null : -1,
     ...menuButton(async (anchor) => (await arranging()).openRowMenu(anchor, key)),
   };
@@ -105,7 +106,7 @@ export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0
     {
       class: isUnread ? "nav unread" : "nav",
       href: `/${screen}`,
-      "aria-label": isUnread ? `${label}, ${count ? newText(count) : "unread"}` : null,
+      "aria-label": isUnread ? `${label}, ${count ? newText(count) : t("unread|messages")}` : null,
       "aria-current": route.value.screen === screen ? "page" : null,
     },
     icon(sign),
@@ -116,7 +117,7 @@ export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0
 
 /** The main screens of a cluster without an inbox. @returns {Parameters<typeof ScreenRow>[0][]} */
 export const otherScreens = () => [
-  { screen: "stars", sign: "star", label: "Starred" },
-  { screen: "people", sign: "people", label: "People" },
-  ...isGuest() ? [] : [/** @type {const} */ ({ screen: "channels", sign: "globe", label: "Browse channels" })],
+  { screen: "stars", sign: "star", label: t("Starred") },
+  { screen: "people", sign: "people", label: t("People") },
+  ...isGuest() ? [] : [/** @type {const} */ ({ screen: "channels", sign: "globe", label: t("Browse channels") })],
 ];

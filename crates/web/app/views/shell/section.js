@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { countIn } from "../../store/inbox.js";
 import { openChannel } from "../../store/router.js";
@@ -62,10 +63,14 @@ export function Section({ section, place }) {
         icon("down", "s"),
       ),
       canArrange &&
-        tool(`Change ${title}`, "more", menuButton(async (anchor) => (await arranging()).openSectionMenu(anchor, id))),
+        tool(
+          t("Change {section}", { section: title }),
+          "more",
+          menuButton(async (anchor) => (await arranging()).openSectionMenu(anchor, id)),
+        ),
       id === "channels" && !isGuest() &&
-        tool("Add a channel", "plus", menuButton(async (anchor) => (await menus()).openChannelsMenu(anchor))),
-      id === "direct" && tool("Write to somebody", "plus", { type: "button", onClick: newMessage }),
+        tool(t("Add a channel"), "plus", menuButton(async (anchor) => (await menus()).openChannelsMenu(anchor))),
+      id === "direct" && tool(t("Write to somebody"), "plus", { type: "button", onClick: newMessage }),
     ),
     keys.map((key) => h(Row, { key, name: key, isOpen: key === open })),
   );

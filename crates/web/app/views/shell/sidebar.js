@@ -3,6 +3,7 @@
 import { h, memo } from "../../lib/dom.js";
 import { useEffect, useRef } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { newItems, summary } from "../../store/inbox.js";
 import { later } from "../../store/later.js";
 import { nameOf, person } from "../../store/people.js";
@@ -50,14 +51,14 @@ const Sections = () =>
 const FixedRows = () =>
   summary.value
     ? [
-      h(ScreenRow, { screen: "inbox", sign: "inbox", label: "Inbox", count: allNew.value }),
+      h(ScreenRow, { screen: "inbox", sign: "inbox", label: t("Inbox"), count: allNew.value }),
       h(ScreenRow, {
         screen: "threads",
         sign: "thread",
-        label: "Threads",
+        label: t("Threads"),
         isUnread: newItems.value.some((one) => one.thread),
       }),
-      h(ScreenRow, { screen: "later", sign: "later", label: "Later", total: later.value?.saved.length }),
+      h(ScreenRow, { screen: "later", sign: "later", label: t("Later"), total: later.value?.saved.length }),
     ]
     : otherScreens().map((props) => h(ScreenRow, props));
 
@@ -76,11 +77,11 @@ function Me() {
       h(
         "span",
         { class: "meta cut" },
-        state ? [state.dot, state.words] : statusText(person(me()).status ?? "Set a status"),
+        state ? [state.dot, state.words] : statusText(person(me()).status ?? t("Set a status")),
       ),
     ),
     isPaused(session.value)
-      ? [icon("mute"), h("span", { class: "unseen" }, "Notifications are paused")]
+      ? [icon("mute"), h("span", { class: "unseen" }, t("Notifications are paused"))]
       : icon("settings"),
   );
 }
@@ -99,14 +100,14 @@ const Team = () =>
     isShared() &&
       h(
         "button",
-        { type: "button", class: "tool end", "aria-label": "New message", onClick: newMessage },
+        { type: "button", class: "tool end", "aria-label": t("New message"), onClick: newMessage },
         icon("edit"),
       ),
     h(
       "button",
       {
         class: `tool account phone-only${isShared() ? "" : " end"}`,
-        "aria-label": `Your menu. ${clusterState()?.words ?? ""}`.trim(),
+        "aria-label": [t("Your menu."), clusterState()?.words].filter(Boolean).join(" "),
         ...ownMenu,
       },
       h(Avatar, { handle: me() }),
@@ -126,16 +127,16 @@ export const Sidebar = memo(() => {
       class: "sidebar",
       role: isScreen ? "main" : "navigation",
       "data-testid": "sidebar",
-      "aria-label": "Conversations",
+      "aria-label": t("Conversations"),
       tabindex: -1,
     },
-    isScreen && h("h1", { class: "unseen" }, "Home"),
+    isScreen && h("h1", { class: "unseen" }, t("Home|screen")),
     h(Team),
     h(
       "button",
       { type: "button", class: "find", onClick: openSwitcher },
       icon("search"),
-      h("span", { class: "grow" }, "Search or go to"),
+      h("span", { class: "grow" }, t("Search or go to")),
       h("kbd", { class: "wide-only" }, `${COMMAND} K`),
     ),
     h(
@@ -150,6 +151,7 @@ export const Sidebar = memo(() => {
       ),
       h(HiddenUnread, { list, isBelow: true }),
     ),
+    // deno-lint-ignore texts/untranslated
     h(CallPart, { part: "Dock" }),
     h(Me),
   );

@@ -1,5 +1,6 @@
 // A message in plain words, for notifications and screen readers.
 
+import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { viaOf } from "../conversation/author.js";
 import { spokenText } from "../text/text.js";
@@ -12,7 +13,8 @@ const TEXT_MAX = 300;
 /** A program can choose any name, so its account stands beside it. @param {Said} message */
 export function senderOf({ user, extras, via }) {
   const alias = typeof extras?.username === "string" ? extras.username.trim().slice(0, 80) : "";
-  const name = nameOf(user) + (viaOf({ user, via }) ? ` via ${via}` : "");
+  const assistant = viaOf({ user, via });
+  const name = assistant ? t("{name} via {assistant}", { name: nameOf(user), assistant }) : nameOf(user);
   return alias && alias !== user ? `${alias} (${name})` : name;
 }
 

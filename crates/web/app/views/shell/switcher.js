@@ -4,6 +4,7 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { draft, setDraft } from "../../store/drafts.js";
 import { channelPath, go } from "../../store/router.js";
 import { openDialog } from "../ui/dialog.js";
@@ -98,13 +99,13 @@ function Switcher({ close }) {
   };
   const input = h("input", {
     role: "combobox",
-    "aria-label": "Go to",
+    "aria-label": t("Go to"),
     "aria-expanded": true,
     "aria-controls": "places",
     "aria-autocomplete": "list",
     "aria-activedescendant": `place-${active}`,
     ref: field,
-    placeholder: opening ? `Message ${opening}` : "Search or go to",
+    placeholder: opening ? t("Message {name}", { name: opening }) : t("Search or go to"),
     autocomplete: "off",
     autocapitalize: "none",
     autofocus: true,
@@ -120,12 +121,15 @@ function Switcher({ close }) {
       { class: "asking" },
       icon("search"),
       input,
-      h("button", { type: "button", class: "tool", "aria-label": "Close", onClick: close }, icon("close")),
+      h("button", { type: "button", class: "tool", "aria-label": t("Close"), onClick: close }, icon("close")),
     ),
-    h("div", { id: "places", role: "listbox", "aria-label": "Places", tabindex: -1 }, options),
+    h("div", { id: "places", role: "listbox", "aria-label": t("Places"), tabindex: -1 }, options),
   ];
 }
 
 export function openSwitcher() {
-  openDialog({ title: "Go to", testid: "switcher", class: "switcher", bare: true }, (close) => h(Switcher, { close }));
+  openDialog(
+    { title: t("Go to"), testid: "switcher", class: "switcher", bare: true },
+    (close) => h(Switcher, { close }),
+  );
 }

@@ -2,8 +2,8 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { failedEntries } from "../../store/outbox.js";
-import { counted } from "../conversation/words.js";
 import { spokenText } from "../text/text.js";
 import { attempt } from "../ui/toast.js";
 
@@ -20,8 +20,8 @@ export const UnsentBar = memo(() => {
     "div",
     { class: "offline unsent", "data-testid": "unsent", role: "alert" },
     icon("alert"),
-    h("b", null, `${counted(failed.length, "message was", "messages were")} not sent`),
+    h("b", null, plural(failed.length, "{count} message was not sent", "{count} messages were not sent")),
     h("bdi", { class: "grow cut" }, hasNames ? excerpt : spokenText(excerpt)),
-    h("button", { type: "button", "aria-haspopup": "dialog", onClick: showAll }, "Show"),
+    h("button", { type: "button", "aria-haspopup": "dialog", onClick: showAll }, t("Show")),
   );
 });
